@@ -11,6 +11,8 @@ pub mod reference_checker;
 pub mod released;
 pub mod search;
 mod skip;
+mod sweep;
 pub mod tla;
 
 pub use skip::skip;
+pub use sweep::short_or_full;

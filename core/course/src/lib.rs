@@ -26,6 +26,8 @@ pub mod parts;
 mod practice;
 mod practice_decisions;
 pub mod progress;
+#[cfg(test)]
+mod sweep;
 pub mod syllabus;
 mod trial;
 pub mod typed_logs;

@@ -17,6 +17,7 @@ use mini_raft_core::swarm::{Exercise, examine};
 use mini_raft_core::time::Micros;
 use mini_raft_tests::files::root;
 use mini_raft_tests::search::filter_map;
+use mini_raft_tests::short_or_full;
 
 /// Maximum number of seeds for each rule.
 const SEEDS_MAX: u64 = 3_000;
@@ -76,9 +77,9 @@ fn the_search_for_harm_goes_on_where_the_law_broke() {
 /// The page says that this rule's absence harms nobody. Without the other half of the rule, the same search finds harm.
 #[test]
 fn entries_behind_a_snapshot_that_does_not_match_harm_nobody() {
-    let harm = |rule| (0..400).find(|seed| search(&[rule], Aim::Harm, *seed).is_some());
-    assert_eq!(harm(Rule::SnapshotDropsConflict), None);
-    assert!(harm(Rule::SnapshotKeepsMatching).is_some());
+    let harm = |rule, seeds: u64| (0..seeds).find(|seed| search(&[rule], Aim::Harm, *seed).is_some());
+    assert_eq!(harm(Rule::SnapshotDropsConflict, short_or_full(30, 400)), None);
+    assert!(harm(Rule::SnapshotKeepsMatching, 400).is_some());
 }
 
 /// A person may play on after the property has broken. A failed assertion would end the page.

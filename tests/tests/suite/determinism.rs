@@ -10,6 +10,7 @@ use mini_raft_core::play::fingerprint;
 use mini_raft_core::scenario;
 use mini_raft_tests::files::{read, root};
 use mini_raft_tests::played::builtin;
+use mini_raft_tests::short_or_full;
 
 const HASHES: &str = "tests/data/trace_hashes.json";
 
@@ -41,7 +42,7 @@ fn traces_are_those_of_the_committed_file() {
 #[test]
 fn sim_same_seed_same_trace() {
     let mut scenario = builtin("fault_churn_unreliable");
-    for seed in 0..5 {
+    for seed in 0..short_or_full(1, 5) {
         scenario.setup.seed = seed;
         assert_eq!(fingerprint(&scenario), fingerprint(&scenario), "seed {seed}");
     }

@@ -8,10 +8,12 @@ use mini_raft_core::swarm::{Exercise, Wrong, examine, minimize};
 use mini_raft_core::time::Micros;
 use mini_raft_tests::given_states;
 use mini_raft_tests::search::for_each_seed;
+use mini_raft_tests::short_or_full;
 
 /// The seeds of the random runs. `MINI_RAFT_GIVEN_STATES` sets their number.
 fn seeds() -> std::ops::Range<u64> {
-    0..std::env::var("MINI_RAFT_GIVEN_STATES").map_or(60, |count| count.parse().expect("a number"))
+    0..std::env::var("MINI_RAFT_GIVEN_STATES")
+        .map_or(short_or_full(15, 60), |count| count.parse().expect("a number"))
 }
 
 /// Whether or not the logs can exist, nothing breaks if no term of their entries can be won again.

@@ -8,15 +8,15 @@ use mini_raft_core::run::Run;
 use mini_raft_core::sim::Machine;
 use mini_raft_core::swarm::draw;
 use mini_raft_tests::search::for_each_seed;
-
-const SEEDS: u64 = 200;
+use mini_raft_tests::short_or_full;
 
 /// For each leader and term: the last configuration that the leader used, and the index of its entry.
 type Led = BTreeMap<(NodeId, Term), (Index, Configuration)>;
 
 #[test]
 fn indexes_are_in_order_and_configurations_follow_each_other() {
-    let changes = for_each_seed(0..SEEDS, |seed| {
+    let seeds = short_or_full(30, 200);
+    let changes = for_each_seed(0..seeds, |seed| {
         let scenario = draw(seed);
         let mut events = Vec::new();
         let mut run = Run::new(scenario.setup.clone(), scenario.moments(), &mut events);
@@ -32,7 +32,7 @@ fn indexes_are_in_order_and_configurations_follow_each_other() {
         changes
     });
     let changes: u64 = changes.into_iter().sum();
-    assert!(changes > SEEDS, "only {changes} changes of a configuration in {SEEDS} runs");
+    assert!(changes > seeds, "only {changes} changes of a configuration in {seeds} runs");
 }
 
 /// Checks the order of a node's indexes: a snapshot covers the compacted entries, its entries are applied, applied

@@ -12,9 +12,8 @@ use mini_raft_tests::client_history::{
     ClientHistory, Happening, Verdict, Whole, apply, made_up, operations, spoil, verdict,
 };
 use mini_raft_tests::files::root;
+use mini_raft_tests::short_or_full;
 use porcupine_rs::{Model, Operation};
-
-const HISTORIES: u64 = 3_000;
 
 /// The model of a single key, for the independent checker.
 #[derive(Clone, Debug)]
@@ -64,8 +63,9 @@ fn judgement(history: &[Happening]) -> Verdict {
 /// Both checkers agree on random histories, correct ones and others.
 #[test]
 fn random_histories_are_judged_alike() {
+    let histories = short_or_full(500, 3_000);
     let (mut broken, mut undecided) = (0, 0);
-    for seed in 0..HISTORIES {
+    for seed in 0..histories {
         let mut rng = Rng::new(seed);
         let mut history = made_up(&mut rng);
         let is_spoilt = rng.chance(0.6);
@@ -81,9 +81,9 @@ fn random_histories_are_judged_alike() {
         assert!(is_spoilt || ours == Verdict::Linearizable, "seed {seed}");
         broken += u64::from(ours == Verdict::Broken);
     }
-    println!("{broken} of {HISTORIES} are broken, {undecided} undecided");
-    assert!(broken > HISTORIES / 5 && broken < HISTORIES * 4 / 5, "{broken}");
-    assert!(undecided < HISTORIES / 100, "{undecided}");
+    println!("{broken} of {histories} are broken, {undecided} undecided");
+    assert!(broken > histories / 5 && broken < histories * 4 / 5, "{broken}");
+    assert!(undecided < histories / 100, "{undecided}");
 }
 
 /// Both checkers agree on the examples of the independent one: histories of etcd, recorded by Jepsen.

@@ -7,12 +7,12 @@
 use mini_raft_core::swarm::{Exercise, draw, examine};
 use mini_raft_tests::played::Played;
 use mini_raft_tests::search::for_each_seed;
-
-const SEEDS: u64 = 400;
+use mini_raft_tests::short_or_full;
 
 #[test]
 fn whatever_goes_wrong_the_laws_hold_and_then_the_cluster_works_again() {
-    let runs = for_each_seed(0..SEEDS, |seed| {
+    let seeds = short_or_full(60, 400);
+    let runs = for_each_seed(0..seeds, |seed| {
         let mut exercise = Exercise::default();
         (seed, examine(&draw(seed), &mut exercise), exercise)
     });
@@ -21,7 +21,7 @@ fn whatever_goes_wrong_the_laws_hold_and_then_the_cluster_works_again() {
         assert_eq!(finding.map(|finding| finding.to_string()), None, "seed {seed}");
         all.add(&exercise);
     }
-    assert_rich(&all);
+    assert_rich(&all, seeds);
 }
 
 /// Events that must happen in many of the runs; otherwise the runs prove little.
@@ -58,7 +58,7 @@ const WANTED: [&[&str]; 3] = [
     ],
 ];
 
-fn assert_rich(exercise: &Exercise) {
+fn assert_rich(exercise: &Exercise, seeds: u64) {
     let [faults, roles, turns] = WANTED;
     let counted = faults
         .iter()
@@ -67,7 +67,7 @@ fn assert_rich(exercise: &Exercise) {
         .chain(turns.iter().map(|name| (name, exercise.turns.get(name))));
     for (name, count) in counted {
         let count = count.copied().unwrap_or_default();
-        assert!(count >= SEEDS / 20, "only {count} times in {SEEDS} runs: {name}\n{exercise:?}");
+        assert!(count >= seeds / 20, "only {count} times in {seeds} runs: {name}\n{exercise:?}");
     }
 }
 
@@ -79,7 +79,7 @@ fn the_same_seed_gives_the_same_run() {
         played.go_to_end();
         played.events
     };
-    for seed in 0..20 {
+    for seed in 0..short_or_full(5, 20) {
         let events = events_of(seed);
         assert!(events.len() > 500, "seed {seed}");
         assert!(events == events_of(seed), "seed {seed}");

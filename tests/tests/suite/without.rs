@@ -5,8 +5,7 @@ use mini_raft_core::raft::Rule;
 use mini_raft_core::rng::Rng;
 use mini_raft_core::run::Run;
 use mini_raft_core::swarm::draw;
-
-const SEEDS: u64 = 900;
+use mini_raft_tests::short_or_full;
 
 /// Maximum number of rules that a run leaves out.
 const RULES_MAX: u64 = 8;
@@ -16,8 +15,9 @@ const ITEMS_MAX: u64 = 30_000;
 
 #[test]
 fn a_run_without_rules_breaks_laws_and_does_not_panic() {
+    let seeds = short_or_full(60, 900);
     let mut broken = 0;
-    for seed in 0..SEEDS {
+    for seed in 0..seeds {
         let mut rng = Rng::stream(seed, 0xf022);
         let mut scenario = draw(seed);
         let without = &mut scenario.setup.without;
@@ -34,5 +34,5 @@ fn a_run_without_rules_breaks_laws_and_does_not_panic() {
         }
         broken += u64::from(!run.checks().violations().is_empty());
     }
-    assert!(broken > SEEDS / 4, "only {broken} of {SEEDS} runs break anything: they prove little");
+    assert!(broken > seeds / 4, "only {broken} of {seeds} runs break anything: they prove little");
 }

@@ -59,11 +59,16 @@ fn raises_no_alarm(scenario: &Scenario) {
     }
 }
 
+/// Whether sweeps run at full length, as in CI.
+fn is_full() -> bool {
+    std::env::var_os("MINI_RAFT_FULL").is_some_and(|value| !value.is_empty())
+}
+
 /// `MINI_RAFT_AUDIT_RUNS=2000` raises the number of runs.
 #[test]
 fn random_runs_of_correct_raft_raise_no_alarm() {
     let runs = std::env::var_os("MINI_RAFT_AUDIT_RUNS").and_then(|runs| runs.to_str()?.parse().ok());
-    (0..runs.unwrap_or(20)).for_each(|seed| raises_no_alarm(&draw(seed)));
+    (0..runs.unwrap_or(if is_full() { 20 } else { 4 })).for_each(|seed| raises_no_alarm(&draw(seed)));
 }
 
 #[test]
