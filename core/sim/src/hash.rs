@@ -5,15 +5,17 @@
 /// Start with 14695981039346656037; for every byte, first exclusive-or the byte in, then multiply by 1099511628211,
 /// modulo 2^64.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Fnv1a(u64);
+pub struct Fnv1a(u64);
 
-impl Fnv1a {
-    pub(crate) fn new() -> Fnv1a {
+impl Default for Fnv1a {
+    fn default() -> Fnv1a {
         Fnv1a(0xcbf2_9ce4_8422_2325)
     }
+}
 
+impl Fnv1a {
     /// Adds these bytes to the hash.
-    pub(crate) fn bytes(mut self, bytes: &[u8]) -> Fnv1a {
+    pub fn bytes(mut self, bytes: &[u8]) -> Fnv1a {
         for byte in bytes {
             self.0 = (self.0 ^ u64::from(*byte)).wrapping_mul(0x0000_0100_0000_01b3);
         }
@@ -21,7 +23,7 @@ impl Fnv1a {
     }
 
     /// Returns the hash.
-    pub(crate) fn finish(self) -> u64 {
+    pub fn finish(self) -> u64 {
         self.0
     }
 }
@@ -36,7 +38,7 @@ pub(crate) struct FieldHasher {
 
 impl FieldHasher {
     pub(crate) fn new() -> FieldHasher {
-        FieldHasher { state: Fnv1a::new() }
+        FieldHasher { state: Fnv1a::default() }
     }
 
     /// Adds a field and its length to the hash, so that `ab`, `c` differs from `a`, `bc`.
@@ -64,9 +66,9 @@ mod tests {
 
     #[test]
     fn the_published_vectors() {
-        assert_eq!(Fnv1a::new().bytes(b"").finish(), 0xcbf2_9ce4_8422_2325);
-        assert_eq!(Fnv1a::new().bytes(b"a").finish(), 0xaf63_dc4c_8601_ec8c);
-        assert_eq!(Fnv1a::new().bytes(b"foobar").finish(), 0x8594_4171_f739_67e8);
+        assert_eq!(Fnv1a::default().bytes(b"").finish(), 0xcbf2_9ce4_8422_2325);
+        assert_eq!(Fnv1a::default().bytes(b"a").finish(), 0xaf63_dc4c_8601_ec8c);
+        assert_eq!(Fnv1a::default().bytes(b"foobar").finish(), 0x8594_4171_f739_67e8);
     }
 
     #[test]

@@ -18,6 +18,7 @@ mod named_enum;
 pub mod check;
 pub mod checked_run;
 pub mod cluster;
+pub mod hash;
 pub mod judge;
 pub mod kv;
 pub mod metrics;
@@ -30,5 +31,4 @@ pub mod timeline;
 pub mod trace;
 pub mod trace_reader;
 
-mod hash;
 mod json;

@@ -3,6 +3,7 @@
 use mini_raft_protocol::NodeId;
 use mini_raft_protocol::rng::Rng;
 
+use crate::hash::Fnv1a;
 use crate::kv::ClientId;
 
 /// What the numbers of a stream decide.
@@ -38,11 +39,7 @@ pub(super) fn node(seed: u64, purpose: StreamPurpose, id: NodeId, boot: u64) -> 
 
 /// The stream for a client. It depends only on the client's name, not on when the client was created.
 pub(super) fn client(seed: u64, purpose: StreamPurpose, id: &ClientId) -> Rng {
-    // FNV-1a, 64 bits.
-    let hash = id.0.bytes().fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| {
-        (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)
-    });
-    stream(seed, purpose, hash)
+    stream(seed, purpose, Fnv1a::default().bytes(id.0.as_bytes()).finish())
 }
 
 /// The stream for the world as a whole.

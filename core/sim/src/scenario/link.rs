@@ -150,7 +150,7 @@ fn bytes_of(letters: &str) -> Result<Vec<u8>, LinkFault> {
 }
 
 fn checksum(pieces: &[u8]) -> [u8; 4] {
-    (Fnv1a::new().bytes(pieces).finish() as u32).to_le_bytes()
+    (Fnv1a::default().bytes(pieces).finish() as u32).to_le_bytes()
 }
 
 fn compress(text: &[u8]) -> Vec<u8> {

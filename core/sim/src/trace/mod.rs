@@ -62,7 +62,7 @@ impl TraceWriter {
     /// Begins a trace with the line `start`. The line leaves out the key moments, which do not affect the run, so that
     /// equal runs have equal traces.
     pub fn start(scenario: &Scenario, out: &mut String) -> TraceWriter {
-        let mut writer = TraceWriter { hash: Fnv1a::new(), lines: 0 };
+        let mut writer = TraceWriter { hash: Fnv1a::default(), lines: 0 };
         let begin = out.len();
         let scenario = Scenario { key_moments: Vec::new(), ..scenario.clone() }.to_json();
         let start = format!(r#"{{"t_us":0,"ev":"start","version":{VERSION},"scenario":{scenario}}}"#);
@@ -183,6 +183,6 @@ mod tests {
         assert_eq!(writer.summary(), other.summary());
         assert_eq!(writer.summary().events, 2);
         let body = kept.trim_start_matches("something before\n");
-        assert_eq!(writer.summary().hash, Fnv1a::new().bytes(body.as_bytes()).finish());
+        assert_eq!(writer.summary().hash, Fnv1a::default().bytes(body.as_bytes()).finish());
     }
 }

@@ -31,7 +31,7 @@ pub fn simulated(text: &str) -> Option<Result<Simulated, Mistakes>> {
         let lines = if stated.is_some() { &text[..first.len() + 1 + last_at] } else { text };
         let events = lines.bytes().filter(|byte| *byte == b'\n').count() as u64;
         // No line of a trace contains a carriage return, so each one comes from a converted line end.
-        let hash = lines.split('\r').fold(Fnv1a::new(), |hash, part| hash.bytes(part.as_bytes()));
+        let hash = lines.split('\r').fold(Fnv1a::default(), |hash, part| hash.bytes(part.as_bytes()));
         let found = Summary { events, hash: hash.finish() };
         Ok(Simulated { scenario, told: stated, found })
     })

@@ -3,6 +3,7 @@
 use std::io::{self, Write};
 
 use mini_raft_protocol::NodeId;
+use mini_raft_sim::hash::Fnv1a;
 use mini_raft_sim::text::escaped_json;
 use serde_json::json;
 
@@ -49,7 +50,7 @@ pub fn write(gathering: Gathering, out: impl Write) -> io::Result<RecordingSumma
         .chain(unrecorded(&feeds).map(|id| json!({ "id": id, "url": "", "lines": 0 })))
         .collect();
     let recorded = json!({ "nodes": nodes, "span_us": span_us, "cut_short": lines as u64 > LINES_MAX, "unknown": UNKNOWN });
-    let mut file = Lines { out, hash: 0xcbf2_9ce4_8422_2325, lines: 0 };
+    let mut file = Lines { out, hash: Fnv1a::default(), lines: 0 };
     file.line(&start(&recorded))?;
     let (ids, mut merger): (Vec<String>, _) =
         (feeds.iter().map(|feed| feed.node.id.clone()).collect(), Merger::new(feeds.len()));
@@ -70,7 +71,7 @@ pub fn write(gathering: Gathering, out: impl Write) -> io::Result<RecordingSumma
         file.line(&text_of(&ids[placed.node], placed))?;
     }
     summary.events = file.lines;
-    let end = json!({ "t_us": span_us.max(last_us), "ev": "end", "events": file.lines, "hash": format!("{:016x}", file.hash) });
+    let end = json!({ "t_us": span_us.max(last_us), "ev": "end", "events": file.lines, "hash": format!("{:016x}", file.hash.finish()) });
     file.line(&end.to_string())?;
     file.out.flush()?;
     Ok(summary)
@@ -120,8 +121,7 @@ pub(super) fn text_of(node: &str, placed: Placed) -> String {
 /// A file of lines with the hash of what was written.
 struct Lines<W> {
     out: W,
-    /// FNV-1a of 64 bits.
-    hash: u64,
+    hash: Fnv1a,
     lines: u64,
 }
 
@@ -129,9 +129,7 @@ impl<W: Write> Lines<W> {
     fn line(&mut self, line: &str) -> io::Result<()> {
         // Clients wrote the keys and values, and somebody may print the file.
         let line = escaped_json(line);
-        for byte in line.bytes().chain([b'\n']) {
-            self.hash = (self.hash ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01b3);
-        }
+        self.hash = self.hash.bytes(line.as_bytes()).bytes(b"\n");
         self.lines += 1;
         self.out.write_all(line.as_bytes())?;
         self.out.write_all(b"\n")
@@ -156,7 +154,7 @@ mod tests {
 
     #[test]
     fn a_recorded_value_cannot_steer_a_terminal() {
-        let mut file = Lines { out: Vec::new(), hash: 0, lines: 0 };
+        let mut file = Lines { out: Vec::new(), hash: Fnv1a::default(), lines: 0 };
         file.line("{\"value\":\"a\u{202e}b\u{9b}\"}").expect("memory takes it");
         assert_eq!(file.out, b"{\"value\":\"a\\u202eb\\u009b\"}\n");
     }
