@@ -9,6 +9,7 @@ mod input;
 mod interrupt;
 mod output;
 mod page;
+mod parallel;
 mod runtime;
 mod target;
 

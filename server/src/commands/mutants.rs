@@ -3,9 +3,6 @@
 use std::num::NonZeroUsize;
 use std::path::PathBuf;
 use std::process::ExitCode;
-use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::mpsc;
-use std::thread::{self, available_parallelism};
 
 use anyhow::Context;
 use mini_raft_core::raft::{Breaks, Rule};
@@ -14,7 +11,7 @@ use serde_json::{Value, json};
 
 use crate::commands::rules;
 use crate::output::{pipe, progress};
-use crate::{FAILED, OutputFormat};
+use crate::{FAILED, OutputFormat, parallel};
 
 /// Maximum number of runs for finding the smallest scenario of one rule.
 const MINIMIZE_RUNS_MAX: u64 = 1_500;
@@ -69,7 +66,7 @@ struct CaughtMutant {
 pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let can_be_found = Rule::ALL.iter().copied().filter(|rule| rule.breaks() != Breaks::Pace);
     let rules = if args.rules.is_empty() { can_be_found.collect() } else { args.rules.clone() };
-    let jobs = args.jobs.or_else(|| available_parallelism().ok()).map_or(1, NonZeroUsize::get);
+    let jobs = parallel::jobs(args.jobs);
     let bar = progress::of_runs(rules.len() as u64);
     let found = find_all(&rules, args.seeds, jobs, |done| bar.set_position(done))?;
     bar.finish_and_clear();
@@ -93,32 +90,21 @@ fn find_all(
     jobs: usize,
     mut progress: impl FnMut(u64),
 ) -> anyhow::Result<Vec<Option<CaughtMutant>>> {
-    let next = AtomicUsize::new(0);
-    let (sender, receiver) = mpsc::channel();
-    let mut found: Vec<Option<CaughtMutant>> = rules.iter().map(|_| None).collect();
-    thread::scope(|scope| {
-        for number in 0..jobs {
-            let (sender, next) = (sender.clone(), &next);
-            let work = move || {
-                while let Some(rule) = rules.get(next.fetch_add(1, Ordering::Relaxed)) {
-                    if sender.send((*rule, find(*rule, seeds))).is_err() {
-                        return;
-                    }
-                }
-            };
-            thread::Builder::new()
-                .name(format!("rule-{number}"))
-                .spawn_scoped(scope, work)
-                .context("cannot start a thread")?;
-        }
-        drop(sender);
-        for (done, (rule, outcome)) in (1..).zip(receiver) {
-            let place = rules.iter().position(|it| *it == rule).expect("it is one of them");
-            found[place] = outcome;
-            progress(done);
-        }
-        Ok(found)
-    })
+    let work = |index| find(rules[index as usize], seeds);
+    parallel::run(
+        0..rules.len() as u64,
+        jobs,
+        || false,
+        work,
+        |results| {
+            let mut found: Vec<_> = rules.iter().map(|_| None).collect();
+            for (done, (index, outcome)) in (1..).zip(results) {
+                found[index as usize] = outcome;
+                progress(done);
+            }
+            found
+        },
+    )
 }
 
 /// Finds the first seed that fails without this rule, and the size of the smallest scenario that still fails.

@@ -7,7 +7,6 @@ mod server;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
-use std::thread::available_parallelism;
 use std::time::Instant;
 
 use anyhow::{Context, bail, ensure};
@@ -20,7 +19,7 @@ use search::{FailedRun, Search};
 use crate::commands::rules;
 use crate::output::text::{Style, harmless};
 use crate::output::{pipe, progress};
-use crate::{FAILED, OutputFormat, input};
+use crate::{FAILED, OutputFormat, input, parallel};
 
 /// Maximum number of runs for finding the smallest scenario.
 const MINIMIZE_RUNS_MAX: u64 = 3_000;
@@ -97,7 +96,7 @@ pub(crate) struct Args {
 }
 
 pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
-    let jobs = args.jobs.or_else(|| available_parallelism().ok()).map_or(1, |jobs| jobs.get());
+    let jobs = parallel::jobs(args.jobs);
     if args.events {
         return server::tell(args.seeds.start);
     }

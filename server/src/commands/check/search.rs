@@ -2,14 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
-use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::mpsc;
-use std::thread;
+use std::sync::mpsc::Receiver;
 
-use anyhow::Context;
 use mini_raft_core::raft::Rule;
 use mini_raft_core::scenario::Scenario;
 use mini_raft_core::swarm::{Exercise, Finding, draw, examine};
+
+use crate::parallel;
 
 /// The runs of a search.
 pub(super) struct Search {
@@ -74,7 +73,6 @@ pub(super) struct FailedRun {
 
 /// The result of one run.
 struct Done {
-    run: u64,
     place: Option<usize>,
     exercise: Exercise,
     failure: Option<FailedRun>,
@@ -82,42 +80,18 @@ struct Done {
 
 /// Does the runs on `jobs` threads, until one fails. If several fail, the one with the lowest number counts, whichever
 /// thread was first, and the result covers the runs up to it. Calls `progress` with the number of runs that are done.
-pub(super) fn run(
-    search: &Search,
-    jobs: usize,
-    mut progress: impl FnMut(u64),
-) -> anyhow::Result<SearchResult> {
-    let next = AtomicU64::new(0);
-    let (sender, receiver) = mpsc::channel();
-    thread::scope(|scope| {
-        for number in 0..jobs {
-            let (sender, next) = (sender.clone(), &next);
-            let work = move || {
-                loop {
-                    let run = next.fetch_add(1, Ordering::Relaxed);
-                    // Sending fails after an earlier run has failed.
-                    if run >= search.runs() || sender.send(examine_run(search, run)).is_err() {
-                        return;
-                    }
-                }
-            };
-            thread::Builder::new()
-                .name(format!("run-{number}"))
-                .spawn_scoped(scope, work)
-                .context("cannot start a thread")?;
-        }
-        drop(sender);
-        Ok(collect(search, receiver, &mut progress))
-    })
+pub(super) fn run(search: &Search, jobs: usize, progress: impl FnMut(u64)) -> anyhow::Result<SearchResult> {
+    let work = |run| examine_run(search, run);
+    parallel::run(0..search.runs(), jobs, || false, work, |results| collect(search, results, progress))
 }
 
 /// Collects the results of the threads in the order of the runs. Returning drops the receiver, which ends the threads.
-fn collect(search: &Search, receiver: mpsc::Receiver<Done>, progress: &mut impl FnMut(u64)) -> SearchResult {
+fn collect(search: &Search, receiver: Receiver<(u64, Done)>, mut progress: impl FnMut(u64)) -> SearchResult {
     let mut outcome = SearchResult::default();
     let mut early = BTreeMap::new();
-    for done in receiver {
-        early.insert(done.run, done);
-        while let Some(Done { place, exercise, failure, .. }) = early.remove(&outcome.runs) {
+    for (run, done) in receiver {
+        early.insert(run, done);
+        while let Some(Done { place, exercise, failure }) = early.remove(&outcome.runs) {
             outcome.runs += 1;
             if search.is_idle(&exercise) {
                 outcome.idle += 1;
@@ -140,7 +114,7 @@ fn examine_run(search: &Search, run: u64) -> Done {
     let found = examine(&scenario, &mut exercise);
     let seed = scenario.setup.seed;
     let failure = found.map(|finding| FailedRun { place, seed, scenario, finding });
-    Done { run, place, exercise, failure }
+    Done { place, exercise, failure }
 }
 
 #[cfg(test)]

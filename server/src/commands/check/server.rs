@@ -5,9 +5,7 @@ use std::io::BufWriter;
 use std::ops::Range;
 use std::path::Path;
 use std::process::ExitCode;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::mpsc;
-use std::thread;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
@@ -23,7 +21,7 @@ use super::report::columns;
 use crate::interrupt::{self, INTERRUPTED};
 use crate::output::text::{Style, counted, harmless, harmless_lines, json_text, thousands};
 use crate::output::{pipe, progress};
-use crate::{FAILED, OutputFormat};
+use crate::{FAILED, OutputFormat, parallel};
 
 /// All runs together.
 #[derive(Default)]
@@ -123,27 +121,9 @@ pub(super) fn run(
 /// Plays the seeds in their order, on this many threads, until `stop` is set. Runs that have begun are finished.
 fn search(seeds: &Range<u64>, jobs: usize, stop: &AtomicBool) -> anyhow::Result<Sum> {
     let bar = progress::of_runs(seeds.end - seeds.start);
-    let (next, (sender, reports)) = (AtomicU64::new(seeds.start), mpsc::channel());
-    thread::scope(|scope| {
-        for number in 0..jobs {
-            let (sender, next) = (sender.clone(), &next);
-            let work = move || {
-                loop {
-                    let seed = next.fetch_add(1, Ordering::Relaxed);
-                    if seed >= seeds.end
-                        || sender
-                            .send((seed, play(&SimulationPlan::draw(seed), &EventLog::default())))
-                            .is_err()
-                        || stop.load(Ordering::Relaxed)
-                    {
-                        return;
-                    }
-                }
-            };
-            let thread = thread::Builder::new().name(format!("run-{number}"));
-            thread.spawn_scoped(scope, work).context("cannot start a thread")?;
-        }
-        drop(sender);
+    let is_stopped = || stop.load(Ordering::Relaxed);
+    let work = |seed| play(&SimulationPlan::draw(seed), &EventLog::default());
+    parallel::run(seeds.clone(), jobs, is_stopped, work, |reports| {
         let mut sum = Sum::default();
         for (seed, report) in reports {
             // A search can take hours, and nobody should have to wait for its end to look at a failure.
@@ -155,7 +135,7 @@ fn search(seeds: &Range<u64>, jobs: usize, stop: &AtomicBool) -> anyhow::Result<
         }
         bar.finish_and_clear();
         Ok(sum)
-    })
+    })?
 }
 
 /// A failing run with as few faults as were found to be enough.
