@@ -112,7 +112,10 @@ fn respond(asked: &HeaderMap, path: &str, file: PageFile, encoding: Option<&'sta
 /// Whether the name contains a hash of the content, so that changed content has a new name. `index.html` has no hash.
 /// Nor have the files that browsers request under fixed names: the icons, the manifest and the service worker.
 fn is_named_by_content(path: &str) -> bool {
-    let is_hash = |part: &str| part.len() == 16 && part.bytes().all(|byte| byte.is_ascii_hexdigit());
+    // Trunk drops the leading zeros of its 16 digits. Fewer than 12 remain in one hash of a million, which is then only
+    // cached less well. A shorter part could be a word or a date.
+    let is_hash =
+        |part: &str| (12..=16).contains(&part.len()) && part.bytes().all(|byte| byte.is_ascii_hexdigit());
     path.split(['-', '_', '.']).any(is_hash)
 }
 
@@ -215,10 +218,24 @@ mod tests {
 
     #[test]
     fn only_what_is_named_by_its_content_is_kept_for_long() {
-        for path in ["style-c9e1b93dc39cda5b.css", "mini-raft-web-55ce7e76d7b337b2_bg.wasm"] {
+        for path in [
+            "style-c9e1b93dc39cda5b.css",
+            "mini-raft-web-55ce7e76d7b337b2_bg.wasm",
+            "style-9e1b93dc39cda5b.css",
+            "mini-raft-web-7e76d7b337b2_bg.wasm",
+        ] {
             assert!(is_named_by_content(path), "{path}");
         }
-        for path in ["index.html", "sw.js", "manifest.webmanifest", "icon.png"] {
+        for path in [
+            "index.html",
+            "sw.js",
+            "manifest.webmanifest",
+            "icon.png",
+            "icon-192.png",
+            "font-face.css",
+            "notes-20240131.txt",
+            "introductions.html",
+        ] {
             assert!(!is_named_by_content(path), "{path}");
         }
     }
