@@ -90,6 +90,7 @@ pub async fn serve(
         api::ApiParts {
             node: node.handle.clone(),
             peer_auth: node.peer_auth.clone(),
+            membership: node.membership.clone(),
             gauge: node.gauge.clone(),
             feed: node.feed.clone(),
             stopping,
@@ -98,7 +99,7 @@ pub async fn serve(
     );
     let server = api::serve(listener, app, limits);
     let tls = settings.tls.is_some();
-    let cluster = node.peer_auth.cluster();
+    let cluster = node.membership.cluster();
     tracing::info!(id = %settings.id, listen = %settings.listen, %cluster, tls, "listening");
     tracing::info!(bytes = settings.quota_bytes, "the quota of the store");
     if settings.client_token.is_none() {

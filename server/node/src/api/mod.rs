@@ -4,7 +4,6 @@
 //! `fast_path` receives their requests. Every error is a `problem::Problem`.
 
 mod admin;
-mod applicants;
 mod backup;
 mod change_events;
 mod chaos;
@@ -20,12 +19,12 @@ mod forward;
 mod handshake;
 mod idempotency;
 mod idle_timeout;
+mod join;
 mod kv;
 mod lingering_close;
 mod list_body;
 mod metrics;
 mod metrics_format;
-mod newcomers;
 mod open_files;
 mod openapi;
 mod page;
@@ -52,14 +51,16 @@ use bytes::Bytes;
 use http_body_util::Full;
 use hyper_util::client::legacy::Client;
 use mini_raft_protocol::NodeId;
-use tokio::sync::{Mutex, Semaphore, watch as watch_channel};
+use tokio::sync::{Semaphore, watch as watch_channel};
 use tokio::time::Instant;
 
 use self::counters::{ApiCounters, CountersView};
 use self::problem::Problem;
 use crate::client::{Authorities, connections};
 use crate::feed::Feed;
-use crate::node::{Addresses, DiskGauge, NodeFailure, NodeHandle, PageMemory, PeerAuth};
+use crate::node::{
+    Addresses, Coordinator, DiskGauge, Membership, NodeFailure, NodeHandle, PageMemory, PeerAuth,
+};
 use crate::platform::Connector;
 use crate::settings::{ClientToken, NodeSettings, NodeTls, PublicNames};
 
@@ -88,6 +89,8 @@ pub struct AppState {
     served_by: HeaderValue,
     node: NodeHandle,
     peer_auth: PeerAuth,
+    membership: Membership,
+    coordinator: Coordinator,
     gauge: Arc<DiskGauge>,
     counters: ApiCounters,
     requests: metrics::RequestMetrics,
@@ -99,8 +102,6 @@ pub struct AppState {
     followers: Arc<Semaphore>,
     backups: Arc<Semaphore>,
     unproven: Semaphore,
-    /// Keeps the steps of a join from mixing with a removal.
-    changing_members: Mutex<()>,
     feed: Arc<Feed>,
     stopping: watch_channel::Receiver<bool>,
     http: Client<Connector, Full<Bytes>>,
@@ -112,7 +113,6 @@ pub struct AppState {
     tls_url: Option<HeaderValue>,
     /// Whether this process was started with `--peers`.
     has_peers_flag: bool,
-    election_timeout: Duration,
     started: Instant,
     page: PageFiles,
 }
@@ -123,6 +123,8 @@ pub struct ApiParts {
     pub node: NodeHandle,
     /// Authenticates peers.
     pub peer_auth: PeerAuth,
+    /// The cluster of the node, and its addresses.
+    pub membership: Membership,
     /// Measurements of the disk thread.
     pub gauge: Arc<DiskGauge>,
     /// The events of the node.
@@ -153,16 +155,17 @@ struct ApiIdentity {
 impl App {
     /// The state of a node with these settings.
     pub fn new(settings: &NodeSettings, parts: ApiParts) -> App {
-        let ApiParts { node, peer_auth, gauge, feed, stopping, page } = parts;
+        let ApiParts { node, peer_auth, membership, gauge, feed, stopping, page } = parts;
         let authorities =
             settings.tls.as_ref().map_or_else(Authorities::none, |tls| tls.authorities().clone());
-        let own = peer_auth.addresses().authority_of(settings.id).filter(|_| settings.tls.is_some());
-        let tls_url = own.map(|authority| peer_auth.addresses().url(&authority));
+        let tls_url = membership.addresses().url_of(settings.id).filter(|_| settings.tls.is_some());
+        let http = connections(authorities.clone());
+        let coordinator = Coordinator::new(settings, membership.clone(), node.clone(), http.clone());
         App(Arc::new(AppState {
             identity: ApiIdentity {
                 id: settings.id,
-                cluster: peer_auth.cluster().to_string(),
-                addresses: peer_auth.addresses().clone(),
+                cluster: membership.cluster().to_string(),
+                addresses: membership.addresses().clone(),
                 public: settings.public_names.clone(),
                 chaos: settings.enable_chaos,
                 scheme: if settings.tls.is_some() { "https" } else { "http" },
@@ -171,6 +174,8 @@ impl App {
                 .expect("a node's name is a header's value"),
             node,
             peer_auth,
+            membership,
+            coordinator,
             gauge,
             counters: ApiCounters::default(),
             requests: metrics::RequestMetrics::default(),
@@ -182,16 +187,14 @@ impl App {
             followers: Arc::new(Semaphore::new(cluster::FOLLOWERS_MAX)),
             backups: Arc::new(Semaphore::new(backup::BACKUPS_MAX)),
             unproven: Semaphore::new(peer::UNPROVEN_MAX),
-            changing_members: Mutex::default(),
             feed,
             stopping,
-            http: connections(authorities.clone()),
+            http,
             client_token: settings.client_token.clone(),
             tls: settings.tls.clone(),
             authorities,
             tls_url: tls_url.and_then(|url| HeaderValue::try_from(url).ok()),
             has_peers_flag: !settings.peers.is_empty(),
-            election_timeout: settings.election_timeout_min,
             started: Instant::now(),
             page,
         }))
@@ -216,7 +219,7 @@ impl App {
 
     /// The URL of a node, without a slash at the end.
     fn url_of(&self, id: NodeId) -> Option<String> {
-        self.addresses().authority_of(id).map(|authority| self.addresses().url(&authority))
+        self.addresses().url_of(id)
     }
 
     fn uptime(&self) -> Duration {

@@ -13,7 +13,7 @@ use http_body_util::BodyExt;
 
 use super::problem::Problem;
 use super::request::{read_body, read_body_within};
-use super::{App, applicants};
+use super::{App, join};
 use crate::node::{NodeFailure, Received, Rejection};
 use crate::wire::{Deframer, MAX_FRAME, Rejected};
 
@@ -30,7 +30,7 @@ pub(super) const UNPROVEN_MAX: usize = 8;
 pub(super) fn router() -> Router<App> {
     Router::new()
         .route("/raft/v1/hello", post(hello))
-        .route("/raft/v1/members", post(applicants::serve))
+        .route("/raft/v1/members", post(join::serve))
         .route("/raft/v1/stream", post(stream))
         .route("/raft/v1/request-vote", post(one))
         .route("/raft/v1/append-entries", post(one))

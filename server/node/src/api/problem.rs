@@ -9,7 +9,7 @@ use serde::Serialize;
 
 use super::App;
 use super::status::describe_progress;
-use crate::node::{Missing, NodeFailure, Rejection};
+use crate::node::{ChangeError, Missing, NodeFailure, Rejection};
 
 /// The error code that a node sends while it stops.
 const STOPPING: &str = "stopping";
@@ -77,14 +77,10 @@ impl Problem {
         Problem::new(StatusCode::BAD_REQUEST, "bad_request", detail)
     }
 
-    /// The code for programs.
-    pub(super) fn code(&self) -> &'static str {
-        self.0.code
-    }
-
-    /// The cause, in words.
-    pub(super) fn detail(&self) -> &str {
-        &self.0.detail
+    /// Creates a problem for a request that names a node without an address.
+    pub(super) fn unknown_node(id: NodeId, mend: &str) -> Problem {
+        let detail = format!("no node {id} is known here, it has no address: {mend}");
+        Problem::new(StatusCode::BAD_REQUEST, "unknown_node", detail)
     }
 
     /// Says that the request may have taken effect.
@@ -94,7 +90,7 @@ impl Problem {
     }
 
     /// Says that a first step of the request, `done`, took effect before the problem occurred.
-    pub(super) fn after(mut self, done: &str) -> Problem {
+    fn after(mut self, done: &str) -> Problem {
         self.0.detail = format!("{done}: {}", self.0.detail);
         self.unknown()
     }
@@ -109,6 +105,21 @@ impl Problem {
     pub(super) fn retry_after_ms(mut self, milliseconds: u64) -> Problem {
         self.0.retry_after_ms = Some(milliseconds);
         self
+    }
+
+    /// Converts the failure of a change of the members, with `path` as for [`of`](Self::of).
+    pub(super) fn of_change(error: ChangeError, app: &App, path: &str) -> Problem {
+        let try_again =
+            |why: &str| Problem::new(StatusCode::CONFLICT, "change_under_way", why).retry_after_ms(500);
+        match error {
+            ChangeError::Node(failure) => Problem::of(failure, app, path),
+            ChangeError::BookNotCommitted(failure) => try_again(&Problem::of(failure, app, path).0.detail),
+            ChangeError::Refused(why) => Problem::new(StatusCode::CONFLICT, "bad_change", why),
+            ChangeError::UnknownNode { id, mend } => Problem::unknown_node(id, mend),
+            ChangeError::Unreachable(why) => Problem::new(StatusCode::CONFLICT, "node_unreachable", why),
+            ChangeError::TryAgain(why) => try_again(why),
+            ChangeError::Partial { done, cause } => Problem::of_change(*cause, app, path).after(&done),
+        }
     }
 
     /// Converts a failure of the node. `path` is the path and query of the client's request. A redirect to the leader

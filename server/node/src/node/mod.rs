@@ -6,6 +6,7 @@
 //! | `disk` | one thread | writes to the storage, and makes all waiting writes durable with one sync |
 //! | `peers` | one task per peer | keeps a connection open and sends the core's messages |
 //! | `peer_auth` | | authenticates this node to its peers, and the peers to this node |
+//! | `disk_identity` | | tracks which disk each node has, and refuses one that was replaced or rolled back |
 //! | `log_on_disk` | | tracks where the log on disk ends, which the node reports to its peers when it connects |
 //! | `peer_acks` | | records what each peer has acknowledged, to detect a peer that starts with an old copy of its disk |
 //! | `contradiction` | | stops taking part when a leader contradicts committed entries |
@@ -24,7 +25,7 @@
 //! | `quota` | | refuses writes that may grow the store beyond its quota |
 //! | `transfers` | | hands leadership over |
 //! | `leaving` | | hands leadership over when the leader is removed |
-//! | `membership` | | keeps the addresses of the nodes, and lets this node join or move |
+//! | `membership` | | keeps the addresses of the nodes, lets nodes join or move, and changes the members |
 //! | `shutdown` | | answers all requests and hands leadership over when the node is told to stop |
 //! | `bootstrap` | before the actor | decides whether a node with an empty disk founds a cluster, joins one, or has lost a disk |
 //! | `snapshots` | one thread per snapshot | encodes the store and writes it beside the log |
@@ -48,6 +49,7 @@ mod change_history;
 mod connection;
 mod contradiction;
 mod disk;
+mod disk_identity;
 mod duplicate_requests;
 mod follower_probes;
 mod handle;
@@ -66,6 +68,7 @@ mod peer_auth;
 mod peers;
 mod priority_link;
 mod quota;
+mod random;
 mod refusal_log;
 mod request;
 mod shutdown;
@@ -80,8 +83,8 @@ pub use disk::DiskGauge;
 pub use handle::{Missing, NodeFailure, NodeHandle};
 pub use link_faults::{Direction, InjectedLinkFault, LinkFaults};
 pub use loading::{Directory, Loading, LoadingPhase};
-pub use membership::Addresses;
-pub(crate) use membership::CallError;
+pub use membership::{Addresses, Membership};
+pub(crate) use membership::{ChangeError, ChangedMembers, Coordinator, list_ids};
 pub use page_memory::{PageMemory, PageReservation};
 pub use peer_auth::{FrameStream, PeerAuth, Received};
 pub use request::{CompletedRead, CompletedWrite, Consistency, Query, ReadResult, Rejection};

@@ -31,7 +31,7 @@ use tokio::time::{Instant, sleep, timeout};
 
 use super::connection::{SEND_TIMEOUT, answer_in};
 use super::link_faults::Delivery;
-use super::membership::{look_at_former_address, share_books};
+use super::membership::{Membership, look_at_former_address, share_books};
 use super::outbox::{Messages, Numbered, Outbox, outbox};
 use super::peer_auth::{LARGE, PeerAuth};
 use super::priority_link::PriorityLink;
@@ -56,6 +56,7 @@ const REPORT_INTERVAL: Duration = Duration::from_millis(20);
 /// The queues of messages to all peers.
 pub(super) struct PeerQueues {
     peer_auth: PeerAuth,
+    membership: Membership,
     queues: BTreeMap<NodeId, Outbox>,
     priority_links: BTreeMap<NodeId, Sender<Numbered>>,
     tally: Arc<MessageTally>,
@@ -99,16 +100,17 @@ impl MessageTally {
 
 impl PeerQueues {
     /// Starts the tasks for all peers.
-    pub(super) fn start(peer_auth: &PeerAuth, limits: &Limits) -> PeerQueues {
+    pub(super) fn start(peer_auth: &PeerAuth, membership: &Membership, limits: &Limits) -> PeerQueues {
         let mut peers = PeerQueues {
             peer_auth: peer_auth.clone(),
+            membership: membership.clone(),
             queues: BTreeMap::new(),
             priority_links: BTreeMap::new(),
             tally: Arc::default(),
             disk_report: watch::Sender::new(None),
-            first_hellos_open: Arc::new(AtomicUsize::new(peer_auth.others().count())),
+            first_hellos_open: Arc::new(AtomicUsize::new(membership.addresses().others().count())),
             limits: *limits,
-            addresses: peer_auth.addresses().subscribe(),
+            addresses: membership.addresses().subscribe(),
             members: platform::watch::Sender::default(),
         };
         peers.start_links(Some(peers.first_hellos_open.clone()));
@@ -117,12 +119,13 @@ impl PeerQueues {
 
     /// Starts the tasks for the peers that have none.
     fn start_links(&mut self, first_hellos_open: Option<Arc<AtomicUsize>>) {
-        for peer in self.peer_auth.others() {
+        for peer in self.membership.addresses().others() {
             let btree_map::Entry::Vacant(queue) = self.queues.entry(peer) else { continue };
             let (outbox, messages) = outbox(self.limits.outbox_messages);
             let link = PeerLink {
                 peer,
                 peer_auth: self.peer_auth.clone(),
+                membership: self.membership.clone(),
                 messages,
                 batch_bytes_max: self.limits.frame_batch_bytes,
                 tally: self.tally.clone(),
@@ -140,7 +143,7 @@ impl PeerQueues {
 
     /// Keeps the connections in line with the store's address book, and with the configuration in use.
     pub(super) fn follow(&mut self, book: &AddressBook, configuration: &Configuration) {
-        self.peer_auth.addresses().adopt(book);
+        self.membership.addresses().adopt(book);
         if self.addresses.take_change() {
             self.start_links(None);
         }
@@ -195,6 +198,7 @@ impl PeerQueues {
 struct PeerLink {
     peer: NodeId,
     peer_auth: PeerAuth,
+    membership: Membership,
     messages: Messages,
     batch_bytes_max: usize,
     tally: Arc<MessageTally>,
@@ -242,7 +246,7 @@ impl PeerLink {
                 self.tally.lose(1);
             }
             self.until_needed().await;
-            look_at_former_address(&self.peer_auth, self.peer).await;
+            look_at_former_address(&self.membership, self.peer).await;
         }
     }
 
@@ -259,7 +263,7 @@ impl PeerLink {
 
     /// Connects, and sends messages until the connection breaks. Returns `Ok` only when the process ends.
     async fn connected(&mut self) -> Result<()> {
-        let authority = self.peer_auth.addresses().authority_of(self.peer);
+        let authority = self.membership.addresses().authority_of(self.peer);
         let connected = self.peer_auth.connect(self.peer).await;
         let is_refused = connected.as_ref().is_ok_and(|(_, reply)| reply.refusal.is_some());
         if let Some(open) = self.first_hellos_open.take_if(|_| !is_refused) {
@@ -272,7 +276,7 @@ impl PeerLink {
         tokio::pin!(response);
         tracing::debug!(peer = %self.peer, "connected");
         let mut sharing = JoinSet::new();
-        sharing.spawn(share_books(self.peer_auth.clone(), self.peer, authority));
+        sharing.spawn(share_books(self.membership.clone(), self.peer, authority));
         let lasted = sleep(STABLE_AFTER);
         tokio::pin!(lasted);
         loop {
@@ -379,12 +383,10 @@ mod tests {
     use tokio::io::AsyncReadExt;
     use tokio::net::TcpListener;
 
-    use super::super::handle::NodeHandle;
-    use super::super::inbox::inbox;
-    use super::super::link_faults::LinkFaults;
-    use super::super::membership::Addresses;
     use super::*;
+    use crate::node::StartingNode;
     use crate::settings::{NodeArgs, NodeSettings};
+    use crate::storage::Remembered;
 
     #[test]
     fn the_usual_end_of_a_stream_is_told_in_words() {
@@ -397,8 +399,8 @@ mod tests {
         assert!(why(StatusCode::CONFLICT).contains("409"), "{}", why(StatusCode::CONFLICT));
     }
 
-    /// The authenticator of node-0, whose only peer has this listener.
-    fn door_to(listener: &TcpListener) -> PeerAuth {
+    /// The queues of node-0, whose only peer has this listener.
+    async fn queues_to(listener: &TcpListener) -> PeerQueues {
         let port = listener.local_addr().expect("an address").port();
         let secret = tempfile::NamedTempFile::new().expect("a file");
         std::fs::write(secret.path(), "a secret of the test").expect("it is written");
@@ -411,23 +413,14 @@ mod tests {
             ..NodeArgs::default()
         };
         let settings = NodeSettings::load(&args).expect("settings");
-        let (inbox, _events) = inbox();
-        let (cluster, addresses) =
-            ("test".parse().expect("a name"), Addresses::new(&settings, KnownAddresses::default()));
-        PeerAuth::new(
-            &settings,
-            cluster,
-            addresses,
-            NodeHandle::new(inbox, &settings.limits),
-            LinkFaults::default(),
-        )
-        .expect("an authenticator")
+        let node = StartingNode::new(&settings, Remembered::default()).await.expect("a node");
+        PeerQueues::start(&node.peer_auth, &node.membership, &Limits::DEFAULT)
     }
 
     #[tokio::test]
     async fn no_vote_leaves_a_node_before_its_first_hellos_have_ended() {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
-        let peers = PeerQueues::start(&door_to(&listener), &Limits::DEFAULT);
+        let peers = queues_to(&listener).await;
         let is_queued = |body| {
             let before = peers.messages_and_lost().1;
             peers.send(
@@ -452,7 +445,6 @@ mod tests {
     #[tokio::test]
     async fn a_question_has_a_connection_of_its_own() {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
-        let peer_auth = door_to(&listener);
         let body = Body::AppendEntries(AppendEntries {
             prev_log: EntryId::ZERO,
             entries: [].into(),
@@ -460,7 +452,7 @@ mod tests {
             round: 1,
         });
         let question = Message { from: NodeId(0), to: NodeId(1), term: Term(1), body };
-        PeerQueues::start(&peer_auth, &Limits::DEFAULT).ask(question, |_, _| {});
+        queues_to(&listener).await.ask(question, |_, _| {});
         let asked = async {
             loop {
                 let (mut stream, _) = listener.accept().await.expect("a connection");

@@ -14,17 +14,18 @@ use super::apply::Committed;
 use super::batching::PendingBatch;
 use super::bootstrap::{self, Bootstrap};
 use super::disk::{DiskGauge, DiskHandle};
+use super::disk_identity::{DiskIdentities, REPLACED};
 use super::handle::NodeHandle;
 use super::inbox::{ActorInput, Inbox, InboxReceiver, inbox};
 use super::leadership_log::LeaderContact;
-use super::link_faults::LinkFaults;
 use super::loading::{Directory, Loaded, load};
 use super::log_on_disk::LogOnDisk;
-use super::membership::{Addresses, Application, cluster_name};
+use super::membership::{Addresses, Application, Membership, cluster_name};
 use super::peer_acks::PeerAcks;
-use super::peer_auth::{PeerAuth, REPLACED, random};
+use super::peer_auth::PeerAuth;
 use super::peers::PeerQueues;
 use super::quota::Quota;
+use super::random::random;
 use super::snapshot_due::SnapshotDue;
 use crate::feed::{Feed, FeedRecorder};
 use crate::platform::{self, StoreStep};
@@ -35,8 +36,10 @@ use crate::storage::{KnownAddresses, Presence, Recovered, Remembered};
 pub(crate) struct StartingNode {
     pub(crate) handle: NodeHandle,
     pub(crate) peer_auth: PeerAuth,
+    pub(crate) membership: Membership,
     pub(crate) gauge: Arc<DiskGauge>,
     pub(crate) feed: Arc<Feed>,
+    identities: Arc<DiskIdentities>,
     inbox: Inbox,
     arrivals: InboxReceiver,
     /// The addresses in the data directory.
@@ -53,11 +56,16 @@ impl StartingNode {
         let addresses = Addresses::new(settings, remembered.addresses.clone());
         let (inbox, arrivals) = inbox();
         let handle = NodeHandle::new(inbox.clone(), &settings.limits);
-        let peer_auth = PeerAuth::new(settings, cluster, addresses, handle.clone(), LinkFaults::default())?;
+        let identities = Arc::new(DiskIdentities::new(settings.id, addresses.clone(), handle.clone()));
+        let peer_auth =
+            PeerAuth::new(settings, cluster.clone(), addresses.clone(), handle.clone(), identities.clone())?;
+        let membership = Membership::new(settings, cluster, peer_auth.boot(), addresses, identities.clone());
         let feed = Feed::new(peer_auth.boot(), &settings.limits);
         Ok(StartingNode {
             handle,
             peer_auth,
+            membership,
+            identities,
             gauge: Arc::default(),
             feed,
             inbox,
@@ -74,12 +82,23 @@ impl StartingNode {
         stop: impl Future<Output = ()>,
         stop_api: impl Future<Output = ()>,
     ) -> Result<()> {
-        let StartingNode { handle, peer_auth, gauge, feed, inbox, arrivals, saved_addresses } = self;
+        let StartingNode {
+            handle,
+            peer_auth,
+            membership,
+            identities,
+            gauge,
+            feed,
+            inbox,
+            arrivals,
+            saved_addresses,
+        } = self;
+        let addresses = membership.addresses();
         tokio::pin!(stop);
         let is_real = matches!(directory, Directory::Real(_));
         let loaded = tokio::select! {
             biased;
-            loaded = load(settings, peer_auth.cluster(), directory, handle.reading()) => loaded?,
+            loaded = load(settings, membership.cluster(), directory, handle.reading()) => loaded?,
             () = &mut stop => {
                 tracing::info!("stopping before the data directory is read");
                 stop_api.await;
@@ -100,28 +119,28 @@ impl StartingNode {
         let (drafter, peer_acks) = (storage.drafter(), PeerAcks::of(storage.peer_acks()));
         let (disk, disk_thread) =
             DiskHandle::start(storage, gauge, done).context("no thread for the disk")?;
-        peer_auth.addresses().adopt(store.addresses());
-        peer_auth.addresses().adopt_from_log(&recovered.persistent.entries);
-        tokio::spawn(save_addresses(peer_auth.addresses().clone(), saved_addresses, disk.clone()));
-        let application = Application::new(settings, &recovered, peer_auth.clone());
-        peer_auth.open(&recovered, disk.clone(), peer_acks.clone());
+        addresses.adopt(store.addresses());
+        addresses.adopt_from_log(&recovered.persistent.entries);
+        tokio::spawn(save_addresses(addresses.clone(), saved_addresses, disk.clone()));
+        let application = Application::new(settings, &recovered, membership.clone());
+        identities.open(&recovered, disk.clone(), peer_acks.clone());
         handle.reading().finish();
 
         let bootstrap = tokio::select! {
             biased;
-            bootstrap = bootstrap::run(settings, &recovered, &peer_auth, &disk) => bootstrap,
+            bootstrap = bootstrap::run(settings, &recovered, &peer_auth, addresses, &identities, &disk) => bootstrap,
             error = &mut removed => return Err(error),
             () = &mut stop => {
                 stop_api.await;
                 return Ok(());
             }
         };
-        let peers = PeerQueues::start(&peer_auth, &settings.limits);
+        let peers = PeerQueues::start(&peer_auth, &membership, &settings.limits);
         let config = config_of(settings, &recovered, bootstrap)?;
         let (mut out, epoch, found) = (Output::default(), Instant::now(), recovered.persistent.hard_state);
         let snapshot_bytes = recovered.persistent.snapshot.as_ref().map_or(0, |it| it.data.len() as u64);
         let node = Node::new(config, Paper, recovered.persistent, Micros::ZERO, &mut out);
-        warn_of_unlisted_voters(settings, peer_auth.addresses(), node.configuration());
+        warn_of_unlisted_voters(settings, addresses, node.configuration());
         let unused_join = application.check_unused_join(settings.id, node.configuration());
         // The store was already restored from this snapshot.
         out.restore = None;
@@ -178,7 +197,7 @@ impl StartingNode {
         tokio::select! {
             biased;
             () = &mut stop => {}
-            why = peer_auth.refused() => return Err(refusal(&why)),
+            why = identities.refused() => return Err(refusal(&why)),
             Err(error) = unused_join => return Err(error),
             error = &mut removed => return Err(error),
             Err(error) = application.run() => return Err(error),

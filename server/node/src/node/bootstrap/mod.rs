@@ -44,6 +44,8 @@ use mini_raft_protocol::NodeId;
 use tokio::time::sleep;
 
 use super::disk::DiskHandle;
+use super::disk_identity::DiskIdentities;
+use super::membership::Addresses;
 use super::peer_auth::PeerAuth;
 use crate::settings::NodeSettings;
 use crate::storage::Recovered;
@@ -76,6 +78,8 @@ pub(super) async fn run(
     settings: &NodeSettings,
     recovered: &Recovered,
     peer_auth: &PeerAuth,
+    addresses: &Addresses,
+    identities: &DiskIdentities,
     disk: &DiskHandle,
 ) -> Bootstrap {
     let Recovered { born: is_confirmed, fresh, first_voters: recorded, .. } = recovered;
@@ -93,10 +97,10 @@ pub(super) async fn run(
             return Bootstrap::LostDisk;
         }
         // The process ended before enough peers had answered.
-        peer_auth.begin_probation(settings.id, recorded.clone(), BTreeSet::new());
+        identities.begin_probation(settings.id, recorded.clone(), BTreeSet::new());
         return Bootstrap::FirstDisk { first_voters: recorded.clone() };
     }
-    let first_voters = match ask_until_decided(settings, recovered.disk_id, peer_auth).await {
+    let first_voters = match ask_until_decided(settings, recovered.disk_id, peer_auth, addresses).await {
         Start::LostDisk => {
             tracing::warn!(
                 "this node has lost its disk: it only learns until it is admitted anew, with `mini-raft members --add NODE`"
@@ -105,19 +109,19 @@ pub(super) async fn run(
                 disk.found(Vec::new()).await;
             }
             // The core writes the loss to disk. If the node restarts before that, it asks its peers again.
-            peer_auth.comes_back_without_its_disk();
+            identities.comes_back_without_its_disk();
             return Bootstrap::LostDisk;
         }
         Start::WithoutVote => {
             if !recorded.is_empty() {
                 disk.found(Vec::new()).await;
             }
-            peer_auth.comes_back_without_its_disk();
+            identities.comes_back_without_its_disk();
             return Bootstrap::WithoutVote;
         }
         Start::OnProbation { voters, witnesses } => {
             disk.found(voters.clone()).await;
-            peer_auth.begin_probation(settings.id, voters.clone(), witnesses);
+            identities.begin_probation(settings.id, voters.clone(), witnesses);
             return Bootstrap::FirstDisk { first_voters: voters };
         }
         Start::Voter { voters } => voters,
@@ -137,16 +141,21 @@ pub(super) async fn run(
 }
 
 /// Asks all peers again and again, and logs what the node waits for whenever that changes.
-async fn ask_until_decided(settings: &NodeSettings, disk_id: u64, peer_auth: &PeerAuth) -> Start {
+async fn ask_until_decided(
+    settings: &NodeSettings,
+    disk_id: u64,
+    peer_auth: &PeerAuth,
+    addresses: &Addresses,
+) -> Start {
     // Only a node that has had `--peers` may found a cluster.
-    if !settings.join_urls.is_empty() || !peer_auth.addresses().is_listed(settings.id) {
+    if !settings.join_urls.is_empty() || !addresses.is_listed(settings.id) {
         return Start::WithoutVote;
     }
     let (mut pause, mut logged) = (PAUSE_MIN, None);
     loop {
-        let answers = probe::ask_all(peer_auth, disk_id, settings.client_token.as_ref()).await;
+        let answers = probe::ask_all(peer_auth, addresses, disk_id, settings.client_token.as_ref()).await;
         // An address book from a peer proves that the cluster is not new.
-        let new_cluster = settings.new_cluster && !peer_auth.addresses().book().exists();
+        let new_cluster = settings.new_cluster && !addresses.book().exists();
         let node = EmptyNode { id: settings.id, new_cluster, join: settings.join };
         match decision::decide(node, &answers) {
             Decision::Start(start) => return start,

@@ -12,6 +12,7 @@ use tokio::task::JoinSet;
 
 use super::decision::{Answer, Answers};
 use crate::node::connection::PeerConnection;
+use crate::node::membership::Addresses;
 use crate::node::peer_auth::PeerAuth;
 use crate::node::refusal_log::Refused;
 use crate::platform::tls::HandshakeFailed;
@@ -27,9 +28,14 @@ struct PeerStatus {
 }
 
 /// Asks all peers at once, for a node with this disk. The round ends early if a peer knows another disk.
-pub(super) async fn ask_all(peer_auth: &PeerAuth, disk_id: u64, token: Option<&ClientToken>) -> Answers {
+pub(super) async fn ask_all(
+    peer_auth: &PeerAuth,
+    addresses: &Addresses,
+    disk_id: u64,
+    token: Option<&ClientToken>,
+) -> Answers {
     let mut questions = JoinSet::new();
-    for peer in peer_auth.others() {
+    for peer in addresses.others() {
         let (peer_auth, token) = (peer_auth.clone(), token.cloned());
         questions.spawn(async move {
             let connection = match peer_auth.open_connection(peer).await {
@@ -45,7 +51,7 @@ pub(super) async fn ask_all(peer_auth: &PeerAuth, disk_id: u64, token: Option<&C
         });
     }
     let unfinished = |peer| (peer, Answer::Failed("the question was cancelled".to_owned()));
-    let mut answers: Answers = peer_auth.others().map(unfinished).collect();
+    let mut answers: Answers = addresses.others().map(unfinished).collect();
     while let Some(Ok((peer, answer))) = questions.join_next().await {
         let is_decisive = answer == Answer::KnowsOtherDisk;
         answers.insert(peer, answer);

@@ -36,6 +36,16 @@ impl Addresses {
         self.known.borrow().all(self.own).into_iter().map(|(id, it)| (id, it.to_owned())).collect()
     }
 
+    /// The ids of all nodes but this one.
+    pub(crate) fn others(&self) -> impl Iterator<Item = NodeId> {
+        self.all().into_keys().filter(|id| *id != self.own)
+    }
+
+    /// The URL of a node, without a slash at the end.
+    pub(crate) fn url_of(&self, id: NodeId) -> Option<String> {
+        self.authority_of(id).map(|authority| self.url(&authority))
+    }
+
     /// The `HOST:PORT` of a node.
     pub(crate) fn authority_of(&self, id: NodeId) -> Option<String> {
         self.known.borrow().all(self.own).get(&id).map(|it| (*it).to_owned())

@@ -9,8 +9,7 @@ use futures_util::future::join_all;
 use mini_raft_protocol::{Configuration, NodeId};
 use tokio::time::{Instant, sleep};
 
-use super::{CallError, Caller};
-use crate::node::peer_auth::PeerAuth;
+use super::{CallError, Caller, Membership};
 use crate::settings::{NodeSettings, PeerUrl};
 use crate::storage::Recovered;
 use crate::store::AddressBook;
@@ -25,7 +24,7 @@ const AGAIN_AFTER: Duration = Duration::from_secs(60);
 
 /// Makes this node a member, and keeps its address in the book.
 pub(in crate::node) struct Application {
-    peer_auth: PeerAuth,
+    membership: Membership,
     /// The members that `--join` names, as `HOST:PORT`.
     members: Vec<String>,
     /// Whether this disk may ask to be added. One that has ever counted may not: an operator may have removed it.
@@ -36,11 +35,11 @@ impl Application {
     pub(in crate::node) fn new(
         settings: &NodeSettings,
         recovered: &Recovered,
-        peer_auth: PeerAuth,
+        membership: Membership,
     ) -> Application {
         let members: Vec<String> = settings.join_urls.iter().map(PeerUrl::authority).collect();
         let has_never_counted = recovered.fresh || recovered.persistent.hard_state.forgetful.is_some();
-        Application { peer_auth, is_new: has_never_counted && !members.is_empty(), members }
+        Application { membership, is_new: has_never_counted && !members.is_empty(), members }
     }
 
     /// Says why `--join` has no effect, if the operator may expect one. `configuration` is the last one in the log.
@@ -53,7 +52,7 @@ impl Application {
         id: NodeId,
         configuration: &Configuration,
     ) -> impl Future<Output = Result<()>> + use<> {
-        let is_unused = !self.is_new && !self.members.is_empty() && !self.peer_auth.is_joining();
+        let is_unused = !self.is_new && !self.members.is_empty() && !self.membership.is_joining();
         if is_unused && !configuration.members().contains(&id) {
             tracing::warn!(
                 "this node was removed, and does not join again with its data: run `mini-raft members --add {id}`, or \
@@ -61,14 +60,14 @@ impl Application {
             );
         }
         let is_alone = configuration.members().iter().all(|member| *member == id);
-        let (peer_auth, mut members) = (self.peer_auth.clone(), self.members.clone());
+        let (membership, mut members) = (self.membership.clone(), self.members.clone());
         async move {
             let began = Instant::now();
             while is_unused && !members.is_empty() {
                 let member = members.remove(0);
                 // A node that has ever joined, or was joined, outlasts a `--join` that stays in its flags.
-                let must_know = is_alone && !peer_auth.addresses().book().exists();
-                match peer_auth.caller().call::<Applicant>(&member, &MemberRequest::Identify).await {
+                let must_know = is_alone && !membership.addresses().book().exists();
+                match membership.caller.call::<Applicant>(&member, &MemberRequest::Identify).await {
                     Err(error) if error.is_of_recovered_cluster() => {
                         bail!("this node cannot join: {member} {error}")
                     }
@@ -95,15 +94,15 @@ impl Application {
 
     /// Runs until the cluster refuses this node.
     pub(in crate::node) async fn run(mut self) -> Result<Infallible> {
-        let addresses = self.peer_auth.addresses().clone();
+        let addresses = self.membership.addresses().clone();
         let mut changes = addresses.subscribe();
         loop {
-            let own = self.peer_auth.describe_self().context("this node does not know its own address")?;
+            let own = self.membership.describe_self().context("this node does not know its own address")?;
             self.is_new &=
                 addresses.book().nodes.get(&own.id).is_none_or(|address| address.disk != Some(own.disk));
             if !self.is_new && addresses.has_moved() {
                 self.announce(own).await?;
-            } else if self.is_new || self.peer_auth.is_joining() {
+            } else if self.is_new || self.membership.is_joining() {
                 self.join(own).await?;
                 self.is_new = false;
             } else {
@@ -114,13 +113,13 @@ impl Application {
 
     async fn join(&self, own: Applicant) -> Result<()> {
         tracing::info!("this node joins: it catches up as a learner, and then becomes a voter");
-        let (addresses, mut retries) = (self.peer_auth.addresses(), Retries::new("join"));
+        let (addresses, mut retries) = (self.membership.addresses(), Retries::new("join"));
         let request = MemberRequest::Join(own.clone());
         loop {
             let known = addresses.all().into_values().filter(|it| !self.members.contains(it));
             let members: Vec<String> = self.members.iter().cloned().chain(known).collect();
             for member in members {
-                match ask_leader(self.peer_auth.caller(), member, &request).await {
+                match ask_leader(&self.membership.caller, member, &request).await {
                     Ok(book) => {
                         addresses.adopt(&book);
                         tracing::info!("the join is over: `mini-raft members` shows the voters");
@@ -145,7 +144,7 @@ impl Application {
 
     /// Tells all nodes the new address, including this one, which may lead.
     async fn announce(&self, own: Applicant) -> Result<()> {
-        let (addresses, mut retries) = (self.peer_auth.addresses(), Retries::new("move"));
+        let (addresses, mut retries) = (self.membership.addresses(), Retries::new("move"));
         let url = addresses.url(&own.authority);
         let former = addresses.url(&addresses.published().unwrap_or_default());
         let way_back = format!("To give up the move, start this node with --advertise-url {former}");
@@ -153,8 +152,7 @@ impl Application {
         let (request, began) = (MemberRequest::Move(own), Instant::now());
         while addresses.has_moved() {
             let nodes = addresses.all();
-            let calls =
-                nodes.values().map(|node| self.peer_auth.caller().call::<AddressBook>(node, &request));
+            let calls = nodes.values().map(|node| self.membership.caller.call::<AddressBook>(node, &request));
             for (node, reply) in nodes.values().zip(join_all(calls).await) {
                 match reply {
                     Ok(book) => addresses.adopt(&book),

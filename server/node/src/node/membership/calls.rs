@@ -7,7 +7,7 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
 use crate::node::connection::{ANSWER_TIMEOUT, PeerConnection};
-use crate::node::peer_auth::random_bytes;
+use crate::node::random::random_bytes;
 use crate::recovered_name;
 use crate::settings::{NodeSettings, NodeTls, PeerUrl};
 use crate::wire::{ClusterId, MemberCodec, MemberRequest, Nonce};
@@ -23,7 +23,7 @@ const DETAIL_MAX: usize = 600;
 
 /// Why a request has no reply.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub(crate) enum CallError {
+pub(super) enum CallError {
     /// Nothing answers, or no node of this cluster.
     #[error("does not answer ({0})")]
     NoAnswer(String),
@@ -64,18 +64,18 @@ struct Document {
 
 /// Calls nodes of one cluster.
 #[derive(Clone, Debug)]
-pub(crate) struct Caller {
-    pub(crate) codec: MemberCodec,
+pub(super) struct Caller {
+    pub(super) codec: MemberCodec,
     tls: Option<NodeTls>,
 }
 
 impl Caller {
-    pub(crate) fn new(settings: &NodeSettings, cluster: ClusterId) -> Caller {
+    pub(super) fn new(settings: &NodeSettings, cluster: ClusterId) -> Caller {
         Caller { codec: MemberCodec { cluster, secret: settings.secret.clone() }, tls: settings.tls.clone() }
     }
 
     /// Sends a request to the node at this `HOST:PORT`.
-    pub(crate) async fn call<T: DeserializeOwned>(
+    pub(super) async fn call<T: DeserializeOwned>(
         &self,
         authority: &str,
         request: &MemberRequest,

@@ -1,7 +1,7 @@
 //! How nodes join and move, and how all nodes learn where the others are.
 //!
 //! The addresses are an [`AddressBook`](crate::store::AddressBook) in the log. The leader's part of each change is in
-//! `api/applicants.rs`.
+//! `admission`. It changes the configuration as an operator's request does (`coordinator`, `new_voters`).
 //!
 //! # Joining
 //! 1. The new node learns the name of the cluster from a member, and asks whether it may join (`cluster_name`).
@@ -23,13 +23,21 @@
 //! Therefore connected nodes also pass their committed books to each other, and keep the later one (`sharing`).
 
 mod addresses;
+mod admission;
 mod application;
 mod calls;
+mod change_error;
 mod cluster_name;
+mod coordinator;
+mod new_voters;
 mod sharing;
+mod state;
 
 pub use addresses::Addresses;
 pub(super) use application::Application;
-pub(crate) use calls::{CallError, Caller};
+use calls::{CallError, Caller};
+pub(crate) use change_error::{ChangeError, list_ids};
 pub(super) use cluster_name::cluster_name;
+pub(crate) use coordinator::{ChangedMembers, Coordinator};
 pub(super) use sharing::{look_at_former_address, share_books};
+pub use state::Membership;

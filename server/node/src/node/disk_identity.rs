@@ -1,0 +1,255 @@
+//! Tracks which disk each node has, from the hellos that nodes exchange.
+//!
+//! A node with a new disk, or an old copy of its disk, has forgotten votes and entries. It must not pass for the node
+//! that it was.
+
+use std::collections::BTreeSet;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
+
+use anyhow::{Context, Result, bail};
+use mini_raft_protocol::{Configuration, NodeId, Payload, Persistent};
+use tokio::sync::watch;
+
+use super::bootstrap::{HelloVerdict, Probation};
+use super::disk::{DiskHandle, DiskThreadEnded};
+use super::handle::NodeHandle;
+use super::membership::Addresses;
+use super::peer_acks::PeerAcks;
+use super::random::random_bytes;
+use super::request::DiskStatus;
+use crate::storage::Recovered;
+use crate::wire::{Hello, HelloAnswer, HelloReply, Nonce, SeenDisks};
+
+/// The beginning of the refusal of a disk that has a successor.
+pub(super) const REPLACED: &str = "another node or disk has taken the place of";
+
+/// What this node knows about its own disk and those of its peers.
+pub(super) struct DiskIdentities {
+    id: NodeId,
+    addresses: Addresses,
+    node: NodeHandle,
+    /// Empty while the data directory is being read.
+    own_disk: OnceLock<OwnDisk>,
+    refused: watch::Sender<Option<String>>,
+}
+
+/// What this node knows from its disk: about the disk itself, and about its peers.
+struct OwnDisk {
+    disk: DiskHandle,
+    disk_id: u64,
+    fresh: bool,
+    /// Whether an earlier start has founded a cluster of this node alone, which has no other member.
+    has_founded_alone: bool,
+    status_at_start: DiskStatus,
+    /// Whether the node came back without its earlier disk, and was not admitted anew before this start. Its hellos
+    /// then say `forgetful` until the next start, even if it is admitted meanwhile.
+    came_back: AtomicBool,
+    probation: Probation,
+    peer_acks: PeerAcks,
+    /// Peers that lost a disk and know it, each with the disk that replaces it.
+    replacements: Mutex<BTreeSet<(NodeId, u64)>>,
+    /// Peers that were turned away, each with its disk, so that the log reports each once.
+    turned_away: Mutex<BTreeSet<(NodeId, u64)>>,
+}
+
+/// What to do about a peer's hello.
+pub(super) enum DiskVerdict {
+    /// Give this answer, which may be a refusal.
+    Answer(HelloAnswer),
+    /// Say which disk this node knows, but accept no messages.
+    NoSession { known_disk: Option<u64> },
+    /// This node cannot judge before it has read its data directory.
+    Loading,
+}
+
+impl DiskIdentities {
+    pub(super) fn new(id: NodeId, addresses: Addresses, node: NodeHandle) -> DiskIdentities {
+        DiskIdentities { id, addresses, node, own_disk: OnceLock::new(), refused: watch::channel(None).0 }
+    }
+
+    /// Starts to answer hellos, with what was found in the data directory.
+    ///
+    /// # Panics
+    /// If it is called twice.
+    pub(super) fn open(&self, recovered: &Recovered, disk: DiskHandle, peer_acks: PeerAcks) {
+        let persistent = &recovered.persistent;
+        let snapshot = persistent.snapshot.as_ref().map(|snapshot| snapshot.last_included);
+        let last = persistent.entries.last().map(|entry| entry.id()).or(snapshot).unwrap_or_default();
+        let own_disk = OwnDisk {
+            disk,
+            disk_id: recovered.disk_id,
+            fresh: recovered.fresh,
+            has_founded_alone: recovered.first_voters == [self.id]
+                && last_configuration(persistent).is_none_or(|it| it.members().iter().eq([&self.id])),
+            status_at_start: DiskStatus {
+                term: persistent.hard_state.current_term,
+                last_log: last,
+                forgetful: persistent.hard_state.forgetful.is_some(),
+            },
+            came_back: AtomicBool::new(persistent.hard_state.forgetful.is_some()),
+            probation: Probation::default(),
+            peer_acks,
+            replacements: Mutex::new(admitted(persistent)),
+            turned_away: Mutex::default(),
+        };
+        assert!(self.own_disk.set(own_disk).is_ok(), "the disk was set already");
+    }
+
+    /// The id of this node's disk; `None` while the data directory is being read.
+    pub(super) fn own_id(&self) -> Option<u64> {
+        self.own_disk.get().map(|own| own.disk_id)
+    }
+
+    /// The disks with which this node has seen its peers.
+    pub(super) fn seen(&self) -> SeenDisks {
+        let Some(own) = self.own_disk.get() else { return SeenDisks::new() };
+        own.disk.first_disks().into_iter().chain(lock(&own.replacements).clone()).collect()
+    }
+
+    /// Puts this node on probation: it votes before it is certain that its disk is its first. The answers to its hellos
+    /// will tell.
+    pub(super) fn begin_probation(&self, id: NodeId, first_voters: Vec<NodeId>, witnesses: BTreeSet<NodeId>) {
+        if let Some(own) = self.own_disk.get() {
+            own.probation.begin(id, first_voters, witnesses);
+        }
+    }
+
+    /// Notes that this node's disk is empty and replaces a lost one.
+    pub(super) fn comes_back_without_its_disk(&self) {
+        if let Some(own) = self.own_disk.get() {
+            own.came_back.store(true, Ordering::Release);
+        }
+    }
+
+    /// Waits until a peer's answer shows that this node must not take part, and returns why.
+    pub(super) async fn refused(&self) -> String {
+        let mut refused = self.refused.subscribe();
+        let why = refused.wait_for(Option::is_some).await.ok().and_then(|why| why.clone());
+        match why {
+            Some(why) => why,
+            // The sender lives as long as `self`.
+            None => std::future::pending().await,
+        }
+    }
+
+    /// Judges the disk that a peer names in its hello.
+    ///
+    /// The disk of a new peer is remembered before the answer: a node that comes later with another disk under this id
+    /// has lost one. A replayed hello can only make this node remember a disk that the peer really had.
+    pub(super) async fn judge(&self, peer: NodeId, hello: &Hello) -> Result<DiskVerdict, DiskThreadEnded> {
+        let Some(own) = self.own_disk.get() else { return Ok(DiskVerdict::Loading) };
+        if self.addresses.is_retired(hello.disk_id) {
+            let refusal = Some(format!("{REPLACED} this {peer}"));
+            return Ok(DiskVerdict::Answer(HelloAnswer { known_disk: None, refusal }));
+        }
+        let known_disk = own.disk.remember_peer(peer, hello.disk_id).await?;
+        let has_another_disk = known_disk.is_some_and(|known| known != hello.disk_id);
+        if hello.forgetful {
+            lock(&own.replacements).insert((peer, hello.disk_id));
+        }
+        if hello.forgetful && self.node.is_ready() {
+            self.node.disk_lost(peer);
+        }
+        if has_another_disk && hello.fresh && !lock(&own.replacements).contains(&(peer, hello.disk_id)) {
+            // If the peer is still asking whether its empty disk is new, it gets its answer. If it takes that disk for
+            // its first, its messages must not be accepted. So there is an answer, but no session.
+            own.reject_disk(peer, hello.disk_id);
+            return Ok(DiskVerdict::NoSession { known_disk });
+        }
+        // A peer that lost its disk is not held to its acknowledgements. They stay known, because its old disk may come
+        // back. An empty log alone is no excuse: a copy of the known disk may be from before its first entry.
+        let refusal = match (hello.fresh && has_another_disk) || hello.forgetful {
+            true => None,
+            false => self.is_rolled_back(own, peer, hello).await,
+        };
+        Ok(DiskVerdict::Answer(HelloAnswer { known_disk, refusal }))
+    }
+
+    /// If the peer's disk is older than its acknowledgements, returns the reason in words. The actor knows the latest
+    /// ones. Before it runs, no peer has acknowledged anything since the start, so those on disk are enough.
+    async fn is_rolled_back(&self, own: &OwnDisk, peer: NodeId, hello: &Hello) -> Option<String> {
+        match self.node.is_ready() {
+            true => self.node.is_rolled_back(peer, hello.term, hello.last_log).await,
+            false => own.peer_acks.hello(peer, hello.term, hello.last_log),
+        }
+    }
+
+    /// Handles a peer's answer that says which disk of this node it knows.
+    pub(super) fn handle_reply(&self, peer: NodeId, reply: &HelloReply) -> Result<()> {
+        if let Some(why) = &reply.refusal {
+            self.refused.send_replace(Some(format!("{peer} refuses this node: {why}")));
+        }
+        let Some(own) = self.own_disk.get() else { return Ok(()) };
+        let knows_another = reply.known_disk.is_some_and(|known| known != own.disk_id);
+        let began_as_first_disk = (own.fresh || own.has_founded_alone)
+            && self.node.is_ready()
+            && !own.came_back.load(Ordering::Acquire);
+        if knows_another && began_as_first_disk && !self.addresses.is_listed(peer) {
+            let why = format!(
+                "{peer} knows another disk of this node, which was lost: --peers leaves {peer} out, so this node began \
+                 without asking it. Give --join URL in place of --peers"
+            );
+            self.refused.send_replace(Some(why.clone()));
+            bail!(why);
+        }
+        match own.probation.handle(peer, knows_another) {
+            HelloVerdict::GoOn => {}
+            HelloVerdict::Passed(first_voters) => {
+                let disk = own.disk.clone();
+                // This runs in the background, so that a full or slow disk does not keep the node from connecting.
+                tokio::spawn(async move { disk.born(first_voters).await });
+            }
+            HelloVerdict::Failed => {
+                let why = format!(
+                    "{peer} knows another disk of this node, which was lost: because of --new-cluster, this node began \
+                     with its new disk before {peer} could say so"
+                );
+                self.refused.send_replace(Some(why.clone()));
+                bail!(why);
+            }
+        }
+        Ok(())
+    }
+
+    /// Describes this node's disk to a peer.
+    pub(super) async fn hello(&self) -> Result<Hello> {
+        let own_disk = self.own_disk.get().context("the data directory is still being read")?;
+        let OwnDisk { disk_id, fresh, status_at_start, ref came_back, .. } = *own_disk;
+        let DiskStatus { term, last_log, forgetful } =
+            self.node.disk_status().await.unwrap_or(status_at_start);
+        let forgetful = forgetful || came_back.load(Ordering::Acquire);
+        Ok(Hello { nonce: Nonce(random_bytes()?), disk_id, fresh, term, last_log, forgetful })
+    }
+}
+
+impl OwnDisk {
+    fn reject_disk(&self, peer: NodeId, disk_id: u64) {
+        if lock(&self.turned_away).insert((peer, disk_id)) {
+            tracing::warn!(
+                %peer,
+                "a peer started with an empty disk, not with the one that this node knows: this node ignores it until \
+                 it reports that it lost its disk"
+            );
+        }
+    }
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// The nodes that the cluster has admitted again after they lost a disk, each with its new disk, according to this
+/// node's log.
+fn admitted(persistent: &Persistent) -> BTreeSet<(NodeId, u64)> {
+    let admitted = last_configuration(persistent).map_or(&[][..], Configuration::admitted);
+    admitted.iter().map(|(peer, incarnation)| (*peer, incarnation.0)).collect()
+}
+
+fn last_configuration(persistent: &Persistent) -> Option<&Configuration> {
+    let in_the_log = persistent.entries.iter().rev().find_map(|entry| match &entry.payload {
+        Payload::Configuration(configuration) => Some(&**configuration),
+        Payload::Noop | Payload::Command(_) => None,
+    });
+    in_the_log.or(persistent.snapshot.as_ref().map(|snapshot| &*snapshot.configuration))
+}

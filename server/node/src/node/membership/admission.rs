@@ -1,0 +1,298 @@
+//! The cluster's part when a node joins or moves.
+//!
+//! A request can be replayed. So before this node believes an applicant, it calls it back at its address.
+
+use std::collections::BTreeSet;
+
+use futures_util::future::join_all;
+use mini_raft_protocol::{MembershipChange, NodeId, Term};
+
+use super::{CallError, ChangeError, Coordinator, list_ids};
+use crate::node::{ActorStatus, Consistency, NodeFailure, Query};
+use crate::settings::peers::PEERS_MAX;
+use crate::store::{Address, AddressBook, WriteResult};
+use crate::wire::{Applicant, MemberRequest, SeenDisks};
+
+/// Maximum number of retired disks in a book.
+const RETIRED_MAX: usize = 64;
+
+impl Coordinator {
+    /// Refuses a node that could not join with this id and this `HOST:PORT`. Changes nothing.
+    pub(crate) async fn may_join(&self, id: NodeId, authority: &str) -> Result<(), ChangeError> {
+        self.check_join(&self.as_leader().await?, id, authority).await.map(drop)
+    }
+
+    /// Takes the steps of a join that are still to be done.
+    pub(crate) async fn join(&self, applicant: &Applicant) -> Result<(), ChangeError> {
+        let _one_at_a_time = self.changing_members.lock().await;
+        let status = self.as_leader().await?;
+        let steps = async {
+            let (id, disk) = (applicant.id, Some(applicant.disk));
+            // A node that has ended before it heard of its registration may be back at another address.
+            let is_registered = |address: &Address| {
+                address.disk == disk && (!address.joining || address.authority == applicant.authority)
+            };
+            if !self.addresses().book().nodes.get(&id).is_some_and(is_registered) {
+                self.register(&status, applicant).await?;
+            }
+            if !self.addresses().book().nodes.get(&id).is_some_and(|address| address.joining) {
+                return Ok(());
+            }
+            let change = MembershipChange { add: vec![id], ..MembershipChange::default() };
+            match self.change(change).await {
+                // It seems to be a voter already. But a step that was under way may have made it a learner.
+                Err(error) if error.is_refusal() => self.must_vote(id).await?,
+                changed => drop(changed?),
+            }
+            tracing::info!(node = %id, "{id} has joined");
+            self.end_joins(&[id]).await
+        };
+        // Under another leader, an operator may have removed the node.
+        self.in_term(status.term, steps).await
+    }
+
+    /// Fails unless this node is a voter that counts. Nobody would give it its vote after the end of its join.
+    async fn must_vote(&self, id: NodeId) -> Result<(), ChangeError> {
+        let status = self.as_leader().await?;
+        let is_forgetful = status.progress.iter().any(|it| it.id == id && it.forgetful);
+        if status.voters.contains(&id) && !is_forgetful {
+            Ok(())
+        } else {
+            Err(ChangeError::TryAgain("the node has no vote yet"))
+        }
+    }
+
+    /// Commits a book with a new node, or with the new disk of a member.
+    async fn register(&self, status: &ActorStatus, applicant: &Applicant) -> Result<(), ChangeError> {
+        let Applicant { id, ref authority, disk, .. } = *applicant;
+        let seen = self.check_join(status, id, authority).await?;
+        self.call_back(applicant).await?;
+        let mut book = self.next_book(status, applicant, &seen);
+        retire(&mut book, id, applicant, &seen);
+        // A learner that has lost its disk stays a learner.
+        let joining = !status.learners.contains(&id) || book.nodes.get(&id).is_some_and(|it| it.joining);
+        let address =
+            Address { authority: authority.clone(), since: book.version, disk: Some(disk), joining };
+        book.nodes.insert(id, address);
+        self.commit(&book).await
+    }
+
+    /// Refuses a node that cannot join, or else returns the disks that the members have seen.
+    async fn check_join(
+        &self,
+        status: &ActorStatus,
+        id: NodeId,
+        authority: &str,
+    ) -> Result<SeenDisks, ChangeError> {
+        let (members, addresses) = (status.members(), self.addresses().all());
+        let is_there = |member: &NodeId| addresses.get(member).is_some_and(|it| it == authority);
+        // At the address of the member, it is that member with a new disk.
+        if id == self.membership.id || (members.contains(&id) && !is_there(&id)) {
+            let mend = match (0..PEERS_MAX as u32).map(NodeId).find(|free| !members.contains(free)) {
+                Some(free) => format!("choose a free id, such as {free}"),
+                None => format!("the cluster is full, with {PEERS_MAX} members"),
+            };
+            let url = self.addresses().url_of(id).unwrap_or_default();
+            return Err(ChangeError::Refused(format!(
+                "the id {id} is in use at {url}: {mend}. To replace that node, first run `mini-raft members \
+                 --remove {id}`"
+            )));
+        }
+        if let Some(other) = members.iter().find(|member| **member != id && is_there(member)) {
+            return Err(ChangeError::Refused(format!(
+                "{authority} is the address of {other}: correct --advertise-url, or first run `mini-raft members \
+                 --remove {other}`"
+            )));
+        }
+        self.ask_members(status, id).await
+    }
+
+    /// Uses the new address of a node at once, and commits it if this node leads.
+    pub(crate) async fn relocate(&self, applicant: &Applicant) -> Result<(), ChangeError> {
+        let Applicant { id, ref authority, .. } = *applicant;
+        let Some(before) = self.addresses().authority_of(id) else {
+            return Err(ChangeError::UnknownNode { id, mend: "it must join first" });
+        };
+        if before != *authority {
+            self.ask_members(&self.node.status().await?, id).await?;
+            self.call_back(applicant).await?;
+            if self.identify(&before).await.is_ok_and(|other| other.id == id && other.boot != applicant.boot)
+            {
+                return Err(ChangeError::Refused(format!(
+                    "{id} still runs at {before}: stop it there first"
+                )));
+            }
+            self.addresses().redirect(id, authority.clone());
+        }
+        let status = self.as_leader().await?;
+        if self.addresses().book().nodes.get(&id).is_some_and(|address| address.authority == *authority) {
+            return Ok(());
+        }
+        let seen = self.ask_members(&status, id).await?;
+        self.call_back(applicant).await?;
+        let mut book = self.next_book(&status, applicant, &seen);
+        if let Some(address) = book.nodes.get_mut(&id) {
+            (address.authority, address.since) = (authority.clone(), book.version);
+        }
+        self.commit(&book).await?;
+        tracing::info!(node = %id, "{id} has moved to {authority}");
+        Ok(())
+    }
+
+    /// Keeps these nodes from becoming voters by themselves, before an operator's change takes them out. The caller
+    /// holds `changing_members`. Returns those that were joining.
+    pub(super) async fn cancel_joins(&self, ids: &[NodeId]) -> Result<Vec<NodeId>, ChangeError> {
+        self.confirm_leadership().await?;
+        let book = self.addresses().book();
+        let is_joining = |id: &NodeId| book.nodes.get(id).is_some_and(|address| address.joining);
+        self.end_joins(ids).await?;
+        Ok(ids.iter().copied().filter(is_joining).collect())
+    }
+
+    async fn end_joins(&self, ids: &[NodeId]) -> Result<(), ChangeError> {
+        let before = self.addresses().book();
+        let mut book = before.clone();
+        book.nodes
+            .iter_mut()
+            .filter(|(id, _)| ids.contains(id))
+            .for_each(|(_, address)| address.joining = false);
+        if book == before {
+            return Ok(());
+        }
+        book.version += 1;
+        self.commit(&book).await
+    }
+
+    /// The next version of the book, with the nodes that only `--peers` has named so far, and without a removed node
+    /// whose address the applicant has taken.
+    fn next_book(&self, status: &ActorStatus, applicant: &Applicant, seen: &SeenDisks) -> AddressBook {
+        let mut book = self.addresses().book();
+        book.version += 1;
+        for (id, authority) in self.addresses().all() {
+            if authority == applicant.authority && id != applicant.id && !status.members().contains(&id) {
+                retire(&mut book, id, applicant, seen);
+                book.nodes.remove(&id);
+            } else {
+                book.nodes.entry(id).or_insert(Address {
+                    authority,
+                    since: book.version,
+                    disk: None,
+                    joining: false,
+                });
+            }
+        }
+        book
+    }
+
+    async fn commit(&self, book: &AddressBook) -> Result<(), ChangeError> {
+        match self.node.write(book.encode()).await {
+            Ok(written) if matches!(written.outcome, WriteResult::Replaced { .. }) => Ok(()),
+            Ok(_) => Err(ChangeError::TryAgain("another change of the addresses came first")),
+            Err(failure) => Err(ChangeError::BookNotCommitted(failure)),
+        }
+    }
+
+    /// Asks all members but the applicant.
+    async fn ask_members(&self, status: &ActorStatus, applicant: NodeId) -> Result<SeenDisks, ChangeError> {
+        let mut members = status.members();
+        members.remove(&applicant);
+        self.ask(&members).await
+    }
+
+    /// Refuses to add nodes that could not read the cluster's book.
+    pub(super) async fn may_add(&self, ids: &BTreeSet<NodeId>) -> Result<(), ChangeError> {
+        if self.addresses().book().exists() {
+            self.ask(ids).await?;
+        }
+        Ok(())
+    }
+
+    /// Returns the disks that this node and those nodes have seen: this one may have joined after a node died.
+    ///
+    /// Refuses if one of them runs a version that cannot read a book. One that is down must not block its replacement.
+    async fn ask(&self, ids: &BTreeSet<NodeId>) -> Result<SeenDisks, ChangeError> {
+        let mut nodes = self.addresses().all();
+        nodes.retain(|id, _| *id != self.membership.id && ids.contains(id));
+        let calls =
+            nodes.values().map(|node| self.membership.caller.call::<SeenDisks>(node, &MemberRequest::Disks));
+        let (mut seen, mut old) = (self.membership.seen_disks(), Vec::new());
+        for (id, reply) in nodes.keys().zip(join_all(calls).await) {
+            match reply {
+                Ok(disks) => seen.extend(disks),
+                Err(CallError::OldVersion) => old.push(*id),
+                Err(_) => {}
+            }
+        }
+        if old.is_empty() {
+            return Ok(seen);
+        }
+        Err(ChangeError::Refused(format!(
+            "an older version of mini-raft runs on {}: update all members first",
+            list_ids(&old)
+        )))
+    }
+
+    /// Makes sure that the applicant runs now, and that this node reaches it at its address.
+    async fn call_back(&self, applicant: &Applicant) -> Result<(), ChangeError> {
+        let found = self.identify(&applicant.authority).await;
+        // This comes after the wait, during which a successor may have joined.
+        if self.addresses().is_retired(applicant.disk) {
+            return Err(ChangeError::Refused(
+                "another node has replaced this one: start it with an empty directory".to_owned(),
+            ));
+        }
+        let (own, url) = (self.membership.id, self.addresses().url(&applicant.authority));
+        let mend = "check --advertise-url and --listen";
+        match found {
+            Ok(found) if found == *applicant => Ok(()),
+            Ok(found) if found.id != applicant.id => {
+                Err(ChangeError::Refused(format!("{own} finds {} at {url}: {mend}", found.id)))
+            }
+            Ok(found) => Err(ChangeError::Unreachable(format!(
+                "{own} finds another process of {} at {url}: {mend}",
+                found.id
+            ))),
+            Err(error) => Err(ChangeError::Unreachable(format!("{own} calls {url}, which {error}: {mend}"))),
+        }
+    }
+
+    async fn identify(&self, authority: &str) -> Result<Applicant, CallError> {
+        self.membership.caller.call(authority, &MemberRequest::Identify).await
+    }
+
+    /// The status of this node, if it leads. Its book is then the latest.
+    async fn as_leader(&self) -> Result<ActorStatus, ChangeError> {
+        let term = self.confirm_leadership().await?;
+        let status = self.node.status().await?;
+        if status.term == term { Ok(status) } else { Err(ChangeError::TryAgain("leadership has changed")) }
+    }
+
+    /// A linearizable read is answered only by the leader, and only when it has applied all that is committed.
+    async fn confirm_leadership(&self) -> Result<Term, NodeFailure> {
+        Ok(self.node.read(Query::Key(String::new()), Consistency::Linearizable).await?.term)
+    }
+
+    /// Takes these steps, but none after the term has ended.
+    async fn in_term(
+        &self,
+        term: Term,
+        steps: impl Future<Output = Result<(), ChangeError>>,
+    ) -> Result<(), ChangeError> {
+        tokio::select! {
+            biased;
+            () = self.node.leadership_is(|now, _| now > term) => Err(ChangeError::TryAgain("leadership has changed")),
+            result = steps => result,
+        }
+    }
+}
+
+/// Notes the disks that a node has had, so that they cannot come back and speak in the name of its successor.
+fn retire(book: &mut AddressBook, id: NodeId, applicant: &Applicant, seen: &SeenDisks) {
+    let joined_with = book.nodes.get(&id).and_then(|address| address.disk);
+    for disk in seen.iter().filter(|(node, _)| *node == id).map(|(_, disk)| *disk).chain(joined_with) {
+        if disk != applicant.disk && !book.retired_disks.contains(&disk) {
+            book.retired_disks.push(disk);
+        }
+    }
+    book.retired_disks.drain(..book.retired_disks.len().saturating_sub(RETIRED_MAX));
+}

@@ -1,0 +1,149 @@
+//! Changes the members of the cluster, in as many steps of the core as that takes.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use http_body_util::Full;
+use hyper_util::client::legacy::Client;
+use mini_raft_protocol::{Index, MembershipChange, NodeId, Refusal, RoleName};
+use tokio::sync::Mutex;
+
+use super::{Addresses, ChangeError, Membership, list_ids};
+use crate::node::{ActorStatus, NodeFailure, NodeHandle, Rejection};
+use crate::platform::Connector;
+use crate::settings::{ClientToken, NodeSettings};
+
+/// Maximum delay on the network of the last message from a node that has died.
+const NETWORK_DELAY_MAX: Duration = Duration::from_millis(100);
+
+/// Carries out the changes that operators and applicants ask for. A node has one.
+pub(crate) struct Coordinator {
+    pub(super) membership: Membership,
+    pub(super) node: NodeHandle,
+    /// Asks new voters for their status, with `client_token`.
+    pub(super) http: Client<Connector, Full<Bytes>>,
+    pub(super) client_token: Option<ClientToken>,
+    /// Keeps the steps of a join from mixing with a removal.
+    pub(super) changing_members: Mutex<()>,
+    election_timeout: Duration,
+}
+
+/// The members after a change.
+pub(crate) struct ChangedMembers {
+    pub(crate) voters: Vec<NodeId>,
+    pub(crate) learners: Vec<NodeId>,
+    /// The entry that has committed the change.
+    pub(crate) index: Index,
+}
+
+impl Coordinator {
+    pub(crate) fn new(
+        settings: &NodeSettings,
+        membership: Membership,
+        node: NodeHandle,
+        http: Client<Connector, Full<Bytes>>,
+    ) -> Coordinator {
+        Coordinator {
+            membership,
+            node,
+            http,
+            client_token: settings.client_token.clone(),
+            changing_members: Mutex::default(),
+            election_timeout: settings.election_timeout_min,
+        }
+    }
+
+    pub(super) fn addresses(&self) -> &Addresses {
+        self.membership.addresses()
+    }
+
+    /// Makes the change that an operator asks for.
+    pub(crate) async fn change_members(
+        &self,
+        wanted: MembershipChange,
+    ) -> Result<ChangedMembers, ChangeError> {
+        let MembershipChange { add, remove, learners } = &wanted;
+        if let Some(stranger) = add.iter().chain(learners).find(|id| self.addresses().url_of(**id).is_none())
+        {
+            let mend = "start it with --join and the URL of a member, and it adds itself";
+            return Err(ChangeError::UnknownNode { id: *stranger, mend });
+        }
+        self.may_add(&add.iter().chain(learners).copied().collect()).await?;
+        let leaving = [&remove[..], learners].concat();
+        if !self.addresses().book().exists() || leaving.is_empty() {
+            return self.change(wanted).await;
+        }
+        // A node that is taken out while it joins must not add itself again.
+        let _no_join_meanwhile = self.changing_members.lock().await;
+        self.status_if_known(&wanted.remove).await?;
+        let cancelled = self.cancel_joins(&leaving).await?;
+        match self.change(wanted).await {
+            Err(error) if !cancelled.is_empty() => {
+                Err(error.after(format!("the join of {} is cancelled", list_ids(&cancelled))))
+            }
+            result => result,
+        }
+    }
+
+    /// The status of this node, if it knows all nodes that should be removed.
+    async fn status_if_known(&self, remove: &[NodeId]) -> Result<ActorStatus, ChangeError> {
+        let status = self.node.status().await?;
+        match remove
+            .iter()
+            .find(|id| self.addresses().url_of(**id).is_none() && !status.members().contains(id))
+        {
+            Some(stranger) => Err(ChangeError::UnknownNode {
+                id: *stranger,
+                mend: "no member has this name, so it cannot be removed",
+            }),
+            None => Ok(status),
+        }
+    }
+
+    /// Changes the configuration, for an operator or a join.
+    pub(super) async fn change(&self, change: MembershipChange) -> Result<ChangedMembers, ChangeError> {
+        let before = self.status_if_known(&change.remove).await?;
+        if before.role == RoleName::Leader {
+            // The core counts on each node that it has heard from within an election timeout. After this wait, a node
+            // that died just before this request has been silent for longer.
+            tokio::time::sleep(self.election_timeout + NETWORK_DELAY_MAX).await;
+        }
+        let lost = self.voters_without_disk(&change.add).await?;
+        let entry = if lost.is_empty() {
+            self.node.change_members(change.clone()).await.map_err(|failure| match failure {
+                NodeFailure::Rejection(Rejection::Refused(Refusal::BadChange)) => {
+                    bad_change(&before, &change)
+                }
+                failure => ChangeError::Node(failure),
+            })?
+        } else {
+            self.take_votes_away(&lost).await?;
+            self.change_after_another(&change).await.map_err(|failure| {
+                let done =
+                    format!("only the first step is done, which took the vote of {} away", list_ids(&lost));
+                ChangeError::Node(failure).after(done)
+            })?
+        };
+        let status = self.node.status().await.map_err(|failure| {
+            ChangeError::Node(failure).after(format!("the change is committed by entry {}", entry.index))
+        })?;
+        Ok(ChangedMembers { voters: status.voters, learners: status.learners, index: entry.index })
+    }
+}
+
+/// Explains why the core refuses a change that can never succeed.
+fn bad_change(before: &ActorStatus, change: &MembershipChange) -> ChangeError {
+    let MembershipChange { add, remove, learners } = change;
+    let mut named: Vec<NodeId> = [add, remove, learners].into_iter().flatten().copied().collect();
+    named.sort_unstable();
+    let belongs = |id: &NodeId| before.voters.contains(id) || before.learners.contains(id);
+    let is_so = add.iter().all(|id| before.voters.contains(id))
+        && learners.iter().all(|id| before.learners.contains(id))
+        && !remove.iter().any(belongs);
+    let why = match named.windows(2).find(|two| two[0] == two[1]) {
+        Some(twice) => format!("{} is named twice", twice[0]),
+        None if is_so => "the members are already as requested".to_owned(),
+        None => "nobody would be left to vote".to_owned(),
+    };
+    ChangeError::Refused(format!("{why}: nothing was changed"))
+}

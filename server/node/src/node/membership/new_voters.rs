@@ -1,0 +1,163 @@
+//! Checks the nodes that are to become voters: do they run, and have they kept their disks?
+//!
+//! The core waits for a new voter until it has the log, and gives up after a while. If the node does not run at all,
+//! this check reports it sooner, with the cause. And a voter that has lost its disk still counts as a voter in the
+//! core, so that adding it would change nothing: a separate change must first make it a learner (see
+//! `HardState::forgetful` in the core).
+
+use std::time::Duration;
+
+use http_body_util::{BodyExt, Full, Limited};
+use hyper::{Request, StatusCode, header};
+use mini_raft_protocol::{EntryId, MembershipChange, NodeId, Refusal, RoleName};
+use serde::Deserialize;
+use tokio::time::{Instant, sleep, timeout};
+
+use super::{ChangeError, Coordinator};
+use crate::client::{ReportedLoading, innermost};
+use crate::node::{ActorStatus, NodeFailure, Rejection};
+
+/// How long a new voter may take to answer.
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(1);
+/// How long a new voter may take to start, and to tell the leader that its disk is lost.
+const WAIT_TIMEOUT: Duration = Duration::from_secs(5);
+/// How long to retry a change while another one is under way.
+const CHANGE_WAIT_MAX: Duration = Duration::from_secs(5);
+/// The time between two checks.
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
+/// The most bytes of a status.
+const STATUS_BYTES_MAX: usize = 1 << 20;
+
+/// The part of a node's status that matters here.
+#[derive(Debug, Deserialize)]
+struct NewVoterStatus {
+    forgetful: bool,
+    loading: Option<ReportedLoading>,
+}
+
+impl NewVoterStatus {
+    /// Whether the node still reads its directory. It says that it is not forgetful then, but does not know.
+    fn is_reading(&self) -> bool {
+        self.loading.as_ref().is_some_and(|loading| loading.doing == "reading")
+    }
+}
+
+impl Coordinator {
+    /// The added nodes that are voters already and have lost their disks, as far as the leader knows. Empty if this node
+    /// does not lead, because then it cannot change anything.
+    ///
+    /// # Errors
+    /// When an added node does not run, or this one is too busy to tell.
+    pub(super) async fn voters_without_disk(&self, added: &[NodeId]) -> Result<Vec<NodeId>, ChangeError> {
+        let deadline = Instant::now() + WAIT_TIMEOUT;
+        let mut lost = Vec::new();
+        for &id in added.iter().filter(|id| **id != self.membership.id) {
+            let status = self.node.status().await?;
+            if status.role != RoleName::Leader {
+                return Ok(Vec::new());
+            }
+            let is_voter = is_voter(&status, id);
+            let reported = self.fetch_status(id, deadline, |it| !is_voter || !it.is_reading()).await?;
+            if !reported.forgetful || !is_voter {
+                continue;
+            }
+            // The leader acts only on what the node said in an authenticated message.
+            while !self.is_known_to_forget(id).await {
+                if Instant::now() >= deadline {
+                    return Err(unreachable(
+                        id,
+                        "has lost its disk, and this leader has not heard of it yet",
+                    ));
+                }
+                sleep(POLL_INTERVAL).await;
+            }
+            lost.push(id);
+        }
+        Ok(lost)
+    }
+
+    /// Turns voters that have lost their disks into learners, so that the next change can make them voters again.
+    ///
+    /// # Errors
+    /// When the change fails.
+    pub(super) async fn take_votes_away(&self, lost: &[NodeId]) -> Result<(), NodeFailure> {
+        let change = MembershipChange { learners: lost.to_vec(), ..MembershipChange::default() };
+        self.node.change_members(change).await.map(drop)
+    }
+
+    /// Makes a change after another one. The core refuses it until that one is complete.
+    ///
+    /// # Errors
+    /// When the change fails, or the other one takes too long.
+    pub(super) async fn change_after_another(
+        &self,
+        change: &MembershipChange,
+    ) -> Result<EntryId, NodeFailure> {
+        let deadline = Instant::now() + CHANGE_WAIT_MAX;
+        loop {
+            match self.node.change_members(change.clone()).await {
+                Err(NodeFailure::Rejection(Rejection::Refused(Refusal::ChangeUnderWay)))
+                    if Instant::now() < deadline =>
+                {
+                    sleep(POLL_INTERVAL).await;
+                }
+                result => return result,
+            }
+        }
+    }
+
+    async fn is_known_to_forget(&self, id: NodeId) -> bool {
+        let status = self.node.status().await.ok();
+        status.is_some_and(|status| status.progress.iter().any(|it| it.id == id && it.forgetful))
+    }
+
+    /// Asks the node for its status until it has started, and the status tells enough.
+    async fn fetch_status(
+        &self,
+        id: NodeId,
+        deadline: Instant,
+        tells_enough: impl Fn(&NewVoterStatus) -> bool,
+    ) -> Result<NewVoterStatus, ChangeError> {
+        let url = self.addresses().url_of(id).unwrap_or_default();
+        loop {
+            let why = match timeout(ANSWER_TIMEOUT, self.request_status(&url)).await {
+                Ok(Ok(Some(reported))) if tells_enough(&reported) => return Ok(reported),
+                Ok(Ok(_)) if Instant::now() < deadline => {
+                    sleep(POLL_INTERVAL).await;
+                    continue;
+                }
+                Ok(Ok(_)) => "does not get ready".to_owned(),
+                Ok(Err(why)) => format!("does not answer ({why})"),
+                Err(_) => format!("does not answer within {} s", ANSWER_TIMEOUT.as_secs()),
+            };
+            return Err(unreachable(id, &format!("is at {url} and {why}")));
+        }
+    }
+
+    /// Asks once; `None` while the node starts.
+    async fn request_status(&self, url: &str) -> Result<Option<NewVoterStatus>, String> {
+        let mut request = Request::get(format!("{url}/v1/status"));
+        if let Some(token) = &self.client_token {
+            request = request.header(header::AUTHORIZATION, token.authorization());
+        }
+        let request = request.body(Full::default()).map_err(|error| error.to_string())?;
+        let response = self.http.request(request).await.map_err(|error| innermost(&error).to_string())?;
+        let status = response.status();
+        let body = Limited::new(response.into_body(), STATUS_BYTES_MAX).collect().await;
+        let body = body.map_err(|error| error.to_string())?.to_bytes();
+        match status {
+            StatusCode::OK => serde_json::from_slice(&body).map(Some).map_err(|error| error.to_string()),
+            StatusCode::SERVICE_UNAVAILABLE => Ok(None),
+            other => Err(format!("status {other}")),
+        }
+    }
+}
+
+fn is_voter(status: &ActorStatus, id: NodeId) -> bool {
+    status.voters.contains(&id) || status.outgoing.contains(&id)
+}
+
+fn unreachable(id: NodeId, why: &str) -> ChangeError {
+    let detail = format!("{id} {why}: make sure that it runs, then add it again. Nothing was changed");
+    ChangeError::Unreachable(detail)
+}

@@ -1,0 +1,64 @@
+//! What this node knows as a member: who it is, where the others are, and how to call them.
+
+use std::sync::Arc;
+
+use mini_raft_protocol::NodeId;
+
+use super::{Addresses, Caller};
+use crate::node::disk_identity::DiskIdentities;
+use crate::settings::NodeSettings;
+use crate::wire::{Applicant, BootId, ClusterId, MemberCodec, SeenDisks};
+
+/// This node's membership of its cluster. Clones share the same state.
+#[derive(Clone)]
+pub struct Membership {
+    pub(super) id: NodeId,
+    pub(super) caller: Caller,
+    boot: BootId,
+    addresses: Addresses,
+    disks: Arc<DiskIdentities>,
+}
+
+impl Membership {
+    pub(in crate::node) fn new(
+        settings: &NodeSettings,
+        cluster: ClusterId,
+        boot: BootId,
+        addresses: Addresses,
+        disks: Arc<DiskIdentities>,
+    ) -> Membership {
+        Membership { id: settings.id, caller: Caller::new(settings, cluster), boot, addresses, disks }
+    }
+
+    /// The addresses of all nodes.
+    pub(crate) fn addresses(&self) -> &Addresses {
+        &self.addresses
+    }
+
+    /// Signs and opens requests about members, and their replies.
+    pub(crate) fn codec(&self) -> &MemberCodec {
+        &self.caller.codec
+    }
+
+    /// The name of the cluster.
+    pub(crate) fn cluster(&self) -> &ClusterId {
+        &self.caller.codec.cluster
+    }
+
+    /// Who this node is; `None` while the data directory is being read.
+    pub(crate) fn describe_self(&self) -> Option<Applicant> {
+        let (id, disk) = (self.id, self.disks.own_id()?);
+        Some(Applicant { id, authority: self.addresses.authority_of(id)?, disk, boot: self.boot })
+    }
+
+    /// Whether the address book says that this node, with this disk, is to become a voter.
+    pub(crate) fn is_joining(&self) -> bool {
+        let (book, disk) = (self.addresses.book(), self.disks.own_id());
+        book.nodes.get(&self.id).is_some_and(|address| address.joining && address.disk == disk)
+    }
+
+    /// The disks with which this node has seen its peers.
+    pub(crate) fn seen_disks(&self) -> SeenDisks {
+        self.disks.seen()
+    }
+}
