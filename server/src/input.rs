@@ -79,7 +79,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_trace_is_told_from_a_scenario_however_long_it_is() {
+    fn a_trace_is_distinguished_from_a_scenario_however_long_it_is() {
         let trace = "{\"t_us\":0,\"ev\":\"start\"}\n".repeat(limits::TEXT_BYTES / 20);
         let refused = read_text(trace.as_bytes()).expect_err("it is no scenario");
         assert!(refused.to_string().starts_with("it is the trace of a run"), "{refused}");

@@ -54,7 +54,7 @@ pub(crate) struct Args {
 
 pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let name = args.file.display();
-    let file = place_of(&args.file)?;
+    let file = destination_of(&args.file)?;
     let mut client = args.target.client(args.timeout)?;
     let (head, bytes) = runtime::block_on(async {
         let interrupted = interrupted()?;
@@ -80,7 +80,7 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
 }
 
 /// The file to replace. A link stays a link. Other data, or a device such as `/dev/null`, must never be replaced.
-fn place_of(file: &Path) -> anyhow::Result<PathBuf> {
+fn destination_of(file: &Path) -> anyhow::Result<PathBuf> {
     ensure!(file.as_os_str() != "-", "a backup cannot go to standard output: name a file");
     let is_possible = !file.exists() || file.is_file();
     ensure!(is_possible, "{} is no regular file: name a file for the backup", file.display());

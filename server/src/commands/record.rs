@@ -86,9 +86,9 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
         ))?,
         OutputFormat::Json => {
             let silent: BTreeMap<String, String> = silent.into_iter().collect();
-            let told = json!({ "lines": summary.events, "nodes": summary.nodes, "silent": silent });
+            let report = json!({ "lines": summary.events, "nodes": summary.nodes, "silent": silent });
             let tell = if args.output == "-" { pipe::to_stderr } else { pipe::to_stdout };
-            tell(&json_line(&told))?;
+            tell(&json_line(&report))?;
         }
     }
     Ok(ExitCode::SUCCESS)
@@ -113,14 +113,14 @@ async fn record(args: &Args) -> anyhow::Result<Gathering> {
             None => std::future::pending().await,
         }
     };
-    let told = async {
-        let mut is_told = false;
+    let show_progress = async {
+        let mut is_announced = false;
         loop {
             tokio::time::sleep(Duration::from_millis(100)).await;
             // Scripts can wait for this line: everything from here on is recorded.
-            if !is_told && count.nodes.load(Ordering::Relaxed) == all {
+            if !is_announced && count.nodes.load(Ordering::Relaxed) == all {
                 bar.suspend(|| pipe::to_stderr(&format!("recording {}\n", counted(all, "node", "nodes"))))?;
-                is_told = true;
+                is_announced = true;
             }
             bar.set_message(format!("{} lines, Ctrl-C ends it", count.lines.load(Ordering::Relaxed)));
         }
@@ -128,7 +128,7 @@ async fn record(args: &Args) -> anyhow::Result<Gathering> {
     let ended = async {
         let result: anyhow::Result<()> = tokio::select! {
             () = over => Ok(()),
-            failed = told => failed,
+            failed = show_progress => failed,
             () = interrupted => Ok(()),
         };
         end.send_replace(true);

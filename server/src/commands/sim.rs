@@ -169,10 +169,10 @@ struct Size {
 }
 
 impl Size {
-    /// The size from which on the user is told, each time that it has doubled.
+    /// From this size on, each doubling is reported.
     const LARGE: usize = 64 << 20;
 
-    /// Adds `by` bytes. Returns whether the trace has just reached a size that the user is told.
+    /// Adds `by` bytes. Returns whether the trace has just reached a size that is reported.
     fn grow(&mut self, by: usize) -> bool {
         let doublings = |bytes: usize| (bytes / Size::LARGE).checked_ilog2();
         let before = self.bytes;
@@ -333,11 +333,11 @@ mod tests {
         assert!(text(usize::MAX).lines().any(|line| line.chars().count() > 50), "{}", text(usize::MAX));
     }
 
-    /// Who is told only at the end has a full disk.
+    /// A report at the end could come after the disk is full.
     #[test]
-    fn the_size_of_a_trace_is_told_each_time_that_it_has_doubled() {
+    fn the_size_of_a_trace_is_reported_each_time_that_it_has_doubled() {
         let mut size = Size::default();
-        let told: Vec<usize> = (1..=17).filter(|_| size.grow(Size::LARGE / 2)).collect();
-        assert_eq!(told, [2, 4, 8, 16]);
+        let reported: Vec<usize> = (1..=17).filter(|_| size.grow(Size::LARGE / 2)).collect();
+        assert_eq!(reported, [2, 4, 8, 16]);
     }
 }

@@ -269,8 +269,8 @@ fn try_to_stop(args: &StopArgs) -> anyhow::Result<()> {
                 ("did not end when asked, killed", &stopped.killed),
                 ("did not run", &stopped.not_running),
             ];
-            let told = lines.iter().filter(|(_, nodes)| !nodes.is_empty());
-            told.map(|(what, nodes)| format!("{what}: {}\n", nodes.join(", "))).collect()
+            let shown = lines.iter().filter(|(_, nodes)| !nodes.is_empty());
+            shown.map(|(what, nodes)| format!("{what}: {}\n", nodes.join(", "))).collect()
         }
     })?;
     Ok(())

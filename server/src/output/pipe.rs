@@ -144,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn any_other_error_is_told() {
+    fn any_other_error_is_reported() {
         struct Full;
         impl Write for Full {
             fn write(&mut self, _: &[u8]) -> io::Result<usize> {

@@ -20,16 +20,16 @@ pub enum HistoryEvent {
         /// The operation.
         op: Op,
     },
-    /// The operation that began at this place of the history ends.
+    /// The operation that began at this position of the history ends.
     Ends {
-        /// The place.
+        /// The position.
         begun: usize,
         /// Its result.
         result: Result<Outcome, ClientError>,
     },
 }
 
-/// An operation with its beginning and its end, both as places in the history of its key.
+/// An operation with its beginning and its end, both as positions in the history of its key.
 #[derive(Clone, Debug)]
 pub struct RecordedOperation {
     /// Its client.
@@ -76,9 +76,9 @@ impl HistoryRecorder {
     pub fn by_key(&self) -> BTreeMap<Arc<str>, Vec<RecordedOperation>> {
         let happenings = self.happenings.lock().unwrap_or_else(PoisonError::into_inner);
         let mut results = BTreeMap::new();
-        for (place, happening) in happenings.iter().enumerate() {
+        for (position, happening) in happenings.iter().enumerate() {
             if let HistoryEvent::Ends { begun, result } = happening {
-                results.insert(*begun, (place, result.clone()));
+                results.insert(*begun, (position, result.clone()));
             }
         }
         let mut keys: BTreeMap<Arc<str>, Vec<RecordedOperation>> = BTreeMap::new();

@@ -43,12 +43,12 @@ fn events(operations: &[RecordedOperation]) -> Vec<Event> {
     for RecordedOperation { client, op, begins, ends } in operations {
         let (client, request) = (ClientId::new(&format!("c{client}")), *begins as u64);
         kinds.push((*begins, EventKind::Invoke { client: client.clone(), request, op: op.clone() }));
-        if let Some((place, result)) = ends {
+        if let Some((position, result)) = ends {
             let (op, result) = (op.clone(), result.clone());
-            kinds.push((*place, EventKind::Return { client, request, op, result, served_by: None }));
+            kinds.push((*position, EventKind::Return { client, request, op, result, served_by: None }));
         }
     }
-    kinds.sort_by_key(|(place, _)| *place);
+    kinds.sort_by_key(|(position, _)| *position);
     let event =
         |(seq, (_, kind))| Event { seq, at: Micros(seq), cause: None, node: None, term: Term::ZERO, kind };
     (0..).zip(kinds).map(event).collect()

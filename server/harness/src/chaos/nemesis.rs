@@ -268,12 +268,12 @@ fn cuts(shape: PartitionShape, order: &[String]) -> Vec<Cut> {
         PartitionShape::Mute => vec![cut(&order[0], others(&order[0]), "out")],
         PartitionShape::Ring => {
             let size = order.len();
-            let far = |place: usize| {
-                let apart = |other: usize| (other + size - place) % size;
+            let far = |position: usize| {
+                let apart = |other: usize| (other + size - position) % size;
                 let far = (0..size).filter(|&other| (2..size - 1).contains(&apart(other)));
                 far.map(|other| order[other].clone()).collect::<Vec<_>>()
             };
-            let all = order.iter().enumerate().map(|(place, node)| cut(node, far(place), "both"));
+            let all = order.iter().enumerate().map(|(position, node)| cut(node, far(position), "both"));
             all.filter(|cut| !cut.peers.is_empty()).collect()
         }
         PartitionShape::Bridge => {
@@ -290,13 +290,13 @@ fn cuts(shape: PartitionShape, order: &[String]) -> Vec<Cut> {
 /// that strikes the leader shows what is lost with it.
 fn shuffled(nodes: &[String], leader: Option<&str>, at_leader: bool, rng: &mut Rng) -> Vec<String> {
     let mut order = nodes.to_vec();
-    for place in (1..order.len()).rev() {
-        order.swap(place, rng.below(place as u64 + 1) as usize);
+    for position in (1..order.len()).rev() {
+        order.swap(position, rng.below(position as u64 + 1) as usize);
     }
-    if let Some(place) = order.iter().position(|node| Some(node.as_str()) == leader)
+    if let Some(position) = order.iter().position(|node| Some(node.as_str()) == leader)
         && (rng.chance(0.7) || at_leader)
     {
-        order.swap(0, place);
+        order.swap(0, position);
     }
     order
 }

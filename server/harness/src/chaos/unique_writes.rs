@@ -33,17 +33,17 @@ pub struct Account {
 
 impl Ledger {
     /// Notes the value that a key should have, and what its client was told.
-    pub fn note(&self, key: String, value: String, told: ClientResult) {
-        self.keys.lock().unwrap_or_else(PoisonError::into_inner).insert(key, (value, told));
+    pub fn note(&self, key: String, value: String, result: ClientResult) {
+        self.keys.lock().unwrap_or_else(PoisonError::into_inner).insert(key, (value, result));
     }
 
     /// Compares the notes with all keys that exist in the end.
     pub fn compare(&self, found: &BTreeMap<String, Vec<u8>>) -> Account {
         let keys = self.keys.lock().unwrap_or_else(PoisonError::into_inner);
         let mut account = Account::default();
-        for (key, (value, told)) in keys.iter() {
+        for (key, (value, result)) in keys.iter() {
             let is_there = found.get(key).is_some_and(|found| found == value.as_bytes());
-            match told {
+            match result {
                 ClientResult::Done => {
                     account.acknowledged += 1;
                     if !is_there {
@@ -66,14 +66,14 @@ mod tests {
     #[test]
     fn what_is_lost_or_came_from_nowhere_is_named() {
         let ledger = Ledger::default();
-        for (key, told) in [
+        for (key, result) in [
             ("kept", ClientResult::Done),
             ("gone", ClientResult::Done),
             ("changed", ClientResult::Done),
             ("refused", ClientResult::Refused),
             ("maybe", ClientResult::Unknown),
         ] {
-            ledger.note(key.to_owned(), "v".to_owned(), told);
+            ledger.note(key.to_owned(), "v".to_owned(), result);
         }
         let found = [("kept", "v"), ("changed", "w"), ("refused", "v"), ("stranger", "v")];
         let found = found.map(|(key, value)| (key.to_owned(), value.as_bytes().to_vec()));

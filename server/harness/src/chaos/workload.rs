@@ -275,12 +275,12 @@ impl WorkloadClient {
         let value = self.next_value();
         let key = format!("{}-{value}", self.group.name);
         let result = self.write(&key, &value, &WriteCondition::Always).await.map(|_| Outcome::Done);
-        let told = match &result {
+        let client_result = match &result {
             Ok(_) => ClientResult::Done,
             Err(ClientError::Rejected) => ClientResult::Refused,
             Err(ClientError::Unknown) => ClientResult::Unknown,
         };
-        self.ledger.note(key, value.to_string(), told);
+        self.ledger.note(key, value.to_string(), client_result);
         self.after(&result);
     }
 

@@ -255,7 +255,7 @@ mod tests {
     }
 
     #[test]
-    fn a_directory_without_a_cluster_and_a_damaged_file_are_told_apart() {
+    fn a_directory_without_a_cluster_and_a_damaged_file_are_distinguished() {
         let dir = tempfile::tempdir().expect("a directory");
         let error = Manifest::load(dir.path()).expect_err("there is none");
         assert!(error.to_string().contains("there is no cluster in"), "{error}");

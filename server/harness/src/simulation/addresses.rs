@@ -21,6 +21,6 @@ pub(super) fn url_of(machine: usize) -> String {
 }
 
 /// The machine at `host:port`.
-pub(super) fn place_of(authority: &str) -> Option<MachineId> {
+pub(super) fn machine_of(authority: &str) -> Option<MachineId> {
     authority.strip_prefix("node-")?.strip_suffix(":8000")?.parse().ok()
 }

@@ -21,7 +21,7 @@ use tokio::sync::{mpsc, oneshot};
 
 use self::console::Order;
 pub(super) use self::console::{Console, Shutdown};
-use super::addresses::place_of;
+use super::addresses::machine_of;
 use super::disk::{DiskMoment, Loss, MemoryDisk};
 use super::event_log::EventLog;
 use super::fault::{CLIENTS, OLD_DISK, SimulatedFault};
@@ -341,10 +341,10 @@ impl SimulatedCluster {
         node.starts += 1;
         let settings = flags.settings(&self.plan, &node.disk, node.starts);
         flags.new_cluster &= self.plan.keeps_new_cluster;
-        let place = number as MachineId;
+        let machine = number as MachineId;
         let (to, arriving) = mpsc::unbounded_channel();
         let muted = Arc::default();
-        self.network.listen(place, Listening { to, muted: Arc::clone(&muted) });
+        self.network.listen(machine, Listening { to, muted: Arc::clone(&muted) });
         node.disk.set_full(node.is_full);
         let (stop, stopped) = oneshot::channel::<()>();
         node.stop = Some(stop);
@@ -359,19 +359,19 @@ impl SimulatedCluster {
             },
         };
         let parts = Hardware {
-            place,
+            machine,
             network: self.network.clone(),
-            find: place_of,
+            find: machine_of,
             disk: node.disk.clone(),
             disk_speed: node.disk_speed,
             processor: node.processor,
-            seed: Rng::stream(self.plan.seed, (place + 1) << 32 | node.starts).next_u64(),
+            seed: Rng::stream(self.plan.seed, (machine + 1) << 32 | node.starts).next_u64(),
             event_log: self.event_log.clone(),
             reference: node.reference.clone(),
         };
         self.event_log.tell(
             self.now_ms,
-            place,
+            machine,
             "start",
             [node.starts, 0, 0],
             format_args!("node-{number} starts"),
@@ -408,24 +408,24 @@ impl SimulatedCluster {
 
     /// The parts of a machine for all clients.
     pub(super) fn client_machine(&self) -> Hardware {
-        self.machine_at(CLIENTS as MachineId)
+        self.hardware_of(CLIENTS as MachineId)
     }
 
     /// The parts of a machine that records the run.
     pub(super) fn recording_machine(&self) -> Hardware {
-        self.machine_at(RECORDER)
+        self.hardware_of(RECORDER)
     }
 
     /// The parts of a machine without a node.
-    fn machine_at(&self, place: MachineId) -> Hardware {
+    fn hardware_of(&self, machine: MachineId) -> Hardware {
         Hardware {
-            place,
+            machine,
             network: self.network.clone(),
-            find: place_of,
+            find: machine_of,
             disk: MemoryDisk::new(),
             disk_speed: (0, 0),
             processor: Processor::IDLE,
-            seed: Rng::stream(self.plan.seed, place).next_u64(),
+            seed: Rng::stream(self.plan.seed, machine).next_u64(),
             event_log: self.event_log.clone(),
             reference: self.reference.clone(),
         }

@@ -216,11 +216,11 @@ impl MemoryDisk {
                 }
                 Inode::File { durable, now, pending } => {
                     let last = pending.len().saturating_sub(1);
-                    for (place, (offset, bytes)) in pending.drain(..).enumerate() {
+                    for (position, (offset, bytes)) in pending.drain(..).enumerate() {
                         match loss {
                             Loss::Nothing | Loss::Names => put(durable, offset, &bytes),
                             Loss::All | Loss::Bytes => {}
-                            Loss::TailOfLastWrite(parts) if place == last => {
+                            Loss::TailOfLastWrite(parts) if position == last => {
                                 put(durable, offset, &bytes[..bytes.len() * parts / 16]);
                             }
                             Loss::TailOfLastWrite(_) => put(durable, offset, &bytes),

@@ -6,10 +6,10 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 /// What has happened. Clones are the same log.
 #[derive(Clone, Debug, Default)]
-pub struct EventLog(Arc<Mutex<Told>>);
+pub struct EventLog(Arc<Mutex<LogState>>);
 
 #[derive(Debug, Default)]
-struct Told {
+struct LogState {
     hasher: DefaultHasher,
     events: u64,
     /// The events in words, if somebody wants to read them.
@@ -19,18 +19,18 @@ struct Told {
 impl EventLog {
     /// Creates a log that keeps its events in words, too.
     pub fn in_words() -> EventLog {
-        EventLog(Arc::new(Mutex::new(Told { lines: Some(Vec::new()), ..Told::default() })))
+        EventLog(Arc::new(Mutex::new(LogState { lines: Some(Vec::new()), ..LogState::default() })))
     }
 
     /// Adds an event on a machine. `what` and `numbers` go into the hash, and `words` are for readers.
-    pub fn tell(&self, at_ms: u64, place: u64, what: &str, numbers: [u64; 3], words: Arguments<'_>) {
-        let mut told = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        told.events += 1;
-        told.hasher.write(what.as_bytes());
-        for number in [at_ms, place].into_iter().chain(numbers) {
-            told.hasher.write_u64(number);
+    pub fn tell(&self, at_ms: u64, machine: u64, what: &str, numbers: [u64; 3], words: Arguments<'_>) {
+        let mut state = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        state.events += 1;
+        state.hasher.write(what.as_bytes());
+        for number in [at_ms, machine].into_iter().chain(numbers) {
+            state.hasher.write_u64(number);
         }
-        if let Some(lines) = &mut told.lines {
+        if let Some(lines) = &mut state.lines {
             lines.push(format!("{at_ms} ms: {words}"));
         }
     }
@@ -44,13 +44,13 @@ impl EventLog {
 
     /// The hash of all events so far, and their number.
     pub fn hash(&self) -> (u64, u64) {
-        let told = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        (told.hasher.finish(), told.events)
+        let state = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        (state.hasher.finish(), state.events)
     }
 
     /// Takes the events in words.
     pub fn take_lines(&self) -> Vec<String> {
-        let mut told = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        told.lines.as_mut().map(std::mem::take).unwrap_or_default()
+        let mut state = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        state.lines.as_mut().map(std::mem::take).unwrap_or_default()
     }
 }

@@ -49,7 +49,7 @@ impl Processor {
 
 /// What a process sees of its machine.
 pub(super) struct Host {
-    place: MachineId,
+    machine: MachineId,
     network: MemoryNetwork,
     /// Finds the machine for `host:port`.
     find: fn(&str) -> Option<MachineId>,
@@ -99,7 +99,8 @@ impl SimulatedMachine for Host {
     }
 
     fn connect(&self, authority: &str, silence_max: Duration) -> Connecting {
-        let (from, to, silence_max_ms) = (self.place, (self.find)(authority), silence_max.as_millis() as u64);
+        let (from, to, silence_max_ms) =
+            (self.machine, (self.find)(authority), silence_max.as_millis() as u64);
         Box::pin(self.network.clone().connect(from, to, silence_max_ms, self.muted.clone()))
     }
 
@@ -123,7 +124,7 @@ impl SimulatedMachine for Host {
     }
 
     fn note_store(&self, step: StoreStep<'_>, digest: u64) {
-        self.reference.lock().note(self.place, self.network.now_ms(), step, digest);
+        self.reference.lock().note(self.machine, self.network.now_ms(), step, digest);
     }
 
     fn abort(&self, why: &str) -> ! {
@@ -134,10 +135,10 @@ impl SimulatedMachine for Host {
         self.disk.freeze();
         self.event_log.tell(
             self.network.now_ms(),
-            self.place,
+            self.machine,
             "abort",
             [0; 3],
-            format_args!("node-{} ends: {why}", self.place),
+            format_args!("node-{} ends: {why}", self.machine),
         );
         // Ends the task without a message. The process ends after the current slice of time.
         resume_unwind(Box::new(Aborted))
@@ -167,7 +168,7 @@ pub(super) enum ProcessEnd<T> {
 
 /// The parts of a machine that outlast its process.
 pub(super) struct Hardware {
-    pub(super) place: MachineId,
+    pub(super) machine: MachineId,
     pub(super) network: MemoryNetwork,
     pub(super) find: fn(&str) -> Option<MachineId>,
     pub(super) disk: MemoryDisk,
@@ -186,10 +187,10 @@ impl<T: Send + 'static> SimulatedProcess<T> {
         F: Future<Output = T> + Send + 'static,
     {
         keep_panics();
-        let Hardware { place, network, find, disk, disk_speed, processor, seed, event_log, reference } =
+        let Hardware { machine, network, find, disk, disk_speed, processor, seed, event_log, reference } =
             parts;
         let host = Rc::new(Host {
-            place,
+            machine,
             network,
             find,
             rng: RefCell::new(Rng::new(seed)),

@@ -4,7 +4,7 @@
 //! TCP does, until the sender has waited for too long. A machine without power says nothing; one whose process has ended
 //! refuses new connections, and resets those of the process.
 //!
-//! How long bytes travel depends only on the seed, the connection and their place in it. So it does not matter in which
+//! How long bytes travel depends only on the seed, the connection and their position in it. So it does not matter in which
 //! order the tasks of one process send them.
 
 mod socket;
@@ -79,7 +79,7 @@ pub(super) enum Disturbance {
 /// One end of a connection: what it has sent, and what has arrived for it.
 #[derive(Debug, Default)]
 struct ConnectionEnd {
-    place: MachineId,
+    machine: MachineId,
     /// The process has not closed it.
     is_open: bool,
     /// The other end has answered.
@@ -164,9 +164,9 @@ impl MemoryNetwork {
     /// Ends one fault of a link. Its other faults go on.
     pub(super) fn mend(&self, from: MachineId, to: MachineId, fault: Disturbance) {
         if let Some(faults) = self.state().links.get_mut(&(from, to))
-            && let Some(place) = faults.iter().position(|other| *other == fault)
+            && let Some(position) = faults.iter().position(|other| *other == fault)
         {
-            faults.remove(place);
+            faults.remove(position);
         }
     }
 
@@ -176,25 +176,25 @@ impl MemoryNetwork {
     }
 
     /// Hands the connections to this machine, which has power, to a process.
-    pub(super) fn listen(&self, place: MachineId, process: Listening) {
+    pub(super) fn listen(&self, machine: MachineId, process: Listening) {
         let mut state = self.state();
-        state.without_power.remove(&place);
-        state.listeners.insert(place, process);
+        state.without_power.remove(&machine);
+        state.listeners.insert(machine, process);
     }
 
     /// Refuses connections to this machine: no process listens any more.
-    pub(super) fn stop_listening(&self, place: MachineId) {
-        self.state().listeners.remove(&place);
+    pub(super) fn stop_listening(&self, machine: MachineId) {
+        self.state().listeners.remove(&machine);
     }
 
     /// Takes a machine away, with its connections. Nothing answers the other ends.
-    pub(super) fn cut_power(&self, place: MachineId) {
+    pub(super) fn cut_power(&self, machine: MachineId) {
         let mut state = self.state();
-        state.without_power.insert(place);
-        state.listeners.remove(&place);
+        state.without_power.insert(machine);
+        state.listeners.remove(&machine);
         // The recorder learns of it at once, or it would wait in vain while the node starts again.
-        let struck = state.connections.values_mut().filter(|ends| ends[0].place != RECORDER);
-        for end in struck.flatten().filter(|end| end.place == place) {
+        let struck = state.connections.values_mut().filter(|ends| ends[0].machine != RECORDER);
+        for end in struck.flatten().filter(|end| end.machine == machine) {
             end.is_open = false;
             end.flying.clear();
             end.flying_bytes = 0;
@@ -204,9 +204,9 @@ impl MemoryNetwork {
     }
 
     /// Breaks all connections of this machine, as a firewall does that forgets them. Both ends notice it.
-    pub(super) fn reset(&self, place: MachineId) {
+    pub(super) fn reset(&self, machine: MachineId) {
         let mut state = self.state();
-        for id in state.connections_of(place) {
+        for id in state.connections_of(machine) {
             (0..2).for_each(|end| state.end(id, end).break_with(ErrorKind::ConnectionReset));
             state.forget_if_closed(id);
         }
@@ -214,9 +214,9 @@ impl MemoryNetwork {
 
     /// Closes one direction of each connection of this machine, as a proxy may do: the receiver reads the end, and the
     /// sender is not told. The other direction still works.
-    pub(super) fn close_half(&self, place: MachineId) {
+    pub(super) fn close_half(&self, machine: MachineId) {
         let mut state = self.state();
-        for id in state.connections_of(place) {
+        for id in state.connections_of(machine) {
             let end = Rng::stream(state.seed ^ id, state.now_ms).below(2) as usize;
             if state.end(id, 0).is_connected {
                 state.send(id, end, SegmentKind::End);
@@ -238,8 +238,12 @@ impl MemoryNetwork {
             let asked = state.asked.entry(from).or_default();
             *asked += 1;
             let id = from << 32 | *asked;
-            let end =
-                |place, is_open| ConnectionEnd { place, is_open, silence_max_ms, ..ConnectionEnd::default() };
+            let end = |machine, is_open| ConnectionEnd {
+                machine,
+                is_open,
+                silence_max_ms,
+                ..ConnectionEnd::default()
+            };
             state.connections.insert(id, [end(from, true), end(to, false)]);
             state.send(id, 0, SegmentKind::Open);
             MemorySocket { network: self.clone(), id, end: 0, muted }
@@ -267,9 +271,9 @@ impl NetworkState {
     }
 
     /// The connections of this machine that a fault can strike.
-    fn connections_of(&self, place: MachineId) -> Vec<u64> {
+    fn connections_of(&self, machine: MachineId) -> Vec<u64> {
         let is_struck = |ends: &[ConnectionEnd; 2]| {
-            ends.iter().any(|end| end.place == place) && ends.iter().all(|end| end.place != RECORDER)
+            ends.iter().any(|end| end.machine == machine) && ends.iter().all(|end| end.machine != RECORDER)
         };
         self.connections.iter().filter(|(_, ends)| is_struck(ends)).map(|(id, _)| *id).collect()
     }
@@ -282,7 +286,7 @@ impl NetworkState {
     fn send(&mut self, id: u64, from: usize, what: SegmentKind) {
         let ends = &self.connections[&id];
         let delay_of = |fault: &Disturbance| if let Disturbance::Delay(ms) = fault { *ms } else { 0 };
-        let delay_ms = self.faults_of(ends[from].place, ends[1 - from].place).iter().map(delay_of).sum();
+        let delay_ms = self.faults_of(ends[from].machine, ends[1 - from].machine).iter().map(delay_of).sum();
         let mut rng = Rng::stream(self.seed ^ id, 2 * ends[from].sent + from as u64);
         let travels_ms = rng.between(self.travel_ms.0, self.travel_ms.1) + rng.between(0, delay_ms);
         let due_ms = self.now_ms + 1 + travels_ms;
@@ -302,7 +306,7 @@ impl NetworkState {
     /// Handles the first segment that this end has sent, if it is due.
     fn arrive(&mut self, network: &MemoryNetwork, id: u64, from: usize) {
         let Some(ends) = self.connections.get(&id) else { return };
-        let (sender, receiver) = (ends[from].place, ends[1 - from].place);
+        let (sender, receiver) = (ends[from].machine, ends[1 - from].machine);
         let is_cut = self.faults_of(sender, receiver).contains(&Disturbance::Cut);
         let gets_through = sender == RECORDER || !(is_cut || self.without_power.contains(&receiver));
         let now_ms = self.now_ms;
@@ -345,17 +349,18 @@ impl NetworkState {
             SegmentKind::End => ("end", 0),
             SegmentKind::Reset(_) => ("reset", 0),
         };
-        let [first, second] = [0, 1].map(|end| self.end(id, end).place);
-        let place = [first, second][at];
+        let [first, second] = [0, 1].map(|end| self.end(id, end).machine);
+        let machine = [first, second][at];
         if first != RECORDER {
-            let [to, from] = [place, [second, first][at]].map(|place| name_of(place as usize));
+            let [to, from] = [machine, [second, first][at]].map(|machine| name_of(machine as usize));
             let words = format_args!("{from} > {to}, connection {}: {name}, {bytes} bytes", id as u32);
-            self.event_log.tell(self.now_ms, place, name, [id, at as u64, bytes], words);
+            self.event_log.tell(self.now_ms, machine, name, [id, at as u64, bytes], words);
         }
         match what {
             SegmentKind::Open => {
                 // A process that is stopping has closed its listener.
-                let listening = self.listeners.get(&place).filter(|process| !process.to.is_closed()).cloned();
+                let listening =
+                    self.listeners.get(&machine).filter(|process| !process.to.is_closed()).cloned();
                 let accepted = listening.is_some_and(|Listening { to, muted }| {
                     to.send(Box::new(MemorySocket { network: network.clone(), id, end: at, muted })).is_ok()
                 });

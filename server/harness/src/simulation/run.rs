@@ -162,14 +162,14 @@ pub fn smallest(plan: &SimulationPlan, fails: impl Fn(&SimulationPlan) -> bool) 
     }
     let mut size = smallest.strikes.len();
     while size > 0 {
-        let mut place = 0;
-        while place < smallest.strikes.len() {
+        let mut position = 0;
+        while position < smallest.strikes.len() {
             let mut smaller = smallest.clone();
-            smaller.strikes.drain(place..(place + size).min(smallest.strikes.len()));
+            smaller.strikes.drain(position..(position + size).min(smallest.strikes.len()));
             if fails(&smaller) {
                 smallest = smaller;
             } else {
-                place += size;
+                position += size;
             }
         }
         size /= 2;
@@ -321,8 +321,10 @@ mod tests {
             let event_log = EventLog::in_words();
             (play(&short(2), &event_log), event_log.take_lines())
         });
-        if let Some(place) = (0..first.len()).find(|place| first.get(*place) != second.get(*place)) {
-            let (from, to) = (place.saturating_sub(5), place + 1);
+        if let Some(position) =
+            (0..first.len()).find(|position| first.get(*position) != second.get(*position))
+        {
+            let (from, to) = (position.saturating_sub(5), position + 1);
             panic!("they differ: {:#?}\n{:#?}", &first[from..to], second.get(from..to));
         }
         assert_eq!(one.hash, two.hash);

@@ -26,11 +26,11 @@ pub(super) async fn backup(State(app): State<App>, request: Request) -> Result<R
     let (head, body) = request.into_parts();
     options_of::<ForwardOnly>(&head.uri)?;
     without_body(body).await?;
-    let place = app.backups.clone().try_acquire_owned().map_err(|_| sse::too_many_streams("backups"))?;
+    let permit = app.backups.clone().try_acquire_owned().map_err(|_| sse::too_many_streams("backups"))?;
     let CompletedRead { applied, term, found } = kv::read(&app, &head.uri, Query::Store, None).await?;
     let ReadResult::Store(store) = found else { unreachable!("the actor answers the query that it got") };
     let (sender, parts) = mpsc::channel(1);
-    tokio::spawn(encode(Encoder::new(app.cluster(), applied.0, *store), sender, place));
+    tokio::spawn(encode(Encoder::new(app.cluster(), applied.0, *store), sender, permit));
     let parts = stream::unfold(Some((parts, Box::pin(app.stopped()))), |state| async move {
         let (mut parts, mut stopped) = state?;
         tokio::select! {
@@ -48,7 +48,7 @@ pub(super) async fn backup(State(app): State<App>, request: Request) -> Result<R
 }
 
 /// Sends the parts of a backup until the last one, or until the client is gone.
-async fn encode(mut encoder: Encoder, parts: mpsc::Sender<Vec<u8>>, _place: OwnedSemaphorePermit) {
+async fn encode(mut encoder: Encoder, parts: mpsc::Sender<Vec<u8>>, _permit: OwnedSemaphorePermit) {
     while let Ok(room) = parts.reserve().await {
         // The encoder is dropped on the other thread: freeing an old store may take long.
         let next = spawn_blocking(move || Some((encoder.next()?, encoder))).await;

@@ -47,11 +47,11 @@ pub(super) async fn events(
 ) -> Result<Response, Problem> {
     let ClusterEventsOptions { from } = options_of(&uri)?;
     let from = sse::last_event_id(&headers).map(str::to_owned).or(from).unwrap_or_default();
-    let after = places(&from).ok_or_else(|| {
+    let after = last_event_ids(&from).ok_or_else(|| {
         Problem::bad_request(format!("from={from:?} is not the id of an event of the whole cluster"))
     })?;
-    let place = app.followers.clone().try_acquire_owned();
-    let place = Arc::new(place.map_err(|_| sse::too_many_streams("readers of the whole cluster"))?);
+    let permit = app.followers.clone().try_acquire_owned();
+    let permit = Arc::new(permit.map_err(|_| sse::too_many_streams("readers of the whole cluster"))?);
     let nodes = app.peers().filter_map(|(id, url)| {
         let node = ReportedPeer { id: id.to_string(), url: url.parse().ok()? };
         let after = after.iter().find(|(of, _)| *of == node.id).map(|(_, event)| (*event).to_owned());
@@ -61,11 +61,11 @@ pub(super) async fn events(
         tracing::warn!(%error, "the cluster cannot be followed");
         Problem::new(StatusCode::TOO_MANY_REQUESTS, "overloaded", "the system has no thread for it now")
     })?;
-    let events = stream::unfold((parts, place), |(mut parts, place)| async {
+    let events = stream::unfold((parts, permit), |(mut parts, permit)| async {
         let recording::LineBatch { id, lines } = parts.recv().await?;
         let fields = [("data", &*lines), ("id", &*id)];
         let event = Event::of(if id.is_empty() { &fields[..1] } else { &fields });
-        Some((event, (parts, place)))
+        Some((event, (parts, permit)))
     });
     Ok(sse::response_of(events.take_until(app.stopped()), &app.turns))
 }
@@ -107,7 +107,7 @@ pub(super) async fn relay(
 }
 
 /// Parses the last event of each node that the client has received: `node-0=4eec241c87e8a7af.26,node-1=…`.
-fn places(from: &str) -> Option<Vec<(&str, &str)>> {
+fn last_event_ids(from: &str) -> Option<Vec<(&str, &str)>> {
     let parts = from.split(',').filter(|part| !part.is_empty());
     parts
         .map(|part| {
@@ -126,14 +126,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_place_names_an_event_of_each_node_and_nothing_else() {
-        assert_eq!(places(""), Some(vec![]));
+    fn a_cursor_names_an_event_of_each_node_and_nothing_else() {
+        assert_eq!(last_event_ids(""), Some(vec![]));
         let two = [("node-0", "4eec241c87e8a7af.26"), ("node-1", "1.2")];
-        assert_eq!(places("node-0=4eec241c87e8a7af.26,node-1=1.2"), Some(two.to_vec()));
+        assert_eq!(last_event_ids("node-0=4eec241c87e8a7af.26,node-1=1.2"), Some(two.to_vec()));
         for wrong in
             ["x", "node-0", "node-0=1", "node-0=1.2&from=start", "node-0=+1.2", "node-0=1.2.3", "node-0=g.1"]
         {
-            assert_eq!(places(wrong), None, "{wrong}");
+            assert_eq!(last_event_ids(wrong), None, "{wrong}");
         }
     }
 }

@@ -118,7 +118,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn latencies_are_told_as_they_were() {
+    fn latencies_are_reported_as_they_were() {
         let counters = ApiCounters::default();
         for ms in 1..=100 {
             counters.wrote(Duration::from_millis(ms));

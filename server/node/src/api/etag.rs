@@ -198,7 +198,7 @@ mod tests {
     }
 
     #[test]
-    fn a_reader_is_told_what_it_has_and_what_is_not_there_any_more() {
+    fn a_reader_learns_what_it_has_and_what_is_not_there_any_more() {
         let verdict = |pairs: &[(HeaderName, &str)]| judge(&headers(pairs), "7").ok();
         assert_eq!(verdict(&[]), Some(ConditionalRead::Send));
         for has in ["\"7\"", "W/\"7\"", "\"6\", W/\"7\"", "*"] {

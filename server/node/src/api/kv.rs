@@ -323,7 +323,7 @@ mod tests {
 
     /// The API's description allows every such cursor, so the node accepts also those that it never issues.
     #[test]
-    fn a_cursor_is_a_key_in_base64url_and_every_other_text_in_it_is_a_place_too() {
+    fn a_cursor_is_a_key_in_base64url_and_every_other_text_in_it_is_a_position_too() {
         for key in ["a", "a/b c", "ä", "\u{10ffff}"] {
             assert_eq!(cursor::read(&cursor::write(key, "c"), "c").ok().as_deref(), Some(key));
         }

@@ -150,10 +150,10 @@ mod tests {
     /// Requests a file of a page in which only `index.html` has compressed copies.
     fn get(path: &str, headers: &[(&str, &str)]) -> Response {
         let page = |path: &str| {
-            let place = ["index.html", "index.html.br", "index.html.gz", "icon.png"]
+            let position = ["index.html", "index.html.br", "index.html.gz", "icon.png"]
                 .iter()
                 .position(|it| *it == path)?;
-            Some(PageFile { content: Vec::new().into(), sha256: [place as u8; 32] })
+            Some(PageFile { content: Vec::new().into(), sha256: [position as u8; 32] })
         };
         let request =
             headers.iter().fold(Request::get(path), |request, (name, value)| request.header(*name, *value));

@@ -52,7 +52,7 @@ async fn one(State(app): State<App>, request: Request) -> Result<Response, Probl
     let body = if is_short {
         read_body_within(body, SHORT_BYTES_MAX, SHORT_BODY_TIMEOUT).await?
     } else {
-        let Ok(_place) = app.unproven.try_acquire() else {
+        let Ok(_permit) = app.unproven.try_acquire() else {
             let detail = "this node is already receiving the maximum number of long messages: use a stream";
             return Err(Problem::new(StatusCode::TOO_MANY_REQUESTS, "overloaded", detail).retry_after_ms(100));
         };

@@ -349,7 +349,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_is_told_that_the_node_ends_connects_elsewhere() {
+    fn a_client_of_a_stopping_node_connects_elsewhere() {
         let connection = |code| {
             let response = Problem::new(StatusCode::SERVICE_UNAVAILABLE, code, "").into_response();
             response.headers().get(header::CONNECTION).cloned()

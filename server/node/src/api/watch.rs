@@ -37,7 +37,7 @@ pub(super) async fn watch(State(app): State<App>, uri: Uri, headers: HeaderMap) 
     let last_id = sse::last_event_id(&headers);
     let last_seen = last_id.and_then(|id| id.parse::<u64>().ok());
     let from = last_seen.map(|index| index.saturating_add(1)).or(from);
-    let place = app.watchers.clone().try_acquire_owned().map_err(|_| sse::too_many_streams("watchers"))?;
+    let permit = app.watchers.clone().try_acquire_owned().map_err(|_| sse::too_many_streams("watchers"))?;
     let watch = |from| app.node.watch(prefix.clone(), from).map_err(|failure| app.problem(failure, &uri));
     let (watcher, first) = match (watch(from)?, last_seen) {
         // An `EventSource` gives up at any status but 200, and does not show that status to the page. So the
@@ -61,7 +61,7 @@ pub(super) async fn watch(State(app): State<App>, uri: Uri, headers: HeaderMap) 
     })?;
     let first = first.unwrap_or_else(|| position_of(&watcher));
     let events =
-        stream::once(async { first }).chain(events(app.clone(), watcher, place, sse::POSITION_INTERVAL));
+        stream::once(async { first }).chain(events(app.clone(), watcher, permit, sse::POSITION_INTERVAL));
     Ok(sse::response_of(events.take_until(Box::pin(app.stopped())), &app.turns))
 }
 
@@ -70,11 +70,11 @@ pub(super) async fn watch(State(app): State<App>, uri: Uri, headers: HeaderMap) 
 fn events(
     app: App,
     watcher: Watcher,
-    place: OwnedSemaphorePermit,
+    permit: OwnedSemaphorePermit,
     quiet_span: Duration,
 ) -> impl Stream<Item = Event> {
-    let parts = stream::unfold(Some((app, watcher, place)), move |following| async move {
-        let (app, mut watcher, place) = following?;
+    let parts = stream::unfold(Some((app, watcher, permit)), move |following| async move {
+        let (app, mut watcher, permit) = following?;
         let part = match timeout(quiet_span, watcher.next()).await {
             Ok(Ok(changes)) => {
                 let event_of = |change| Event::of_pieces(app.change_events.pieces_of(change));
@@ -93,7 +93,7 @@ fn events(
                 return Some((vec![lagged(watcher.position(), oldest, oldest)], None));
             }
         };
-        Some((part, Some((app, watcher, place))))
+        Some((part, Some((app, watcher, permit))))
     });
     parts.flat_map(stream::iter)
 }

@@ -72,13 +72,13 @@ fn a_backup_of_format_1_opens_with_its_keys_and_requests() {
 #[test]
 fn every_changed_byte_and_every_cut_is_refused() {
     let is_refused = |bytes: &[u8]| matches!(Recovery::of_backup(bytes), Err(RecoveryError::Backup(_)));
-    for place in 0..BACKUP_1.len() {
+    for offset in 0..BACKUP_1.len() {
         for change in [1, 2, 4, 8, 16, 32, 64, 128, 255] {
             let mut changed = BACKUP_1.to_vec();
-            changed[place] ^= change;
-            assert!(is_refused(&changed), "byte {place}, changed by {change}");
+            changed[offset] ^= change;
+            assert!(is_refused(&changed), "byte {offset}, changed by {change}");
         }
-        assert!(is_refused(&BACKUP_1[..place]), "{place} bytes");
+        assert!(is_refused(&BACKUP_1[..offset]), "{offset} bytes");
     }
     assert!(is_refused(&[BACKUP_1, b"\n"].concat()));
 }

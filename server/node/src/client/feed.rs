@@ -147,8 +147,8 @@ impl FeedSubscription {
     pub async fn next(&mut self) -> Result<FeedItem, String> {
         loop {
             while let Some(line) = self.line()? {
-                if let Some(told) = self.event.add(&line) {
-                    return Ok(told);
+                if let Some(item) = self.event.add(&line) {
+                    return Ok(item);
                 }
             }
             let frame = timeout(QUIET_MAX, self.body.frame()).await;
@@ -212,8 +212,8 @@ mod tests {
     fn an_event_ends_with_an_empty_line_and_a_comment_is_none() {
         let mut event = StreamEvent::default();
         let said = ": still here\n\nid: ab.3\ndata: {\"a\":\"b: c\"}\n\nevent: lagged\ndata: {}\n\n:\n\nevent: end\ndata: {}\n\n";
-        let told: Vec<FeedItem> = said.lines().filter_map(|line| event.add(line)).collect();
+        let items: Vec<FeedItem> = said.lines().filter_map(|line| event.add(line)).collect();
         let line = FeedItem::Line { id: "ab.3".to_owned(), line: "{\"a\":\"b: c\"}".to_owned() };
-        assert_eq!(told, [line, FeedItem::Lagged, FeedItem::End]);
+        assert_eq!(items, [line, FeedItem::Lagged, FeedItem::End]);
     }
 }

@@ -79,7 +79,7 @@ impl ClusterClient {
     /// Asks this node next, as if an answer had named it as the leader.
     pub fn prefer(&mut self, node: &NodeUrl) {
         self.at = match self.nodes.iter().position(|known| known == node) {
-            Some(place) => place,
+            Some(position) => position,
             None => {
                 self.nodes.push(node.clone());
                 self.nodes.len() - 1

@@ -80,7 +80,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_missing_majority_is_told_before_the_single_troubles() {
+    fn a_missing_majority_is_reported_before_the_single_troubles() {
         let mut node_errors = NodeErrors::default();
         node_errors.said(&NodeUrl::local(1), "node-0: no leader is known".to_owned());
         node_errors.silent(&NodeUrl::local(2), "cannot connect to the second".to_owned());

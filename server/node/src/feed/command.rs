@@ -119,14 +119,14 @@ mod tests {
         StoreCommand { at_ms: 7, request, op }.encode()
     }
 
-    fn told(bytes: &[u8]) -> String {
+    fn json_of(bytes: &[u8]) -> String {
         let mut out = String::new();
         asked(&mut out, bytes);
         out
     }
 
     #[test]
-    fn a_command_is_told_with_its_condition_and_its_request() {
+    fn a_command_is_reported_with_its_condition_and_its_request() {
         let cases = [
             (
                 put(b"v", Condition::None, Some("r-1")),
@@ -142,14 +142,14 @@ mod tests {
             ),
         ];
         for (bytes, expected) in cases {
-            assert_eq!(told(&bytes), expected);
+            assert_eq!(json_of(&bytes), expected);
         }
         let op = StoreOp::Delete { key: "k", condition: Condition::IfMatchAny };
         let delete = StoreCommand { at_ms: 7, request: None, op }.encode();
         let expected =
             r#"{"client":"http","request":null,"op":"delete-if","key":"k","if":{"match":"*"},"at_ms":7}"#;
-        assert_eq!(told(&delete), expected);
-        assert_eq!(told(b"no command"), "null");
+        assert_eq!(json_of(&delete), expected);
+        assert_eq!(json_of(b"no command"), "null");
     }
 
     #[test]

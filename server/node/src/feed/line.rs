@@ -45,8 +45,8 @@ impl LineBuilder {
     pub(super) fn with_entries<'a>(mut self, entries: impl IntoIterator<Item = &'a Entry>) -> LineBuilder {
         let out = self.add("entries");
         out.push('[');
-        for (place, entry) in entries.into_iter().enumerate() {
-            if place > 0 {
+        for (position, entry) in entries.into_iter().enumerate() {
+            if position > 0 {
                 out.push(',');
             }
             parts::entry(out, entry, command::asked);

@@ -18,7 +18,7 @@ pub struct Feed {
     boot: BootId,
     ring: Mutex<LineRing>,
     last: watch::Sender<u64>,
-    places: Arc<Semaphore>,
+    permits: Arc<Semaphore>,
 }
 
 /// Some of the requested lines are not kept any more, or were never recorded.
@@ -33,7 +33,7 @@ pub struct Missed {
 pub struct FeedReader {
     feed: Arc<Feed>,
     last: watch::Receiver<u64>,
-    _place: OwnedSemaphorePermit,
+    _permit: OwnedSemaphorePermit,
 }
 
 #[derive(Debug)]
@@ -54,7 +54,7 @@ impl Feed {
             boot,
             ring: Mutex::new(LineRing { first: 1, lines: VecDeque::new(), bytes: 0, lines_max, bytes_max }),
             last: watch::Sender::new(0),
-            places: Arc::new(Semaphore::new(READERS_MAX)),
+            permits: Arc::new(Semaphore::new(READERS_MAX)),
         })
     }
 
@@ -65,13 +65,13 @@ impl Feed {
 
     /// Adds a reader; `None` if there are too many already.
     pub fn reader(self: &Arc<Feed>) -> Option<FeedReader> {
-        let place = self.places.clone().try_acquire_owned().ok()?;
-        Some(FeedReader { feed: self.clone(), last: self.last.subscribe(), _place: place })
+        let permit = self.permits.clone().try_acquire_owned().ok()?;
+        Some(FeedReader { feed: self.clone(), last: self.last.subscribe(), _permit: permit })
     }
 
     /// Whether there are readers.
     pub(super) fn is_read(&self) -> bool {
-        self.places.available_permits() < READERS_MAX
+        self.permits.available_permits() < READERS_MAX
     }
 
     /// Adds the lines that follow the last one.
@@ -147,7 +147,7 @@ mod tests {
 
     fn feed_of_three() -> (Arc<Feed>, FeedReader) {
         let feed = Feed::new(BootId(7), &Limits { feed_lines: 3, ..Limits::DEFAULT });
-        let reader = feed.reader().expect("a place");
+        let reader = feed.reader().expect("a permit");
         feed.push((1..=5).map(|number| format!("line {number}")));
         (feed, reader)
     }
@@ -157,7 +157,7 @@ mod tests {
     }
 
     #[test]
-    fn a_reader_gets_all_lines_or_is_told_where_to_go_on() {
+    fn a_reader_gets_all_lines_or_learns_where_to_go_on() {
         let (_feed, reader) = feed_of_three();
         assert_eq!(numbers(&reader, 2, 9), Err(Missed { first: 3 }));
         assert_eq!(numbers(&reader, 3, 9), Ok(vec![3, 4, 5]));
@@ -177,7 +177,7 @@ mod tests {
     }
 
     #[test]
-    fn there_are_places_for_so_many_readers_and_a_reader_that_leaves_gives_its_own_back() {
+    fn there_are_permits_for_so_many_readers_and_a_reader_that_leaves_gives_its_own_back() {
         let feed = Feed::new(BootId(7), &Limits::DEFAULT);
         assert!(!feed.is_read());
         let mut readers: Vec<FeedReader> = std::iter::from_fn(|| feed.reader()).collect();
@@ -190,7 +190,7 @@ mod tests {
     #[test]
     fn long_lines_push_out_others_and_the_newest_stays() {
         let feed = Feed::new(BootId(7), &Limits::DEFAULT);
-        let reader = feed.reader().expect("a place");
+        let reader = feed.reader().expect("a permit");
         feed.push(["short".to_owned(), "x".repeat(Limits::DEFAULT.feed_bytes + 1)].into_iter());
         assert_eq!(numbers(&reader, 2, 9), Ok(vec![2]));
         assert_eq!(numbers(&reader, 1, 9), Err(Missed { first: 2 }));

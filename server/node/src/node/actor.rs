@@ -67,7 +67,7 @@ pub(super) struct Actor {
     /// Publishes the current leader to the rest of the process.
     pub(super) leadership: LeadershipWatch,
     /// Role, term and leader as last reported in the process log.
-    pub(super) told: (RoleName, Term, Option<NodeId>),
+    pub(super) logged_role: (RoleName, Term, Option<NodeId>),
     /// How often this node has stood for election since it started.
     pub(super) elections: u64,
     /// Number of times this node has learned of a new leader.
@@ -163,8 +163,8 @@ impl Actor {
 
     fn take(&mut self, arrival: ActorInput) {
         match arrival {
-            ActorInput::Peer { message, frame, place } => {
-                drop(place);
+            ActorInput::Peer { message, frame, permit } => {
+                drop(permit);
                 self.check_for_contradiction(&message);
                 if self.contradiction.is_some() {
                     return;
@@ -264,8 +264,8 @@ impl Actor {
         for message in out.messages.drain(..) {
             let progress = self.node.progress().find(|(id, _)| *id == message.to);
             let matched = progress.map_or(Index::ZERO, |(_, progress)| progress.match_index);
-            let told = |message: &Message, frame| self.recorder.sent(&self.node, message, frame);
-            self.peers.send(message, matched, told);
+            let on_frame = |message: &Message, frame| self.recorder.sent(&self.node, message, frame);
+            self.peers.send(message, matched, on_frame);
         }
         if let Some(snapshot) = out.restore.take() {
             self.restore(snapshot);

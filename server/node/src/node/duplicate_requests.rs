@@ -36,24 +36,24 @@ pub(super) struct InProgressGuard {
 }
 
 impl Repeats {
-    /// Returns the future answer to this request. If the request is not in progress yet, it takes a slot in `places`,
+    /// Returns the future answer to this request. If the request is not in progress yet, it takes a slot in `permits`,
     /// and the actor must answer it through the second value.
     pub(super) fn join_or_begin(
         &self,
         request: RequestKey<'_>,
-        places: &Arc<Semaphore>,
+        permits: &Arc<Semaphore>,
     ) -> Result<(SharedAnswer, Option<WriteResponder>), NodeFailure> {
         let mut requests = lock(&self.0);
         if let Some((fingerprint, said)) = requests.get(request.key) {
             let is_same = *fingerprint == request.fingerprint;
             return if is_same { Ok((said.clone(), None)) } else { Err(NodeFailure::KeyInUse) };
         }
-        let place = places.clone().try_acquire_owned().map_err(|_| NodeFailure::Overloaded)?;
+        let permit = permits.clone().try_acquire_owned().map_err(|_| NodeFailure::Overloaded)?;
         let (answer, said) = oneshot::channel();
         let said = said.shared();
         requests.insert(request.key.to_owned(), (request.fingerprint, said.clone()));
         let mark = InProgressGuard { requests: self.0.clone(), key: request.key.to_owned() };
-        Ok((said, Some(Responder::of_request(answer, place, mark))))
+        Ok((said, Some(Responder::of_request(answer, permit, mark))))
     }
 }
 

@@ -100,11 +100,11 @@ pub struct NodeHandle {
 pub(super) struct LeadershipWatch(watch::Sender<(Term, Option<NodeId>)>);
 
 impl LeadershipWatch {
-    pub(super) fn tell(&self, term: Term, leader: Option<NodeId>) {
+    pub(super) fn publish(&self, term: Term, leader: Option<NodeId>) {
         self.0.send((term, leader));
     }
 
-    fn told(&self) -> (Term, Option<NodeId>) {
+    fn current(&self) -> (Term, Option<NodeId>) {
         *self.0.borrow()
     }
 }
@@ -127,7 +127,7 @@ impl NodeHandle {
     /// The current term, and the leader if this node knows one, without asking the actor. The term is 0 before the
     /// actor runs.
     pub fn leadership(&self) -> (Term, Option<NodeId>) {
-        self.leadership.told()
+        self.leadership.current()
     }
 
     /// Waits until [`leadership`](Self::leadership) meets a condition.
@@ -257,8 +257,8 @@ impl NodeHandle {
         if !self.is_ready() {
             return;
         }
-        if let Ok(place) = self.peer_backlog.clone().try_acquire_owned() {
-            self.inbox.put(ActorInput::Peer { message, frame, place });
+        if let Ok(permit) = self.peer_backlog.clone().try_acquire_owned() {
+            self.inbox.put(ActorInput::Peer { message, frame, permit });
         }
     }
 
@@ -296,16 +296,16 @@ impl NodeHandle {
     /// it, even if the client no longer waits.
     async fn ask<T>(
         &self,
-        places: &Arc<Semaphore>,
+        permits: &Arc<Semaphore>,
         time_limit: RequestTimeLimit,
         request: impl FnOnce(Responder<T>) -> ActorRequest,
     ) -> Result<T, NodeFailure> {
         if !self.is_ready() {
             return Err(self.not_ready_reason());
         }
-        let place = places.clone().try_acquire_owned().map_err(|_| NodeFailure::Overloaded)?;
+        let permit = permits.clone().try_acquire_owned().map_err(|_| NodeFailure::Overloaded)?;
         let (answer, said) = oneshot::channel();
-        self.inbox.put(ActorInput::Request(request(Responder::new(answer, place))));
+        self.inbox.put(ActorInput::Request(request(Responder::new(answer, permit))));
         time_limit.wait_for(said).await
     }
 }
@@ -334,13 +334,13 @@ mod tests {
     /// The command of a client that disconnects stays with the actor. The next one is accepted only when that is
     /// answered.
     #[tokio::test]
-    async fn the_place_of_a_write_is_taken_until_the_actor_answers_it() {
+    async fn the_permit_of_a_write_is_taken_until_the_actor_answers_it() {
         let (inbox, mut arrivals) = inbox();
         let node = NodeHandle::new(inbox, &Limits { proposals: 1, ..Limits::DEFAULT });
         node.set_ready();
         let mut context = Context::from_waker(Waker::noop());
         assert!(pin!(node.write(vec![1])).poll(&mut context).is_pending(), "and its client goes away");
-        assert_eq!(node.write(vec![2]).await.expect_err("no place"), NodeFailure::Overloaded);
+        assert_eq!(node.write(vec![2]).await.expect_err("no permit"), NodeFailure::Overloaded);
         let Some(ActorInput::Request(ActorRequest::Write { answer, .. })) = arrivals.next().await else {
             panic!("the command is there")
         };
@@ -365,7 +365,7 @@ mod tests {
         };
         assert!(arrivals.ready().is_none(), "once");
         answer.tell(Err(Rejection::DiskFull));
-        assert_eq!(again.await.expect_err("as it was told"), NodeFailure::Rejection(Rejection::DiskFull));
+        assert_eq!(again.await.expect_err("the same answer"), NodeFailure::Rejection(Rejection::DiskFull));
         assert!(pin!(node.write_once(request(2), vec![2])).poll(&mut context).is_pending());
         assert!(arrivals.ready().is_some(), "the key is free again");
     }

@@ -12,8 +12,8 @@ use crate::store::{SavedState, Store};
 /// An input of the actor.
 #[derive(Debug)]
 pub(super) enum ActorInput {
-    /// A message from a peer, and the frame that carried it. `place` is the message's slot in the backlog.
-    Peer { message: Message, frame: FrameId, place: OwnedSemaphorePermit },
+    /// A message from a peer, and the frame that carried it. `permit` is the message's slot in the backlog.
+    Peer { message: Message, frame: FrameId, permit: OwnedSemaphorePermit },
     /// A request from the rest of the process.
     Request(ActorRequest),
     /// This write and those before it are durable.

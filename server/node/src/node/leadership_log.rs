@@ -100,7 +100,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_loss_is_told_once_until_a_leader_is_heard_again() {
+    fn a_loss_is_logged_once_until_a_leader_is_heard_again() {
         let (mut heard, leader) = (LeaderContact::default(), NodeId(1));
         assert_eq!([heard.loses(leader), heard.loses(leader), heard.loses(leader)], [true, false, false]);
         heard.leader(Micros::from_millis(7));

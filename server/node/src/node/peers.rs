@@ -163,31 +163,31 @@ impl PeerQueues {
         (self.tally.messages.load(Ordering::Relaxed), self.tally.lost.load(Ordering::Relaxed))
     }
 
-    /// Sends a message, or drops it if too many are waiting. Before that, it calls `told` with the id of the frame that
+    /// Sends a message, or drops it if too many are waiting. Before that, it calls `on_frame` with the id of the frame that
     /// will carry the message. The peer is known to have the log up to `matched`.
-    pub(super) fn send(&self, message: Message, matched: Index, told: impl FnOnce(&Message, FrameId)) {
+    pub(super) fn send(&self, message: Message, matched: Index, on_frame: impl FnOnce(&Message, FrameId)) {
         let is_too_early = is_for_election(&message) && self.first_hellos_open.load(Ordering::Relaxed) > 0;
         if let Some(queue) = self.queues.get(&message.to) {
-            self.put(message, told, |numbered| !is_too_early && queue.put(numbered, matched));
+            self.put(message, on_frame, |numbered| !is_too_early && queue.put(numbered, matched));
         }
     }
 
     /// Like [`send`](Self::send), for a question that must not wait behind what is on its way to the peer.
-    pub(super) fn ask(&self, question: Message, told: impl FnOnce(&Message, FrameId)) {
+    pub(super) fn ask(&self, question: Message, on_frame: impl FnOnce(&Message, FrameId)) {
         if let Some(queue) = self.priority_links.get(&question.to) {
-            self.put(question, told, |numbered| queue.try_send(numbered).is_ok());
+            self.put(question, on_frame, |numbered| queue.try_send(numbered).is_ok());
         }
     }
 
     fn put(
         &self,
         message: Message,
-        told: impl FnOnce(&Message, FrameId),
+        on_frame: impl FnOnce(&Message, FrameId),
         into_queue: impl FnOnce(Numbered) -> bool,
     ) {
         let Some(signer) = self.peer_auth.signer(message.to) else { return };
         let counter = signer.next_counter();
-        told(&message, FrameId { boot: self.peer_auth.boot(), counter });
+        on_frame(&message, FrameId { boot: self.peer_auth.boot(), counter });
         self.tally.messages.fetch_add(1, Ordering::Relaxed);
         if !into_queue(Numbered { message, counter }) {
             self.tally.lose(1);
@@ -219,7 +219,7 @@ struct FrameBatch {
 impl PeerLink {
     async fn run(mut self) {
         let mut pause = PAUSE_MIN;
-        let mut told = false;
+        let mut is_logged = false;
         loop {
             let began = Instant::now();
             let ended = self.connected().await;
@@ -233,13 +233,13 @@ impl PeerLink {
                     if let Some(failed) = error.downcast_ref() {
                         self.refusals.handle_handshake(Instant::now(), self.peer, failed);
                     }
-                    if lasted || !told {
+                    if lasted || !is_logged {
                         tracing::info!(peer = %self.peer, "no connection: {error:#}");
                     }
                 }
             }
-            // A connection that lasted was a good one: its end is told, and it is tried again at once.
-            (told, pause) = if lasted { (false, PAUSE_MIN) } else { (true, (pause * 2).min(PAUSE_MAX)) };
+            // A connection that lasted was a good one: its end is logged, and it is tried again at once.
+            (is_logged, pause) = if lasted { (false, PAUSE_MIN) } else { (true, (pause * 2).min(PAUSE_MAX)) };
             sleep(pause).await;
             // These messages are out of date by now.
             while self.messages.ready().is_some() {
@@ -389,7 +389,7 @@ mod tests {
     use crate::storage::Remembered;
 
     #[test]
-    fn the_usual_end_of_a_stream_is_told_in_words() {
+    fn the_usual_end_of_a_stream_is_reported_in_words() {
         let why = |status| why_ended(NodeId(2), status, b"").to_string();
         assert!(
             why(StatusCode::NO_CONTENT).starts_with("node-2 has closed it"),

@@ -89,7 +89,7 @@ fn advice(code: &str) -> Option<&'static str> {
 #[derive(Debug, Default)]
 pub(super) struct RefusalLog {
     since: Option<Instant>,
-    told: Option<(Instant, String)>,
+    logged: Option<(Instant, String)>,
 }
 
 impl RefusalLog {
@@ -114,10 +114,11 @@ impl RefusalLog {
     /// Notes a refusal for this cause. Returns whether to log it now.
     fn is_due(&mut self, now: Instant, cause: &str) -> bool {
         let since = *self.since.get_or_insert(now);
-        let is_told = self.told.as_ref().is_some_and(|(at, told)| told == cause && now - *at < AGAIN_AFTER);
-        let is_due = !is_told && now - since >= LASTS_MIN;
+        let is_logged =
+            self.logged.as_ref().is_some_and(|(at, logged)| logged == cause && now - *at < AGAIN_AFTER);
+        let is_due = !is_logged && now - since >= LASTS_MIN;
         if is_due {
-            self.told = Some((now, cause.to_owned()));
+            self.logged = Some((now, cause.to_owned()));
         }
         is_due
     }
@@ -129,7 +130,7 @@ impl RefusalLog {
 
     /// Notes that the peer accepts this node again, and logs that if the refusal was logged.
     pub(super) fn end(&mut self, peer: NodeId) {
-        if let (Some(since), Some(_)) = (self.since.take(), self.told.take()) {
+        if let (Some(since), Some(_)) = (self.since.take(), self.logged.take()) {
             tracing::info!(%peer, seconds = since.elapsed().as_secs(), "{peer} accepts this node again");
         }
     }
@@ -146,7 +147,7 @@ struct Series {
     since: Instant,
     latest: Instant,
     /// When the log last had a line about this kind.
-    told: Option<Instant>,
+    logged_at: Option<Instant>,
 }
 
 impl RejectionLog {
@@ -160,13 +161,13 @@ impl RejectionLog {
         };
         let Some(mend) = mend else { return };
         let mut kinds = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let series = kinds.entry(code).or_insert(Series { since: now, latest: now, told: None });
+        let series = kinds.entry(code).or_insert(Series { since: now, latest: now, logged_at: None });
         if now - series.latest > SERIES_GAP_MAX {
             series.since = now;
         }
         series.latest = now;
-        if now - series.since >= SERIES_MIN && series.told.is_none_or(|at| now - at >= AGAIN_AFTER) {
-            series.told = Some(now);
+        if now - series.since >= SERIES_MIN && series.logged_at.is_none_or(|at| now - at >= AGAIN_AFTER) {
+            series.logged_at = Some(now);
             tracing::warn!(code, "this node refuses messages in the name of a peer ({rejected}): {mend}");
         }
     }
@@ -184,18 +185,18 @@ mod tests {
     }
 
     /// Returns for each of these refusals whether it was logged. A refusal is a time in seconds, and a code.
-    fn told(log: &mut RefusalLog, refusals: &[(u64, &str)]) -> Vec<bool> {
+    fn logged(log: &mut RefusalLog, refusals: &[(u64, &str)]) -> Vec<bool> {
         let began = Instant::now();
-        let is_told = |(seconds, code): &(u64, &str)| {
-            let before = log.told.clone();
+        let is_logged = |(seconds, code): &(u64, &str)| {
+            let before = log.logged.clone();
             log.handle(began + Duration::from_secs(*seconds), &refused(code));
-            log.told != before
+            log.logged != before
         };
-        refusals.iter().map(is_told).collect()
+        refusals.iter().map(is_logged).collect()
     }
 
     #[test]
-    fn a_refusal_is_told_when_it_lasts_and_then_rarely() {
+    fn a_refusal_is_logged_when_it_lasts_and_then_rarely() {
         let mut log = RefusalLog::default();
         let refusals = [
             (0, "not_authentic"),
@@ -205,30 +206,30 @@ mod tests {
             (602, "other_cluster"),
             (603, "other_cluster"),
         ];
-        assert_eq!(told(&mut log, &refusals), [false, true, false, true, false, true]);
+        assert_eq!(logged(&mut log, &refusals), [false, true, false, true, false, true]);
         log.end(PEER);
         assert!(!log.has_begun());
-        assert_eq!(told(&mut log, &refusals[..2]), [false, true], "the next one is news");
+        assert_eq!(logged(&mut log, &refusals[..2]), [false, true], "the next one is news");
     }
 
     /// A peer that knows two forms of the secret is refused once when it connects, and works with the other form.
     #[test]
-    fn refused_frames_are_told_when_they_keep_coming_and_then_rarely() {
+    fn refused_frames_are_logged_when_they_keep_coming_and_then_rarely() {
         let (log, began) = (RejectionLog::default(), Instant::now());
-        let is_told = |seconds: u64| {
+        let is_logged = |seconds: u64| {
             let now = began + Duration::from_secs(seconds);
             log.handle(now, &Rejected::NotAuthentic);
-            log.0.lock().expect("no test panicked")["not_authentic"].told == Some(now)
+            log.0.lock().expect("no test panicked")["not_authentic"].logged_at == Some(now)
         };
-        assert!(![0, 1, 10, 20, 21].into_iter().any(is_told), "single frames");
-        assert_eq!([22, 24, 25, 26].map(is_told), [false, false, true, false]);
-        assert!(![700, 702, 704].into_iter().any(is_told) && is_told(705));
+        assert!(![0, 1, 10, 20, 21].into_iter().any(is_logged), "single frames");
+        assert_eq!([22, 24, 25, 26].map(is_logged), [false, false, true, false]);
+        assert!(![700, 702, 704].into_iter().any(is_logged) && is_logged(705));
     }
 
     #[test]
     fn a_node_that_starts_or_ends_refuses_nobody() {
         let mut log = RefusalLog::default();
-        assert_eq!(told(&mut log, &[(0, "starting"), (9, "stopping"), (700, "")]), [false; 3]);
+        assert_eq!(logged(&mut log, &[(0, "starting"), (9, "stopping"), (700, "")]), [false; 3]);
         assert!(!log.has_begun());
     }
 }

@@ -16,24 +16,24 @@ use crate::store::{KeyRecord, RecordPage, Store, WriteResult};
 #[derive(Debug)]
 pub(super) struct Responder<T> {
     answer: oneshot::Sender<T>,
-    _place: OwnedSemaphorePermit,
+    _permit: OwnedSemaphorePermit,
     _mark: Option<InProgressGuard>,
 }
 
 impl<T> Responder<T> {
-    /// Sends the answer to `answer`, and keeps the slot `place` until then.
-    pub(super) fn new(answer: oneshot::Sender<T>, place: OwnedSemaphorePermit) -> Responder<T> {
-        Responder { answer, _place: place, _mark: None }
+    /// Sends the answer to `answer`, and keeps `permit` until then.
+    pub(super) fn new(answer: oneshot::Sender<T>, permit: OwnedSemaphorePermit) -> Responder<T> {
+        Responder { answer, _permit: permit, _mark: None }
     }
 
     /// Like [`new`](Self::new), for a request with an idempotency key, which `mark` keeps in progress until it is
     /// answered.
     pub(super) fn of_request(
         answer: oneshot::Sender<T>,
-        place: OwnedSemaphorePermit,
+        permit: OwnedSemaphorePermit,
         mark: InProgressGuard,
     ) -> Responder<T> {
-        Responder { answer, _place: place, _mark: Some(mark) }
+        Responder { answer, _permit: permit, _mark: Some(mark) }
     }
 
     /// Sends the answer and frees the slot. If the client no longer waits, the answer is dropped.

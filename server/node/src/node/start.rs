@@ -150,9 +150,9 @@ impl StartingNode {
         let committed = Committed::after(node.last_applied(), node.log().last().index);
         platform::report_store(StoreStep::Restored(node.last_applied()), || store.digest());
         let recorder = FeedRecorder::start(feed, epoch, found, &node, &out);
-        let told = (node.role(), node.current_term(), node.leader());
+        let logged_role = (node.role(), node.current_term(), node.leader());
         let leadership = handle.leadership_watch();
-        leadership.tell(told.1, told.2);
+        leadership.publish(logged_role.1, logged_role.2);
         let snapshot_due = SnapshotDue::new(
             settings.id,
             settings.snapshot_every,
@@ -185,7 +185,7 @@ impl StartingNode {
             pause: Duration::ZERO,
             cluster_clock: None,
             leadership,
-            told,
+            logged_role,
             elections: 0,
             leader_changes: 0,
             changes,

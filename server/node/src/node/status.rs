@@ -140,10 +140,10 @@ impl Actor {
     /// Logs, counts and publishes a change of the role, the term or the leader.
     pub(super) fn publish_leadership(&mut self) {
         let now = (self.node.role(), self.node.current_term(), self.leader());
-        if now != self.told {
+        if now != self.logged_role {
             let stands = matches!(now.0, RoleName::Candidate | RoleName::Leader);
-            self.elections += u64::from(stands && now.1 > self.told.1);
-            self.leader_changes += u64::from(now.2.is_some() && now.2 != self.told.2);
+            self.elections += u64::from(stands && now.1 > self.logged_role.1);
+            self.leader_changes += u64::from(now.2.is_some() && now.2 != self.logged_role.2);
             let leader = now.2.map(|leader| leader.to_string());
             tracing::info!(
                 role = now.0.as_str(),
@@ -151,8 +151,8 @@ impl Actor {
                 leader,
                 "the role, the term or the leader changed"
             );
-            self.leadership.tell(now.1, now.2);
-            self.told = now;
+            self.leadership.publish(now.1, now.2);
+            self.logged_role = now;
         }
     }
 

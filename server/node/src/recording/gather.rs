@@ -114,8 +114,8 @@ pub async fn gather(
     let mut following = Following::begin(http, nodes.iter().map(|node| (node.clone(), None)), began);
     let feed = |node| NodeLines { node, heard: Vec::new(), is_gone: false, trouble: None };
     let mut feeds: Vec<NodeLines> = nodes.into_iter().map(feed).collect();
-    let mut take = |(place, news): (usize, News)| {
-        let feed = &mut feeds[place];
+    let mut take = |(node_index, news): (usize, News)| {
+        let feed = &mut feeds[node_index];
         match news {
             News::Line(heard) => {
                 if feed.heard.is_empty() {
@@ -162,9 +162,9 @@ impl Following {
     ) -> Following {
         let (tell, news) = mpsc::channel(WAITING_MAX);
         let mut tasks = JoinSet::new();
-        for (place, (node, last_id)) in nodes.enumerate() {
+        for (node_index, (node, last_id)) in nodes.enumerate() {
             let (http, tell) = (http.clone(), tell.clone());
-            tasks.spawn(FeedCollector { http, place, node, began, last_id, tell }.run());
+            tasks.spawn(FeedCollector { http, node_index, node, began, last_id, tell }.run());
         }
         Following { news, _tasks: tasks }
     }
@@ -183,7 +183,7 @@ impl Following {
 
 struct FeedCollector {
     http: Http,
-    place: usize,
+    node_index: usize,
     node: ReportedPeer,
     began: Instant,
     last_id: Option<String>,
@@ -203,7 +203,7 @@ impl FeedCollector {
                     Err(NoFeed::NobodyThere(why)) => (why, true),
                     Err(NoFeed::Failed(why)) => (why, false),
                 };
-            if self.tell.send((self.place, News::Trouble { why, is_gone })).await.is_err() {
+            if self.tell.send((self.node_index, News::Trouble { why, is_gone })).await.is_err() {
                 return;
             }
             sleep(PAUSE).await;
@@ -224,7 +224,7 @@ impl FeedCollector {
                             is_gone: false,
                         },
                     };
-                    self.tell.send((self.place, news)).await.ok()?;
+                    self.tell.send((self.node_index, news)).await.ok()?;
                 }
                 // A view follows, which has the state of the node after the missing lines.
                 Ok(FeedItem::Lagged) => {}

@@ -101,7 +101,7 @@ impl LiveMerger {
             }
             let until_us = self.zero.elapsed().saturating_sub(HOLD).as_micros() as u64;
             self.add(until_us, &mut lines);
-            let part = LineBatch { id: self.place(), lines: std::mem::take(&mut lines) };
+            let part = LineBatch { id: self.cursor(), lines: std::mem::take(&mut lines) };
             if give.send_timeout(part, READER_TIMEOUT).await.is_err() {
                 return;
             }
@@ -116,19 +116,19 @@ impl LiveMerger {
             }
             lines.push_str(line);
         };
-        while let Some(placed) = self.merger.next(until_us) {
-            let node = placed.node;
-            if let super::merge::MergedKind::Line { heard, .. } = &placed.what {
+        while let Some(event) = self.merger.next(until_us) {
+            let node = event.node;
+            if let super::merge::MergedKind::Line { heard, .. } = &event.what {
                 self.last[node] = Some(heard.id.clone());
             }
-            add(&text_of(&self.ids[node], placed));
+            add(&text_of(&self.ids[node], event));
         }
         add(&format!(r#"{{"t_us":{until_us},"ev":"now"}}"#));
     }
 
-    fn place(&self) -> String {
+    fn cursor(&self) -> String {
         let named = self.ids.iter().zip(&self.last);
-        let places = named.filter_map(|(node, last)| Some(format!("{node}={}", last.as_ref()?)));
-        places.collect::<Vec<_>>().join(",")
+        let last_ids = named.filter_map(|(node, last)| Some(format!("{node}={}", last.as_ref()?)));
+        last_ids.collect::<Vec<_>>().join(",")
     }
 }

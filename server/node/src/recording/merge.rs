@@ -10,16 +10,16 @@ use std::collections::{BTreeMap, VecDeque};
 
 use super::gather::TimedLine;
 
-/// How long the arrival of a message waits until its sending has its place.
+/// How long the arrival of a message waits until its sending is merged.
 const SEND_WAIT_US: u64 = 1_000_000;
 /// A node without lines for this long is stopped or cut off: even an idle one has heartbeats to record.
 const SILENCE_US: u64 = 1_500_000;
 /// Maximum number of sendings that are remembered. After that the oldest are forgotten: their messages are lost.
 const SENDINGS_MAX: usize = 200_000;
 
-/// An event in its place.
+/// An event in the merged order.
 #[derive(Clone, Debug)]
-pub(super) struct Placed {
+pub(super) struct MergedEvent {
     /// Microseconds after the recording began; never less than for the event before.
     pub(super) t_us: u64,
     /// The index of the node.
@@ -31,7 +31,7 @@ pub(super) struct Placed {
 pub(super) enum MergedKind {
     /// A line of a node. For a message: its number in this recording, and whether its sending was recorded.
     Line { heard: TimedLine, message: Option<(u64, bool)> },
-    /// The process ended: another one came in its place, or nothing listens at its address any more.
+    /// The process ended: another one has replaced it, or nothing listens at its address any more.
     Crash { term: u64 },
     /// The node sends no lines any more, but its process is there.
     Pause { term: u64 },
@@ -45,7 +45,7 @@ type MessageName = (String, String, String);
 #[derive(Debug)]
 pub(super) struct Merger {
     queues: Vec<LineQueue>,
-    /// The number of each message whose sending was recorded; 0 until the sending has its place.
+    /// The number of each message whose sending was recorded; 0 until the sending is merged.
     sendings: BTreeMap<MessageName, u64>,
     last_number: u64,
     now_us: u64,
@@ -53,7 +53,7 @@ pub(super) struct Merger {
     began_us: u64,
 }
 
-/// The lines of a node that have no place yet.
+/// The lines of a node that are not merged yet.
 #[derive(Debug, Default)]
 struct LineQueue {
     waiting: VecDeque<QueuedLine>,
@@ -61,7 +61,7 @@ struct LineQueue {
     clocks: Vec<i128>,
     /// The current run of its process.
     boot: String,
-    /// When the node's last event happened that has its place.
+    /// When the node's last merged event happened.
     last_us: u64,
     term: u64,
     is_paused: bool,
@@ -107,15 +107,15 @@ impl Merger {
     }
 
     /// Returns the next event, if it happened before `until_us`. Lines that arrive later can no longer come before it.
-    pub(super) fn next(&mut self, until_us: u64) -> Option<Placed> {
+    pub(super) fn next(&mut self, until_us: u64) -> Option<MergedEvent> {
         let heads = || {
             let heads = self.queues.iter().enumerate();
-            heads.filter_map(|(place, queue)| Some((queue.head_at()?, place)))
+            heads.filter_map(|(node, queue)| Some((queue.head_at()?, node)))
         };
         // At the end of a recording no more lines come, so arrivals can wait for ever.
         let is_patient = |at_us| until_us == u64::MAX || at_us + SEND_WAIT_US > until_us;
-        let waits = |(at_us, place): &(u64, usize)| self.waits(*place) && is_patient(*at_us);
-        let (at_us, place) = match heads().filter(|head| !waits(head)).min() {
+        let waits = |(at_us, node): &(u64, usize)| self.waits(*node) && is_patient(*at_us);
+        let (at_us, node) = match heads().filter(|head| !waits(head)).min() {
             Some(head) => head,
             // All nodes wait only if one of them says that a message arrived before it was sent.
             None if until_us == u64::MAX => heads().min()?,
@@ -124,11 +124,11 @@ impl Merger {
         if at_us > until_us {
             return self.silence(until_us);
         }
-        Some(self.place(place, at_us))
+        Some(self.pop_event(node, at_us))
     }
 
     /// Returns the pause of a node that has sent no lines for long.
-    fn silence(&mut self, until_us: u64) -> Option<Placed> {
+    fn silence(&mut self, until_us: u64) -> Option<MergedEvent> {
         // A single node sends no heartbeats, so an idle one cannot be told from a stopped one.
         if self.queues.len() == 1 {
             return None;
@@ -140,23 +140,27 @@ impl Merger {
         let node = self.queues.iter().position(is_silent)?;
         self.queues[node].is_paused = true;
         self.now_us = self.now_us.max(self.queues[node].last_us + SILENCE_US);
-        Some(Placed { t_us: self.now_us, node, what: MergedKind::Pause { term: self.queues[node].term } })
+        Some(MergedEvent {
+            t_us: self.now_us,
+            node,
+            what: MergedKind::Pause { term: self.queues[node].term },
+        })
     }
 
-    /// Whether a node's next line is the arrival of a message whose sending is recorded, but has no place yet.
+    /// Whether a node's next line is the arrival of a message whose sending is recorded, but not merged yet.
     fn waits(&self, node: usize) -> bool {
         let Some(QueuedLine::Line { heard, .. }) = self.queues[node].waiting.front() else { return false };
         heard.brief.ev == "deliver"
             && heard.brief.message().is_some_and(|message| self.sendings.get(&message) == Some(&0))
     }
 
-    fn place(&mut self, node: usize, at_us: u64) -> Placed {
+    fn pop_event(&mut self, node: usize, at_us: u64) -> MergedEvent {
         self.now_us = self.now_us.max(at_us);
         let queue = &mut self.queues[node];
         let t_us = self.now_us;
         queue.last_us = at_us;
         if std::mem::take(&mut queue.is_paused) {
-            return Placed { t_us, node, what: MergedKind::Resume { term: queue.term } };
+            return MergedEvent { t_us, node, what: MergedKind::Resume { term: queue.term } };
         }
         let what = match queue.waiting.pop_front() {
             None | Some(QueuedLine::End) => MergedKind::Crash { term: queue.term },
@@ -170,7 +174,7 @@ impl Merger {
                 MergedKind::Line { heard, message }
             }
         };
-        Placed { t_us, node, what }
+        MergedEvent { t_us, node, what }
     }
 
     /// The message's number, and whether its sending was recorded.
@@ -230,7 +234,7 @@ mod tests {
     use super::*;
 
     /// Lines as `(when heard, node's time, rest)`; with a restart, another run begins.
-    fn told(lines: &[(u64, u64, &str)]) -> Vec<TimedLine> {
+    fn timed_lines(lines: &[(u64, u64, &str)]) -> Vec<TimedLine> {
         let mut run = 0;
         let mut heard = |(at_us, t_us, rest): &(u64, u64, &str)| {
             run += u64::from(rest.contains("restart"));
@@ -244,15 +248,15 @@ mod tests {
     fn merger(nodes: &[&[(u64, u64, &str)]]) -> Merger {
         let mut merger = Merger::new(nodes.len());
         for (node, lines) in nodes.iter().enumerate() {
-            told(lines).into_iter().for_each(|heard| merger.push_line(node, heard));
+            timed_lines(lines).into_iter().for_each(|heard| merger.push_line(node, heard));
         }
         merger
     }
 
     /// The events up to this time, each with its own time.
-    fn placed(merger: &mut Merger, until_us: u64) -> Vec<(u64, String)> {
-        let name = |placed: Placed| {
-            let what = match placed.what {
+    fn merged(merger: &mut Merger, until_us: u64) -> Vec<(u64, String)> {
+        let name = |event: MergedEvent| {
+            let what = match event.what {
                 MergedKind::Crash { .. } => "crash".to_owned(),
                 MergedKind::Pause { .. } => "pause".to_owned(),
                 MergedKind::Resume { .. } => "resume".to_owned(),
@@ -261,13 +265,13 @@ mod tests {
                     None => heard.brief.ev,
                 },
             };
-            (placed.t_us, format!("{} {what}", placed.node))
+            (event.t_us, format!("{} {what}", event.node))
         };
         std::iter::from_fn(|| merger.next(until_us)).map(name).collect()
     }
 
-    fn names(placed: &[(u64, String)]) -> Vec<&str> {
-        placed.iter().map(|(_, what)| what.as_str()).collect()
+    fn names(merged: &[(u64, String)]) -> Vec<&str> {
+        merged.iter().map(|(_, what)| what.as_str()).collect()
     }
 
     const SEND: &str = r#""ev":"send","id":"a:1","from":"node-0","to":"node-1""#;
@@ -277,19 +281,19 @@ mod tests {
     #[test]
     fn a_message_arrives_after_it_was_sent_whatever_the_clocks_say() {
         let receiver = [(500, 7_000, DELIVER), (510, 7_010, COMMIT)];
-        let placed = placed(&mut merger(&[&receiver, &[(900, 100, SEND)]]), u64::MAX);
-        assert_eq!(names(&placed), ["1 send 1 true", "0 deliver 1 true", "0 commit"]);
-        assert!(placed.is_sorted_by_key(|(t_us, _)| *t_us));
+        let merged = merged(&mut merger(&[&receiver, &[(900, 100, SEND)]]), u64::MAX);
+        assert_eq!(names(&merged), ["1 send 1 true", "0 deliver 1 true", "0 commit"]);
+        assert!(merged.is_sorted_by_key(|(t_us, _)| *t_us));
     }
 
     #[test]
-    fn a_message_that_was_sent_before_anybody_listened_is_told_as_such() {
-        let placed = placed(&mut merger(&[&[(500, 400, DELIVER)]]), u64::MAX);
-        assert_eq!(placed, [(500, "0 deliver 1 false".to_owned())]);
+    fn a_message_that_was_sent_before_anybody_listened_is_reported_as_such() {
+        let merged = merged(&mut merger(&[&[(500, 400, DELIVER)]]), u64::MAX);
+        assert_eq!(merged, [(500, "0 deliver 1 false".to_owned())]);
     }
 
     #[test]
-    fn another_run_of_a_process_is_told_by_the_end_of_the_one_before() {
+    fn another_run_of_a_process_is_preceded_by_the_end_of_the_one_before() {
         let lines = [
             (500, 400, r#""ev":"view""#),
             (501, 401, COMMIT),
@@ -299,18 +303,18 @@ mod tests {
         let mut twice = merger(&[&lines]);
         twice.is_gone(0);
         twice.is_gone(0);
-        let placed = placed(&mut twice, u64::MAX);
+        let merged = merged(&mut twice, u64::MAX);
         let expected = ["0 view", "0 commit", "0 crash", "0 restart", "0 view", "0 crash"];
-        assert_eq!(names(&placed), expected);
+        assert_eq!(names(&merged), expected);
     }
 
     #[test]
-    fn while_nodes_tell_more_only_what_is_certain_is_placed() {
+    fn while_nodes_send_more_only_what_is_certain_is_merged() {
         let mut merger = merger(&[&[(100, 100, COMMIT), (400, 400, COMMIT)], &[(300, 300, COMMIT)]]);
-        assert_eq!(placed(&mut merger, 200), [(100, "0 commit".to_owned())]);
-        told(&[(350, 200, COMMIT)]).into_iter().for_each(|heard| merger.push_line(1, heard));
-        assert_eq!(names(&placed(&mut merger, 350)), ["1 commit", "1 commit"]);
-        assert_eq!(names(&placed(&mut merger, 400)), ["0 commit"]);
+        assert_eq!(merged(&mut merger, 200), [(100, "0 commit".to_owned())]);
+        timed_lines(&[(350, 200, COMMIT)]).into_iter().for_each(|heard| merger.push_line(1, heard));
+        assert_eq!(names(&merged(&mut merger, 350)), ["1 commit", "1 commit"]);
+        assert_eq!(names(&merged(&mut merger, 400)), ["0 commit"]);
     }
 
     #[test]
@@ -318,30 +322,30 @@ mod tests {
         let mut merger = Merger::new(4);
         let last = Some("0.1".to_owned());
         merger.resume(1_000_000, &[last.clone(), last.clone(), last, None]);
-        told(&[(1_000_100, 700, COMMIT)]).into_iter().for_each(|heard| merger.push_line(0, heard));
-        told(&[(1_000_200, 50, r#""ev":"restart""#)])
+        timed_lines(&[(1_000_100, 700, COMMIT)]).into_iter().for_each(|heard| merger.push_line(0, heard));
+        timed_lines(&[(1_000_200, 50, r#""ev":"restart""#)])
             .into_iter()
             .for_each(|heard| merger.push_line(1, heard));
         merger.is_gone(2);
         merger.is_gone(3);
-        assert_eq!(names(&placed(&mut merger, 1_100_000)), ["1 crash", "2 crash", "0 commit", "1 restart"]);
+        assert_eq!(names(&merged(&mut merger, 1_100_000)), ["1 crash", "2 crash", "0 commit", "1 restart"]);
     }
 
     #[test]
     fn an_idle_single_node_is_not_paused() {
         let mut merger = merger(&[&[(100, 100, COMMIT)]]);
-        assert_eq!(names(&placed(&mut merger, 9_000_000)), ["0 commit"]);
+        assert_eq!(names(&merged(&mut merger, 9_000_000)), ["0 commit"]);
     }
 
     #[test]
-    fn a_node_that_says_nothing_is_told_to_stand_still_until_it_does() {
+    fn a_node_that_says_nothing_is_reported_to_stand_still_until_it_does() {
         let mut merger = merger(&[&[(100, 100, COMMIT)], &[]]);
-        assert_eq!(names(&placed(&mut merger, 1_000_000)), ["0 commit"]);
-        assert_eq!(placed(&mut merger, 2_000_000), [(100 + SILENCE_US, "0 pause".to_owned())]);
-        assert_eq!(placed(&mut merger, 3_000_000), []);
-        merger.push_line(0, told(&[(3_500_000, 3_500_000, COMMIT)]).remove(0));
-        assert_eq!(names(&placed(&mut merger, 4_000_000)), ["0 resume", "0 commit"]);
+        assert_eq!(names(&merged(&mut merger, 1_000_000)), ["0 commit"]);
+        assert_eq!(merged(&mut merger, 2_000_000), [(100 + SILENCE_US, "0 pause".to_owned())]);
+        assert_eq!(merged(&mut merger, 3_000_000), []);
+        merger.push_line(0, timed_lines(&[(3_500_000, 3_500_000, COMMIT)]).remove(0));
+        assert_eq!(names(&merged(&mut merger, 4_000_000)), ["0 resume", "0 commit"]);
         merger.is_gone(0);
-        assert_eq!(names(&placed(&mut merger, 9_000_000)), ["0 crash"]);
+        assert_eq!(names(&merged(&mut merger, 9_000_000)), ["0 crash"]);
     }
 }

@@ -8,7 +8,7 @@ use mini_raft_sim::text::escaped_json;
 use serde_json::json;
 
 use super::gather::{Gathering, LINES_MAX, NodeLines};
-use super::merge::{MergedKind, Merger, Placed};
+use super::merge::{MergedEvent, MergedKind, Merger};
 use crate::settings::peers::PEERS_MAX;
 
 /// What a recording does not say, in words for its readers.
@@ -61,14 +61,14 @@ pub fn write(gathering: Gathering, out: impl Write) -> io::Result<RecordingSumma
         }
     }
     let mut last_us = 0;
-    while let Some(placed) = merger.next(u64::MAX) {
-        last_us = placed.t_us;
-        match &placed.what {
+    while let Some(event) = merger.next(u64::MAX) {
+        last_us = event.t_us;
+        match &event.what {
             MergedKind::Crash { .. } => summary.ends += 1,
             MergedKind::Line { message: Some((_, false)), .. } => summary.unseen += 1,
             _ => {}
         }
-        file.line(&text_of(&ids[placed.node], placed))?;
+        file.line(&text_of(&ids[event.node], event))?;
     }
     summary.events = file.lines;
     let end = json!({ "t_us": span_us.max(last_us), "ev": "end", "events": file.lines, "hash": format!("{:016x}", file.hash.finish()) });
@@ -95,8 +95,8 @@ pub(super) fn start(recorded: &serde_json::Value) -> String {
 
 /// The line as it stands in a trace: at its time by the recorder's clock, with the node's own time and number at its
 /// end.
-pub(super) fn text_of(node: &str, placed: Placed) -> String {
-    let Placed { t_us, what, .. } = placed;
+pub(super) fn text_of(node: &str, event: MergedEvent) -> String {
+    let MergedEvent { t_us, what, .. } = event;
     let of_its_life = |ev, term| format!(r#"{{"t_us":{t_us},"ev":"{ev}","node":"{node}","term":{term}}}"#);
     let (heard, message) = match what {
         MergedKind::Crash { term } => return of_its_life("crash", term),

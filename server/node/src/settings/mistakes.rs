@@ -52,7 +52,7 @@ pub fn variable(key: &str) -> String {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SettingsMistake {
     /// Where the wrong value comes from.
-    pub place: SettingOrigin,
+    pub origin: SettingOrigin,
     /// What is wrong there.
     pub what: String,
     /// What to do about it.
@@ -62,7 +62,7 @@ pub struct SettingsMistake {
 impl SettingsMistake {
     /// Whether the mistake keeps a whole file from being read.
     pub(super) fn hides_settings(&self) -> bool {
-        match &self.place {
+        match &self.origin {
             SettingOrigin::Flag(key) | SettingOrigin::Variable(key) => *key == "config",
             SettingOrigin::File { key, .. } => key.is_empty(),
             SettingOrigin::Missing(_) => false,
@@ -72,7 +72,7 @@ impl SettingsMistake {
 
 impl fmt::Display for SettingsMistake {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: {}; {}", self.place, self.what, self.mend)
+        write!(f, "{}: {}; {}", self.origin, self.what, self.mend)
     }
 }
 
@@ -92,7 +92,7 @@ impl fmt::Display for SettingsMistakes {
     }
 }
 
-/// A mistake, before its place is known.
+/// A mistake, before its origin is known.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct BadValue {
     pub(super) what: String,
@@ -104,7 +104,7 @@ impl BadValue {
         BadValue { what: what.into(), mend: mend.into() }
     }
 
-    pub(super) fn at(self, place: SettingOrigin) -> SettingsMistake {
-        SettingsMistake { place, what: self.what, mend: self.mend }
+    pub(super) fn at(self, origin: SettingOrigin) -> SettingsMistake {
+        SettingsMistake { origin, what: self.what, mend: self.mend }
     }
 }

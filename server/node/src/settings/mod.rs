@@ -5,7 +5,7 @@
 //! has the rest.
 //!
 //! - [`args`]: the flags.
-//! - [`sources`]: collects the given values and their places.
+//! - [`sources`]: collects the given values and their origins.
 //! - [`values`]: parses single values.
 //! - [`peers`]: the nodes of the cluster and their addresses.
 //! - [`public_names`]: further names under which clients reach a node.

@@ -46,7 +46,7 @@ fn checked(mut values: Values, environment: Environment<'_>) -> Result<NodeSetti
             let mut mistakes = values.mistakes;
             // A setting may be in the file that cannot be read, so it is not reported as missing.
             if mistakes.iter().any(SettingsMistake::hides_settings) {
-                mistakes.retain(|mistake| !matches!(mistake.place, SettingOrigin::Missing(_)));
+                mistakes.retain(|mistake| !matches!(mistake.origin, SettingOrigin::Missing(_)));
             }
             Err(SettingsMistakes(mistakes))
         }
@@ -147,18 +147,18 @@ impl Values {
         Values { given, mistakes, warnings: Vec::new(), simulated: None }
     }
 
-    fn note(&mut self, place: SettingOrigin, wrong: BadValue) {
-        self.mistakes.push(wrong.at(place));
+    fn note(&mut self, origin: SettingOrigin, wrong: BadValue) {
+        self.mistakes.push(wrong.at(origin));
     }
 
     /// Where the value of the setting comes from.
-    fn place(&self, key: &'static str) -> SettingOrigin {
-        self.given.get(key).map_or(SettingOrigin::Missing(key), |given| given.place.clone())
+    fn origin(&self, key: &'static str) -> SettingOrigin {
+        self.given.get(key).map_or(SettingOrigin::Missing(key), |given| given.origin.clone())
     }
 
     fn optional<T>(&mut self, key: &'static str, parse: impl Fn(&str) -> Result<T, BadValue>) -> Option<T> {
-        let Given { text, place } = self.given.get(key)?.clone();
-        parse(&text).map_err(|wrong| self.note(place, wrong)).ok()
+        let Given { text, origin } = self.given.get(key)?.clone();
+        parse(&text).map_err(|wrong| self.note(origin, wrong)).ok()
     }
 
     fn required<T>(
@@ -174,11 +174,11 @@ impl Values {
     }
 
     fn peers(&mut self) -> Option<Vec<Peer>> {
-        let Some(Given { text, place }) = self.given.get("peers").cloned() else { return Some(Vec::new()) };
+        let Some(Given { text, origin }) = self.given.get("peers").cloned() else { return Some(Vec::new()) };
         match peers::list(&text) {
             Ok(peers) => Some(peers),
             Err(all) => {
-                all.into_iter().for_each(|wrong| self.note(place.clone(), wrong));
+                all.into_iter().for_each(|wrong| self.note(origin.clone(), wrong));
                 None
             }
         }
@@ -241,7 +241,7 @@ impl Values {
             let listed: Vec<String> = peers.iter().map(|peer| peer.id.to_string()).collect();
             let what = format!("{id} is not among the peers");
             let mend = format!("give one of {}, or add it to --peers", listed.join(", "));
-            self.note(self.place("id"), BadValue::new(what, mend));
+            self.note(self.origin("id"), BadValue::new(what, mend));
         }
         own
     }
@@ -272,16 +272,16 @@ impl Values {
             let key =
                 if self.given.contains_key("heartbeat_ms") { "heartbeat_ms" } else { "election_timeout_ms" };
             let mend = "let two heartbeats fit into the least election timeout";
-            self.note(self.place(key), BadValue::new(what, mend));
+            self.note(self.origin(key), BadValue::new(what, mend));
         }
     }
 
     fn public_names(&mut self) -> PublicNames {
-        let Some(Given { text, place }) = self.given.get("public_names").cloned() else {
+        let Some(Given { text, origin }) = self.given.get("public_names").cloned() else {
             return PublicNames::default();
         };
         public_names::list(&text).unwrap_or_else(|all| {
-            all.into_iter().for_each(|wrong| self.note(place.clone(), wrong));
+            all.into_iter().for_each(|wrong| self.note(origin.clone(), wrong));
             PublicNames::default()
         })
     }
@@ -295,7 +295,7 @@ impl Values {
                 Some(token)
             }
             Err(wrong) => {
-                self.note(self.place("client_token_file"), wrong);
+                self.note(self.origin("client_token_file"), wrong);
                 None
             }
         }
@@ -316,7 +316,7 @@ impl Values {
         let files = TlsFiles { cert: cert?, key: key?, ca: ca?, own_url: own.map(|own| own.url.clone()) };
         let read = NodeTls::read(files);
         let (tls, warnings) = read
-            .map_err(|all| all.into_iter().for_each(|(key, wrong)| self.note(self.place(key), wrong)))
+            .map_err(|all| all.into_iter().for_each(|(key, wrong)| self.note(self.origin(key), wrong)))
             .ok()?;
         self.warnings.extend(warnings);
         Some(tls)
@@ -332,7 +332,7 @@ impl Values {
             let files = format!("{}, {} and {}", flag(CERT), flag(KEY), flag(CA));
             ("has no certificate", format!("give it {files}, or begin all URLs with http://"))
         };
-        self.note(self.place(key), BadValue::new(format!("{id} is at {url}, but this node {why}"), mend));
+        self.note(self.origin(key), BadValue::new(format!("{id} is at {url}, but this node {why}"), mend));
     }
 
     fn secret(
@@ -348,11 +348,11 @@ impl Values {
             let file = self.optional("peer_secret_file", path)?;
             let read = secret_file::read(&file);
             let (read, warning) =
-                read.map_err(|wrong| self.note(self.place("peer_secret_file"), wrong)).ok()?;
+                read.map_err(|wrong| self.note(self.origin("peer_secret_file"), wrong)).ok()?;
             self.warnings.extend(warning);
             return Some(read.secret);
         }
-        let place = SettingOrigin::Missing("peer_secret_file");
+        let origin = SettingOrigin::Missing("peer_secret_file");
         let far = peers.and_then(|peers| peers.iter().find(|peer| !peer.url.is_loopback()));
         let outside = match (listen, far) {
             (Some(listen), _) if !listen.ip().is_loopback() => {
@@ -364,13 +364,13 @@ impl Values {
         if let Some(why) = outside {
             let mend =
                 "name a file with a secret that all nodes share, as in --peer-secret-file cluster.secret";
-            self.note(place, BadValue::new(format!("not given, and {why}"), mend));
+            self.note(origin, BadValue::new(format!("not given, and {why}"), mend));
             return None;
         }
         // Create no secret for a node that will not start.
         if !self.mistakes.is_empty() {
             return None;
         }
-        secret_file::of_this_user(environment).map_err(|wrong| self.note(place, wrong)).ok()
+        secret_file::of_this_user(environment).map_err(|wrong| self.note(origin, wrong)).ok()
     }
 }

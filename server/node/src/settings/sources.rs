@@ -1,4 +1,4 @@
-//! Collects the given values and their places: flags take precedence over variables, and these over the file.
+//! Collects the given values and their origins: flags take precedence over variables, and these over the file.
 
 use std::collections::BTreeMap;
 use std::ffi::OsString;
@@ -14,7 +14,7 @@ use super::mistakes::{BadValue, SettingOrigin, SettingsMistake, variable};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Given {
     pub(super) text: String,
-    pub(super) place: SettingOrigin,
+    pub(super) origin: SettingOrigin,
 }
 
 /// Looks up an environment variable.
@@ -33,15 +33,15 @@ pub(super) fn gather(
         (None, None) => None,
     };
     let mut given = match file {
-        Some((path, place)) => from_file(&path, place, &keys, mistakes),
+        Some((path, origin)) => from_file(&path, origin, &keys, mistakes),
         None => BTreeMap::new(),
     };
     for (key, flag) in args.flags() {
         let variable = environment(&variable(key)).map(OsString::into_string);
         if let Some(text) = flag {
-            given.insert(key, Given { text: text.to_owned(), place: SettingOrigin::Flag(key) });
+            given.insert(key, Given { text: text.to_owned(), origin: SettingOrigin::Flag(key) });
         } else if let Some(Ok(text)) = variable {
-            given.insert(key, Given { text, place: SettingOrigin::Variable(key) });
+            given.insert(key, Given { text, origin: SettingOrigin::Variable(key) });
         } else if let Some(Err(_)) = variable {
             mistakes
                 .push(BadValue::new("it is not UTF-8", "write it in UTF-8").at(SettingOrigin::Variable(key)));
@@ -67,9 +67,9 @@ fn from_file(
     match decode(&bytes) {
         Ok(text) => from_toml(&text, path, keys, mistakes),
         Err(cause) => {
-            let place = SettingOrigin::File { path: path.to_owned(), line: None, key: String::new() };
+            let origin = SettingOrigin::File { path: path.to_owned(), line: None, key: String::new() };
             let (what, mend) = cause.split_once("; ").unwrap_or((&cause, "save it as UTF-8"));
-            mistakes.push(BadValue::new(what, mend).at(place));
+            mistakes.push(BadValue::new(what, mend).at(origin));
             BTreeMap::new()
         }
     }
@@ -82,7 +82,7 @@ fn from_toml(
     keys: &[&'static str],
     mistakes: &mut Vec<SettingsMistake>,
 ) -> BTreeMap<&'static str, Given> {
-    let place = |at: Option<usize>, key: &str| SettingOrigin::File {
+    let origin = |at: Option<usize>, key: &str| SettingOrigin::File {
         path: path.to_owned(),
         line: at.map(|at| line_of(text, at)),
         key: key.to_owned(),
@@ -96,7 +96,7 @@ fn from_toml(
                 error.span().and_then(|span| text.get(span.start..text.ceil_char_boundary(span.end + 1)));
             let mend = near.and_then(first_false_space);
             let mend = mend.unwrap_or_else(|| "see toml.io for the form".to_owned());
-            BadValue::new(what, mend).at(place(error.span().map(|span| span.start), ""))
+            BadValue::new(what, mend).at(origin(error.span().map(|span| span.start), ""))
         }));
         return BTreeMap::new();
     }
@@ -105,7 +105,7 @@ fn from_toml(
     lines.sort_by_key(|(name, _)| name.span().start);
     for (name, value) in lines {
         let (name, at) = (name.get_ref().as_ref(), Some(name.span().start));
-        let place = place(at, name);
+        let origin = origin(at, name);
         match (keys.iter().find(|key| **key == name), as_text(value.get_ref())) {
             (None, _) => {
                 let known: Vec<&str> = keys.iter().copied().filter(|key| !HIDDEN.contains(key)).collect();
@@ -113,14 +113,14 @@ fn from_toml(
                     Some(key) => format!("did you mean {key}?"),
                     None => format!("remove it, or use one of {}", known.join(", ")),
                 };
-                mistakes.push(BadValue::new("there is no such setting", mend).at(place));
+                mistakes.push(BadValue::new("there is no such setting", mend).at(origin));
             }
             (Some(_), None) => {
                 let what = format!("a {} is no value of a setting", value.get_ref().type_str());
-                mistakes.push(BadValue::new(what, "give a text, a number, or a list of them").at(place));
+                mistakes.push(BadValue::new(what, "give a text, a number, or a list of them").at(origin));
             }
             (Some(key), Some(text)) => {
-                given.insert(*key, Given { text, place });
+                given.insert(*key, Given { text, origin });
             }
         }
     }

@@ -152,9 +152,9 @@ fn a_file_says_everything_and_in_its_own_way() {
     assert_eq!(settings.inject_disk_faults, Some(PathBuf::from("faults.json")));
 }
 
-/// The rule of this module: a single start shows every mistake, its place, and what to do about it.
+/// The rule of this module: a single start shows every mistake, its origin, and what to do about it.
 #[test]
-fn every_mistake_is_named_at_once_with_its_place() {
+fn every_mistake_is_named_at_once_with_its_origin() {
     let user = User::new()
         .with("MINI_RAFT_HEARTBEAT_MS", "soon")
         .with("MINI_RAFT_LOG_FORMAT", "xml")
@@ -186,7 +186,7 @@ fn every_mistake_is_named_at_once_with_its_place() {
         assert!(found.starts_with(expected), "{found}\n  is not\n{expected}");
     }
     assert_eq!(found.len(), expected.len(), "{found:#?}");
-    assert!(!found[0].contains("inject_disk_faults"), "what is for tests is told of to nobody");
+    assert!(!found[0].contains("inject_disk_faults"), "settings for tests are never suggested");
     let shown = user.start(&[]).expect_err("wrong").to_string();
     assert!(shown.contains("settings are wrong:\n  "), "{shown}");
 }

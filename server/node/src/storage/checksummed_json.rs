@@ -9,7 +9,7 @@ const END: &str = "\"\n}\n";
 /// Size of the checksum field: the checksum and the text around it. The checksum does not cover these bytes, but determines them.
 pub(super) const CHECKSUM_BYTES: usize = NAME.len() + 8 + END.len();
 
-/// A place in a file whose bytes are not as expected.
+/// A position in a file whose bytes are not as expected.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Corruption {
     pub(super) offset: u64,
@@ -74,13 +74,13 @@ mod tests {
     fn every_changed_bit_and_every_missing_byte_is_found() {
         let (checksummed, checksum) = with_checksum(&serde_json::json!({ "term": 7, "vote": null }));
         assert_eq!(check(&checksummed), Ok(checksum));
-        for place in 0..checksummed.len() {
+        for offset in 0..checksummed.len() {
             for bit in 0..8 {
                 let mut changed = checksummed.clone();
-                changed[place] ^= 1 << bit;
-                assert!(check(&changed).is_err(), "byte {place}, bit {bit}");
+                changed[offset] ^= 1 << bit;
+                assert!(check(&changed).is_err(), "byte {offset}, bit {bit}");
             }
-            assert!(check(&checksummed[..place]).is_err(), "{place} bytes");
+            assert!(check(&checksummed[..offset]).is_err(), "{offset} bytes");
         }
         assert!(check(&[&checksummed[..], b"\n"].concat()).is_err());
     }

@@ -34,9 +34,9 @@ pub(super) fn make_root(dir: &Path) -> Result<(), UnusableDirectory> {
     // synced until the data directory is complete. This user may have no access to a parent that this start did not
     // create. Then somebody else created it, and a failed sync of it does not matter.
     let dir = dir.canonicalize().map_err(trouble(dir, "finding"))?;
-    for (place, above) in dir.ancestors().skip(1).enumerate() {
+    for (level, above) in dir.ancestors().skip(1).enumerate() {
         let synced = os::sync_dir(above);
-        if place < missing {
+        if level < missing {
             synced.map_err(trouble(above, "syncing"))?;
         }
     }
@@ -180,10 +180,10 @@ fn clean_up_after_crash(
         }
     }
     if let Some(torn) = &reading.log.torn {
-        let (bytes, place) = (torn.to - torn.from, files.root().join(&torn.name));
+        let (bytes, path) = (torn.to - torn.from, files.root().join(&torn.name));
         notes.push(format!(
             "{}, byte {}: record {} was not written to its end ({}); cut {bytes} bytes that nobody relied on",
-            place.display(),
+            path.display(),
             torn.from,
             torn.record,
             torn.why

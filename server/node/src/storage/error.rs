@@ -109,7 +109,7 @@ impl StorageProblem {
         StorageProblem { kind, file, offset: None, expected, found, advice: kind.advice() }
     }
 
-    /// Describes the place of the problem, what was expected and what was found, without the advice.
+    /// Describes the location of the problem, what was expected and what was found, without the advice.
     pub fn finding(&self) -> String {
         let at = self.offset.map_or(String::new(), |offset| format!(", byte {offset}"));
         format!("{}{at}: expected {}, found {}", self.file.display(), self.expected, self.found)
@@ -176,7 +176,7 @@ impl FileError {
         name: &str,
         operation: &'static str,
     ) -> impl FnOnce(io::Error) -> FileError {
-        let file = place(files, name);
+        let file = path_of(files, name);
         move |source| FileError { file, operation, source }
     }
 
@@ -220,6 +220,6 @@ impl From<FileError> for UnusableDirectory {
 }
 
 /// The path of a file in the data directory.
-pub(super) fn place(files: &dyn Files, name: &str) -> PathBuf {
+pub(super) fn path_of(files: &dyn Files, name: &str) -> PathBuf {
     if name.is_empty() { files.root().to_owned() } else { Path::join(files.root(), name) }
 }

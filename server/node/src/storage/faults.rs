@@ -133,9 +133,9 @@ impl Faults {
             if fault.operation != operation || !name.starts_with(&fault.file) {
                 continue;
             }
-            let place = *met;
+            let occurrence = *met;
             *met += 1;
-            if place >= fault.skip && fault.times.is_none_or(|times| place - fault.skip < times) {
+            if occurrence >= fault.skip && fault.times.is_none_or(|times| occurrence - fault.skip < times) {
                 delay_ms += fault.delay_ms;
                 failure = failure.or(fault.error);
             }

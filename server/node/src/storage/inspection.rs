@@ -9,7 +9,7 @@ use mini_raft_protocol::{Configuration, Entry, EntryId, HardState, NodeId, Paylo
 use serde::Deserialize;
 
 use super::DirectoryOwner;
-use super::error::{StorageProblem, UnusableDirectory, place};
+use super::error::{StorageProblem, UnusableDirectory, path_of};
 use super::files::{Files, RealFiles};
 use super::read_directory::{LOCK, Reading, SPARE, SnapshotChoice, SnapshotFile, blank};
 use super::recovery::refuse_unfinished;
@@ -174,17 +174,17 @@ fn summary(file: &SnapshotFile, choice: SnapshotChoice) -> SnapshotSummary {
 
 fn notes(files: &dyn Files, reading: &Reading) -> Vec<String> {
     let torn = reading.log.torn.as_ref().map(|torn| {
-        let place = place(files, &torn.name);
+        let path = path_of(files, &torn.name);
         format!(
             "{}, byte {}: record {} was not written to its end ({}); the next start cuts it",
-            place.display(),
+            path.display(),
             torn.from,
             torn.record,
             torn.why
         )
     });
     let left_over = reading.leftovers.iter().filter(|name| *name != SPARE);
-    let left_over = left_over.map(|name| format!("{}: left over", place(files, name).display()));
+    let left_over = left_over.map(|name| format!("{}: left over", path_of(files, name).display()));
     let contradiction = reading.contradiction.map(|contradiction| contradiction.to_string());
     contradiction.into_iter().chain(torn).chain(left_over).collect()
 }

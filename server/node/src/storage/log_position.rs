@@ -72,7 +72,7 @@ impl LogTerms {
             return None;
         }
         let runs_before = self.runs.partition_point(|first| first.index <= index);
-        let run = runs_before.checked_sub(1).map_or(&self.base, |place| &self.runs[place]);
+        let run = runs_before.checked_sub(1).map_or(&self.base, |position| &self.runs[position]);
         Some(run.term)
     }
 
@@ -116,8 +116,8 @@ mod tests {
 
     fn terms(base: EntryId, terms: &[u64]) -> LogTerms {
         let mut log = LogTerms::after(base);
-        for (place, term) in terms.iter().enumerate() {
-            log.push(EntryId { term: Term(*term), index: base.index.plus(place as u64 + 1) })
+        for (position, term) in terms.iter().enumerate() {
+            log.push(EntryId { term: Term(*term), index: base.index.plus(position as u64 + 1) })
                 .expect("the next");
         }
         log
@@ -140,14 +140,14 @@ mod tests {
     #[test]
     fn a_log_is_cut_and_goes_on_after_any_of_its_entries() {
         let whole = [0, 1, 1, 3, 3, 4];
-        for place in 0..whole.len() {
-            let entry = EntryId::new(whole[place], place as u64);
+        for position in 0..whole.len() {
+            let entry = EntryId::new(whole[position], position as u64);
             let mut cut = terms(EntryId::ZERO, &whole[1..]);
             cut.cut_after(entry);
-            assert_eq!((listed(&cut), cut.last()), (whole[..=place].to_vec(), entry));
+            assert_eq!((listed(&cut), cut.last()), (whole[..=position].to_vec(), entry));
             let mut later = terms(EntryId::ZERO, &whole[1..]);
             later.begin_after(entry);
-            assert_eq!((listed(&later), later.base()), (whole[place..].to_vec(), entry));
+            assert_eq!((listed(&later), later.base()), (whole[position..].to_vec(), entry));
         }
         let mut gone = terms(EntryId::ZERO, &whole[1..]);
         gone.begin_after(EntryId::new(7, 9));

@@ -9,7 +9,7 @@ use serde::de::DeserializeOwned;
 use super::DirectoryOwner;
 use super::checksummed_json::{self, Corruption};
 use super::contradiction::{CONTRADICTION, Contradiction};
-use super::error::{FileError, ProblemKind, StorageProblem, place};
+use super::error::{FileError, ProblemKind, StorageProblem, path_of};
 use super::files::Files;
 use super::log_position::SnapshotName;
 use super::recovery::RECOVERING;
@@ -106,7 +106,7 @@ impl Reading {
             let expected = format!("the file that belongs to {other}");
             reading.problems.push(StorageProblem::new(
                 ProblemKind::Missing,
-                place(files, STATE),
+                path_of(files, STATE),
                 expected,
                 "none",
             ));
@@ -166,7 +166,7 @@ impl Reading {
         self.log_is_draft = !has_log && has_draft && may_be_draft;
         let dir = if self.log_is_draft { LOG_DRAFT } else { LOG };
         let missing = |name: &str, expected: &str| {
-            StorageProblem::new(ProblemKind::Missing, place(files, name), expected, "none")
+            StorageProblem::new(ProblemKind::Missing, path_of(files, name), expected, "none")
         };
         let Some(names) = files.list(dir).map_err(FileError::with(files, dir, "listing"))? else {
             self.problems.push(missing(LOG, "the log that belongs to the other files"));
@@ -243,8 +243,12 @@ impl Reading {
         }
         let expected =
             format!("the snapshot of entry {} with seal {:08x}", named.last_included, named.checksum);
-        let lost =
-            StorageProblem::new(ProblemKind::Missing, place(files, SNAPSHOT), expected, "none that is whole");
+        let lost = StorageProblem::new(
+            ProblemKind::Missing,
+            path_of(files, SNAPSHOT),
+            expected,
+            "none that is whole",
+        );
         let older = self.snapshots.iter().find(|file| {
             let id = file.content.as_ref().ok().map(|(name, _)| name.last_included);
             id.is_some_and(|id| id.index < named.last_included.index && leads_to_the_log(id))
@@ -291,13 +295,13 @@ pub(super) fn not_ours(files: &dyn Files, names: &[String]) -> Option<StoragePro
     }
     let other = names.iter().find(|name| !is_in(&ALLOWED_WHEN_NEW, name))?;
     let found = format!("\"{other}\" and no {STATE}");
-    Some(StorageProblem::new(ProblemKind::NotOurs, place(files, ""), EXPECTED_DIRECTORY, found))
+    Some(StorageProblem::new(ProblemKind::NotOurs, path_of(files, ""), EXPECTED_DIRECTORY, found))
 }
 
 /// The problem with a directory that holds nothing yet.
 pub(super) fn blank(files: &dyn Files) -> StorageProblem {
     let problem =
-        StorageProblem::new(ProblemKind::NotOurs, place(files, ""), EXPECTED_DIRECTORY, "an empty one");
+        StorageProblem::new(ProblemKind::NotOurs, path_of(files, ""), EXPECTED_DIRECTORY, "an empty one");
     StorageProblem {
         advice: "A node that starts with this directory makes a new data directory of it",
         ..problem
@@ -340,7 +344,7 @@ fn read_snapshot(
         let (expected, found) = (&state.cluster, &owner.cluster);
         let expected = format!("a snapshot of cluster \"{expected}\"");
         let found = format!("one of \"{found}\"");
-        return Err(StorageProblem::new(ProblemKind::Foreign, place(files, name), expected, found));
+        return Err(StorageProblem::new(ProblemKind::Foreign, path_of(files, name), expected, found));
     }
     let snapshot = decode(bytes).map_err(damage(files, name))?;
     Ok((SnapshotName { last_included: snapshot.last_included, checksum }, snapshot))
@@ -354,12 +358,12 @@ fn checked(files: &dyn Files, name: &str, bytes: &[u8]) -> Result<u32, StoragePr
     }
     let checksum = checksummed_json::check(bytes).map_err(damage(files, name))?;
     let form: Form = checksummed_json::parse(bytes).map_err(damage(files, name))?;
-    if form.format > FORMAT { Err(newer(place(files, name), form.format)) } else { Ok(checksum) }
+    if form.format > FORMAT { Err(newer(path_of(files, name), form.format)) } else { Ok(checksum) }
 }
 
 fn damage<'a>(files: &'a dyn Files, name: &'a str) -> impl FnOnce(Corruption) -> StorageProblem + 'a {
     move |flaw| {
-        StorageProblem::new(ProblemKind::Damaged, place(files, name), flaw.expected, flaw.found)
+        StorageProblem::new(ProblemKind::Damaged, path_of(files, name), flaw.expected, flaw.found)
             .at(flaw.offset)
     }
 }
@@ -378,7 +382,7 @@ fn foreign(files: &dyn Files, state: &StateFile, identity: &DirectoryOwner) -> O
     let (expected, found) =
         (described(&identity.cluster, identity.node), described(&state.cluster, state.node));
     let problem =
-        || StorageProblem::new(ProblemKind::Foreign, place(files, STATE), expected.clone(), found.clone());
+        || StorageProblem::new(ProblemKind::Foreign, path_of(files, STATE), expected.clone(), found.clone());
     let is_recovered = |cluster: &str| recovered_name::digits_in(cluster).is_some();
     let is_renamed = state.cluster != identity.cluster;
     (expected != found).then(|| match state.node == identity.node {
@@ -394,7 +398,7 @@ fn foreign(files: &dyn Files, state: &StateFile, identity: &DirectoryOwner) -> O
 /// The problem with a log that does not continue where the snapshot ends, or where an empty log would begin.
 fn gap(files: &dyn Files, log: &Replay, covered: EntryId) -> StorageProblem {
     let terms = &log.position.terms;
-    let file = place(files, log.segments.first().map_or(LOG, |segment| &segment.name));
+    let file = path_of(files, log.segments.first().map_or(LOG, |segment| &segment.name));
     let found = match terms.term_at(covered.index) {
         Some(term) => format!("entry {} there", EntryId { term, index: covered.index }),
         None => format!("a log that goes on after entry {}", terms.base()),

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use mini_raft_protocol::{HardState, Index, NodeId, Persistent, Snapshot, Write, WriteId};
 
-use super::error::{FileError, ProblemKind, StorageProblem, UnusableDirectory, place};
+use super::error::{FileError, ProblemKind, StorageProblem, UnusableDirectory, path_of};
 use super::files::{Files, RealFiles};
 use super::lock::Lock;
 use super::read_directory::{LOCK, Reading, blank};
@@ -53,7 +53,7 @@ pub(crate) fn read_remains(files: &dyn Files) -> Result<Remains, UnusableDirecto
         return Err(UnusableDirectory { problems: reading.problems.into_iter().map(advised).collect() });
     };
     let torn = reading.log.torn.as_ref().map(|torn| {
-        let file = place(files, &torn.name);
+        let file = path_of(files, &torn.name);
         format!("{}: the last record is torn, and was left out: nobody had relied on it", file.display())
     });
     let contradicted = reading.contradiction.map(|it| {
@@ -80,7 +80,8 @@ pub(super) fn refuse_unfinished(files: &dyn Files) -> Result<(), UnusableDirecto
         return Ok(());
     }
     let found = "one that `mini-raft recover` has not finished";
-    let problem = StorageProblem::new(ProblemKind::NotOurs, place(files, ""), "a complete directory", found);
+    let problem =
+        StorageProblem::new(ProblemKind::NotOurs, path_of(files, ""), "a complete directory", found);
     Err(StorageProblem { advice: "Empty it, and run `mini-raft recover` again", ..problem }.into())
 }
 
@@ -95,7 +96,7 @@ pub fn refuse_occupied(files: &dyn Files) -> Result<(), UnusableDirectory> {
     };
     let found = format!("{name:?} in it");
     let problem =
-        StorageProblem::new(ProblemKind::NotOurs, place(files, ""), "a new or empty directory", found);
+        StorageProblem::new(ProblemKind::NotOurs, path_of(files, ""), "a new or empty directory", found);
     let advice = "A recovery overwrites nothing: move the directory aside, or name another one";
     Err(StorageProblem { advice, ..problem }.into())
 }

@@ -3,7 +3,7 @@
 use mini_raft_protocol::{Entry, EntryId, Index, Term};
 
 use super::checksummed_json::Corruption;
-use super::error::{ProblemKind, StorageProblem, place};
+use super::error::{ProblemKind, StorageProblem, path_of};
 use super::files::Files;
 use super::log_position::{LogTerms, Position};
 use super::record::{RecordPart, set_ready};
@@ -58,9 +58,9 @@ struct LogReader<'a> {
 /// Reads these segments, in this order.
 pub(super) fn replay(files: &dyn Files, state: Option<&StateFile>, segments: &[(u64, String)]) -> Replay {
     let mut reader = LogReader { files, state, replay: Replay::default(), connected: true };
-    for (place, (number, name)) in segments.iter().enumerate() {
-        let is_first = place == 0;
-        let is_last = place + 1 == segments.len();
+    for (position, (number, name)) in segments.iter().enumerate() {
+        let is_first = position == 0;
+        let is_last = position + 1 == segments.len();
         if let Err(problem) = reader.read_segment(*number, name, is_first, is_last) {
             reader.replay.problems.push(problem);
             reader.connected = false;
@@ -81,7 +81,7 @@ impl LogReader<'_> {
         is_last: bool,
     ) -> Result<(), StorageProblem> {
         let problem = |kind, expected: String, found: String| {
-            StorageProblem::new(kind, place(self.files, name), expected, found)
+            StorageProblem::new(kind, path_of(self.files, name), expected, found)
         };
         let damage =
             |flaw: Corruption| problem(ProblemKind::Damaged, flaw.expected, flaw.found).at(flaw.offset);
@@ -93,7 +93,7 @@ impl LogReader<'_> {
             }
         };
         let header = SegmentHeader::decode(&bytes).map_err(|bad| match bad {
-            BadHeader::Newer(format) => newer(place(self.files, name), format),
+            BadHeader::Newer(format) => newer(path_of(self.files, name), format),
             BadHeader::Corruption(flaw) => damage(flaw),
         })?;
         self.check_header(&header, number, bytes.len() as u64, is_first)
@@ -260,7 +260,7 @@ impl LogReader<'_> {
         if position.record < state.record {
             let expected = format!("record {} with entry {durable}, which state.json knows", state.record);
             let found = format!("the end of the log after record {}", position.record);
-            let file = place(self.files, &segment.name);
+            let file = path_of(self.files, &segment.name);
             return Some(
                 StorageProblem::new(ProblemKind::Damaged, file, expected, found).at(segment.used_bytes),
             );
@@ -270,7 +270,7 @@ impl LogReader<'_> {
         (before_first > state.record).then(|| {
             let expected = format!("a log that begins at record {} or before it", state.record + 1);
             let found = format!("one that begins at record {}", before_first + 1);
-            StorageProblem::new(ProblemKind::Damaged, place(self.files, &first.name), expected, found)
+            StorageProblem::new(ProblemKind::Damaged, path_of(self.files, &first.name), expected, found)
         })
     }
 }

@@ -155,7 +155,7 @@ impl RecordDraft {
         (self.bytes.len() + 1).next_multiple_of(ALIGNMENT) as u64
     }
 
-    /// Ends the record and returns its bytes. `offset` is its place in the segment, and `seed` that of
+    /// Ends the record and returns its bytes. `offset` is its position in the segment, and `seed` that of
     /// [`SegmentHeader::seed_of`].
     pub(super) fn end(&mut self, seed: u32, number: u64, offset: u64) -> &[u8] {
         let parts_checksum = crc32c::crc32c_append(seed, &self.bytes[RECORD_HEADER..]);
@@ -263,9 +263,9 @@ pub(super) fn read_next(segment: &[u8], at: usize, seed: u32, number: u64) -> At
         return damage(at + end - 1, "ff at the end of a record".to_owned(), format!("{last:02x}"));
     }
     let next = end.next_multiple_of(ALIGNMENT).min(rest.len());
-    if let Some(place) = rest[end..next].iter().position(|byte| *byte != 0) {
-        let found = format!("{:02x}", rest[end + place]);
-        return damage(at + end + place, "zeros between records".to_owned(), found);
+    if let Some(position) = rest[end..next].iter().position(|byte| *byte != 0) {
+        let found = format!("{:02x}", rest[end + position]);
+        return damage(at + end + position, "zeros between records".to_owned(), found);
     }
     AtOffset::Record { parts, next: at + next }
 }
@@ -281,16 +281,16 @@ fn unwritten_header(segment: &[u8], at: usize, first: usize, seed: u32, number: 
         return damage(at + first, "zeros to the end of the sector", found);
     }
     let later = (at + first) / ALIGNMENT * ALIGNMENT;
-    for place in (later..segment.len()).step_by(ALIGNMENT) {
-        if let Some(header) = RecordHeader::decode(&segment[place..], seed) {
-            let found = format!("zeros, and record {} at byte {place}", header.number);
+    for position in (later..segment.len()).step_by(ALIGNMENT) {
+        if let Some(header) = RecordHeader::decode(&segment[position..], seed) {
+            let found = format!("zeros, and record {} at byte {position}", header.number);
             return damage(at, &format!("record {number}"), found);
         }
     }
     AtOffset::Torn("its first sector is missing")
 }
 
-/// Counts the sectors of the file in which these bytes are all zeros. `offset` is the place of the bytes in the file. A
+/// Counts the sectors of the file in which these bytes are all zeros. `offset` is where the bytes are in the file. A
 /// sector that is only partly covered, at either end, counts as well.
 fn zero_sectors(bytes: &[u8], offset: u64) -> u32 {
     let into_sector = (offset % SECTOR as u64) as usize;

@@ -96,8 +96,8 @@ pub(super) fn read(
         let text = read_at(offset, SLICE_BYTES.min(text_end - offset))?;
         checksum = crc32c_append(checksum, &text);
         let Ok(part) = BASE64.decode(&text) else { return Ok(None) };
-        if let Some(place) = unshared.get_mut(decoded..decoded + part.len()) {
-            place.copy_from_slice(&part);
+        if let Some(target) = unshared.get_mut(decoded..decoded + part.len()) {
+            target.copy_from_slice(&part);
         }
         decoded += part.len();
     }

@@ -136,7 +136,7 @@ mod tests {
     }
 
     #[test]
-    fn changes_are_told_from_an_index_on() {
+    fn changes_are_reported_from_an_index_on() {
         let mut history = ChangeHistory::beginning_at(5, &Limits::DEFAULT);
         assert_eq!(history.end(), 5);
         for (index, key) in [(5, "a/1"), (8, "b"), (9, "a/2"), (12, "b/3")] {

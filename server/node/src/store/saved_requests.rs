@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::command::{Fingerprint, REQUEST_KEY_MAX, RequestKey};
 use super::machine::{Store, StoreState, WriteResult};
 
-/// A remembered request, apart from its place in the log.
+/// A remembered request, apart from its position in the log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct SavedRequest<'a> {
     key: &'a str,

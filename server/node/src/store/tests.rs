@@ -313,9 +313,9 @@ fn a_page_ends_before_its_values_are_too_much() {
 }
 
 #[test]
-fn only_what_changed_something_is_told_as_a_change() {
+fn only_what_changed_something_is_reported_as_a_change() {
     let mut store = Store::new();
-    let mut told = Vec::new();
+    let mut changes = Vec::new();
     let ops = [
         put("a", b"1", Condition::None),
         put("b", b"1", Condition::None),
@@ -324,11 +324,11 @@ fn only_what_changed_something_is_told_as_a_change() {
         delete("a", Condition::None),
     ];
     for (index, op) in (1..).zip(ops) {
-        told.extend(store.apply(index, &plain(op)).change);
+        changes.extend(store.apply(index, &plain(op)).change);
     }
-    let told: Vec<_> = told.iter().map(|change| (change.index, &*change.key, &change.value)).collect();
+    let changes: Vec<_> = changes.iter().map(|change| (change.index, &*change.key, &change.value)).collect();
     let one = ValueChange::Put(b"1"[..].into());
-    assert_eq!(told, [(1, "a", &one), (2, "b", &one), (4, "a", &ValueChange::Deleted)]);
+    assert_eq!(changes, [(1, "a", &one), (2, "b", &one), (4, "a", &ValueChange::Deleted)]);
 }
 
 #[test]

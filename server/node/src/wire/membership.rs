@@ -138,11 +138,11 @@ mod tests {
         assert_eq!(own.open_request(&bytes), Ok((NONCE, request)));
         assert_eq!(codec("a", 2).open_request(&bytes), Err(Rejected::NotAuthentic));
         assert!(matches!(codec("b", 1).open_request(&bytes), Err(Rejected::OtherCluster { .. })));
-        for place in 0..bytes.len() {
+        for offset in 0..bytes.len() {
             let mut changed = bytes.clone();
-            changed[place] ^= 1;
-            assert_eq!(own.open_request(&changed), Err(Rejected::NotAuthentic), "byte {place}");
-            assert_eq!(own.open_request(&bytes[..place]), Err(Rejected::NotAuthentic), "{place} bytes");
+            changed[offset] ^= 1;
+            assert_eq!(own.open_request(&changed), Err(Rejected::NotAuthentic), "byte {offset}");
+            assert_eq!(own.open_request(&bytes[..offset]), Err(Rejected::NotAuthentic), "{offset} bytes");
         }
     }
 

@@ -28,7 +28,7 @@ impl Window {
         if counter > self.highest {
             self.move_to(counter);
         }
-        let (word, bit) = place(counter);
+        let (word, bit) = word_and_bit(counter);
         let new = self.seen[word] & bit == 0;
         self.seen[word] |= bit;
         new
@@ -41,7 +41,7 @@ impl Window {
             self.seen.fill(0);
         } else {
             for entering in self.highest + 1..=counter {
-                let (word, bit) = place(entering);
+                let (word, bit) = word_and_bit(entering);
                 self.seen[word] &= !bit;
             }
         }
@@ -49,7 +49,7 @@ impl Window {
     }
 }
 
-fn place(counter: u64) -> (usize, u64) {
+fn word_and_bit(counter: u64) -> (usize, u64) {
     let at = counter % WINDOW;
     (usize::try_from(at / 64).expect("there are few words"), 1 << (at % 64))
 }

@@ -54,17 +54,17 @@ fn append_entries(leader_term: Term, append: &AppendEntries) -> Result<(), Strin
     entry("prev_log", append.prev_log)?;
     number("leader_commit", append.leader_commit.0)?;
     let mut before = append.prev_log;
-    for (place, entry) in append.entries.iter().enumerate() {
+    for (position, entry) in append.entries.iter().enumerate() {
         if entry.index != before.index.next() {
-            return Err(format!("entries[{place}].index is {}, after {}", entry.index, before.index));
+            return Err(format!("entries[{position}].index is {}, after {}", entry.index, before.index));
         }
         if entry.term < before.term || entry.term == Term::ZERO || entry.term > leader_term {
-            return Err(format!("entries[{place}].term is {}, after {}", entry.term, before.term));
+            return Err(format!("entries[{position}].term is {}, after {}", entry.term, before.term));
         }
         if let Payload::Configuration(configuration) = &entry.payload
             && configuration.voters().is_empty()
         {
-            return Err(format!("entries[{place}] is a configuration in which nobody votes"));
+            return Err(format!("entries[{position}] is a configuration in which nobody votes"));
         }
         before = entry.id();
     }

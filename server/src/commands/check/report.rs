@@ -45,7 +45,7 @@ impl SearchReport<'_> {
             let why = if exercise.elects() { "no client was answered" } else { "nobody was elected" };
             return exercise.is_idle().then(|| why.to_owned());
         }
-        let idle = (0..self.search.scenarios.len()).find(|place| !busy.contains(place))?;
+        let idle = (0..self.search.scenarios.len()).find(|scenario_index| !busy.contains(scenario_index))?;
         Some(format!("no server changes its role in {}", harmless(&self.search.scenarios[idle].0)))
     }
 
@@ -78,7 +78,7 @@ impl SearchReport<'_> {
 
     fn failure_as_json(&self, failure: &FailedRun) -> Value {
         json!({
-            "scenario": failure.place.map(|place| &self.search.scenarios[place].0),
+            "scenario": failure.scenario_index.map(|scenario_index| &self.search.scenarios[scenario_index].0),
             "seed": failure.seed,
             "property": failure.finding.wrong.name(),
             "at_ms": failure.finding.at.as_millis_f64(),
@@ -140,7 +140,9 @@ impl SearchReport<'_> {
     }
 
     fn failure_as_text(&self, failure: &FailedRun, style: Style) -> String {
-        let name = failure.place.map(|place| format!("{} with ", harmless(&self.search.scenarios[place].0)));
+        let name = failure
+            .scenario_index
+            .map(|scenario_index| format!("{} with ", harmless(&self.search.scenarios[scenario_index].0)));
         let Finding { wrong, at, detail } = &failure.finding;
         let mut text = format!(
             "{} {}seed {}: {} at {at}: {}\n  {}\n",
@@ -171,7 +173,7 @@ impl SearchReport<'_> {
 
     /// The seed in the scenario's file, if the run had another seed and failed only an expectation of that file.
     fn other_seed(&self, failure: &FailedRun) -> Option<u64> {
-        let (_, scenario) = &self.search.scenarios[failure.place?];
+        let (_, scenario) = &self.search.scenarios[failure.scenario_index?];
         let own = scenario.setup.seed;
         let wrong = failure.finding.wrong;
         (matches!(wrong, Wrong::Stuck | Wrong::Unexpected) && own != failure.seed).then_some(own)
@@ -179,8 +181,8 @@ impl SearchReport<'_> {
 
     /// The command that repeats the failing run.
     fn replay(&self, failure: &FailedRun) -> String {
-        let what = match failure.place {
-            Some(place) => shell_word(&self.search.scenarios[place].0),
+        let what = match failure.scenario_index {
+            Some(scenario_index) => shell_word(&self.search.scenarios[scenario_index].0),
             None => "--random".to_owned(),
         };
         let mut command = format!("mini-raft check {what} --seeds {}..{}", failure.seed, failure.seed + 1);
@@ -210,9 +212,9 @@ pub(super) fn columns(counts: &[(String, u64)]) -> String {
     let names = counts.iter().map(|(name, _)| name.chars().count()).max().unwrap_or_default();
     let half = counts.len().div_ceil(2);
     let cell = |(name, count): &(String, u64)| format!("  {}  {:>13}", pad(name, names), thousands(*count));
-    let line = |place: usize| {
-        let right = counts.get(half + place).map(cell).unwrap_or_default();
-        format!("{}{right}\n", cell(&counts[place]))
+    let line = |row: usize| {
+        let right = counts.get(half + row).map(cell).unwrap_or_default();
+        format!("{}{right}\n", cell(&counts[row]))
     };
     (0..half).map(line).collect()
 }

@@ -33,16 +33,16 @@ impl Search {
     /// Returns the scenario of a run, and its index in `scenarios`. All runs with the same seed follow each other.
     fn scenario(&self, run: u64) -> (Option<usize>, Scenario) {
         let count = self.scenarios.len().max(1) as u64;
-        let (seed, place) = (self.seeds.start + run / count, (run % count) as usize);
-        let (place, mut scenario) = match self.scenarios.get(place) {
-            Some((_, scenario)) => (Some(place), scenario.clone()),
+        let (seed, scenario_index) = (self.seeds.start + run / count, (run % count) as usize);
+        let (scenario_index, mut scenario) = match self.scenarios.get(scenario_index) {
+            Some((_, scenario)) => (Some(scenario_index), scenario.clone()),
             None => (None, draw(seed)),
         };
         scenario.setup.seed = seed;
         let more = self.without.iter().filter(|rule| !scenario.setup.without.contains(rule));
         let more: Vec<Rule> = more.copied().collect();
         scenario.setup.without.extend(more);
-        (place, scenario)
+        (scenario_index, scenario)
     }
 }
 
@@ -64,7 +64,7 @@ pub(super) struct SearchResult {
 /// A run that failed.
 pub(super) struct FailedRun {
     /// The index in `Search::scenarios`; `None` for a random scenario.
-    pub(super) place: Option<usize>,
+    pub(super) scenario_index: Option<usize>,
     pub(super) seed: u64,
     pub(super) scenario: Scenario,
     /// What went wrong.
@@ -73,7 +73,7 @@ pub(super) struct FailedRun {
 
 /// The result of one run.
 struct Done {
-    place: Option<usize>,
+    scenario_index: Option<usize>,
     exercise: Exercise,
     failure: Option<FailedRun>,
 }
@@ -91,12 +91,12 @@ fn collect(search: &Search, receiver: Receiver<(u64, Done)>, mut progress: impl 
     let mut early = BTreeMap::new();
     for (run, done) in receiver {
         early.insert(run, done);
-        while let Some(Done { place, exercise, failure }) = early.remove(&outcome.runs) {
+        while let Some(Done { scenario_index, exercise, failure }) = early.remove(&outcome.runs) {
             outcome.runs += 1;
             if search.is_idle(&exercise) {
                 outcome.idle += 1;
             } else {
-                outcome.busy.extend(place);
+                outcome.busy.extend(scenario_index);
             }
             outcome.exercise.add(&exercise);
             if failure.is_some() {
@@ -109,12 +109,12 @@ fn collect(search: &Search, receiver: Receiver<(u64, Done)>, mut progress: impl 
 }
 
 fn examine_run(search: &Search, run: u64) -> Done {
-    let (place, scenario) = search.scenario(run);
+    let (scenario_index, scenario) = search.scenario(run);
     let mut exercise = Exercise::default();
     let found = examine(&scenario, &mut exercise);
     let seed = scenario.setup.seed;
-    let failure = found.map(|finding| FailedRun { place, seed, scenario, finding });
-    Done { place, exercise, failure }
+    let failure = found.map(|finding| FailedRun { scenario_index, seed, scenario, finding });
+    Done { scenario_index, exercise, failure }
 }
 
 #[cfg(test)]

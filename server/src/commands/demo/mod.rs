@@ -91,9 +91,9 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let pace =
         if args.auto || args.format == OutputFormat::Json { DemoPace::Auto } else { DemoPace::of_reader() };
     let mut narrator = Narrator::new(args.format, pace);
-    let told = runtime::block_on(tell(args, &mut narrator));
-    narrator.end(told.as_ref().map(|_| ()))?;
-    match told {
+    let result = runtime::block_on(tell(args, &mut narrator));
+    narrator.end(result.as_ref().map(|_| ()))?;
+    match result {
         Ok(DemoEnd::AtItsEnd) => Ok(ExitCode::SUCCESS),
         Ok(DemoEnd::Interrupted) => {
             pipe::to_stderr("\ninterrupted; the processes of the demo have ended\n")?;
@@ -123,7 +123,7 @@ async fn tell(args: &Args, narrator: &mut Narrator) -> anyhow::Result<DemoEnd> {
         steps::faults(&mut cluster, narrator).await
     };
     let ended = tokio::select! {
-        told = event_log => told.map(|()| DemoEnd::AtItsEnd),
+        result = event_log => result.map(|()| DemoEnd::AtItsEnd),
         () = interrupted => Ok(DemoEnd::Interrupted),
     };
     stage.cluster.stop(STOP_MAX).await?;

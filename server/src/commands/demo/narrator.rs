@@ -76,7 +76,7 @@ impl Narrator {
     /// # Errors
     /// When the fact does not agree with the rules of Raft.
     pub(super) fn fact(&mut self, is_true: bool, text: &str, measured: Value) -> anyhow::Result<()> {
-        let (_, facts) = self.acts.last_mut().expect("a fact is told in an act");
+        let (_, facts) = self.acts.last_mut().expect("a fact belongs to an act");
         facts.push(json!({ "ok": is_true, "text": text, "measured": measured }));
         let sign = if is_true { self.style.good("✓") } else { self.style.bad("✗") };
         let lines = wrap(text, "    ", WIDTH);
@@ -105,13 +105,13 @@ impl Narrator {
     }
 
     /// Ends the demo. Prints all facts if the output is for a program.
-    pub(super) fn end(&self, told: Result<(), &anyhow::Error>) -> anyhow::Result<()> {
+    pub(super) fn end(&self, result: Result<(), &anyhow::Error>) -> anyhow::Result<()> {
         if self.format != OutputFormat::Json {
             return Ok(());
         }
         let acts: Vec<Value> =
             self.acts.iter().map(|(name, facts)| json!({ "name": name, "facts": facts })).collect();
-        let why = told.err().map(|error| format!("{error:#}"));
+        let why = result.err().map(|error| format!("{error:#}"));
         let value = json!({ "ok": why.is_none(), "why": why, "acts": acts });
         Ok(pipe::to_stdout(&format!("{value:#}\n"))?)
     }

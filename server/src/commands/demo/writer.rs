@@ -22,7 +22,7 @@ pub(super) struct WriteOutcomes {
     pub(super) unknown: Vec<u64>,
 }
 
-/// An acknowledged write. Its number is its place among all writes.
+/// An acknowledged write. Its number is its position among all writes.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Acknowledged {
     pub(super) number: u64,
@@ -46,8 +46,8 @@ pub(super) struct DemoWriter {
 impl DemoWriter {
     pub(super) fn start(client: ClusterClient) -> DemoWriter {
         let (stop, stopped) = oneshot::channel();
-        let (told, progress) = watch::channel(0);
-        let task = tokio::spawn(write(client, stopped, told));
+        let (progress_sender, progress) = watch::channel(0);
+        let task = tokio::spawn(write(client, stopped, progress_sender));
         DemoWriter { stop, progress, task }
     }
 
@@ -78,7 +78,7 @@ pub(super) fn entry(number: u64) -> (String, String) {
 async fn write(
     mut client: ClusterClient,
     mut stopped: oneshot::Receiver<()>,
-    told: watch::Sender<u64>,
+    progress_sender: watch::Sender<u64>,
 ) -> WriteOutcomes {
     let mut ledger = WriteOutcomes::default();
     let mut number = 0;
@@ -89,7 +89,7 @@ async fn write(
         match client.set(&key, Bytes::from(value), &WriteCondition::Always).await {
             Ok(_) => {
                 ledger.acknowledged.push(Acknowledged { number, began, ended: Instant::now() });
-                told.send_replace(ledger.acknowledged.len() as u64);
+                progress_sender.send_replace(ledger.acknowledged.len() as u64);
             }
             Err(_) => ledger.unknown.push(number),
         }

@@ -157,7 +157,7 @@ mod tests {
     }
 
     #[test]
-    fn a_no_break_space_is_named_with_its_place() {
+    fn a_no_break_space_is_named_with_its_position() {
         let refused = pairs_in("[\n{\"key\":\"ä\",\u{a0}\"value\":\"1\"}]").expect_err("it is no JSON");
         assert!(refused.to_string().starts_with("line 2, column 12: this is a no-break space"), "{refused}");
     }

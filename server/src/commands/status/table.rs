@@ -313,7 +313,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_that_loads_says_how_far_it_is_and_chaos_is_told() {
+    fn a_node_that_loads_says_how_far_it_is_and_chaos_is_shown() {
         let loading = r#","loading":{"doing":"reading","done":3,"total":4}"#;
         let text = text(vec![node(0, r#","chaos":true"#), node(1, loading), node(2, "")], 80);
         assert!(

@@ -90,7 +90,7 @@ impl SimulatedCluster {
         if is_waiting && node.disk.is_dead() {
             return self.end_waiting(number);
         }
-        let was_told_to = node.stop.is_none();
+        let is_stop_requested = node.stop.is_none();
         let mut away_ms = std::mem::take(&mut node.away_ms);
         match end {
             ProcessEnd::Panicked(message) => {
@@ -98,7 +98,7 @@ impl SimulatedCluster {
                 return self.end_process(number);
             }
             ProcessEnd::Aborted(_) | ProcessEnd::Returned(Err(_)) if node.has_had_disk_error() => {}
-            ProcessEnd::Returned(Ok(_)) if was_told_to => {}
+            ProcessEnd::Returned(Ok(_)) if is_stop_requested => {}
             // There is no room for what a start has to write.
             ProcessEnd::Returned(Err(why))
                 if format!("{why:#}").contains(&ErrorKind::StorageFull.to_string()) =>

@@ -9,7 +9,7 @@ use hyper::{Method, Response};
 use mini_raft_node::limits::Limits;
 
 use super::request::{Cursor, ListRequest, ReadRequest, Request, WriteRequest};
-use crate::simulation::addresses::place_of;
+use crate::simulation::addresses::machine_of;
 use crate::simulation::fault::SimulatedFault;
 use crate::simulation::http::{Delivery, HttpRequest, header, json_of};
 use crate::simulation::network::MachineId;
@@ -106,9 +106,9 @@ impl Exchange<'_> {
         let (on_page, later) = wanted.split_at(count.min(wanted.len()));
         let page = json_of(self.answer);
         let items = page["items"].as_array().context("it has no items")?;
-        for (place, expected) in on_page.iter().enumerate() {
-            let item = items.get(place).and_then(|item| Change::of_json(item, "mod_index"));
-            ensure!(item.as_ref() == Some(expected), "item {place} at index {index} must be {expected}");
+        for (position, expected) in on_page.iter().enumerate() {
+            let item = items.get(position).and_then(|item| Change::of_json(item, "mod_index"));
+            ensure!(item.as_ref() == Some(expected), "item {position} at index {index} must be {expected}");
         }
         ensure!(items.len() == on_page.len(), "it has {} items instead of {}", items.len(), on_page.len());
         match (page["next_cursor"].as_str(), on_page.last(), later.first()) {
@@ -163,7 +163,7 @@ impl Exchange<'_> {
         let is_forwarded = target.contains("forward=true") || has_body && !target.contains("forward=false");
         ensure!(self.request.needs_leader() && !is_forwarded, "the node must answer or forward it");
         let location = header(self.answer, "location").unwrap_or_default();
-        let leader = location.strip_prefix("http://").and_then(|rest| place_of(rest.strip_suffix(target)?));
+        let leader = location.strip_prefix("http://").and_then(|rest| machine_of(rest.strip_suffix(target)?));
         leader.map(Meaning::Redirected).with_context(|| format!("it leads to {location:?}"))
     }
 

@@ -214,8 +214,8 @@ fn draw_fault(kind: SimulatedFaultKind, node: usize, nodes: usize, rng: &mut Rng
             let mut others: Vec<usize> = (0..nodes).filter(|other| *other != node).collect();
             let count = *pick(rng, &[0, 0, nodes / 2, nodes - 1, nodes - 1]);
             while others.len() > count {
-                let place = rng.below(others.len() as u64) as usize;
-                others.remove(place);
+                let position = rng.below(others.len() as u64) as usize;
+                others.remove(position);
             }
             let loss = draw_loss(rng);
             // Disks that have run for years may not start again.
@@ -260,18 +260,18 @@ fn draw_fault(kind: SimulatedFaultKind, node: usize, nodes: usize, rng: &mut Rng
 /// Draws links to cut: those of one machine, those between two groups, or a single one, in both directions or in one.
 /// Half of these faults strike the clients' machine, too.
 fn draw_links(node: usize, nodes: usize, rng: &mut Rng) -> Vec<(usize, usize)> {
-    let places: Vec<usize> = (0..nodes).chain(rng.chance(0.5).then_some(CLIENTS)).collect();
+    let machines: Vec<usize> = (0..nodes).chain(rng.chance(0.5).then_some(CLIENTS)).collect();
     let group: Vec<usize> = match rng.below(3) {
         0 => vec![node],
-        1 => places.iter().copied().filter(|_| rng.chance(0.5)).collect(),
+        1 => machines.iter().copied().filter(|_| rng.chance(0.5)).collect(),
         _ => {
-            let others: Vec<usize> = places.into_iter().filter(|other| *other != node).collect();
+            let others: Vec<usize> = machines.into_iter().filter(|other| *other != node).collect();
             let other = *pick(rng, &others);
             return vec![if rng.chance(0.5) { (node, other) } else { (other, node) }];
         }
     };
     let (out, back) = *pick(rng, &[(true, true), (true, true), (true, false), (false, true)]);
-    let pairs = places.iter().flat_map(|from| places.iter().map(move |to| (*from, *to)));
+    let pairs = machines.iter().flat_map(|from| machines.iter().map(move |to| (*from, *to)));
     pairs
         .filter(|(from, to)| {
             let (from_inside, to_inside) = (group.contains(from), group.contains(to));

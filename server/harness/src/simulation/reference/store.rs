@@ -87,10 +87,10 @@ impl ReferenceStore {
         let Some(key) = &write.idempotency_key else { return self.execute(index, write) };
         let known = self.requests.iter().rposition(|known| known.write.idempotency_key.as_ref() == Some(key));
         let verdict = match known {
-            Some(place) if self.requests[place].write != *write => {
+            Some(position) if self.requests[position].write != *write => {
                 return Verdict { status: 422, etag: None };
             }
-            Some(place) => self.requests.remove(place).verdict,
+            Some(position) => self.requests.remove(position).verdict,
             None => self.execute(index, write),
         };
         self.requests.push(Remembered { write: write.clone(), verdict, used_ms: self.time_ms });

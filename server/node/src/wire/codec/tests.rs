@@ -117,8 +117,8 @@ fn configurations() -> impl Strategy<Value = Configuration> {
 
 fn installs(term: u64) -> impl Strategy<Value = InstallSnapshot> {
     let data = proptest::collection::vec(any::<u8>(), 0..300);
-    let place = (1..=term, 1..1u64 << 40);
-    (place, configurations(), 0..1u64 << 50, data, any::<bool>(), any::<u64>()).prop_map(
+    let entry_id = (1..=term, 1..1u64 << 40);
+    (entry_id, configurations(), 0..1u64 << 50, data, any::<bool>(), any::<u64>()).prop_map(
         |((term, index), configuration, offset, data, done, round)| InstallSnapshot {
             last_included: EntryId::new(term, index),
             configuration: Arc::new(configuration),

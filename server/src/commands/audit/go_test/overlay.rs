@@ -44,8 +44,8 @@ pub(super) struct Labs {
 impl Labs {
     /// Finds the labs from the folder of Raft, from `src`, or from the folder above that.
     pub(super) fn around(here: &Path) -> anyhow::Result<Labs> {
-        let places = [Some(here.to_owned()), Some(here.join("src")), here.parent().map(Path::to_owned)];
-        let Some(source) = places.into_iter().flatten().find(|it| it.join(NETWORK).is_file()) else {
+        let candidates = [Some(here.to_owned()), Some(here.join("src")), here.parent().map(Path::to_owned)];
+        let Some(source) = candidates.into_iter().flatten().find(|it| it.join(NETWORK).is_file()) else {
             bail!(
                 "there is no {NETWORK} in or beside {}: run this in src/raft or src/raft1 of the labs\n{SUPPORTED}",
                 here.display()

@@ -100,13 +100,13 @@ impl Results {
     /// Explains each rule and each hint once, with the first test that shows it.
     pub(super) fn as_text(&self) -> String {
         let style = Style::of_stdout();
-        let (mut parts, mut told) = (vec![String::new()], BTreeSet::new());
-        let place = |run: &Run, log: &Path| format!("In {}, {}:\n", style.bold(&run.test), shown(log));
+        let (mut parts, mut reported) = (vec![String::new()], BTreeSet::new());
+        let heading = |run: &Run, log: &Path| format!("In {}, {}:\n", style.bold(&run.test), shown(log));
         for (run, log, report) in self.reports() {
-            let new = report.findings.iter().filter(|finding| told.insert(finding.rule));
-            parts.extend(new.map(|finding| place(run, log) + &report::finding(finding)));
+            let new = report.findings.iter().filter(|finding| reported.insert(finding.rule));
+            parts.extend(new.map(|finding| heading(run, log) + &report::finding(finding)));
         }
-        let rules = told.len() as u64;
+        let rules = reported.len() as u64;
         let failed: Vec<&Run> = self.kept.iter().filter(|run| !run.passed).collect();
         if let Some(run) = failed.first() {
             let (test, output) = (style.bold(&run.test), shown(&run.output));
@@ -116,8 +116,8 @@ impl Results {
             ));
         }
         for (run, log, report) in self.reports() {
-            let new = report.hints.iter().filter(|hint| told.insert(hint.rule));
-            parts.extend(new.map(|hint| place(run, log) + &report::hint(hint)));
+            let new = report.hints.iter().filter(|hint| reported.insert(hint.rule));
+            parts.extend(new.map(|hint| heading(run, log) + &report::hint(hint)));
         }
         parts.extend(report::unchecked(&self.unchecked()));
 
@@ -145,8 +145,8 @@ impl Results {
     pub(super) fn as_json(&self) -> Value {
         let (mut findings, mut hints) = (Vec::new(), Vec::new());
         for (run, log, report) in self.reports() {
-            findings.extend(report.findings.iter().map(|finding| placed(finding, run, log)));
-            hints.extend(report.hints.iter().map(|hint| placed(hint, run, log)));
+            findings.extend(report.findings.iter().map(|finding| with_source(finding, run, log)));
+            hints.extend(report.hints.iter().map(|hint| with_source(hint, run, log)));
         }
         let test = |run: &Run| {
             let logs: Vec<_> = run.logs.iter().map(|(log, _)| log.to_string_lossy()).collect();
@@ -198,7 +198,7 @@ fn line(run: &Run, number: u64) -> String {
 }
 
 /// A finding or a hint, with its test and its log.
-fn placed(item: &impl Serialize, run: &Run, log: &Path) -> Value {
+fn with_source(item: &impl Serialize, run: &Run, log: &Path) -> Value {
     let mut item = json!(item);
     item["test"] = json!(run.test);
     item["log"] = json!(log.to_string_lossy());

@@ -101,8 +101,8 @@ pub(super) enum Fate {
 /// The faults of one run. Times count from the first answer to `init`.
 pub(super) struct Phases {
     rng: Rng,
-    /// The place in [`PHASES`], and in the steps of that phase; `None` until the first election has ended.
-    place: Option<(usize, usize)>,
+    /// The position in [`PHASES`], and in the steps of that phase; `None` until the first election has ended.
+    position: Option<(usize, usize)>,
     step_began: Duration,
     election_time: Duration,
     /// The highest term in which a server has acted as leader, and that server.
@@ -117,7 +117,7 @@ impl Phases {
     pub(super) fn new(servers: usize, rng: Rng) -> Phases {
         Phases {
             rng,
-            place: None,
+            position: None,
             step_began: Duration::ZERO,
             election_time: ELECTION_TIME_ASSUMED,
             leader: None,
@@ -127,11 +127,11 @@ impl Phases {
     }
 
     pub(super) fn name(&self) -> &'static str {
-        self.place.map_or("the first election", |(phase, _)| PHASES[phase].0)
+        self.position.map_or("the first election", |(phase, _)| PHASES[phase].0)
     }
 
     pub(super) fn has_begun(&self) -> bool {
-        self.place.is_some()
+        self.position.is_some()
     }
 
     pub(super) fn election_time(&self) -> Duration {
@@ -167,11 +167,11 @@ impl Phases {
         }
         self.election_time = self.election_time.clamp(ELECTION_TIME_MIN, ELECTION_TIME_MAX);
         (self.step_began, self.leader_before) = (now, self.leader);
-        self.place = Some(match self.place {
+        self.position = Some(match self.position {
             Some((phase, step)) if step < PHASES[phase].1.len() => (phase, step + 1),
-            place => {
+            position => {
                 self.assign_roles();
-                (place.map_or(0, |(phase, _)| (phase + 1) % PHASES.len()), 0)
+                (position.map_or(0, |(phase, _)| (phase + 1) % PHASES.len()), 0)
             }
         });
     }
@@ -212,7 +212,7 @@ impl Phases {
 
     fn step(&self) -> (Fault, Until) {
         let step = |(phase, step): (usize, usize)| PHASES[phase].1.get(step).copied().unwrap_or(CALM);
-        self.place.map_or((Fault::None, NewLeader), step)
+        self.position.map_or((Fault::None, NewLeader), step)
     }
 
     fn assign_roles(&mut self) {

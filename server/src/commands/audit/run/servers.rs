@@ -89,9 +89,12 @@ impl Servers {
             if let Some(status) = child.try_wait()? {
                 let errors = stderr_path(&self.folder, name);
                 let last = last_lines(&errors);
-                let told =
+                let excerpt =
                     if last.is_empty() { "is empty".to_owned() } else { format!("ends with:\n{last}") };
-                bail!("{name} ended by itself ({status}). Its standard error, {}, {told}", errors.display());
+                bail!(
+                    "{name} ended by itself ({status}). Its standard error, {}, {excerpt}",
+                    errors.display()
+                );
             }
         }
         Ok(())
