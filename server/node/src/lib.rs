@@ -32,5 +32,7 @@ pub mod wire;
 mod recovered_name;
 mod reload;
 mod run;
+#[cfg(test)]
+mod sweep;
 
 pub use run::{Environment, run, serve};

@@ -187,9 +187,19 @@ mod tests {
     use crate::simulation::machine::Processor;
     use crate::simulation::plan::ScheduledFault;
 
+    /// Returns `full` if `MINI_RAFT_FULL` is set and not empty, as in CI, and otherwise `short`.
+    fn short_or_full<T>(short: T, full: T) -> T {
+        if std::env::var_os("MINI_RAFT_FULL").is_some_and(|value| !value.is_empty()) { full } else { short }
+    }
+
+    /// The pauses of clients that make few requests, so that a run takes less time.
+    const LONG_PAUSE_MS: (u64, u64) = (200, 600);
+
     /// A run in which faults strike for a few seconds only.
     fn short(seed: u64) -> SimulationPlan {
-        SimulationPlan { faulty_ms: 5000, ..SimulationPlan::draw(seed) }
+        let plan = SimulationPlan::draw(seed);
+        let (faulty_ms, pause_ms) = short_or_full((1500, LONG_PAUSE_MS), (5000, plan.pause_ms));
+        SimulationPlan { faulty_ms, pause_ms, ..plan }
     }
 
     /// A short run of three ordinary nodes with these faults. Nothing that matters to a test is left to the seed.
@@ -207,7 +217,8 @@ mod tests {
             limits: Limits { segment_bytes: 16 << 10, ..Limits::DEFAULT },
             quota_bytes: 1 << 30,
             value_bytes: 300,
-            pause_ms: (10, 150),
+            pause_ms: short_or_full(LONG_PAUSE_MS, (10, 150)),
+            faulty_ms: short_or_full(4000, 5000),
             is_operated: false,
             is_recorded: false,
             strikes,
@@ -219,7 +230,7 @@ mod tests {
     fn a_cluster_without_faults_serves_its_clients() {
         let report = play(&with_faults(Vec::new()), &EventLog::default());
         assert_eq!(report.problems, [""; 0]);
-        assert!(report.acknowledged > 10, "{report:?}");
+        assert!(report.acknowledged > short_or_full(2, 10), "{report:?}");
     }
 
     #[test]
@@ -235,7 +246,8 @@ mod tests {
     fn is_copy_refused(node: usize, at_ms: u64) -> bool {
         let fault = SimulatedFault::Restore { node, age_ms: 1500, for_ms: 50 };
         let strikes = vec![ScheduledFault { at_ms, fault }];
-        let plan = with_faults(strikes);
+        // The copy must fall behind, and come back before the faults end.
+        let plan = SimulationPlan { pause_ms: (10, 150), faulty_ms: 5000, ..with_faults(strikes) };
         let event_log = EventLog::in_words();
         assert_eq!(play(&plan, &event_log).problems, [""; 0]);
         event_log

@@ -475,6 +475,8 @@ impl Model {
 }
 
 proptest! {
+    #![proptest_config(crate::sweep::slow_cases())]
+
     /// For any log, the store behaves like its model.
     #[test]
     fn the_store_is_its_model(steps in steps(120)) {

@@ -63,6 +63,8 @@ mod tests {
     use super::*;
 
     proptest! {
+        #![proptest_config(crate::sweep::slow_cases())]
+
         /// A counter is admitted once, and only while it is among the last ones, as with a set of all counters.
         #[test]
         fn a_window_is_a_set_of_the_last_counters(

@@ -151,8 +151,9 @@ fn ascii_is_ascii() {
 fn any_size_can_be_drawn() {
     let (board, mut empty) = (board(true), board(true));
     empty.view = None;
-    for width in (1..130).step_by(7) {
-        for height in (1..50).step_by(2) {
+    let (width_step, height_step) = mini_raft_tests::short_or_full((21, 8), (7, 2));
+    for width in (1..130).step_by(width_step) {
+        for height in (1..50).step_by(height_step) {
             as_text(&board, width, height);
             as_text(&empty, width, height);
         }
