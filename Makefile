@@ -117,7 +117,7 @@ install-test: ## Test `cargo install --git` and a packed program from an empty f
 .PHONY: torture
 torture: ## Kill, pause and partition the processes of two clusters for half an hour, and check what their clients saw
 	@scripts/setup.sh rust
-	MINI_RAFT_TORTURE=1 cargo test --release --locked -p mini-raft-server --test faults -- --nocapture storms
+	MINI_RAFT_TORTURE=1 cargo test --release --locked -p mini-raft-server --test processes -- --nocapture storms
 
 .PHONY: update-test
 update-test: ## Build the release 09daaf4, and update a cluster of it node by node while it serves (OLD=FILE: use that program)
@@ -222,7 +222,7 @@ fuzz: ## Test the parsers with 100,000 hostile inputs each: messages, frames, li
 	@scripts/setup.sh rust
 	PROPTEST_CASES=$(CASES) cargo test --release --locked -p mini-raft-tests --test suite hostile::
 	PROPTEST_CASES=$(CASES) cargo test --release --locked -p mini-raft-tests --test damaged
-	PROPTEST_CASES=$(CASES) cargo test --release --locked -p mini-raft-server --test damaged
+	PROPTEST_CASES=$(CASES) cargo test --release --locked -p mini-raft-server --test formats damaged
 	@# The parsers' unit tests: for scenarios, links and commands in core, for frames and messages in the server.
 	PROPTEST_CASES=$(CASES) cargo test --release --locked $(CORE) -p mini-raft-node --lib -- hostile damaged any_
 

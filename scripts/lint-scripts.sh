@@ -28,7 +28,7 @@ if has go "the Go files are"; then
     changes=$(gofmt -d server)
     [ -z "$changes" ] || { echo "$changes" >&2; exit 1; }
     # hook.go compiles only inside a patched network, so a test of overlay.rs vets it.
-    (cd server/tests/program/audit/labs && go vet ./...)
+    (cd server/tests/processes/audit/labs && go vet ./...)
 fi
 if has yamllint "the YAML files are"; then yamllint --strict .yamllint docker-compose.yml .github docs/deploy; fi
 # Set-up can install this one only with micromamba, so it is optional even in CI.

@@ -38,4 +38,4 @@ else
 fi
 
 cd "$root"
-MINI_RAFT_OLD_PROGRAM=$old exec cargo test --locked -p mini-raft-server --test program -- --ignored jobs::update
+MINI_RAFT_OLD_PROGRAM=$old exec cargo test --locked -p mini-raft-server --test processes -- --ignored jobs::update

@@ -1,7 +1,7 @@
 //! Limits the memory that a reader may use.
 //!
-//! A test program that calls [`bounded_by`] must have a [`PeakAlloc`] as its global allocator, and contain no tests of
-//! other kinds: the allocator counts the memory of the whole process.
+//! A test program that calls [`bounded_by`] must have a [`PeakAlloc`] as its global allocator, and run no tests of
+//! other kinds meanwhile: the allocator counts the memory of the whole process.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 

@@ -190,7 +190,7 @@ mod tests {
 
     #[test]
     fn go_vet_accepts_the_hook() {
-        let network = include_str!("../../../../tests/program/audit/labs/labrpc/labrpc.go");
+        let network = include_str!("../../../../tests/processes/audit/labs/labrpc/labrpc.go");
         let network = patch_network(network).expect("the stand-in has the layout");
         let folder = tempfile::tempdir().expect("a folder");
         for (name, text) in

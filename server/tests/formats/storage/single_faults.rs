@@ -1,0 +1,320 @@
+//! Single faults, with the exact message and reaction for each.
+
+use std::sync::Arc;
+
+use mini_raft_core::raft::{Configuration, EntryId, HardState, Index, NodeId, Snapshot, Term, Write};
+use mini_raft_node::storage::{Acknowledged, ProblemKind, Storage, UnusableDirectory};
+
+use super::workload::{command, no_write, open};
+use mini_raft_harness::simulation::disk::{Loss, MemoryDisk};
+
+const LOG: &str = "log/0000000000000001.log";
+
+/// A disk with term 7, a vote for node-2 and the entries 1 to 6, killed or closed.
+fn with_six_entries(closed: bool) -> MemoryDisk {
+    let disk = MemoryDisk::new();
+    let (mut storage, _) = open(&disk).expect("the disk is new");
+    let hard_state = HardState { current_term: Term(7), voted_for: Some(NodeId(2)), forgetful: None };
+    storage.write(&[Write { hard_state: Some(hard_state), ..no_write() }]).expect("it is written");
+    storage.tidy().expect("it is written");
+    for index in 1..=6 {
+        storage.write(&[command(7, index, format!("value {index}").as_bytes())]).expect("it is written");
+    }
+    if closed {
+        storage.close().expect("it is written");
+    }
+    disk
+}
+
+fn snapshot(term: u64, index: u64) -> Write {
+    let snapshot = Snapshot {
+        last_included: EntryId::new(term, index),
+        configuration: Arc::new(Configuration::of_size(3)),
+        data: format!("state at {index}").as_bytes().into(),
+    };
+    Write { snapshot: Some(Arc::new(snapshot)), ..no_write() }
+}
+
+fn refused(disk: &MemoryDisk) -> UnusableDirectory {
+    open(disk).expect_err("it must be refused")
+}
+
+/// The offset of this text in the log.
+fn offset_of(disk: &MemoryDisk, text: &str) -> usize {
+    let bytes = disk.bytes(LOG);
+    bytes.windows(text.len()).position(|window| window == text.as_bytes()).expect("it is in the log")
+}
+
+fn indexes(disk: &MemoryDisk) -> (Option<u64>, Vec<u64>, Vec<String>) {
+    let (_, recovered) = open(disk).expect("it opens");
+    let snapshot = recovered.persistent.snapshot.map(|snapshot| snapshot.last_included.index.0);
+    let entries = recovered.persistent.entries.iter().map(|entry| entry.index.0);
+    (snapshot, entries.collect(), recovered.notes)
+}
+
+/// Fault 9: if a record breaks off after the last one that `state.json` knows, the start cuts it and reports that. The
+/// record does not come back.
+#[test]
+fn a_torn_last_record_is_cut_and_reported() {
+    let disk = with_six_entries(false);
+    let from = offset_of(&disk, "value 6") + 4;
+    disk.change(LOG, |bytes| bytes[from..].fill(0));
+    let (_, entries, notes) = indexes(&disk);
+    assert_eq!(entries, [1, 2, 3, 4, 5]);
+    assert!(notes.len() == 1 && notes[0].contains(LOG) && notes[0].contains("record 7"), "{notes:?}");
+    let (_, entries, notes) = indexes(&disk);
+    assert_eq!((entries, notes), (vec![1, 2, 3, 4, 5], Vec::new()));
+}
+
+/// Fault 9, the other way: a record that `state.json` knows was acknowledged, so it is not cut.
+#[test]
+fn a_torn_record_that_was_acknowledged_is_refused() {
+    let disk = with_six_entries(true);
+    let from = offset_of(&disk, "value 6") + 4;
+    disk.change(LOG, |bytes| bytes[from..].fill(0));
+    let text = refused(&disk).to_string();
+    assert!(text.contains("expected record 7, since state.json knows 7 of them"), "{text}");
+}
+
+/// Figure 2: a write that breaks off at the end of the log is cut, because nobody relied on it. The same damage further
+/// in takes away acknowledged entries, so the server does not start. A log never becomes shorter in silence.
+#[test]
+fn persist_torn_tail_vs_corrupt_middle() {
+    let torn_after = |text: &str| {
+        let disk = with_six_entries(false);
+        let from = offset_of(&disk, text) + 4;
+        disk.change(LOG, |bytes| bytes[from..].iter_mut().take(8).for_each(|byte| *byte = 0));
+        disk
+    };
+    assert_eq!(indexes(&torn_after("value 6")).1, [1, 2, 3, 4, 5]);
+    assert_eq!(refused(&torn_after("value 3")).problems[0].kind, ProblemKind::Damaged);
+}
+
+/// Fault 10: a flipped bit inside the log is refused. The message names the file, the offset, what was expected and
+/// found, and what to do.
+#[test]
+fn a_bit_flip_inside_the_log_is_refused_with_its_offset() {
+    let disk = with_six_entries(false);
+    let flipped = offset_of(&disk, "value 3");
+    disk.change(LOG, |bytes| bytes[flipped] ^= 4);
+    let refusal = refused(&disk);
+    let problem = &refusal.problems[0];
+    assert_eq!(problem.kind, ProblemKind::Damaged);
+    assert!(problem.offset.is_some_and(|offset| offset < flipped as u64 && offset + 64 > flipped as u64));
+    let text = refusal.to_string();
+    assert!(text.starts_with("/disk/log/0000000000000001.log, byte "), "{text}");
+    assert!(text.contains("expected record 4 with checksum ") && text.contains("found bytes with"), "{text}");
+    assert!(text.contains("start the node with an empty one"), "{text}");
+}
+
+/// Fault 10: a flipped bit in the last record is refused, too, although nothing follows the record and `state.json`
+/// does not know it.
+#[test]
+fn a_bit_flip_in_the_last_record_is_no_torn_record() {
+    let disk = with_six_entries(false);
+    let flipped = offset_of(&disk, "value 6");
+    disk.change(LOG, |bytes| bytes[flipped] ^= 4);
+    assert_eq!(refused(&disk).problems[0].kind, ProblemKind::Damaged);
+}
+
+/// Fault 11: a changed term or vote in `state.json` is refused, even if the checksum was corrected.
+#[test]
+fn another_term_or_vote_is_refused() {
+    let whole = with_six_entries(true);
+    for (from, to) in
+        [("\"current_term\": 7", "\"current_term\": 3"), ("\"voted_for\": \"node-2\"", "\"voted_for\": null")]
+    {
+        let disk = whole.copy();
+        let text = String::from_utf8(disk.bytes("state.json")).expect("UTF-8");
+        assert!(text.contains(from), "{text}");
+        let changed = text.replace(from, to);
+        disk.change("state.json", |bytes| *bytes = changed.clone().into_bytes());
+        let refusal = refused(&disk).to_string();
+        assert!(refusal.starts_with("/disk/state.json, byte ") && refusal.contains("seal"), "{refusal}");
+        disk.change("state.json", |bytes| *bytes = checksummed(&changed));
+        let refusal = refused(&disk).to_string();
+        assert!(refusal.contains("what state.json says of record 7"), "{refusal}");
+    }
+}
+
+/// The text with the checksum that belongs to it.
+fn checksummed(text: &str) -> Vec<u8> {
+    let end = text.rfind(",\n  \"checksum\"").expect("it has a seal");
+    let body = &text[..end];
+    format!("{body},\n  \"checksum\": \"crc32c:{:08x}\"\n}}\n", crc32c::crc32c(body.as_bytes())).into_bytes()
+}
+
+/// Fault 12: the previous snapshot and the log replace a damaged snapshot. The damaged file is kept under another name.
+#[test]
+fn the_older_snapshot_and_the_log_stand_in_for_a_damaged_one() {
+    let disk = with_six_entries(false);
+    let (mut storage, _) = open(&disk).expect("it opens");
+    storage.write(&[snapshot(7, 2), snapshot(7, 3)]).expect("it is written");
+    storage.write(&[snapshot(7, 5)]).expect("it is written");
+    storage.tidy().expect("it is written");
+    disk.change("snapshot.json", |bytes| bytes[100] ^= 1);
+    let (snapshot_index, entries, notes) = indexes(&disk);
+    assert_eq!((snapshot_index, entries), (Some(3), vec![4, 5, 6]));
+    assert!(notes.iter().any(|note| note.contains("snapshot.json, byte ")), "{notes:?}");
+    assert!(disk.paths().contains(&"snapshot.damaged.json".to_owned()));
+    // The storage goes on from there, and takes further snapshots.
+    let (mut storage, _) = open(&disk).expect("it opens");
+    storage.write(&[snapshot(7, 6), command(7, 7, b"value 7")]).expect("it is written");
+    let (snapshot_index, entries, _) = indexes(&disk);
+    assert_eq!((snapshot_index, entries), (Some(6), vec![7]));
+    disk.change("snapshot.json", |bytes| bytes[100] ^= 1);
+    assert_eq!(indexes(&disk).0, Some(3), "the one that stood in is still there");
+}
+
+/// Fault 12: a damaged snapshot from a leader is refused, because no log leads to its state.
+#[test]
+fn a_damaged_snapshot_without_its_log_is_refused() {
+    let disk = with_six_entries(false);
+    let (mut storage, _) = open(&disk).expect("it opens");
+    storage.write(&[snapshot(7, 3)]).expect("it is written");
+    storage.write(&[snapshot(9, 50), command(9, 51, b"later")]).expect("it is written");
+    disk.change("snapshot.json", |bytes| bytes[100] ^= 1);
+    let refusal = refused(&disk);
+    assert!(refusal.problems[0].file.ends_with("snapshot.json"), "{refusal}");
+}
+
+/// Fault 16: a snapshot that became durable before the record that names it does not count, and does no harm.
+#[test]
+fn a_snapshot_that_the_log_does_not_name_does_not_count() {
+    let disk = with_six_entries(false);
+    let (mut storage, _) = open(&disk).expect("it opens");
+    storage.write(&[snapshot(7, 3)]).expect("it is written");
+    let before = disk.copy();
+    storage.write(&[snapshot(9, 50)]).expect("it is written");
+    let log = before.bytes(LOG);
+    disk.change(LOG, |bytes| *bytes = log);
+    assert_eq!(
+        indexes(&disk),
+        (Some(3), vec![4, 5, 6], vec!["went back to the previous snapshot, which the log names".to_owned()])
+    );
+    assert_eq!(indexes(&disk), (Some(3), vec![4, 5, 6], Vec::new()));
+}
+
+/// Fault 17: if the log overlaps the snapshot, the entries that the snapshot covers are skipped.
+#[test]
+fn what_a_snapshot_covers_is_skipped() {
+    let disk = with_six_entries(false);
+    let (mut storage, _) = open(&disk).expect("it opens");
+    storage.write(&[snapshot(7, 4)]).expect("it is written");
+    assert_eq!(indexes(&disk), (Some(4), vec![5, 6], Vec::new()));
+}
+
+/// Fault 17: if a segment is missing at the beginning or in the middle of the log, the message names it.
+#[test]
+fn a_missing_segment_is_refused_by_name() {
+    let disk = with_six_entries(false);
+    let (mut storage, _) = open(&disk).expect("it opens");
+    for index in 7..=20 {
+        storage.write(&[command(7, index, &[1; 1000])]).expect("it is written");
+    }
+    for number in 1..=2 {
+        let damaged = disk.copy();
+        let name = format!("log/{number:016}.log");
+        damaged.take_away(&name);
+        let refusal = refused(&damaged);
+        assert_eq!(refusal.problems[0].kind, ProblemKind::Missing);
+        assert!(refusal.to_string().contains(&name), "{refusal}");
+    }
+}
+
+/// Fault 24: a file of any kind with a newer format is refused for that reason.
+#[test]
+fn a_newer_format_is_refused() {
+    let disk = with_six_entries(false);
+    let (mut storage, _) = open(&disk).expect("it opens");
+    storage.write(&[snapshot(7, 4)]).expect("it is written");
+    for name in ["state.json", "snapshot.json"] {
+        let newer = disk.copy();
+        let text = String::from_utf8(newer.bytes(name)).expect("UTF-8");
+        newer.change(name, |bytes| *bytes = checksummed(&text.replace("\"format\": 1", "\"format\": 3")));
+        assert_newer(&newer, name);
+    }
+    disk.change(LOG, |bytes| {
+        bytes[12] = 3;
+        let checksum = crc32c::crc32c(&bytes[12..512]);
+        bytes[8..12].copy_from_slice(&checksum.to_le_bytes());
+    });
+    assert_newer(&disk, LOG);
+}
+
+fn assert_newer(disk: &MemoryDisk, name: &str) {
+    let refusal = refused(disk);
+    assert!(refusal.problems.iter().any(|problem| problem.kind == ProblemKind::Newer), "{refusal}");
+    let text = refusal.to_string();
+    assert!(text.contains(name) && text.contains("up to format 1, found format 3"), "{text}");
+}
+
+/// A segment of another disk is not accepted as a part of the log, even if everything in it is right.
+#[test]
+fn a_segment_of_another_disk_is_refused() {
+    let (disk, other) = (with_six_entries(true), with_six_entries(true));
+    let bytes = other.bytes(LOG);
+    disk.change(LOG, |log| *log = bytes);
+    assert!(refused(&disk).to_string().contains("a segment of disk"));
+}
+
+/// Fault 20: a disk is fresh until something is written to its log. The storage remembers that the node was born.
+#[test]
+fn an_empty_disk_is_fresh_and_a_birth_is_remembered() {
+    let disk = MemoryDisk::new();
+    let life = |work: fn(&mut Storage)| {
+        let (mut storage, recovered) = open(&disk).expect("it opens");
+        work(&mut storage);
+        (recovered.fresh, recovered.born)
+    };
+    assert_eq!(life(|_| {}), (true, false));
+    assert_eq!(life(|storage| storage.born(&[]).expect("it is written")), (true, false));
+    assert_eq!(life(|storage| storage.write(&[command(1, 1, b"")]).expect("it is written")), (true, true));
+    assert_eq!(life(|_| {}), (false, true));
+}
+
+/// Fault 21: the storage saves what peers have promised, but not at once: that waits until there is nothing else to
+/// write.
+#[test]
+fn what_peers_promised_is_on_the_disk_with_the_next_note() {
+    let disk = with_six_entries(false);
+    let (mut storage, _) = open(&disk).expect("it opens");
+    let book = storage.peer_acks();
+    let promise = Acknowledged { term: Term(7), index: Index(6) };
+    book.lock().expect("nobody panics").insert(NodeId(1), promise);
+    let found = || {
+        let (storage, _) = open(&disk.after_power_failure(Loss::All)).expect("it opens");
+        let found = storage.peer_acks().lock().expect("nobody panics").clone();
+        found.into_iter().collect::<Vec<_>>()
+    };
+    let operations = disk.operations();
+    storage.tidy().expect("it is written");
+    assert_eq!((found(), disk.operations()), (Vec::new(), operations), "no promise is worth a write at once");
+    storage.settle().expect("it is written");
+    assert_eq!(found(), [(NodeId(1), promise)]);
+    // A directory of an earlier version has no promises.
+    let state = String::from_utf8(disk.bytes("state.json")).expect("UTF-8");
+    let from = state.find(",\n  \"promises\"").expect("they are there");
+    let to = state.find(",\n  \"checksum\"").expect("it is sealed");
+    let earlier = checksummed(&format!("{}{}", &state[..from], &state[to..]));
+    disk.change("state.json", |bytes| *bytes = earlier);
+    assert_eq!(found(), []);
+}
+
+/// Segments that snapshots have replaced are removed, even if the node is always busy. The log since the previous
+/// snapshot stays.
+#[test]
+fn a_busy_node_keeps_no_log_for_ever() {
+    let disk = MemoryDisk::new();
+    let (mut storage, _) = open(&disk).expect("the disk is new");
+    let mut segments_max = 0;
+    for index in 1..=2_000 {
+        storage.write(&[command(1, index, &[1; 300])]).expect("it is written");
+        if index % 50 == 0 {
+            storage.write(&[snapshot(1, index)]).expect("it is written");
+        }
+        segments_max = segments_max.max(disk.paths().iter().filter(|path| path.ends_with(".log")).count());
+    }
+    assert!((5..40).contains(&segments_max), "{segments_max} segments");
+    assert_eq!(indexes(&disk).0, Some(2_000));
+}

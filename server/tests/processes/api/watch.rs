@@ -1,0 +1,86 @@
+//! Event streams: a client that reconnects misses nothing, or is told that it has.
+
+use super::event_stream::{Heard, Listener};
+use crate::fixture::{TestCluster, problem};
+
+#[test]
+fn whoever_is_cut_off_before_the_first_change_misses_none() {
+    let test = TestCluster::start(1, &[]);
+    test.put("before", "1");
+    let first = Listener::open(&test, "/v1/watch?prefix=a", "").next();
+    assert!(!first.id.is_empty() && first.data.is_empty(), "a position, and no event: {first:?}");
+    test.put("a", "missed");
+    let mut back = Listener::open(&test, "/v1/watch?prefix=a", &format!("Last-Event-ID: {}\r\n", first.id));
+    assert_eq!(back.next(), first, "it says again where it is");
+    let missed = back.next();
+    assert!(missed.name == "change" && missed.data.contains(r#""value":"missed""#), "{missed:?}");
+}
+
+/// A browser gives up at any status but 200, and does not show that status to the page.
+#[test]
+fn a_browser_that_comes_back_too_late_is_notified_in_the_stream() {
+    let test = TestCluster::start(1, &[]);
+    // More than a node remembers.
+    let value = "v".repeat(1 << 20);
+    for _ in 0..34 {
+        test.put("a", &value);
+    }
+
+    let mut back = Listener::open(&test, "/v1/watch", "Last-Event-ID: 1\r\n");
+    assert!(back.head.starts_with("HTTP/1.1 200 "), "{}", back.head);
+    let lagged = back.next();
+    assert!(lagged.name == "lagged" && lagged.data.starts_with(r#"{"from":2,"oldest":"#), "{lagged:?}");
+    test.put("a", "3");
+    let change = back.next();
+    assert!(change.data.contains(r#""value":"3""#), "it goes on: {change:?}");
+    let again = Listener::open(&test, "/v1/watch", &format!("Last-Event-ID: {}\r\n", lagged.id)).next();
+    assert_eq!(again, Heard { id: lagged.id, ..Heard::default() }, "told once");
+
+    let first_visit = Listener::open(&test, "/v1/watch?from=2", "Accept: text/event-stream\r\n").next();
+    assert!(first_visit.name == "lagged" && first_visit.data.starts_with(r#"{"from":2,"#), "{first_visit:?}");
+
+    let plain = test.fetch("node-0", "/v1/watch?from=2");
+    assert_eq!((plain.status.as_u16(), &problem(&plain)["code"]), (410, &"compacted".into()));
+}
+
+/// The cluster was created anew, and the browser still has an id of the old one. Otherwise it would wait until the new
+/// cluster has as many entries.
+#[test]
+fn whoever_has_seen_changes_of_another_cluster_is_notified_and_sees_those_of_this_one() {
+    let test = TestCluster::start(1, &[]);
+    let mut back = Listener::open(&test, "/v1/watch", "Last-Event-ID: 1000000\r\n");
+    let lagged = back.until("an event", |heard| !heard.name.is_empty());
+    assert!(lagged.name == "lagged" && lagged.data.starts_with(r#"{"from":1,"#), "{lagged:?}");
+    test.put("a", "1");
+    let change = back.next();
+    assert!(change.data.contains(r#""value":"1""#), "{change:?}");
+
+    let foreign = Listener::open(&test, "/v1/watch", "Last-Event-ID: ab.3\r\n").next();
+    assert_eq!(foreign.name, "lagged");
+}
+
+#[test]
+fn every_stream_says_where_it_is_and_passes_proxies_at_once() {
+    let test = TestCluster::start(1, &[]);
+    for path in ["/v1/watch", "/v1/events", "/v1/events?from=start", "/v1/cluster/events"] {
+        let mut listener = Listener::open(&test, path, "");
+        let head = listener.head.to_ascii_lowercase();
+        for header in ["content-type: text/event-stream", "cache-control: no-store", "x-accel-buffering: no"]
+        {
+            assert!(head.contains(header), "{path}: {head}");
+        }
+        listener.until("a position", |heard| !heard.id.is_empty());
+    }
+}
+
+/// A watcher also passes changes of other keys. Otherwise its position would become so old that it would be
+/// told of missing changes.
+#[test]
+fn a_quiet_stream_moves_on_with_the_store() {
+    let test = TestCluster::start(1, &[]);
+    let mut watcher = Listener::open(&test, "/v1/watch?prefix=a", "");
+    let index = |heard: &Heard| heard.id.parse::<u64>().expect("an index");
+    let first = index(&watcher.next());
+    test.put("b", "1");
+    watcher.until("a later position", |heard| index(heard) > first);
+}

@@ -1,0 +1,297 @@
+//! The client against fake nodes: which requests it retries, which node it asks, and which error it returns.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use mini_raft_node::client::admin::MembersChange;
+use mini_raft_node::client::kv::{RequestedConsistency, WriteCondition};
+use mini_raft_node::client::{CallFailure, ClusterClient, NodeUrl, REPEAT_SPAN};
+use mini_raft_node::store::REQUEST_KEPT_MS;
+
+use super::fake_nodes::{Act, fake, ok, problem, redirect, stranger};
+use crate::fixture::Ports;
+
+/// The URL of a port on which no process listens.
+fn nobody() -> NodeUrl {
+    NodeUrl::local(Ports::claim(1).first)
+}
+
+fn client(nodes: &[&NodeUrl], timeout_ms: u64) -> ClusterClient {
+    ClusterClient::new(nodes.iter().map(|&url| url.clone()).collect(), Duration::from_millis(timeout_ms))
+}
+
+const LONG: u64 = 20_000;
+
+#[tokio::test]
+async fn a_redirect_is_followed_to_the_leader_and_remembered() {
+    let (leader, of_leader) = fake(vec![ok("v")]).await;
+    let (follower, of_follower) = fake(vec![redirect(&leader)]).await;
+    let mut client = client(&[&follower], LONG);
+    for _ in 0..2 {
+        let found =
+            client.get("a/b", RequestedConsistency::Linearizable).await.expect("an answer").expect("a value");
+        assert_eq!(found.value, "v");
+        assert_eq!((found.etag.as_str(), found.served.index), ("\"7\"", Some(9)));
+    }
+    assert_eq!(of_follower.asked().len(), 1);
+    let asked: Vec<String> = of_leader.asked().into_iter().map(|asked| asked.what).collect();
+    assert_eq!(asked, ["GET /v1/kv/a%2Fb?consistency=linearizable"; 2]);
+}
+
+/// Nodes that were removed from the cluster may name leaders of the past for ever.
+#[tokio::test]
+async fn nodes_that_name_wrong_leaders_do_not_hide_the_right_one() {
+    let (former, _) = fake(vec![problem(503, "no_leader", "not_applied")]).await;
+    let (removed, _) = fake(vec![redirect(&former)]).await;
+    let (leader, _) = fake(vec![ok("v")]).await;
+    let found =
+        client(&[&former, &removed, &leader], LONG).get("a", RequestedConsistency::Linearizable).await;
+    assert!(found.expect("the last node leads").is_some());
+
+    let (one, of_one) = fake(vec![ok("")]).await;
+    let (other, _) = fake(vec![redirect(&one)]).await;
+    of_one.only(redirect(&other));
+    let found = client(&[&one, &other, &leader], LONG).get("a", RequestedConsistency::Linearizable).await;
+    assert!(found.expect("the last node leads").is_some());
+}
+
+/// `--url` may name only a node that was removed.
+#[tokio::test]
+async fn a_node_that_names_no_leader_still_names_the_other_nodes() {
+    let (leader, _) = fake(vec![ok("v")]).await;
+    let (removed, of_removed) = fake(vec![problem(503, "no_leader", "not_applied")]).await;
+    of_removed.is(&format!(
+        r#"{{"id":"node-3","role":"follower","term":3,"commit_index":9,"last_applied":9,"last_index":9,
+            "peers":[{{"id":"node-0","url":"{leader}"}}]}}"#
+    ));
+    let found = client(&[&removed], LONG).get("a", RequestedConsistency::Linearizable).await;
+    assert!(found.expect("the other node leads").is_some());
+}
+
+#[tokio::test]
+async fn a_node_that_is_gone_is_passed_over() {
+    let (alive, _) = fake(vec![ok("v")]).await;
+    let mut client = client(&[&nobody(), &alive], LONG);
+    assert!(client.get("a", RequestedConsistency::Stale).await.expect("an answer").is_some());
+}
+
+#[tokio::test]
+async fn a_write_that_was_not_answered_is_sent_again_with_the_same_key() {
+    let (stopped, of_stopped) = fake(vec![Act::Hang]).await;
+    let (late, of_late) = fake(vec![problem(504, "timeout", "unknown"), ok("")]).await;
+    let mut client = client(&[&stopped, &late], 2_000);
+    let written = client.set("a", Bytes::from("1"), &WriteCondition::Always).await.expect("an answer");
+    assert_eq!(written.expect("no condition").mod_index, Some(7));
+    let keys: Vec<Option<String>> =
+        of_stopped.asked().into_iter().chain(of_late.asked()).map(|asked| asked.key).collect();
+    assert!(keys.len() >= 3 && keys[0].is_some(), "{keys:?}");
+    assert!(keys.iter().all(|key| *key == keys[0]), "one request, one key: {keys:?}");
+}
+
+/// A large value takes time. Sending it again and again would only add to the load of a busy node.
+#[tokio::test]
+async fn a_node_that_lives_is_waited_for() {
+    let (busy, of_busy) = fake(vec![Act::Slow(4, ""), problem(503, "no_leader", "not_applied")]).await;
+    let (other, of_other) = fake(vec![problem(503, "no_leader", "not_applied")]).await;
+    let written = client(&[&busy, &other], 4_000).set("a", Bytes::from("1"), &WriteCondition::Always).await;
+    assert!(written.expect("an answer").is_some());
+    assert_eq!((of_busy.asked().len(), of_other.asked().len()), (1, 0));
+}
+
+/// "Did not answer" alone would make users look for a fault in the network.
+#[tokio::test]
+async fn a_node_that_loads_a_long_log_is_said_to() {
+    let (node, of_node) = fake(vec![Act::Slow(usize::MAX / 2, "")]).await;
+    of_node.is(r#"{"id":"node-0","role":"leader","term":3,"commit_index":9,"last_applied":4,"last_index":9,
+            "loading":{"doing":"applying","done":4,"total":10}}"#);
+    let failure =
+        client(&[&node], 4_000).set("a", Bytes::new(), &WriteCondition::Always).await.expect_err("it loads");
+    assert!(failure.to_string().contains("it is applying its log, 40 %"), "{failure}");
+}
+
+#[tokio::test]
+async fn what_has_no_key_is_sent_again_only_when_it_was_not_done() {
+    let (node, of_node) =
+        fake(vec![problem(503, "no_leader", "not_applied"), problem(504, "timeout", "unknown")]).await;
+    let failure = client(&[&node], LONG).transfer(None).await.expect_err("nobody knows");
+    assert!(matches!(failure, CallFailure::Unknown(_)), "{failure:?}");
+    assert_eq!(of_node.asked().len(), 2, "after an unknown outcome it is not asked again");
+}
+
+/// A paused process would accept the request, and perhaps process it later.
+#[tokio::test]
+async fn what_has_no_key_goes_to_a_node_that_lives() {
+    let (stopped, of_stopped) = fake(vec![Act::Hang]).await;
+    let (leader, of_leader) = fake(vec![ok(r#"{"leader":"node-1"}"#)]).await;
+    let done = client(&[&stopped, &leader], LONG).transfer(None).await;
+    assert_eq!((of_stopped.asked().len(), of_leader.asked().len()), (0, 1), "{done:?}");
+}
+
+#[tokio::test]
+async fn when_all_refuse_for_the_whole_time_it_is_certain_that_nothing_was_done() {
+    let (node, of_node) = fake(vec![problem(503, "no_leader", "not_applied")]).await;
+    let failure = client(&[&node, &nobody()], 1_000)
+        .set("a", Bytes::new(), &WriteCondition::Always)
+        .await
+        .expect_err("there is no leader");
+    assert!(matches!(failure, CallFailure::Unavailable(_)), "{failure:?}");
+    assert!(of_node.asked().len() > 1);
+}
+
+#[tokio::test]
+async fn one_attempt_without_an_answer_makes_the_outcome_unknown() {
+    let (node, _) = fake(vec![Act::Hang, problem(503, "no_leader", "not_applied")]).await;
+    let failure = client(&[&node], 2_000)
+        .set("a", Bytes::new(), &WriteCondition::Always)
+        .await
+        .expect_err("there is no leader");
+    assert!(matches!(failure, CallFailure::Unknown(_)), "{failure:?}");
+}
+
+/// The refusal of a retry says nothing about the attempt before it, which may have taken effect.
+#[tokio::test]
+async fn a_refusal_after_an_attempt_without_an_answer_leaves_the_outcome_unknown() {
+    for (status, code) in [(400, "bad_request"), (403, "forbidden"), (404, ""), (413, "too_large")] {
+        let (node, _) = fake(vec![Act::Hang, problem(status, code, "not_applied")]).await;
+        let failure = client(&[&node], 2_000)
+            .set("a", Bytes::new(), &WriteCondition::Always)
+            .await
+            .expect_err("it is refused");
+        assert!(matches!(failure, CallFailure::Unknown(_)), "{status}: {failure:?}");
+    }
+}
+
+/// The first attempt waits for room on the disk, and takes effect when there is some.
+#[tokio::test]
+async fn a_full_disk_after_an_attempt_without_an_answer_is_asked_again() {
+    let full = problem(507, "disk_full", "not_applied");
+    let (node, of_node) = fake(vec![Act::Hang, full.clone()]).await;
+    let failure = client(&[&node], 2_000)
+        .set("a", Bytes::new(), &WriteCondition::Always)
+        .await
+        .expect_err("it is full");
+    assert!(matches!(failure, CallFailure::Unknown(_)), "{failure:?}");
+    assert!(of_node.asked().len() > 2, "it is asked for the whole time");
+    let (node, _) = fake(vec![Act::Hang, full, ok("")]).await;
+    let written = client(&[&node], 2_000).set("a", Bytes::new(), &WriteCondition::Always).await;
+    assert!(written.expect("there is room").is_some());
+}
+
+/// Only deletes make room in a full store, so the client says at once what it knows.
+#[tokio::test]
+async fn a_full_store_is_not_asked_again() {
+    let (node, _) = fake(vec![Act::Hang, problem(507, "quota_exceeded", "not_applied"), ok("")]).await;
+    let written = client(&[&node], 2_000).set("a", Bytes::new(), &WriteCondition::Always).await;
+    assert!(matches!(written, Err(CallFailure::Unknown(_))), "{written:?}");
+}
+
+/// A web server, or that of `mini-raft lab`, answers 200 or 404 to everything.
+#[tokio::test]
+async fn what_something_else_than_a_node_answers_is_no_result() {
+    let lab = Act::Answer(404, vec![], r#"{"code":"not_found","outcome":"not_applied"}"#.to_owned());
+    for act in [stranger(200), stranger(404), lab] {
+        let (url, of_stranger) = fake(vec![act]).await;
+        let mut client = client(&[&url], LONG);
+        let read = client.get("a", RequestedConsistency::Linearizable).await.map(drop);
+        let written = client.set("a", Bytes::new(), &WriteCondition::Always).await.map(drop);
+        let deleted = client.delete("a", &WriteCondition::Always).await.map(drop);
+        let listed = client.list("", 1, None).await.map(drop);
+        for result in [read, written, deleted, listed] {
+            let failure = result.expect_err("it is no node");
+            assert!(failure.to_string().contains("is not the answer of a node"), "{failure}");
+            assert!(matches!(failure, CallFailure::Refused(_)), "{failure:?}");
+        }
+        assert_eq!(of_stranger.asked().len(), 4);
+        let (node, _) = fake(vec![ok("v")]).await;
+        let found = self::client(&[&url, &node], LONG).get("a", RequestedConsistency::Linearizable).await;
+        assert!(found.expect("the other address is right").is_some());
+    }
+}
+
+/// The state machine gives the same answer to all attempts with one idempotency key.
+#[tokio::test]
+async fn a_remembered_outcome_is_certain_whatever_came_before_it() {
+    for (status, code) in [(404, "not_found"), (412, "precondition_failed"), (422, "idempotency_conflict")] {
+        let (node, _) = fake(vec![Act::Hang, problem(status, code, "not_applied")]).await;
+        let failure = client(&[&node], 2_000)
+            .set("a", Bytes::new(), &WriteCondition::Always)
+            .await
+            .expect_err("it is refused");
+        assert!(matches!(&failure, CallFailure::Refused(problem) if problem.code == code), "{failure:?}");
+    }
+}
+
+#[tokio::test]
+async fn a_read_that_fails_changed_nothing() {
+    let (node, _) = fake(vec![Act::Hang]).await;
+    let failure =
+        client(&[&node], 100).get("a", RequestedConsistency::Lease).await.expect_err("nobody answers");
+    assert!(matches!(failure, CallFailure::Unavailable(_)), "{failure:?}");
+}
+
+#[tokio::test]
+async fn a_refusal_is_final() {
+    for (status, code) in
+        [(400, "bad_request"), (413, "too_large"), (422, "idempotency_conflict"), (507, "disk_full")]
+    {
+        let (node, of_node) = fake(vec![problem(status, code, "not_applied")]).await;
+        let failure = client(&[&node], LONG)
+            .set("a", Bytes::new(), &WriteCondition::Always)
+            .await
+            .expect_err("it is refused");
+        assert!(matches!(&failure, CallFailure::Refused(problem) if problem.code == code), "{failure:?}");
+        assert_eq!(failure.to_string(), "told to");
+        assert_eq!(of_node.asked().len(), 1);
+    }
+}
+
+#[tokio::test]
+async fn a_condition_that_is_not_true_and_a_missing_key_are_no_failures() {
+    let (node, of_node) = fake(vec![problem(412, "precondition_failed", "not_applied")]).await;
+    let mut client = client(&[&node], LONG);
+    let unchanged = WriteCondition::Unchanged("\"3\"".to_owned());
+    assert_eq!(client.set("a", Bytes::new(), &unchanged).await.expect("an answer"), None);
+    assert_eq!(client.set("a", Bytes::new(), &WriteCondition::Absent).await.expect("an answer"), None);
+    let has = |index: usize, name: &str, value: &str| {
+        of_node.asked()[index].headers.contains(&(name.to_owned(), value.to_owned()))
+    };
+    assert!(has(0, "if-match", "\"3\"") && has(1, "if-none-match", "*"));
+    of_node.only(problem(404, "not_found", "not_applied"));
+    assert_eq!(client.get("a", RequestedConsistency::Stale).await.expect("an answer"), None);
+    assert_eq!(client.delete("a", &WriteCondition::Always).await.expect("an answer"), None);
+}
+
+#[tokio::test]
+async fn a_retry_that_meets_its_first_attempt_under_way_waits_for_it() {
+    let (node, of_node) = fake(vec![problem(409, "request_under_way", "unknown"), ok("")]).await;
+    let written = client(&[&node], LONG).set("a", Bytes::new(), &WriteCondition::Always).await;
+    assert!(written.expect("an answer").is_some());
+    assert_eq!(of_node.asked().len(), 2);
+}
+
+/// The change before will end, and this one had no effect yet. The client waits for the same node, because no
+/// other one could do it sooner.
+#[tokio::test]
+async fn a_change_of_the_members_waits_for_the_one_before() {
+    let members = r#"{"voters":["node-0"],"learners":[],"index":9}"#;
+    let (node, of_node) = fake(vec![problem(409, "change_under_way", "not_applied"), ok(members)]).await;
+    let changed = client(&[&node, &nobody()], LONG).change_members(&MembersChange::default()).await;
+    assert_eq!(changed.expect("an answer").index, 9);
+    assert_eq!(of_node.asked().len(), 2);
+}
+
+#[tokio::test]
+async fn values_that_are_no_text_come_back_as_they_were() {
+    let items = r#"{"items":[{"key":"a","value":"é","mod_index":1},{"key":"b","value_base64":"/wA=","mod_index":2}],"next_cursor":"b"}"#;
+    let (node, of_node) = fake(vec![ok(items)]).await;
+    let page = client(&[&node], LONG).list("p/", 2, Some("x y")).await.expect("an answer");
+    let values: Vec<_> = page.items.iter().map(|item| item.bytes().expect("a value")).collect();
+    assert_eq!(values, ["é".as_bytes().to_vec(), vec![0xff, 0]]);
+    assert_eq!(page.next_cursor.as_deref(), Some("b"));
+    assert_eq!(of_node.asked()[0].what, "GET /v1/kv?limit=2&prefix=p%2F&cursor=x%20y");
+}
+
+#[test]
+fn a_cluster_remembers_a_request_for_longer_than_it_is_repeated() {
+    assert!(REPEAT_SPAN < Duration::from_millis(REQUEST_KEPT_MS));
+}

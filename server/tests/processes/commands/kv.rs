@@ -1,0 +1,178 @@
+//! `set`, `get`, `delete`, `cas` and `list` as a script sees them: exit codes, input and output byte for byte, and the
+//! requests that they send.
+
+use std::fs::File;
+use std::process::{Command, Output, Stdio};
+
+use mini_raft_node::client::NodeUrl;
+use serde_json::Value;
+
+use crate::fake_nodes::{Act, fake, ok, problem};
+use crate::fixture::{BlockOn, Launch, Process, code, mini_raft, run, run_with_input, stderr, stdout};
+
+fn run_at(node: &NodeUrl, args: &[&str], input: &str) -> Output {
+    run_with_input(&[args, &["--url", node.as_str()]].concat(), input)
+}
+
+#[test]
+fn a_value_comes_out_as_it_is_byte_for_byte() {
+    let (node, _) = fake(vec![ok("a\0b")]).block_on();
+    let output = run_at(&node, &["get", "k"], "");
+    assert_eq!((code(&output), output.stdout.as_slice()), (0, &b"a\0b"[..]));
+    let output = run_at(&node, &["get", "k", "--format", "json"], "");
+    let json: Value = serde_json::from_str(&stdout(&output)).expect("JSON");
+    assert_eq!((json["value"].as_str(), json["mod_index"].as_u64()), (Some("a\0b"), Some(7)));
+}
+
+#[test]
+fn a_value_goes_in_from_the_command_line_or_from_standard_input() {
+    let (node, of_node) = fake(vec![ok("")]).block_on();
+    for (args, input, sent) in [
+        (&["set", "k", "-5"][..], "", "2"),
+        (&["set", "k"], "four", "4"),
+        (&["set", "k", "-"], "four", "4"),
+        (&["set", "k", ""], "four", "0"),
+    ] {
+        let output = run_at(&node, args, input);
+        assert_eq!((code(&output), stdout(&output).as_str()), (0, "replaced by entry 7\n"), "{args:?}");
+        let asked = of_node.asked().pop().expect("it was asked");
+        assert_eq!(asked.what, "PUT /v1/kv/k");
+        assert!(asked.headers.contains(&("content-length".to_owned(), sent.to_owned())), "{args:?}");
+    }
+    let too_long = "x".repeat((1 << 20) + 1);
+    assert_eq!(code(&run_at(&node, &["set", "k"], &too_long)), 2);
+}
+
+#[test]
+fn the_exit_code_says_whether_anything_was_done() {
+    for (act, expected) in [
+        (problem(400, "bad_request", "not_applied"), 2),
+        (problem(503, "no_leader", "not_applied"), 3),
+        (problem(507, "disk_full", "not_applied"), 3),
+        (problem(504, "timeout", "unknown"), 4),
+        (Act::Hang, 4),
+    ] {
+        let (node, _) = fake(vec![act]).block_on();
+        let output = run_at(&node, &["set", "k", "v", "--timeout", "1s"], "");
+        assert_eq!(code(&output), expected, "{}", stderr(&output));
+        assert!(stderr(&output).starts_with("error: ") && stdout(&output).is_empty());
+    }
+    let (node, _) = fake(vec![problem(404, "not_found", "not_applied")]).block_on();
+    for command in ["get", "delete"] {
+        let output = run_at(&node, &[command, "k"], "");
+        assert_eq!((code(&output), stderr(&output).as_str()), (1, "error: there is no key \"k\"\n"));
+    }
+}
+
+#[test]
+#[cfg_attr(not(target_os = "linux"), ignore = "only Linux has /dev/full")]
+fn what_was_done_is_not_denied_when_it_cannot_be_printed() {
+    let (node, _) =
+        fake(vec![ok(r#"{"voters":["node-0"],"index":7,"leader":"node-0","term":2}"#)]).block_on();
+    let url = node.to_string();
+    for args in [&["set", "k", "v"][..], &["delete", "k"], &["members", "--add", "node-0"], &["transfer"]] {
+        let mut command = mini_raft(&[args, &["--format", "json", "--url", &url]].concat());
+        command.stdout(File::options().write(true).open("/dev/full").expect("Linux has it"));
+        let output = Process::spawn(command.stderr(Stdio::piped())).output();
+        let error: Value = serde_json::from_str(&stderr(&output)).expect("JSON");
+        assert_eq!((code(&output), error["outcome"].as_str()), (4, Some("unknown")), "{args:?} {error}");
+    }
+}
+
+/// Nothing is wrong with the command: a later attempt may succeed.
+#[test]
+fn a_snapshot_of_a_leader_that_is_not_there_can_be_asked_for_again() {
+    let status =
+        r#"{"id":"node-0","role":"follower","term":2,"commit_index":1,"last_applied":1,"last_index":1}"#;
+    let (node, _) = fake(vec![ok(status)]).block_on();
+    let output = run_at(&node, &["snapshot"], "");
+    assert_eq!(code(&output), 3, "{}", stderr(&output));
+    assert!(stderr(&output).contains("there is no leader now"), "{}", stderr(&output));
+}
+
+#[test]
+fn compare_and_set_compares_again_when_somebody_wrote_in_between() {
+    let changed = problem(412, "precondition_failed", "not_applied");
+    let (node, of_node) = fake(vec![ok("1"), changed, ok("1"), ok("")]).block_on();
+    let output = run_at(&node, &["cas", "k", "2", "--expect", "1"], "");
+    assert_eq!((code(&output), stdout(&output).as_str()), (0, "set by entry 7\n"), "{}", stderr(&output));
+    assert_eq!(of_node.asked().len(), 4);
+
+    let (node, of_node) = fake(vec![ok("other")]).block_on();
+    let output = run_at(&node, &["cas", "k", "2", "--expect", "1"], "");
+    assert_eq!(code(&output), 1);
+    assert_eq!(of_node.asked().len(), 1, "what is not as expected is not written");
+
+    let (node, _) = fake(vec![problem(412, "precondition_failed", "not_applied")]).block_on();
+    let output = run_at(&node, &["cas", "k", "2", "--expect-absent"], "");
+    assert_eq!((code(&output), stderr(&output).as_str()), (1, "error: the key \"k\" exists\n"));
+    assert_eq!(code(&run(&["cas", "k", "2"])), 2, "something must be expected");
+}
+
+#[test]
+fn a_list_is_read_page_by_page_and_shows_no_control_character() {
+    let first = r#"{"items":[{"key":"a\t","value":"1\n2","mod_index":1}],"next_cursor":"c"}"#;
+    let last = r#"{"items":[{"key":"b","value_base64":"/wA=","mod_index":2}],"next_cursor":null}"#;
+    let (node, of_node) = fake(vec![ok(first), ok(last)]).block_on();
+    let output = run_at(&node, &["list", "p/"], "");
+    assert_eq!(stdout(&output), "a\\t\t1\\n2\nb\tbase64:/wA=\n", "{}", stderr(&output));
+    let asked: Vec<String> = of_node.asked().into_iter().map(|asked| asked.what).collect();
+    assert_eq!(asked, ["GET /v1/kv?limit=1000&prefix=p%2F", "GET /v1/kv?limit=1000&prefix=p%2F&cursor=c"]);
+}
+
+#[test]
+fn a_node_is_alive_or_it_is_not() {
+    let (node, of_node) = fake(vec![ok("ok"), problem(503, "no_leader", "not_applied")]).block_on();
+    assert_eq!(code(&run_at(&node, &["health"], "")), 0);
+    let output = run_at(&node, &["health", "--ready", "--format", "json"], "");
+    let json: Value = serde_json::from_str(&stdout(&output)).expect("JSON");
+    assert_eq!((code(&output), json["ok"].as_bool()), (1, Some(false)));
+    let asked: Vec<String> = of_node.asked().into_iter().map(|asked| asked.what).collect();
+    assert_eq!(asked, ["GET /livez", "GET /readyz"]);
+    assert_eq!(code(&run(&["health", "--url", "http://127.0.0.1:1"])), 1);
+}
+
+#[test]
+fn where_there_is_no_cluster_the_error_says_how_to_get_one() {
+    for args in [&["status"][..], &["get", "k"], &["list"], &["members"], &["transfer"]] {
+        let output = run(&[args, &["--dir", "no/such/directory"]].concat());
+        assert_eq!(code(&output), 2, "{args:?}");
+        let start = "`mini-raft start --dir no/such/directory` makes one there";
+        assert!(stderr(&output).contains(start), "{args:?}: {output:?}");
+    }
+    assert_eq!(code(&run(&["stop", "--dir", "no/such/directory"])), 1);
+    let mut asked = mini_raft(&["get", "k", "--dir", "no/such/directory"]);
+    let output = asked.env("MINI_RAFT_URL", "http://127.0.0.1:1").run();
+    assert!(
+        stderr(&output).contains("there is no cluster in no/such/directory"),
+        "--dir counts more: {output:?}"
+    );
+}
+
+/// An unset variable of a script is an empty key. Without a key, the path would be that of all keys.
+#[test]
+fn an_empty_key_is_refused_before_anybody_is_asked() {
+    for args in [&["get", ""][..], &["set", "", "x"], &["delete", ""], &["cas", "", "x", "--expect-absent"]] {
+        let output = run(args);
+        assert_eq!(code(&output), 2, "{args:?}");
+        assert!(stderr(&output).contains("a key has at least one character"), "{args:?}");
+    }
+}
+
+#[test]
+#[cfg_attr(windows, ignore = "Windows has no bash")]
+fn bash_completes_what_follows_a_subcommand() {
+    let script = stdout(&run(&["completions", "bash"]));
+    let asked = "COMP_WORDS=(mini-raft transfer --); COMP_CWORD=2\n_mini__raft mini-raft -- transfer\necho \"${COMPREPLY[@]}\"";
+    let bash = Command::new("bash").args(["-c", &format!("{script}\n{asked}")]).run();
+    assert!(stdout(&bash).contains("--timeout"), "{bash:?}");
+}
+
+#[test]
+fn every_shell_gets_its_completions() {
+    for shell in ["bash", "zsh", "fish", "elvish", "powershell"] {
+        let output = run(&["completions", shell]);
+        assert_eq!(code(&output), 0);
+        assert!(stdout(&output).contains("transfer"), "{shell}");
+    }
+}

@@ -1,0 +1,161 @@
+//! The command line through a proxy that uses TLS, in front of nodes that require a token.
+
+use std::path::Path;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+use data_encoding::BASE64;
+use hyper::body::Incoming;
+use hyper::header::AUTHORIZATION;
+use hyper::server::conn::http1;
+use hyper::service::service_fn;
+use hyper::{Request, Response};
+use hyper_util::client::legacy::{self, Client, connect::HttpConnector};
+use hyper_util::rt::{TokioExecutor, TokioIo};
+use rcgen::{BasicConstraints, CertificateParams, IsCa, Issuer, KeyPair};
+use rustls::ServerConfig;
+use rustls::pki_types::PrivateKeyDer;
+use serde_json::Value;
+use tokio::net::TcpListener;
+use tokio_rustls::TlsAcceptor;
+
+use crate::fixture::{BlockOn, Launch, STEADY, TOKEN, TestCluster, mini_raft, stderr, stdout, until};
+
+/// A name and a password that the proxy accepts.
+const LOGIN: &str = "ann:correct:horse";
+
+/// Starts three nodes that require a token, and a proxy in front of them. Returns the URL of the proxy too.
+fn behind_proxy() -> (TestCluster, String) {
+    let test = TestCluster::with_token(3, &[STEADY]);
+    let nodes = test.nodes.iter().map(|node| node.url.to_string()).collect();
+    let url = proxy(nodes, format!("Bearer {TOKEN}"), &test.path("authority.pem")).block_on();
+    (test, url)
+}
+
+/// The nodes behind the proxy.
+struct Nodes {
+    client: Client<HttpConnector, Incoming>,
+    urls: Vec<String>,
+    next: AtomicUsize,
+    /// The header `Authorization` that the proxy sends to the nodes for users who have logged in.
+    authorization: String,
+}
+
+impl Nodes {
+    async fn ask_next(&self, mut request: Request<Incoming>) -> Result<Response<Incoming>, legacy::Error> {
+        let node = &self.urls[self.next.fetch_add(1, Ordering::Relaxed) % self.urls.len()];
+        let path = request.uri().path_and_query().expect("a path");
+        *request.uri_mut() = format!("{node}{path}").parse().expect("a URL");
+        let login = format!("Basic {}", BASE64.encode(LOGIN.as_bytes()));
+        if request.headers().get(AUTHORIZATION).is_some_and(|shown| *shown == login) {
+            request.headers_mut().insert(AUTHORIZATION, self.authorization.parse().expect("a header"));
+        }
+        self.client.request(request).await
+    }
+}
+
+/// Starts a proxy that sends each request to the next of these nodes. Writes the certificate of
+/// its authority to the file.
+async fn proxy(nodes: Vec<String>, authorization: String, authority: &Path) -> String {
+    let mut params = CertificateParams::new(Vec::new()).expect("no names");
+    params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
+    let key = KeyPair::generate().expect("a key");
+    std::fs::write(authority, params.self_signed(&key).expect("a certificate").pem()).expect("it is written");
+    let issuer = Issuer::new(params, key);
+    let key = KeyPair::generate().expect("a key");
+    let params = CertificateParams::new(vec!["127.0.0.1".to_owned()]).expect("a name");
+    let certificate = params.signed_by(&key, &issuer).expect("a certificate");
+    #[expect(deprecated, reason = "any provider will do")]
+    let config = ServerConfig::builder()
+        .with_no_client_auth()
+        .with_single_cert(vec![certificate.der().clone()], PrivateKeyDer::Pkcs8(key.serialize_der().into()))
+        .expect("they belong together");
+    let acceptor = TlsAcceptor::from(Arc::new(config));
+    let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
+    let port = listener.local_addr().expect("an address").port();
+    let nodes = Arc::new(Nodes {
+        client: Client::builder(TokioExecutor::new()).build_http(),
+        urls: nodes,
+        next: 0.into(),
+        authorization,
+    });
+    tokio::spawn(async move {
+        loop {
+            let (client, _) = listener.accept().await.expect("a connection");
+            let (acceptor, nodes) = (acceptor.clone(), nodes.clone());
+            tokio::spawn(async move {
+                // A client that does not use TLS, or goes away, ends only this connection.
+                let Ok(client) = acceptor.accept(client).await else { return };
+                let serve = service_fn(|request| nodes.ask_next(request));
+                let _ = http1::Builder::new().serve_connection(TokioIo::new(client), serve).await;
+            });
+        }
+    });
+    format!("https://127.0.0.1:{port}")
+}
+
+#[test]
+fn every_command_works_through_a_proxy_that_uses_tls() {
+    let (test, url) = behind_proxy();
+    let access = ["--url", &url, "--client-token-file", "token", "--ca-file", "authority.pem"];
+    let done = |args: &[&str]| test.done(&[args, &access].concat());
+    for round in 0..4 {
+        // Each time another node receives the request, and only the leader can process it.
+        assert!(done(&["set", "a", &round.to_string()]).contains("by entry"));
+        assert_eq!(done(&["get", "a"]), round.to_string());
+    }
+    assert_eq!(done(&["list"]), "a\t3\n");
+    let status: Value = serde_json::from_str(&done(&["status", "--format", "json"])).expect("JSON");
+    assert_eq!(
+        (status["healthy"].as_bool(), status["nodes"].as_array().map(Vec::len)),
+        (Some(true), Some(3))
+    );
+    assert!(done(&["watch", "--once"]).contains("HEALTHY"));
+    assert_eq!(done(&["members"]), "voters: node-0, node-1, node-2\nlearners: none\n");
+    assert!(done(&["transfer"]).contains("leads in term"));
+    assert!(done(&["snapshot", "node-1"]).contains("node-1 has a snapshot"));
+    assert!(done(&["bench", "--for", "200ms", "--clients", "2"]).contains(" 0 failed"));
+    assert_eq!(done(&["health", "--ready"]), "ok\n");
+
+    let trace = test.path("run.jsonl");
+    done(&["record", "--for", "500ms", "--output", trace.to_str().expect("UTF-8")]);
+    let trace = std::fs::read_to_string(trace).expect("it is written");
+    let lines: Vec<Value> = trace.lines().map(|line| serde_json::from_str(line).expect("JSON")).collect();
+    assert_eq!((&lines[0]["ev"], &lines[lines.len() - 1]["ev"]), (&"start".into(), &"end".into()));
+    assert!(lines.iter().any(|line| line["ev"] == "send"), "{trace}");
+}
+
+#[test]
+fn a_command_logs_in_to_a_proxy_with_a_name_and_a_password() {
+    let (test, url) = behind_proxy();
+    let login = test.path("login");
+    std::fs::write(&login, format!("{LOGIN}\n")).expect("it is written");
+    let mut set = mini_raft(&["set", "a", "1", "--url", &url]);
+    set.arg("--ca-file").arg(test.path("authority.pem")).arg("--proxy-login-file").arg(&login);
+    assert!(stdout(&set.run()).contains("by entry"));
+    assert_eq!(test.get("a").as_deref(), Some("1"));
+}
+
+#[test]
+fn an_unknown_certificate_and_a_missing_token_are_explained() {
+    let (test, url) = behind_proxy();
+    std::fs::write(test.path("login"), "ann:wrong").expect("it is written");
+    let log_in = "--ca-file authority.pem --proxy-login-file login";
+    let plain = url.replace("https", "http");
+    for (url, flags, advice) in [
+        (&url, log_in, "--proxy-login-file"),
+        (&plain, log_in, "--proxy-login-file needs a --url that begins with https://"),
+        (&url, "--client-token-file token", "with --ca-file"),
+        (&url, "--ca-file authority.pem", "--client-token-file"),
+        (&plain, "--client-token-file token", "error: "),
+        (&url, "--ca-file token", "-----BEGIN CERTIFICATE-----"),
+    ] {
+        // On a busy machine, the command's time may run out before the answer comes.
+        until(&format!("{advice:?} for {flags}"), || {
+            let output =
+                test.command(&["get", "a", "--timeout", "2s", "--url", url]).args(flags.split(' ')).run();
+            assert!(!output.status.success() && !stderr(&output).contains(TOKEN), "{output:?}");
+            stderr(&output).contains(advice)
+        });
+    }
+}

@@ -1,0 +1,83 @@
+//! "Back up". `recover.rs` checks what the backups hold.
+
+use std::fs;
+use std::os::unix::fs::{PermissionsExt, symlink};
+use std::process::Output;
+
+use mini_raft_node::backup::Recovery;
+use rustix::process::Signal;
+
+use super::site::MACHINES;
+use super::{Site, manual};
+use crate::fake_nodes::{Act, fake, ok, problem};
+use crate::fixture::{BlockOn, Launch, mini_raft, stderr, until};
+
+#[test]
+fn a_backup_is_private_needs_the_token_and_replaces_the_old_one_only_when_whole() {
+    let ([backup], [here, ..]) = (manual::job("Back up"), MACHINES);
+    let mut site = Site::with_cluster("");
+    let file = site.path(here, "kv.backup");
+    site.done(here, &backup);
+    assert_eq!(fs::metadata(&file).expect("a file").permissions().mode() & 0o777, 0o600);
+    let old = fs::read(&file).expect("a file");
+    site.done(here, "head -c 100000 /dev/zero | mini-raft set large --timeout 60");
+
+    for (command, reason) in [
+        (format!("env -u MINI_RAFT_CLIENT_TOKEN_FILE {backup}"), "token"),
+        // To the command, this limit is like a full disk.
+        (format!("trap '' XFSZ; ulimit -f 8; {backup}"), "kv.backup was not written"),
+        ("mini-raft backup .".to_owned(), "no regular file"),
+        ("mini-raft backup peer-secret".to_owned(), "peer-secret exists and is no backup"),
+        ("mini-raft backup nowhere/kv.backup".to_owned(), "cannot create a file in nowhere"),
+        ("ln -s nowhere/kv.backup away && mini-raft backup away".to_owned(), "cannot follow the link away"),
+        ("mini-raft restore kv.backup".to_owned(), "mini-raft recover"),
+    ] {
+        let output = site.run(here, &command);
+        assert!(output.status.code() == Some(2) && stderr(&output).contains(reason), "{command}: {output:?}");
+        assert_eq!(fs::read(&file).expect("a file"), old, "{command}");
+    }
+    assert!(!site.done(here, "ls -A").contains(".mini-raft-backup"), "no draft stays");
+
+    // Every node answers: a follower passes the leader's stream on.
+    symlink(&file, site.path(here, "link")).expect("a link");
+    for machine in MACHINES {
+        let curl = "curl --fail --silent -H \"Authorization: Bearer $(cat client-token)\" -o by-curl";
+        site.until_done(here, &format!("{curl} http://{machine}:8000/v1/backup"));
+        let by_curl = fs::read(site.path(here, "by-curl")).expect("a file");
+        assert_eq!(Recovery::of_backup(&by_curl[..]).expect("a backup").source.keys, 1);
+    }
+    site.done(here, "mini-raft backup link");
+    assert!(fs::read(&file).expect("a file").len() > 100_000 && site.path(here, "link").is_symlink());
+}
+
+/// Runs `mini-raft backup` against a leader that answers so, and checks that only the earlier backup is left. If the
+/// leader hangs, the command is interrupted.
+fn failed_backup(answer: Act) -> Output {
+    let hangs = matches!(answer, Act::Hang);
+    let (url, leader) = fake(vec![ok(r#"{"items":[]}"#), answer]).block_on();
+    let dir = tempfile::tempdir().expect("a directory");
+    let file = dir.path().join("kv.backup");
+    fs::write(&file, "mini-raft backup 1\nearlier").expect("a file");
+    let mut command = mini_raft(&["backup", "--url", url.as_str()]);
+    let mut child = command.arg(&file).launch();
+    if hangs {
+        until("the request", || leader.asked().len() == 2);
+        child.signal(Signal::TERM);
+    }
+    let output = child.output();
+    assert_eq!(fs::read_to_string(&file).expect("a file"), "mini-raft backup 1\nearlier");
+    assert_eq!(fs::read_dir(dir.path()).expect("a directory").count(), 1, "no draft stays");
+    output
+}
+
+#[test]
+fn a_cut_stream_an_old_leader_and_an_interruption_leave_the_earlier_backup() {
+    for (answer, code, reason) in [
+        (ok("mini-raft backup 1\n"), 3, "cut off"),
+        (problem(404, "not_found", "not_applied"), 2, "update it"),
+        (Act::Hang, 130, "interrupted"),
+    ] {
+        let output = failed_backup(answer);
+        assert!(output.status.code() == Some(code) && stderr(&output).contains(reason), "{output:?}");
+    }
+}

@@ -1,0 +1,20 @@
+//! The operator's jobs, done as `docs/operations.md` writes them, on real processes.
+//!
+//! [`manual`] reads the commands of a section, a [`Site`] runs them, and a [`Writer`] checks that no acknowledged write
+//! is lost meanwhile. Each job has a file beside these.
+
+mod backup;
+mod encrypt;
+mod manual;
+mod members;
+mod pods;
+mod quota;
+mod recover;
+mod site;
+mod start;
+mod token;
+mod update;
+mod writer;
+
+use site::Site;
+use writer::Writer;
