@@ -7,9 +7,12 @@ use mini_raft_core::sim::event::MessageKind;
 use mini_raft_core::sim::{Event, EventKind, NetworkPayload, World};
 use mini_raft_core::swarm;
 use mini_raft_node::wire::codec::{decode, decode_json, encode, encode_json};
+use mini_raft_tests::short_or_full;
 
 /// So many random runs, with disks lost, members changed and leaders deposed.
-const RANDOM_RUNS: u64 = 60;
+fn random_runs() -> u64 {
+    short_or_full(15, 60)
+}
 
 /// What the wire refuses as impossible, no run of the simulator says: neither those of the library nor random ones.
 /// Runs that leave out a rule of the paper are left out, as they say what they like.
@@ -17,7 +20,7 @@ const RANDOM_RUNS: u64 = 60;
 fn all_that_simulated_servers_say_can_be_sent() {
     let mut carried = BTreeMap::new();
     let of_library = library().iter().map(|builtin| builtin.scenario());
-    for scenario in of_library.chain((0..RANDOM_RUNS).map(swarm::draw)) {
+    for scenario in of_library.chain((0..random_runs()).map(swarm::draw)) {
         if scenario.setup.without.is_empty() {
             carry_all(&scenario, &mut carried);
         }

@@ -11,7 +11,7 @@ use mini_raft_tests::short_or_full;
 const STEPS: usize = 40;
 
 fn lives() -> std::ops::Range<u64> {
-    0..short_or_full(2, 6)
+    0..short_or_full(1, 6)
 }
 
 /// Applies the steps until the disk fails. Returns the state that was acknowledged, and the step that was under way.
@@ -86,7 +86,7 @@ fn every_crash_point_leaves_what_was_acknowledged() {
             }
         }
     }
-    assert!(crashes > short_or_full(3_000, 10_000), "only {crashes}: are lives still long enough?");
+    assert!(crashes > short_or_full(1_000, 10_000), "only {crashes}: are lives still long enough?");
 }
 
 /// Fault 1: a killed process leaves data that is only in memory. If the next process relies on that data, it survives a
@@ -137,7 +137,7 @@ fn what_was_read_after_a_failed_sync_is_durable() {
             failed += 1;
         }
     }
-    assert!(failed > short_or_full(150, 500), "only {failed} syncs failed");
+    assert!(failed > short_or_full(50, 500), "only {failed} syncs failed");
 }
 
 /// Fault 7: a start writes again what it has read, and the power may fail in the middle of that, too.
@@ -171,7 +171,7 @@ fn a_start_that_is_interrupted_loses_nothing_that_was_acknowledged() {
             }
         }
     }
-    assert!(crashes > short_or_full(1_500, 5_000), "only {crashes}: do starts still write anything?");
+    assert!(crashes > short_or_full(500, 5_000), "only {crashes}: do starts still write anything?");
 }
 
 /// A start cleans up as `state.json` tells it to. If the last process could not sync the name of that file, a power

@@ -95,7 +95,7 @@ const LIVES: [(u64, usize, End); 4] =
 
 /// The distance between two damaged bytes. It is odd, so that each bit and each byte of a number has its turn.
 fn stride() -> usize {
-    short_or_full(5, 1)
+    short_or_full(13, 1)
 }
 
 /// Faults 9 to 12: if any byte of any file changes, the node does not start, or starts with everything that was

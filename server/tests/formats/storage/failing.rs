@@ -4,11 +4,14 @@ use std::io::ErrorKind;
 
 use mini_raft_core::raft::Write;
 use mini_raft_node::storage::WriteError;
+use mini_raft_tests::short_or_full;
 
 use super::workload::{Model, Step, apply, life, no_write, open};
 use mini_raft_harness::simulation::disk::{Failure, Loss, MemoryDisk};
 
-const STEPS: usize = 60;
+fn steps() -> usize {
+    short_or_full(35, 60)
+}
 
 /// Applies the steps on a disk where one operation fails. Returns the acknowledged state, and the first error with its
 /// step.
@@ -42,7 +45,7 @@ fn operations(life: &[Step]) -> std::ops::Range<usize> {
 /// Fault 7: whichever operation fails, the storage reports it, and never uses the disk again.
 #[test]
 fn after_a_failed_operation_nothing_is_done_any_more() {
-    let life = life(11, STEPS);
+    let life = life(11, steps());
     let mut failed = 0;
     for operation in operations(&life) {
         let disk = MemoryDisk::new();
@@ -59,7 +62,7 @@ fn after_a_failed_operation_nothing_is_done_any_more() {
 /// The same step succeeds when there is space again.
 #[test]
 fn a_full_disk_refuses_and_goes_on_when_there_is_room() {
-    let life = life(12, STEPS);
+    let life = life(12, steps());
     let mut refused = 0;
     for operation in operations(&life) {
         let disk = MemoryDisk::new();
@@ -97,7 +100,7 @@ fn a_full_disk_refuses_and_goes_on_when_there_is_room() {
 /// has to end only if the files of a snapshot have been renamed already.
 #[test]
 fn a_reservation_that_does_not_hold_refuses_the_write_or_ends_the_process() {
-    let life = life(14, STEPS);
+    let life = life(14, steps());
     let (mut refused, mut ended) = (0, 0);
     for failure in [Failure::Full, Failure::HalfThenFull] {
         for operation in operations(&life) {
@@ -154,7 +157,7 @@ fn a_reservation_that_does_not_hold_refuses_the_write_or_ends_the_process() {
 /// Fault 8: a write that stores only half of its bytes is completed, and an interrupted one is repeated.
 #[test]
 fn short_and_interrupted_writes_are_completed() {
-    let life = life(13, STEPS);
+    let life = life(13, steps());
     for failure in [Failure::Short, Failure::Error(ErrorKind::Interrupted)] {
         for operation in operations(&life) {
             let disk = MemoryDisk::new();

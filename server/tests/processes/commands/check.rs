@@ -74,7 +74,9 @@ fn a_simulated_run_is_recorded() {
         recording
     };
     assert_eq!(reference_checker::complaints(&record("slow disk")), [""; 0]);
-    record("lost disk");
+    if short_or_full(false, true) {
+        record("lost disk");
+    }
 }
 
 #[test]
