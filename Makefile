@@ -232,7 +232,7 @@ cov: ## Measure how much of core its own tests cover, and fail below 95 % of the
 	$(RUN) cargo llvm-cov $(CORE) -p mini-raft-golden --locked --ignore-filename-regex '$(TEST_CODE)' --fail-under-lines 95
 
 .PHONY: mutation
-mutation: ## Change the code of Raft in 900 ways, one at a time, and check that its tests notice (half an hour)
+mutation: ## Change the code of Raft in 1,100 ways, one at a time, and check that its tests notice (half an hour)
 	@scripts/setup.sh mutation
 	$(RUN) scripts/mutation.sh
 

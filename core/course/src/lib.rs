@@ -26,8 +26,6 @@ pub mod parts;
 mod practice;
 mod practice_decisions;
 pub mod progress;
-#[cfg(test)]
-mod sweep;
 pub mod syllabus;
 mod trial;
 pub mod typed_logs;

@@ -11,6 +11,7 @@ use mini_raft_core::swarm;
 use mini_raft_core::time::Micros;
 use mini_raft_tests::files::root;
 use mini_raft_tests::given_states;
+use mini_raft_tests::short_or_full;
 use mini_raft_tests::tla::{Behaviour, Step, judged, loses_a_disk};
 use tla_checker::checker::{CheckResult, check};
 use tla_checker::load::prepare_from_path;
@@ -139,7 +140,7 @@ fn snapshots_are_accepted() {
 #[test]
 fn random_runs_are_accepted() {
     let mut restarts = 0;
-    for seed in 0..8 {
+    for seed in 0..short_or_full(3, 8) {
         let mut scenario = swarm::draw(seed);
         scenario.end_at(scenario.until.min(Micros::from_millis(1_500)));
         if !loses_a_disk(&scenario) {
@@ -210,7 +211,7 @@ fn a_random_run_without_a_rule_of_snapshots_or_configurations_is_rejected() {
         (Rule::ChangeAfterOwnTermCommit, "ChangeConfig", 778),
         (Rule::ConfigurationRollsBack, "ChangeConfig", 1397),
     ];
-    for (rule, action, seed) in cases {
+    for (rule, action, seed) in cases.into_iter().step_by(short_or_full(4, 1)) {
         // A run may violate another property before it reaches the step that the specification does not allow.
         let is_judged = |seed| rejected_action(rule, seed).is_some_and(|found| found == action);
         assert!((seed..seed + SEEDS_MAX).any(is_judged), "no run without {rule} is rejected at {action}");

@@ -9,6 +9,7 @@ use mini_raft_core::trace::TraceWriter;
 use mini_raft_tests::given_states;
 use mini_raft_tests::played::builtin;
 use mini_raft_tests::reference_checker;
+use mini_raft_tests::short_or_full;
 
 fn trace_of(scenario: &Scenario) -> String {
     let mut trace = String::new();
@@ -47,7 +48,7 @@ fn the_reference_checker_finds_nothing_wrong() {
             continue;
         }
         // The rest of a long scenario adds nothing new.
-        scenario.end_at(scenario.until.min(Micros::from_millis(15_000)));
+        scenario.end_at(scenario.until.min(Micros::from_millis(short_or_full(3_000, 15_000))));
         let complaints = reference_checker::complaints(&trace_of(&scenario));
         let first: Vec<_> = complaints.iter().take(5).collect();
         assert!(complaints.is_empty(), "{}: {first:#?}", builtin.stem);

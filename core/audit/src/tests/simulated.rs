@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use mini_raft_course::counterexample::{Aim, stored};
 use mini_raft_protocol::Rule;
 use mini_raft_protocol::rng::Rng;
+use mini_raft_protocol::time::Micros;
 use mini_raft_sim::scenario::{self, Scenario};
 use mini_raft_sim::scenario_runner::play;
 use mini_raft_sim::swarm::{draw, draw_without};
@@ -73,7 +74,10 @@ fn random_runs_of_correct_raft_raise_no_alarm() {
 
 #[test]
 fn the_library_raises_no_alarm_where_raft_keeps_its_promises() {
-    for scenario in scenario::library().iter().map(|builtin| builtin.scenario()) {
+    for mut scenario in scenario::library().iter().map(|builtin| builtin.scenario()) {
+        if !is_full() {
+            scenario.end_at(scenario.until.min(Micros::from_millis(3_000)));
+        }
         if scenario.setup.without.is_empty() && play(&scenario, |_| ()).violations.is_empty() {
             raises_no_alarm(&scenario);
         }

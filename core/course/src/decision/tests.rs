@@ -13,14 +13,12 @@ use mini_raft_sim::scenario::{Scenario, Step};
 
 use crate::decision::{Case, Consequence, Content, Decision, Harm};
 use crate::lesson::{Lesson, RightAnswer, sheets};
-use crate::sweep::short_or_full;
 use crate::syllabus::{Syllabus, Unit};
 use crate::what_if::logs::log_of;
 
 static CASES: LazyLock<Vec<(u64, Lesson, Case)>> = LazyLock::new(|| {
     #[allow(clippy::disallowed_methods, reason = "it changes how many cases are tested, and none of them")]
-    let count = std::env::var("MINI_RAFT_CASES")
-        .map_or(short_or_full(50, 150), |count| count.parse().expect("a number"));
+    let count = std::env::var("MINI_RAFT_CASES").map_or(150, |count| count.parse().expect("a number"));
     let case = |number| {
         let lesson = question(number);
         let case = lesson.case().expect("the question has a case");

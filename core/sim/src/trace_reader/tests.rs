@@ -117,7 +117,7 @@ fn shown(machine: &Machine) -> String {
 /// The nodes of the record equal those of the run, even after crashes, elections, lost messages and snapshots.
 #[test]
 fn who_reads_what_a_cluster_tells_sees_its_nodes_as_they_are() {
-    for seed in 0..6 {
+    for seed in 0..short_or_full(2, 6) {
         let mut watched = Watched::new(seed, Micros::from_millis(seed * 700));
         let mut rng = Rng::new(seed);
         for round in 0..100 {
@@ -387,7 +387,7 @@ fn hostile_records_are_survived() {
     // `make fuzz` asks for 100,000 cases, and each of these reads hundreds of lines.
     let cases = u64::from(proptest::test_runner::Config::default().cases);
     let (mut offered, mut believed) = (0, 0);
-    for seed in 0..30 + cases / 100 {
+    for seed in 0..short_or_full(4, 30) + cases / 100 {
         let mut rng = Rng::new(seed);
         let mut reader = Reader::new();
         offered += lines.len();
@@ -416,4 +416,9 @@ fn hostile_records_are_survived() {
         while timeline.event_count() > reader.record().next() / 2 && timeline.step_back() {}
     }
     assert!(believed > offered / 3, "only {believed} of {offered} lines were believed: this proves little");
+}
+
+/// Returns `full` if `MINI_RAFT_FULL` is set and not empty, as in CI, and otherwise `short`.
+fn short_or_full<T>(short: T, full: T) -> T {
+    if std::env::var_os("MINI_RAFT_FULL").is_some_and(|value| !value.is_empty()) { full } else { short }
 }
