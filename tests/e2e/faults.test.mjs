@@ -18,7 +18,6 @@ import {
   menu,
   node,
   nodes,
-  pause,
   play,
   send,
   showMore,
@@ -136,56 +135,17 @@ pageTest("A leader in a minority commits nothing, and its entries are replaced w
   await assertSafe(page);
 });
 
-pageTest("A paused node applies nothing, and catches up when it resumes", async ({ page }) => {
-  await speed(page, 40);
+pageTest("A node shows that it is paused, asks for votes, or has an empty disk", AFTER_COMMIT, async ({ page }) => {
   const { name: led } = await leader(page);
   const name = NODES.find((other) => other !== led);
-  await choose(page, name, "Pause");
-  await becomes(page, name, { role: "paused" });
-  await send(page, "Set", { key: "paused", value: "meanwhile" });
-  await holds(page, "paused", "meanwhile", NODES.filter((other) => other !== name));
-  assert.equal(await page.locator(`[data-kv="${name}:paused"]`).count(), 0);
-  await choose(page, name, "Resume");
-  await holds(page, "paused", "meanwhile");
-  assert.equal((await node(page, name)).role, "follower");
-  await assertSafe(page);
-});
-
-pageTest("A node whose timer runs out asks for votes", AFTER_ELECTION, async ({ page }) => {
-  const { name: led } = await leader(page);
-  const name = NODES.find((other) => other !== led);
-  await choose(page, name, "Time out");
-  await eventually(page, "it stands for election", (name) => {
-    return /candidate/.test(document.querySelector(`[data-node="${name}"]`).dataset.role);
-  }, name);
-});
-
-pageTest("Leadership is transferred to the chosen node", async ({ page }) => {
-  await speed(page, 40);
-  const { name: led, term } = await leader(page);
-  const name = NODES.find((other) => other !== led);
-  await choose(page, name, "Transfer leadership");
-  await page.locator(`[data-node="${name}"][data-role="leader"]`).waitFor();
-  assert.equal((await leader(page, { term: term + 1 })).name, name);
-  await assertSafe(page);
-});
-
-pageTest("A node with a wiped disk starts empty, and gets all data again", async ({ page }) => {
-  await speed(page, 40);
-  const { name: led } = await leader(page);
-  const name = NODES.find((other) => other !== led);
-  await send(page, "Set", { key: "wiped", value: "and back" });
-  await holds(page, "wiped", "and back");
-  await choose(page, name, "Crash");
-  await becomes(page, name, { role: "down" });
-  await pause(page);
+  const roles = { Pause: "paused", Resume: "follower", "Time out": "candidate", Crash: "down" };
+  for (const [item, role] of Object.entries(roles)) {
+    await choose(page, name, item);
+    await page.locator(`[data-node="${name}"][data-role$="${role}"]`).waitFor();
+  }
   await choose(page, name, "Wipe disk");
   await becomes(page, name, { "last-index": "0", term: "0" });
   assert.deepEqual(await log(page, name), []);
-  await choose(page, name, "Restart");
-  await play(page);
-  await holds(page, "wiped", "and back");
-  await assertSafe(page);
 });
 
 pageTest("A node's menu enables only the actions that are possible", AFTER_COMMIT, async ({ page }) => {

@@ -6,7 +6,10 @@ import { readFile } from "node:fs/promises";
 
 import { eventually, pageTest } from "./harness.mjs";
 
-const STORAGE = JSON.parse(await readFile(new URL("../data/released/09daaf4/local-storage.json", import.meta.url), "utf8"));
+const storageOf = async (release) =>
+  JSON.parse(await readFile(new URL(`../data/released/${release}/local-storage.json`, import.meta.url), "utf8"));
+
+const STORAGE = await storageOf("09daaf4");
 
 /** The same keys with values that no first visitor has, because the defaults would hide a key that is not read. */
 const CHANGED = {
@@ -18,7 +21,14 @@ const CHANGED = {
   "mini-raft.tour": "off",
 };
 
-for (const [name, storage] of Object.entries({ "as it was": STORAGE, "with other preferences": CHANGED })) {
+const SOLVED = { number: 1, lesson: "01_first_leader", progress: { at: 4, solved: [0] }, state: "done" };
+const BEGUN = { number: 0, lesson: "00_why", progress: { at: 1, solved: [] }, state: "begun" };
+
+for (const [name, storage, { number, lesson, progress, state }] of [
+  ["09daaf4", STORAGE, SOLVED],
+  ["09daaf4 with other preferences", CHANGED, SOLVED],
+  ["f528bdad", await storageOf("f528bdad"), BEGUN],
+]) {
   pageTest(`The storage of a released version opens whole: ${name}`, { open: false }, async ({ page, openPage }) => {
     await page.addInitScript((items) => {
       for (const [key, value] of Object.entries(items)) localStorage.setItem(key, value);
@@ -33,13 +43,13 @@ for (const [name, storage] of Object.entries({ "as it was": STORAGE, "with other
     for (const key of Object.keys(storage).filter((key) => key !== "mini-raft.lessons")) {
       assert.equal(now[key], storage[key], key);
     }
-    const { at, solved } = JSON.parse(now["mini-raft.lessons"]).lessons["01_first_leader"];
-    assert.deepEqual({ at, solved }, { at: 4, solved: [0] });
+    const { at, solved } = JSON.parse(now["mini-raft.lessons"]).lessons[lesson];
+    assert.deepEqual({ at, solved }, progress);
 
     await page.getByRole("button", { name: "Lessons", exact: true }).click();
-    const first = page.getByRole("list", { name: "Lessons" }).getByRole("listitem").nth(1);
-    await first.locator('[data-state="done"]').waitFor();
-    await first.getByRole("button").click();
-    await eventually(page, "the step at which the student left", () => location.hash === "#lesson=1.5");
+    const item = page.getByRole("list", { name: "Lessons" }).getByRole("listitem").nth(number);
+    await item.locator(`[data-state="${state}"]`).waitFor();
+    await item.getByRole("button").click();
+    await eventually(page, "the step at which the student left", (hash) => location.hash === hash, `#lesson=${number}.${at + 1}`);
   });
 }

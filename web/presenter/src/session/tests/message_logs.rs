@@ -62,7 +62,7 @@ fn open(session: &mut PageSession, text: String) {
     finish(session);
 }
 
-fn finish(session: &mut PageSession) {
+pub(super) fn finish(session: &mut PageSession) {
     while session.is_reading() {
         session.read_recording(|| true);
     }

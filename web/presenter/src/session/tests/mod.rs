@@ -8,6 +8,7 @@ mod course;
 mod files_and_links;
 mod key_moments;
 mod live;
+mod menu;
 mod message_logs;
 mod odds;
 mod partitions;
@@ -107,6 +108,11 @@ pub(super) fn led() -> (PageSession, u32) {
     play_until(&mut session, "a leader", |session| session.world().leader().is_some());
     let leader = session.world().leader().expect("there is one").0;
     (session, leader)
+}
+
+fn assert_safe(session: &PageSession) {
+    let violations = session.run().present().checks().violations();
+    assert!(violations.is_empty(), "{violations:?}");
 }
 
 #[test]

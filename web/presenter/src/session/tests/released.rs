@@ -9,6 +9,7 @@ use mini_raft_core::time::Micros;
 use serde_json::Value;
 
 use super::*;
+use crate::model::{PageView, RunSource};
 use crate::msg::{CourseMsg, Msg, Unit};
 
 macro_rules! released {
@@ -17,7 +18,7 @@ macro_rules! released {
     };
 }
 
-const LINKS: &str = released!("09daaf4/links.txt");
+const LINKS: &str = concat!(released!("09daaf4/links.txt"), "\n", released!("f528bdad/links.txt"));
 
 fn after(msg: Msg) -> PageSession {
     let mut session = session();
@@ -26,7 +27,7 @@ fn after(msg: Msg) -> PageSession {
     session
 }
 
-/// Opens the released link that begins like this.
+/// Opens the oldest released link that begins like this.
 fn link(start: &str) -> PageSession {
     after(Msg::OpenLink(LINKS.lines().find(|link| link.starts_with(start)).expect(start).to_owned()))
 }
@@ -58,6 +59,32 @@ fn links_to_runs_open_their_scenario_at_their_moment() {
     assert_eq!((&named.run().scenario, named.now()), (&expected, Micros(109_000)));
 }
 
+#[test]
+fn a_link_from_play_opens_its_run_there() {
+    let opened = link("#s=1.zSVx");
+    let expected = Scenario::from_json(released!("f528bdad/links-scenarios.jsonl")).expect("a scenario");
+    assert_eq!((&opened.run().scenario, opened.now()), (&expected, Micros(298_722)));
+    assert_eq!(opened.view(), PageView::Play);
+}
+
+#[test]
+fn given_logs_open_from_a_link_and_from_a_file() {
+    let linked = link("#logs=");
+    assert_eq!(linked.outbox.typed_logs.as_deref(), Some("S1: 3\nS2: 3 3 4\nS3: 3 3 5\n"));
+    for opened in [linked, file(released!("f528bdad/given-state.json"))] {
+        let lengths: Vec<u64> = opened.stage().nodes.iter().map(|node| node.last_index).collect();
+        assert_eq!(lengths, [1, 3, 3]);
+    }
+}
+
+#[test]
+fn the_link_to_the_example_of_a_message_log_opens_at_a_finding() {
+    let mut opened = link("#messages=");
+    message_logs::finish(&mut opened);
+    assert_eq!(opened.source(), RunSource::MessageLog);
+    assert!(opened.finding().is_some());
+}
+
 /// These links count lessons and questions, so the order of the course is a part of their format.
 #[test]
 fn links_into_the_course_open_the_same_step_of_the_same_lesson() {
@@ -68,6 +95,10 @@ fn links_into_the_course_open_the_same_step_of_the_same_lesson() {
     let opened = link("#questions=");
     assert_eq!(opened.course.open().map(|open| open.unit), Some(Unit::Question { sheet: 0, question: 2 }));
     assert_eq!(opened.course.syllabus.questions(0)[2].0, "two-of-five");
+    for (start, unit) in [("#lesson=0", Unit::Lesson(0)), ("#decide=", Unit::Decision(17))] {
+        assert_eq!(link(start).course.open().map(|open| open.unit), Some(unit));
+    }
+    assert_eq!(opened.course.syllabus.lessons()[0].0, "00_why");
 }
 
 #[test]
