@@ -16,9 +16,13 @@ CASES ?= 100000
 TARGET ?= $(shell rustc -vV | sed -n 's/^host: //p')
 # The number of test files of the page that run at the same time, each with its own browser.
 BROWSERS ?= 3
+# The test files of the page that `make e2e` runs.
+E2E ?= $(wildcard tests/e2e/*.test.mjs)
+OTHER_BROWSERS := tests/e2e/firefox.test.mjs tests/e2e/webkit.test.mjs
 SCENARIO ?= scenarios/reelection_after_leader_failure.json
 RUN := scripts/with-tools.sh
 PAGE := cargo run --locked --manifest-path web/builder/Cargo.toml --target-dir "$${CARGO_TARGET_DIR:-target}/tool" --
+BROWSER_TESTS := $(RUN) node --test --test-concurrency=$(BROWSERS) --test-timeout=1200000
 WASM := --target wasm32-unknown-unknown
 CORE := -p mini-raft-protocol -p mini-raft-map -p mini-raft-sim -p mini-raft-course -p mini-raft-audit
 # RUSTFLAGS replaces the flag in .cargo/config.toml, so commands that compile the page get it back.
@@ -48,8 +52,10 @@ help: ## List the targets
 	@echo "  CHROMEDRIVER        its driver (default: the chromedriver on PATH)"
 	@echo "  MINI_RAFT_FIREFOX   the Firefox for the tests (default: the one on PATH, if it is no snap)"
 	@echo "  MINI_RAFT_NO_SKIPS  1: fail if this machine cannot run a test or a check, instead of skipping it, as in CI"
+	@echo "  MINI_RAFT_FULL      1: run the sweeps of the tests at their full length, as in CI"
+	@echo "  E2E                 the files in tests/e2e that \`make e2e\` runs (default: all)"
 	@echo "  BROWSERS            how many tests of the page run at the same time (default: 3)"
-	@echo "  QUICK               1: build a slower page and simulated server in less time, as CI does for its tests"
+	@echo "  QUICK               1: build a slower page and simulated server in less time, as \`make test\` does"
 	@echo "  PORT                where \`make serve\` listens (default: 8080)"
 
 # --- Set-up and the page ---------------------------------------------------------------------------------
@@ -82,7 +88,9 @@ trunk: ## Build the page with trunk in target/trunk-release, and check that it h
 # --- Tests -----------------------------------------------------------------------------------------------
 
 .PHONY: test
-test: ## Run all tests, and print how long each part took: build, unit, api-test, wasm-test, e2e
+test: export QUICK = 1
+test: export E2E := $(filter-out $(OTHER_BROWSERS),$(E2E))
+test: ## Test every part, with a quick build of the page in Chromium, and print how long each took: build, unit, api-test, wasm-test, e2e
 	@# The page is built first. Otherwise, the server, which contains it, would be compiled twice.
 	@scripts/timed.sh build unit api-test wasm-test e2e
 
@@ -136,12 +144,18 @@ wasm-test: ## Test the page's parts as wasm in headless Chromium
 
 .PHONY: e2e
 e2e: ## Test the built page (dist/) in headless Chromium, and its main parts in Firefox and WebKit; run `make build` first
-	@scripts/setup.sh rust browser e2e
+	@scripts/setup.sh rust browser $(if $(filter $(OTHER_BROWSERS),$(E2E)),other-browsers) e2e
 	@grep -qs Content-Security-Policy dist/index.html || { \
 		echo "dist/ holds no finished page: run \`make build\` first" >&2; exit 1; }
 	@# Some tests start real nodes.
 	scripts/build-server.sh
-	$(RUN) node --test --test-concurrency=$(BROWSERS) --test-timeout=1200000 tests/e2e/*.test.mjs
+	$(BROWSER_TESTS) $(E2E)
+
+.PHONY: optimised-test
+optimised-test: ## Build the page as it is published, in target/optimised, and test its main parts in Chromium, Firefox and WebKit
+	@scripts/setup.sh build browser other-browsers e2e
+	$(RUN) $(PAGE) build target/optimised
+	MINI_RAFT_PAGE=target/optimised $(BROWSER_TESTS) $(OTHER_BROWSERS) tests/e2e/{smoke,first-visit,figure8,odds,offline}.test.mjs
 
 # --- Checks, runs and measurements -----------------------------------------------------------------------
 
@@ -154,12 +168,12 @@ lint: ## Check format, clippy (natively and for wasm), documentation, the releas
 	cargo fmt --manifest-path tests/interface/Cargo.toml --check
 	@# The benchmark has a separate lock file, which must contain the core's dependencies.
 	cargo metadata --manifest-path tests/bench/Cargo.toml --locked --format-version 1 >/dev/null
-	cargo clippy --workspace --exclude mini-raft-web --all-targets --locked -- -D warnings
+	cargo clippy --all-targets --locked -- -D warnings
 	@# There are no examples. But with them, the dependencies have the features that clippy has just checked them with.
-	RUSTDOCFLAGS="-D warnings" cargo doc --workspace --exclude mini-raft-web --lib --bins --examples --no-deps --locked --quiet
-	@# As wasm, the page has all its code, the native tests too. So Leptos is checked only once.
-	$(WASM_ENV) cargo clippy -p mini-raft-web --all-targets $(WASM) --locked -- -D warnings
-	RUSTDOCFLAGS="-D warnings" $(WASM_ENV) cargo doc -p mini-raft-web $(WASM) --no-deps --locked
+	RUSTDOCFLAGS="-D warnings" cargo doc --lib --bins --examples --no-deps --locked --quiet
+	@# With this profile, `make test` has already compiled the macros of Leptos.
+	$(WASM_ENV) cargo clippy -p mini-raft-web --all-targets $(WASM) --profile quick --locked -- -D warnings
+	RUSTDOCFLAGS="-D warnings" $(WASM_ENV) cargo doc -p mini-raft-web $(WASM) --profile quick --no-deps --locked
 	cargo test --locked --manifest-path tests/interface/Cargo.toml --target-dir "$${CARGO_TARGET_DIR:-target}/interface"
 	@$(RUN) scripts/lint-scripts.sh
 
@@ -229,7 +243,7 @@ fuzz: ## Test the parsers with 100,000 hostile inputs each: messages, frames, li
 .PHONY: cov
 cov: ## Measure how much of core its own tests cover, and fail below 95 % of the lines
 	@scripts/setup.sh cov
-	$(RUN) cargo llvm-cov $(CORE) -p mini-raft-golden --locked --ignore-filename-regex '$(TEST_CODE)' --fail-under-lines 95
+	MINI_RAFT_FULL=1 $(RUN) cargo llvm-cov $(CORE) -p mini-raft-golden --locked --ignore-filename-regex '$(TEST_CODE)' --fail-under-lines 95
 
 .PHONY: mutation
 mutation: ## Change the code of Raft in 1,100 ways, one at a time, and check that its tests notice (half an hour)

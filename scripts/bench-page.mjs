@@ -374,7 +374,7 @@ async function goOn(page, presses) {
 function print(table) {
   const widths = table[0].map((_, column) => Math.max(...table.map((row) => row[column].length)));
   for (const [what, ...values] of table) {
-    console.log([what.padEnd(widths[0]), ...values.map((value, place) => value.padStart(widths[place + 1]))].join("  "));
+    console.log([what.padEnd(widths[0]), ...values.map((value, index) => value.padStart(widths[index + 1]))].join("  "));
   }
 }
 

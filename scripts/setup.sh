@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Installs what Mini-Raft's build and tests need, and only what is missing.
 #
-#   scripts/setup.sh [PART...]      parts: rust unit build trunk wasm-test browser e2e api lint cov mutation; none means all but
-#                                   the last, which only `make mutation` needs
+#   scripts/setup.sh [PART...]      parts: rust unit build trunk wasm-test browser other-browsers e2e api lint cov mutation;
+#                                   none means all but the last, which only `make mutation` needs
 #
 # Tools go into .tools in the checkout, or into $MINI_RAFT_TOOLS, which several checkouts may share. The script replaces
 # none of your tools, and uses those on PATH that have exactly the right version.
@@ -28,7 +28,7 @@ has() { command -v "$1" >/dev/null 2>&1; }
 
 main() {
     local part
-    if [ $# -eq 0 ]; then set -- unit build trunk wasm-test browser e2e api lint cov; fi
+    if [ $# -eq 0 ]; then set -- unit build trunk wasm-test browser other-browsers e2e api lint cov; fi
     mkdir -p "$TOOLS"
     # Several checkouts may share the folder. While one installs tools, the others wait.
     if has flock; then
@@ -42,13 +42,14 @@ main() {
             build) need_rust; need_node; need_wasm_opt ;;
             trunk) need_rust; need_wasm_bindgen; need_trunk ;;
             wasm-test) need_rust; need_wasm_bindgen ;;
-            browser) need_browser; want_headless_shell; want_other_browsers ;;
+            browser) need_browser; want_headless_shell ;;
+            other-browsers) want_other_browsers ;;
             e2e) need_node; need_npm_packages "$root/tests/e2e" "$root/tests/e2e" "the end-to-end tests" 20 ;;
             api) need_rust; need_api_testers; want_proxies ;;
             lint) need_rust; want_linters; want_go ;;
             cov) need_rust; need_llvm_tools; need_llvm_cov ;;
             mutation) need_rust; need_mutants ;;
-            *) fail "unknown part \"$part\", one of rust unit build trunk wasm-test browser e2e api lint cov mutation" ;;
+            *) fail "unknown part \"$part\", one of rust unit build trunk wasm-test browser other-browsers e2e api lint cov mutation" ;;
         esac
     done
 }

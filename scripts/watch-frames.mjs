@@ -38,7 +38,7 @@ export function watchFrames() {
 
   /** A small random generator with a seed, so that the jumps are the same in each run. */
   let seed = 1;
-  const place = () => {
+  const position = () => {
     seed = (seed * 48_271) % 2_147_483_647;
     return seed / 2_147_483_647;
   };
@@ -82,7 +82,7 @@ export function watchFrames() {
       for (let jump = 0; jump < count; jump += 1) {
         await nextFrame();
         await painted();
-        const at = { clientX: left + place() * width, clientY: top + 20, bubbles: true };
+        const at = { clientX: left + position() * width, clientY: top + 20, bubbles: true };
         document.querySelector(selector).dispatchEvent(new PointerEvent("pointerdown", at));
         document.querySelector(selector).dispatchEvent(new PointerEvent("pointerup", at));
         await nextFrame();

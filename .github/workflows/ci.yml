@@ -71,6 +71,7 @@ jobs:
       contents: read
     env:
       QUICK: "1"
+      MINI_RAFT_FULL: "1"
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
@@ -79,7 +80,7 @@ jobs:
         with:
           node-version: 22
       - name: Test, and open the page of trunk
-        run: make test trunk-test
+        run: make build unit api-test wasm-test e2e trunk-test
 
   windows:
     name: Windows
@@ -103,4 +104,6 @@ jobs:
         shell: pwsh
         run: trunk build --release --locked
       - name: Test what needs no real node
-        run: cargo test --locked --no-fail-fast
+        run: MINI_RAFT_FULL=1 cargo test --locked --no-fail-fast
+      - name: Test the builder of the page
+        run: cargo test --locked --manifest-path web/builder/Cargo.toml

@@ -37,7 +37,7 @@ export async function record(page, seconds) {
 export function gifOf(pictures) {
   const pixels = (picture) => new Uint8Array(PNG.sync.read(picture).data);
   const { width, height } = PNG.sync.read(pictures[0]);
-  const samples = pictures.filter((_, place) => place % 20 === 0).map(pixels);
+  const samples = pictures.filter((_, index) => index % 20 === 0).map(pixels);
   const palette = gifenc.quantize(new Uint8Array(Buffer.concat(samples)), COLOURS);
   const gif = gifenc.GIFEncoder();
   let before;

@@ -46,14 +46,14 @@ pageTest("On a phone the ring fills the width and nothing scrolls sideways", { .
   assert.ok(left >= 0 && right <= 390, `a node is cut off: ${left} to ${right}`);
   assert.ok(right - left >= 0.85 * 390, `the ring takes ${right - left} of 390`);
   const tabs = page.getByRole("tab");
-  for (let place = 0; place < (await tabs.count()); place++) {
-    await tabs.nth(place).tap();
+  for (let index = 0; index < (await tabs.count()); index++) {
+    await tabs.nth(index).tap();
     await frame(page);
     const { scrollWidth, clientWidth } = await page.evaluate(() => {
       scrollTo(1_000, 0);
       return { scrollWidth: document.documentElement.scrollWidth + scrollX, clientWidth: innerWidth };
     });
-    assert.ok(scrollWidth <= clientWidth, `${await tabs.nth(place).textContent()}: ${scrollWidth} > ${clientWidth}`);
+    assert.ok(scrollWidth <= clientWidth, `${await tabs.nth(index).textContent()}: ${scrollWidth} > ${clientWidth}`);
   }
 });
 

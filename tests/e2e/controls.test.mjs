@@ -31,8 +31,8 @@ pageTest("A break-point pauses the run at its event, names the event, and can be
   await speed(page, 40);
   await play(page);
   await paused(page);
-  const told = page.getByRole("status").filter({ hasText: "break-point" });
-  await told.getByText("any node becomes the leader").waitFor();
+  const status = page.getByRole("status").filter({ hasText: "break-point" });
+  await status.getByText("any node becomes the leader").waitFor();
   assert.equal(await page.locator("[data-role='leader']").count(), 1);
 
   await breaks.getByRole("checkbox", { name: "any node becomes the leader" }).uncheck();
@@ -41,7 +41,7 @@ pageTest("A break-point pauses the run at its event, names the event, and can be
   await breaks.getByRole("button", { name: "Add" }).click();
   await play(page);
   await paused(page);
-  await told.getByText("node-2 receives AppendEntries").waitFor();
+  await status.getByText("node-2 receives AppendEntries").waitFor();
   await breaks.getByRole("button", { name: "Remove: node-2 receives AppendEntries" }).click();
   await eventually(page, "it is off the list", () => document.querySelectorAll(".breaks li").length === 2);
 });

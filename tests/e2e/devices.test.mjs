@@ -66,7 +66,7 @@ pageTest("Letter shortcuts work on a Cyrillic keyboard", AFTER_ELECTION, async (
 
 pageTest("Messages for screen readers appear in live regions that existed before", async ({ page }) => {
   await page.evaluate(() => {
-    window.known = [...document.querySelectorAll("[role=status], [role=alert]")].filter((place) => place.checkVisibility());
+    window.known = [...document.querySelectorAll("[role=status], [role=alert]")].filter((region) => region.checkVisibility());
     location.hash = "#s=1.broken";
   });
   await page.getByRole("alert").getByText("The link cannot be opened").waitFor();

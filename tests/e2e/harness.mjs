@@ -51,6 +51,9 @@ export { eventually, eventuallyAsync, focusReaches } from "./wait.mjs";
 /** Minimum time between frames. At the full frame rate, a playing page keeps a processor busy, mostly with drawing. */
 const FRAME_MS = 40;
 
+/** Returns the cases of a sweep: all of them with MINI_RAFT_FULL, as in CI, and otherwise the first `count`. */
+export const sweep = (cases, count = 1) => (process.env.MINI_RAFT_FULL ? cases : cases.slice(0, count));
+
 let site;
 /** The browsers that are started, by their programs. */
 const browsers = new Map();

@@ -42,8 +42,8 @@ pageTest("The run pauses at each key moment with an explanation, and jumps to a 
 pageTest("Each scenario starts with its own speed, and free play with the speed that was last chosen there", async ({ page, openPage }) => {
   const slider = page.getByRole("slider", { name: "Speed" });
   const becomes = (test) => eventually(page, `the speed is ${test}`, ([test]) => {
-    const place = document.querySelector('input[aria-label="Speed"]').value;
-    return test === "another" ? place !== "80" : place === test;
+    const position = document.querySelector('input[aria-label="Speed"]').value;
+    return test === "another" ? position !== "80" : position === test;
   }, [test]);
   await leader(page);
   await speed(page, 80);

@@ -158,13 +158,13 @@ pageTest("Keys act on the node that has the focus, selected or not", AFTER_ELECT
 
 pageTest("A letter key works even if it follows a digit key in the same frame", async ({ page }) => {
   await leader(page);
-  for (const place of [0, 1]) {
-    await page.evaluate((place) => {
-      for (const key of [String(place), "c"]) {
+  for (const digit of [0, 1]) {
+    await page.evaluate((digit) => {
+      for (const key of [String(digit), "c"]) {
         document.activeElement.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true, cancelable: true }));
       }
-    }, place);
-    await becomes(page, NODES[place], { role: "down" });
+    }, digit);
+    await becomes(page, NODES[digit], { role: "down" });
   }
   await page.keyboard.press("Escape");
   await page.keyboard.press("Space");

@@ -8,7 +8,7 @@ import { card, course, openCourse, pageIs, predict, press, proceed, says } from 
 import { becomes, choose, chooseScenario, cutIs, frame, menu, paused, play, select, send, speed, switchView, time } from "./page-actions.mjs";
 
 const kind = (page) => card(page).getAttribute("data-page");
-const place = (page) => page.locator(".lesson-place").textContent();
+const stepLabel = (page) => page.locator(".lesson-place").textContent();
 
 pageTest("The main button leads through a lesson, and the student solves its task", { fragment: "#lesson=1" }, async ({ page }) => {
   await says(page, "Lesson 1 · step 1 of");
@@ -95,7 +95,7 @@ pageTest("By keyboard, the main button keeps the focus, and the form is a few ke
   await page.keyboard.press("Enter");
   await pageIs(page, "card");
   await isAt(".lesson-next");
-  const before = await place(page);
+  const before = await stepLabel(page);
   await page.keyboard.press("Enter");
   await eventually(page, "the next page", (before) => document.querySelector(".lesson-place").textContent !== before, before);
   await isAt(".lesson-next");
@@ -111,12 +111,12 @@ pageTest("By keyboard, the main button keeps the focus, and the form is a few ke
 
 pageTest("The page and the run outlast a reload, another view, and another scenario", { fragment: "#lesson=0" }, async ({ page }) => {
   await proceed(page);
-  const left = [await place(page), await time(page)];
+  const left = [await stepLabel(page), await time(page)];
   assert.match(left[0], /^Lesson 0 · step 2 of/);
   const assertKept = async () => {
     await page.locator(".lesson-next").waitFor();
     await frame(page);
-    assert.deepEqual([await place(page), await time(page)], left);
+    assert.deepEqual([await stepLabel(page), await time(page)], left);
   };
   await page.reload();
   await assertKept();

@@ -89,8 +89,8 @@ pageTest("The page of a node never shows the simulation before it shows the clus
 
 liveTest("The page of a node shows the values that the page and other clients write", async ({ page }) => {
   const { name } = await leader(page);
-  const { leader: told } = await miniRaft("status");
-  assert.equal(name, told);
+  const { leader: reported } = await miniRaft("status");
+  assert.equal(name, reported);
   const written = await fetch(`${urls[name]}/v1/kv/city`, { method: "PUT", body: "Bergen" });
   assert.ok(written.ok);
   await holds(page, "city", "Bergen", NODES);

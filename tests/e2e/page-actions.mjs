@@ -93,8 +93,8 @@ export function menu(page, name) {
 }
 
 /** Moves the speed slider. 0 is the slowest speed, 100 the fastest. */
-export async function speed(page, place) {
-  await page.getByRole("slider", { name: "Speed" }).fill(String(place));
+export async function speed(page, position) {
+  await page.getByRole("slider", { name: "Speed" }).fill(String(position));
 }
 
 /** Returns the simulated time, in microseconds. */

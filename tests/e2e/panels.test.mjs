@@ -13,13 +13,13 @@ pageTest("The network sliders change the latency, duplication and loss of messag
   await speed(page, 50);
   const { term } = await leader(page);
   await tab(page, "Network");
-  for (const [name, place, says] of [
+  for (const [name, position, says] of [
     ["Greatest latency", 20, /20 ms/],
     ["Duplication", 30, /30 %/],
     ["Loss", 100, /100 %/],
   ]) {
     const slider = page.getByRole("slider", { name });
-    await slider.fill(String(place));
+    await slider.fill(String(position));
     await eventually(page, `${name} says ${says}`, ([name, says]) => {
       const label = [...document.querySelectorAll("label")].find((label) => label.textContent.startsWith(name));
       return new RegExp(says).test(label.querySelector("output").textContent);

@@ -53,8 +53,8 @@ pageTest("The speed slider changes how fast simulated time passes", async ({ pag
   const slider = page.getByRole("slider", { name: "Speed" });
   const words = [];
   const spans = [];
-  for (const place of [0, 40, 80]) {
-    await speed(page, place);
+  for (const position of [0, 40, 80]) {
+    await speed(page, position);
     words.push(await slider.getAttribute("aria-valuetext"));
     await frame(page);
     spans.push(await page.evaluate(simulatedInTenFrames));

@@ -5,7 +5,7 @@ import { readFile, readdir } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 
 import { assertSafe, chooseScenario, passes, play, speed, paused, time } from "./page-actions.mjs";
-import { eventually, pageTest } from "./harness.mjs";
+import { eventually, pageTest, sweep } from "./harness.mjs";
 
 const FOLDER = fileURLToPath(new URL("../../scenarios/", import.meta.url));
 
@@ -28,7 +28,7 @@ pageTest("Every scenario is in the menu, and breaks no law unless it is meant to
   const all = await scenarios();
   const labels = await page.getByRole("combobox", { name: "Scenario" }).locator("option").allTextContents();
   assert.deepEqual(labels.toSorted(), all.map(({ name }) => name).toSorted());
-  for (const scenario of all.filter((scenario) => !breaksLaw(scenario))) {
+  for (const scenario of sweep(all.filter((scenario) => !breaksLaw(scenario)), 3)) {
     await open(page, scenario);
     await page.getByRole("button", { name: "Ten seconds on" }).click();
     await passes(page, 10_000, 0);
@@ -45,7 +45,7 @@ pageTest("The page shows the description of a scenario", async ({ page }) => {
 pageTest("If a scenario breaks a law, the checks turn red and pause the run", async ({ page }) => {
   const broken = (await scenarios()).filter(breaksLaw);
   assert.ok(broken.length > 1);
-  for (const scenario of broken) {
+  for (const scenario of sweep(broken)) {
     await open(page, scenario);
     await speed(page, 80);
     // The run first pauses at the key moment before the violation.

@@ -31,10 +31,10 @@ async function shown(page) {
 async function dragTo(page, us) {
   const { x, y, width } = await track(page).boundingBox();
   const { from, to } = await shown(page);
-  const place = (at) => x + ((at - from) / (to - from)) * width;
-  await page.mouse.move(place(await time(page)), y + 30);
+  const xOf = (at) => x + ((at - from) / (to - from)) * width;
+  await page.mouse.move(xOf(await time(page)), y + 30);
   await page.mouse.down();
-  await page.mouse.move(place(us), y + 30, { steps: 6 });
+  await page.mouse.move(xOf(us), y + 30, { steps: 6 });
   await page.mouse.up();
   await frame(page);
   return time(page);

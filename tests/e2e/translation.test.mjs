@@ -4,19 +4,19 @@ import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
 
 import { AFTER_ELECTION, frame, send, stepUntil } from "./page-actions.mjs";
-import { pageTest } from "./harness.mjs";
+import { pageTest, sweep } from "./harness.mjs";
 import { translatorOf } from "./translator.mjs";
 import { TIMEOUT_MS } from "./wait.mjs";
 
 /** Requests can be intercepted only without the service worker. */
 const OPTIONS = { ...AFTER_ELECTION, serviceWorkers: "block" };
 
-for (const [name, translator] of [
+for (const [name, translator] of sweep([
   ["replaces texts by font elements", { method: "fonts" }],
   ["does so among the page's scripts", { method: "fonts", isIsolated: false }],
   ["rewrites and merges texts", { method: "rewrite" }],
   ["replaces texts and elements by copies", { method: "copies" }],
-]) {
+])) {
   pageTest(`All panels follow the run under a translator that ${name}`, OPTIONS, async (given) => {
     const { act, click, press, translated } = await sideBySide(given, translator);
     const tab = (name) => click(`#tab-${name}`);
@@ -56,7 +56,7 @@ pageTest("Every kind of page of a lesson follows under a translator", OPTIONS, a
   const { act, click } = await sideBySide(given, { method: "fonts" });
   const count = (selector) => given.page.locator(selector).count();
   // These have bold words, names, choices, a number, hints and a rule.
-  for (const lesson of [0, 2, 3]) {
+  for (const lesson of sweep([2, 0, 3])) {
     await act(`lesson ${lesson}`, (page) => go(page, `#lesson=${lesson}`));
     const steps = await count(".lesson-steps li");
     assert.ok(steps > 1, `lesson ${lesson} has no steps`);
@@ -115,7 +115,7 @@ async function sideBySide({ page, newProfile }, translator) {
       await onBoth(frame);
       [actual, expected] = await onBoth((page) => page.evaluate(lines));
     } while (!isDeepStrictEqual(actual, expected) && Date.now() < until);
-    const differs = actual.findIndex((line, place) => line !== expected[place]);
+    const differs = actual.findIndex((line, index) => line !== expected[index]);
     assert.ok(isDeepStrictEqual(actual, expected), `after ${what}: "${actual[differs]}" instead of "${expected[differs]}"`);
     translated.push(...(await translate()));
   };

@@ -157,8 +157,8 @@ pageTest("A small embedded page has separate servers, a restart, a timeline, and
   await paused(page);
   await frame(page);
   const bodies = await page.locator("[data-node] .node-body").evaluateAll((all) => all.map((it) => it.getBoundingClientRect().toJSON()));
-  for (const [place, one] of bodies.entries()) {
-    for (const other of bodies.slice(0, place)) assert.ok(Math.hypot(one.x - other.x, one.y - other.y) > 1.5 * one.width);
+  for (const [index, one] of bodies.entries()) {
+    for (const other of bodies.slice(0, index)) assert.ok(Math.hypot(one.x - other.x, one.y - other.y) > 1.5 * one.width);
   }
   const full = page.getByRole("link", { name: "Full page" });
   const again = page.getByRole("button", { name: "Start again" });
