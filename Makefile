@@ -97,7 +97,8 @@ test: ## Test every part, with a quick build of the page in Chromium, and print 
 .PHONY: unit
 unit: ## Run all Rust tests that need no browser
 	@scripts/setup.sh unit
-	cargo test --locked --no-fail-fast
+	@# Tests of real nodes wait much of the time, so more of them run at once than there are cores.
+	RUST_TEST_THREADS=$${RUST_TEST_THREADS:-$$(($$(getconf _NPROCESSORS_ONLN) + 3))} cargo test --locked --no-fail-fast
 	cargo test --locked --manifest-path web/builder/Cargo.toml --target-dir "$${CARGO_TARGET_DIR:-target}/tool"
 
 .PHONY: api-test
