@@ -1,7 +1,7 @@
 //! The program as people, scripts and clients use it, and clusters of its processes on this machine.
 //!
 //! Each test has its own cluster, made by the [`fixture`]. Most tests wait most of the time, so several can share a
-//! core: use `--test-threads 8` on two cores. No test measures time: each waits for a state, with a generous deadline.
+//! core, as they do in `make unit`. No test measures time: each waits for a state, with a generous deadline.
 //! Windows runs the tests that need no real node.
 
 #[cfg(unix)]

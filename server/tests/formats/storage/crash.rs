@@ -6,10 +6,11 @@ use super::workload::{Model, Step, apply, command, life, open};
 use mini_raft_harness::simulation::disk::{Failure, Loss, MemoryDisk};
 use mini_raft_tests::short_or_full;
 
-/// Seeds of lives: random sequences of steps (`workload.rs`). Together they contain every kind of step, also at the ends of
-/// segments.
+/// The number of steps of a life.
 const STEPS: usize = 40;
 
+/// Seeds of lives: random sequences of steps (`workload.rs`). The full sweep has every kind of step, also at the ends
+/// of segments.
 fn lives() -> std::ops::Range<u64> {
     0..short_or_full(1, 6)
 }

@@ -3,9 +3,7 @@
 use rustix::process::Signal;
 use serde_json::Value;
 
-use crate::fixture::{
-    Launch, Process, TestCluster, exclusive_load, is_too_short, long_enough, mini_raft, stdout, until,
-};
+use crate::fixture::{Launch, Process, TestCluster, exclusive_load, mini_raft, stdout, until};
 
 fn chaos(arguments: &[&str]) -> (Option<i32>, Value, String) {
     report(&mut start_chaos(arguments))
@@ -13,16 +11,9 @@ fn chaos(arguments: &[&str]) -> (Option<i32>, Value, String) {
 
 /// The report of a run that must find nothing wrong.
 fn good_run(arguments: &[&str]) -> Value {
-    let _load = exclusive_load();
-    long_enough(|factor| {
-        let span = format!("{}s", 6 * factor);
-        let (code, report, complaints) = chaos(&[arguments, &["--for", &span, "--seed", "3"]].concat());
-        assert!(
-            code == Some(0) || report["problems"][0].as_str().is_some_and(is_too_short),
-            "{report:#} {complaints}"
-        );
-        (code == Some(0)).then_some(report)
-    })
+    let (code, report, complaints) = chaos(&[arguments, &["--for", "12s", "--seed", "3"]].concat());
+    assert_eq!(code, Some(0), "{report:#} {complaints}");
+    report
 }
 
 fn start_chaos(arguments: &[&str]) -> Process {
@@ -53,6 +44,7 @@ fn report(run: &mut Process) -> (Option<i32>, Value, String) {
 
 #[test]
 fn a_cluster_of_its_own_suffers_loses_nothing_and_is_gone_afterwards() {
+    let _load = exclusive_load();
     let report = good_run(&[]);
     assert_eq!(report["ok"], true);
     assert!(report["faults"].as_array().is_some_and(|faults| !faults.is_empty()), "{report:#}");
@@ -71,8 +63,8 @@ fn a_run_in_which_nothing_struck_is_no_good_run() {
 /// The command exists to find such nodes. So it reports this as a problem, not as a misuse of the command.
 #[test]
 fn a_node_that_ends_by_itself_is_a_finding() {
-    let test = TestCluster::start(3, &[]);
     let _load = exclusive_load();
+    let test = TestCluster::start(3, &[]);
     let mut run = start_pauses(&test);
     test.kill("node-2");
     let (code, report, complaints) = report(&mut run);
@@ -85,8 +77,8 @@ fn a_node_that_ends_by_itself_is_a_finding() {
 /// A script's time limit or a closed terminal ends the command in the same way as Ctrl-C.
 #[test]
 fn whoever_ends_it_early_gets_the_cluster_back_as_it_was() {
-    let test = TestCluster::start(3, &[]);
     let _load = exclusive_load();
+    let test = TestCluster::start(3, &[]);
     let mut run = start_pauses(&test);
     run.signal(Signal::TERM);
     assert_eq!(run.exit_status().code(), Some(130));
@@ -98,6 +90,7 @@ fn whoever_ends_it_early_gets_the_cluster_back_as_it_was() {
 /// The cluster keeps running and keeps its keys. Only the keys of the test are removed.
 #[test]
 fn a_cluster_that_exists_suffers_and_keeps_what_it_had() {
+    let _load = exclusive_load();
     let test = TestCluster::start(3, &[]);
     let dir = &test.dir().display().to_string();
     test.put("kept", "value");

@@ -132,7 +132,7 @@ fn a_node_whose_port_is_taken_is_left_out_while_the_others_are_a_majority() {
 /// Users who stop nodes by hand can start the cluster again at once.
 #[test]
 fn starting_waits_for_a_node_that_is_about_to_end_and_starts_it_again() {
-    let test = TestCluster::start(3, &[]);
+    let test = TestCluster::start(3, &[STEADY]);
     let before = processes(&test);
     test.ids().iter().for_each(|id| test.signal(id, Signal::TERM));
     let output = test.run(&["start"]);

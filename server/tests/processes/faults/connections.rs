@@ -7,7 +7,7 @@ use mini_raft_tests::short_or_full;
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
 use crate::fixture::raw::{connect, status, status_of, until_closed};
-use crate::fixture::{STEADY, TestCluster, eventually, put_once, until};
+use crate::fixture::{STEADY, TestCluster, eventually, exclusive_load, put_once, until};
 
 #[test]
 fn headers_and_bodies_that_do_not_come_are_not_waited_for() {
@@ -63,9 +63,11 @@ fn make_room_for_the_crowd() {
 }
 
 fn crowd_that_sends(bytes: &str) {
+    let _load = exclusive_load();
     make_room_for_the_crowd();
-    // The leader is busy while it accepts the crowd. Only a crowd that keeps peers out may cause an election.
-    let test = TestCluster::start(3, &["--election-timeout-ms=4000,4500", "--max-connections", "100"]);
+    // The leader is busy while it accepts the crowd. Only a crowd that keeps peers out may cause an election,
+    // and it must do so before the node drops idle connections.
+    let test = TestCluster::start(3, &["--election-timeout-ms=2000,2500", "--max-connections", "100"]);
     let leader = test.leader();
     let url = test.url(&leader.id);
     let mut crowd: Vec<TcpStream> = Vec::new();

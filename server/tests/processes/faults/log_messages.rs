@@ -5,13 +5,13 @@ use std::os::unix::fs::PermissionsExt;
 
 use mini_raft_harness::chaos::nemesis::PartitionShape;
 
-use crate::fixture::{TestCluster, eventually, until};
+use crate::fixture::{STEADY, TestCluster, eventually, until};
 
 /// A leader that hears from nobody logs that, and names the silent nodes. A follower that has lost its leader logs
 /// that, too.
 #[test]
 fn the_log_says_why_leadership_was_lost_and_who_was_silent() {
-    let test = TestCluster::start(3, &["--enable-chaos"]);
+    let test = TestCluster::start(3, &["--enable-chaos", STEADY]);
     let leader = test.leader().id;
     let others = test.others(&leader);
     let order = [std::slice::from_ref(&leader), &others[..]].concat();

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 use std::path::Path;
+use std::time::Duration;
 
 use mini_raft_core::raft::{Entry, HardState, Index, NodeId, Payload, Term, Write, WriteId};
 use mini_raft_node::client::ApiRequest;
@@ -13,7 +14,7 @@ use rustix::process::Signal;
 use serde_json::Value;
 
 use super::disks::{FAULTY_DISK, inject};
-use crate::fixture::{Deadline, STEADY, TIMEOUT, TestCluster, eventually, exclusive_load};
+use crate::fixture::{Deadline, STEADY, TIMEOUT, TestCluster, eventually, exclusive_load, let_pass};
 
 /// Number of log entries: far more than a node applies in one turn.
 fn log_length() -> u64 {
@@ -65,7 +66,8 @@ fn nodes_answer_while_they_apply_a_long_log_and_reads_wait_for_it() {
     // A node may be done before it is first asked. That proves nothing, but is no failure: the speed depends on the
     // machine.
     let (mut seen_in_the_middle, mut done) = (BTreeSet::new(), BTreeSet::new());
-    Deadline::after(5 * TIMEOUT, "all nodes at the ends of their logs").poll(|| {
+    Deadline::after(5 * TIMEOUT, "all nodes at the ends of their logs").repeat(|| {
+        let_pass(Duration::from_millis(10));
         for id in &ids {
             let Some(status) = status(&test, id) else { continue };
             if status["loading"]["doing"] == "applying" {

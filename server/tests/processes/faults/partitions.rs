@@ -7,8 +7,8 @@ use mini_raft_node::client::{ApiRequest, NodeStatus};
 
 use crate::fixture::{BlockOn, STEADY, TestCluster, eventually, let_pass, problem, put_once};
 
-/// Duration of a fault: long enough for the election timeout of every node.
-const HELD: Duration = Duration::from_secs(3);
+/// Duration of a fault: long enough for several election timeouts of every node.
+const HELD: Duration = Duration::from_secs(6);
 
 /// Returns a cluster, its leader, and the ids of all nodes, beginning with the leader's.
 fn cluster() -> (TestCluster, NodeStatus, Vec<String>) {

@@ -1,6 +1,7 @@
 //! Processes that are paused, and then go on as if nothing had happened.
 
 use std::io::Write;
+use std::time::Duration;
 
 use bytes::Bytes;
 use mini_raft_node::client::ApiRequest;
@@ -75,6 +76,8 @@ fn without_a_follower_that_stopped_the_cluster_goes_on_and_it_catches_up() {
         let reply = test.ask(&leader.id, &request);
         assert_eq!(reply.status, 201, "{reply:?}");
     }
+    // Its election timer runs out meanwhile.
+    let_pass(Duration::from_secs(2));
     test.resume(&stopped);
     test.all_equal();
     let after = test.leader();

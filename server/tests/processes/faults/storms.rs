@@ -13,7 +13,7 @@ use mini_raft_tests::client_history::apply;
 use mini_raft_tests::short_or_full;
 use porcupine_rs::{CheckResult, Model};
 
-use crate::fixture::{Deadline, TIMEOUT, TestCluster, exclusive_load, is_too_short, long_enough};
+use crate::fixture::{Deadline, TIMEOUT, TestCluster, exclusive_load};
 
 /// Time limit for `porcupine-rs` to judge one key.
 const JUDGE_MAX: Duration = Duration::from_secs(30);
@@ -29,41 +29,31 @@ fn is_torture() -> bool {
 
 #[test]
 fn kills_of_one_a_majority_or_all_lose_no_acknowledged_write() {
-    let kills = if is_torture() { 200 } else { short_or_full(8, 30) };
+    let kills = if is_torture() { 200 } else { short_or_full(15, 30) };
     let report = storm(&[ChaosFaultKind::Kill], Duration::ZERO, kills);
     assert!(report.kills >= kills && report.leader_changes > 0, "{report:?}");
 }
 
 #[test]
 fn pauses_and_partitions_show_no_stale_read_and_lose_nothing() {
-    let span = Duration::from_secs(if is_torture() { 1_500 } else { short_or_full(8, 15) });
+    let span = Duration::from_secs(if is_torture() { 1_500 } else { 15 });
     let report = storm(&[ChaosFaultKind::Pause, ChaosFaultKind::Partition], span, 0);
     assert!(report.faults.len() > 1, "{report:?}");
 }
 
 #[test]
 fn all_kinds_of_faults_mixed_lose_nothing() {
-    let span = Duration::from_secs(if is_torture() { 1_500 } else { short_or_full(9, 10) });
+    let span = Duration::from_secs(if is_torture() { 1_500 } else { 15 });
     storm(&ChaosFaultKind::ALL, span, 0);
 }
 
 /// Runs five nodes with these faults, and returns the report, which must be good.
 fn storm(kinds: &[ChaosFaultKind], span: Duration, kills: u64) -> ChaosReport {
     let _load = (!is_torture()).then(exclusive_load);
-    long_enough(|factor| {
-        let FinishedRun { report, recorder } = run_storm(kinds, span * factor, kills * u64::from(factor));
-        assert!(
-            report.problems.iter().all(|it| is_too_short(it)),
-            "seed {}: {:?}",
-            report.seed,
-            report.problems
-        );
-        if !report.ok {
-            return None;
-        }
-        judged_by_others(&recorder);
-        (report.faults.len() >= kinds.len()).then_some(report)
-    })
+    let FinishedRun { report, recorder } = run_storm(kinds, span, kills);
+    assert!(report.ok, "seed {}: {:?}", report.seed, report.problems);
+    judged_by_others(&recorder);
+    report
 }
 
 fn run_storm(kinds: &[ChaosFaultKind], span: Duration, kills: u64) -> FinishedRun {
