@@ -42,7 +42,7 @@ TEST_CODE := /tests/|/tests\.rs$$|/check/history\.rs$$|/scenario/strategies\.rs$
 help: ## List the targets
 	@echo "Usage: make TARGET"
 	@echo
-	@sed -n 's/^\([a-z0-9-]*\):.*## \(.*\)/  \1|\2/p' $(MAKEFILE_LIST) | awk -F'|' '{ printf "%-14s %s\n", $$1, $$2 }'
+	@sed -n 's/^\([a-z0-9-]*\):.*## \(.*\)/  \1|\2/p' $(MAKEFILE_LIST) | awk -F'|' '{ printf "%-16s %s\n", $$1, $$2 }'
 	@echo
 	@echo "Settings, from the environment:"
 	@echo "  MINI_RAFT_TOOLS     folder of the tools that set-up installs (default: .tools in the checkout);"

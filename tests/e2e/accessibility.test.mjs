@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 
 import { AFTER_COMMIT, FAST, becomes, choose, frame, leader, menu, send, step, stepUntil } from "./page-actions.mjs";
-import { accessibilityFindings, eventually, pageTest, sweep } from "./harness.mjs";
+import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 
@@ -11,7 +11,7 @@ async function assertAccessible(page, state) {
   assert.deepEqual(await accessibilityFindings(page), [], state);
 }
 
-for (const colorScheme of sweep(["light", "dark"])) {
+for (const colorScheme of ["light", "dark"]) {
   pageTest(`Every view passes the accessibility checks in the ${colorScheme} theme`, { ...AFTER_COMMIT, colorScheme }, async ({ page }) => {
     const { name } = await leader(page);
     await assertAccessible(page, "a leader is elected");
@@ -50,7 +50,7 @@ for (const colorScheme of sweep(["light", "dark"])) {
 }
 
 pageTest("Every tab passes the accessibility checks on a phone", { ...PHONE, ...AFTER_COMMIT }, async ({ page }) => {
-  for (const tab of sweep(["Logs", "State", "Dashboard", "Network", "Events", "Diagram"], 2)) {
+  for (const tab of ["Logs", "State", "Dashboard", "Network", "Events", "Diagram"]) {
     await page.getByRole("tab", { name: tab, exact: true }).tap();
     await assertAccessible(page, tab);
   }

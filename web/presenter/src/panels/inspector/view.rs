@@ -51,7 +51,7 @@ pub struct InspectorView {
     pub related: Vec<RelatedView>,
     /// The chain of causes of an event.
     pub chain: Option<ChainView>,
-    /// See [`Player::jump_count`].
+    /// See `Player::jump_count`.
     pub jump_count: u64,
 }
 

@@ -8,7 +8,7 @@ pub(super) const LEVELS: [&str; 3] = ["First steps", "When something fails", "Th
 pub struct Topic {
     /// The question, as a heading.
     pub question: &'static str,
-    /// Its position in [`LEVELS`].
+    /// Its position in `LEVELS`.
     pub level: usize,
     /// The name of each in the library, and what one sees.
     pub answers: &'static [(&'static str, &'static str)],
