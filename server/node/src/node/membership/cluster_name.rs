@@ -4,8 +4,8 @@ use anyhow::{Context, Result, bail};
 use hyper::StatusCode;
 use serde::Deserialize;
 
-use super::application::{Retries, ask_leader};
 use super::calls::error_of;
+use super::joining::{Retries, ask_leader};
 use super::{CallError, Caller};
 use crate::node::connection::PeerConnection;
 use crate::settings::{NodeSettings, PeerUrl, peers};

@@ -11,7 +11,7 @@
 //! 4. The leader adds it as the core adds any voter: first as a learner, then by joint consensus.
 //! 5. The leader commits a book in which it is no longer `joining`.
 //!
-//! The node repeats its request until step 5 is done (`application`), and each step can be repeated by any leader. To
+//! The node repeats its request until step 5 is done (`joining`), and each step can be repeated by any leader. To
 //! remove a node, the leader takes step 5 first. So a disk that was removed is never added again by itself.
 //!
 //! # Moving
@@ -24,20 +24,20 @@
 
 mod addresses;
 mod admission;
-mod application;
 mod calls;
 mod change_error;
 mod cluster_name;
 mod coordinator;
+mod joining;
 mod new_voters;
 mod sharing;
 mod state;
 
 pub use addresses::Addresses;
-pub(super) use application::Application;
 use calls::{CallError, Caller};
 pub(crate) use change_error::{ChangeError, list_ids};
 pub(super) use cluster_name::cluster_name;
 pub(crate) use coordinator::{ChangedMembers, Coordinator};
+pub(super) use joining::Application;
 pub(super) use sharing::{look_at_former_address, share_books};
 pub use state::Membership;
