@@ -15,7 +15,9 @@ async fn each_node_has_a_line_with_its_life_and_keys_go_through_time() {
     let lines = [0, 1].map(|node| (Lifeline::Node(node), format!("node-{node}"))).to_vec();
     let band = Band { node: 1, from_us: 100_000, to_us: 180_000, term: 3, state: NodeState::Leader };
     let (from_us, to_us, now_us) = (100_000, 200_000, 180_000);
-    let view = DiagramView { lines, from_us, to_us, now_us, bands: vec![band], ..DiagramView::default() };
+    let mut view = DiagramView::default();
+    (view.from_us, view.to_us, view.now_us) = (from_us, to_us, now_us);
+    (view.lines, view.bands) = (lines, vec![band]);
     let view = RwSignal::new(view);
     let mounted = Mounted::new(move || view! { <Panel view/> });
     settled().await;

@@ -40,7 +40,8 @@ async fn the_list_of_branches_returns_to_one_and_deletes_it_after_two_clicks() {
         ..BranchView::default()
     };
     let branches = vec![branch(0, "first run", false), branch(1, "crash node-2", true)];
-    let view = RwSignal::new(TimelineView { branches, ..TimelineView::default() });
+    let view = RwSignal::new(TimelineView::default());
+    view.write().branches = branches;
     let mounted = Mounted::new(move || view! { <Branches view=Memo::new(move |_| view.get())/> });
     settled().await;
     assert_eq!(attribute(&mounted.find(".branches-open"), "aria-label"), "Branches: 2");
