@@ -50,6 +50,8 @@ export { eventually, eventuallyAsync, focusReaches } from "./wait.mjs";
 
 /** Minimum time between frames. At the full frame rate, a playing page keeps a processor busy, mostly with drawing. */
 const FRAME_MS = 40;
+/** Ends a test whose loop waits for something that never happens. */
+const TEST_TIMEOUT_MS = 10 * TIMEOUT_MS;
 
 /** Returns the cases of a sweep: all of them with MINI_RAFT_FULL, as in CI, and otherwise the first `count`. */
 export const sweep = (cases, count = 1) => (process.env.MINI_RAFT_FULL ? cases : cases.slice(0, count));
@@ -84,7 +86,7 @@ after(async () => {
 export function pageTest(name, options, body) {
   if (typeof options === "function") [options, body] = [{}, options];
   const { fragment = "", firstVisit = false, speed, open = true, wholeBrowser = false, allow = [], ...contextOptions } = options;
-  test(name, async (report) => {
+  test(name, { timeout: TEST_TIMEOUT_MS }, async (report) => {
     const program = (!wholeBrowser && process.env.CHROMIUM_SHELL) || process.env.CHROMIUM;
     if (!browsers.has(program)) browsers.set(program, await launchBrowser(program));
     const browser = browsers.get(program);
