@@ -91,9 +91,9 @@ pageTest("A second tab and an older file erase no progress", { fragment: "#lesso
   const other = await context.newPage();
   await other.goto(`${url}#lesson=2`);
   await openCourse(other);
-  await course(other).getByText("0 of 16 done").waitFor();
+  await course(other).getByText(/\b0 of \d+ done/).waitFor();
   await solve(page);
-  await course(other).getByText("1 of 16 done").waitFor();
+  await course(other).getByText(/\b1 of \d+ done/).waitFor();
   await other.keyboard.press("Escape");
   await press(other, "Question");
   await hashIs(other, "#lesson=2.2");
@@ -102,7 +102,7 @@ pageTest("A second tab and an older file erase no progress", { fragment: "#lesso
   await page.close();
   await other.reload();
   await openCourse(other);
-  await course(other).getByText("1 of 16 done").waitFor();
+  await course(other).getByText(/\b1 of \d+ done/).waitFor();
 });
 
 pageTest("Without persistent storage, the page reminds the student to save", { open: false, viewport: { width: 1366, height: 650 } }, async ({ page, openPage }) => {
@@ -135,7 +135,7 @@ pageTest("With persistent storage, there is no reminder", { open: false }, async
   await eventually(page, "the request for persistent storage", () => window.asked);
   const assertNoReminder = async () => {
     await openCourse(page);
-    await course(page).getByText("0 of 16 done").waitFor();
+    await course(page).getByText(/\b0 of \d+ done/).waitFor();
     assert.equal(await page.getByText("This browser may delete your progress").count(), 0);
   };
   await assertNoReminder();

@@ -158,7 +158,7 @@ fn an_old_entry_is_committed_with_a_new_one() {
     assert_eq!(city_at(Micros::from_millis(400)).as_deref(), Some("Oslo"));
 }
 
-/// What the lessons explain is what happens in their runs.
+/// What the lessons explain is what happens in their runs. Each lesson has one line, and choices count from 0.
 #[test]
 fn the_answers_are_those_that_the_lessons_explain() {
     use RightAnswer::{Choice, Entries, Nodes, Number};

@@ -24,3 +24,16 @@ fn steps(json: &str) -> Vec<Step> {
     let scenario = format!(r#"{{ "version": 1, "nodes": 9, "until_ms": 10000, "steps": [{json}] }}"#);
     Scenario::from_json(&scenario).expect("steps without mistakes").steps
 }
+
+#[test]
+fn every_file_is_part_of_the_course() {
+    let sheets = crate::lesson::sheets();
+    let listed: Vec<_> = lessons().iter().map(|it| it.0).chain(sheets.iter().map(|it| it.0)).collect();
+    for file in std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../lessons")).expect("the folder")
+    {
+        let name = file.expect("a file").file_name();
+        if let Some(stem) = name.to_string_lossy().strip_suffix(".json") {
+            assert!(listed.contains(&stem), "add {stem} to a list in lesson/library.rs");
+        }
+    }
+}

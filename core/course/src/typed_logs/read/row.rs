@@ -65,13 +65,13 @@ pub(super) fn line_without_header(line: &[Token], notes: &mut Notes) -> Result<V
 }
 
 /// Returns the start of the line for a row. The row `Term` of a table of indexes is a log without a name.
-pub(super) fn heading(name: &[Token], place: &Token, notes: &mut Notes) -> Vec<Token> {
+pub(super) fn heading(name: &[Token], origin: &Token, notes: &mut Notes) -> Vec<Token> {
     let mut line = interpret(name, notes);
     line.pop_if(|last| last.kind.is_label());
     if line.iter().all(|token| token.kind.is_any(&["term"])) {
-        line = vec![place.with(Kind::Word("log".to_owned()))];
+        line = vec![origin.with(Kind::Word("log".to_owned()))];
     }
-    line.push(Token { gap: Gap::Break, ..place.with(Kind::Label(':')) });
+    line.push(Token { gap: Gap::Break, ..origin.with(Kind::Label(':')) });
     line
 }
 
