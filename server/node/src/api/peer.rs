@@ -8,7 +8,6 @@ use axum::extract::{Request, State};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::post;
-use bytes::Bytes;
 use http_body_util::BodyExt;
 
 use super::problem::Problem;
@@ -43,10 +42,8 @@ pub(super) fn router() -> Router<App> {
 async fn hello(State(app): State<App>, request: Request) -> Result<Response, Problem> {
     let (head, body) = request.into_parts();
     let body = read_body_within(body, SHORT_BYTES_MAX, SHORT_BODY_TIMEOUT).await?;
-    if let Some(identity) = head.headers.get(IDENTITY_HEADER).and_then(|it| it.to_str().ok()) {
-        app.peer_auth.identity().check_header(identity).map_err(|rejected| refused(&app, &rejected))?;
-    }
-    receive(&app, body).await
+    let identity = head.headers.get(IDENTITY_HEADER).and_then(|it| it.to_str().ok());
+    respond(&app, app.peer_auth.receive_hello(&body, identity).await)
 }
 
 /// Receives one frame, or one message as JSON with its signature in the header `Raft-Seal`.
@@ -69,11 +66,11 @@ async fn one(State(app): State<App>, request: Request) -> Result<Response, Probl
             .map_err(|rejected| refused(&app, &rejected))?;
         return Ok(StatusCode::ACCEPTED.into_response());
     }
-    receive(&app, body).await
+    respond(&app, app.peer_auth.receive(body).await)
 }
 
-async fn receive(app: &App, frame: Bytes) -> Result<Response, Problem> {
-    match app.peer_auth.receive(frame).await.map_err(|rejected| refused(app, &rejected))? {
+fn respond(app: &App, received: Result<Received, Rejected>) -> Result<Response, Problem> {
+    match received.map_err(|rejected| refused(app, &rejected))? {
         Received::Message => Ok(StatusCode::ACCEPTED.into_response()),
         Received::Hello(reply) => Ok(Body::from(reply.frame()).into_response()),
         Received::Loading => Err(Problem::of(app.node.not_ready_reason(), app, "")),

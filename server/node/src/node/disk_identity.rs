@@ -107,6 +107,21 @@ impl DiskIdentities {
         own.disk.first_disks().into_iter().chain(lock(&own.replacements).clone()).collect()
     }
 
+    /// Whether this node knows the peer with another disk, and has not heard that this one replaces it.
+    pub(super) fn is_unexpected(&self, peer: NodeId, disk_id: u64) -> bool {
+        self.own_disk.get().is_some_and(|own| {
+            own.disk.first_disks().get(&peer).is_some_and(|first| *first != disk_id)
+                && !lock(&own.replacements).contains(&(peer, disk_id))
+        })
+    }
+
+    /// Whether this node's disk replaces a lost one.
+    pub(super) fn is_replacement(&self) -> bool {
+        self.own_disk.get().is_some_and(|own| {
+            own.came_back.load(Ordering::Acquire) || lock(&own.replacements).contains(&(self.id, own.disk_id))
+        })
+    }
+
     /// Puts this node on probation: it votes before it is certain that its disk is its first. The answers to its hellos
     /// will tell.
     pub(super) fn begin_probation(&self, id: NodeId, first_voters: Vec<NodeId>, witnesses: BTreeSet<NodeId>) {

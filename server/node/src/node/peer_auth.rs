@@ -155,12 +155,30 @@ impl PeerAuth {
         } else {
             self.0.verifier.open(&frame)?
         };
+        Ok(self.handle(opened).await)
+    }
+
+    /// Verifies and handles a hello, with the identity that its header names.
+    pub(crate) async fn receive_hello(
+        &self,
+        frame: &[u8],
+        identity: Option<&str>,
+    ) -> Result<Received, Rejected> {
+        identity.map_or(Ok(()), |identity| self.0.cluster.check_header(identity))?;
+        let opened = self.0.verifier.open(frame)?;
+        if let (None, FrameContent::Hello(hello)) = (identity, &opened.body) {
+            self.0.cluster.check_unidentified(opened.from, hello)?;
+        }
+        Ok(self.handle(opened).await)
+    }
+
+    async fn handle(&self, opened: Verified) -> Received {
         match &opened.body {
             FrameContent::Message(_) => {
                 self.deliver(opened);
-                Ok(Received::Message)
+                Received::Message
             }
-            FrameContent::Hello(hello) => Ok(self.answer(&opened, hello).await),
+            FrameContent::Hello(hello) => self.answer(&opened, hello).await,
         }
     }
 
@@ -217,8 +235,23 @@ impl PeerAuth {
             return Err(refused.into());
         }
         let reply = signer.accept(&hello, &body).context("the answer to a hello is not authentic")?;
+        self.check_founding(peer, &hello, &reply).await?;
         self.0.disks.handle_reply(peer, &reply)?;
         Ok(reply)
+    }
+
+    /// Fails if the reply comes from another founding under the same name.
+    async fn check_founding(&self, peer: NodeId, hello: &Hello, reply: &HelloReply) -> Result<()> {
+        if reply.known_disk.is_some_and(|known| known != hello.disk_id) && self.0.cluster.can_judge(peer) {
+            let connection = self.open_connection(peer).await?;
+            let is_foreign = self.0.cluster.is_of_another_founding(peer, connection).await?;
+            ensure!(
+                !is_foreign,
+                "{peer} has the data of another cluster of the same name: check its --data, or let it join with an \
+                 empty directory"
+            );
+        }
+        Ok(())
     }
 
     /// Tries whether a peer would accept this node on a new connection, as it must after a restart of either. An open
@@ -232,6 +265,7 @@ impl PeerAuth {
         let (status, body) = connection.hello(signer.hello(&hello).frame(), self.0.cluster.header()).await?;
         ensure!(status == StatusCode::OK, Refused::of(peer, status, &body));
         let reply = signer.verify(&hello, &body).context("the answer to a hello is not authentic")?;
+        self.check_founding(peer, &hello, &reply).await?;
         let is_replaced = reply.refusal.as_ref().is_some_and(|why| why.starts_with(REPLACED));
         ensure!(!is_replaced, "{peer} knows a successor of this node");
         // Other refusals prove nothing: acknowledgements on the stream overtake the hello, which then looks like that

@@ -168,6 +168,29 @@ fn a_second_founding_has_another_identity_and_outlasts_a_node_of_the_first() {
 }
 
 #[test]
+fn a_second_founding_outlasts_a_node_that_has_no_identity() {
+    let test = TestCluster::unstarted(3);
+    found(&test, "old");
+    // Each leader remembers what its followers have acknowledged.
+    test.done(&["transfer", "node-2", "--url", test.url("node-0").as_str(), "--timeout", "60"]);
+    test.put_many("k", 10);
+    test.kill_together(&IDS);
+    fs::remove_file(test.path("old-node-2/identity.json")).expect("released versions write none");
+    found(&test, "new");
+    test.kill_together(&IDS);
+
+    start(&test, "node-2", "old-node-2", &[]);
+    test.until("node-2", "its log", |status| status.loading.is_none());
+    IDS[..2].iter().for_each(|id| start(&test, id, &format!("new-{id}"), &[]));
+    test.until_logged("node-2", "another founding");
+    IDS[..2].iter().for_each(|id| assert_serves(&test, id));
+    let stray = test.status("node-2");
+    assert_eq!((stray.leader, stray.identity), (None, None));
+    let status = stdout(&test.run(&["status", "--url", test.url("node-0").as_str()]));
+    assert!(status.contains(": degraded") && status.contains("another cluster of the same name"), "{status}");
+}
+
+#[test]
 fn a_copy_that_is_told_to_join_its_original_ends() {
     let test = TestCluster::unstarted(2);
     start(&test, "node-0", "original", &["--peers", &test.peers(1)]);

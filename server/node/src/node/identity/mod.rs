@@ -11,27 +11,31 @@
 //! snapshots. If a leader crashes before any node has taken its hash, and is then removed, the others compute another
 //! one: that node can come back only with an empty directory.
 //!
-//! Nodes with different identities refuse each other's hellos and requests. Without one, the name alone decides.
+//! Nodes with different identities refuse each other's hellos and requests. A node without one is judged by its disk
+//! (`unidentified`).
 
 mod report;
 mod rule;
 mod survey;
+mod unidentified;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use anyhow::Result;
+use hyper::StatusCode;
 use mini_raft_protocol::{Configuration, NodeId};
 use tokio::sync::Notify;
 use tokio::time::Instant;
 
+use super::connection::PeerConnection;
 use super::disk_identity::DiskIdentities;
 use super::handle::NodeHandle;
 use super::membership::Addresses;
-use super::random::random;
+use super::random::{random, random_bytes};
 use crate::settings::NodeSettings;
 use crate::storage::Lineage;
-use crate::wire::{BootId, ClusterId, MemberCodec, Rejected};
+use crate::wire::{BootId, ClusterId, MemberCodec, Nonce, Rejected};
 use report::{Question, Report};
 use rule::Hold;
 pub(super) use survey::{Survey, refuse_replaced};
@@ -133,7 +137,7 @@ impl ClusterIdentity {
     }
 
     /// Refuses a hello with this [`IDENTITY_HEADER`] if it is from another founding under the same name.
-    pub(crate) fn check_header(&self, header: &str) -> Result<(), Rejected> {
+    pub(super) fn check_header(&self, header: &str) -> Result<(), Rejected> {
         match header.split_once(' ') {
             Some((identity, name)) if name == self.0.codec.cluster.as_str() => {
                 self.0.codec.check_cluster(name, Some(identity))
@@ -155,6 +159,13 @@ impl ClusterIdentity {
             self.0.contact.notify_one();
         }
         Ok(self.0.codec.reply(nonce, &own))
+    }
+
+    /// Asks another node for its report; `None` if it gives none, as released versions do.
+    async fn ask(&self, mut connection: PeerConnection, question: &Question) -> Result<Option<Report>> {
+        let (codec, nonce) = (self.codec(), Nonce(random_bytes()?));
+        let (status, body) = connection.ask("identity", codec.question(nonce, question).into()).await?;
+        Ok((status == StatusCode::OK).then(|| codec.open_answer(nonce, &body)).transpose()?)
     }
 
     fn report(&self) -> Report {

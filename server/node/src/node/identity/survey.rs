@@ -4,9 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::time::Duration;
 
-use anyhow::{Result, ensure};
+use anyhow::{Context, Result};
 use futures_util::future::join_all;
-use hyper::StatusCode;
 use tokio::time::{Instant, sleep};
 
 use super::ClusterIdentity;
@@ -15,10 +14,8 @@ use super::rule::{Evidence, Hold};
 use crate::node::bootstrap::Bootstrap;
 use crate::node::connection::PeerConnection;
 use crate::node::disk::DiskHandle;
-use crate::node::random::random_bytes;
 use crate::settings::{NodeSettings, NodeTls, PeerUrl};
 use crate::storage::{Lineage, Recovered};
-use crate::wire::Nonce;
 
 /// Delays between two rounds of questions: the first one, and the upper limit.
 const PAUSE_MIN: Duration = Duration::from_millis(20);
@@ -206,11 +203,8 @@ impl Survey {
     }
 
     async fn ask(&self, authority: &str, question: Question) -> Result<Report> {
-        let (codec, nonce) = (self.identity.codec(), Nonce(random_bytes()?));
-        let mut connection = PeerConnection::open(authority, self.tls.as_ref()).await?;
-        let (status, body) = connection.ask("identity", codec.question(nonce, &question).into()).await?;
-        ensure!(status == StatusCode::OK, "status {status}");
-        Ok(codec.open_answer(nonce, &body)?)
+        let connection = PeerConnection::open(authority, self.tls.as_ref()).await?;
+        self.identity.ask(connection, &question).await?.context("no report")
     }
 
     fn warn_of(&mut self, own: &Report, at: &str, stranger: &Report) {

@@ -1,0 +1,51 @@
+//! Judges peers that have the name of this node's cluster, but no identity.
+//!
+//! Such a peer may be left from an earlier founding by a released version. It would take this node for an old copy,
+//! and the two logs would pass for one. Its disk tells it from a member that has yet to learn the identity.
+
+use anyhow::Result;
+use mini_raft_protocol::NodeId;
+
+use super::ClusterIdentity;
+use super::report::Question;
+use crate::node::connection::PeerConnection;
+use crate::wire::{Hello, Rejected};
+
+impl ClusterIdentity {
+    /// Whether this node knows the identity of its cluster, and has a member with this id or is still starting.
+    pub(in crate::node) fn can_judge(&self, peer: NodeId) -> bool {
+        let state = self.state();
+        let members = state.configuration.members();
+        self.get().is_some() && (members.is_empty() || members.contains(&peer))
+    }
+
+    /// Refuses a hello without an identity if it comes from another founding. An empty disk belongs to none.
+    pub(in crate::node) fn check_unidentified(&self, peer: NodeId, hello: &Hello) -> Result<(), Rejected> {
+        if hello.fresh
+            || hello.forgetful
+            || !self.can_judge(peer)
+            || !self.is_foreign_disk(peer, hello.disk_id)
+        {
+            return Ok(());
+        }
+        let own = self.report();
+        Err(Rejected::OtherCluster { found: format!("{} (another founding)", own.cluster), own: own.label() })
+    }
+
+    /// Whether a peer that knows another disk of this node is of another founding.
+    pub(in crate::node) async fn is_of_another_founding(
+        &self,
+        peer: NodeId,
+        connection: PeerConnection,
+    ) -> Result<bool> {
+        Ok(match self.ask(connection, &Question { from: self.report(), known_as: None }).await? {
+            Some(it) => it.identity.is_none() && it.disk.is_none_or(|disk| self.is_foreign_disk(peer, disk)),
+            None => !self.0.disks.is_replacement(),
+        })
+    }
+
+    fn is_foreign_disk(&self, peer: NodeId, disk: u64) -> bool {
+        let is_admitted = self.state().configuration.admitted().iter().any(|(_, it)| it.0 == disk);
+        !is_admitted && !self.0.addresses.is_retired(disk) && self.0.disks.is_unexpected(peer, disk)
+    }
+}
