@@ -35,7 +35,7 @@ fn a_search_that_finds_nothing_exits_0_and_counts_what_happened() {
 #[test]
 fn clusters_of_real_nodes_are_played() {
     let (seeds, runs) = short_or_full((seed_with_only("kill"), 1), ("0..2".to_owned(), 2));
-    let (code, report) = json(&["check", "--server", "--seeds", &seeds]);
+    let (code, report) = json(&["check", "--server", "--seeds", &seeds, "--minimize"]);
     assert_eq!((code, &report["ok"], &report["runs"]), (Some(0), &true.into(), &runs.into()), "{report}");
     assert!(report["acknowledged"].as_u64().is_some_and(|count| count > 0), "{report}");
     assert_eq!(run(&["check", "--server", "--random"]).status.code(), Some(2));
