@@ -149,8 +149,7 @@ pub(crate) fn snapshot(args: &SnapshotArgs) -> anyhow::Result<ExitCode> {
 /// The voters and the learners, as the leader sees them; without a leader, as the node with the longest log does.
 async fn current_members(target: &ClusterTarget) -> anyhow::Result<(Vec<String>, Vec<String>)> {
     let view = look(target).await?;
-    let source = view.leader().or_else(|| view.answers().max_by_key(|status| status.last_index));
-    match source {
+    match view.best_informed() {
         Some(status) => Ok((status.voters.clone(), status.learners.clone())),
         None => {
             let start = target.dir_argument().map(|dir| format!(": `mini-raft start{dir}` starts it"));

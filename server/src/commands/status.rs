@@ -85,7 +85,7 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     })?;
     for url in view.strangers().map(|it| &it.node.url).filter(|it| args.target.given_urls().contains(it)) {
         pipe::to_stderr(&format!(
-            "warning: {url} belongs to another cluster: take the wrong one out of --url\n"
+            "warning: {url} belongs to another cluster: clients with this --url may write to both\n"
         ))?;
     }
     pipe::to_stdout(&match args.format {

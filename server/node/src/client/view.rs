@@ -117,7 +117,7 @@ impl ClusterView {
     /// Also asks the members that the caller did not name, because they have joined later.
     #[must_use]
     pub async fn with_other_members(mut self, http: &Http, within: Duration) -> ClusterView {
-        let source = self.leader().or_else(|| self.answers().max_by_key(|status| status.last_index));
+        let source = self.best_informed();
         let is_missing = |peer: &&ReportedPeer| {
             let is_member =
                 matches!(self.membership(&peer.id), Some(Membership::Voter | Membership::Learner));
@@ -134,22 +134,30 @@ impl ClusterView {
     /// The leader. If several nodes consider themselves the leader, it is the one with the highest term. The others
     /// have been deposed, and do not know it yet (§5.2: at most one leader per term).
     pub fn leader(&self) -> Option<&NodeStatus> {
-        self.answers().filter(|status| status.is_leader()).max_by_key(|status| status.term)
+        self.undisputed().filter(|status| status.is_leader()).max_by_key(|status| status.term)
+    }
+
+    /// The leader, or else the node with the longest log. One that is new, or has lost its disk, knows no members yet.
+    pub fn best_informed(&self) -> Option<&NodeStatus> {
+        self.leader().or_else(|| self.undisputed().max_by_key(|it| (!it.voters.is_empty(), it.last_index)))
+    }
+
+    /// The answers without a conflict, or all if there are no such answers. The term and the members of a stray node
+    /// are those of another cluster.
+    fn undisputed(&self) -> impl Iterator<Item = &NodeStatus> {
+        let are_all_disputed = self.answers().all(|it| it.conflict.is_some());
+        self.answers().filter(move |it| are_all_disputed || it.conflict.is_none())
     }
 
     /// The highest term that any node knows; `None` if no node answers.
     pub fn term(&self) -> Option<u64> {
-        self.answers().map(|status| status.term).max()
+        self.undisputed().map(|status| status.term).max()
     }
 
     /// The membership of this node, as the leader sees it. Without a leader, the node with the longest log decides;
     /// `None` if no answering node knows the members.
     pub fn membership(&self, id: &str) -> Option<Membership> {
-        let source = self.leader().or_else(|| {
-            // A node that is new, or has lost its disk, does not know the members yet.
-            let knowing = self.answers().filter(|status| !status.voters.is_empty());
-            knowing.max_by_key(|status| status.last_index)
-        })?;
+        let source = self.best_informed().filter(|it| it.is_leader() || !it.voters.is_empty())?;
         let is_in = |set: &[String]| set.iter().any(|member| member == id);
         Some(if is_in(&source.voters) || is_in(&source.outgoing) {
             Membership::Voter
@@ -337,6 +345,19 @@ mod tests {
         });
         let view = ClusterView { others: vec![original.clone(), copy], ..ClusterView::from(vec![original]) };
         assert_eq!(view.strangers().count(), 1);
+    }
+
+    #[test]
+    fn a_stray_node_does_not_speak_for_the_cluster() {
+        let mut stray = node("node-2", "leader", 1 << 40);
+        let status = stray.status.as_mut().expect("a status");
+        (status.term, status.voters) = (9, vec!["node-2".to_owned()]);
+        status.conflict = Some("its place belongs to another cluster".to_owned());
+        for (role, leader) in [("leader", Some("node-0")), ("follower", None)] {
+            let view = ClusterView::from(vec![node("node-0", role, 9), stray.clone()]);
+            assert_eq!(view.leader().map(|it| it.id.as_str()), leader);
+            assert_eq!((view.term(), view.membership("node-0")), (Some(3), Some(Membership::Voter)));
+        }
     }
 
     /// A node that only waits to be added was never removed.

@@ -74,11 +74,13 @@ impl ClusterView {
             warnings.extend(status.expiring.iter().map(|what| format!("{}: {what}", status.id)));
         }
         warnings.extend(self.nodes_that(|it| it.client_tokens == Some(2)).map(|ids| {
-            format!("two client tokens are valid at {ids}: remove the old one when no client needs it")
+            format!("two client tokens are valid at {ids}: remove the old one when all nodes and clients have the new")
         }));
         warnings.extend(self.nodes_that(|it| it.client_tokens.is_none()).map(|ids| {
             format!("not checked, because of an older version: whom {ids} can reach, and the dates of certificates")
         }));
+        let closed = list(self.without_access.iter().map(String::as_str));
+        warnings.extend(closed.map(|ids| format!("not checked, because this client has no access: {ids}")));
         let silent = self.others.iter().filter_map(|other| other.status.as_ref().err());
         warnings.extend(silent.map(|why| format!("not checked for another cluster: {why}")));
         warnings
