@@ -3,8 +3,8 @@
 const PREFIX: &str = "recovered-";
 
 /// What to do about a node of another cluster that meets a recovered one.
-pub(crate) const ADVICE: &str = "`mini-raft recover` made a new cluster, which no old node can enter: stop the old \
-     node, move its directory aside, and let it join with an empty one";
+pub(crate) const ADVICE: &str = "`mini-raft recover` made a new cluster, and the old one may have newer writes. \
+     Decide which of them counts: nodes of the other can join it only with empty directories";
 
 /// The name for this random number.
 pub(crate) fn of(number: u64) -> String {

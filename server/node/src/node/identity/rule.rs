@@ -61,9 +61,9 @@ pub(super) enum Hold {
     CannotJoin { at: String, label: String },
     /// The node ends, and does not start again.
     #[error(
-        "this node's place belongs to another cluster: `mini-raft recover` made {0}, which has replaced this one. Move \
-         the data directory aside, and let the node join with an empty one. To go back to the old cluster, stop the \
-         new one, and delete identity.json in this directory"
+        "this node's place belongs to another cluster: `mini-raft recover` made {0}, which has replaced this one. This \
+         directory may have writes that the new cluster lacks. If the new one counts, move the directory aside, and \
+         let the node join with an empty one. Otherwise stop the new one, and delete identity.json in this directory"
     )]
     Replaced(String),
 }
