@@ -50,6 +50,39 @@ fn a_mistake_in_the_peers_of_the_leader_is_not_published() {
 }
 
 #[test]
+fn a_mistyped_peer_is_found_at_its_former_address() {
+    let mut site = Site::with_cluster("");
+    let name = site.until(MACHINES[0], "a status", |_| true).cluster;
+    for machine in &MACHINES[..2] {
+        site.until(machine, "a ready node", |status| status.ready);
+        let data = RealFiles::at(&site.path(machine, "/var/lib/mini-raft"));
+        eventually("the addresses on disk", || Remembered::read(&data).ok()?.addresses.local.pop_first());
+    }
+    site.nodes.kill_together(&MACHINES);
+    site.start(
+        MACHINES[0],
+        &format!("{} --cluster {name}", Site::first_start(0).replace(MACHINES[1], MISTYPED)),
+    );
+    let data = RealFiles::at(&site.path(MACHINES[0], "/var/lib/mini-raft"));
+    eventually("the mistake on disk", || Remembered::read(&data).ok()?.addresses.former.pop_first());
+    site.nodes.kill(MACHINES[0]);
+
+    site.start(MACHINES[0], &restart("node-0"));
+    site.start(MACHINES[1], &restart("node-1"));
+    site.until(MACHINES[0], "a leader", |status| status.ready);
+}
+
+#[test]
+fn a_node_that_has_moved_only_in_its_own_peers_names_the_missing_flag() {
+    let mut site = Site::with_cluster("");
+    let name = site.until(MACHINES[1], "a status", |_| true).cluster;
+    site.nodes.kill(MACHINES[1]);
+    let moved = Site::first_start(1).replace(MACHINES[1], FOURTH).replace("0.0.0.0", FOURTH);
+    site.start(MACHINES[1], &format!("{moved} --cluster {name}"));
+    site.nodes.until_logged(MACHINES[1], "only --advertise-url tells it of a move");
+}
+
+#[test]
 fn nodes_that_have_moved_one_by_one_move_back_together() {
     let mut site = Site::new();
     founder_and_joiner(&mut site);

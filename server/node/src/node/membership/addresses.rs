@@ -134,12 +134,19 @@ impl Addresses {
         self.proposed.get(&id).filter(|it| self.authority_of(id).as_ref() != Some(it)).cloned()
     }
 
-    /// The addresses of a peer in the book and in `--peers`, without the one in use.
+    /// The addresses of a peer in the book and in this and earlier `--peers`, without the one in use.
     pub(super) fn alternatives(&self, peer: NodeId) -> Vec<String> {
         let (used, known) = (self.authority_of(peer), self.known.borrow());
         let published = known.book.nodes.get(&peer).map(|it| &it.authority).or(known.listed.get(&peer));
         let proposed = self.proposed.get(&peer).filter(|it| Some(*it) != published);
-        published.into_iter().chain(proposed).filter(|it| Some(*it) != used.as_ref()).cloned().collect()
+        let former = known.former.iter().filter(|(id, _)| *id == peer).map(|(_, it)| it);
+        published
+            .into_iter()
+            .chain(proposed)
+            .chain(former)
+            .filter(|it| Some(*it) != used.as_ref())
+            .cloned()
+            .collect()
     }
 
     /// Like [`all`](Self::all), but without a move of this node that the cluster has not accepted.
@@ -177,6 +184,8 @@ fn with_flags(
                 .local
                 .remove_entry(&own)
                 .filter(|_| advertised.is_some() && advertised.as_ref() == listed.get(&own));
+            known.former.extend(known.local);
+            known.former.retain(|(id, it)| listed.get(id).is_some_and(|new| new != it));
             (known.local, known.advertised) = (listed.clone(), None);
             known.local.extend(former);
         }
@@ -195,6 +204,7 @@ fn with_flags(
 fn adopt(known: &mut KnownAddresses, book: &AddressBook) {
     let since = |book: &AddressBook, id| book.nodes.get(&id).map(|address| address.since);
     known.local.retain(|id, _| since(&known.book, *id) == since(book, *id));
+    known.former.clear();
     known.book = book.clone();
 }
 

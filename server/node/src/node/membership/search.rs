@@ -20,7 +20,8 @@ pub(in crate::node) async fn find_peer(membership: Membership, peer: NodeId) {
         let Ok(found) = membership.identify(&other).await else { continue };
         let is_there = found.id == peer && found.authority == other && !addresses.is_retired(found.disk);
         if is_there && addresses.authority_of(peer) == used {
-            tracing::info!(%peer, "{peer} runs at {other}, so this node uses that address again");
+            let silent = used.unwrap_or_default();
+            tracing::warn!(%peer, "{peer} is not at {silent} but at {other}, so this node uses that address again");
             return addresses.redirect(peer, other);
         }
     }

@@ -6,8 +6,10 @@ use futures_util::future::join_all;
 use mini_raft_protocol::NodeId;
 use tokio::time::sleep;
 
+use super::search::AddressList;
 use super::{CallError, Membership};
 use crate::node::{ActorStatus, Loading, NodeFailure, NodeHandle};
+use crate::wire::MemberRequest;
 
 /// Delays before a report: the first one, and the upper limit.
 const PAUSE_MIN: Duration = Duration::from_secs(3);
@@ -28,10 +30,11 @@ pub(in crate::node) async fn explain_wait(membership: Membership, node: NodeHand
             }
             Err(_) => ("it waits for its peers, or for its disk".to_owned(), Vec::new()),
         };
+        let is_member = peers.contains(&membership.id);
         if peers.is_empty() {
             peers.extend(membership.addresses().others());
         }
-        let errors = join_all(peers.into_iter().map(|peer| error_of(&membership, peer))).await;
+        let errors = join_all(peers.into_iter().map(|peer| error_of(&membership, peer, is_member))).await;
         let parts: Vec<String> = [what].into_iter().chain(errors.into_iter().flatten()).collect();
         tracing::warn!("this node is not ready: {}", parts.join("; "));
     }
@@ -46,7 +49,8 @@ fn awaited(membership: &Membership, status: &ActorStatus) -> String {
             "it is no member, and waits for a leader to add it".to_owned()
         }
         ActorStatus { leader: None, .. } => format!(
-            "it waits for a leader, which needs a majority of the voters, and must reach this node at {}",
+            "it waits for a leader, which needs a majority of the voters, and must reach this node at {}. If the \
+             node was removed, it waits for `mini-raft members --add {id}`",
             membership.addresses().url_of(id).unwrap_or_default()
         ),
         ActorStatus { forgetful: true, .. } if !membership.is_joining() => format!(
@@ -60,11 +64,18 @@ fn awaited(membership: &Membership, status: &ActorStatus) -> String {
     }
 }
 
-/// Why this member cannot be reached now, if it cannot.
-async fn error_of(membership: &Membership, id: NodeId) -> Option<String> {
+/// Why this member cannot be reached now, or does not reach this node.
+async fn error_of(membership: &Membership, id: NodeId, is_member: bool) -> Option<String> {
     let authority = membership.addresses().authority_of(id)?;
     match membership.identify(&authority).await {
         Ok(found) if found.id != id => Some(format!("{authority} leads to {}, not to {id}", found.id)),
+        Ok(_) if is_member && !membership.addresses().has_moved() => {
+            let own = membership.addresses().authority_of(membership.id)?;
+            let list: AddressList =
+                membership.caller.call(&authority, &MemberRequest::Addresses).await.ok()?;
+            let other = list.get(&membership.id).filter(|it| **it != own)?;
+            Some(format!("{id} looks for this node at {other}, and only --advertise-url tells it of a move"))
+        }
         Ok(_) | Err(CallError::OldVersion) => None,
         Err(error) => Some(format!("{id} at {authority} {error}")),
     }
