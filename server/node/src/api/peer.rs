@@ -43,7 +43,8 @@ async fn hello(State(app): State<App>, request: Request) -> Result<Response, Pro
     let (head, body) = request.into_parts();
     let body = read_body_within(body, SHORT_BYTES_MAX, SHORT_BODY_TIMEOUT).await?;
     let identity = head.headers.get(IDENTITY_HEADER).and_then(|it| it.to_str().ok());
-    respond(&app, app.peer_auth.receive_hello(&body, identity).await)
+    let own = app.peer_auth.identity().get().map(|own| [(IDENTITY_HEADER, own.as_str())]);
+    Ok((own, respond(&app, app.peer_auth.receive_hello(&body, identity).await)?).into_response())
 }
 
 /// Receives one frame, or one message as JSON with its signature in the header `Raft-Seal`.

@@ -68,17 +68,21 @@ impl PeerConnection {
         self.exchange(request_to(endpoint), body, time_limit).await
     }
 
-    /// Like [`ask`](Self::ask), for a hello from a cluster with this identity.
+    /// Like [`ask`](Self::ask), for a hello from a cluster with this identity. Also returns whether the answer names one.
     pub(super) async fn hello(
         &mut self,
         frame: Bytes,
         identity: Option<String>,
-    ) -> Result<(StatusCode, Bytes)> {
+    ) -> Result<(StatusCode, Bytes, bool)> {
         let request = match identity {
             Some(identity) => request_to("hello").header(IDENTITY_HEADER, identity),
             None => request_to("hello"),
         };
-        self.exchange(request, frame, ANSWER_TIMEOUT).await
+        let response = self.send(request, Full::new(frame).boxed());
+        let response = timeout(ANSWER_TIMEOUT, response).await.context("no answer")??;
+        let is_identified = response.headers().contains_key(IDENTITY_HEADER);
+        let (status, body) = answer_in(response).await?;
+        Ok((status, body, is_identified))
     }
 
     /// Reads a path of the API for clients. Fails if the peer takes too long. While the token changes, the peer may

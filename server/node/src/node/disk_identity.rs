@@ -115,6 +115,11 @@ impl DiskIdentities {
         })
     }
 
+    /// Whether this node's hellos say `fresh` or `forgetful`.
+    pub(super) fn began_empty(&self) -> bool {
+        self.own_disk.get().is_some_and(|own| own.fresh || own.came_back.load(Ordering::Acquire))
+    }
+
     /// Whether this node's disk replaces a lost one.
     pub(super) fn is_replacement(&self) -> bool {
         self.own_disk.get().is_some_and(|own| {

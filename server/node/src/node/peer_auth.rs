@@ -223,7 +223,8 @@ impl PeerAuth {
     ) -> Result<HelloReply> {
         let signer = self.signer(peer).context("no such peer")?;
         let hello = self.0.disks.hello().await?;
-        let (status, body) = connection.hello(signer.hello(&hello).frame(), self.0.cluster.header()).await?;
+        let (status, body, is_identified) =
+            connection.hello(signer.hello(&hello).frame(), self.0.cluster.header()).await?;
         if status != StatusCode::OK {
             let refused = Refused::of(peer, status, &body);
             if refused.is_not_authentic() {
@@ -234,17 +235,21 @@ impl PeerAuth {
             }
             return Err(refused.into());
         }
+        // This comes before the session, with which heartbeats would reach the peer even without a stream.
+        if !is_identified && let Ok(reply) = signer.verify(&hello, &body) {
+            self.check_founding(peer, &hello, &reply).await?;
+        }
         let reply = signer.accept(&hello, &body).context("the answer to a hello is not authentic")?;
-        self.check_founding(peer, &hello, &reply).await?;
         self.0.disks.handle_reply(peer, &reply)?;
         Ok(reply)
     }
 
-    /// Fails if the reply comes from another founding under the same name.
+    /// Fails if a reply without an identity comes from another founding under the same name.
     async fn check_founding(&self, peer: NodeId, hello: &Hello, reply: &HelloReply) -> Result<()> {
-        if reply.known_disk.is_some_and(|known| known != hello.disk_id) && self.0.cluster.can_judge(peer) {
+        if self.0.cluster.can_judge(peer) {
+            let knows_another = reply.known_disk.is_some_and(|known| known != hello.disk_id);
             let connection = self.open_connection(peer).await?;
-            let is_foreign = self.0.cluster.is_of_another_founding(peer, connection).await?;
+            let is_foreign = self.0.cluster.is_of_another_founding(peer, connection, knows_another).await?;
             ensure!(
                 !is_foreign,
                 "{peer} has the data of another cluster of the same name: check its --data, or let it join with an \
@@ -262,10 +267,13 @@ impl PeerAuth {
         let authority = self.0.addresses.authority_of(peer).context("it has no address")?;
         let mut connection = self.open_connection(peer).await.context(authority)?;
         let hello = self.0.disks.hello().await?;
-        let (status, body) = connection.hello(signer.hello(&hello).frame(), self.0.cluster.header()).await?;
+        let (status, body, is_identified) =
+            connection.hello(signer.hello(&hello).frame(), self.0.cluster.header()).await?;
         ensure!(status == StatusCode::OK, Refused::of(peer, status, &body));
         let reply = signer.verify(&hello, &body).context("the answer to a hello is not authentic")?;
-        self.check_founding(peer, &hello, &reply).await?;
+        if !is_identified {
+            self.check_founding(peer, &hello, &reply).await?;
+        }
         let is_replaced = reply.refusal.as_ref().is_some_and(|why| why.starts_with(REPLACED));
         ensure!(!is_replaced, "{peer} knows a successor of this node");
         // Other refusals prove nothing: acknowledgements on the stream overtake the hello, which then looks like that

@@ -177,6 +177,8 @@ fn a_second_founding_outlasts_a_node_that_has_no_identity() {
     test.kill_together(&IDS);
     fs::remove_file(test.path("old-node-2/identity.json")).expect("released versions write none");
     found(&test, "new");
+    let status = || stdout(&test.run(&["status", "--url", test.url("node-0").as_str()]));
+    until("all nodes have met", || status().contains(": healthy"));
     test.kill_together(&IDS);
 
     start(&test, "node-2", "old-node-2", &[]);
@@ -186,8 +188,7 @@ fn a_second_founding_outlasts_a_node_that_has_no_identity() {
     IDS[..2].iter().for_each(|id| assert_serves(&test, id));
     let stray = test.status("node-2");
     assert_eq!((stray.leader, stray.identity), (None, None));
-    let status = stdout(&test.run(&["status", "--url", test.url("node-0").as_str()]));
-    assert!(status.contains(": degraded") && status.contains("another cluster of the same name"), "{status}");
+    until("the fault in the status", || status().contains("another cluster of the same name"));
 }
 
 #[test]

@@ -40,8 +40,8 @@ use report::{Question, Report};
 use rule::Hold;
 pub(super) use survey::{Survey, refuse_replaced};
 
-/// The HTTP header in which a hello names its cluster's identity. Released versions refuse a hello with more fields.
-/// The header is not signed: all that it can do is to have its own request refused.
+/// The HTTP header in which a hello and its answer name their cluster's identity. Released versions refuse a hello with
+/// more fields. The header is not signed: it guards against mistakes, and opens nothing to a sender without the secret.
 pub(crate) const IDENTITY_HEADER: &str = "raft-identity";
 /// Maximum number of nodes of other clusters that wait to be called back.
 const CALLERS_MAX: usize = 32;
@@ -179,6 +179,7 @@ impl ClusterIdentity {
             boot: self.boot(),
             authority: addresses.authority_of(*id).unwrap_or_default(),
             disk: disks.own_id(),
+            is_empty: disks.began_empty(),
             members: state
                 .configuration
                 .members()

@@ -34,6 +34,9 @@ pub(super) struct Report {
     pub(super) authority: String,
     /// `None` while the node reads its directory.
     pub(super) disk: Option<u64>,
+    /// Whether the node has started with an empty disk, or has yet to be admitted with one.
+    #[serde(default)]
+    pub(super) is_empty: bool,
     /// The `HOST:PORT` of each member; none while the node starts.
     pub(super) members: BTreeSet<String>,
     pub(super) voters: BTreeSet<NodeId>,

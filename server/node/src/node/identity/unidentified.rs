@@ -32,15 +32,18 @@ impl ClusterIdentity {
         Err(Rejected::OtherCluster { found: format!("{} (another founding)", own.cluster), own: own.label() })
     }
 
-    /// Whether a peer that knows another disk of this node is of another founding.
+    /// Whether a peer is of another founding. A released version does not name its disk, so all that tells is whether
+    /// it `knows_another` disk of this node.
     pub(in crate::node) async fn is_of_another_founding(
         &self,
         peer: NodeId,
         connection: PeerConnection,
+        knows_another: bool,
     ) -> Result<bool> {
         Ok(match self.ask(connection, &Question { from: self.report(), known_as: None }).await? {
-            Some(it) => it.identity.is_none() && it.disk.is_none_or(|disk| self.is_foreign_disk(peer, disk)),
-            None => !self.0.disks.is_replacement(),
+            Some(it) if it.identity.is_some() || it.is_empty => false,
+            Some(it) => it.disk.is_none_or(|disk| self.is_foreign_disk(peer, disk)),
+            None => knows_another && !self.0.disks.is_replacement(),
         })
     }
 
