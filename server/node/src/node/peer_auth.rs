@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::sync::{Arc, Mutex, PoisonError};
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, bail, ensure};
 use bytes::Bytes;
 use hyper::StatusCode;
 use mini_raft_protocol::NodeId;
@@ -248,6 +248,12 @@ impl PeerAuth {
     async fn check_founding(&self, peer: NodeId, hello: &Hello, reply: &HelloReply) -> Result<()> {
         if self.0.cluster.can_judge(peer) {
             let knows_another = reply.known_disk.is_some_and(|known| known != hello.disk_id);
+            if let Some(why) = reply.refusal.as_ref().filter(|_| knows_another) {
+                // Its acknowledgements may be those of another cluster, so they must not end this node.
+                bail!(
+                    "{peer} may have the data of another cluster of the same name, and refuses this node: {why}"
+                );
+            }
             let connection = self.open_connection(peer).await?;
             let is_foreign = self.0.cluster.is_of_another_founding(peer, connection, knows_another).await?;
             ensure!(

@@ -34,7 +34,7 @@ pub(super) struct Report {
     pub(super) authority: String,
     /// `None` while the node reads its directory.
     pub(super) disk: Option<u64>,
-    /// Whether the node has started with an empty disk, or has yet to be admitted with one.
+    /// Whether the node's disk was empty, or not admitted yet, at this start.
     #[serde(default)]
     pub(super) is_empty: bool,
     /// The `HOST:PORT` of each member; none while the node starts.

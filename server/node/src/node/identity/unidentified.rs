@@ -49,6 +49,10 @@ impl ClusterIdentity {
 
     fn is_foreign_disk(&self, peer: NodeId, disk: u64) -> bool {
         let is_admitted = self.state().configuration.admitted().iter().any(|(_, it)| it.0 == disk);
-        !is_admitted && !self.0.addresses.is_retired(disk) && self.0.disks.is_unexpected(peer, disk)
+        let has_joined = self.0.addresses.book().nodes.get(&peer).is_some_and(|it| it.disk == Some(disk));
+        !is_admitted
+            && !has_joined
+            && !self.0.addresses.is_retired(disk)
+            && self.0.disks.is_unexpected(peer, disk)
     }
 }

@@ -62,7 +62,7 @@ impl Application {
                  give it an empty directory"
             );
         } else if is_unused && configuration.members().len() > 1 {
-            tracing::info!("this node has data, so --join has no effect");
+            tracing::info!("this node has data, so it does not use --join");
         }
     }
 
