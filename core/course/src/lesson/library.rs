@@ -1,22 +1,6 @@
 //! The lessons and sheets of questions that come with the program: the files of `lessons/`.
 //!
 //! The name of a new file goes into one of the lists in this module. `docs/formats.md` describes the fields.
-//!
-//! # Sources of the exam questions
-//! *Study* is the quiz in appendix A.1 of Ongaro's thesis. The others are from MIT 6.824: 2017.6 is question 6 of the
-//! exam of 2017, and `L` marks a lecture.
-//!
-//! | Subject | Lessons, with their sheets | Asked in |
-//! |---|---|---|
-//! | majorities and timeouts | 2, 4 | Study 5; 2017.6 |
-//! | possible logs, uncommitted entries | 5, 6 | Study 1, 3; 2015.9 to 2015.11 |
-//! | who can win, Figure 7 | 6, 8, 15 | 2017.8, 2022.7, 2023.7, L5 |
-//! | safe entries, Figure 8, former leaders | 7, 8 | Study 2, 4, 7; 2022.6 |
-//! | lost and unsynced disks | 9, 15 | Study 6; 2021, 2023.5 |
-//! | one-way links | 10 | 2025.8 |
-//! | reads and duplicates | 11, 12 | 2015.12, 2016.15, 2016.16 |
-//! | a removed leader | 13 | Study 8 |
-//! | snapshots and restarts | 14 | 2015.13, 2022.8, L7 |
 
 use super::{Lesson, Sheet};
 
