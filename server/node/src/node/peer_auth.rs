@@ -42,6 +42,9 @@ struct AuthState {
     verifier: Verifier,
     /// A signer for each id that a peer may have.
     signers: BTreeMap<NodeId, Signer>,
+    /// Keeps probes of a peer apart from the hello that begins a session. The peer holds this node to the log that a
+    /// hello names, so one that a later one overtakes would end this node as an old copy.
+    hello_order: [tokio::sync::Mutex<()>; PEERS_MAX],
     addresses: Addresses,
     disks: Arc<DiskIdentities>,
     node: NodeHandle,
@@ -102,6 +105,7 @@ impl PeerAuth {
             cluster,
             verifier: Verifier::new(identity),
             signers,
+            hello_order: Default::default(),
             addresses,
             disks,
             node,
@@ -222,6 +226,7 @@ impl PeerAuth {
         connection: &mut PeerConnection,
     ) -> Result<HelloReply> {
         let signer = self.signer(peer).context("no such peer")?;
+        let _guard = self.0.hello_order[peer.0 as usize].lock().await;
         let hello = self.0.disks.hello().await?;
         let (status, body, is_identified) =
             connection.hello(signer.hello(&hello).frame(), self.0.cluster.header()).await?;
@@ -272,7 +277,10 @@ impl PeerAuth {
         let signer = self.signer(peer).context("no such peer")?;
         let authority = self.0.addresses.authority_of(peer).context("it has no address")?;
         let mut connection = self.open_connection(peer).await.context(authority)?;
-        let hello = self.0.disks.hello().await?;
+        let hello = {
+            let _guard = self.0.hello_order[peer.0 as usize].lock().await;
+            self.0.disks.hello().await?
+        };
         let (status, body, is_identified) =
             connection.hello(signer.hello(&hello).frame(), self.0.cluster.header()).await?;
         ensure!(status == StatusCode::OK, Refused::of(peer, status, &body));
