@@ -60,10 +60,11 @@ impl Addresses {
         format!("{}://{authority}", if self.is_tls { "https" } else { "http" })
     }
 
-    /// Whether the host of any node meets a condition.
+    /// Whether the host of any node meets a condition. During a move, the others still use this node's former one.
     pub(crate) fn has_host(&self, so: impl Fn(&str) -> bool) -> bool {
         let known = self.known.borrow();
-        known.all(self.own).values().filter_map(|it| it.rsplit_once(':')).any(|(host, _)| so(host))
+        let all = known.all(self.own).into_values().chain(published(&known, self.own).map(String::as_str));
+        all.filter_map(|it| it.rsplit_once(':')).any(|(host, _)| so(host))
     }
 
     /// The latest committed book that this node has seen.
@@ -277,6 +278,16 @@ mod tests {
         let moved = started(first, &[], Some("x"));
         assert!(has_moved(&moved, OWN) && has_moved(&started(moved.clone(), &[], None), OWN));
         assert!(!has_moved(&started(moved, &[], Some("a")), OWN), "it is back");
+    }
+
+    #[test]
+    fn a_moving_node_has_both_hosts_until_the_cluster_accepts_the_move() {
+        let first = started(KnownAddresses::default(), &["old:1", "b:1"], None);
+        let addresses = Addresses::of(OWN, false, started(first, &[], Some("new:1")));
+        let hosts = || ["old", "new"].map(|name| addresses.has_host(|host| host == name));
+        assert_eq!(hosts(), [true, true]);
+        addresses.adopt(&book(1, &[("new:1", 1), ("b:1", 1)]));
+        assert_eq!(hosts(), [false, true]);
     }
 
     #[test]
