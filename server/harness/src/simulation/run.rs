@@ -292,6 +292,15 @@ mod tests {
         }
     }
 
+    /// In the first run, `status` probes a link while it reconnects. In the second, only the leader of a cluster calls
+    /// the recovered node at a member's address.
+    #[test]
+    fn runs_with_rare_races_pass() {
+        for seed in [756, 1122] {
+            assert_eq!(play(&SimulationPlan::draw(seed), &EventLog::default()).problems, [""; 0], "{seed}");
+        }
+    }
+
     #[test]
     fn the_smallest_failure_has_only_the_faults_that_it_needs() {
         let plan = (0..).map(SimulationPlan::draw).find(|plan| plan.strikes.len() > 9).expect("a long one");

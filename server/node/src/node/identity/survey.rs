@@ -161,6 +161,9 @@ impl Survey {
             own.members.iter().chain(&self.evidence.join).chain(listed).cloned().collect();
         let all =
             known.iter().chain(callers.keys()).chain(callers.values()).chain(self.evidence.strangers.keys());
+        // A follower may never call: it does not notice that an idle connection is dead.
+        let claimants = self.evidence.strangers.values().filter(|it| self.evidence.is_claimed_by(it));
+        let all = all.chain(claimants.flat_map(|it| &it.members));
         let all: BTreeSet<String> = all.filter(|at| **at != own.authority).cloned().collect();
         let question = |at| Question { from: own.clone(), known_as: known.get::<String>(at).cloned() };
         let answers = join_all(all.iter().map(|at| self.ask(at, question(at)))).await;
