@@ -12,6 +12,7 @@ use mini_raft_protocol::NodeId;
 
 use super::agreement::Agreed;
 use super::backups::{RecoveredDirectory, Source};
+use super::health::acknowledges_a_write;
 use super::{COMMAND_MAX, JOB_MAX, Operator, node_url};
 use crate::simulation::cluster::{Shutdown, SimulatedCluster};
 use crate::simulation::flags::Flags;
@@ -88,6 +89,10 @@ impl Operator {
         self.console.ask(move |cluster| drop(cluster.swap_disk(first, Some(disk)))).await;
         self.start_member(first, Flags { advertise_url: Some(first), ..Flags::only(id) }).await;
         self.until_all_agree().await?;
+        // Until it has served, it rightly yields to an old cluster that works.
+        while !acknowledges_a_write(first).await {
+            self.wait("the recovered node acknowledges no write").await?;
+        }
         for (&machine, flags) in &old {
             self.switch_on(machine, flags.clone(), CANNOT_JOIN).await;
         }
