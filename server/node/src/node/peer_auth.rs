@@ -226,10 +226,11 @@ impl PeerAuth {
         connection: &mut PeerConnection,
     ) -> Result<HelloReply> {
         let signer = self.signer(peer).context("no such peer")?;
-        let _guard = self.0.hello_order[peer.0 as usize].lock().await;
+        let guard = self.0.hello_order[peer.0 as usize].lock().await;
         let hello = self.0.disks.hello().await?;
         let (status, body, is_identified) =
             connection.hello(signer.hello(&hello).frame(), self.0.cluster.header()).await?;
+        drop(guard);
         if status != StatusCode::OK {
             let refused = Refused::of(peer, status, &body);
             if refused.is_not_authentic() {

@@ -89,7 +89,7 @@ impl Operator {
         self.console.ask(move |cluster| drop(cluster.swap_disk(first, Some(disk)))).await;
         self.start_member(first, Flags { advertise_url: Some(first), ..Flags::only(id) }).await;
         self.until_all_agree().await?;
-        // Until it has served, it rightly yields to an old cluster that works.
+        // Old nodes yield only to a successor that has served. `rivals` judges the runs in which they come sooner.
         while !acknowledges_a_write(first).await {
             self.wait("the recovered node acknowledges no write").await?;
         }

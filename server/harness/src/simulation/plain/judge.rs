@@ -195,7 +195,9 @@ impl Exchange<'_> {
             (_, 400, "bad_request") => has_body && self.plan.has_fault(is_half_close),
             (_, 408, "body_too_slow") => has_body && !self.plan.strikes.is_empty(),
             // A node that waits to join looks at no request.
-            (Request::Mistake(_), 503, "starting") => self.plan.has_jobs,
+            (Request::Mistake(_), 503, "starting") => {
+                json_of(self.answer)["detail"].as_str().is_some_and(|it| it.contains("to join"))
+            }
             (Request::Mistake(_), ..) => false,
             (_, 503, "starting" | "stopping") | (_, 504, "timeout") => true,
             (_, 503, "no_leader" | "transferring") => self.request.needs_leader(),

@@ -49,6 +49,8 @@ pub(in crate::node) struct Survey {
     evidence: Evidence,
     /// The addresses in `--join` that have not answered yet.
     silent_join: BTreeSet<String>,
+    /// The addresses of the last round of questions, and the own one.
+    asked: BTreeSet<String>,
     /// What the data directory has.
     saved: Lineage,
     /// The warnings that were logged.
@@ -77,6 +79,7 @@ impl Survey {
             is_fresh: recovered.fresh,
             silent_join: join.clone(),
             evidence: Evidence { join, listed, ..Evidence::default() },
+            asked: BTreeSet::new(),
             saved,
             warned: BTreeSet::new(),
         }
@@ -153,6 +156,13 @@ impl Survey {
         (is_new || self.identity.report().is_recovered()) && self.began.elapsed() < LISTEN_FOR
     }
 
+    /// The members of working clusters that claim this node's address. Their followers may never call: they do not
+    /// notice that an idle connection is dead.
+    fn members_of_claimants(&self) -> impl Iterator<Item = &String> {
+        let strangers = self.evidence.strangers.values();
+        strangers.filter(|it| it.is_active && self.evidence.is_claimed_by(it)).flat_map(|it| &it.members)
+    }
+
     /// Asks at all addresses of interest, and keeps what strangers report. Returns the reports of the own members.
     async fn ask_all(&mut self) -> Vec<Report> {
         let (own, callers) = (self.identity.report(), std::mem::take(&mut self.identity.state().callers));
@@ -161,10 +171,8 @@ impl Survey {
             own.members.iter().chain(&self.evidence.join).chain(listed).cloned().collect();
         let all =
             known.iter().chain(callers.keys()).chain(callers.values()).chain(self.evidence.strangers.keys());
-        // A follower may never call: it does not notice that an idle connection is dead.
-        let claimants = self.evidence.strangers.values().filter(|it| self.evidence.is_claimed_by(it));
-        let all = all.chain(claimants.flat_map(|it| &it.members));
-        let all: BTreeSet<String> = all.filter(|at| **at != own.authority).cloned().collect();
+        self.asked = all.chain(self.members_of_claimants()).chain([&own.authority]).cloned().collect();
+        let all: Vec<String> = self.asked.iter().filter(|at| **at != own.authority).cloned().collect();
         let question = |at| Question { from: own.clone(), known_as: known.get::<String>(at).cloned() };
         let answers = join_all(all.iter().map(|at| self.ask(at, question(at)))).await;
 
@@ -249,9 +257,10 @@ impl Survey {
         self.evidence.is_alone = self.is_alone();
         let (own, must_listen) = (self.identity.report(), self.evidence.is_alone && self.must_listen());
         let mut state = self.identity.state();
-        let has_unheard_caller = state.hold == Some(Hold::Listening)
+        let has_unheard_node = state.hold == Some(Hold::Listening)
             && self.began.elapsed() < 3 * LISTEN_FOR
-            && state.callers.keys().any(|at| !self.evidence.strangers.contains_key(at));
+            && (state.callers.keys().any(|at| !self.evidence.strangers.contains_key(at))
+                || self.members_of_claimants().any(|at| !self.asked.contains(at)));
         // A directory of a released version has no identity either.
         let has_never_served = (self.is_fresh || own.replaces.is_some()) && state.lineage.identity.is_none();
         let is_source =
@@ -265,7 +274,7 @@ impl Survey {
                 state.lineage.yielded_to = Some(label.clone());
                 Some(Hold::Yielded(label))
             }
-            None | Some(Hold::NamesOthers(_)) if must_listen || has_unheard_caller => Some(Hold::Listening),
+            None | Some(Hold::NamesOthers(_)) if must_listen || has_unheard_node => Some(Hold::Listening),
             hold => hold,
         };
         match &hold {
