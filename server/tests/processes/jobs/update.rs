@@ -180,7 +180,8 @@ impl Cluster {
 
     /// Runs a node with this command until it logs these words, and ends it.
     fn fails_to_start(&mut self, machine: &str, command: &str, words: &str) {
-        let before = self.site.nodes.log(machine).len();
+        let has_run = self.site.nodes.log_file(machine).exists();
+        let before = if has_run { self.site.nodes.log(machine).len() } else { 0 };
         self.site.start(machine, command);
         until(&format!("{words:?} on {machine}"), || self.site.nodes.log(machine)[before..].contains(words));
         self.site.nodes.discard(machine);
