@@ -27,7 +27,7 @@ fi
 if has go "the Go files are"; then
     changes=$(gofmt -d server)
     [ -z "$changes" ] || { echo "$changes" >&2; exit 1; }
-    (cd server/src/commands/audit/go_test && GO111MODULE=off go vet ./...)
+    (cd server/audit/src/go_test && GO111MODULE=off go vet ./...)
     (cd server/tests/processes/audit/labs && go vet ./...)
 fi
 if has yamllint "the YAML files are"; then yamllint --strict .yamllint docker-compose.yml .github docs/deploy; fi

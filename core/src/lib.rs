@@ -101,6 +101,8 @@
 //! - A version always produces the same trace for the same scenario, byte for byte. A later version may produce another
 //!   one after a bug was fixed.
 
+#![warn(missing_docs)]
+
 pub use mini_raft_course::{counterexample, lesson, odds};
 pub use mini_raft_protocol::{self as raft, rng, time};
 pub use mini_raft_sim::{

@@ -5,12 +5,12 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail, ensure};
 use data_encoding::BASE64;
+use mini_raft_cli::file_text::decode;
+use mini_raft_cli::shell::shell_word;
 use mini_raft_harness::cluster::manifest::Manifest;
 use mini_raft_harness::cluster::{ca_file, token_flag, token_in};
 use mini_raft_node::client::{Authorities, Http, NodeUrl, Token};
-use mini_raft_node::settings::file_text::decode;
 use mini_raft_node::settings::tls_files::authorities_in;
-use mini_raft_node::shell::shell_word;
 
 /// The flag for the token of the clients.
 #[derive(Clone, Debug, clap::Args)]

@@ -1,15 +1,10 @@
 //! The exit codes of the commands that talk to a cluster.
 
+use mini_raft_cli::exit::{self, BAD_INPUT, FAILED};
+pub(crate) use mini_raft_cli::exit::{UNAVAILABLE, UNKNOWN};
 use mini_raft_node::client::{CallFailure, ReportedEffect, ReportedProblem};
 
-use crate::interrupt::{INTERRUPTED, Interrupted};
 use crate::output::pipe;
-use crate::{BAD_INPUT, FAILED};
-
-/// The request certainly had no effect, so it can be sent again.
-pub(crate) const UNAVAILABLE: u8 = 3;
-/// The request may have taken effect, or may still do so.
-pub(crate) const UNKNOWN: u8 = 4;
 
 /// The text about exit codes in the help of these commands.
 pub(crate) const HELP: &str = "\
@@ -32,11 +27,8 @@ pub(crate) fn print_done(text: &str) -> Result<(), CallFailure> {
 
 /// The exit code for an error of a command.
 pub(crate) fn code_of(error: &anyhow::Error) -> u8 {
-    if error.is::<Interrupted>() {
-        return INTERRUPTED;
-    }
     match error.downcast_ref() {
-        None => BAD_INPUT,
+        None => exit::code_of(error),
         Some(CallFailure::Refused(problem)) => code_of_problem(problem),
         Some(CallFailure::Unavailable(_)) => UNAVAILABLE,
         Some(CallFailure::Unknown(_)) => UNKNOWN,

@@ -6,9 +6,9 @@ use std::io::{self, Read};
 use std::path::Path;
 
 use anyhow::{Context, bail};
+use mini_raft_cli::file_text::utf16_unit;
 use mini_raft_core::scenario::{self, Scenario, limits};
 use mini_raft_core::text::from_utf8;
-use mini_raft_node::settings::file_text::utf16_unit;
 
 /// The beginning of every trace.
 const TRACE: &[u8] = b"{\"t_us\":";

@@ -7,27 +7,22 @@ mod commands;
 mod exit;
 mod help;
 mod input;
-mod interrupt;
 mod output;
 mod page;
 mod parallel;
-mod runtime;
 mod target;
 
 use std::process::ExitCode;
 
-use clap::{CommandFactory, FromArgMatches, Parser, Subcommand, ValueEnum};
+use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
+use mini_raft_cli::exit::{FAILED, finish};
+use mini_raft_cli::{OutputFormat, interrupt, runtime};
 
 use crate::commands::{
     audit, backup, bench, chaos, check, completions, demo, inspect, kv, lab, members, mutants, node, record,
     recover, rules, secret, sim, start, status, watch,
 };
 use crate::output::error_output;
-
-/// The exit code of a run in which an expectation or a property failed.
-const FAILED: u8 = 1;
-/// The exit code if the command line or its input is wrong.
-const BAD_INPUT: u8 = 2;
 
 /// A laboratory for the Raft consensus algorithm: a cluster of real processes, and a simulator.
 #[derive(Debug, Parser)]
@@ -80,17 +75,9 @@ enum Subcommands {
     Check(check::Args),
     Mutants(mutants::Args),
     Rules(rules::Args),
-    Audit(audit::Args),
+    #[command(override_usage = audit::COMMAND.usage(), after_help = audit::COMMAND.after_help())]
+    Audit(mini_raft_audit_cli::Args),
     Completions(completions::Args),
-}
-
-/// How results are printed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-enum OutputFormat {
-    /// For people.
-    Text,
-    /// For programs: JSON. Later versions keep its form.
-    Json,
 }
 
 /// Runs the command line. Prints errors to standard error, with advice; with `--format json` as one JSON object.
@@ -128,17 +115,9 @@ pub fn run() -> ExitCode {
         Subcommands::Check(args) => check::run(&args),
         Subcommands::Mutants(args) => mutants::run(&args),
         Subcommands::Rules(args) => rules::run(&args),
-        Subcommands::Audit(args) => audit::run(&args),
+        Subcommands::Audit(args) => audit::COMMAND.run(&args),
         Subcommands::Completions(args) => completions::run(&args),
         Subcommands::Node(args) => node::run(&args),
     };
-    let code = result.unwrap_or_else(|error| {
-        let code = exit::code_of(&error);
-        error_output::tell(&format!("{error:#}"), code);
-        ExitCode::from(code)
-    });
-    if code == ExitCode::from(interrupt::INTERRUPTED) {
-        interrupt::end_process();
-    }
-    code
+    finish(result, exit::code_of)
 }

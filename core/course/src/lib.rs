@@ -17,10 +17,13 @@ pub mod attempt;
 pub mod authoring;
 #[cfg(test)]
 mod content_tests;
+#[warn(missing_docs)]
 pub mod counterexample;
 pub mod decision;
 pub mod glossary;
+#[warn(missing_docs)]
 pub mod lesson;
+#[warn(missing_docs)]
 pub mod odds;
 pub mod parts;
 mod practice;

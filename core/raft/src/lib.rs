@@ -8,6 +8,8 @@
 //! A driver cannot break durability: the node holds back each message that depends on a write until the driver reports
 //! that write as complete.
 
+#![warn(missing_docs)]
+
 pub mod clause;
 pub mod config;
 pub mod configuration;

@@ -13,6 +13,8 @@
 //! `mini-raft-core` exports `cluster` as `sim`, `checked_run` as `run`, `scenario_runner` as `play`, and `trace_reader`
 //! as `replay`.
 
+#![warn(missing_docs)]
+
 #[macro_use]
 mod named_enum;
 

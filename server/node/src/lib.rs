@@ -24,7 +24,6 @@ pub mod node;
 pub mod platform;
 pub mod recording;
 pub mod settings;
-pub mod shell;
 pub mod storage;
 pub mod store;
 pub mod wire;

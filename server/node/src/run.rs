@@ -7,12 +7,13 @@ use std::process::ExitCode;
 use std::sync::Arc;
 
 use anyhow::{Context, Result};
+use mini_raft_cli::signals::{EndSignal, SignalListener};
 use tokio::net::TcpListener;
 use tokio::sync::watch;
 
 use crate::api;
 use crate::node::{Directory, StartingNode};
-use crate::platform::os::{self, EndSignal, SignalListener};
+use crate::platform::os;
 use crate::platform::{Listener, spawn_blocking, stderr};
 use crate::reload::{reload, warn_of_expiry};
 use crate::settings::NodeSettings;

@@ -7,6 +7,7 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use anyhow::{Context, anyhow, ensure};
+use mini_raft_cli::duration;
 use mini_raft_node::backup::{BackupHead, is_backup};
 use mini_raft_node::client::{BackupFailure, ClusterClient};
 use mini_raft_node::storage::{Files, RealFiles};
@@ -16,7 +17,7 @@ use tempfile::NamedTempFile;
 use crate::interrupt::{Interrupted, interrupted};
 use crate::output::progress;
 use crate::output::text::{counted, harmless, json_text, thousands};
-use crate::target::{ClusterTarget, duration};
+use crate::target::ClusterTarget;
 use crate::{OutputFormat, exit, runtime};
 
 /// Save all keys of one moment in a file, while the cluster serves.

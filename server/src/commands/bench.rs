@@ -8,6 +8,7 @@ use bytes::Bytes;
 use clap::ValueEnum;
 use hdrhistogram::Histogram;
 use indicatif::{ProgressBar, ProgressStyle};
+use mini_raft_cli::duration;
 use mini_raft_node::client::ClusterClient;
 use mini_raft_node::client::kv::{RequestedConsistency, WriteCondition};
 use serde::Serialize;
@@ -15,7 +16,7 @@ use tokio::task::JoinSet;
 
 use crate::output::pipe;
 use crate::output::text::{harmless, json_text};
-use crate::target::{TimedTarget, duration};
+use crate::target::TimedTarget;
 use crate::{FAILED, OutputFormat, runtime};
 
 /// Maximum latency that is recorded, in microseconds. Longer ones count as this one.

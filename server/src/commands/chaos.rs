@@ -5,18 +5,18 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use anyhow::bail;
+use mini_raft_cli::duration;
+use mini_raft_cli::shell::shell_word;
 use mini_raft_harness::chaos::nemesis::{can_cut_links, restore};
 use mini_raft_harness::chaos::run::{ChaosProgress, sweep};
 use mini_raft_harness::chaos::{ChaosFaultKind, ChaosPlan, ChaosReport, run as run_plan};
 use mini_raft_harness::cluster::{ClusterShape, LocalCluster, Started, flags_must_be_right};
-use mini_raft_node::shell::shell_word;
 
 use crate::access::TokenFile;
 use crate::commands::start::this_program;
 use crate::interrupt::{Interrupted, interrupted};
 use crate::output::text::{Style, counted, harmless, harmless_lines, json_text, thousands};
 use crate::output::{pipe, waits};
-use crate::target::duration;
 use crate::{FAILED, OutputFormat, runtime};
 
 /// Timeout for starting a cluster that this command creates itself.

@@ -3,6 +3,7 @@
 use std::process::ExitCode;
 use std::time::Duration;
 
+use mini_raft_cli::duration;
 use mini_raft_node::client::CallFailure;
 use mini_raft_node::client::admin::{Members, MembersChange};
 use mini_raft_node::client::view::ClusterView;
@@ -10,7 +11,7 @@ use serde_json::json;
 
 use crate::output::pipe;
 use crate::output::text::{harmless, json_text};
-use crate::target::{ClusterTarget, STATUS_MAX, TimedTarget, duration};
+use crate::target::{ClusterTarget, STATUS_MAX, TimedTarget};
 use crate::{OutputFormat, exit, runtime};
 
 /// Show the members of a cluster, or change them.

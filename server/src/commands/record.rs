@@ -9,6 +9,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use anyhow::Context;
+use mini_raft_cli::duration;
 use mini_raft_harness::cluster::private;
 use mini_raft_node::client::view::ClusterView;
 use mini_raft_node::client::{CallFailure, SILENT_WAIT_MAX};
@@ -19,7 +20,7 @@ use tokio::sync::watch;
 use crate::interrupt::{self, INTERRUPTED, interrupted};
 use crate::output::text::{counted, harmless, json_line};
 use crate::output::{pipe, progress, waits};
-use crate::target::{ClusterTarget, STATUS_MAX, duration};
+use crate::target::{ClusterTarget, STATUS_MAX};
 use crate::{OutputFormat, runtime};
 
 /// Record what happens on all nodes of a cluster.

@@ -5,8 +5,8 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use anyhow::{Context, bail};
+use mini_raft_cli::shell::shell_word;
 use mini_raft_node::settings::secret_file;
-use mini_raft_node::shell::shell_word;
 
 use crate::output::pipe;
 

@@ -5,18 +5,19 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
+use mini_raft_cli::duration;
+use mini_raft_cli::shell::shell_word;
 use mini_raft_harness::cluster::{
     ClusterShape, LocalCluster, Started, TOKEN_FLAG, ca_file, flags_must_be_right, token_flag,
 };
 use mini_raft_node::client::ReportedPeer;
 use mini_raft_node::platform::os;
-use mini_raft_node::shell::shell_word;
 use mini_raft_node::storage::{Inspection, ProblemKind, StorageProblem};
 use serde_json::json;
 
 use crate::output::text::{Style, harmless, harmless_lines, json_text};
 use crate::output::{error_output, pipe, waits};
-use crate::target::{DIR, dir_argument, duration};
+use crate::target::{DIR, dir_argument};
 use crate::{FAILED, OutputFormat, runtime};
 
 /// Start a cluster of processes on this machine.

@@ -6,6 +6,7 @@ mod table;
 use std::process::ExitCode;
 use std::time::Duration;
 
+use mini_raft_cli::duration;
 use mini_raft_node::client::view::{ClusterHealth, ClusterView, Membership, NodeAnswer};
 use mini_raft_node::client::{ApiRequest, NodeUrl};
 use serde_json::{Value, json};
@@ -13,7 +14,7 @@ use serde_json::{Value, json};
 use crate::access::Access;
 use crate::output::pipe;
 use crate::output::text::{Style, harmless, json_text, width_of_stdout};
-use crate::target::{ClusterTarget, DIR, STATUS_MAX, duration};
+use crate::target::{ClusterTarget, DIR, STATUS_MAX};
 use crate::{FAILED, OutputFormat, runtime};
 
 /// Show the state of every node of a cluster.

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use anyhow::{Context, bail};
 use hyper::StatusCode;
+use mini_raft_cli::process::Signal;
 use mini_raft_node::client::{ApiRequest, Http};
 use mini_raft_protocol::rng::Rng;
 use serde::Serialize;
@@ -13,7 +14,6 @@ use serde_json::json;
 use tokio::time::{Instant, sleep};
 
 use crate::cluster::LocalCluster;
-use crate::cluster::process::Signal;
 
 /// How long a node may take to cut or heal a link: one that was killed a moment ago has to start first.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(30);

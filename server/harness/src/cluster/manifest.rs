@@ -6,13 +6,13 @@ use std::net::{Ipv4Addr, TcpStream};
 use std::path::Path;
 
 use anyhow::{Context, anyhow, bail};
+use mini_raft_cli::file_text::{decode, from_json};
+use mini_raft_cli::process::OsProcess;
+use mini_raft_cli::shell::shell_word;
 use mini_raft_node::client::{NodeUrl, ReportedPeer, Token};
-use mini_raft_node::settings::file_text::{decode, from_json};
-use mini_raft_node::shell::shell_word;
 use serde::{Deserialize, Serialize};
 use tempfile::NamedTempFile;
 
-use super::process::OsProcess;
 use super::{flags, stop_command};
 
 /// Version of the file's format. A file with another version is refused.

@@ -10,7 +10,6 @@
 
 pub mod manifest;
 pub mod private;
-pub mod process;
 
 mod certificates;
 mod flags;
@@ -29,13 +28,13 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, bail};
 use data_encoding::HEXLOWER;
 use manifest::{Manifest, ManifestNode};
+use mini_raft_cli::process::{OsProcess, Signal};
+use mini_raft_cli::shell::shell_word;
 use mini_raft_node::client::{Authorities, ClusterClient, Http, NodeUrl, ReportedPeer};
 use mini_raft_node::platform::os;
 use mini_raft_node::settings::tls_files::authorities_in;
 use mini_raft_node::settings::{quota_for_one_of, secret_file};
-use mini_raft_node::shell::shell_word;
 use mini_raft_node::storage::{RealFiles, Remembered};
-use process::{OsProcess, Signal};
 
 /// The variable that names the file with a client's token. A node without a flag for its token reads the variable, too.
 const TOKEN_VARIABLE: &str = "MINI_RAFT_CLIENT_TOKEN_FILE";

@@ -6,13 +6,13 @@ use std::time::Duration;
 
 use anyhow::{Context, bail};
 use hyper::StatusCode;
+use mini_raft_cli::process::Signal;
 use mini_raft_node::client::view::{ClusterView, LOST_MAJORITY, NodeAnswer};
 use mini_raft_node::client::{ApiRequest, NodeStatus, ReportedLoading, ReportedPeer};
 use serde::Serialize;
 use tokio::time::{Instant, sleep};
 
 use super::manifest::Manifest;
-use super::process::Signal;
 use super::{LocalCluster, must_be_free, port_must_be_free, stop_command};
 
 /// Delay between two checks whether the nodes serve requests.

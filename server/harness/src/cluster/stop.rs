@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use anyhow::bail;
+use mini_raft_cli::process::Signal;
 use tokio::time::{Instant, sleep};
 
 use super::LocalCluster;
-use super::process::Signal;
 
 /// Delay between two checks whether a process has ended.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);

@@ -24,7 +24,6 @@ pub mod tls_files;
 pub mod values;
 
 mod addresses;
-pub mod file_text;
 mod quota;
 mod resolve;
 mod secret_text;

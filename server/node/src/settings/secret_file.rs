@@ -12,12 +12,12 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use data_encoding::HEXLOWER;
+use mini_raft_cli::shell::shell_word;
 
 use super::mistakes::BadValue;
 use super::secret_text::SecretText;
 use super::sources::Environment;
 use crate::platform::os;
-use crate::shell::shell_word;
 use crate::wire::Secret;
 use crate::wire::secret::TooShort;
 

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use super::file_text::decode;
+use mini_raft_cli::file_text::decode;
 
 /// The secret in a file.
 #[derive(Debug, PartialEq, Eq)]

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
+use mini_raft_cli::file_text::{decode, first_false_space};
 use toml::de::{DeTable, DeValue};
 
 use super::args::{HIDDEN, NodeArgs};
-use super::file_text::{decode, first_false_space};
 use super::mistakes::{BadValue, SettingOrigin, SettingsMistake, variable};
 
 /// A value as it was written.

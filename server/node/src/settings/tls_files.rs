@@ -5,6 +5,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use mini_raft_cli::file_text::{decode, first_false_space};
+use mini_raft_cli::shell::shell_word;
 use rustls::client::verify_server_name;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, UnixTime};
@@ -12,12 +14,10 @@ use rustls::server::ParsedCertificate;
 use rustls::{RootCertStore, ServerConfig};
 use tokio::sync::watch;
 
-use super::file_text::{decode, first_false_space};
 use super::mistakes::BadValue;
 use super::{PeerUrl, secret_file};
 use crate::platform::os;
 use crate::platform::tls::{Authorities, Expiry, KEY_TYPES, Truster, explain, server_provider, verify_chain};
-use crate::shell::shell_word;
 
 /// The keys of the three settings.
 pub(super) const CERT: &str = "tls_cert_file";

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use mini_raft_cli::shell::shell_word;
 use mini_raft_core::swarm::{Finding, Wrong};
-use mini_raft_node::shell::shell_word;
 use serde_json::{Value, json};
 
 use super::Args;

@@ -13,7 +13,7 @@ use std::time::Duration;
 
 use anyhow::Context;
 use cluster::DemoCluster;
-use mini_raft_harness::cluster::process::Signal;
+use mini_raft_cli::process::Signal;
 use mini_raft_harness::cluster::{ClusterShape, LocalCluster, flags_must_be_right};
 use narrator::{DemoPace, Narrator};
 use tempfile::TempDir;

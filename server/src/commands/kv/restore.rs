@@ -9,10 +9,10 @@ use std::sync::Mutex;
 use anyhow::{Context, anyhow, ensure};
 use bytes::Bytes;
 use futures_util::future::try_join_all;
+use mini_raft_cli::file_text::{decode, from_json};
 use mini_raft_node::backup::is_backup;
 use mini_raft_node::client::kv::{KeyItem, KeyPage, WriteCondition};
 use mini_raft_node::client::{CallFailure, ClusterClient};
-use mini_raft_node::settings::file_text::{decode, from_json};
 use serde_json::json;
 
 use super::{KEY_BYTES_MAX, VALUE_BYTES_MAX};

@@ -17,6 +17,7 @@ use std::time::{Duration, Instant, SystemTime};
 use anyhow::{Context, bail};
 use events::Events;
 use history::SampleHistory;
+use mini_raft_cli::duration;
 use mini_raft_node::client::view::{ClusterHealth, ClusterView};
 use mini_raft_node::client::{Http, ReportedPeer};
 use ratatui::Terminal;
@@ -30,7 +31,7 @@ use crate::commands::status;
 use crate::interrupt::interrupted;
 use crate::output::pipe;
 use crate::output::text::json_line;
-use crate::target::{ClusterTarget, STATUS_MAX, duration};
+use crate::target::{ClusterTarget, STATUS_MAX};
 use crate::{OutputFormat, runtime};
 
 /// Width and height of a frame as text, if there is no terminal.

@@ -6,14 +6,7 @@ use super::{refusal, report};
 use crate::fixture::{Scratch, run, run_with_input, stderr, stdout};
 
 /// The server `b` votes for two candidates of one term, the second time in line 7.
-pub(super) const TWO_VOTES: &str = r#"{"format":"raft-messages","version":1,"nodes":["a","b","c"]}
-{"t_us":1,"ev":"send","id":1,"src":"a","dest":"b","body":{"term":1,"last_log_index":0,"last_log_term":0}}
-{"t_us":2,"ev":"deliver","id":1,"src":"a","dest":"b"}
-{"t_us":3,"ev":"send","id":2,"src":"b","dest":"a","reply_to":1,"body":{"term":1,"vote_granted":true}}
-{"t_us":4,"ev":"send","id":3,"src":"c","dest":"b","body":{"term":1,"last_log_index":0,"last_log_term":0}}
-{"t_us":5,"ev":"deliver","id":3,"src":"c","dest":"b"}
-{"t_us":6,"ev":"send","id":4,"src":"b","dest":"c","reply_to":3,"body":{"term":1,"vote_granted":true}}
-"#;
+pub(super) const TWO_VOTES: &str = include_str!("../../../audit/tests/two-votes.jsonl");
 
 #[test]
 fn a_broken_rule_exits_1_with_its_line_its_proof_and_its_lesson() {

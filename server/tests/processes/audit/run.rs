@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::PathBuf;
 
-use mini_raft_harness::cluster::process::OsProcess;
+use mini_raft_cli::process::OsProcess;
 use rustix::process::Signal;
 use tempfile::TempDir;
 

@@ -2,7 +2,7 @@
 
 use std::net::TcpListener;
 
-use mini_raft_harness::cluster::process::OsProcess;
+use mini_raft_cli::process::OsProcess;
 use rustix::process::Signal;
 use serde_json::Value;
 

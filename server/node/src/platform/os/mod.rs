@@ -12,17 +12,6 @@ pub use unix::*;
 #[cfg(windows)]
 pub use windows::*;
 
-/// A request to end, which a process gets from outside.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum EndSignal {
-    /// Ctrl-C.
-    Interrupt,
-    /// SIGTERM; on Windows, Ctrl-Break.
-    Terminate,
-    /// The terminal was closed.
-    Hangup,
-}
-
 /// Checks that real nodes can run on this system.
 ///
 /// # Errors

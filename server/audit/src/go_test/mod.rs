@@ -1,0 +1,80 @@
+//! `mini-raft audit --go-test`: runs the tests of the Raft lab of MIT 6.5840, and judges each.
+//!
+//! The `labs` are compiled with the Go files of `hook` in the course's network, which write one log for each test. The
+//! Go program in `prepare` finds the places for them. A `round` runs `go test` once, and the `results` keep what the
+//! judge says of each log.
+
+mod flags;
+mod go;
+mod labs;
+mod results;
+mod round;
+
+use std::fs;
+use std::ops::ControlFlow;
+
+use anyhow::Context;
+use mini_raft_audit::Mapping;
+use mini_raft_cli::OutputFormat;
+use mini_raft_cli::interrupt::{self, Interrupted};
+use mini_raft_cli::text::json_text;
+use mini_raft_cli::{pipe, progress};
+
+use self::flags::Flags;
+use self::labs::Labs;
+use self::results::Results;
+use self::round::{Round, Test};
+use super::{Args, Outcome, file, new_folder};
+
+pub(super) fn audit(args: &Args, mapping: &Mapping) -> anyhow::Result<Outcome> {
+    let here = std::env::current_dir().context("cannot find the current folder")?;
+    let raft = labs::find_raft(&here)?;
+    let flags = Flags::new(&args.words, &here, &raft);
+    let interrupted = interrupt::flag()?;
+    let bar = progress::of_waiting("compiling");
+    let labs = Labs::prepare(raft, &flags, &interrupted)?;
+    let folder = new_folder(args.output.as_deref())?;
+
+    let mut results = Results::new(&folder);
+    let judge = |results: &mut Results, test: Test| -> anyhow::Result<ControlFlow<()>> {
+        bar.set_message(format!("judging {}", test.name));
+        let line = results.add(test, |log| file::judge(log, mapping, |_, _| {}))?;
+        if args.format == OutputFormat::Text {
+            bar.suspend(|| pipe::to_stdout(&line))?;
+        }
+        Ok(if args.repeat.is_some() && results.is_broken() || results.has_whole_mapping() {
+            ControlFlow::Break(())
+        } else {
+            ControlFlow::Continue(())
+        })
+    };
+    let rounds = args.repeat.map_or(1, |times| times.unwrap_or(u64::MAX));
+    let round = Round { labs: &labs, flags: &flags, folder: &folder, interrupted: &interrupted, bar: &bar };
+    let mut ends = (0..rounds).map(|_| {
+        let end = round.run(&mut |test| judge(&mut results, test));
+        end.map(|end| if results.refusal.is_some() { ControlFlow::Break(()) } else { end })
+    });
+    let mut stopped = ends.find(|end| !matches!(end, Ok(ControlFlow::Continue(())))).and_then(Result::err);
+    if stopped.is_none() && (results.has_failed() || results.refusal.is_some()) {
+        match round.selected_tests() {
+            Ok(tests) => results.note_selected(tests),
+            Err(error) => stopped = Some(error.context("cannot list the tests that never ran")),
+        }
+    }
+    bar.finish_and_clear();
+    // This removes only a folder in which nothing was recorded.
+    let _ = fs::remove_dir(&folder);
+
+    let has_news = results.is_broken() || results.has_reports();
+    let stopped = match results.refusal.take().or(stopped) {
+        Some(error) if results.is_empty() || !(has_news || error.is::<Interrupted>()) => {
+            return Err(error);
+        }
+        stopped => stopped,
+    };
+    let printed = match args.format {
+        OutputFormat::Text => results.as_text(),
+        OutputFormat::Json => json_text(&results.as_json()),
+    };
+    Ok(Outcome { printed, is_broken: results.is_broken(), stopped, log: results.log_to_show() })
+}

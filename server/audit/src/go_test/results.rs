@@ -1,0 +1,308 @@
+//! The judged tests: their files, and the report on all of them.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::{self, File};
+use std::io::{BufRead, BufReader};
+use std::path::{Path, PathBuf};
+
+use anyhow::Context;
+use mini_raft_audit::Report;
+use mini_raft_cli::text::{Style, counted, harmless, thousands};
+use serde::Serialize;
+use serde_json::{Value, json};
+
+use super::labs::TEST_TIMEOUT;
+use super::round::{Ending, Test};
+use crate::excerpt::last_lines;
+use crate::report;
+
+/// For how many failed tests the text says what the messages show. Unfinished labs fail dozens for one reason.
+const SUMMARIES_MAX: usize = 3;
+
+/// All tests that have ended.
+pub(super) struct Results {
+    folder: PathBuf,
+    /// Each run that failed or broke a rule, and the last run of each test. A log may have 100 MB, so no more are kept.
+    kept: Vec<Run>,
+    /// How often each test has run.
+    counts: BTreeMap<String, u64>,
+    /// The tests that were selected, and that an earlier failure kept from running.
+    never_run: Vec<String>,
+    /// Why the last log that could not be judged was refused. Mostly it needs a mapping.
+    pub(super) refusal: Option<anyhow::Error>,
+}
+
+/// One run of one test.
+struct Run {
+    test: String,
+    ending: Ending,
+    output: PathBuf,
+    logs: Vec<(PathBuf, Report)>,
+    /// The logs that could not be judged.
+    refused: Vec<PathBuf>,
+}
+
+impl Run {
+    /// As for Go, a skipped test is no failure.
+    fn passed(&self) -> bool {
+        matches!(self.ending, Ending::Passed | Ending::Skipped)
+    }
+
+    fn result(&self) -> &'static str {
+        match self.ending {
+            Ending::Passed => "passed",
+            Ending::Skipped => "skipped",
+            Ending::Failed => "failed",
+            Ending::TimedOut => "timed out",
+            Ending::Unknown => "ended without a result",
+        }
+    }
+
+    fn rules(&self) -> impl Iterator<Item = &'static str> {
+        self.logs.iter().flat_map(|(_, report)| &report.findings).map(|finding| finding.rule)
+    }
+
+    fn is_broken(&self) -> bool {
+        !self.passed() || self.rules().next().is_some()
+    }
+}
+
+impl Results {
+    pub(super) fn new(folder: &Path) -> Results {
+        Results {
+            folder: folder.to_owned(),
+            kept: Vec::new(),
+            counts: BTreeMap::new(),
+            never_run: Vec::new(),
+            refusal: None,
+        }
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.kept.is_empty()
+    }
+
+    pub(super) fn is_broken(&self) -> bool {
+        self.kept.iter().any(Run::is_broken)
+    }
+
+    pub(super) fn has_failed(&self) -> bool {
+        !self.kept.iter().all(Run::passed)
+    }
+
+    pub(super) fn has_reports(&self) -> bool {
+        self.reports().next().is_some()
+    }
+
+    /// Whether the last test was refused with a mapping that covers entries. The first tests of a lab send none.
+    pub(super) fn has_whole_mapping(&self) -> bool {
+        let has_entries =
+            |log| BufReader::new(log).lines().map_while(Result::ok).any(|line| line.contains("[{"));
+        self.kept.last().is_some_and(|run| run.refused.iter().flat_map(File::open).any(has_entries))
+    }
+
+    /// Notes which of these tests have not run.
+    pub(super) fn note_selected(&mut self, tests: Vec<String>) {
+        self.never_run = tests.into_iter().filter(|test| !self.counts.contains_key(test)).collect();
+    }
+
+    pub(super) fn log_to_show(&self) -> Option<PathBuf> {
+        self.report_to_show().map(|(_, log, _)| log.to_owned())
+    }
+
+    /// The first log with a finding; without one, that of the first failed test, or else the last.
+    fn report_to_show(&self) -> Option<(&Run, &Path, &Report)> {
+        let with_finding = self.reports().find(|(_, _, report)| !report.findings.is_empty());
+        let failed = || self.reports().find(|(run, ..)| !run.passed());
+        with_finding.or_else(failed).or_else(|| self.reports().last())
+    }
+
+    /// Names the files of a test after it, judges its logs, and returns a line with the result.
+    pub(super) fn add(
+        &mut self,
+        test: Test,
+        judge: impl Fn(&Path) -> anyhow::Result<Report>,
+    ) -> anyhow::Result<String> {
+        let number = self.counts.get(&test.name).map_or(1, |count| count + 1);
+        let stem = if number == 1 { test.name.clone() } else { format!("{}-{number}", test.name) };
+        let rename = |from: &Path, ending: &str| {
+            let to = self.folder.join(format!("{stem}{ending}"));
+            fs::rename(from, &to).with_context(|| format!("cannot write {}", to.display())).map(|()| to)
+        };
+        let output = rename(&test.output, ".txt")?;
+        let (mut logs, mut refused) = (Vec::new(), Vec::new());
+        for (cluster, log) in (1..).zip(&test.logs) {
+            let log =
+                rename(log, &if cluster == 1 { ".jsonl".to_owned() } else { format!(".{cluster}.jsonl") })?;
+            match judge(&log) {
+                Ok(mut report) => {
+                    report.unchecked.extend(test.unchecked.iter().cloned());
+                    logs.push((log, report));
+                }
+                Err(error) => {
+                    self.refusal = Some(error);
+                    refused.push(log);
+                }
+            }
+        }
+        for earlier in self
+            .kept
+            .extract_if(.., |run| run.test == test.name && !run.is_broken() && run.refused.is_empty())
+        {
+            for path in earlier.logs.iter().map(|(log, _)| log).chain([&earlier.output]) {
+                // A file that stays only takes room.
+                let _ = fs::remove_file(path);
+            }
+        }
+        self.counts.insert(test.name.clone(), number);
+        let run = Run { test: test.name, ending: test.ending, output, logs, refused };
+        let line = line(&run, number);
+        self.kept.push(run);
+        Ok(line)
+    }
+
+    /// Explains each rule and each hint once, with the first test that shows it.
+    pub(super) fn as_text(&self) -> String {
+        let style = Style::of_stdout();
+        let (mut parts, mut reported) = (vec![String::new()], BTreeSet::new());
+        let heading = |run: &Run, log: &Path| format!("In {}, {}:\n", style.bold(&run.test), shown(log));
+        for (run, log, report) in self.reports() {
+            let new = report.findings.iter().filter(|finding| reported.insert(finding.rule));
+            parts.extend(new.map(|finding| heading(run, log) + &report::finding(finding)));
+        }
+        let rules = reported.len() as u64;
+        let failed: Vec<&Run> = self.kept.iter().filter(|run| !run.passed()).collect();
+        parts.extend(failed.first().map(|run| failure(run)));
+        for run in failed.iter().filter(|run| run.rules().next().is_none()).take(SUMMARIES_MAX) {
+            parts.extend(run.logs.last().map(|(log, report)| heading(run, log) + &report::summary(report)));
+        }
+        for (run, log, report) in self.reports() {
+            let new = report.hints.iter().filter(|hint| reported.insert(hint.rule));
+            parts.extend(new.map(|hint| heading(run, log) + &report::hint(hint)));
+        }
+        parts.extend(report::unchecked(&self.unchecked()));
+
+        let runs = counted(self.counts.values().sum(), "run", "runs");
+        let verdict = match (rules, failed.len() as u64) {
+            (0, _) if self.kept.iter().any(|run| !run.refused.is_empty()) => style.bad("Not all messages could be judged."),
+            (0, 0) => style.good(&format!(
+                "The messages of {runs} show no broken rule. Another run may still break one."
+            )),
+            (0, failed) => style.bad(&format!(
+                "{} of {runs} failed, but the messages show no broken rule.",
+                thousands(failed)
+            )),
+            (1, _) => style.bad("The messages show 1 broken rule."),
+            _ => {
+                style.bad(&format!("The messages show {rules} broken rules. Begin with the first: the others often follow from it."))
+            }
+        };
+        parts.push(format!(
+            "{verdict}\nThe logs and the output of the tests are in {}\n",
+            shown(&self.folder)
+        ));
+        parts.join("\n")
+    }
+
+    pub(super) fn as_json(&self) -> Value {
+        let (mut findings, mut hints) = (Vec::new(), Vec::new());
+        for (run, log, report) in self.reports() {
+            findings.extend(report.findings.iter().map(|finding| with_source(finding, run, log)));
+            hints.extend(report.hints.iter().map(|hint| with_source(hint, run, log)));
+        }
+        let test = |run: &Run| {
+            let logs: Vec<_> = run
+                .logs
+                .iter()
+                .map(|(log, _)| log)
+                .chain(&run.refused)
+                .map(|log| log.to_string_lossy())
+                .collect();
+            let (runs, output) = (self.counts[&run.test], run.output.to_string_lossy());
+            let summary: Vec<_> = run.logs.iter().flat_map(|(_, report)| &report.summary).collect();
+            json!({
+                "test": run.test, "passed": run.passed(), "runs": runs, "logs": logs, "output": output,
+                "result": run.result(), "summary": summary,
+            })
+        };
+        let tests: Vec<Value> = self.kept.iter().map(test).collect();
+        let summary = self.report_to_show().map_or(&[][..], |(.., report)| &report.summary);
+        json!({
+            "findings": findings, "hints": hints, "unchecked": self.unchecked(), "summary": summary, "tests": tests,
+        })
+    }
+
+    fn reports(&self) -> impl Iterator<Item = (&Run, &Path, &Report)> {
+        self.kept
+            .iter()
+            .flat_map(|run| run.logs.iter().map(move |(log, report)| (run, log.as_path(), report)))
+    }
+
+    /// What could not be checked. A sentence that is not true of all tests names those of which it is.
+    fn unchecked(&self) -> Vec<String> {
+        let mut tests: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
+        for (run, _, report) in self.reports() {
+            for sentence in &report.unchecked {
+                tests.entry(sentence).or_default().insert(&run.test);
+            }
+        }
+        for run in self.kept.iter().filter(|run| !run.refused.is_empty()) {
+            tests.entry("All rules: the log cannot be read.").or_default().insert(&run.test);
+        }
+        let qualified = |(sentence, tests): (&str, BTreeSet<&str>)| match (tests.len(), tests.first()) {
+            (count, _) if count == self.counts.len() => sentence.to_owned(),
+            (1, Some(test)) => format!("{sentence} (Only in {test}.)"),
+            (count, _) => format!("{sentence} (In {count} of {} tests.)", self.counts.len()),
+        };
+        let never_run = (!self.never_run.is_empty()).then(|| {
+            let (count, names) =
+                (counted(self.never_run.len() as u64, "test", "tests"), self.never_run.join(", "));
+            format!("{count} never ran, because the run ended early: {names}.")
+        });
+        never_run.into_iter().chain(tests.into_iter().map(qualified)).collect()
+    }
+}
+
+/// The result of a run in one line.
+fn line(run: &Run, number: u64) -> String {
+    let style = Style::of_stdout();
+    let name = if number == 1 { run.test.clone() } else { format!("{}, run {number}", run.test) };
+    let result = if run.passed() { run.result().to_owned() } else { style.bad(run.result()) };
+    let messages = counted(run.logs.iter().map(|(_, report)| report.messages).sum(), "message", "messages");
+    let rules: Vec<&str> = run.rules().collect();
+    let judged = if !run.refused.is_empty() && rules.is_empty() {
+        style.bad("its log cannot be read")
+    } else if run.logs.is_empty() {
+        "it started no server".to_owned()
+    } else if rules.is_empty() {
+        format!("no broken rule in {messages}")
+    } else {
+        style.bad(&format!("broke {}", rules.join(", ")))
+    };
+    format!("{name:36} {result}; {judged}\n")
+}
+
+/// What is known of a test that has not passed.
+fn failure(run: &Run) -> String {
+    let (test, output) = (Style::of_stdout().bold(&run.test), shown(&run.output));
+    if run.ending == Ending::TimedOut {
+        format!(
+            "{test} timed out. Each test has {TEST_TIMEOUT}, unless -timeout sets a time for all tests together.\n\
+             Its output, {output}, shows where each goroutine was waiting.\n"
+        )
+    } else {
+        format!("{test} {}. Its output, {output}, ends with:\n{}\n", run.result(), last_lines(&run.output))
+    }
+}
+
+/// A finding or a hint, with its test and its log.
+fn with_source(item: &impl Serialize, run: &Run, log: &Path) -> Value {
+    let mut item = json!(item);
+    item["test"] = json!(run.test);
+    item["log"] = json!(log.to_string_lossy());
+    item
+}
+
+fn shown(path: &Path) -> String {
+    harmless(&path.to_string_lossy())
+}

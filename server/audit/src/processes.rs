@@ -1,0 +1,97 @@
+//! Starts the user's programs so that none of their processes outlives this command.
+
+use std::io;
+use std::process::{Child, Command, Stdio};
+
+/// Started programs with all their descendants. Dropping the group ends them.
+pub(super) struct ProcessGroup {
+    children: Vec<Child>,
+    /// A shell that leads the group, and kills it when its input ends. The system closes that input however this
+    /// process ends, even by `kill -9`.
+    #[cfg(unix)]
+    watchdog: Child,
+}
+
+impl ProcessGroup {
+    pub(super) fn new() -> io::Result<ProcessGroup> {
+        Ok(ProcessGroup {
+            children: Vec::new(),
+            #[cfg(unix)]
+            watchdog: {
+                let mut shell = Command::new("/bin/sh");
+                shell.args(["-c", "trap '' HUP INT TERM; read -r _; kill -s KILL 0"]);
+                std::os::unix::process::CommandExt::process_group(&mut shell, 0);
+                shell.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null()).spawn()?
+            },
+        })
+    }
+
+    pub(super) fn spawn(&mut self, command: &mut Command) -> io::Result<&mut Child> {
+        #[cfg(unix)]
+        std::os::unix::process::CommandExt::process_group(command, self.watchdog.id().cast_signed());
+        #[cfg(target_os = "linux")]
+        command.env(marked::VARIABLE, marked::value(self.watchdog.id()));
+        self.children.push(command.spawn()?);
+        Ok(self.children.last_mut().expect("it was just added"))
+    }
+
+    /// The programs, in the order of their start.
+    pub(super) fn children(&mut self) -> &mut [Child] {
+        &mut self.children
+    }
+}
+
+impl Drop for ProcessGroup {
+    /// Each call fails only if its process has ended already.
+    fn drop(&mut self) {
+        // `wait` first closes the input.
+        #[cfg(unix)]
+        let _ = self.watchdog.wait();
+        for child in &mut self.children {
+            #[cfg(windows)]
+            let _ = Command::new("taskkill")
+                .args(["/F", "/T", "/PID", &child.id().to_string()])
+                .stdout(Stdio::null())
+                .stderr(Stdio::null())
+                .status();
+            let _ = child.kill();
+            let _ = child.wait();
+        }
+        #[cfg(target_os = "linux")]
+        marked::kill_all(self.watchdog.id());
+    }
+}
+
+/// A descendant may leave the group, as daemons do. It still has the environment that it inherited.
+#[cfg(target_os = "linux")]
+mod marked {
+    use std::fs;
+
+    use mini_raft_cli::process::{OsProcess, Signal};
+
+    pub(super) const VARIABLE: &str = "MINI_RAFT_AUDIT_GROUP";
+
+    /// A text that no other group has, although the system reuses pids.
+    pub(super) fn value(group: u32) -> String {
+        let pid = std::process::id();
+        let started = OsProcess::of_pid(pid).map(|it| it.started).unwrap_or_default();
+        format!("{started}+{pid}+{group}")
+    }
+
+    pub(super) fn kill_all(group: u32) {
+        let mark = format!("{VARIABLE}={}", value(group));
+        let find = |entry: fs::DirEntry| {
+            let process = OsProcess::of_pid(entry.file_name().to_str()?.parse().ok()?).ok()?;
+            let environment = fs::read(entry.path().join("environ")).ok()?;
+            environment.split(|byte| *byte == 0).any(|it| it == mark.as_bytes()).then_some(process)
+        };
+        // A process may start another before the signal reaches it. One that hangs in the kernel never ends.
+        const ROUNDS_MAX: usize = 100;
+        for _ in 0..ROUNDS_MAX {
+            let found = fs::read_dir("/proc").into_iter().flatten().flatten().filter_map(find);
+            if found.filter(|process| process.signal(Signal::Kill).unwrap_or(false)).count() == 0 {
+                return;
+            }
+        }
+    }
+}

@@ -1,0 +1,62 @@
+//! Errors on standard error: a line for people, or one JSON object with `--format json`.
+
+use std::ffi::OsString;
+
+use serde_json::json;
+
+use crate::exit;
+use crate::pipe;
+use crate::text::{harmless_lines, json_line};
+
+/// Prints the error with which this command ends. `code` is its exit code.
+pub fn tell(error: &str, code: u8) {
+    let text = if json_is_wanted(std::env::args_os().skip(1)) {
+        let outcome = if code == exit::UNKNOWN { "unknown" } else { "not_applied" };
+        json_line(&json!({ "error": error, "outcome": outcome, "exit": code }))
+    } else {
+        // The error may contain text that others wrote.
+        format!("error: {}\n", harmless_lines(error))
+    };
+    // If this fails, there is nowhere else to report the error.
+    let _ = pipe::to_stderr(&text);
+}
+
+/// Prints an error in the command line itself, and returns the exit code. Prints help and the version as they are: clap
+/// returns these as errors, too.
+pub fn tell_of_command_line(error: &clap::Error) -> u8 {
+    if !error.use_stderr() {
+        let _ = error.print();
+        return 0;
+    }
+    let text = error.render().to_string();
+    let shown = harmless_lines(&text);
+    if json_is_wanted(std::env::args_os().skip(1)) {
+        tell(text.trim_start_matches("error: ").trim_end(), exit::BAD_INPUT);
+    } else if shown == text {
+        let _ = error.print();
+    } else {
+        // The command line may contain the name of a file that others have chosen. This form has no colours.
+        let _ = pipe::to_stderr(&shown);
+    }
+    exit::BAD_INPUT
+}
+
+/// Whether errors must be JSON. This reads the arguments itself, because clap returns none if
+/// the command line is wrong.
+pub fn json_is_wanted(arguments: impl Iterator<Item = OsString>) -> bool {
+    let own: Vec<OsString> = arguments.take_while(|argument| argument != "--").collect();
+    own.iter().any(|argument| argument == "--format=json")
+        || own.windows(2).any(|pair| pair[0] == "--format" && pair[1] == "json")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn json_is_wanted_where_the_command_line_says_so() {
+        let wanted = |line: &str| json_is_wanted(line.split(' ').map(OsString::from));
+        assert!(wanted("get a --format json") && wanted("get --format=json a"));
+        assert!(!wanted("get a") && !wanted("get a --format text") && !wanted("set a -- --format json"));
+    }
+}
