@@ -11,8 +11,6 @@ pub mod reference_checker;
 pub mod released;
 pub mod search;
 mod skip;
-mod sweep;
-pub mod tla;
 
+pub use mini_raft_sweep::short_or_full;
 pub use skip::skip;
-pub use sweep::short_or_full;

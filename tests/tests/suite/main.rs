@@ -18,6 +18,5 @@ mod protocol;
 mod questions;
 mod refused_steps;
 mod scenarios;
-mod tla;
 mod trace;
 mod without;

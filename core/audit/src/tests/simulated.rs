@@ -9,6 +9,7 @@ use mini_raft_protocol::time::Micros;
 use mini_raft_sim::scenario::{self, Scenario};
 use mini_raft_sim::scenario_runner::play;
 use mini_raft_sim::swarm::{draw, draw_without};
+use mini_raft_sweep::short_or_full;
 
 use super::{MANUAL, audit};
 use crate::MessageWriter;
@@ -60,22 +61,17 @@ fn raises_no_alarm(scenario: &Scenario) {
     }
 }
 
-/// Whether sweeps run at full length, as in CI.
-fn is_full() -> bool {
-    std::env::var_os("MINI_RAFT_FULL").is_some_and(|value| !value.is_empty())
-}
-
 /// `MINI_RAFT_AUDIT_RUNS=2000` raises the number of runs.
 #[test]
 fn random_runs_of_correct_raft_raise_no_alarm() {
     let runs = std::env::var_os("MINI_RAFT_AUDIT_RUNS").and_then(|runs| runs.to_str()?.parse().ok());
-    (0..runs.unwrap_or(if is_full() { 20 } else { 4 })).for_each(|seed| raises_no_alarm(&draw(seed)));
+    (0..runs.unwrap_or(short_or_full(4, 20))).for_each(|seed| raises_no_alarm(&draw(seed)));
 }
 
 #[test]
 fn the_library_raises_no_alarm_where_raft_keeps_its_promises() {
     for mut scenario in scenario::library().iter().map(|builtin| builtin.scenario()) {
-        if !is_full() {
+        if short_or_full(true, false) {
             scenario.end_at(scenario.until.min(Micros::from_millis(3_000)));
         }
         if scenario.setup.without.is_empty() && play(&scenario, |_| ()).violations.is_empty() {

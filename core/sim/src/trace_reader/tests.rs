@@ -4,6 +4,7 @@ mod recorder;
 
 use mini_raft_protocol::rng::Rng;
 use mini_raft_protocol::{Index, Log, Node, Switchable};
+use mini_raft_sweep::short_or_full;
 
 use self::recorder::{Done, START, line_of, view};
 use super::*;
@@ -416,9 +417,4 @@ fn hostile_records_are_survived() {
         while timeline.event_count() > reader.record().next() / 2 && timeline.step_back() {}
     }
     assert!(believed > offered / 3, "only {believed} of {offered} lines were believed: this proves little");
-}
-
-/// Returns `full` if `MINI_RAFT_FULL` is set and not empty, as in CI, and otherwise `short`.
-fn short_or_full<T>(short: T, full: T) -> T {
-    if std::env::var_os("MINI_RAFT_FULL").is_some_and(|value| !value.is_empty()) { full } else { short }
 }

@@ -179,6 +179,8 @@ pub fn smallest(plan: &SimulationPlan, fails: impl Fn(&SimulationPlan) -> bool) 
 
 #[cfg(test)]
 mod tests {
+    use mini_raft_sweep::short_or_full;
+
     use mini_raft_node::limits::Limits;
 
     use super::*;
@@ -186,11 +188,6 @@ mod tests {
     use crate::simulation::fault::SimulatedFault;
     use crate::simulation::machine::Processor;
     use crate::simulation::plan::ScheduledFault;
-
-    /// Returns `full` if `MINI_RAFT_FULL` is set and not empty, as in CI, and otherwise `short`.
-    fn short_or_full<T>(short: T, full: T) -> T {
-        if std::env::var_os("MINI_RAFT_FULL").is_some_and(|value| !value.is_empty()) { full } else { short }
-    }
 
     /// The pauses of clients that make few requests, so that a run takes less time.
     const LONG_PAUSE_MS: (u64, u64) = (200, 600);

@@ -5,6 +5,7 @@ use mini_raft_protocol::{Rule, Term};
 use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::{Initial, Setup, Target};
 use mini_raft_sim::kv::{ClientId, Op};
+use mini_raft_sweep::short_or_full;
 
 use super::*;
 use crate::lesson::{Mark, Question, RightAnswer};
@@ -12,11 +13,6 @@ use crate::practice;
 use crate::what_if::reach::reaches_majority;
 use crate::what_if::risk::{Risk, risk};
 use crate::what_if::safety::is_durability_guaranteed;
-
-/// Returns `full` if `MINI_RAFT_FULL` is set and not empty, as in CI, and otherwise `short`.
-fn count(short: u64, full: u64) -> u64 {
-    if std::env::var_os("MINI_RAFT_FULL").is_some_and(|value| !value.is_empty()) { full } else { short }
-}
 
 fn some_node(trial: &Trial, rng: &mut Rng) -> Target {
     NodeId(rng.below(trial.run.world().machines().len() as u64) as u32).into()
@@ -77,12 +73,20 @@ fn random_logs(nodes: u32, rng: &mut Rng) -> Initial {
 fn random_runs() -> impl Iterator<Item = (u64, Variant, u64)> {
     let runs = |count, variant, moments| (0..count).map(move |seed| (seed, variant, moments));
     let of_elections = [Rule::LogUpToDate, Rule::LogUpToDateTerm, Rule::ElectionMajority];
-    runs(count(25, 150), Variant::Plain, 20)
-        .chain(runs(count(8, 40), Variant::Wipes, 20))
+    runs(short_or_full(25, 150), Variant::Plain, 20)
+        .chain(runs(short_or_full(8, 40), Variant::Wipes, 20))
         // The first leader makes given logs alike.
-        .chain(runs(count(15, 80), Variant::GivenLogs, 3))
-        .chain(of_elections.into_iter().flat_map(move |rule| runs(count(2, 9), Variant::Without(rule), 20)))
-        .chain((0..).zip(Rule::ALL.iter()).map(|(seed, rule)| (seed, Variant::Without(*rule), count(4, 20))))
+        .chain(runs(short_or_full(15, 80), Variant::GivenLogs, 3))
+        .chain(
+            of_elections
+                .into_iter()
+                .flat_map(move |rule| runs(short_or_full(2, 9), Variant::Without(rule), 20)),
+        )
+        .chain(
+            (0..)
+                .zip(Rule::ALL.iter())
+                .map(|(seed, rule)| (seed, Variant::Without(*rule), short_or_full(4, 20))),
+        )
 }
 
 /// Checks some moments of each of many random runs. The text names the moment.
@@ -190,7 +194,7 @@ fn exactly_the_entries_at_risk_can_be_lost() {
 /// Plays the steps of each mark as the page does.
 #[test]
 fn the_runs_of_practice_agree_with_its_answers() {
-    for number in 1..=count(18, 150) {
+    for number in 1..=short_or_full(18, 150) {
         let lesson = practice::question(number);
         let (present, answer) = (lesson.when_asked(), lesson.answer());
         for mark in lesson.prediction.answer.marks(present.world()) {

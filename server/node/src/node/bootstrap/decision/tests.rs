@@ -179,7 +179,7 @@ fn steps(nodes: &[Model], index: usize, voters: &[NodeId]) -> Vec<Model> {
 /// none, and none waits when all run. The cluster is new, or has logs on any majority of its first voters.
 #[test]
 fn every_order_of_starting_leads_to_one_cluster() {
-    for listed in 1..=crate::sweep::short_or_full(4, 5) {
+    for listed in 1..=mini_raft_sweep::short_or_full(4, 5) {
         let existing = (1..=listed).flat_map(|old| (old / 2 + 1..=old).map(move |logs| (old, logs)));
         for (old, logs) in existing.chain([(listed, 0)]) {
             let voters = first(old);

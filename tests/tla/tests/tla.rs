@@ -12,7 +12,7 @@ use mini_raft_core::time::Micros;
 use mini_raft_tests::files::root;
 use mini_raft_tests::given_states;
 use mini_raft_tests::short_or_full;
-use mini_raft_tests::tla::{Behaviour, Step, judged, loses_a_disk};
+use mini_raft_tla::{Behaviour, Step, judged, loses_a_disk};
 use tla_checker::checker::{CheckResult, check};
 use tla_checker::load::prepare_from_path;
 
