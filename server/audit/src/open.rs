@@ -41,7 +41,7 @@ pub(super) fn show(viewer: Option<Viewer>, log: &Path, mapping: Option<&Path>) -
         shell_word(std::path::absolute(log)?)
     );
     if let Some(mapping) = mapping {
-        text += &format!("The page also needs the mapping in {}\n", shell_word(mapping));
+        text += &format!("Then drop the mapping on it: {}\n", shell_word(mapping));
     }
     Ok(pipe::to_stderr(&text)?)
 }

@@ -15,7 +15,7 @@ static CTRL_C: AtomicBool = AtomicBool::new(false);
 /// The error of an interrupted command. The text says what the command has not done.
 #[derive(Debug, thiserror::Error)]
 #[error("interrupted: {0}")]
-pub struct Interrupted(pub(crate) &'static str);
+pub struct Interrupted(pub &'static str);
 
 /// Listens for signals from now on. The future completes at Ctrl-C, at SIGTERM, and when the terminal is closed,
 /// except under `nohup`. Must be called on a runtime.
