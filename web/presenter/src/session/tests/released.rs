@@ -18,7 +18,13 @@ macro_rules! released {
     };
 }
 
-const LINKS: &str = concat!(released!("09daaf4/links.txt"), "\n", released!("f528bdad/links.txt"));
+const LINKS: &str = concat!(
+    released!("09daaf4/links.txt"),
+    "\n",
+    released!("f528bdad/links.txt"),
+    "\n",
+    released!("d3c178dd/links.txt")
+);
 
 fn after(msg: Msg) -> PageSession {
     let mut session = session();
@@ -75,6 +81,26 @@ fn given_logs_open_from_a_link_and_from_a_file() {
         let lengths: Vec<u64> = opened.stage().nodes.iter().map(|node| node.last_index).collect();
         assert_eq!(lengths, [1, 3, 3]);
     }
+}
+
+#[test]
+fn the_links_of_d3c178dd_open_a_run_a_task_and_logs_with_their_notes() {
+    let opened = link("#s=1.plIR");
+    let expected = Scenario::from_json(released!("d3c178dd/links-scenarios.jsonl")).expect("a scenario");
+    assert_eq!((&opened.run().scenario, opened.now()), (&expected, Micros(1_092_954)));
+
+    let opened = link("#lesson=8.5");
+    assert_eq!(
+        (opened.course.open().map(|open| open.unit), opened.progress().at),
+        (Some(Unit::Lesson(8)), 4)
+    );
+
+    let opened = link("#logs=a=");
+    let nodes: Vec<(u64, u64)> =
+        opened.stage().nodes.iter().map(|node| (node.last_index, node.term)).collect();
+    assert_eq!(nodes[..2], [(2, 2), (1, 50)]);
+    let text = opened.outbox.typed_logs.expect("the text of the logs");
+    assert!(text.contains("leader") && text.contains("down") && text.lines().count() == 3, "{text}");
 }
 
 #[test]
