@@ -23,8 +23,8 @@ COPY . .
 # Build the page first: the binary contains it.
 RUN make build \
     && target="$(uname -m)-unknown-linux-musl" \
-    && cargo build --release --locked --package mini-raft-server --target "$target" \
-    && install -D "target/$target/release/mini-raft" /out/mini-raft \
+    && cargo build --profile dist --locked --package mini-raft-server --target "$target" \
+    && install -D "target/$target/dist/mini-raft" /out/mini-raft \
     && install --directory --owner=10001 --group=10001 /out/data
 
 FROM scratch

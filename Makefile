@@ -24,6 +24,7 @@ RUN := scripts/with-tools.sh
 PAGE := cargo run --locked --manifest-path web/builder/Cargo.toml --target-dir "$${CARGO_TARGET_DIR:-target}/tool" --
 BROWSER_TESTS := $(RUN) node --test --test-concurrency=$(BROWSERS) --test-timeout=1200000
 WASM := --target wasm32-unknown-unknown
+NATIVE := --workspace --exclude mini-raft-web
 CORE := -p mini-raft-protocol -p mini-raft-map -p mini-raft-sim -p mini-raft-course -p mini-raft-audit
 # RUSTFLAGS replaces the flag in .cargo/config.toml, so commands that compile the page get it back.
 WASM_ENV := env $${RUSTFLAGS+"RUSTFLAGS=$$RUSTFLAGS --cfg erase_components"}
@@ -37,6 +38,9 @@ endif
 WITHOUT_HASH := s/-[0-9a-f]\{1,16\}\([._]\)/\1/
 # The files of core that only its tests use. `make cov` ignores them.
 TEST_CODE := /tests/|/tests\.rs$$|/check/history\.rs$$|/scenario/strategies\.rs$$
+
+# These targets simulate so much that an optimised core saves time. They share one build.
+unit api-test e2e install-test update-test check-server planted cov tla bench-page: export CARGO_PROFILE_DEV_OPT_LEVEL ?= 1
 
 .PHONY: help
 help: ## List the targets
@@ -55,7 +59,7 @@ help: ## List the targets
 	@echo "  MINI_RAFT_FULL      1: run the sweeps of the tests at their full length, as in CI"
 	@echo "  E2E                 the files in tests/e2e that \`make e2e\` runs (default: all)"
 	@echo "  BROWSERS            how many tests of the page run at the same time (default: 3)"
-	@echo "  QUICK               1: build a slower page and simulated server in less time, as \`make test\` does"
+	@echo "  QUICK               1: build a slower page and simulated server in less time"
 	@echo "  PORT                where \`make serve\` listens (default: 8080)"
 
 # --- Set-up and the page ---------------------------------------------------------------------------------
@@ -68,6 +72,11 @@ setup: ## Install all missing tools (this takes minutes if some must be compiled
 serve: ## Build the page and serve it at http://127.0.0.1:8080 (PORT=8081 for another port)
 	@scripts/setup.sh rust
 	$(PAGE) serve $(PORT)
+
+.PHONY: local-page
+local-page: ## Build the page of `make serve` in target/serve
+	@scripts/setup.sh rust
+	$(PAGE) local
 
 .PHONY: dev
 dev: ## Install trunk and run `trunk serve`, which builds again and reloads when a file changes
@@ -88,17 +97,23 @@ trunk: ## Build the page with trunk in target/trunk-release, and check that it h
 # --- Tests -----------------------------------------------------------------------------------------------
 
 .PHONY: test
-test: export QUICK = 1
-test: export E2E := $(filter-out $(OTHER_BROWSERS),$(E2E))
-test: ## Test every part, with a quick build of the page in Chromium, and print how long each took: build, unit, api-test, wasm-test, e2e
+test: ## Test quickly whether the project works: unit tests, golden scripts, a few real nodes, and the page in Chromium
+	@scripts/setup.sh rust chromium e2e
+	@$(MAKE) local-page
+	@$(RUN) scripts/quick-test.sh $(PACKAGES)
+
+.PHONY: test-all
+test-all: ## Test every part, and print how long each took: build, unit, api-test, wasm-test, e2e (BUILT=1: keep the page in dist/)
 	@# The page is built first. Otherwise, the server, which contains it, would be compiled twice.
-	@scripts/timed.sh build unit api-test wasm-test e2e
+	@scripts/timed.sh $(if $(BUILT),,build) unit api-test wasm-test e2e
 
 .PHONY: unit
-unit: ## Run all Rust tests that need no browser
+unit: ## Run all Rust tests that need no browser: those of `cargo test`, of the TLA+ model, and of real processes
 	@scripts/setup.sh unit
+	cargo test --locked --no-fail-fast $(NATIVE)
 	@# Tests of real nodes wait much of the time, so more of them run at once than there are cores.
-	RUST_TEST_THREADS=$${RUST_TEST_THREADS:-$$(($$(getconf _NPROCESSORS_ONLN) + 3))} cargo test --locked --no-fail-fast
+	RUST_TEST_THREADS=$${RUST_TEST_THREADS:-$$(($$(getconf _NPROCESSORS_ONLN) + 3))} \
+		cargo test --locked $(NATIVE) --test processes
 	cargo test --locked --manifest-path web/builder/Cargo.toml --target-dir "$${CARGO_TARGET_DIR:-target}/tool"
 
 .PHONY: api-test
@@ -117,7 +132,7 @@ setup-test: ## Test that set-up downloads tools, and compiles those that it cann
 	scripts/setup-test.sh
 
 .PHONY: install-test
-install-test: ## Test `cargo install --git` and a packed program from an empty folder
+install-test: ## Test `cargo install --git` of both programs, and a packed program from an empty folder
 	@scripts/setup.sh rust
 	@grep -qs Content-Security-Policy dist/index.html || $(MAKE) build
 	scripts/build-server.sh
@@ -169,9 +184,10 @@ lint: ## Check format, clippy (natively and for wasm), documentation, the releas
 	cargo fmt --manifest-path tests/interface/Cargo.toml --check
 	@# The benchmark has a separate lock file, which must contain the core's dependencies.
 	cargo metadata --manifest-path tests/bench/Cargo.toml --locked --format-version 1 >/dev/null
-	cargo clippy --all-targets --locked -- -D warnings
+	cargo clippy $(NATIVE) --all-targets --locked -- -D warnings
+	cargo clippy $(NATIVE) --test processes --locked -- -D warnings
 	@# There are no examples. But with them, the dependencies have the features that clippy has just checked them with.
-	RUSTDOCFLAGS="-D warnings" cargo doc --lib --bins --examples --no-deps --locked --quiet
+	RUSTDOCFLAGS="-D warnings" cargo doc $(NATIVE) --lib --bins --examples --no-deps --locked --quiet
 	@# With this profile, `make test` has already compiled the macros of Leptos.
 	$(WASM_ENV) cargo clippy -p mini-raft-web --all-targets $(WASM) --profile quick --locked -- -D warnings
 	RUSTDOCFLAGS="-D warnings" $(WASM_ENV) cargo doc -p mini-raft-web $(WASM) --profile quick --no-deps --locked
@@ -291,8 +307,8 @@ bench-server: ## Measure five real nodes over HTTP with h2load, and compare them
 
 .PHONY: package
 package: build ## Pack the program with its page as for a release (TARGET=x86_64-unknown-linux-musl for another platform)
-	cargo build --release --locked -p mini-raft-server --target $(TARGET)
-	scripts/package.sh "$${CARGO_TARGET_DIR:-target}/$(TARGET)/release/mini-raft" mini-raft-$(TARGET)
+	cargo build --profile dist --locked -p mini-raft-server --target $(TARGET)
+	scripts/package.sh "$${CARGO_TARGET_DIR:-target}/$(TARGET)/dist/mini-raft" mini-raft-$(TARGET)
 
 .PHONY: image
 image: ## Build the container image mini-raft (needs docker)

@@ -28,9 +28,9 @@ if ! command -v h2load >/dev/null 2>&1; then
     echo "bench-server: h2load is not installed (Debian: apt-get install nghttp2-client)" >&2
     exit 1
 fi
-[[ -n ${MINI_RAFT_BENCH_PROGRAM:-} ]] || cargo build --release --locked -p mini-raft-server
-binary=$PWD/${CARGO_TARGET_DIR:-target}/release/mini-raft
-[[ ${CARGO_TARGET_DIR:-} == /* ]] && binary=$CARGO_TARGET_DIR/release/mini-raft
+[[ -n ${MINI_RAFT_BENCH_PROGRAM:-} ]] || cargo build --profile dist --locked -p mini-raft-server
+binary=$PWD/${CARGO_TARGET_DIR:-target}/dist/mini-raft
+[[ ${CARGO_TARGET_DIR:-} == /* ]] && binary=$CARGO_TARGET_DIR/dist/mini-raft
 binary=${MINI_RAFT_BENCH_PROGRAM:-$binary}
 # The data must be on a real disk, so that syncs take their real time. The system's temporary folder may be in memory.
 mkdir -p target

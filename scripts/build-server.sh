@@ -7,4 +7,4 @@
 set -euo pipefail
 
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
-exec cargo build --locked --bin mini-raft --test formats
+exec cargo build --locked --workspace --exclude mini-raft-web --bin mini-raft --test formats

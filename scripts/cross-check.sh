@@ -17,4 +17,7 @@ for target in "$@"; do
     options+=(--target "$target" --config "target.$target.$ring.rustc-link-lib=[]")
 done
 # The other crates have no code for a particular system, so `make lint` has already found what clippy would find in them.
-exec cargo clippy --package=mini-raft-{node,harness,server} --no-deps --all-targets --locked --keep-going "${options[@]}" -- -D warnings
+for targets in --all-targets --test=processes; do
+    cargo clippy --package=mini-raft-{cli,audit-cli,node,harness,server} --no-deps "$targets" --locked --keep-going \
+        "${options[@]}" -- -D warnings
+done

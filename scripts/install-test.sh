@@ -56,11 +56,13 @@ GIT_AUTHOR_DATE=2000-01-01T00:00:00Z GIT_COMMITTER_DATE=2000-01-01T00:00:00Z \
 
 # Cargo does not look for changes in fetched sources, so it would install the program of an earlier test.
 cargo clean --quiet --manifest-path "$repository/Cargo.toml" --target-dir "$target" \
-    --package=mini-raft-{server,harness,node,core,course,audit,sim,map,protocol}
-# With QUICK, the page's wasm file is that of `make build`, which saves minutes.
+    --package=mini-raft-{server,audit-cli,cli,harness,node,core,course,audit,sim,map,protocol}
+# With QUICK, the page's wasm file is that of `make serve`, which saves minutes.
 [ -z "${QUICK:-}" ] || export MINI_RAFT_PAGE_TARGET=$target
-# The program simulates nothing here, so its core need not be optimised.
-CARGO_TARGET_DIR=$target cargo install --debug --locked --git "file://$source" --root "$folder" mini-raft-server \
-    --config=profile.dev.package.mini-raft-{protocol,sim,course,audit}.opt-level=0
+# The programs simulate little here, so their core need not be optimised.
+export CARGO_TARGET_DIR=$target CARGO_PROFILE_DEV_OPT_LEVEL=0
+cargo install --debug --locked --git "file://$source" --root "$folder" mini-raft-server mini-raft-audit-cli
 try "$folder/bin/mini-raft"
-echo "both ways to install the program work, and it serves the page"
+"$folder/bin/mini-raft" sim initial_election --messages messages.jsonl >/dev/null
+"$folder/bin/mini-raft-audit" messages.jsonl --open
+echo "both ways to install mini-raft work, and it serves the page; mini-raft-audit installs, and judges a log"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Creates the archive of a release with this program, in target/package/:
 #
-#   scripts/package.sh target/release/mini-raft mini-raft-x86_64-unknown-linux-gnu
+#   scripts/package.sh target/dist/mini-raft mini-raft-x86_64-unknown-linux-gnu
 set -euo pipefail
 
 program=$(realpath "$1")

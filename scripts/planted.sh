@@ -43,7 +43,7 @@ build() {
     edit 's/mini-raft-server\([]"]\)/mini-raft-server-planted\1/' "$copy"/{Cargo.toml,Cargo.lock,server/Cargo.toml}
     edit 's/^version.workspace = true$/version = "0.0.0-planted"/' "$copy/server/node/Cargo.toml"
     edit '/^name = "mini-raft-node"$/{n;s/.*/version = "0.0.0-planted"/;}' "$copy/Cargo.lock"
-    local targets=(--test damaged)
+    local targets=(--workspace --exclude mini-raft-web --test damaged)
     [ -z "$profile" ] || targets=(--release --package mini-raft-server-planted)
     cargo build --locked --bin mini-raft-planted "${targets[@]}" --manifest-path "$copy/Cargo.toml" --target-dir "$target"
 }

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs what Mini-Raft's build and tests need, and only what is missing.
 #
-#   scripts/setup.sh [PART...]      parts: rust unit build trunk wasm-test browser other-browsers e2e api lint cov mutation;
+#   scripts/setup.sh [PART...]      parts: rust unit build trunk wasm-test chromium browser other-browsers e2e api lint cov mutation;
 #                                   none means all but the last, which only `make mutation` needs
 #
 # Tools go into .tools in the checkout, or into $MINI_RAFT_TOOLS, which several checkouts may share. The script replaces
@@ -42,14 +42,15 @@ main() {
             build) need_rust; need_node; need_wasm_opt ;;
             trunk) need_rust; need_wasm_bindgen; need_trunk ;;
             wasm-test) need_rust; need_wasm_bindgen ;;
-            browser) need_browser; want_headless_shell ;;
+            chromium) need_chromium ;;
+            browser) need_chromium; need_chromedriver; want_headless_shell ;;
             other-browsers) want_other_browsers ;;
             e2e) need_node; need_npm_packages "$root/tests/e2e" "$root/tests/e2e" "the end-to-end tests" 20 ;;
             api) need_rust; need_api_testers; want_proxies ;;
             lint) need_rust; want_linters; want_go ;;
             cov) need_rust; need_llvm_tools; need_llvm_cov ;;
             mutation) need_rust; need_mutants ;;
-            *) fail "unknown part \"$part\", one of rust unit build trunk wasm-test browser other-browsers e2e api lint cov mutation" ;;
+            *) fail "unknown part \"$part\", one of rust unit build trunk wasm-test chromium browser other-browsers e2e api lint cov mutation" ;;
         esac
     done
 }
@@ -317,13 +318,19 @@ is_node_new_enough() {
 
 # --- Browsers --------------------------------------------------------------------------------------------
 
-need_browser() {
-    if [ -z "$CHROMIUM" ] || [ -z "$CHROMEDRIVER" ]; then
-        need_system_packages "Chromium and its driver, for the tests in a browser" 30 \
-            chromium chromium-driver fonts-dejavu-core fonts-noto-color-emoji
+need_chromium() {
+    if [ -z "$CHROMIUM" ]; then
+        need_system_packages "Chromium, for the tests in a browser" 30 chromium fonts-dejavu-core fonts-noto-color-emoji
         find_browsers
     fi
     [ -n "$CHROMIUM" ] || fail "no Chromium or Chrome found; name one in MINI_RAFT_CHROMIUM"
+}
+
+need_chromedriver() {
+    if [ -z "$CHROMEDRIVER" ]; then
+        need_system_packages "Chromium's driver, for the tests of the components" 10 chromium-driver
+        find_browsers
+    fi
     [ -n "$CHROMEDRIVER" ] || fail "no chromedriver found; name one in CHROMEDRIVER"
 }
 

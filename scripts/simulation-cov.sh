@@ -22,7 +22,7 @@ program=$folder/release/mini-raft
 tools=${LLVM_TOOLS:-$(rustc --print sysroot)/lib/rustlib/$(rustc --print host-tuple)/bin}
 [ -x "$tools/llvm-cov" ] || { echo "$tools has no llvm-cov: run scripts/setup.sh cov" >&2 && exit 2; }
 
-IS_COMPILER=1 RUSTC_WRAPPER=$PWD/scripts/simulation-cov.sh CARGO_PROFILE_RELEASE_LTO=false \
+IS_COMPILER=1 RUSTC_WRAPPER=$PWD/scripts/simulation-cov.sh \
     cargo build --release --locked --package mini-raft-server --target-dir "$folder" \
     --config=profile.release.package.mini-raft-{node.opt-level=1,harness.opt-level=1,server.opt-level=0}
 LLVM_PROFILE_FILE=$folder/counts.profraw "$program" check --server --seeds "${1:-0..300}"

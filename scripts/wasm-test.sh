@@ -13,6 +13,5 @@ export WASM_BINDGEN_TEST_WEBDRIVER_JSON=$PWD/target/webdriver.json
 export WASM_BINDGEN_TEST_DRIVER_TIMEOUT=60
 export WASM_BINDGEN_TEST_TIMEOUT=300
 export CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER=wasm-bindgen-test-runner
-# With the profile of `make build QUICK=1`, only the components are compiled again, and their tests need no speed.
-exec cargo test -p mini-raft-web --target wasm32-unknown-unknown --locked --profile quick \
-    --config profile.quick.package.mini-raft-web.opt-level=0 --tests "$@"
+# With the profile of `make serve`, only the components are compiled again.
+exec cargo test -p mini-raft-web --target wasm32-unknown-unknown --locked --profile quick --tests "$@"

@@ -70,7 +70,6 @@ jobs:
     permissions:
       contents: read
     env:
-      QUICK: "1"
       MINI_RAFT_FULL: "1"
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
@@ -80,7 +79,7 @@ jobs:
         with:
           node-version: 22
       - name: Test, and open the page of trunk
-        run: make build unit api-test wasm-test e2e trunk-test
+        run: make test-all trunk-test
 
   windows:
     name: Windows
@@ -104,6 +103,11 @@ jobs:
         shell: pwsh
         run: trunk build --release --locked
       - name: Test what needs no real node
-        run: MINI_RAFT_FULL=1 cargo test --locked --no-fail-fast
+        env:
+          MINI_RAFT_FULL: "1"
+          CARGO_PROFILE_DEV_OPT_LEVEL: "1"
+        run: |
+          cargo test --locked --no-fail-fast --workspace --exclude mini-raft-web
+          cargo test --locked --workspace --exclude mini-raft-web --test processes
       - name: Test the builder of the page
         run: cargo test --locked --manifest-path web/builder/Cargo.toml

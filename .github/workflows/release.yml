@@ -65,8 +65,8 @@ jobs:
           source scripts/env.sh
           cargo install --locked --debug --version "$TRUNK_VERSION" trunk
           trunk build --release --locked
-          cargo build --release --locked -p mini-raft-server --target "$TARGET"
-          scripts/package.sh "target/$TARGET/release/mini-raft.exe" "mini-raft-$TARGET"
+          cargo build --profile dist --locked -p mini-raft-server --target "$TARGET"
+          scripts/package.sh "target/$TARGET/dist/mini-raft.exe" "mini-raft-$TARGET"
       - name: Release
         env:
           GH_TOKEN: ${{ github.token }}

@@ -44,9 +44,7 @@ test("trunk serve shows a working page, reloads it when the lessons change, and 
 /** Runs `trunk serve` until the test ends. Returns its address once it has built the page. */
 async function startTrunk(context) {
   const port = await freePort();
-  // With QUICK, `make build` has already compiled the page with this profile.
-  const profile = process.env.QUICK ? ["--cargo-profile", "quick"] : [];
-  const options = ["--locked", "--skip-version-check", "--port", port, ...profile];
+  const options = ["--locked", "--skip-version-check", "--port", port];
   const trunk = spawn("trunk", ["serve", ...options], { cwd: ROOT, stdio: ["ignore", "pipe", "inherit"] });
   context.after(() => trunk.kill());
   let output = "";

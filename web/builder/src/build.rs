@@ -12,6 +12,7 @@ use std::process::{Command, Stdio};
 use anyhow::{Context, Result, bail};
 use wasm_bindgen_cli_support::Bindgen;
 
+use crate::compress::compress_all;
 use crate::effort::Effort;
 use crate::files::{create_empty, fingerprint, read, write, write_named};
 use crate::finish::finish;
@@ -34,8 +35,21 @@ impl Effort {
     }
 }
 
+/// Builds a page that may travel over a network.
+pub(crate) fn build_compressed(root: &Path, folder: &Path, effort: Effort) -> Result<()> {
+    build(root, folder, effort)?;
+    compress_all(folder, effort)
+}
+
+/// Builds the page for a browser on this machine, where compression would only cost time. Returns its folder.
+pub(crate) fn build_local(root: &Path) -> Result<PathBuf> {
+    let folder = target_folder(root)?.join("serve");
+    build(root, &folder, Effort::Quick)?;
+    Ok(folder)
+}
+
 /// Builds the page into `folder`, and deletes everything that was in it before.
-pub(crate) fn build(root: &Path, folder: &Path, effort: Effort) -> Result<()> {
+fn build(root: &Path, folder: &Path, effort: Effort) -> Result<()> {
     let program = compile(root, effort)?;
     create_empty(folder)?;
     let html = read(&root.join("index.html"))?;
@@ -49,11 +63,11 @@ pub(crate) fn build(root: &Path, folder: &Path, effort: Effort) -> Result<()> {
     }
     changes.sort_by_key(|(span, _)| span.start);
     write(&folder.join("index.html"), &replace(&html, changes))?;
-    finish(root, folder, effort)
+    finish(root, folder)
 }
 
 /// Asks Cargo for the folder of its output, which variables and configuration files can change.
-pub(crate) fn target_folder(root: &Path) -> Result<PathBuf> {
+fn target_folder(root: &Path) -> Result<PathBuf> {
     let mut cargo = cargo(root);
     cargo.args(["metadata", "--no-deps", "--format-version", "1"]).stderr(Stdio::inherit());
     let output = cargo.output().context("cargo does not start")?;

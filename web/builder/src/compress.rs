@@ -32,7 +32,7 @@ pub(crate) fn compress_all(folder: &Path, effort: Effort) -> Result<()> {
 fn brotli(mut content: &[u8], effort: Effort) -> Result<Vec<u8>> {
     // The highest quality, 11, takes more than twice as long.
     let quality = match effort {
-        Effort::Quick => 4,
+        Effort::Quick => 1,
         Effort::Full => 10,
     };
     let mut compressed = Vec::new();
@@ -43,7 +43,7 @@ fn brotli(mut content: &[u8], effort: Effort) -> Result<Vec<u8>> {
 
 fn gzip(content: &[u8], effort: Effort) -> Result<Vec<u8>> {
     let level = match effort {
-        Effort::Quick => Compression::default(),
+        Effort::Quick => Compression::fast(),
         Effort::Full => Compression::best(),
     };
     let mut encoder = GzEncoder::new(Vec::new(), level);

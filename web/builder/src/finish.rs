@@ -1,5 +1,5 @@
-//! Prepares a page for publication: adds its scripts, its style sheet, a strict Content-Security-Policy, the worker
-//! that makes the page work offline, and compressed copies of all files.
+//! Prepares a page for publication: adds its scripts, its style sheet, a strict Content-Security-Policy, and the worker
+//! that makes the page work offline.
 
 use std::fs;
 use std::path::Path;
@@ -8,8 +8,6 @@ use anyhow::{Context, Result};
 use data_encoding::BASE64;
 use sha2::{Digest, Sha256};
 
-use crate::compress::compress_all;
-use crate::effort::Effort;
 use crate::files::{files_in, fingerprint, read, write, write_named};
 use crate::html::{tags, without_comments};
 use crate::program::add_program;
@@ -20,15 +18,14 @@ use crate::style::add_style;
 const POLICY_MARKER: &str = "<!-- The Content-Security-Policy comes here";
 
 /// Finishes the page in `folder`, which trunk or [`crate::build`] has built.
-pub(crate) fn finish(root: &Path, folder: &Path, effort: Effort) -> Result<()> {
+pub(crate) fn finish(root: &Path, folder: &Path) -> Result<()> {
     add_program(root, folder)?;
     add_style(root, folder)?;
     let page = folder.join("index.html");
     let html = add_offline_script(&read(&page)?, root, folder)?;
     let html = without_comments(&add_policy(&html)?);
     write(&page, &html)?;
-    write_offline_worker(root, folder)?;
-    compress_all(folder, effort)
+    write_offline_worker(root, folder)
 }
 
 /// Whether this page has the script with which `trunk serve` reloads it.
@@ -97,7 +94,7 @@ fn write_offline_worker(root: &Path, folder: &Path) -> Result<()> {
 mod tests {
     use std::{env, fs, process};
 
-    use super::{Effort, finish, read};
+    use super::{finish, read};
     use crate::root;
 
     const BUILT: &str = "<html><head>\n<!-- The Content-Security-Policy comes here. -->\n\
@@ -112,14 +109,12 @@ mod tests {
         fs::create_dir(folder).unwrap();
         fs::write(folder.join("index.html"), BUILT).unwrap();
         fs::write(folder.join("program_bg.wasm"), [0; 1000]).unwrap();
-        finish(&root(), folder, Effort::Quick).unwrap();
+        finish(&root(), folder).unwrap();
 
         let mut names: Vec<String> = fs::read_dir(folder)
             .unwrap()
             .map(|entry| entry.unwrap().file_name().into_string().unwrap())
             .collect();
-        assert!(names.contains(&"program_bg.wasm.br".to_owned()), "{names:?}");
-        names.retain(|name| !name.ends_with(".br") && !name.ends_with(".gz"));
         names.sort();
         let [_, offline, wasm, style, worker] = &names[..] else { panic!("{names:?}") };
         assert_eq!(worker, "sw.js");

@@ -2,7 +2,8 @@
 //!
 //! ```text
 //! mini-raft-page-builder build FOLDER [quick]   builds the page into FOLDER (`quick`: in less time, but larger and slower)
-//! mini-raft-page-builder serve PORT             builds the page, and serves it on 127.0.0.1
+//! mini-raft-page-builder local                  builds the quick page, without compression, into target/serve
+//! mini-raft-page-builder serve PORT             builds that page, and serves it on 127.0.0.1
 //! mini-raft-page-builder trunk-hook             completes the page that trunk has built
 //! ```
 
@@ -32,18 +33,18 @@ fn main() -> Result<()> {
     match arguments[..] {
         ["trunk-hook"] => trunk::post_build(&root()),
         #[cfg(feature = "build")]
-        ["build", folder] => build::build(&root(), folder.as_ref(), Effort::Full),
+        ["build", folder] => build::build_compressed(&root(), folder.as_ref(), Effort::Full),
         #[cfg(feature = "build")]
-        ["build", folder, "quick"] => build::build(&root(), folder.as_ref(), Effort::Quick),
+        ["build", folder, "quick"] => build::build_compressed(&root(), folder.as_ref(), Effort::Quick),
+        #[cfg(feature = "build")]
+        ["local"] => build::build_local(&root()).map(drop),
         #[cfg(feature = "build")]
         ["serve", port] => {
             let Ok(port) = port.parse() else { bail!("{port} is no port") };
             let server = serve::listen(port)?;
-            let folder = build::target_folder(&root())?.join("serve");
-            build::build(&root(), &folder, Effort::Quick)?;
-            serve::serve(&server, &folder)
+            serve::serve(&server, &build::build_local(&root())?)
         }
-        _ => bail!("usage: mini-raft-page-builder build FOLDER [quick] | serve PORT | trunk-hook"),
+        _ => bail!("usage: mini-raft-page-builder build FOLDER [quick] | local | serve PORT | trunk-hook"),
     }
 }
 

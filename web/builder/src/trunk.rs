@@ -5,6 +5,7 @@ use std::{env, fs};
 
 use anyhow::{Context, Result};
 
+use crate::compress::compress_all;
 use crate::effort::Effort;
 use crate::files::{create_empty, files_in, read};
 use crate::finish::{finish, is_for_trunk_serve};
@@ -29,7 +30,8 @@ pub(crate) fn post_build(root: &Path) -> Result<()> {
         add_program(root, &page)?;
         return add_style(root, &page);
     }
-    finish(root, &page, Effort::Full)?;
+    finish(root, &page)?;
+    compress_all(&page, Effort::Full)?;
     publish(root, &page, variable("TRUNK_DIST_DIR")?.as_ref())
 }
 

@@ -1,0 +1,47 @@
+// What every visitor does. `make test` runs only this file, so it must stay short.
+
+import assert from "node:assert/strict";
+
+import { pageTest } from "./harness.mjs";
+import { card, pageIs, press, proceed, says } from "./lesson-actions.mjs";
+import { NODES, assertSafe, becomes, choose, cutIs, holds, leader, nodes, pause, play, send } from "./page-actions.mjs";
+
+const VISITOR = { firstVisit: true, speed: 60, viewport: { width: 1366, height: 650 } };
+
+pageTest("Five servers elect a leader, and keep their values through a crash and a cut link", VISITOR, async ({ page }) => {
+  const first = await leader(page);
+  assert.equal((await nodes(page)).length, 5);
+  await send(page, "Set", { key: "city", value: "Oslo" });
+  await holds(page, "city", "Oslo");
+
+  await choose(page, first.name, "Crash");
+  await becomes(page, first.name, { role: "down" });
+  const second = await leader(page, { term: first.term + 1 });
+  const [cutOff, ...others] = NODES.filter((name) => ![first.name, second.name].includes(name));
+
+  await pause(page);
+  await page.locator(`[data-link="${second.name}:${cutOff}"]`).dispatchEvent("click");
+  await cutIs(page, cutOff, second.name, true);
+  await play(page);
+  await send(page, "Set", { key: "city", value: "Rome" });
+  await holds(page, "city", "Rome", others);
+
+  await page.getByRole("button", { name: `Restart ${first.name}` }).click();
+  await holds(page, "city", "Rome", [first.name]);
+  await assertSafe(page);
+});
+
+pageTest("A student answers the question of the first lesson, and solves its task", { ...VISITOR, fragment: "#lesson=1" }, async ({ page }) => {
+  const proceedTo = async (kind) => {
+    while ((await card(page).getAttribute("data-page")) !== kind) await proceed(page);
+  };
+  await proceedTo("question");
+  await card(page).getByRole("radio").first().check();
+  await press(page, "That is my prediction");
+  await proceedTo("task");
+  await choose(page, "node-3", "Time out");
+  await proceed(page);
+  await says(page, "Solved.");
+  await proceed(page);
+  await pageIs(page, "idea");
+});
