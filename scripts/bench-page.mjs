@@ -21,7 +21,7 @@ import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
 
 import { launchBrowser } from "../tests/e2e/browser.mjs";
-import { frame, leader, passes, pause, play, speed } from "../tests/e2e/page-actions.mjs";
+import { frame, leader, passes, pause, play, speed, useTool } from "../tests/e2e/page-actions.mjs";
 import { DIST, serveSite } from "../tests/e2e/static-server.mjs";
 import { throughSlowNetwork } from "./slow-network.mjs";
 import { watchFrames } from "./watch-frames.mjs";
@@ -341,7 +341,7 @@ async function rest(page) {
 
 async function open(page, scenario) {
   const buffer = Buffer.from(JSON.stringify(scenario));
-  await page.getByRole("button", { name: "Library, script and files" }).click();
+  await useTool(page, "Library, script and files");
   await page.locator("[data-opens]").setInputFiles({ name: "bench.json", mimeType: "application/json", buffer });
   await page.keyboard.press("Escape");
   await page.getByRole("button", { name: "Pause", exact: true }).click();

@@ -10,7 +10,7 @@ import { fileURLToPath } from "node:url";
 
 import { gifOf, holdFrames, record } from "../tests/e2e/animation.mjs";
 import { launchBrowser } from "../tests/e2e/browser.mjs";
-import { choose, frame, nodes, send, speed, step } from "../tests/e2e/page-actions.mjs";
+import { choose, frame, nodes, send, speed, step, useTool } from "../tests/e2e/page-actions.mjs";
 import { serveSite } from "../tests/e2e/static-server.mjs";
 
 const WIDE = { viewport: { width: 1440, height: 900 } };
@@ -120,7 +120,7 @@ async function splitVote(page) {
   const first = await steadyLeader(page, 1);
   await stepUntil(page, "all have five entries", async () => (await nodes(page)).every(({ commit }) => commit >= 5));
   await choose(page, first.name, "Crash");
-  await page.getByRole("button", { name: "Force a split vote" }).first().click();
+  await useTool(page, "Force a split vote");
   await stepUntil(page, "candidates have sent their requests", async () => {
     const candidates = (await nodes(page)).filter(({ role }) => role === "candidate");
     return candidates.length >= 2 && (await under(page, "request-vote")) >= 4 && (await under(page, "request-vote-reply")) >= 1;
@@ -131,7 +131,6 @@ async function splitVote(page) {
 /** Shows a leader that replicates entries to its followers, and their logs. */
 async function replication(page) {
   await steadyLeader(page, 1);
-  await page.getByRole("tab", { name: "Logs" }).click();
   await stepUntil(page, "entries are under way", async () => {
     const all = await nodes(page);
     return all.some(({ lastIndex }) => lastIndex >= 5) && (await under(page, "append-entries")) >= 4;

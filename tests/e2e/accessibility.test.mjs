@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { AFTER_COMMIT, FAST, becomes, choose, frame, leader, menu, send, step, stepUntil } from "./page-actions.mjs";
+import { AFTER_COMMIT, FAST, becomes, choose, frame, leader, menu, openTools, send, step, stepUntil, useTool } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
@@ -34,8 +34,10 @@ for (const colorScheme of ["light", "dark"]) {
     await assertAccessible(page, "a message is selected");
     await page.keyboard.press("Escape");
     await step(page, "back");
-    await page.getByRole("button", { name: "Force a split vote" }).click();
-    await page.getByRole("button", { name: /^Branches/ }).click();
+    await openTools(page);
+    await assertAccessible(page, "the tools are open");
+    await useTool(page, "Force a split vote");
+    await useTool(page, /^Branches/);
     await assertAccessible(page, "the branches are open");
     await page.getByRole("button", { name: /^Compare with/ }).first().click();
     await page.locator("[data-compare][open]").waitFor();
@@ -50,7 +52,7 @@ for (const colorScheme of ["light", "dark"]) {
 }
 
 pageTest("Every tab passes the accessibility checks on a phone", { ...PHONE, ...AFTER_COMMIT }, async ({ page }) => {
-  for (const tab of ["Logs", "State", "Dashboard", "Network", "Events", "Diagram"]) {
+  for (const tab of ["Data", "Dashboard", "Network", "Events", "Diagram"]) {
     await page.getByRole("tab", { name: tab, exact: true }).tap();
     await assertAccessible(page, tab);
   }

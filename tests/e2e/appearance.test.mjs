@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { AFTER_ELECTION, FAST, NODES, becomes, choose, frame, holds, leader, pause, paused, play, send, step, stepUntil } from "./page-actions.mjs";
+import { AFTER_ELECTION, FAST, NODES, becomes, choose, frame, holds, leader, openTools, pause, paused, play, send, step, stepUntil } from "./page-actions.mjs";
 import { eventually, pageTest } from "./harness.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
@@ -28,14 +28,15 @@ for (const [colorScheme, fits] of [
 }
 
 pageTest("A chosen theme is remembered", { colorScheme: "light" }, async ({ page, openPage }) => {
-  const button = page.getByRole("button", { name: /^Theme/ });
-  for (let clicks = 0; clicks < 3 && !/dark/.test(await button.getAttribute("aria-label")); clicks++) {
+  const button = (await openTools(page)).getByRole("button", { name: /^Theme/ });
+  for (let clicks = 0; clicks < 3 && !/dark/.test(await button.textContent()); clicks++) {
     await button.click();
     await frame(page);
   }
   assert.ok((await lightness(page)) < 60);
   await openPage();
-  assert.match(await button.getAttribute("aria-label"), /dark/);
+  await openTools(page);
+  assert.match(await button.textContent(), /dark/);
   assert.ok((await lightness(page)) < 60, "it is light again after a reload");
 });
 
@@ -78,10 +79,9 @@ pageTest("A leader can be crashed and restarted, and a request sent, by touch", 
   await leader(page, { term: first.term + 1, not: [first.name] });
   await page.locator(`[data-node="${first.name}"]`).tap();
   await page.getByRole("button", { name: "Restart", exact: true }).tap();
-  await page.getByRole("tab", { name: "State", exact: true }).tap();
+  await page.getByRole("tab", { name: "Data", exact: true }).tap();
   await send(page, "Set", { key: "by", value: "touch" });
   await holds(page, "by", "touch");
-  await page.getByRole("tab", { name: "Logs", exact: true }).tap();
   await page.locator("[data-log]").filter({ hasText: "by" }).first().waitFor();
 });
 

@@ -9,12 +9,13 @@ import {
   menu,
   passes,
   pause,
+  paused,
   play,
   showMore,
   speed,
-  paused,
   step,
   time,
+  useTool,
 } from "./page-actions.mjs";
 import { eventually, pageTest } from "./harness.mjs";
 
@@ -67,7 +68,7 @@ pageTest("Holding, releasing, duplicating, delaying and dropping a message each 
   await delay.press("Tab");
   await page.keyboard.press("l");
   await page.keyboard.press("d");
-  await page.getByRole("button", { name: "Library, script and files" }).click();
+  await useTool(page, "Library, script and files");
   await eventually(page, "the script has all five steps", (id) => {
     const { steps } = JSON.parse(document.querySelector("#script").value || "{}");
     const mine = (steps ?? []).filter((step) => step.id === Number(id));

@@ -47,7 +47,7 @@ async function replacesLeader(page) {
 
   await page.click(".request-value input");
   await page.type(`${END}!`);
-  await page.click(".request .primary");
+  await page.click(".request button");
   await page.until("four nodes have the value", () => {
     const values = [...document.querySelectorAll('[data-kv$=":city"]')].map(({ textContent }) => textContent.trim());
     return values.filter((value) => value === "Oslo!").length === 4;

@@ -5,7 +5,7 @@ import { readFile } from "node:fs/promises";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
 
-import { AFTER_ELECTION, becomes, frame, leader, pause } from "./page-actions.mjs";
+import { AFTER_ELECTION, becomes, frame, leader, openTools, pause } from "./page-actions.mjs";
 import { eventually, pageTest } from "./harness.mjs";
 import { DIST } from "./static-server.mjs";
 
@@ -84,21 +84,21 @@ pageTest("The link can be copied on a page without HTTPS", { open: false }, asyn
   await dialog.getByText("Copied.").waitFor();
   const link = await dialog.getByRole("textbox", { name: "Link" }).inputValue();
   await page.keyboard.press("Escape");
-  const seed = page.getByRole("textbox", { name: "Seed" });
+  const seed = (await openTools(page)).getByRole("textbox", { name: "Seed" });
   await seed.fill("");
   await seed.press("Control+v");
   assert.equal(await seed.inputValue(), link);
 });
 
-pageTest("The page does not scroll when a pressed button becomes disabled", LOW_PHONE, async ({ page }) => {
+pageTest("The page does not scroll when a pressed button disappears", LOW_PHONE, async ({ page }) => {
   await pause(page);
   await page.locator('[data-link="node-1:node-2"]').dispatchEvent("click");
   const heal = page.getByRole("button", { name: "Heal all" });
   await eventually(page, "a link is cut", () => document.querySelector("[data-link][data-cut='true']"));
   await heal.evaluate((button) => button.scrollIntoView({ block: "start" }));
-  const before = await page.evaluate(() => scrollY);
+  const before = await page.locator(".run").evaluate((run) => run.scrollTop);
   assert.ok(before > 100);
   await heal.dispatchEvent("click");
   await eventually(page, "the stage has the focus", () => document.activeElement.matches(".stage-svg"));
-  assert.equal(await page.evaluate(() => scrollY), before);
+  assert.equal(await page.locator(".run").evaluate((run) => run.scrollTop), before);
 });

@@ -63,6 +63,7 @@ for (const { way, options, press } of WAYS) {
     await assertSafe(page);
 
     // Compare the branch with the first run.
+    await press(page, button("Tools"));
     await press(page, button(/^Branches/));
     await press(page, button("Compare with first run"));
     const comparison = page.locator("[data-compare]");
@@ -70,7 +71,7 @@ for (const { way, options, press } of WAYS) {
     await press(page, comparison.getByRole("button", { name: "Close" }));
     await comparison.waitFor({ state: "hidden" });
     // The focus returns in a later frame, and would take the next key away from its button.
-    await page.locator(".branches-open:focus").waitFor();
+    await page.locator(".tools-open:focus").waitFor();
 
     // Share the branch. The link opens the same moment of the same run.
     await press(page, button("Share and save"));

@@ -71,7 +71,6 @@ pageTest("A click or a tap ends the black screen, and does nothing else", { ...A
 pageTest("The projector view shows the logs and the request form, whichever panel was open", AFTER_ELECTION, async ({ page }) => {
   await page.getByRole("tab", { name: "Diagram" }).click();
   const send = page.getByRole("button", { name: "Send", exact: true });
-  await send.waitFor({ state: "hidden" });
   await page.keyboard.press("z");
   await page.getByRole("tablist").waitFor({ state: "hidden" });
   await send.waitFor();

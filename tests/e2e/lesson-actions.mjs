@@ -1,6 +1,6 @@
 // Functions that use the card of a lesson. They depend on no text of a lesson.
 
-import { frame, paused } from "./page-actions.mjs";
+import { frame, paused, useTool } from "./page-actions.mjs";
 
 /** The card of a lesson. */
 export const card = (page) => page.locator(".lesson");
@@ -19,6 +19,9 @@ export const says = (page, text) => card(page).getByText(text).first().waitFor()
 /** Waits until the card shows this kind of page: "card", "question", "answer", "task" or "idea". */
 export const pageIs = (page, kind) => page.locator(`.lesson[data-page="${kind}"]`).waitFor();
 
+/** Waits until the card has a task that is neither solved nor failed, and that the student does alone. */
+export const taskIsOpen = (page) => page.locator('.lesson-status[data-state="open"]').getByRole("button", { name: "Hint" }).waitFor();
+
 /** Presses the main button, and waits for as long as the run plays. */
 export async function proceed(page) {
   await page.locator(".lesson-next").click();
@@ -33,8 +36,9 @@ export async function predict(page, choice) {
   await press(page, "That is my prediction");
 }
 
-/** Opens the list of lessons, from the card or from the laboratory's top bar. */
+/** Opens the list of lessons, from the card or from the laboratory's menu. */
 export async function openCourse(page) {
-  await page.locator(".lesson-place").or(page.getByRole("button", { name: "Lessons", exact: true })).first().click();
+  const place = page.locator(".lesson-place");
+  await ((await place.count()) ? place.click() : useTool(page, "Lessons"));
   await course(page).waitFor();
 }

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
-import { card, course, openCourse, pageIs, predict, press, proceed, says } from "./lesson-actions.mjs";
+import { card, course, openCourse, pageIs, predict, press, proceed, says, taskIsOpen } from "./lesson-actions.mjs";
 import { becomes, choose, chooseScenario, cutIs, frame, menu, paused, play, select, send, speed, switchView, time } from "./page-actions.mjs";
 
 const kind = (page) => card(page).getAttribute("data-page");
@@ -41,14 +41,14 @@ pageTest("The main button leads through a lesson, and the student solves its tas
 });
 
 pageTest("A task says when it has failed, and a shown solution does not count", { fragment: "#lesson=1.5" }, async ({ page }) => {
-  await says(page, "Not yet.");
+  await taskIsOpen(page);
   await choose(page, "node-0", "Time out");
   await play(page);
   await says(page, "It cannot be done from here");
   await press(page, "Show me");
   await says(page, "That is one way to do it.");
   await press(page, "Try it yourself");
-  await says(page, "Not yet.");
+  await taskIsOpen(page);
   await paused(page);
 });
 
@@ -84,7 +84,7 @@ pageTest("A link is cut in one direction without the laboratory", { fragment: "#
 });
 
 pageTest("A snapshot is sent twice, and one copy arrives late", { fragment: "#lesson=14.5" }, async ({ page }) => {
-  await says(page, "Not yet.");
+  await taskIsOpen(page);
   await send(page, "Set", { key: "city", value: "Lima" });
   const snapshots = page.locator('[data-kind="install-snapshot"][data-motion="flying"]');
   for (const [name, copies] of [["Duplicate", 1], ["Delay", 2]]) {
@@ -209,11 +209,11 @@ function cutOff(cards) {
     original.after(Document.parseHTMLUnsafe(html.replaceAll(' style="', ' data-style="')).querySelector(".lesson"));
     const copy = original.nextElementSibling;
     for (const styled of copy.querySelectorAll("[data-style]")) styled.style.cssText = styled.dataset.style;
-    const verdict = copy.querySelector('.lesson-state[data-state="open"]');
-    if (verdict) [verdict.dataset.state, verdict.textContent] = ["failed", "It cannot be done from here any more."];
+    const status = copy.querySelector('.lesson-status[data-state="open"] > div');
+    if (status) status.innerHTML = '<p class="lesson-state" data-state="failed">It cannot be done from here any more.</p>';
     const excess = (box) => Math.max(box.scrollHeight - box.clientHeight, box.scrollWidth - box.clientWidth);
     const below = copy.getBoundingClientRect().bottom - innerHeight;
-    const pixels = Math.max(below, excess(copy), excess(copy.querySelector(".lesson-now")));
+    const pixels = Math.max(below, excess(copy), ...[...copy.children].map(excess));
     copy.remove();
     return pixels > 1 ? [`${copy.querySelector("header").textContent} (${copy.dataset.page}): ${pixels} px`] : [];
   });

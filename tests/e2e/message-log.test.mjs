@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
+import { useTool } from "./page-actions.mjs";
 
 const ask = { term: 1, last_log_index: 0, last_log_term: 0 };
 const vote = { term: 1, vote_granted: true, note: "<img src=x>" };
@@ -56,7 +57,7 @@ pageTest("A dropped log opens at its finding, and each line is one click away", 
 });
 
 pageTest("The library has an example, which a reload keeps", async ({ page }) => {
-  await page.getByRole("button", { name: "Library, script and files" }).click();
+  await useTool(page, "Library, script and files");
   await page.getByRole("button", { name: "Example of a message log" }).click();
   await page.locator("[data-rule]").first().waitFor();
   await eventually(page, "its link", () => location.hash === "#messages=example");

@@ -171,12 +171,26 @@ export function frame(page) {
   return page.evaluate(() => new Promise((drawn) => requestAnimationFrame(() => requestAnimationFrame(drawn))));
 }
 
+/** Opens the laboratory's menu of tools, unless it is open, and returns it. */
+export async function openTools(page) {
+  const tools = page.getByRole("dialog", { name: "Tools" });
+  if (!(await tools.isVisible())) await page.getByRole("button", { name: "Tools", exact: true }).click();
+  return tools;
+}
+
+/** Presses a button in the menu of tools, and leaves the menu closed. */
+export async function useTool(page, name) {
+  const tools = await openTools(page);
+  await tools.getByRole("button", { name, exact: true }).click();
+  if (await tools.isVisible()) await tools.getByRole("button", { name: "Close" }).click();
+  await frame(page);
+}
+
 /** Starts the run again with this seed, or with the current one if there is no argument. */
 export async function restart(page, seed) {
-  const field = page.getByRole("textbox", { name: "Seed" });
-  if (seed !== undefined) await field.fill(String(seed));
-  await page.getByRole("button", { name: "Start again" }).click();
-  await frame(page);
+  const tools = await openTools(page);
+  if (seed !== undefined) await tools.getByRole("textbox", { name: "Seed" }).fill(String(seed));
+  await useTool(page, "Start again");
 }
 
 /** Fills the request form and sends it. */
@@ -259,4 +273,13 @@ export async function violations(page) {
 /** Fails if a law of Raft was broken in the run that the page shows. */
 export async function assertSafe(page) {
   assert.equal(await violations(page), 0, "a law of Raft was broken");
+}
+
+/** Whether all of this element is inside the window, with nothing over its middle. */
+export function isInSight(locator) {
+  return locator.evaluate((element) => {
+    const { left, right, top, bottom } = element.getBoundingClientRect();
+    const isInside = left >= 0 && top >= 0 && right <= innerWidth + 1 && bottom <= innerHeight + 1;
+    return isInside && element.contains(document.elementFromPoint((left + right) / 2, (top + bottom) / 2));
+  });
 }

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { AFTER_ELECTION, assertSafe, becomes, choose, leader, passes, play, select, speed } from "./page-actions.mjs";
+import { AFTER_ELECTION, assertSafe, becomes, choose, leader, passes, play, select, speed, useTool } from "./page-actions.mjs";
 import { eventually, pageTest } from "./harness.mjs";
 
 function tab(page, name) {
@@ -37,7 +37,7 @@ pageTest("A split vote can be forced, and a leader is elected after it", AFTER_E
   await speed(page, 40);
   await choose(page, name, "Crash");
   await becomes(page, name, { role: "down" });
-  await page.getByRole("button", { name: "Force a split vote" }).first().click();
+  await useTool(page, "Force a split vote");
   await play(page);
   await eventually(page, "two stand at once", () => document.querySelectorAll('[data-role$="candidate"]').length >= 2);
   await leader(page, { term: term + 1, not: [name] });

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { AFTER_ELECTION, frame, leader, passes, pause, paused, play, restart, speed, step, stepUntil, time } from "./page-actions.mjs";
+import { AFTER_ELECTION, frame, leader, passes, pause, paused, play, restart, speed, step, stepUntil, time, useTool } from "./page-actions.mjs";
 import { eventually, pageTest } from "./harness.mjs";
 
 /** Returns the data of everything that the stage, the logs and the state machines show. */
@@ -87,11 +87,11 @@ pageTest("The same seed gives the same run, and another seed gives another run",
   const other = await firstLeader(8);
   assert.deepEqual(again, once);
   assert.notEqual(other.at, once.at);
-  assert.equal(await page.getByRole("textbox", { name: "Seed" }).inputValue(), "8");
+  assert.equal(await page.locator(".seed input").inputValue(), "8");
 });
 
 pageTest("Start again goes back to the beginning", async ({ page }) => {
-  await page.getByRole("button", { name: "Ten seconds on" }).click();
+  await useTool(page, "Ten seconds on");
   await passes(page, 10_000, 0);
   const late = await time(page);
   await restart(page);
@@ -103,7 +103,7 @@ pageTest("Start again goes back to the beginning", async ({ page }) => {
 
 pageTest("A wrong seed is refused, and the run goes on", async ({ page }) => {
   await leader(page);
-  const field = page.getByRole("textbox", { name: "Seed" });
+  const field = page.locator(".seed input");
   const began = await time(page);
   for (const wrong of ["abc", "-1", "1.5", "12345678901234567890123", ""]) {
     await restart(page, wrong);

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 
 import { choose, frame, passes, paused, time } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
-import { card, course, openCourse, press, says } from "./lesson-actions.mjs";
+import { card, course, openCourse, press, says, taskIsOpen } from "./lesson-actions.mjs";
 
 pageTest("A sheet of questions is answered, and the course says how many were right", { fragment: "#questions=1.1" }, async ({ page }) => {
   await says(page, "Question 1 of 6");
@@ -85,7 +85,7 @@ pageTest("A teacher makes a lesson of a run, and sends it as a link", START, asy
   await press(page, "Task");
   await eventually(page, "the link to the step", () => location.hash.endsWith("&step=3"));
   await page.reload();
-  await says(page, "Not yet.");
+  await taskIsOpen(page);
   await openPage(`${new URL(link).hash.slice(0, -9)}`);
   await page.getByRole("alert").getByText("a part of it is missing").waitFor();
 });

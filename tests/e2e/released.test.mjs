@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 
 import { eventually, pageTest } from "./harness.mjs";
+import { useTool } from "./page-actions.mjs";
 
 const storageOf = async (release) =>
   JSON.parse(await readFile(new URL(`../data/released/${release}/local-storage.json`, import.meta.url), "utf8"));
@@ -47,7 +48,7 @@ for (const [name, storage, { number, lesson, progress, state }] of [
     const { at, solved } = JSON.parse(now["mini-raft.lessons"]).lessons[lesson];
     assert.deepEqual({ at, solved }, progress);
 
-    await page.getByRole("button", { name: "Lessons", exact: true }).click();
+    await useTool(page, "Lessons");
     const item = page.getByRole("list", { name: "Lessons" }).getByRole("listitem").nth(number);
     await item.locator(`[data-state="${state}"]`).waitFor();
     await item.getByRole("button").click();

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFile, readdir } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 
-import { assertSafe, chooseScenario, passes, play, speed, paused, time } from "./page-actions.mjs";
+import { assertSafe, chooseScenario, passes, paused, play, speed, time, useTool } from "./page-actions.mjs";
 import { eventually, pageTest, sweep } from "./harness.mjs";
 
 const FOLDER = fileURLToPath(new URL("../../scenarios/", import.meta.url));
@@ -30,7 +30,7 @@ pageTest("Every scenario is in the menu, and breaks no law unless it is meant to
   assert.deepEqual(labels.toSorted(), all.map(({ name }) => name).toSorted());
   for (const scenario of sweep(all.filter((scenario) => !breaksLaw(scenario)), 3)) {
     await open(page, scenario);
-    await page.getByRole("button", { name: "Ten seconds on" }).click();
+    await useTool(page, "Ten seconds on");
     await passes(page, 10_000, 0);
     await assertSafe(page);
   }
@@ -77,7 +77,7 @@ pageTest("The badge of the checks opens a list of all laws, each with its result
 pageTest("A jump of ten seconds stops at a violation, too, and the list of checks leads to its event", async ({ page }) => {
   const stale = (await scenarios()).find(({ name }) => name === "A clock drifts, and a read is stale");
   await open(page, stale);
-  await page.getByRole("button", { name: "Ten seconds on" }).click();
+  await useTool(page, "Ten seconds on");
   await page.getByText("Paused by a break-point: when any check fails.").waitFor();
   const stoppedAt = await time(page);
   assert.ok(stoppedAt < stale.until_ms * 1_000);

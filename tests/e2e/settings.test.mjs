@@ -5,18 +5,19 @@ import assert from "node:assert/strict";
 import { AFTER_ELECTION, becomes, choose, frame, leader, menu, paused, play, playing, send } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
-pageTest("Projector mode enlarges the nodes and hides the panels, until it is switched off", AFTER_ELECTION, async ({ page }) => {
+pageTest("Projector mode hides the panels and keeps Undo and What if, until it is switched off", AFTER_ELECTION, async ({ page }) => {
   const { name } = await leader(page);
-  const width = async () => (await page.locator(`[data-node="${name}"]`).boundingBox()).width;
-  const before = await width();
   await page.keyboard.press("z");
   await page.getByRole("tablist").waitFor({ state: "hidden" });
-  await eventually(page, "the ring is larger", ([name, before]) => {
-    return document.querySelector(`[data-node="${name}"]`).getBoundingClientRect().width > 1.2 * before;
-  }, [name, before]);
   assert.deepEqual(await accessibilityFindings(page), []);
   await choose(page, name, "Crash");
   await becomes(page, name, { role: "down" });
+  await page.getByRole("button", { name: "Undo" }).click();
+  await becomes(page, name, { role: "leader" });
+  await page.getByRole("button", { name: "What if" }).click();
+  await page.keyboard.press("f");
+  await page.locator("[data-log][data-safe]").first().waitFor();
+  await page.keyboard.press("Escape");
   await send(page, "Set", { key: "seen", value: "by all" });
   await page.keyboard.press("Escape");
   await page.getByRole("button", { name: "Projector" }).click();

@@ -19,6 +19,7 @@ import {
   play,
   speed,
   time,
+  useTool,
 } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, focusReaches, pageTest } from "./harness.mjs";
 
@@ -37,7 +38,7 @@ async function openShare(page) {
 }
 
 async function openScenarios(page) {
-  await page.getByRole("button", { name: "Library, script and files" }).click();
+  await useTool(page, "Library, script and files");
   // The dialog gets its script in a later frame, which would mix with a text that is typed meanwhile.
   await eventually(page, "the script", () => document.querySelector("#scenarios textarea")?.value);
   await frame(page);
@@ -164,6 +165,7 @@ pageTest("A file can be dropped on the page; the page says where an invalid one 
 });
 
 pageTest("The script can be edited by keyboard alone; after an error, the text is kept", AFTER_ELECTION, async ({ page }) => {
+  await page.getByRole("button", { name: "Tools" }).press("Enter");
   await page.getByRole("button", { name: "Library, script and files" }).focus();
   await page.keyboard.press("Enter");
   const dialog = page.getByRole("dialog", { name: "Scenarios" });

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { becomes, choose, frame, leader, passes, pause, play, speed, time } from "./page-actions.mjs";
+import { becomes, choose, frame, leader, openTools, passes, pause, play, speed, time, useTool } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
@@ -10,7 +10,6 @@ const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile:
 const track = (page) => page.getByRole("slider", { name: "Moment" });
 const branchBars = (page) => page.locator(".time-branch");
 const undo = (page) => page.getByRole("button", { name: "Undo", exact: true });
-const redo = (page) => page.getByRole("button", { name: "Redo", exact: true });
 
 /** Plays a run for at least two seconds, and pauses it. Returns the leader's name. */
 async function played(page) {
@@ -78,7 +77,7 @@ pageTest("A crash can be undone and redone", async ({ page }) => {
   await becomes(page, name, { role: "leader" });
   assert.ok(Math.abs((await time(page)) - acted) <= 1, "at the moment when it was done");
   await page.locator(`.time-branch[data-branch="first run"]`).waitFor();
-  await redo(page).click();
+  await useTool(page, "Redo");
   await becomes(page, name, { role: "down" });
   assert.equal(await branchBars(page).count(), 0, "nothing is left of it");
 
@@ -98,7 +97,7 @@ pageTest("Two branches are compared, and the first difference is marked", async 
   await passes(page, 300);
   await pause(page);
 
-  await page.getByRole("button", { name: "Branches: 2" }).click();
+  await useTool(page, "Branches: 2");
   const names = page.getByRole("textbox", { name: "Name of first run" });
   await names.fill("calm");
   await names.press("Enter");
@@ -118,7 +117,7 @@ pageTest("Two branches are compared, and the first difference is marked", async 
   await dialog.getByRole("button", { name: "Close" }).click();
   await dialog.waitFor({ state: "hidden" });
 
-  await page.getByRole("button", { name: "Branches: 2" }).click();
+  await useTool(page, "Branches: 2");
   await page.getByRole("button", { name: "Delete calm" }).click();
   await page.getByRole("button", { name: "Delete calm: for good" }).click();
   await eventually(page, "no other branch", () => !document.querySelector(".time-branch"));
@@ -148,11 +147,11 @@ pageTest("The timeline is a slider for the keyboard, and the events panel steps 
 
   await page.getByRole("tab", { name: "Events" }).click();
   await page.getByLabel("About").selectOption("elections");
-  await page.getByRole("button", { name: "Previous event" }).click();
+  await useTool(page, "Previous event");
   await page.locator('.events-list [aria-current="true"]').waitFor();
   const elected = await time(page);
   assert.ok(elected < end);
-  await page.getByRole("button", { name: "Previous event" }).click();
+  await useTool(page, "Previous event");
   await frame(page);
   const before = await time(page);
   assert.ok(before <= elected);
@@ -166,7 +165,7 @@ pageTest("The timeline is a slider for the keyboard, and the events panel steps 
   await eventually(page, "its moment", (at) => document.querySelector("[data-clock]").textContent.includes(at), at.trim());
 
   assert.equal(await press("g"), end + 10_000_000, "ten seconds beyond the end, at once");
-  await page.getByRole("button", { name: "Ten seconds on" }).click();
+  await useTool(page, "Ten seconds on");
   await frame(page);
   assert.equal(await time(page), end + 20_000_000);
 });
@@ -176,14 +175,15 @@ pageTest("On a phone, the timeline can be dragged, and its buttons are large eno
   const end = await time(page);
   await dragTo(page, end / 2);
   assert.ok((await time(page)) < end);
-  for (const button of await page.locator(".time-tools > button, .branches-open").all()) {
+  for (const button of await (await openTools(page)).locator("section > button:visible").all()) {
     const { width, height } = await button.boundingBox();
-    assert.ok(width >= 44 && height >= 44, `${await button.getAttribute("aria-label")}: ${width} × ${height}`);
+    assert.ok(width >= 44 && height >= 44, `${await button.textContent()}: ${width} × ${height}`);
   }
+  await page.getByRole("button", { name: "Close" }).tap();
   await page.locator(`[data-node="${name}"]`).tap();
   await page.getByRole("button", { name: "Crash", exact: true }).tap();
   await becomes(page, name, { role: "down" });
-  await page.getByRole("button", { name: "Branches: 2" }).tap();
+  await useTool(page, "Branches: 2");
   await page.getByRole("button", { name: "Go there: first run" }).tap();
   await becomes(page, name, { role: "leader" });
   assert.deepEqual(await accessibilityFindings(page), []);

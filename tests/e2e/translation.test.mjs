@@ -20,8 +20,8 @@ for (const [name, translator] of sweep([
   pageTest(`All panels follow the run under a translator that ${name}`, OPTIONS, async (given) => {
     const { act, click, press, translated } = await sideBySide(given, translator);
     const tab = (name) => click(`#tab-${name}`);
-    await act("a request", (page) => page.locator(".request .primary").dispatchEvent("click"));
-    for (const name of ["inspector", "dashboard", "events", "diagram", "network"]) {
+    await act("a request", (page) => page.locator(".request button").dispatchEvent("click"));
+    for (const name of ["inspector", "state", "dashboard", "events", "diagram", "network"]) {
       await tab(name);
       await press("ArrowRight", "ArrowRight", "ArrowRight");
       await press("g");
@@ -37,13 +37,13 @@ for (const [name, translator] of sweep([
     await press("m");
     await press("Escape");
     await press("f", "x");
-    await click('[aria-label="Undo"]');
-    await click(".branches-open");
+    await click('button[title^="Undo"]');
+    await click('.tools [popovertarget="branches"]');
     await click('[aria-label^="Compare with"]');
     await click(".compare-moments button:last-child");
     await click('.compare [aria-label="Close"]');
-    for (const opener of ["Share and save", "Library, script and files", "Lessons", "Help"]) {
-      await click(`[aria-label="${opener}"]`);
+    for (const opener of [".share-open", ".tools [aria-haspopup]:nth-of-type(1)", ".tools [aria-haspopup]:nth-of-type(2)", '[aria-label="Help"]']) {
+      await click(opener);
       await click('dialog[open] [aria-label="Close"]');
     }
     await act("a rule is left out", (page) => go(page, "#break=one-vote-per-term"));
@@ -75,7 +75,7 @@ pageTest("Names, keys, values and code are not translated", AFTER_ELECTION, asyn
   await page.locator("p.for-screen-readers").evaluateAll((all) => all.forEach((spoken) => (spoken.translate = false)));
   const translate = await translatorOf(page, { method: "fonts" });
   const translated = [];
-  for (const name of ["inspector", "dashboard", "events", "network"]) {
+  for (const name of ["inspector", "state", "dashboard", "events", "network"]) {
     await page.locator(`#tab-${name}`).click();
     await frame(page);
     translated.push(...(await translate()));

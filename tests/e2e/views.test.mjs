@@ -9,6 +9,7 @@ import {
   cutIs,
   frame,
   holds,
+  isInSight,
   leader,
   pause,
   paused,
@@ -22,15 +23,6 @@ import {
 import { accessibilityFindings, pageTest } from "./harness.mjs";
 
 const FIRST_VISIT = { firstVisit: true, viewport: { width: 1366, height: 650 } };
-
-/** Whether all of this element is inside the window, with nothing over its middle. */
-function isInSight(locator) {
-  return locator.evaluate((element) => {
-    const { left, right, top, bottom } = element.getBoundingClientRect();
-    const isInside = left >= 0 && top >= 0 && right <= innerWidth + 1 && bottom <= innerHeight + 1;
-    return isInside && element.contains(document.elementFromPoint((left + right) / 2, (top + bottom) / 2));
-  });
-}
 
 pageTest("A first visitor gets Play, with at most 16 controls, and scripts find their names there", FIRST_VISIT, async ({ page }) => {
   await viewIs(page, "play");
@@ -132,7 +124,8 @@ pageTest("A notice neither covers the card of a lesson nor moves the stage", FIR
   await notice.waitFor();
   const boxes = () => Promise.all([".lesson", ".stage"].map((part) => page.locator(part).boundingBox()));
   const [card, stage] = await boxes();
-  assert.ok((await notice.boundingBox()).x >= card.x + card.width);
+  const { y, height } = await notice.boundingBox();
+  assert.ok(y + height <= card.y);
   await page.getByRole("button", { name: "Dismiss" }).click();
   await notice.waitFor({ state: "detached" });
   assert.deepEqual(await boxes(), [card, stage]);

@@ -13,16 +13,17 @@ use crate::frame_loop;
 use crate::keyboard;
 use crate::panels::author::Author;
 use crate::panels::caption::Caption;
+use crate::panels::checks::Checks;
 use crate::panels::compare::Compare;
 use crate::panels::connecting::Connecting;
 use crate::panels::counterexample::Counterexample;
-use crate::panels::course::{Course, CourseStart};
+use crate::panels::course::{Course, CourseStart, LearnButton};
 use crate::panels::handout::Handout;
 use crate::panels::help::Help;
 use crate::panels::intro::Intro;
 use crate::panels::lesson::Lesson;
 use crate::panels::logs::Logs;
-use crate::panels::message_log::{Findings, MessageLogSide};
+use crate::panels::message_log::{Findings, Line, MessageLogSide};
 use crate::panels::notice::Notice;
 use crate::panels::odds::Odds;
 use crate::panels::playback::{FullPage, Playback};
@@ -32,6 +33,7 @@ use crate::panels::share::Share;
 use crate::panels::sidebar::Sidebar;
 use crate::panels::sign_in::SignIn;
 use crate::panels::stage::Stage;
+use crate::panels::state_machines::RequestForm;
 use crate::panels::summary::Summary;
 use crate::panels::timeline::Timeline;
 use crate::panels::top_bar::TopBar;
@@ -93,7 +95,7 @@ fn Page(news: RwSignal<String>) -> impl IntoView {
         is_known || before == Some(&true)
     });
     open_files(is_known);
-    let (shared, is_embedded) = (use_shared(), use_preferences().embedded);
+    let (shared, Preferences { view, embedded: is_embedded, .. }) = (use_shared(), use_preferences());
     let panels = move || if shared.shows(Part::Laboratory) { "all" } else { "few" };
     let subject =
         move || (shared.are_logs_the_subject.get() && !shared.shows(Part::Laboratory)).then_some("logs");
@@ -101,12 +103,14 @@ fn Page(news: RwSignal<String>) -> impl IntoView {
         <Show when=move || is_known.get() fallback=Connecting>
             <div class="page" data-panels=panels data-subject=subject data-message-log=move || shared.shows_message_log().then_some("")>
                 <TopBar/>
+                <Notice/>
                 <Cards/>
                 <Run/>
                 <div class="foot">
                     <Playback/>
                     <Timeline/>
                     <Show when=move || is_embedded.get()><FullPage/></Show>
+                    <Show when=move || view.get() == PageView::Play><LearnButton/></Show>
                 </div>
                 <Author/>
                 <Compare/>
@@ -125,38 +129,45 @@ fn Page(news: RwSignal<String>) -> impl IntoView {
     }
 }
 
-/// The column with the card of a lesson, of a counterexample or of a message log. It is empty if there is none.
+/// The card of a lesson, of a counterexample or of a message log, if there is one.
 #[component]
 fn Cards() -> impl IntoView {
     let view = use_preferences().view;
     view! {
-        <div class="card-column">
-            <Lesson/>
-            <Findings/>
-            <Show when=move || view.get() == PageView::Learn fallback=Counterexample><CourseStart/></Show>
-        </div>
+        <Lesson/>
+        <Findings/>
+        <Show when=move || view.get() == PageView::Learn fallback=Counterexample><CourseStart/></Show>
     }
 }
 
-/// The stage, and the panels around it.
+/// The stage, the words below it, and the logs beside it. They have the same places in every view.
 #[component]
 fn Run() -> impl IntoView {
     let (shared, view) = (use_shared(), use_preferences().view);
+    let has_all = move || shared.shows(Part::Laboratory);
     let figure = use_run().view(Refresh::Event, figure);
+    let has_case = use_run().steady_view(|session| session.counterexample().is_some());
+    let words = move || match view.get() {
+        _ if shared.shows_message_log() => Some(Line().into_any()),
+        PageView::Play if !has_case.get() => Some(Caption().into_any()),
+        PageView::Laboratory if !has_case.get() => Some(Intro().into_any()),
+        _ => None,
+    };
     view! {
-        <div class="run" inert=move || figure.get() == Some("logs") && !shared.shows(Part::Laboratory)>
-            <div class="scene">
-                <Show when=move || shared.shows(Part::Laboratory)><Intro/></Show>
-                <Notice/>
-                <Stage/>
-                <Show when=move || view.get() == PageView::Play><Caption/></Show>
-            </div>
-            <Show when=move || shared.shows(Part::Laboratory) fallback=Summary>
-                <div class="sheet">
+        <div class="run" inert=move || figure.get() == Some("logs")>
+            <Stage/>
+            <div class="words">{words}</div>
+            <div class="beside" inert=move || figure.get().is_some()>
+                <Show when=has_all fallback=Summary>
                     <Logs/>
                     <Show when=move || shared.shows_message_log() fallback=Sidebar><MessageLogSide/></Show>
+                </Show>
+                <div class="requests">
+                    <Show when=move || !shared.shows_message_log()><RequestForm/></Show>
+                    <Show when=move || !has_all()><Checks/></Show>
                 </div>
-            </Show>
+                <button class="skip" type="button" on:click=|_| browser::focus(".lesson-next")>"To the lesson"</button>
+            </div>
         </div>
     }
 }

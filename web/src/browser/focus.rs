@@ -5,7 +5,7 @@ use std::cell::Cell;
 use leptos::prelude::{document, queue_microtask, request_animation_frame, window};
 use leptos::task::spawn_local;
 use wasm_bindgen::JsCast;
-use web_sys::{Element, Event, FocusOptions, ScrollIntoViewOptions, ScrollLogicalPosition};
+use web_sys::{Element, Event, FocusOptions};
 
 use super::{delay, find, find_all, listen};
 
@@ -13,8 +13,6 @@ use super::{delay, find, find_all, listen};
 const STAGE: &str = ".stage-svg";
 /// The elements that the space bar may press.
 const CONTROLS: &str = "button, a, summary, select, input, [role=tab]";
-/// The lowest position for the tabs above an opened panel on a phone, as a fraction of the height of the screen.
-const PANEL_TOP: f64 = 0.45;
 
 /// Moves the focus to the first element that matches the selector. Opens the `<details>` that contains it, if any.
 pub fn focus(selector: &str) {
@@ -53,20 +51,6 @@ pub fn focus_beside(menu: &Element, step: i32) {
             let _ = item.focus();
         }
     });
-}
-
-/// Scrolls to a tab. On a phone, panels begin near the lower edge of the screen, so this also scrolls its panel into
-/// view.
-pub fn reveal(tab: &Element) {
-    let options = ScrollIntoViewOptions::new();
-    options.set_block(ScrollLogicalPosition::Nearest);
-    options.set_inline(ScrollLogicalPosition::Center);
-    tab.scroll_into_view_with_scroll_into_view_options(&options);
-    let height = document().document_element().map_or(0, |page| page.client_height());
-    let below = tab.get_bounding_client_rect().top() - f64::from(height) * PANEL_TOP;
-    if below > 0.0 {
-        window().scroll_by_with_x_and_y(0.0, below);
-    }
 }
 
 /// `is_rescue` says that this only replaces a focused element that has disappeared, so the page must not scroll.

@@ -26,7 +26,7 @@ use web_sys::{Element, Event, EventTarget, HtmlElement};
 pub use self::address::{address, entry_id, fragment, name_entry, push_entry, replace_entry, show_link};
 pub use self::clipboard::copy;
 pub use self::files::{download, on_file};
-pub use self::focus::{catch_focus, focus, focus_beside, focus_once_drawn, follow_focus, reveal};
+pub use self::focus::{catch_focus, focus, focus_beside, focus_once_drawn, follow_focus};
 pub use self::image_export::{PictureFormat, save_picture};
 pub use self::input_method::leave_keys_to_input_method;
 pub use self::message_log::fetch_message_log;

@@ -10,7 +10,7 @@
 //!   `tests.rs` tests it in a browser.
 //! - An element with a name, a key, a value or code has `translate="no"`; `ui::sentence` marks those within a text.
 //! - `style/NAME.css` has its styles, and every build finds it. `parts.css` has those that panels share.
-//! - It is declared below, and a line in `PANELS` (`sidebar/mod.rs`) gives it a tab. More than five tabs scroll.
+//! - It is declared below, and a line in `PANELS` (`sidebar/mod.rs`) gives it a tab.
 #![allow(unreachable_pub, reason = "Leptos writes a public function beside each component")]
 
 pub mod author;
@@ -35,7 +35,6 @@ pub mod network;
 pub mod notice;
 pub mod odds;
 pub mod playback;
-pub mod replicas;
 pub mod rules;
 pub mod scenarios;
 pub mod settings;

@@ -16,7 +16,7 @@ pub struct Preferences {
     pub view: RwSignal<PageView>,
     /// The colour theme.
     pub theme: RwSignal<ColourTheme>,
-    /// The name of the open panel, at the side of a wide window or in the sheet of a small one; see `panels::sidebar`.
+    /// The name of the open panel of the laboratory; see `panels::sidebar`.
     pub tab: RwSignal<String>,
     /// The playback speed, in simulated seconds for each real second. The speed of free play is stored, and the page
     /// opens with it.
@@ -104,10 +104,8 @@ pub enum ColourTheme {
 pub mod tab {
     /// The inspector, which shows the selected object.
     pub const INSPECTOR: &str = "inspector";
-    /// The state machines and the request form.
+    /// The data of the state machines.
     pub const STATE: &str = "state";
-    /// The logs.
-    pub const LOGS: &str = "logs";
     /// The list of events.
     pub const EVENTS: &str = "events";
     /// The space-time diagram.
@@ -165,11 +163,7 @@ impl Preferences {
     pub fn load() -> Preferences {
         let prefs = Preferences::default();
         prefs.view.set(read_stored("view").and_then(|name| PageView::named(&name)).unwrap_or(PageView::Play));
-        if is_small_window() {
-            // A small window shows the stage above the panel, so the logs are the most useful panel for a first
-            // visitor.
-            prefs.tab.set(tab::LOGS.to_owned());
-        }
+
         if let Some(theme) = read_stored("theme")
             .and_then(|name| ColourTheme::ALL.into_iter().find(|theme| theme.name() == name))
         {
@@ -245,7 +239,7 @@ pub fn use_preferences() -> Preferences {
     expect_context::<Preferences>()
 }
 
-/// The media query for small windows, which show the stage above a sheet with tabs. `style/layout.css` has the same limits.
+/// The media query for small windows. The style sheets have the same limits.
 const SMALL_WINDOW: &str = "(max-width: 760px), (max-height: 560px)";
 
 /// Returns whether the window has a small width or height.

@@ -7,8 +7,9 @@ use mini_raft_presenter::model::{
     CausesView, Names, Overlays, Rectangle, StageView, WhatIfView, causes_view, what_if_view,
 };
 use mini_raft_presenter::msg::Selection;
-use mini_raft_presenter::panels::logs::subject::are_logs_the_subject;
+use mini_raft_presenter::panels::logs::subject::{are_disks_the_subject, are_logs_the_subject};
 use mini_raft_presenter::panels::stage::scene::hides_data;
+use mini_raft_presenter::panels::timeline::view::{TimelineView, timeline};
 use mini_raft_presenter::session::{Highlight, PageSession};
 use mini_raft_presenter::text::scenario_name;
 
@@ -37,8 +38,14 @@ pub struct SharedViews {
     pub parts: Memo<Parts>,
     /// What the card of a lesson names.
     pub highlight: Memo<Highlight>,
-    /// Whether the logs take the larger part of the screen.
+    /// The timeline. The playback and the menu of tools have buttons for it.
+    pub timeline: Memo<TimelineView>,
+    /// Whether the page has the form for requests.
+    pub has_form: Memo<bool>,
+    /// Whether the run or its question is about the logs.
     pub are_logs_the_subject: Memo<bool>,
+    /// Whether it is about what has reached a disk.
+    pub are_disks_the_subject: Memo<bool>,
     /// Whether a server has more data than the one value that the stage shows in it.
     pub has_more_data: Memo<bool>,
 }
@@ -100,6 +107,7 @@ impl SharedViews {
         let parts = Memo::new(move |_| match (of_lesson.get(), prefs.view.get()) {
             _ if names.read().are_of_log() => Parts::ALL.without(Parts::of(NOT_OF_LOG)),
             (Some(parts), _) => parts,
+            (None, PageView::Play) if prefs.projector.get() => Parts::of(PLAY).with(Part::Experiments),
             (None, PageView::Play | PageView::Learn) => Parts::of(PLAY),
             (None, PageView::Laboratory) => Parts::ALL,
         });
@@ -120,7 +128,10 @@ impl SharedViews {
             overlays,
             what_if: deduplicated(move || what_if.get()),
             is_asked,
+            timeline: run.view(Refresh::Frame, timeline),
+            has_form: run.steady_view(|session| session.course.offers_form()),
             are_logs_the_subject: run.steady_view(are_logs_the_subject),
+            are_disks_the_subject: run.view_of(steps, are_disks_the_subject),
             has_more_data: run
                 .view(Refresh::Event, move |session| parts.get().has(Part::Data) && hides_data(session)),
             parts,
@@ -131,11 +142,6 @@ impl SharedViews {
     /// Whether the page shows this part. A reactive caller runs again when the parts change.
     pub fn shows(self, part: Part) -> bool {
         self.parts.get().has(part)
-    }
-
-    /// Whether Play or Learn has logs or data to show beside the stage.
-    pub fn shows_replicas(self) -> bool {
-        self.shows(Part::Logs) || self.has_more_data.get()
     }
 
     /// Whether the page shows a message log.

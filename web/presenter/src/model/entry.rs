@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use super::hue;
+use crate::text::NO_OP_LABEL;
 
 /// What the border and the fill of an entry say.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -45,7 +46,7 @@ pub struct EntryView {
     pub label: Arc<str>,
     /// Its border and fill.
     pub mark: Mark,
-    /// The tag "RAM": it is not on the server's disk yet.
+    /// Dotted, with the tag "RAM" where that matters: it is not on the server's disk yet.
     pub is_unsynced: bool,
     /// The tag "skipped": it brings nothing new, like a repeated request.
     pub is_skipped: bool,
@@ -77,7 +78,7 @@ impl EntryView {
         let mut attributes = vec![
             ("data-hue", hue(self.term).map(|hue| hue.to_string())),
             ("data-look", Some(self.mark.name().to_owned())),
-            ("data-empty", self.label.is_empty().then(String::new)),
+            ("data-empty", matches!(&*self.label, "" | NO_OP_LABEL).then(String::new)),
             ("data-unsynced", self.is_unsynced.then(String::new)),
             ("data-skipped", self.is_skipped.then(String::new)),
             ("data-safe", self.is_safe.map(|is_safe| if is_safe { "yes" } else { "no" }.to_owned())),

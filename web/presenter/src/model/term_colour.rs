@@ -121,6 +121,32 @@ mod tests {
         }
     }
 
+    /// A committed entry and a leader have only the ink, so the wash cannot help to tell them apart.
+    #[test]
+    fn the_inks_of_consecutive_terms_differ_to_every_eye() {
+        for colours in colours() {
+            for (name, eyes) in &EYES {
+                for term in 1..=colours.len() {
+                    let [one, next] =
+                        [term, term + 1].map(|term| seen(eyes, colours[term % colours.len()][0]));
+                    let apart = (one[0] - next[0]).hypot(one[1] - next[1]).hypot(one[2] - next[2]);
+                    assert!(apart > 0.06, "{name}: term {term} is {apart} from the next");
+                }
+            }
+        }
+    }
+
+    /// Figure 7 of the paper has eight terms.
+    #[test]
+    fn the_first_eight_terms_are_neither_red_nor_green() {
+        let (reds, greens) = (-10.0..55.0, 115.0..180.0);
+        for [ink, _] in colours().iter().flat_map(|colours| &colours[1..=8]) {
+            let [_, red, yellow] = seen(&EYES[0].1, *ink);
+            let degrees = yellow.atan2(red).to_degrees();
+            assert!(!reds.contains(&degrees) && !greens.contains(&degrees), "{ink:?} is at {degrees}°");
+        }
+    }
+
     #[test]
     fn no_ink_looks_black_white_or_grey() {
         for [ink, _] in colours().into_iter().flatten() {

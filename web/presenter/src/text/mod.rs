@@ -266,7 +266,7 @@ pub fn op(op: &Op) -> String {
 /// Describes the content of a log entry in a few characters: `no-op`, `city=Oslo`.
 pub fn payload_label(payload: &Payload) -> String {
     match payload {
-        Payload::Noop => "no-op".to_owned(),
+        Payload::Noop => NO_OP_LABEL.to_owned(),
         Payload::Configuration(_) => "config".to_owned(),
         Payload::Command(bytes) if are_addresses(bytes) => "addresses".to_owned(),
         Payload::Command(bytes) => KvCommand::decode(bytes)
@@ -274,13 +274,16 @@ pub fn payload_label(payload: &Payload) -> String {
     }
 }
 
+/// The label of a leader's first entry. Scripts and screen readers get it, but the entry shows only its term.
+pub(crate) const NO_OP_LABEL: &str = "no-op";
+
 /// Describes the content of a log entry in words.
 pub fn payload(payload: &Payload) -> String {
     match payload {
         Payload::Configuration(configuration) => {
             format!("configuration: {} vote", names(configuration.voters()))
         }
-        Payload::Noop => "no-op".to_owned(),
+        Payload::Noop => NO_OP_LABEL.to_owned(),
         Payload::Command(bytes) if are_addresses(bytes) => "the addresses of the nodes".to_owned(),
         Payload::Command(bytes) => KvCommand::decode(bytes).map_or_else(
             |_| format!("a command of {}", plural(bytes.len() as u64, "byte", "bytes")),

@@ -33,7 +33,7 @@ pub fn Compare() -> impl IntoView {
         stop();
         // The button that opened the dialog was in a list that is closed by now, so the focus returns to the list's
         // button.
-        browser::focus_once_drawn(".branches-open");
+        browser::focus_once_drawn(".tools-open");
     };
     let click = move |event: MouseEvent| {
         if is_on_backdrop(&event) {

@@ -1,4 +1,4 @@
-//! The card beside the ring that explains what goes wrong without a rule, and shows the search for another run.
+//! The card below the stage that explains what goes wrong without a rule, and shows the search for another run.
 
 use leptos::html;
 use leptos::prelude::*;
@@ -51,7 +51,7 @@ fn Case(view: Signal<CounterexampleView>) -> impl IntoView {
         }
     });
     view! {
-        <section class="lesson case" aria-labelledby="case-title">
+        <section class="card lesson case" aria-labelledby="case-title">
             <header>
                 <button class="link" type="button" aria-haspopup="dialog" on:click=move |_| rules_open.set(true)>
                     "All rules"
@@ -61,14 +61,16 @@ fn Case(view: Signal<CounterexampleView>) -> impl IntoView {
                 </button>
                 <h2 id="case-title">{move || view.read().title.clone()}</h2>
             </header>
+            <div class="lesson-say" tabindex="0" data-scrolls="">
+                <p>{move || explained(&view.read().rule)}</p>
+                <Show when=move || is_searching.get()><Search search/></Show>
+            </div>
             <div class="lesson-now" tabindex="0" data-scrolls="" node_ref=text>
-                <p class="case-rule">{move || explained(&view.read().rule)}</p>
                 <ol class="case-cards">
                     {move || cards.get().into_iter().map(|card| view! { <Card card/> }).collect_view()}
                 </ol>
-                <Show when=move || is_searching.get()><Search search/></Show>
             </div>
-            <Buttons view/>
+            <footer><Buttons view/></footer>
         </section>
     }
 }
@@ -101,9 +103,7 @@ fn Buttons(view: Signal<CounterexampleView>) -> impl IntoView {
     };
     let next = move || view.read().next.as_ref().map_or(strings::AGAIN, |(name, _)| *name);
     view! {
-        <div hidden=move || !has_run()>
-            <button class="case-next primary" type="button" on:click=go_on>{next}</button>
-        </div>
+        <button class="case-next primary" type="button" hidden=move || !has_run() on:click=go_on>{next}</button>
         <div class="case-more" role="group" aria-label="More about this rule">
             <button
                 type="button"

@@ -40,20 +40,23 @@ pub fn CourseStart() -> impl IntoView {
     };
     view! {
         <Show when=move || is_shown.get()>
-            <section class="course-start" aria-labelledby="course-start-title">
-                <h2 id="course-start-title">"Learn Raft, one idea at a time"</h2>
-                <p>
-                    "Each lesson takes a few minutes. You watch the servers, guess what they will do, and then try it yourself."
-                </p>
-                <p class="course-next"><small>"Next"</small><b>{title}</b></p>
-                <button class="primary" type="button" on:click=next>{move || view.read().continue_label.clone()}</button>
-                <p class="course-all">
-                    <button class="link" type="button" aria-haspopup="dialog" on:click=move |_| course_open.set(true)>
-                        "All lessons"
-                    </button>
-                    <span>{move || view.read().summary.clone()}</span>
-                </p>
-                <p class="course-all"><TypeLogsButton class="link"/><span>"for a question of your own"</span></p>
+            <section class="card course-start" aria-labelledby="course-start-title">
+                <header><h2 id="course-start-title">"Learn Raft, one idea at a time"</h2></header>
+                <div class="lesson-say">
+                    <p>
+                        "Each lesson takes a few minutes. You watch the servers, guess what they will do, and then try it yourself."
+                    </p>
+                    <p>"Next: "<b>{title}</b>" "<span class="note">{move || view.read().summary.clone()}</span></p>
+                </div>
+                <footer>
+                    <button class="primary" type="button" on:click=next>{move || view.read().continue_label.clone()}</button>
+                    <div class="lesson-links">
+                        <button class="link" type="button" aria-haspopup="dialog" on:click=move |_| course_open.set(true)>
+                            "All lessons"
+                        </button>
+                        <TypeLogsButton class="link"/>
+                    </div>
+                </footer>
             </section>
         </Show>
     }

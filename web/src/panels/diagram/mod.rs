@@ -43,9 +43,10 @@ fn Panel(#[prop(into)] view: Signal<DiagramView>) -> impl IntoView {
         let found = hover.get().or_else(|| selected(&view, &layout.read()));
         found.map_or_else(|| strings::how_to_read(view.left_out), |hit| hit.text)
     });
+    let is_large = RwSignal::new(false);
     view! {
-        <div class="diagram">
-            <Tools state/>
+        <div class="diagram" data-large=move || is_large.get()>
+            <Tools state is_large/>
             <Drawing state/>
             <p class="diagram-status" role="status">{move || explained(text.get())}</p>
         </div>
@@ -77,7 +78,7 @@ fn PrintedPage(position: usize) -> impl IntoView {
 }
 
 #[component]
-fn Tools(state: DiagramState) -> impl IntoView {
+fn Tools(state: DiagramState, is_large: RwSignal<bool>) -> impl IntoView {
     let view = state.view;
     let span = move || strings::span_in_view(view.read().to_us - view.read().from_us);
     view! {
@@ -92,6 +93,9 @@ fn Tools(state: DiagramState) -> impl IntoView {
                 on:click=move |_| state.follow()
             >
                 "Follow the present"
+            </button>
+            <button class="link" type="button" on:click=move |_| is_large.update(|is_large| *is_large = !*is_large)>
+                {move || if is_large.get() { "Make it small" } else { "Make it large" }}
             </button>
         </div>
     }

@@ -1,22 +1,26 @@
-//! The line above the laboratory's stage, which describes the scenario.
+//! The words below the laboratory's stage.
 
 use leptos::prelude::*;
 use mini_raft_presenter::msg::PlaybackMsg;
 use mini_raft_presenter::panels::intro::links::{TextPart, parts};
 
+use super::caption::Caption;
 use crate::state::{Refresh, use_dispatcher, use_run, use_shared};
 use crate::ui::explained;
 
-/// Shows the description of the scenario. Free play needs none, and a lesson and a message log have their cards.
+/// Shows the description of the scenario. A run that has none, or follows no script, gets the caption.
 #[component]
 pub fn Intro() -> impl IntoView {
     let scenario = use_shared().scenario;
-    let is_silent = use_run().view(Refresh::Event, |session| {
-        session.shows_lesson() || session.message_log().is_some() || session.run().is_free_play()
-    });
-    let line =
-        Memo::new(move |_| if is_silent.get() { String::new() } else { scenario.read().about.clone() });
-    view! { <div class="hint"><span role="status">{move || view! { <WithMoments text=line.get()/> }}</span></div> }
+    let is_free =
+        use_run().view(Refresh::Event, |session| session.shows_example() || session.run().is_free_play());
+    let line = Memo::new(move |_| if is_free.get() { String::new() } else { scenario.read().about.clone() });
+    view! {
+        <div class="hint" role="status" tabindex=move || (!line.read().is_empty()).then_some("0")>
+            {move || view! { <WithMoments text=line.get()/> }}
+        </div>
+        <Show when=move || line.read().is_empty()><Caption/></Show>
+    }
 }
 
 /// A text, of which each moment leads there.

@@ -10,14 +10,21 @@ use super::use_send;
 use crate::panels::decision::Figure;
 use crate::ui::{Terms, explained, sentence};
 
-/// The question, and why each of its choices is right or wrong.
+/// Whether the student was right.
+#[component]
+pub(super) fn Verdict(answer: AnswerView) -> impl IntoView {
+    let AnswerView { is_right, verdict, ask, can_show, .. } = answer;
+    view! {
+        <div class="lesson-answer" data-right=is_right.map(|is_right| is_right.to_string())>
+            <strong>{sentence(verdict)}</strong> " " {paragraphs(&ask)} " " {can_show.then(|| show(CourseMsg::Show))}
+        </div>
+    }
+}
+
+/// Why each choice is right or wrong.
 #[component]
 pub(super) fn Answer(answer: AnswerView) -> impl IntoView {
-    let send = use_send();
-    let AnswerView { is_right, verdict, ask, choices, are_logs, beside, can_show, case } = answer;
-    let show = move |msg: CourseMsg| {
-        view! { <button class="link" type="button" on:click=move |_| send(msg.clone())>"Show it"</button> }
-    };
+    let AnswerView { choices, are_logs, beside, case, .. } = answer;
     let choice = move |choice: ChoiceView| {
         let name =
             if are_logs { view! { <Terms terms=choice.name/> }.into_any() } else { sentence(choice.name) };
@@ -27,9 +34,6 @@ pub(super) fn Answer(answer: AnswerView) -> impl IntoView {
         item(choice.sign, name, note.into_any())
     };
     view! {
-        <div class="lesson-answer" data-right=is_right.map(|is_right| is_right.to_string())>
-            <strong>{sentence(verdict)}</strong> " " {paragraphs(&ask)} " " {can_show.then(|| show(CourseMsg::Show))}
-        </div>
         {case.map(|case| view! { <Figure case/> })}
         {(!beside.is_empty()).then(|| view! { <p class="lesson-beside"><Terms terms=beside/></p> })}
         <ul class="lesson-list" aria-label="The choices" data-logs=are_logs.to_string()>
@@ -45,6 +49,11 @@ pub(super) fn Checklist(parts: Vec<PartView>) -> impl IntoView {
     (!parts.is_empty()).then(|| {
         view! { <ol class="lesson-list" aria-label="The parts of the task">{parts.into_iter().map(part).collect_view()}</ol> }
     })
+}
+
+fn show(msg: CourseMsg) -> impl IntoView {
+    let send = use_send();
+    view! { <button class="link" type="button" on:click=move |_| send(msg.clone())>"Show it"</button> }
 }
 
 fn item(sign: &'static str, name: AnyView, note: AnyView) -> AnyView {

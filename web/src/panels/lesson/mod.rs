@@ -1,4 +1,4 @@
-//! The card of a lesson, beside the stage: one page at a time, and one button that does what the page asks for.
+//! The card of a lesson, below the stage: one page at a time, and one button that does what the page asks for.
 
 mod feedback;
 mod question;
@@ -6,17 +6,16 @@ mod text;
 
 use leptos::html;
 use leptos::prelude::*;
-use mini_raft_course::parts::Part;
 use mini_raft_presenter::msg::{CourseMsg, Direction, Msg};
 use mini_raft_presenter::panels::lesson::view::{
     ButtonKind, JudgementView, LessonView, StepView, lesson_view,
 };
 use web_sys::MouseEvent;
 
-use self::feedback::{Answer, Checklist};
+use self::feedback::{Answer, Checklist, Verdict};
 use self::question::Question;
 use crate::browser;
-use crate::state::{Refresh, tab, use_dispatcher, use_preferences, use_run, use_shared};
+use crate::state::{Refresh, use_dispatcher, use_preferences, use_run, use_shared};
 use crate::ui::{Glyph, Icon, SaveReminder, explained, meanings, sentence};
 
 /// The main button. It stays in the page, so it takes the focus from controls that disappear.
@@ -49,12 +48,12 @@ fn Card(view: Memo<LessonView>) -> impl IntoView {
     };
     let back = move || {
         view! {
-            <p class="lesson-now">"The page shows another run."</p>
-            <button class="lesson-return primary" type="button" on:click=go_back>"Back to the lesson"</button>
+            <p class="lesson-say">"The page shows another run."</p>
+            <footer><button class="lesson-return primary" type="button" on:click=go_back>"Back to the lesson"</button></footer>
         }
     };
     view! {
-        <section class="lesson" aria-labelledby="lesson-title" data-page=move || view.read().kind data-figure=move || view.read().figure>
+        <section class="card lesson" aria-labelledby="lesson-title" data-page=move || view.read().kind data-figure=move || view.read().figure>
             <header>
                 <button
                     class="lesson-place link"
@@ -66,12 +65,11 @@ fn Card(view: Memo<LessonView>) -> impl IntoView {
                     {move || view.read().step_label.clone()}
                 </button>
                 <h2 id="lesson-title">{move || view.read().title.clone()}</h2>
+                <Show when=move || !shows_other_run.get()><Steps view/></Show>
             </header>
             <Show when=move || !shows_other_run.get() fallback=back>
-                <Steps view/>
                 <Current view/>
-                <MainButton view/>
-                <Links view/>
+                <footer><MainButton view/><Links view/></footer>
             </Show>
         </section>
     }
@@ -117,14 +115,19 @@ fn Current(view: Memo<LessonView>) -> impl IntoView {
     let hint = Memo::new(move |_| view.read().hint.clone());
     let state = Memo::new(move |_| view.read().state.clone());
     let ends_lesson = use_run().view(Refresh::Event, |session| session.course.is_at_end_of_lesson());
-    let scrolled = NodeRef::<html::Div>::new();
+    let has_details =
+        move || question.read().is_some() || answer.read().is_some() || !parts.read().is_empty();
+    let (words, scrolled) = (NodeRef::<html::Div>::new(), NodeRef::<html::Div>::new());
     // On a small screen the text scrolls. A page begins with its first line, and a hint is its last.
     Effect::new(move |_| {
         say.track();
         let has_hint = !hint.read().is_empty();
         // The new lines are drawn in the next frame.
         request_animation_frame(move || {
-            if let Some(Some(text)) = scrolled.try_get_untracked() {
+            if let (Some(Some(words)), Some(Some(text))) =
+                (words.try_get_untracked(), scrolled.try_get_untracked())
+            {
+                words.set_scroll_top(0);
                 text.set_scroll_top(if has_hint { text.scroll_height() } else { 0 });
             }
         });
@@ -138,20 +141,21 @@ fn Current(view: Memo<LessonView>) -> impl IntoView {
     };
     // A screen reader announces only changes inside an element that already exists.
     view! {
-        <div class="lesson-now" tabindex="0" data-scrolls="" node_ref=scrolled>
-            <div class="lesson-say" role="status">
-                {move || answer.get().map(|answer| view! { <Answer answer/> })}
-                {move || text::paragraphs(&say.read())}
-            </div>
+        <div class="lesson-say" role="status" tabindex="0" data-scrolls="" node_ref=words>
+            {move || answer.get().map(|answer| view! { <Verdict answer/> })}
+            {move || text::paragraphs(&say.read())}
+        </div>
+        <div class="lesson-now" tabindex=move || has_details().then_some("0") data-scrolls="" node_ref=scrolled>
+            <div aria-live="polite">{move || answer.get().map(|answer| view! { <Answer answer/> })}</div>
             {move || question.get().map(|question| view! { <Question question/> })}
             {move || view! { <Checklist parts=parts.get()/> }}
             {move || line("lesson-rule", rule.get())}
             <div aria-live="polite">{move || line("lesson-hint", hint.get())}</div>
             <Show when=move || ends_lesson.get()><SaveReminder/></Show>
-        </div>
-        <div class="lesson-status">
-            <div role="status">{judgement}</div>
-            <Show when=move || view.read().offers_help><Help/></Show>
+            <div class="lesson-status" data-state=move || state.read().name>
+                <div role="status">{judgement}</div>
+                <Show when=move || view.read().offers_help><Help/></Show>
+            </div>
         </div>
     }
 }
@@ -206,10 +210,10 @@ fn MainButton(view: Memo<LessonView>) -> impl IntoView {
     }
 }
 
-/// The quiet links below the main button.
+/// The quiet links beside the main button.
 #[component]
 fn Links(view: Memo<LessonView>) -> impl IntoView {
-    let (send, shared, open_tab) = (use_send(), use_shared(), use_preferences().tab);
+    let (send, shared) = (use_send(), use_shared());
     let turn = move |direction| {
         send(CourseMsg::Turn(direction));
         // The link may disappear or be disabled.
@@ -217,10 +221,7 @@ fn Links(view: Memo<LessonView>) -> impl IntoView {
     };
     let shows_everything = move || view.read().shows_everything == Some(true);
     let toggle = move |_| send(CourseMsg::ShowEverything(!untrack(shows_everything)));
-    let to_form = move |_| {
-        open_tab.set(tab::STATE.to_owned());
-        browser::focus_once_drawn(".request :is(select, input)");
-    };
+    let to_form = move |_| browser::focus(".request :is(select, input)");
     view! {
         <div class="lesson-links">
             <button
@@ -243,7 +244,7 @@ fn Links(view: Memo<LessonView>) -> impl IntoView {
                 </button>
             </Show>
         </div>
-        <Show when=move || shared.shows(Part::Requests)>
+        <Show when=move || shared.has_form.get()>
             <button class="skip" type="button" on:click=to_form>"To the form for requests"</button>
         </Show>
     }

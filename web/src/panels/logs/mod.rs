@@ -20,7 +20,7 @@ use web_sys::{Event, KeyboardEvent};
 use self::row::{Columns, Row};
 pub use self::simple::SimpleLogs;
 use crate::state::{Dispatcher, Refresh, use_dispatcher, use_inspect, use_preferences, use_run, use_shared};
-use crate::ui::{EntryKey, For, Term, TypeLogsButton, target_of, watch_size};
+use crate::ui::{EntryKey, For, Term, target_of, watch_size};
 
 /// Minimum width of a column in which an entry shows its content. In a narrower one, it shows only its term.
 const WITH_LABEL_PX: u32 = 64;
@@ -61,14 +61,13 @@ fn LogStrip(#[prop(into)] view: Signal<LogView>) -> impl IntoView {
         scroll.report();
     };
     view! {
-        <section class="logs" id="panel-logs" aria-labelledby="logs-title">
+        <section class="logs" data-disks=move || shared.are_disks_the_subject.get() aria-labelledby="logs-title">
             <div class="logs-head">
                 <h2 id="logs-title"><Term id="log">"Logs"</Term></h2>
                 <Show when=move || shared.shows_message_log() fallback=Legend><ProofLegend/></Show>
                 <button class="logs-follow" hidden=move || scroll.follows.get() on:click=show_end>
                     "Follow the end →"
                 </button>
-                <Show when=move || !shared.shows_message_log()><TypeLogsButton class="link logs-type"/></Show>
             </div>
             <Grid view scroll/>
         </section>

@@ -1,10 +1,10 @@
 //! The log of one node in the strip.
 
 use leptos::prelude::*;
-use mini_raft_presenter::model::log::{LogProgress, LogRow};
-use mini_raft_presenter::model::stage::MemberKind;
+use mini_raft_presenter::model::log::LogProgress;
 use mini_raft_presenter::panels::logs::axis::{AxisStart, GAP_PX, NAME_PX, START_PX, px};
 use mini_raft_presenter::panels::logs::cell::{BuiltColumns, LogCellView, cell_views};
+use mini_raft_presenter::panels::logs::role::without_vote;
 use mini_raft_presenter::panels::logs::view::LogView;
 
 use crate::state::use_shared;
@@ -70,17 +70,12 @@ pub(super) fn TypedName(node: u32) -> impl IntoView {
     }
 }
 
-/// Returns why a running node has no vote. It is then part of no majority, however long its log is.
-pub(super) fn without_vote(row: &LogRow) -> Option<&'static str> {
-    (row.up && row.member != MemberKind::Voter).then(|| row.member.follower())
-}
-
 /// The block that stands for the entries in a snapshot.
 #[component]
 fn Snapshot(last: Memo<u64>, columns: Columns) -> impl IntoView {
     view! {
         <span
-            class="logs-snapshot"
+            class="snapshot logs-snapshot"
             role="gridcell"
             style:left=px(NAME_PX + START_PX)
             style:width=move || px(columns.start.get().snapshot_px(last.get()))

@@ -16,7 +16,7 @@ use web_sys::{Element, Event, KeyboardEvent, MouseEvent, ScrollIntoViewOptions, 
 use super::clicked_entry;
 use super::simple_row::Row;
 use crate::state::{Refresh, deduplicated, use_inspect, use_run, use_shared};
-use crate::ui::{For, Term, watch_size};
+use crate::ui::{For, Term, sentence, watch_size};
 
 /// Number of columns that are built at first, and that are added when the user scrolls near the first one.
 const COLUMNS: u64 = 40;
@@ -44,7 +44,7 @@ pub fn SimpleLogs() -> impl IntoView {
         move || shared.shows(Part::Indexes) || shared.are_logs_the_subject.get() || is_from_library.get();
     let fit =
         Memo::new(move |_| fit(&view.read(), width_px.get(), has_indexes() && shared.shows(Part::Terms)));
-    let heights = Memo::new(move |_| line_heights(&view.read()));
+    let remark = Memo::new(move |_| view.read().remark.clone());
     let scrolled = move |event: Event| {
         let strip = event_target::<Element>(&event);
         let from_end = -strip.scroll_left();
@@ -80,20 +80,14 @@ pub fn SimpleLogs() -> impl IntoView {
         }
     };
     let indexes = move || built.get().0..=built.get().1;
-    let template = move || {
-        format!(
-            "max-content {} / repeat({}, max-content) 1fr",
-            heights.read().join(" "),
-            indexes().count() + 2
-        )
-    };
     let nodes = move || view.read().rows.iter().map(|row| row.node).collect::<Vec<_>>();
     let shows = move |part| move || shared.shows(part).to_string();
     view! {
         <div
-            class="replica-logs"
+            class="replicas"
             class:highlighted=move || shared.highlights(Part::Logs)
             hidden=move || !shared.shows(Part::Logs)
+            data-disks=move || shared.are_disks_the_subject.get()
             data-terms=shows(Part::Terms)
             data-indexes=move || has_indexes().to_string()
             data-marks=shows(Part::ReplicationMarks)
@@ -117,9 +111,8 @@ pub fn SimpleLogs() -> impl IntoView {
                 <div
                     class="replica-grid"
                     role="presentation"
-                    style:grid-template=template
+                    style=("--columns", move || (indexes().count() + 2).to_string())
                     style=("--logs", move || view.read().rows.len().to_string())
-                    style=("--lines", move || heights.read().len().to_string())
                     style=("--fit", move || format!("{:.1}px", fit.get().font_px))
                 >
                     <div class="replica-indexes" class:highlighted=move || shared.highlights(Part::Indexes) role="row">
@@ -131,21 +124,9 @@ pub fn SimpleLogs() -> impl IntoView {
                 </div>
             </div>
             <Key view/>
+            <p class="replica-remark" aria-hidden="true">{move || sentence(remark.get())}</p>
         </div>
     }
-}
-
-/// Returns the height of each line. Logs and compared entries share the room that the words leave.
-fn line_heights(view: &LogView) -> Vec<&'static str> {
-    let mut heights = Vec::new();
-    for position in 0..view.rows.len() {
-        heights.push("var(--log)");
-        if let Some(note) = view.notes.get(position) {
-            heights.extend((!note.below.is_empty()).then_some("var(--below)"));
-            heights.extend((!note.words.is_empty()).then_some("max-content"));
-        }
-    }
-    heights
 }
 
 /// Says in plain words what the marks of an entry mean. An item is visible only while a log has its mark.
@@ -167,7 +148,7 @@ fn Key(view: Signal<LogView>) -> impl IntoView {
             </li>
             <li hidden=hides_terms data-unused=unless(|row| !row.cells.is_empty())>"number ="<Term id="term"/></li>
             <li data-key="no-op" hidden=has_given data-unused=unless(|row| row.cells.iter().any(|cell| cell.label.is_empty()))>
-                <i class="entry" data-empty=""></i><Term id="no-op">"a new leader began"</Term>
+                <span>"no words ="</span><Term id="no-op">"a new leader began"</Term>
             </li>
             <li hidden=hides_safety><i class="entry" data-safe="yes"></i>"safe"<i class="entry" data-safe="no"></i>"could be lost"</li>
             <li
@@ -178,7 +159,7 @@ fn Key(view: Signal<LogView>) -> impl IntoView {
             >
                 <i class="replica-match"></i><Term id="match-index"/><i class="replica-next"></i><Term id="next-index"/>
             </li>
-            <li data-key="unsynced" hidden=hides_terms data-unused=unless(|row| row.reach.durable < row.last)>
+            <li data-key="unsynced" hidden=move || !shared.are_disks_the_subject.get() data-unused=unless(|row| row.reach.durable < row.last)>
                 <i class="entry" data-unsynced=""></i><Term id="sync">"not on disk yet"</Term>
             </li>
         </ul>

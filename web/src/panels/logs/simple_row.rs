@@ -3,12 +3,12 @@
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
 use mini_raft_presenter::model::log::LogProgress;
-use mini_raft_presenter::model::stage::NodeState;
 use mini_raft_presenter::panels::logs::cell::cell_views;
 use mini_raft_presenter::panels::logs::notes::{Compared, LogNote};
+use mini_raft_presenter::panels::logs::role::{role_word, without_vote};
 use mini_raft_presenter::panels::logs::view::LogView;
 
-use super::row::{Cells, TypedName, without_vote};
+use super::row::{Cells, TypedName};
 use crate::state::use_shared;
 use crate::ui::{Entry, sentence};
 
@@ -28,16 +28,7 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, selected: Memo<Option<(u32, 
     });
     let snapshot = Memo::new(move |_| row.read().snapshot);
     let role = Memo::new(move |_| {
-        let in_known_words = |word| {
-            if word == "pre-candidate" && !shared.shows(Part::PreCandidates) { "candidate" } else { word }
-        };
-        let stage = shared.stage.read();
-        let own = stage.nodes.iter().find(|it| it.node == node).filter(|_| shared.shows(Part::Roles));
-        let last_led = stage.nodes.iter().filter(|it| it.state == NodeState::Leader).map(|it| it.term).max();
-        let is_deposed = own.is_some_and(|it| it.state == NodeState::Leader && Some(it.term) < last_led);
-        without_vote(&row.read())
-            .or(is_deposed.then_some("old leader"))
-            .or(own.map(|it| it.word()).map(in_known_words).filter(|word| *word != "follower"))
+        without_vote(&row.read()).or_else(|| role_word(node, &shared.stage.read(), shared.parts.get()))
     });
     let progress = Memo::new(move |_| row.read().progress.filter(|_| shared.shows(Part::ReplicationMarks)));
     let mark = move |name: &'static str, index: u64, from: u64, to: u64| {
@@ -63,7 +54,13 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, selected: Memo<Option<(u32, 
     };
     let line_after = move || line_before(row.read().last.min(built.get().1) + 1).to_string();
     view! {
-        <div class="replica-row" role="row" data-down=move || (!row.read().up).to_string() style=("--end", line_after)>
+        <div
+            class="replica-row"
+            role="row"
+            data-down=move || (!row.read().up).to_string()
+            data-recedes=move || view.read().receding.contains(&node)
+            style=("--end", line_after)
+        >
             <span class="replica-name" role="rowheader" data-leader=move || (role.get() == Some("leader")).to_string()>
                 <span translate="no" class:highlighted=move || shared.highlight.read().nodes.contains(&node)>
                     {format!("node-{node}")}
@@ -74,7 +71,7 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, selected: Memo<Option<(u32, 
             </span>
             <span
                 class="replica-snapshot"
-                class:entry=move || { snapshot.get() > 0 }
+                class:snapshot=move || { snapshot.get() > 0 }
                 role=move || if snapshot.get() == 0 { "presentation" } else { "gridcell" }
                 style:grid-column-end=move || line_before(snapshot.get().min(built.get().1) + 1).to_string()
             >
@@ -84,8 +81,8 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, selected: Memo<Option<(u32, 
             <i class="replica-earlier" aria-hidden="true" hidden=move || row.read().last == 0></i>
             {move || progress.get().map(marks)}
             {move || after(note.get())}
+            {move || below(note.get(), built.get().0)}
         </div>
-        {move || below(note.get(), node, built.get().0)}
     }
 }
 
@@ -97,7 +94,7 @@ fn line_before(index: u64, first: u64) -> u64 {
 /// The part of a note that stands after the log.
 fn after(note: LogNote) -> Option<AnyView> {
     let vote = note.vote.map(|(last, answer)| {
-        view! { <span class="replica-vote" aria-hidden="true" data-bad=note.is_bad>{compared(last)}<p>{sentence(answer)}</p></span> }
+        view! { <span class="replica-vote" aria-hidden="true">{compared(last)}<p>{sentence(answer)}</p></span> }
     });
     (!note.sentence.is_empty()).then(|| {
         view! { {vote}<span class="for-screen-readers" role="gridcell">{sentence(note.sentence)}</span> }
@@ -105,26 +102,30 @@ fn after(note: LogNote) -> Option<AnyView> {
     })
 }
 
-/// The part of a note that stands below the log.
-fn below(LogNote { name, below, words, is_bad, .. }: LogNote, node: u32, first: u64) -> AnyView {
+/// The part of a note that stands below the log. It shares the height of the row, so that no other row moves.
+fn below(LogNote { name, below, .. }: LogNote, first: u64) -> AnyView {
     let place = |other: Compared| {
         let (from, to) = other.indexes.clone().into_inner();
         let start = if from < to || to < first { 2 } else { line_before(from, first) };
         view! { <span style:grid-column=format!("{start} / {}", line_before(to + 1, first))>{compared(other)}</span> }
     };
-    let entries = (!below.is_empty()).then(|| {
-        view! {
-            <div class="replica-below" aria-hidden="true">
-                <div class="replica-name"><small>{sentence(name)}</small></div>
-                {below.into_iter().map(place).collect_view()}
-            </div>
-        }
-    });
-    let words = (!words.is_empty()).then(|| view! { <div class="replica-words" aria-hidden="true" data-bad=is_bad><p>{sentence(format!("node-{node} {words}"))}</p></div> });
-    (entries, words).into_any()
+    (!below.is_empty())
+        .then(|| {
+            view! {
+                <div class="replica-below" aria-hidden="true">
+                    <div class="replica-name"><small>{sentence(name)}</small></div>
+                    {below.into_iter().map(place).collect_view()}
+                </div>
+            }
+        })
+        .into_any()
 }
 
 fn compared(Compared { entry, agrees, .. }: Compared) -> AnyView {
-    let sign = |agrees: bool| view! { <span class="log-sign" data-agrees=agrees.to_string()>{if agrees { "=" } else { "≠" }}</span> };
+    // Some fonts put the stroke of ≠ beside the lines.
+    let sign = |agrees: bool| {
+        let lines = if agrees { "M4 6h8M4 10h8" } else { "M4 6h8M4 10h8M10 3L6 13" };
+        view! { <svg class="log-sign" viewBox="0 0 16 16" data-agrees=agrees.to_string()><path d=lines></path></svg> }
+    };
     view! { {agrees.map(sign)}<Entry view=entry/> }.into_any()
 }

@@ -39,7 +39,7 @@ fn Report(report: ReportView) -> impl IntoView {
         }
     });
     view! {
-        <section class="lesson findings" aria-labelledby="findings-title">
+        <section class="findings" aria-labelledby="findings-title">
             <header><h2 id="findings-title">{title}</h2></header>
             <div class="lesson-now" tabindex="0" data-scrolls="">
                 {notes.into_iter().map(|note| view! { <p class="note">{sentence(note)}</p> }).collect_view()}

@@ -9,7 +9,7 @@ use crate::state::{Refresh, use_dispatcher, use_run};
 use crate::ui::sentence;
 
 #[component]
-pub(super) fn Line() -> impl IntoView {
+pub fn Line() -> impl IntoView {
     let (view, dispatcher) = (use_run().view(Refresh::Text, line_view), use_dispatcher());
     let link = move |(label, line): (&'static str, u64)| {
         let go = move |_| {

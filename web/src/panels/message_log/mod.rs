@@ -1,4 +1,4 @@
-//! The panels of a message log: the card with its findings, and the side with the diagram and one line of the file.
+//! The panels of a message log: the card with its findings, the diagram, and one line of the file.
 
 mod findings;
 mod line;
@@ -6,16 +6,15 @@ mod line;
 use leptos::prelude::*;
 
 pub use self::findings::Findings;
-use self::line::Line;
+pub use self::line::Line;
 use super::diagram::Diagram;
 
 /// Takes the place of the laboratory's tabs, which show what happens inside the servers.
 #[component]
 pub fn MessageLogSide() -> impl IntoView {
     view! {
-        <aside class="side message-log-side" aria-label="Messages" data-tab="logs">
+        <aside class="side message-log-side" aria-label="Messages">
             <Diagram/>
-            <Line/>
         </aside>
     }
 }

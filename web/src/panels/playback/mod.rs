@@ -7,7 +7,7 @@ use leptos::html;
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
 use mini_raft_presenter::model::{PageView, SLIDER_STEPS, fragment, speed_at, step_of};
-use mini_raft_presenter::msg::{LibraryMsg, PlaybackMsg};
+use mini_raft_presenter::msg::{BranchMsg, LibraryMsg, PlaybackMsg};
 use mini_raft_presenter::panels::playback::strings::{TIME_RULE, speed_words};
 use mini_raft_presenter::panels::playback::view::{ClockView, clock_view};
 use mini_raft_presenter::shared::Micros;
@@ -24,10 +24,12 @@ pub fn Playback() -> impl IntoView {
     let (prefs, shared) = (use_preferences(), use_shared());
     let clock = use_run().view(Refresh::Frame, clock_view);
     let has_all = move || shared.shows(Part::Laboratory);
+    let has_undo = move || (has_all() || prefs.projector.get()) && !shared.shows_message_log();
     view! {
         <div class="playback" role="group" aria-label="Playback">
             <Steps clock/>
             <Show when=move || prefs.view.get() == PageView::Play><Restart/></Show>
+            <Show when=has_undo><Undo/></Show>
             <Speed/>
             <Show when=has_all fallback=move || view! { <HiddenClock clock/> }><Clock clock/></Show>
         </div>
@@ -79,6 +81,21 @@ pub fn Steps(
                 </button>
             </Show>
         </div>
+    }
+}
+
+#[component]
+fn Undo() -> impl IntoView {
+    let (dispatcher, timeline) = (use_dispatcher(), use_shared().timeline);
+    let undo = move |_| {
+        dispatcher.send(BranchMsg::Undo);
+        // The button loses the focus when nothing is left to undo.
+        browser::catch_focus(".time-track");
+    };
+    view! {
+        <button type="button" title="Undo the last action (Ctrl Z)" disabled=move || !timeline.read().can_undo on:click=undo>
+            "Undo"
+        </button>
     }
 }
 

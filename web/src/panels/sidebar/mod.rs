@@ -1,17 +1,17 @@
-//! The panels at the side (wide) or in the sheet (narrow), one open at a time, and the state machines below them.
+//! The laboratory's panels below the logs, one open at a time.
 
 #[cfg(test)]
 mod tests;
 
 use leptos::html;
 use leptos::prelude::*;
-use web_sys::{KeyboardEvent, MouseEvent};
+use web_sys::KeyboardEvent;
 
 use super::inspector::title;
-use super::state_machines::StateMachines;
+use super::state_machines::{SimpleData, StateMachines};
 use crate::browser;
-use crate::state::{Refresh, is_small_window, tab, use_preferences, use_run};
-use crate::ui::{For, sentence, target_of};
+use crate::state::{Refresh, tab, use_preferences, use_run};
+use crate::ui::{scroll_into_view, sentence};
 
 /// A panel that a tab opens.
 struct Panel {
@@ -19,47 +19,35 @@ struct Panel {
     name: &'static str,
     /// What its tab says.
     label: &'static str,
-    /// What is in it. A panel without a body stands elsewhere on a wide page, and has a tab only on a narrow one.
-    body: Option<fn() -> AnyView>,
+    body: fn() -> AnyView,
 }
 
 /// All panels, in the order of their tabs. A new panel is a folder beside this one, and a line here.
 const PANELS: &[Panel] = &[
-    Panel { name: tab::LOGS, label: "Logs", body: None },
-    Panel { name: tab::STATE, label: "State", body: None },
-    Panel {
-        name: tab::INSPECTOR,
-        label: "Inspector",
-        body: Some(|| super::inspector::Inspector().into_any()),
-    },
-    Panel { name: "dashboard", label: "Dashboard", body: Some(|| super::dashboard::Dashboard().into_any()) },
-    Panel { name: "network", label: "Network", body: Some(|| super::network::Network().into_any()) },
-    Panel { name: tab::EVENTS, label: "Events", body: Some(|| super::events::Events().into_any()) },
-    Panel { name: tab::DIAGRAM, label: "Diagram", body: Some(|| super::diagram::Diagram().into_any()) },
+    Panel { name: tab::INSPECTOR, label: "Inspector", body: || super::inspector::Inspector().into_any() },
+    Panel { name: tab::STATE, label: "Data", body: || StateMachines().into_any() },
+    Panel { name: "dashboard", label: "Dashboard", body: || super::dashboard::Dashboard().into_any() },
+    Panel { name: "network", label: "Network", body: || super::network::Network().into_any() },
+    Panel { name: tab::EVENTS, label: "Events", body: || super::events::Events().into_any() },
+    Panel { name: tab::DIAGRAM, label: "Diagram", body: || super::diagram::Diagram().into_any() },
 ];
 
 /// The tabs and the open panel.
 #[component]
 pub fn Sidebar() -> impl IntoView {
     let open = use_preferences().tab;
-    let small = RwSignal::new(is_small_window());
-    let resizes = window_event_listener_untyped("resize", move |_| small.set(is_small_window()));
-    on_cleanup(move || resizes.remove());
-    // Most changes of the size do not change this.
-    let narrow = Memo::new(move |_| small.get());
-    // The open panel has no tab if the page was narrow before, or if an older version of the page had other panels.
+    // An older version of the page may have stored the name of another panel.
     Effect::new(move |_| {
-        if !tabs(narrow.get()).any(|panel| panel.name == open.get()) {
+        if !PANELS.iter().any(|panel| panel.name == open.get()) {
             open.set(tab::INSPECTOR.to_owned());
         }
     });
     view! {
-        <aside class="side" aria-label="Panels" data-tab=move || open.get()>
-            <Tabs open narrow/>
+        <aside class="side" aria-label="Panels">
+            <Tabs open/>
             {PANELS
                 .iter()
-                .filter_map(|panel| Some((panel.name, panel.body?)))
-                .map(|(name, body)| {
+                .map(|&Panel { name, body, .. }| {
                     let is_open = move || *open.read() == name;
                     view! {
                         <div
@@ -76,15 +64,15 @@ pub fn Sidebar() -> impl IntoView {
                     }
                 })
                 .collect_view()}
-            <StateMachines/>
+            <Show when=move || *open.read() != tab::STATE><SimpleData/></Show>
         </aside>
     }
 }
 
 #[component]
-fn Tabs(open: RwSignal<String>, narrow: Memo<bool>) -> impl IntoView {
+fn Tabs(open: RwSignal<String>) -> impl IntoView {
     let on_key = move |event: KeyboardEvent| {
-        let names: Vec<&str> = tabs(narrow.get_untracked()).map(|panel| panel.name).collect();
+        let names: Vec<&str> = PANELS.iter().map(|panel| panel.name).collect();
         let here = names.iter().position(|name| *name == *open.read_untracked()).unwrap_or(0);
         let next = match event.key().as_str() {
             "ArrowRight" => (here + 1) % names.len(),
@@ -110,9 +98,7 @@ fn Tabs(open: RwSignal<String>, narrow: Memo<bool>) -> impl IntoView {
     });
     view! {
         <div class="tabs" role="tablist" aria-label="Panels" on:keydown=on_key node_ref=row>
-            <For each=move || tabs(narrow.get()) key=|panel| panel.name let:panel>
-                <Tab panel open/>
-            </For>
+            {PANELS.iter().map(|panel| view! { <Tab panel open/> }).collect_view()}
         </div>
     }
 }
@@ -130,9 +116,10 @@ fn Tab(panel: &'static Panel, open: RwSignal<String>) -> impl IntoView {
         selected => selected,
     };
     let is_open = move || *open.read() == panel.name;
-    let choose = move |event: MouseEvent| {
+    let choose = move |_| {
         open.set(panel.name.to_owned());
-        target_of(&event).iter().for_each(browser::reveal);
+        // On a phone, the panel begins below the screen.
+        document().get_element_by_id(&panel_id(panel.name)).into_iter().for_each(scroll_into_view);
     };
     view! {
         <button
@@ -148,11 +135,6 @@ fn Tab(panel: &'static Panel, open: RwSignal<String>) -> impl IntoView {
             {move || sentence(label())}
         </button>
     }
-}
-
-/// The panels that have a tab on a page of this width.
-fn tabs(narrow: bool) -> impl Iterator<Item = &'static Panel> {
-    PANELS.iter().filter(move |panel| narrow || panel.body.is_some())
 }
 
 fn tab_id(name: &str) -> String {

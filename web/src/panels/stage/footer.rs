@@ -21,7 +21,7 @@ pub(super) fn Footer(stage: Signal<StageView>, draws: RwSignal<bool>) -> impl In
     let is_whole = Memo::new(move |_| !stage.read().lanes.iter().any(|lane| lane.cut));
     let heal = move |_| {
         dispatcher.send(ClusterMsg::HealAll);
-        // The button is disabled when nothing is left to heal, and would lose the focus.
+        // The button disappears when nothing is left to heal, and would lose the focus.
         browser::focus(".stage-svg");
     };
     let draw = move || match (draws.get(), is_simple()) {
@@ -29,21 +29,9 @@ pub(super) fn Footer(stage: Signal<StageView>, draws: RwSignal<bool>) -> impl In
         (false, true) => "Split the network",
         (false, false) => "Partition the network",
     };
-    let timers = move |msg: ClusterMsg, name: &'static str, title: &'static str| {
-        let sent = msg.clone();
-        let title = format!("{title}.\n{}", meanings(name).unwrap_or_default());
-        let hidden = move || forbids(&msg) || !shared.shows(Part::Experiments);
-        view! {
-            <button type="button" title=title hidden=hidden on:click=move |_| dispatcher.send(sent.clone())>
-                {name}
-            </button>
-        }
-    };
     view! {
-        <div class="stage-foot" data-simple=move || is_simple().to_string()>
+        <div class="stage-foot">
             <Show when=move || !is_simple()>
-                // On a small screen, the legend is hidden, and this button opens it.
-                <button class="legend-open" type="button" popovertarget="legend">"Legend"</button>
                 <Legend/>
                 <Show when=move || shared.shows_message_log()>
                     <p class="inferred-note"><i>"follower?"</i>" = inferred, not proven"</p>
@@ -70,15 +58,12 @@ pub(super) fn Footer(stage: Signal<StageView>, draws: RwSignal<bool>) -> impl In
                     class="heal-all"
                     type="button"
                     hidden=move || {
-                        forbids(&ClusterMsg::HealAll) || !shared.shows(Part::Cuts) || (is_simple() && is_whole.get())
+                        forbids(&ClusterMsg::HealAll) || !shared.shows(Part::Cuts) || is_whole.get()
                     }
-                    disabled=move || is_whole.get()
                     on:click=heal
                 >
                     "Heal all"
                 </button>
-                {timers(ClusterMsg::SpreadTimers, "Avoid a split vote", "Move the election timers far apart")}
-                {timers(ClusterMsg::AlignTimers, "Force a split vote", "Make the election timers run out together")}
                 <button
                     type="button"
                     title="See what happens without a rule of Raft (!)"
@@ -93,7 +78,7 @@ pub(super) fn Footer(stage: Signal<StageView>, draws: RwSignal<bool>) -> impl In
     }
 }
 
-/// The legend: each shape with its meaning.
+/// The legend: each shape with its meaning. The menu of tools opens it.
 #[component]
 fn Legend() -> impl IntoView {
     let shapes = [
@@ -115,9 +100,9 @@ fn Legend() -> impl IntoView {
         }
     };
     view! {
-        <ul class="legend" id="legend" popover="auto" aria-label="Legend">
+        <ul class="legend" id="legend" popover="auto" aria-label="Legend" tabindex="-1" autofocus>
             {shapes.map(item)}
-            <li class="legend-colour">"colour = term"</li>
+            <li>"colour = term"</li>
             <li class="legend-close"><CloseButton popover="legend"/></li>
         </ul>
     }

@@ -119,7 +119,7 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
                     <span>"once"</span>
                 </label>
             </div>
-            <button class="primary" type="submit">"Send"</button>
+            <button type="submit">"Send"</button>
         </form>
     }
 }

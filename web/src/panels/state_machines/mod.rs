@@ -11,30 +11,16 @@ use leptos::prelude::*;
 use mini_raft_presenter::panels::state_machines::view::{MachinesView, state_view};
 use mini_raft_presenter::text;
 
-use self::form::Form;
 pub use self::simple::{RequestForm, SimpleData};
-use crate::browser;
 use crate::state::{Refresh, use_run};
 use crate::ui::{For, Term, sentence};
 
 /// The panel.
 #[component]
 pub fn StateMachines() -> impl IntoView {
-    view! { <Machines view=use_run().view(Refresh::Text, state_view)/> }
-}
-
-#[component]
-fn Machines(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
     view! {
-        <section class="state" id="panel-state" aria-labelledby="state-title">
-            <h2 id="state-title"><Term id="state-machine">"State machines"</Term></h2>
-            <Values view/>
-            <Form view/>
-            <button class="skip" type="button" on:click=|_| browser::focus(".lesson-next")>"To the lesson"</button>
-            <Requests view/>
-            // Screen readers announce answers, but not the waiting time, which changes all the time.
-            <p class="for-screen-readers" aria-live="polite">{move || view.read().last_answer()}</p>
-        </section>
+        <h2><Term id="state-machine">"State machines"</Term></h2>
+        <Values view=use_run().view(Refresh::Text, state_view).into()/>
     }
 }
 
@@ -152,5 +138,7 @@ fn Requests(view: Signal<MachinesView>) -> impl IntoView {
         <ul class="state-requests" aria-label="Your requests">
             <For each=requests key=Clone::clone children=line/>
         </ul>
+        // Screen readers announce answers, but not the waiting time, which changes all the time.
+        <p class="for-screen-readers" aria-live="polite">{move || view.read().last_answer()}</p>
     }
 }

@@ -1,4 +1,4 @@
-//! The data and the requests as Play and Learn show them.
+//! The data as Play and Learn show it, and the form with its answers.
 
 use std::sync::Arc;
 
@@ -6,8 +6,8 @@ use leptos::prelude::*;
 use mini_raft_course::parts::Part;
 use mini_raft_presenter::panels::state_machines::view::{MachinesView, RequestState, state_view};
 
-use super::Value;
 use super::form::Form;
+use super::{Requests, Value};
 use crate::state::{Refresh, use_run, use_shared};
 use crate::ui::{For, sentence};
 
@@ -22,7 +22,7 @@ pub fn SimpleData() -> impl IntoView {
     let is_wanted = Memo::new(move |_| {
         !shared.shows(Part::Logs) || shared.stage.read().nodes.iter().any(|node| node.selected)
     });
-    let is_open = move || is_wanted.get() && shared.has_more_data.get();
+    let is_open = move || !shared.shows(Part::Laboratory) && is_wanted.get() && shared.has_more_data.get();
     let head = |key: Arc<str>| view! { <th scope="col" translate="no" title=key.clone()>{key.clone()}</th> };
     let row = move |(position, node): (usize, u32)| {
         let is_up = Memo::new(move |_| view.read().nodes.get(position).is_some_and(|column| column.up));
@@ -49,20 +49,19 @@ pub fn SimpleData() -> impl IntoView {
         }
     };
     view! {
-        <div class="replica-data">
-            <div
-                class:for-screen-readers=move || !is_open()
-                hidden=move || !shared.shows(Part::Data)
-                tabindex=move || is_open().then_some("0")
-                data-scrolls=""
-                role="group"
-                aria-label="Data of all servers"
-            >
-                <table>
-                    <thead><tr><td></td><For each=move || keys.get() key=Clone::clone children=head/></tr></thead>
-                    <tbody><For each=rows key=|row| *row children=row/></tbody>
-                </table>
-            </div>
+        <div
+            class="replica-data"
+            class:for-screen-readers=move || !is_open()
+            hidden=move || !shared.shows(Part::Data)
+            tabindex=move || is_open().then_some("0")
+            data-scrolls=""
+            role="group"
+            aria-label="Data of all servers"
+        >
+            <table>
+                <thead><tr><td></td><For each=move || keys.get() key=Clone::clone children=head/></tr></thead>
+                <tbody><For each=rows key=|row| *row children=row/></tbody>
+            </table>
         </div>
     }
 }
@@ -74,16 +73,21 @@ pub fn RequestForm() -> impl IntoView {
     let view = use_run().view(Refresh::Text, state_view);
     let last =
         Memo::new(move |_| view.read().requests.first().map(|last| (last.state, last.in_plain_words())));
-    view! {
-        <div
-            class="simple-request"
-            class:highlighted=move || shared.highlights(Part::Requests)
-            hidden=move || !shared.shows(Part::Requests)
-        >
-            <Form view/>
+    let answer = move || {
+        view! {
             <p aria-live="polite" data-state=move || last.read().as_ref().map(|(state, _)| RequestState::name(*state))>
                 {move || last.get().map(|(_, words)| sentence(words))}
             </p>
+        }
+    };
+    view! {
+        <div
+            class="request-place"
+            class:highlighted=move || shared.highlights(Part::Requests)
+            hidden=move || !shared.has_form.get()
+        >
+            <Form view/>
+            <Show when=move || shared.shows(Part::Laboratory) fallback=answer><Requests view=view.into()/></Show>
         </div>
     }
 }

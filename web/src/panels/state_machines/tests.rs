@@ -10,7 +10,8 @@ use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::HtmlInputElement;
 
-use super::Machines;
+use super::form::Form;
+use super::{Requests, Values};
 use crate::test_support::{Mounted, attribute, send, settled};
 
 /// Mounts three nodes. The first has a key that the second lacks, and the third is down.
@@ -25,7 +26,8 @@ async fn machines() -> (RwSignal<MachinesView>, Mounted) {
         }],
         ..MachinesView::default()
     });
-    let mounted = Mounted::new(move || view! { <Machines view/> });
+    let mounted =
+        Mounted::new(move || view! { <Values view=view.into()/><Form view/><Requests view=view.into()/> });
     settled().await;
     (view, mounted)
 }

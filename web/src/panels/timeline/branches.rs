@@ -8,38 +8,31 @@ use mini_raft_presenter::text::moment;
 
 use crate::browser;
 use crate::state::use_dispatcher;
-use crate::ui::{CloseButton, For, Glyph, Icon};
+use crate::ui::{CloseButton, For};
 
 /// The selector of the open list. The list gets the focus when the row that had it is rendered again.
 const LIST: &str = "#branches:popover-open";
 
-/// The button and the list that it opens.
 #[component]
-pub(super) fn Branches(view: Memo<TimelineView>) -> impl IntoView {
+pub(super) fn BranchesButton(view: Memo<TimelineView>) -> impl IntoView {
     let count = Memo::new(move |_| Some(view.read().branches.len()).filter(|count| *count > 1));
     let name =
         move || count.get().map_or_else(|| "Branches".to_owned(), |count| format!("Branches: {count}"));
+    view! { <button type="button" popovertarget="branches" title="Other versions of the run">{name}</button> }
+}
+
+/// The list. It takes the focus, because its button disappears with the menu.
+#[component]
+pub(super) fn Branches(view: Memo<TimelineView>) -> impl IntoView {
     let key = |branch: &BranchView| (branch.branch, branch.is_present, branch.name.clone());
     view! {
-        <span class="branches-place">
-            <button
-                class="branches-open"
-                type="button"
-                popovertarget="branches"
-                aria-label=name
-                title="Other versions of the run"
-            >
-                <Icon glyph=Glyph::Branch/>
-                <b>{count}</b>
-            </button>
-            <div class="branches" id="branches" popover="auto" aria-label="Branches" role="dialog" tabindex="-1">
-                <header><h2>"Branches"</h2><CloseButton popover="branches"/></header>
-                <p class="note">"Go back, and do something there. The old future is kept as a branch."</p>
-                <ul>
-                    <For each=move || view.read().branches.clone() key let:branch><Row view branch/></For>
-                </ul>
-            </div>
-        </span>
+        <div class="branches" id="branches" popover="auto" aria-label="Branches" role="dialog" tabindex="-1" autofocus>
+            <header><h2>"Branches"</h2><CloseButton popover="branches"/></header>
+            <p class="note">"Go back, and do something there. The old future is kept as a branch."</p>
+            <ul>
+                <For each=move || view.read().branches.clone() key let:branch><Row view branch/></For>
+            </ul>
+        </div>
     }
 }
 

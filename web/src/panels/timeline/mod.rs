@@ -11,9 +11,10 @@ use leptos::prelude::*;
 use mini_raft_course::parts::Part;
 use mini_raft_presenter::msg::{BranchMsg, ViewMsg};
 use mini_raft_presenter::panels::timeline::draw::TimeAxis;
-use mini_raft_presenter::panels::timeline::view::{BranchView, TimelineView, timeline};
+use mini_raft_presenter::panels::timeline::view::{BranchView, TimelineView};
 
-use self::tools::Tools;
+use self::branches::Branches;
+pub use self::tools::TimeTools;
 use self::track::Track;
 use crate::state::{Dispatcher, Refresh, use_dispatcher, use_run, use_shared};
 use crate::ui::{For, sentence};
@@ -27,10 +28,8 @@ const EDGE_PX: f64 = 160.0;
 /// The timeline.
 #[component]
 pub fn Timeline() -> impl IntoView {
-    let (run, shared) = (use_run(), use_shared());
-    let view = run.view(Refresh::Frame, timeline);
-    let now_us = run.view(Refresh::Frame, |session| session.world().now().0);
-    let state = TimelineState { view, now_us, width: RwSignal::new(1_000.0), dispatcher: use_dispatcher() };
+    let (state, shared) = (TimelineState::new(), use_shared());
+    let view = state.view;
     let others = move || view.read().others().cloned().collect::<Vec<_>>();
     view! {
         <section
@@ -43,7 +42,7 @@ pub fn Timeline() -> impl IntoView {
             data-to-us=move || view.read().to_us
             data-end-us=move || view.read().end_us
         >
-            <Show when=move || shared.shows(Part::Laboratory)><Tools state/></Show>
+            <Show when=move || shared.shows(Part::Laboratory)><Branches view/></Show>
             <div class="time-strip">
                 <Track state/>
                 <div class="time-branches">
@@ -66,6 +65,16 @@ struct TimelineState {
 }
 
 impl TimelineState {
+    fn new() -> TimelineState {
+        let now_us = use_run().view(Refresh::Frame, |session| session.world().now().0);
+        TimelineState {
+            view: use_shared().timeline,
+            now_us,
+            width: RwSignal::new(1_000.0),
+            dispatcher: use_dispatcher(),
+        }
+    }
+
     fn axis(self) -> TimeAxis {
         TimeAxis::new(&self.view.read(), self.width.get())
     }

@@ -6,12 +6,13 @@ use mini_raft_presenter::panels::timeline::view::{BranchView, TimelineView};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::Timeline;
-use super::branches::Branches;
+use super::branches::{Branches, BranchesButton};
+use crate::panels::playback::Playback;
 use crate::test_support::{Mounted, attribute, settled};
 
 #[wasm_bindgen_test]
 async fn keys_go_through_the_run_and_change_how_much_is_in_view() {
-    let mounted = Mounted::new(|| view! { <Timeline/> });
+    let mounted = Mounted::new(|| view! { <Playback/><Timeline/> });
     settled().await;
     let number = |selector: &str, name: &str| -> u64 {
         attribute(&mounted.find(selector), name).parse().expect("a number")
@@ -42,9 +43,12 @@ async fn the_list_of_branches_returns_to_one_and_deletes_it_after_two_clicks() {
     let branches = vec![branch(0, "first run", false), branch(1, "crash node-2", true)];
     let view = RwSignal::new(TimelineView::default());
     view.write().branches = branches;
-    let mounted = Mounted::new(move || view! { <Branches view=Memo::new(move |_| view.get())/> });
+    let mounted = Mounted::new(move || {
+        let view = Memo::new(move |_| view.get());
+        view! { <BranchesButton view/><Branches view/> }
+    });
     settled().await;
-    assert_eq!(attribute(&mounted.find(".branches-open"), "aria-label"), "Branches: 2");
+    assert_eq!(attribute(&mounted.button("Branches: 2"), "popovertarget"), "branches");
     let present = mounted.find("[data-branch-row='crash node-2']").text_content();
     assert_eq!(present.as_deref(), Some("up to 2.000 syou are here"));
     mounted.button("Go there: first run").click();

@@ -1,91 +1,53 @@
-//! The buttons beside the strip: undo and redo, the branches, ten seconds on, the previous and next event, and zoom.
+//! The timeline's items in the menu of tools.
 
 use leptos::prelude::*;
 use mini_raft_presenter::msg::{BranchMsg, Direction, Msg, PlaybackMsg, SelectionMsg};
 
-use super::branches::Branches;
+use super::branches::BranchesButton;
 use super::{TimelineState, ZOOM};
-use crate::browser;
 use crate::state::{use_dispatcher, use_shared};
-use crate::ui::{Glyph, Icon};
 
+/// Redo, the branches, the jumps, and zoom.
 #[component]
-pub(super) fn Tools(state: TimelineState) -> impl IntoView {
-    let (view, shared) = (state.view, use_shared());
-    let zoom = move |factor| state.zoom(factor, state.now_us.get());
+pub fn TimeTools() -> impl IntoView {
+    let (state, shared) = (TimelineState::new(), use_shared());
+    let view = state.view;
+    let zoom = move |factor| state.zoom(factor, state.now_us.get_untracked());
     view! {
-        <div class="time-tools" role="group" aria-label="History">
-            <Show when=move || !shared.shows_message_log()>
-                <Tool
-                    name="Undo"
-                    title="Undo the last action (Ctrl Z)"
-                    msg=Msg::Branch(BranchMsg::Undo)
-                    glyph=Glyph::Undo
-                    disabled=Signal::derive(move || !view.read().can_undo)
-                />
-                <Tool
-                    name="Redo"
-                    title="Redo the last undone action (Ctrl Shift Z)"
-                    msg=Msg::Branch(BranchMsg::Redo)
-                    glyph=Glyph::Redo
-                    disabled=Signal::derive(move || !view.read().can_redo)
-                />
-                <Branches view/>
-                <Tool
-                    name="Ten seconds on"
-                    title="Jump ten simulated seconds beyond the end of the timeline (G)"
-                    msg=Msg::Playback(PlaybackMsg::SkipAhead)
-                    glyph=Glyph::GoOn
-                />
-                <Tool
-                    name="Previous event"
-                    title="Go to the previous event in the list of events (Shift N)"
-                    msg=Msg::Selection(SelectionMsg::StepEvent(Direction::Previous))
-                    glyph=Glyph::EventBefore
-                />
-                <Tool
-                    name="Next event"
-                    title="Go to the next event in the list of events (N)"
-                    msg=Msg::Selection(SelectionMsg::StepEvent(Direction::Next))
-                    glyph=Glyph::EventAfter
-                />
-            </Show>
-            <button
-                type="button"
-                aria-label="Show more time"
-                title="Show more time"
-                disabled=move || view.read().is_whole
-                on:click=move |_| zoom(ZOOM)
-            >
-                "−"
-            </button>
-            <button
-                type="button"
-                aria-label="Show less time"
-                title="Show less time"
-                on:click=move |_| zoom(1.0 / ZOOM)
-            >
-                "+"
-            </button>
-        </div>
+        <Show when=move || !shared.shows_message_log()>
+            <Tool name="Redo" key="Ctrl Y" msg=BranchMsg::Redo disabled=Signal::derive(move || !view.read().can_redo)/>
+            <BranchesButton view/>
+            <Tool name="Ten seconds on" key="G" msg=PlaybackMsg::SkipAhead/>
+            <Tool name="Previous event" key="Shift N" msg=SelectionMsg::StepEvent(Direction::Previous) repeats=true/>
+            <Tool name="Next event" key="N" msg=SelectionMsg::StepEvent(Direction::Next) repeats=true/>
+        </Show>
+        <button
+            type="button"
+            title="Or press − on the timeline"
+            data-repeats=""
+            disabled=move || view.read().is_whole
+            on:click=move |_| zoom(ZOOM)
+        >
+            "Show more time"
+        </button>
+        <button type="button" title="Or press + on the timeline" data-repeats="" on:click=move |_| zoom(1.0 / ZOOM)>
+            "Show less time"
+        </button>
     }
 }
 
 #[component]
 fn Tool(
     name: &'static str,
-    title: &'static str,
-    msg: Msg,
-    glyph: Glyph,
+    key: &'static str,
+    #[prop(into)] msg: Msg,
+    #[prop(optional)] repeats: bool,
     #[prop(optional)] disabled: Signal<bool>,
 ) -> impl IntoView {
     let dispatcher = use_dispatcher();
-    let press = move |_| {
-        dispatcher.send(msg.clone());
-        // Undo and redo are disabled when nothing is left for them, and lose the focus.
-        browser::catch_focus(".time-track");
-    };
     view! {
-        <button type="button" aria-label=name title=title disabled=disabled on:click=press><Icon glyph/></button>
+        <button type="button" data-repeats=repeats disabled=disabled on:click=move |_| dispatcher.send(msg.clone())>
+            {name}<kbd translate="no" aria-hidden="true">{key}</kbd>
+        </button>
     }
 }

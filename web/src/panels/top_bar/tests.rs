@@ -6,7 +6,7 @@ use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::HtmlInputElement;
 
-use super::Seed;
+use super::tools::Seed;
 use crate::test_support::{Mounted, attribute, settled};
 
 /// An invalid seed is refused with a message at the field, and the run continues.

@@ -35,10 +35,10 @@ pub const BASIC_LEGEND: &[(&str, &str)] = &[
 /// Things to try in the laboratory, in the suggested order.
 pub const TRY: &[&str] = &[
     "Click the leader (the node with the crown) and crash it. The others notice when it falls silent, and elect another.",
-    "Send a request with the form of the state machines, and watch the entry travel: into the leader's log, into the others', committed once a majority has it on disk, applied everywhere.",
+    "Send a request with the form below the logs, and watch the entry travel: into the leader's log, into the others', committed once a majority has it on disk, applied everywhere.",
     "Restart the crashed node: it keeps what was on its disk, and catches up.",
     "Isolate the leader with its menu: it goes on as leader of an old term, and can commit nothing. The majority elects another. Heal all, and see whose entries stay.",
-    "Force a split vote below the ring: several nodes ask for votes at once, and nobody gets a majority.",
+    "Force a split vote, in the menu Tools: several nodes ask for votes at once, and nobody gets a majority.",
     "Drag the timeline at the foot of the page back, and do something there. The old future is kept as a branch: click \
      its dashed line to return to it, or compare the two.",
     "Click a message and drop it, or a line and cut it. Click an entry of a log to see who holds it, and why it is not committed yet.",
@@ -60,7 +60,7 @@ pub const LEGEND: &[(&str, &str)] = &[
     ("Tick, cross", "granted or accepted; refused"),
     (
         "Entry of a log",
-        "filled: this node knows that it is committed; dashed: it does not; RAM: not on its disk yet; struck out: replaced",
+        "filled: this node knows that it is committed; dashed: it does not; dotted, or RAM: not on its disk yet; struck out: replaced",
     ),
     (
         "What if",

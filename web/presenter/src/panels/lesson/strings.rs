@@ -26,7 +26,6 @@ pub(super) const SOLVED: &str = "Solved.";
 pub(super) const SOLVED_BEFORE: &str = "You have solved this before.";
 pub(super) const SHOWING: &str = "Watch one way to do it.";
 pub(super) const SHOWN: &str = "That is one way to do it.";
-pub(super) const OPEN: &str = "Not yet.";
 pub(super) const FAILED: &str = "It cannot be done from here any more.";
 
 pub(super) const CHOSEN: &str = "Your choice.";

@@ -317,7 +317,7 @@ fn state(attempt: &Attempt, parts: &[PartView], session: &PageSession) -> Judgem
         (Page::Task(task), _) if progress.solved.contains(&task) => ("done", strings::SOLVED_BEFORE),
         (Page::Task(_), Some(Standing::Open(_))) => {
             match parts.iter().filter(|part| part.state == "done").count() {
-                0 => ("open", strings::OPEN),
+                0 => ("open", ""),
                 done => {
                     return JudgementView { name: "open", words: format!("{done} of {} done.", parts.len()) };
                 }

@@ -15,7 +15,7 @@ const VOTE_EM: f64 = 11.0;
 const LETTERS_MAX: usize = 18;
 /// The smallest fonts for labels and for terms, and the font of logs that scroll.
 const LABEL_PX_MIN: f64 = 11.5;
-const TERM_PX_MIN: f64 = 10.0;
+const TERM_PX_MIN: f64 = 11.0;
 const SCROLLING_PX: f64 = 13.0;
 /// Maximum length of logs that always show their labels.
 const SHORT_LOG: usize = 6;
@@ -54,7 +54,7 @@ pub fn fit(view: &LogView, width_px: f64, may_drop_labels: bool) -> Fit {
     if letters.len() <= SHORT_LOG {
         Fit { font_px: labels_px.max(LABEL_PX_MIN), is_narrow: false }
     } else if may_drop_labels && labels_px < SCROLLING_PX && width_px / (as_terms - vote) >= TERM_PX_MIN {
-        Fit { font_px: terms_px, is_narrow: true }
+        Fit { font_px: terms_px.max(TERM_PX_MIN), is_narrow: true }
     } else {
         Fit { font_px: labels_px.max(SCROLLING_PX), is_narrow: false }
     }

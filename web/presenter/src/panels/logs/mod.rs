@@ -5,6 +5,7 @@ pub mod cell;
 pub mod fit;
 mod news;
 pub mod notes;
+pub mod role;
 pub mod subject;
 #[cfg(test)]
 mod truth_tests;

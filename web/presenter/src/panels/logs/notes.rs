@@ -16,9 +16,6 @@ use crate::model::past_events::Past;
 use crate::panels::stage::servers::has_skipped;
 use crate::text::{self, labels::entry_words};
 
-/// What a no-op says in a column that is wide anyway.
-const NO_OP_WORDS: &str = "new leader";
-
 /// What is drawn at one log, besides its entries.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct LogNote {
@@ -28,7 +25,7 @@ pub struct LogNote {
     pub below: Vec<Compared>,
     /// The last entry of a candidate, which stands after the log, and the answer to that candidate.
     pub vote: Option<(Compared, String)>,
-    /// What the server has done, in a line that follows its name. It is empty if an earlier log has the same line.
+    /// What the server has done, in words that follow its name.
     pub words: String,
     /// All of this for a screen reader.
     pub sentence: String,
@@ -40,18 +37,18 @@ pub struct LogNote {
     pub wrong: Option<u64>,
     /// The indexes of the repeated requests that the server has skipped.
     pub skipped: Vec<u64>,
-    /// The indexes of the no-ops that have room for words.
-    pub wide_no_ops: Vec<u64>,
 }
 
 impl LogNote {
+    /// Whether the note has nothing to draw or to say.
+    pub(super) fn is_blank(&self) -> bool {
+        self.words.is_empty() && self.vote.is_none() && self.wrong.is_none() && self.skipped.is_empty()
+    }
+
     /// Adds what the note says about one of the log's own entries.
     pub fn mark(&self, LogCellView { entry, picture, .. }: &mut LogCellView) {
         picture.is_wrong = self.wrong == Some(entry.index);
         picture.is_skipped = self.skipped.contains(&entry.index);
-        if self.wide_no_ops.contains(&entry.index) {
-            picture.label = NO_OP_WORDS.into();
-        }
     }
 }
 
@@ -83,48 +80,46 @@ pub fn log_notes(world: &World, past: Past, checks: &Checks, first: u64) -> Vec<
         });
         notes.push(note);
     }
-    merge_repeats(&mut notes);
+    // Beside a broken promise, ordinary repairs would only distract.
+    if notes.iter().any(|note| note.wrong.is_some()) {
+        for note in notes.iter_mut().filter(|note| note.wrong.is_none()) {
+            *note = LogNote { sentence: std::mem::take(&mut note.sentence), ..LogNote::default() };
+        }
+    }
     notes
 }
 
-/// Finds the entries that need a word: skipped repeats, and no-ops that another entry of their column stretches.
-pub(super) fn explain_entries(notes: &mut [LogNote], rows: &[LogRow], world: &World) {
-    let below = notes.iter().flat_map(|note| &note.below).filter(|it| it.entry.term > 0);
-    let labels = rows.iter().flat_map(LogRow::labels);
-    let labels = labels.chain(below.map(|it| (*it.indexes.start(), &it.entry.label)));
-    let wide: Vec<u64> =
-        labels.filter(|(_, label)| label.len() >= NO_OP_WORDS.len()).map(|(index, _)| index).collect();
+/// Finds the repeated requests that a server has skipped.
+pub(super) fn mark_skipped(notes: &mut [LogNote], rows: &[LogRow], world: &World) {
     for ((note, row), machine) in notes.iter_mut().zip(rows).zip(world.machines()) {
         for (position, LogCell { index, label, .. }) in row.cells.iter().enumerate() {
             // Comparing labels is cheaper than decoding requests.
             let looks_repeated = || row.cells[..position].iter().any(|earlier| earlier.label == *label);
-            if label.is_empty() {
-                note.wide_no_ops.extend(wide.contains(index).then_some(*index));
-            } else if looks_repeated() && has_skipped(machine, Index(*index)) {
+            if !label.is_empty() && looks_repeated() && has_skipped(machine, Index(*index)) {
                 note.skipped.push(*index);
             }
         }
     }
 }
 
-/// Draws equal notes only once, with the names of the other servers. Of notes with equal words, only the first keeps them.
-fn merge_repeats(notes: &mut [LogNote]) {
-    for position in 1..notes.len() {
-        let (earlier, later) = notes.split_at_mut(position);
-        let (first, mut others) = (&mut earlier[position - 1], Vec::new());
-        for (node, note) in (position as u32..).zip(later) {
-            if !note.words.is_empty() && note.words == first.words {
-                note.words.clear();
-                if note.below == first.below {
-                    note.below.clear();
-                    others.push(NodeId(node));
-                }
-            }
-        }
-        if !others.is_empty() {
-            first.words += &format!("; the same at {}", text::names(&others));
-        }
+/// Returns the words below the logs. They tell only the most important news, or both sides of a danger.
+pub(super) fn remark(notes: &[LogNote], named: &[u32]) -> String {
+    let told = || (0..).zip(notes).filter(|(_, note)| !note.words.is_empty());
+    let first = told().min_by_key(|(node, note)| (!named.contains(node), !note.is_bad, note.foretells));
+    let Some((node, first)) = first else { return String::new() };
+    let same: Vec<NodeId> = told()
+        .filter(|(other, note)| *other != node && note.words == first.words)
+        .map(|(other, _)| NodeId(other))
+        .collect();
+    let mut remark = format!("{} {}", NodeId(node), first.words);
+    if !same.is_empty() {
+        remark += &format!("; the same at {}", text::names(&same));
+    } else if let Some((other, note)) =
+        told().find(|(other, note)| *other != node && first.foretells && note.foretells)
+    {
+        remark += &format!("; {} {}", NodeId(other), note.words);
     }
+    remark + "."
 }
 
 /// Returns the note that the vote of a server is only in its memory, if it is.
@@ -197,14 +192,14 @@ fn note(node: NodeId, news: &LogNews, world: &World, past: Past) -> LogNote {
         }
         LogNews::Voted { candidate, ours, theirs, is_granted, pre_vote, .. } => {
             let vote = match (is_granted, pre_vote) {
-                (true, true) => "would vote",
-                (true, false) => "votes",
-                (false, _) => "no vote",
+                (true, true) => "would vote for",
+                (true, false) => "votes for",
+                (false, _) => "refuses",
             };
             // The sign stands between two terms. The words compare the lengths.
             let mut last = compared(theirs, Mark::Plain, Some(ours.term == theirs.term));
             last.entry.label = if theirs.index == Index::ZERO { "empty" } else { "" }.into();
-            let answer = format!("{vote}: {candidate}’s log is {}", rank(theirs, ours));
+            let answer = format!("{vote} {candidate}, whose log is {}", rank(theirs, ours));
             let sentence = format!(
                 "{node}: {answer}. That log ends with {}, its own with {}.",
                 text::log_end(theirs),
@@ -245,7 +240,9 @@ fn note(node: NodeId, news: &LogNews, world: &World, past: Past) -> LogNote {
         }
         LogNews::Rival(entry) => {
             note.foretells = true;
-            format!("could win and erase {}", name(entry))
+            let when =
+                if world.machine(node).and_then(Machine::node).is_some() { "" } else { " once it is back," };
+            format!("could win{when} and erase {}", name(entry))
         }
         LogNews::LostDisk => "lost its disk: its copies do not count".to_owned(),
         LogNews::Lacks { entry, by } => {

@@ -1,8 +1,8 @@
-//! When the logs take the larger part of the screen.
+//! What a run or its question is about.
 
 use mini_raft_core::lesson::Question;
 use mini_raft_core::scenario::Check;
-use mini_raft_core::sim::{Event, EventKind};
+use mini_raft_core::sim::{Command, Event, EventKind};
 use mini_raft_course::attempt::Page;
 use mini_raft_course::parts::Part;
 
@@ -33,6 +33,16 @@ pub fn are_logs_the_subject(session: &PageSession) -> bool {
         }
         _ => are_given || has_turned_to_logs(),
     }
+}
+
+/// Whether it matters which entries are only in memory. An ordinary disk is too quick for that.
+pub fn are_disks_the_subject(session: &PageSession) -> bool {
+    let setup = session.world().setup();
+    let journal = session.run().branches().timeline().journal();
+    let question = session.course.lesson_of(session.run()).map(|open| &open.attempt.lesson.prediction.answer);
+    matches!(question, Some(Question::Forgotten(_)))
+        || setup.disk.sync.0 > setup.network.latency.1
+        || journal.iter().any(|(_, command)| matches!(command, Command::Disk { .. }))
 }
 
 fn asks_about_logs(check: &Check) -> bool {

@@ -5,8 +5,8 @@ use mini_raft_core::sim::EventKind;
 use mini_raft_course::attempt::{Page, pages};
 
 use super::news::{LogNews, log_news};
-use super::notes::LogNote;
-use super::subject::are_logs_the_subject;
+use super::notes::{LogNote, remark};
+use super::subject::{are_disks_the_subject, are_logs_the_subject};
 use super::view::simple_log_view;
 use crate::model::entry::Mark;
 use crate::msg::{CourseMsg, Msg};
@@ -114,7 +114,7 @@ fn notes_at_answer(lesson: u32) -> Vec<LogNote> {
 fn the_key_moments_of_the_lessons_are_in_the_logs() {
     for (lesson, node, sentence) in [
         (5, 0, "took the entries of node-2 instead. It has removed entry 3."),
-        (6, 2, "no vote: node-6’s log is older"),
+        (6, 2, "refuses node-6, whose log is older"),
         (7, 2, "took the entries of node-4"),
         (8, 0, "committed city = Oslo, after node-1 was elected"),
         (9, 4, "lost its disk"),
@@ -127,23 +127,22 @@ fn the_key_moments_of_the_lessons_are_in_the_logs() {
 }
 
 #[test]
-fn a_broken_promise_marks_both_entries_and_equal_repairs_are_drawn_once() {
+fn a_broken_promise_marks_both_entries_and_no_repair() {
     let notes = notes_at_answer(15);
     assert_eq!(notes.iter().map(|note| note.wrong).collect::<Vec<_>>(), [Some(2), None, None, None, Some(2)]);
-    assert!(notes[1].words.ends_with("the same at node-2 and node-3"), "{notes:?}");
+    assert_eq!(remark(&notes, &[]), "node-4 lacks the entry that node-0 committed.");
     assert!(notes[2].below.is_empty() && notes[2].sentence.contains("removed entry 2"), "{notes:?}");
 }
 
 #[test]
-fn a_skipped_repeat_and_a_stretched_no_op_get_a_word() {
+fn a_skipped_repeat_gets_a_word() {
     assert_eq!(simple_log_view(&opened("#lesson=12.4"), None, 40).notes[3].skipped, [5]);
-    assert_eq!(notes_at_answer(15)[4].wide_no_ops, [2]);
 }
 
 #[test]
 fn an_old_entry_on_a_majority_shows_its_rival_but_not_before_the_question() {
     let words = |link| simple_log_view(&opened(link), None, 40).notes[4].words.clone();
-    assert!(words("#lesson=7.4").ends_with("could win and erase city = Oslo"));
+    assert!(words("#lesson=7.4").ends_with("and erase city = Oslo"));
     assert_eq!(words("#lesson=7.1"), "");
 }
 
@@ -157,4 +156,29 @@ fn logs_are_the_subject_if_the_question_or_the_run_is_about_them() {
     for link in ["#lesson=1", "#lesson=14", "#lesson=5.5", "#s=default"] {
         assert!(!are_logs_the_subject(&opened(link)), "{link}");
     }
+}
+
+#[test]
+fn equal_repairs_are_drawn_at_each_log_and_told_once() {
+    let view = simple_log_view(&opened("#s=replicate_figure7_logs_converge&t=375000"), None, 40);
+    let has_removed = |note: &&LogNote| note.below.iter().any(|it| it.entry.mark == Mark::Removed);
+    assert_eq!(view.notes.iter().filter(has_removed).count(), 4);
+    assert_eq!(
+        view.remark,
+        "node-3 took the entries of node-0 instead; the same at node-4, node-5 and node-6."
+    );
+}
+
+#[test]
+fn logs_recede_if_they_differ_and_the_card_names_another_server() {
+    let mut session = opened("#lesson=5");
+    assert!(simple_log_view(&session, None, 40).receding.is_empty(), "all logs are the same");
+    session.update(CourseMsg::GoTo(1));
+    assert_eq!(simple_log_view(&session, None, 40).receding, [1, 2, 3, 4]);
+}
+
+#[test]
+fn disks_are_the_subject_only_if_the_run_is_about_them() {
+    assert!(are_disks_the_subject(&opened("#break=ack-after-sync")));
+    assert!(!are_disks_the_subject(&opened("#lesson=5")));
 }

@@ -5,12 +5,13 @@ use std::ops::Range;
 use mini_raft_core::lesson::Question;
 use mini_raft_core::raft::{NodeId, Payload, RoleName};
 use mini_raft_core::sim::{Machine, World};
+use mini_raft_course::attempt::Page;
 use mini_raft_course::parts::Part;
 use mini_raft_course::typed_logs::TypedNames;
 use mini_raft_course::what_if::logs::log_of;
 
 use super::axis::{Axis, AxisStart, COLUMN_PX};
-use super::notes::{LogNote, explain_entries, log_notes, unsynced_vote};
+use super::notes::{LogNote, log_notes, mark_skipped, remark, unsynced_vote};
 use crate::model::log::{LogProgress, LogRow, log_rows};
 use crate::msg::Selection;
 use crate::session::PageSession;
@@ -35,6 +36,10 @@ pub struct LogView {
     pub rows: Vec<LogRow>,
     /// In Play and Learn, a note for each row.
     pub notes: Vec<LogNote>,
+    /// In Play and Learn, the sentence below the logs.
+    pub remark: String,
+    /// The nodes whose logs are pale, because the card of a lesson is about others.
+    pub receding: Vec<u32>,
     /// In Play and Learn, the room that typed names take beside those of the nodes, in letters.
     pub typed_name_letters: usize,
     /// In a message log, at the moment of a finding: the index that it is about.
@@ -91,7 +96,18 @@ pub fn simple_log_view(session: &PageSession, end: Option<u64>, columns: u64) ->
     {
         *note = vote;
     }
-    explain_entries(&mut view.notes, &view.rows, session.world());
+    mark_skipped(&mut view.notes, &view.rows, session.world());
+    let named = session.course.highlight(session.run()).nodes;
+    view.remark = remark(&view.notes, &named);
+    // To answer a question, the student compares all logs.
+    let is_asked = session.course.open().is_some_and(|open| open.attempt.page() == Page::Question);
+    let logs_differ = view.rows.windows(2).any(|pair| pair[0].cells != pair[1].cells);
+    if !named.is_empty() && logs_differ && !is_asked {
+        let is_quiet = |node: &u32| {
+            !named.contains(node) && view.notes.get(*node as usize).is_none_or(LogNote::is_blank)
+        };
+        view.receding = view.rows.iter().map(|row| row.node).filter(is_quiet).collect();
+    }
     view
 }
 
@@ -155,9 +171,7 @@ fn logs_in(
         leader: leader.map(|id| id.0),
         selected,
         rows,
-        notes: Vec::new(),
-        typed_name_letters: 0,
-        at_issue: None,
+        ..LogView::default()
     }
 }
 

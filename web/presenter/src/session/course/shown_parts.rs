@@ -19,6 +19,19 @@ pub struct Highlight {
 }
 
 impl Course {
+    /// Whether the page has the form for requests. A lesson has it where it explains the form, and in tasks that need it.
+    pub fn offers_form(&self) -> bool {
+        const OF_FORM: [Part; 5] =
+            [Part::Requests, Part::Reads, Part::Appends, Part::OtherOperations, Part::RequestOptions];
+        let (Some(open), Some(known)) = (self.open(), self.parts()) else { return true };
+        let page = open.attempt.page();
+        let needed =
+            if matches!(page, Page::Task(_)) { open.attempt.needed_actions() } else { Parts::default() };
+        let used = needed.union(open.attempt.introduced_by(page));
+        known.has(Part::Laboratory)
+            || (known.has(Part::Requests) && OF_FORM.iter().any(|part| used.has(*part)))
+    }
+
     /// The parts that the student has met so far, or all if the student wants that. `None` if no lesson is open.
     pub fn parts(&self) -> Option<Parts> {
         let open = self.open()?;

@@ -9,14 +9,12 @@ use super::ActiveRun;
 use crate::text;
 
 impl ActiveRun {
-    /// Returns the description of the run. If steps of the scenario were left out, its own description no longer
-    /// applies.
+    /// Returns the description of the scenario. It is empty if steps were left out, because it then no longer applies.
     pub fn description(&self) -> String {
-        let (left_out, added) = self.changed_steps();
-        if left_out.is_empty() {
+        if has_all_steps(&self.scenario, self.timeline()) {
             self.scenario.about.clone()
         } else {
-            text::steps::changed(&self.scenario.name, &left_out, &added)
+            String::new()
         }
     }
 
@@ -25,12 +23,11 @@ impl ActiveRun {
         let branch_name =
             self.branches.current().name.clone().filter(|name| name.len() <= limits::LABEL_BYTES);
         let scenario = scenario_of(&self.scenario, self.timeline());
-        let (left_out, added) = self.changed_steps();
-        if left_out.is_empty() && added.is_empty() {
+        if is_untouched(&self.scenario, self.timeline()) {
             return scenario;
         }
-        let about =
-            TypedNames::of(&self.scenario).after(&text::steps::changed(&scenario.name, &left_out, &added));
+        let about = TypedNames::of(&self.scenario)
+            .after(&format!("{}, changed by hand.", text::scenario(&scenario.name)));
         Scenario { name: branch_name.unwrap_or_else(|| scenario.name.clone()), about, ..scenario }
     }
 
@@ -47,22 +44,6 @@ impl ActiveRun {
     /// Whether the present branch matches the scenario exactly up to this moment.
     pub(in crate::session) fn is_original_until(&self, until: Micros) -> bool {
         is_as_written(&self.scenario, self.timeline(), until)
-    }
-
-    /// Describes the steps of the scenario that were left out, and the steps that the user has added.
-    fn changed_steps(&self) -> (Vec<String>, Vec<String>) {
-        let (scenario, timeline) = (&self.scenario, self.timeline());
-        if is_untouched(scenario, timeline) {
-            return Default::default();
-        }
-        let of_scenario: Vec<String> =
-            scenario.steps.iter().map(|step| text::steps::step(step.at, &step.command)).collect();
-        let done: Vec<String> =
-            timeline.journal().iter().map(|(at, command)| text::steps::step(*at, command)).collect();
-        let only = |these: &[String], those: &[String]| -> Vec<String> {
-            these.iter().filter(|step| !those.contains(step)).cloned().collect()
-        };
-        (only(&of_scenario, &done), only(&done, &of_scenario))
     }
 }
 
@@ -107,11 +88,11 @@ fn is_as_written(scenario: &Scenario, timeline: &Timeline, until: Micros) -> boo
 
 /// Returns whether the user has added no step to the scenario, and left out none.
 fn is_untouched(scenario: &Scenario, timeline: &Timeline) -> bool {
+    timeline.journal().len() == scenario.steps.len() && has_all_steps(scenario, timeline)
+}
+
+fn has_all_steps(scenario: &Scenario, timeline: &Timeline) -> bool {
     let journal = timeline.journal();
     // The journal is in the order of time, but a scenario need not be.
-    journal.len() == scenario.steps.len()
-        && scenario
-            .steps
-            .iter()
-            .all(|step| journal.iter().any(|(at, done)| (*at, done) == (step.at, &step.command)))
+    scenario.steps.iter().all(|step| journal.iter().any(|(at, done)| (*at, done) == (step.at, &step.command)))
 }

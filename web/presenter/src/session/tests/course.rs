@@ -139,6 +139,18 @@ fn a_lesson_shows_what_it_has_introduced_or_everything_on_request() {
 }
 
 #[test]
+fn a_lesson_has_the_form_only_where_the_student_sends_something() {
+    for (lesson, page, has_form) in
+        [(2, Page::Question, false), (2, Page::Task(0), true), (6, Page::Task(0), false)]
+    {
+        let mut session = opened(lesson, 0);
+        let position = position_of(&session, page);
+        learn(&mut session, CourseMsg::GoTo(position));
+        assert_eq!(session.course.offers_form(), has_form, "lesson {lesson}, {page:?}");
+    }
+}
+
+#[test]
 fn any_way_to_the_goal_solves_a_task_and_the_progress_is_kept() {
     let mut session = opened(1, 0);
     let task = position_of(&session, Page::Task(0));

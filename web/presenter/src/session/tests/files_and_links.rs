@@ -333,19 +333,19 @@ fn what_happened_so_far_is_exported() {
     }
 }
 
-/// If steps are left out, the scenario's description no longer applies. The page and the saved file describe the
-/// changes instead.
+/// If steps are left out, the scenario's description no longer applies.
 #[test]
-fn a_changed_run_says_what_was_changed() {
+fn a_changed_run_loses_its_description() {
     let mut session = loaded(|scenario| scenario.name.starts_with("Figure 8: a majority"));
     let (about, steps) = (session.run().description(), session.run().scenario.steps.clone());
     session.update(ClusterMsg::Crash(3));
     assert_eq!(session.run().description(), about, "what the scenario shows is still to come");
     session.update(PlaybackMsg::SkipAhead);
     session.update(BranchMsg::LeaveOut(steps.len() - 1));
-    assert!(session.run().description().contains("changed. Left out: "), "{}", session.run().description());
+    assert_eq!(session.run().description(), "");
     let branch = session.run().branches().current().id.0;
     session.update(BranchMsg::Rename { branch, name: "Goes well".to_owned() });
     let sent = Scenario::from_json(&session.run().to_scenario().to_file()).expect("it can be opened");
-    assert_eq!((sent.name.as_str(), sent.about), ("Goes well", session.run().description()));
+    assert_eq!(sent.name, "Goes well");
+    assert!(sent.about.ends_with(", changed by hand."), "{}", sent.about);
 }

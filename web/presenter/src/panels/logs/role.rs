@@ -1,0 +1,24 @@
+//! The word below the name of a log.
+
+use mini_raft_course::parts::{Part, Parts};
+
+use crate::model::StageView;
+use crate::model::log::LogRow;
+use crate::model::stage::{MemberKind, NodeState};
+
+/// Returns why a running node has no vote. It is then part of no majority, however long its log is.
+pub fn without_vote(row: &LogRow) -> Option<&'static str> {
+    (row.up && row.member != MemberKind::Voter).then(|| row.member.follower())
+}
+
+/// Returns the role of a server, in words that a student of these parts knows. A follower needs none.
+pub fn role_word(node: u32, stage: &StageView, parts: Parts) -> Option<&'static str> {
+    let own = stage.nodes.iter().find(|it| it.node == node).filter(|_| parts.has(Part::Roles))?;
+    let has_successor = stage.nodes.iter().any(|it| it.state == NodeState::Leader && it.term > own.term);
+    match own.state {
+        NodeState::Follower => None,
+        NodeState::Leader if has_successor => Some("old leader"),
+        NodeState::PreCandidate if !parts.has(Part::PreCandidates) => Some("candidate"),
+        _ => Some(own.word()),
+    }
+}

@@ -1,0 +1,136 @@
+//! The laboratory's menu, with the controls that are seldom needed.
+
+use leptos::html;
+use leptos::prelude::*;
+use mini_raft_course::parts::Part;
+use mini_raft_presenter::msg::{ClusterMsg, LibraryMsg};
+use web_sys::{MouseEvent, SubmitEvent};
+
+use crate::panels::timeline::TimeTools;
+use crate::state::{ColourTheme, use_dispatcher, use_preferences, use_shared};
+use crate::ui::{CloseButton, Glyph, Icon, TypeLogsButton, meanings, target_of};
+
+/// The error message for an invalid seed.
+const SEED_RULE: &str = "A seed is a whole number from 0 to 18446744073709551615.";
+
+/// The button and its menu. A choice closes the menu, unless it has `data-repeats` because people press it again.
+#[component]
+pub(super) fn Tools() -> impl IntoView {
+    let (prefs, shared, dispatcher) = (use_preferences(), use_shared(), use_dispatcher());
+    let menu = NodeRef::<html::Div>::new();
+    let close = move |event: MouseEvent| {
+        if target_of(&event).is_some_and(|it| it.matches("section > button:not([data-repeats])") == Ok(true))
+        {
+            // This fails only if the menu is closed already.
+            let _ = menu.get_untracked().map(|menu| menu.hide_popover());
+        }
+    };
+    let dialog = |name: &'static str, open: RwSignal<bool>| {
+        view! { <button type="button" aria-haspopup="dialog" on:click=move |_| open.set(true)>{name}</button> }
+    };
+    let timers = move |msg: ClusterMsg, name: &'static str, title: &'static str| {
+        let sent = msg.clone();
+        let title = format!("{title}.\n{}", meanings(name).unwrap_or_default());
+        let hidden =
+            move || !shared.stage.read().source.forbids(&msg).is_empty() || !shared.shows(Part::Experiments);
+        view! {
+            <button type="button" title=title hidden=hidden on:click=move |_| dispatcher.send(sent.clone())>
+                {name}
+            </button>
+        }
+    };
+    view! {
+        <button class="tools-open" type="button" popovertarget="tools">"Tools"</button>
+        <div class="tools" id="tools" popover="auto" role="dialog" aria-label="Tools" node_ref=menu on:click=close>
+            <header><h2>"Tools"</h2><CloseButton popover="tools"/></header>
+            <section>
+                <h3>"Run"</h3>
+                {dialog("Library, script and files", prefs.scenarios_open)}
+                {dialog("Lessons", prefs.course_open)}
+                <TypeLogsButton/>
+                {timers(ClusterMsg::AlignTimers, "Force a split vote", "Make the election timers run out together")}
+                {timers(ClusterMsg::SpreadTimers, "Avoid a split vote", "Move the election timers far apart")}
+                <Seed/>
+            </section>
+            <section><h3>"Time"</h3><TimeTools/></section>
+            <section>
+                <h3>"Page"</h3>
+                <button type="button" popovertarget="legend">"Legend"</button>
+                <button class="projector" type="button" on:click=move |_| prefs.projector.set(true)>
+                    "Projector"<kbd translate="no" aria-hidden="true">"Z"</kbd>
+                </button>
+                <ThemeButton/>
+            </section>
+        </div>
+    }
+}
+
+/// The field for the seed. An invalid seed is refused, and the run continues.
+#[component]
+pub(super) fn Seed() -> impl IntoView {
+    let (dispatcher, scenario) = (use_dispatcher(), use_shared().scenario);
+    let typed = RwSignal::new(String::new());
+    let is_wrong = RwSignal::new(false);
+    let field = NodeRef::<html::Input>::new();
+    Effect::new(move |_| {
+        typed.set(scenario.read().seed.to_string());
+        is_wrong.set(false);
+    });
+    Effect::new(move |_| {
+        let Some(field) = field.get() else { return };
+        // The browser shows the message next to the field, and screen readers read it.
+        field.set_custom_validity(if is_wrong.get() { SEED_RULE } else { "" });
+        if is_wrong.get() {
+            field.report_validity();
+        }
+    });
+    let edit = move |event| {
+        typed.set(event_target_value(&event));
+        is_wrong.set(false);
+    };
+    let restart = move |event: SubmitEvent| {
+        event.prevent_default();
+        let seed = typed.read_untracked().trim().parse::<u64>();
+        match seed {
+            Ok(seed) => {
+                typed.set(seed.to_string());
+                dispatcher.send(LibraryMsg::Restart { seed });
+            }
+            Err(_) => is_wrong.set(true),
+        }
+    };
+    view! {
+        <form class="seed" aria-label="Seed" on:submit=restart>
+            <label>
+                <span>"Seed"</span>
+                <input
+                    type="text"
+                    inputmode="numeric"
+                    aria-label="Seed"
+                    title="The same seed gives the same run"
+                    aria-invalid=move || is_wrong.get().then_some("true")
+                    node_ref=field
+                    prop:value=move || typed.get()
+                    on:input=edit
+                />
+            </label>
+            <button class="square" type="submit" aria-label="Start again" title="Start again with this seed">
+                <Icon glyph=Glyph::Again/>
+            </button>
+        </form>
+    }
+}
+
+#[component]
+fn ThemeButton() -> impl IntoView {
+    let theme = use_preferences().theme;
+    let next_theme = move |_| {
+        let here = ColourTheme::ALL.iter().position(|other| *other == theme.get_untracked()).unwrap_or(0);
+        theme.set(ColourTheme::ALL[(here + 1) % ColourTheme::ALL.len()]);
+    };
+    view! {
+        <button type="button" title="As your system, light or dark" data-repeats="" on:click=next_theme>
+            {move || format!("Theme: {}", theme.get().name())}
+        </button>
+    }
+}
