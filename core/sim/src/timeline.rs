@@ -265,6 +265,15 @@ impl Timeline {
         }
     }
 
+    /// Carries out a deed again, at its old moment. Returns false if the run has changed so that this is impossible.
+    fn repeat(&mut self, deed: &Deed, events: &mut Vec<Event>) -> bool {
+        if self.journal().partition_point(|(at, _)| *at <= deed.at) < deed.place {
+            return false;
+        }
+        self.seek_before(deed.place, deed.at, events);
+        self.act(&deed.commands, events).is_ok()
+    }
+
     /// Goes to just before this step of the journal, and removes the step and everything that a person did later.
     fn leave_out(&mut self, position: usize, at: Micros, events: &mut Vec<Event>) {
         self.seek_before(position, at, events);

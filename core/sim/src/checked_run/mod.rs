@@ -205,7 +205,20 @@ impl Run {
 
     /// The last deed of a person so far.
     pub fn last_deed(&self) -> Option<Deed> {
-        let past = &self.origins[..self.done];
+        self.deed_before(self.done)
+    }
+
+    /// The deeds from this position of the journal on, including those that are still to come.
+    pub(crate) fn deeds_from(&self, place: usize) -> Vec<Deed> {
+        let backwards =
+            std::iter::successors(self.deed_before(self.steps.len()), |deed| self.deed_before(deed.place));
+        let mut deeds: Vec<Deed> = backwards.take_while(|deed| deed.place >= place).collect();
+        deeds.reverse();
+        deeds
+    }
+
+    fn deed_before(&self, place: usize) -> Option<Deed> {
+        let past = &self.origins[..place];
         let last = past.iter().rposition(|origin| matches!(origin, StepOrigin::Person(_)))?;
         let position =
             past[..last].iter().rposition(|origin| *origin != past[last]).map_or(0, |before| before + 1);

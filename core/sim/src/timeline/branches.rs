@@ -76,8 +76,8 @@ pub struct Branches {
     current: Branch,
     /// The other branches, in the order in which they were left.
     aside: Vec<(Branch, Timeline)>,
-    /// The deeds that were undone and can be redone, the next one at the end.
-    undone: Vec<Deed>,
+    /// What can be redone, the next at the end: each undone deed, followed by the later deeds that went with it.
+    undone: Vec<Vec<Deed>>,
     /// Whether undoing or redoing created the present branch.
     is_from_undo: bool,
     /// The branch that began when a step was last left out.
@@ -186,6 +186,7 @@ impl Branches {
             return self.switch(with_it, Place::Now, events);
         }
         let Some(deed) = self.present.present().last_deed() else { return false };
+        let undone = self.present.present().deeds_from(deed.place);
         match self.ancestor_without(&deed) {
             Some(id) => {
                 let is_left_over = self.is_left_over();
@@ -200,24 +201,27 @@ impl Branches {
                 let mut next = self.present.clone();
                 next.seek_before(deed.place, deed.at, events);
                 next.give_up_future();
-                self.begin(next, Origin::Undid { from: self.current.id, deed: deed.clone() });
+                self.begin(next, Origin::Undid { from: self.current.id, deed });
                 self.is_from_undo = true;
             }
         }
-        self.undone.push(deed);
+        self.undone.push(undone);
         true
     }
 
-    /// Redoes the deed that was undone last, at its old moment. Returns false if there is nothing to redo.
+    /// Redoes the deed that was undone last, at its old moment, with the future that it had. Returns false if
+    /// there is nothing to redo.
     pub fn redo(&mut self, events: &mut Vec<Event>) -> bool {
         let is_left_over = self.is_left_over();
-        let Some(deed) = self.undone.pop() else { return false };
+        let deeds = self.undone.pop().unwrap_or_default();
+        let Some(deed) = deeds.first().cloned() else { return false };
         let mut again = self.present.clone();
-        again.seek_before(deed.place, deed.at, events);
-        // The deed was possible there before, and nothing before it has changed.
-        if again.act(&deed.commands, events).is_err() {
+        if !deeds.iter().all(|deed| again.repeat(deed, events)) {
             self.undone.clear();
             return false;
+        }
+        if deeds.len() > 1 {
+            again.seek_after(&deed, events);
         }
         let known = self.others().find(|(_, other)| other.journal() == again.journal()).map(|(it, _)| it.id);
         match known {
@@ -309,7 +313,8 @@ impl Branches {
         self.is_from_undo && !self.undone.is_empty() && self.current.name.is_none()
     }
 
-    /// Searches the branches from which this one descends for one without the deed.
+    /// Searches the branches from which this one descends for the run as it was before the deed. Only the branch in
+    /// whose past the deed was done may have later deeds: those of any other branch were undone or replaced.
     fn ancestor_without(&self, deed: &Deed) -> Option<BranchId> {
         if self.left_out == Some(self.current.id) {
             // The other branch has steps that are left out here.
@@ -322,7 +327,12 @@ impl Branches {
         while let Origin::Did { from, .. } | Origin::Undid { from, .. } = origin {
             let (branch, timeline) = self.others().find(|(branch, _)| branch.id == *from)?;
             let journal = timeline.journal();
-            if journal.starts_with(before) && !journal.starts_with(with) && timeline.end() >= deed.at {
+            let lacks_it = journal.starts_with(before) && !journal.starts_with(with);
+            let was_done_there = matches!(origin, Origin::Did { deed: first, .. } if first == deed);
+            if lacks_it
+                && timeline.end() >= deed.at
+                && (was_done_there || timeline.present().deeds_from(deed.place).is_empty())
+            {
                 return Some(*from);
             }
             origin = &branch.origin;

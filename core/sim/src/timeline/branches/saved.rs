@@ -17,7 +17,7 @@ use crate::timeline::Timeline;
 struct SavedBranches {
     current: SavedBranch,
     aside: Vec<SavedBranch>,
-    undone: Vec<SavedAction>,
+    undone: Vec<Vec<SavedAction>>,
     is_from_undo: bool,
     left_out: Option<u32>,
     next_id: u32,
@@ -68,7 +68,7 @@ impl Branches {
         json::text(&SavedBranches {
             current: SavedBranch::of(&self.current, &self.present),
             aside: self.others().map(|(branch, timeline)| SavedBranch::of(branch, timeline)).collect(),
-            undone: self.undone.iter().map(SavedAction::of).collect(),
+            undone: self.undone.iter().map(|deeds| deeds.iter().map(SavedAction::of).collect()).collect(),
             is_from_undo: self.is_from_undo,
             left_out: self.left_out.map(|id| id.0),
             next_id: self.next_id,
@@ -102,7 +102,11 @@ impl Branches {
             present,
             current,
             aside,
-            undone: saved.undone.iter().map(SavedAction::read).collect::<Option<_>>()?,
+            undone: saved
+                .undone
+                .iter()
+                .map(|deeds| deeds.iter().map(SavedAction::read).collect())
+                .collect::<Option<_>>()?,
             is_from_undo: saved.is_from_undo,
             left_out: saved.left_out.map(BranchId),
             next_id: saved.next_id,

@@ -20,6 +20,7 @@ mod tasks;
 mod teacher;
 mod time_travel;
 mod typed_logs;
+mod undo;
 mod views;
 
 use mini_raft_core::judge::Standing;
