@@ -17,7 +17,6 @@ pub fn TimeTools() -> impl IntoView {
         <Show when=move || !shared.shows_message_log()>
             <Tool name="Redo" key="Ctrl Y" msg=BranchMsg::Redo disabled=Signal::derive(move || !view.read().can_redo)/>
             <BranchesButton view/>
-            <Tool name="Ten seconds on" key="G" msg=PlaybackMsg::SkipAhead/>
             <Tool name="Previous event" key="Shift N" msg=SelectionMsg::StepEvent(Direction::Previous) repeats=true/>
             <Tool name="Next event" key="N" msg=SelectionMsg::StepEvent(Direction::Next) repeats=true/>
         </Show>
@@ -33,6 +32,9 @@ pub fn TimeTools() -> impl IntoView {
         <button type="button" title="Or press + on the timeline" data-repeats="" on:click=move |_| zoom(1.0 / ZOOM)>
             "Show less time"
         </button>
+        <Show when=move || !shared.shows_message_log()>
+            <Tool name="Ten seconds on" key="G" msg=PlaybackMsg::SkipAhead/>
+        </Show>
     }
 }
 

@@ -1,6 +1,7 @@
 //! What a run or its question is about.
 
 use mini_raft_core::lesson::Question;
+use mini_raft_core::raft::Rule;
 use mini_raft_core::scenario::Check;
 use mini_raft_core::sim::{Command, Event, EventKind};
 use mini_raft_course::attempt::Page;
@@ -41,6 +42,9 @@ pub fn are_disks_the_subject(session: &PageSession) -> bool {
     let journal = session.run().branches().timeline().journal();
     let question = session.course.lesson_of(session.run()).map(|open| &open.attempt.lesson.prediction.answer);
     matches!(question, Some(Question::Forgotten(_)))
+        || setup.without.iter().any(|rule| {
+            matches!(rule, Rule::AckAfterSync | Rule::LeaderCountsAfterSync | Rule::TermBeforeEntries)
+        })
         || setup.disk.sync.0 > setup.network.latency.1
         || journal.iter().any(|(_, command)| matches!(command, Command::Disk { .. }))
 }
