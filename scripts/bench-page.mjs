@@ -184,7 +184,7 @@ async function* busy() {
     parts.push((after.TaskDuration - before.TaskDuration) / (after.Timestamp - before.Timestamp));
     await page.close();
   }
-  note("main thread busy while the first scenario plays", median(parts), percent, "13 %");
+  note("main thread busy while the first scenario plays", median(parts), percent);
 }
 
 /** Measures how many simulated seconds pass per second, for logs of different lengths. The page records the history. */

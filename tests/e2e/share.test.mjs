@@ -241,6 +241,12 @@ for (const drawing of ["Stage", "Diagram"]) {
   });
 }
 
+pageTest("The saved stage has the logs and the marks of What if", { fragment: "#s=commit_figure8_old_term_not_counted&t=109000" }, async ({ page }) => {
+  for (const key of ["v", "f"]) await page.keyboard.press(key);
+  const svg = (await saved(page, "Stage as SVG")).text.toString();
+  for (const part of [/>could win/, />2 · x = /, /class="slide-unsafe"/]) assert.match(svg, part);
+});
+
 const IN_PLAY = { fragment: "#s=initial_election&t=600000&view=play" };
 
 pageTest("In Play, the diagram is saved too, the stage has what moves on it, and a failure is shown", IN_PLAY, async ({ page }) => {

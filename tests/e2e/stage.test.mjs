@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 
 import { NODES, becomes, cutIs, frame, menu, play, showMore } from "./page-actions.mjs";
-import { pageTest } from "./harness.mjs";
+import { eventually, pageTest } from "./harness.mjs";
 
 /** Paused before the first message, which could lie over a link. */
 const AT_START = { fragment: "#s=default&t=1000" };
@@ -20,23 +20,34 @@ pageTest("One click crashes or restarts a server, and one cuts or heals a link b
   }
 });
 
-pageTest("A partition moves no server while the pointer is on one", AT_START, async ({ page }) => {
-  const server = page.locator('[data-node="node-3"] .node-halo');
-  const cut = async (other) => {
-    await page.locator(`[data-link="node-0:${other}"]`).dispatchEvent("click");
-    await cutIs(page, "node-0", other, true);
+pageTest("A partition moves servers only if no line can part its groups, and not while the pointer is on one", AT_START, async ({ page }) => {
+  const seats = () => page.locator(".nodes > g").evaluateAll((all) => all.map((seat) => seat.getAttribute("transform")));
+  const toggle = async (one, other, isCut) => {
+    await page.locator(`[data-link="${one}:${other}"]`).dispatchEvent("click");
+    await cutIs(page, one, other, isCut);
     await frame(page);
   };
-  // The first cut changes the height of the panels around the stage.
-  for (const other of NODES.slice(2)) await cut(other);
-  await page.locator('[data-node="node-3"]').hover();
-  const before = await server.boundingBox();
-  await cut("node-1");
-  assert.deepEqual(await server.boundingBox(), before);
-  await page.mouse.move(0, 0);
-  await page.getByRole("img", { name: "The group of node-0: 1 of 5: must wait." }).waitFor();
   await frame(page);
-  assert.notDeepEqual(await server.boundingBox(), before);
+  const before = await seats();
+  for (const other of NODES.slice(1)) await toggle("node-0", other, true);
+  await page.getByRole("img", { name: "The group of node-0: 1 of 5: must wait." }).waitFor();
+  for (const other of ["node-1", "node-3", "node-4"]) await toggle("node-2", other, true);
+  await page.locator('[data-node="node-3"]').hover();
+  await toggle("node-0", "node-2", false);
+  assert.deepEqual(await seats(), before);
+  await page.mouse.move(0, 0);
+  await page.getByRole("img", { name: "The group of node-0 and node-2: 2 of 5: must wait." }).waitFor();
+  assert.deepEqual(await seats(), [0, 2, 1, 3, 4].map((seat) => before[seat]));
+});
+
+pageTest("In Play, a click goes through a passing message to its link", { fragment: "#view=play" }, async ({ page }) => {
+  const hit = await eventually(page, "a message with words is between two servers", () => {
+    const area = document.querySelector('[data-kind="append-entries"][data-motion="flying"] .hit:not(.wordless)');
+    if (!area) return null;
+    const { x, y, width, height } = area.getBoundingClientRect();
+    return document.elementFromPoint(x + width / 2, y + height / 2).closest(".lane, .message")?.getAttribute("class");
+  });
+  assert.equal(await hit.jsonValue(), "lane");
 });
 
 pageTest("In Play, the run goes on when the user acts while a message is selected", { fragment: "#s=default&t=250000&view=play" }, async ({ page }) => {

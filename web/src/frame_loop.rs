@@ -13,7 +13,7 @@ use wasm_bindgen::closure::Closure;
 use crate::browser::{self, Connection, WebWorker};
 use crate::navigation::Navigation;
 use crate::panels::stage::{Animation, movement};
-use crate::state::{Dispatcher, PageView, Preferences, Refresh, RunHandle, use_shared};
+use crate::state::{Dispatcher, Preferences, Refresh, RunHandle, use_shared};
 
 /// Maximum time for the simulation in one frame, in milliseconds.
 const ADVANCE_MS_MAX: f64 = 8.0;
@@ -22,19 +22,10 @@ const FRAME_MS_MAX: f64 = 100.0;
 /// Minimum time between two updates of the clock and the timeline while nothing else happens, in milliseconds. They
 /// move a pixel or less in that time, and each update makes the browser lay out and paint the page.
 const CLOCK_MS: f64 = 90.0;
-/// Minimum time between two updates of any view while Play runs by itself, in milliseconds. The messages of one round
-/// arrive within a few frames, and share an update.
-const PLAY_VIEWS_MS: f64 = 120.0;
-/// The same while only heartbeats move, or nothing has happened.
-const PLAY_CLOCK_MS: f64 = 250.0;
 /// Minimum time between two updates of text while the run plays, in milliseconds.
 const TEXT_MS: f64 = 120.0;
 /// Delay before the next frame while nothing moves but something is due soon, in milliseconds.
 const SOON_MS: u32 = 100;
-/// Delay before the next frame while only the timers move, in milliseconds. They are too slow to need every frame.
-const CALM_MS: u32 = 40;
-/// The same in Play while only heartbeats move. It skips every second frame: they have no words to read.
-const HEARTBEATS_MS: u32 = 18;
 /// Minimum time between two announcements for screen readers, in milliseconds.
 const ANNOUNCEMENTS_MS: f64 = 1_500.0;
 /// Minimum time after the last announcement before new commits are announced, in milliseconds.
@@ -60,7 +51,6 @@ pub fn start(
         animation: Animation::avoiding(use_shared().stage_words),
         last_frame_ms: None,
         run_id: 0,
-        played_revision: 0,
         event_revision: None,
         text_revision: None,
         text_ms: 0.0,
@@ -107,8 +97,8 @@ fn on_style(prefs: Preferences, changed: impl Fn() + Clone + 'static) {
 enum NextFrame {
     /// The next frame of the browser.
     Frame,
-    /// After this many milliseconds.
-    After(u32),
+    /// After [`SOON_MS`].
+    Soon,
     /// When a `Msg` is sent.
     Idle,
 }
@@ -142,7 +132,7 @@ impl FrameScheduler {
         let frames = self.clone();
         // This drops an older timer, which stops it, so that there is never more than one.
         self.timer.set(match next {
-            NextFrame::After(ms) => Some(Timeout::new(ms, move || frames.request())),
+            NextFrame::Soon => Some(Timeout::new(SOON_MS, move || frames.request())),
             NextFrame::Frame | NextFrame::Idle => None,
         });
     }
@@ -158,8 +148,6 @@ struct FrameLoop {
     animation: Animation,
     last_frame_ms: Option<f64>,
     run_id: u64,
-    /// The session's revision after the run last advanced. Any other change, such as the user's, is shown at once.
-    played_revision: u64,
     /// The session's revision at the last update of [`Refresh::Event`] views.
     event_revision: Option<u64>,
     /// The session's revision at the last update of [`Refresh::Text`] views, and the time of that update.
@@ -224,17 +212,10 @@ impl FrameLoop {
         let out_of_time = || clock.as_ref().is_some_and(|clock| clock.now() - started_ms > ADVANCE_MS_MAX);
         session.read_recording(out_of_time);
         self.navigation.follow_session(session);
-        let was_changed = session.player.revision != self.played_revision;
         session.advance(span_ms, out_of_time);
-        self.played_revision = session.player.revision;
         session.player.expire(now_ms);
         session.arrange(now_ms, &movement);
-        let has_only_played = !was_changed && session.player.revision == self.played_revision;
-        let (due, text_waits) = if has_only_played && self.can_views_wait(session, now_ms) {
-            (Vec::new(), true)
-        } else {
-            self.due(session, now_ms)
-        };
+        let (due, text_waits) = self.due(session, now_ms);
         let announcements_wait = self.announce(session, now_ms);
         session.player.place_messages();
         if !due.is_empty() {
@@ -245,31 +226,15 @@ impl FrameLoop {
         let plays = session.player.is_playing();
         // A pause has no length here, so that the run does not catch up with it.
         self.last_frame_ms = plays.then_some(now_ms);
-        let is_calm =
-            !self.animation.has_messages() && !due.contains(&Refresh::Event) && !session.is_reading();
-        let is_routine =
-            session.view() == PageView::Play && !self.animation.has_words() && !session.is_reading();
         let next = match plays || session.is_reading() {
             _ if document().hidden() => NextFrame::Idle,
             _ if session.player.stage.is_gliding() => NextFrame::Frame,
-            true if is_calm => NextFrame::After(CALM_MS),
-            true if is_routine => NextFrame::After(HEARTBEATS_MS),
             true => NextFrame::Frame,
-            false if session.player.has_expiring() || text_waits || announcements_wait => {
-                NextFrame::After(SOON_MS)
-            }
-            false if session.player.needs_backfill() => NextFrame::After(SOON_MS),
+            false if session.player.has_expiring() || text_waits || announcements_wait => NextFrame::Soon,
+            false if session.player.needs_backfill() => NextFrame::Soon,
             false => NextFrame::Idle,
         };
         (next, due)
-    }
-
-    /// Whether Play is running, and has updated its views only just now.
-    fn can_views_wait(&self, session: &PageSession, now_ms: f64) -> bool {
-        let has_news = self.event_revision != Some(session.player.revision) && self.animation.has_words();
-        session.view() == PageView::Play
-            && session.player.is_playing()
-            && now_ms - self.clock_ms < if has_news { PLAY_VIEWS_MS } else { PLAY_CLOCK_MS }
     }
 
     /// Returns which views need an update now, and whether [`Refresh::Text`] views need one later.

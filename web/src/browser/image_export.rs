@@ -1,11 +1,11 @@
-//! Saves a drawing of the page as a picture: an `<svg>`, and the canvas that lies over it.
+//! Saves a drawing of the page as a picture: an `<svg>`, the canvas that lies over it, and another `<svg>` beside it.
 
 use js_sys::Promise;
 use leptos::prelude::{document, window};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{
-    Blob, CanvasRenderingContext2d, DomRect, Element, HtmlCanvasElement, HtmlElement, HtmlImageElement, Url,
-    XmlSerializer,
+    Blob, CanvasRenderingContext2d, CssStyleDeclaration, DomRect, Element, HtmlCanvasElement, HtmlElement,
+    HtmlImageElement, Url, XmlSerializer,
 };
 
 use super::files::{blob, save};
@@ -42,11 +42,17 @@ impl PictureFormat {
     }
 }
 
-/// Saves the first visible `<svg>` that matches the selector as a file. `name` has no ending.
+/// Saves the first visible `<svg>` that matches the selector as a file, with the one that matches `beside` on its right.
+/// `name` has no ending.
 ///
 /// # Errors
 /// Returns what the browser has thrown, or that there is no such drawing.
-pub async fn save_picture(name: &str, selector: &str, format: PictureFormat) -> Result<(), JsValue> {
+pub async fn save_picture(
+    name: &str,
+    selector: &str,
+    beside: Option<&str>,
+    format: PictureFormat,
+) -> Result<(), JsValue> {
     for _ in 0..FRAMES_TO_DRAW {
         Promise::new(&mut |fulfil, _| drop(window().request_animation_frame(&fulfil))).await?;
     }
@@ -57,14 +63,16 @@ pub async fn save_picture(name: &str, selector: &str, format: PictureFormat) -> 
     let overlay: Option<HtmlCanvasElement> =
         find(&format!("{selector} ~ canvas")).map(JsCast::unchecked_into);
     let size = drawing.get_bounding_client_rect();
-    let mut svg = as_svg(&drawing, &size)?;
+    let drawings: Vec<HtmlElement> =
+        [drawing].into_iter().chain(beside.into_iter().flat_map(|it| find_all(&page, it))).collect();
+    let (mut svg, whole) = as_svg(&drawings, size.height())?;
     let content = match format {
-        PictureFormat::Png => as_png(&svg, overlay, &size).await?,
+        PictureFormat::Png => as_png(&svg, whole, overlay, &size).await?,
         PictureFormat::Svg => {
             // It is added as text, because the page's Content-Security-Policy would block the element.
             if let Some((overlay, end)) = overlay.zip(svg.rfind("</svg>")) {
-                let url = overlay.to_data_url()?;
-                svg.insert_str(end, &format!(r#"<image width="100%" height="100%" href="{url}"/>"#));
+                let (url, width) = (overlay.to_data_url()?, size.width());
+                svg.insert_str(end, &format!(r#"<image width="{width}" height="100%" href="{url}"/>"#));
             }
             blob(SVG_TYPE, &svg)?
         }
@@ -72,9 +80,33 @@ pub async fn save_picture(name: &str, selector: &str, format: PictureFormat) -> 
     save(&format!("{name}.{}", format.ending()), &content)
 }
 
+/// Returns one SVG of this height with the drawings side by side, and its width.
+fn as_svg(drawings: &[HtmlElement], height: f64) -> Result<(String, f64), JsValue> {
+    let (mut content, mut left) = (String::new(), 0.0);
+    for drawing in drawings {
+        let (size, copy) = (drawing.get_bounding_client_rect(), styled_copy(drawing)?);
+        let width = size.width() * height / size.height();
+        for (name, value) in [("x", left), ("width", width), ("height", height)] {
+            copy.set_attribute(name, &value.to_string())?;
+        }
+        if !copy.has_attribute("viewBox") {
+            copy.set_attribute("viewBox", &format!("0 0 {} {}", size.width(), size.height()))?;
+        }
+        content += &XmlSerializer::new()?.serialize_to_string(&copy)?;
+        left += width;
+    }
+    let body = document().body().ok_or("no body")?;
+    let colour = style_of(&body)?.get_property_value("background-color")?;
+    let paper = format!(r#"<rect width="100%" height="100%" fill="{colour}"/>"#);
+    Ok((format!(r#"<svg xmlns="{SVG}" width="{left}" height="{height}">{paper}{content}</svg>"#), left))
+}
+
+fn style_of(element: &Element) -> Result<CssStyleDeclaration, JsValue> {
+    window().get_computed_style(element)?.ok_or(JsValue::from("no style"))
+}
+
 /// Returns a copy of a drawing that looks the same without the page and its style sheet.
-fn as_svg(drawing: &Element, size: &DomRect) -> Result<String, JsValue> {
-    let style_of = |element: &Element| window().get_computed_style(element)?.ok_or(JsValue::from("no style"));
+fn styled_copy(drawing: &Element) -> Result<Element, JsValue> {
     let copy: Element = drawing.clone_node_with_deep(true)?.unchecked_into();
     for (part, copied) in find_all(drawing, "*").iter().zip(find_all(&copy, "*")) {
         // The page's Content-Security-Policy blocks a `style` attribute, but not this.
@@ -87,20 +119,17 @@ fn as_svg(drawing: &Element, size: &DomRect) -> Result<String, JsValue> {
             }
         }
     }
-    let body = document().body().ok_or("no body")?;
-    let paper = document().create_element_ns(Some(SVG), "rect")?;
-    paper.set_attribute("width", "100%")?;
-    paper.set_attribute("height", "100%")?;
-    paper.set_attribute("fill", &style_of(&body)?.get_property_value("background-color")?)?;
-    copy.prepend_with_node_1(&paper)?;
-    copy.set_attribute("xmlns", SVG)?;
-    copy.set_attribute("width", &size.width().to_string())?;
-    copy.set_attribute("height", &size.height().to_string())?;
-    XmlSerializer::new()?.serialize_to_string(&copy)
+    Ok(copy)
 }
 
-async fn as_png(svg: &str, overlay: Option<HtmlCanvasElement>, size: &DomRect) -> Result<Blob, JsValue> {
-    let (width, height) = ((size.width() * PNG_SCALE).floor(), (size.height() * PNG_SCALE).floor());
+/// Paints an SVG of this width. `size` is that of its first drawing, over which the overlay lies.
+async fn as_png(
+    svg: &str,
+    width: f64,
+    overlay: Option<HtmlCanvasElement>,
+    size: &DomRect,
+) -> Result<Blob, JsValue> {
+    let [width, covered, height] = [width, size.width(), size.height()].map(|it| (it * PNG_SCALE).floor());
     let canvas: HtmlCanvasElement = document().create_element("canvas")?.unchecked_into();
     canvas.set_width(width as u32);
     canvas.set_height(height as u32);
@@ -109,8 +138,8 @@ async fn as_png(svg: &str, overlay: Option<HtmlCanvasElement>, size: &DomRect) -
     if let Some(overlay) = overlay {
         // Like the drawing, it keeps its proportions.
         let (across, down) = (f64::from(overlay.width()), f64::from(overlay.height()));
-        let scale = (width / across).min(height / down);
-        let (x, y) = ((width - across * scale) / 2.0, (height - down * scale) / 2.0);
+        let scale = (covered / across).min(height / down);
+        let (x, y) = ((covered - across * scale) / 2.0, (height - down * scale) / 2.0);
         pen.draw_image_with_html_canvas_element_and_dw_and_dh(&overlay, x, y, across * scale, down * scale)?;
     }
     let (image, url) = (HtmlImageElement::new()?, Url::create_object_url_with_blob(&blob(SVG_TYPE, svg)?)?);

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use mini_raft_presenter::session::PageSession;
 
-/// When a view is computed again. While Play runs by itself, no view is computed more often than text.
+/// When a view is computed again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Refresh {
     /// In every frame with a new event, and ten times a second while only time passes.

@@ -1,10 +1,11 @@
-//! The positions and sizes on the stage, in CSS pixels.
+//! The positions and sizes on the stage, in CSS pixels. The seats of the ring and the size of a node depend only on the
+//! size of the stage and the number of nodes.
 
 use std::f64::consts::TAU;
 
 use mini_raft_core::raft::NodeId;
 
-use super::arrangement::{Areas, Arrangement};
+use super::arrangement::{Arrangement, gaps};
 pub use super::plane::{LineSegment, Point, Rectangle, line, translate};
 
 /// The radius of a node with its timer, in the units in which a node is drawn; see [`Geometry::scale`].
@@ -14,22 +15,18 @@ const NODE_REACH: f64 = 63.0;
 /// The scale at which the words in a node can be read. A node is smaller only if the stage has no room.
 const SCALE_READABLE: f64 = 0.8;
 /// Minimum distance between the centres of two nodes, in units of the drawing. The rest is room for their link.
-const NODES_APART: f64 = 2.85 * NODE_RADIUS;
-/// The same in a group, where the size of the nodes matters more than the length of their links.
-const GROUPED_NODES_APART: f64 = 2.55 * NODE_RADIUS;
+const NODES_APART: f64 = 2.55 * NODE_RADIUS;
 /// Nodes shrink no further, even if they then touch.
 const SCALE_MIN: f64 = 0.1;
 /// The side of the square that a client takes, before [`Geometry::text_scale`].
 const CLIENT_SIZE: f64 = 46.0;
-/// The side of the square of a node that stands aside for a pair, in pixels.
-const BYSTANDER_SIZE: f64 = 28.0;
-/// The width of a client with its callout, in the same units.
-const CLIENT_COLUMN: f64 = 150.0;
-/// The height of a group's heading, in the same units.
-pub const HEADING_HEIGHT: f64 = 24.0;
-/// The gap between the groups of a partition, in the same units.
-const GROUPS_APART: f64 = 24.0;
-/// The distance of clients and groups from the edge of the stage.
+/// The smallest font that can be read, in pixels, with a margin for rounding.
+const FONT_MIN: f64 = 11.2;
+/// The size of small words, before a node's scale or [`Geometry::text_scale`].
+pub const TEXT_SIZE: f64 = 12.5;
+/// The number of straight pieces in the curve of a border.
+const BORDER_PIECES: u32 = 20;
+/// The distance of clients from the edge of the stage.
 const EDGE: f64 = 7.0;
 /// The usual ratio between the width and the height of the ring.
 const RING_RATIO: f64 = 1.3;
@@ -58,10 +55,10 @@ pub struct Geometry {
     pub nodes: u32,
     /// The number of pixels for each unit of a node's drawing.
     pub scale: f64,
-    /// Which nodes stand together.
+    /// Which nodes belong together.
     pub arrangement: Arrangement,
-    /// The areas of its groups.
-    pub areas: Areas,
+    /// The lines between the groups of a partition, in short pieces.
+    pub borders: Vec<LineSegment>,
     centres: Vec<Point>,
     clients: Vec<Point>,
 }
@@ -77,15 +74,18 @@ impl Geometry {
         let (width, height) = (size.0.max(160.0), size.1.max(160.0));
         let share = if nodes <= 3 { 0.14 } else { 0.12 };
         let scale = (share * height.min(0.88 * width) / NODE_RADIUS).max(SCALE_READABLE);
-        let (areas, centres) = Default::default();
+        let (borders, centres) = Default::default();
         let mut geometry =
-            Geometry { width, height, nodes, scale, arrangement, areas, centres, clients: Vec::new() };
-        geometry.areas = geometry
-            .arrangement
-            .divide(geometry.room_for_groups(clients), GROUPS_APART * geometry.text_scale());
-        while !geometry.place_nodes() && geometry.scale > SCALE_MIN {
+            Geometry { width, height, nodes, scale, arrangement, borders, centres, clients: Vec::new() };
+        while !geometry.place_seats() && geometry.scale > SCALE_MIN {
             geometry.scale *= 0.98;
         }
+        let seating = geometry.arrangement.seating(nodes);
+        for (node, seat) in seating.iter().zip(geometry.centres.clone()) {
+            geometry.centres[node.0 as usize] = seat;
+        }
+        let enclosed = geometry.arrangement.enclosed().iter();
+        geometry.borders = enclosed.flat_map(|group| geometry.border(&seating, group)).collect();
         geometry.clients = geometry.client_places(clients);
         geometry
     }
@@ -93,18 +93,29 @@ impl Geometry {
     /// Returns this geometry while its nodes have come only this part of the way from another.
     pub fn coming_from(&self, start: &Geometry, part: f64) -> Geometry {
         let centres = (0..self.nodes).map(|node| start.node(node).towards(self.node(node), part)).collect();
-        Geometry { centres, scale: start.scale + (self.scale - start.scale) * part, ..self.clone() }
+        Geometry { centres, borders: Vec::new(), ..self.clone() }
     }
 
-    /// The whole stage.
-    pub fn stage(&self) -> Rectangle {
-        let Geometry { width, height, .. } = *self;
-        Rectangle { centre: Point { x: width / 2.0, y: height / 2.0 }, width, height }
+    /// Whether every node would keep its seat in that arrangement.
+    pub fn keeps_seats_in(&self, other: &Arrangement) -> bool {
+        self.arrangement.seating(self.nodes) == other.seating(self.nodes)
+    }
+
+    /// Moves an area so that it is wholly on the stage.
+    pub fn pushed_in(&self, area: Rectangle) -> Rectangle {
+        let centre = Point { x: self.width / 2.0, y: self.height / 2.0 };
+        let centres = Rectangle { centre, width: self.width - area.width, height: self.height - area.height };
+        Rectangle { centre: centres.grown(-EDGE / 2.0).nearest(area.centre), ..area }
     }
 
     /// The scale of clients, headings and callouts. They shrink less than nodes, so that they can be read.
     pub fn text_scale(&self) -> f64 {
-        (self.height.min(0.9 * self.width) / 470.0).clamp(0.88, 2.0)
+        (self.height.min(0.9 * self.width) / 430.0).clamp(FONT_MIN / TEXT_SIZE, 2.0)
+    }
+
+    /// The size of the small words in a node, in the units of its drawing. They shrink only when they fill the node.
+    pub fn node_font(&self) -> f64 {
+        (FONT_MIN / self.scale).clamp(TEXT_SIZE, 18.0)
     }
 
     /// The centre of a node.
@@ -130,21 +141,10 @@ impl Geometry {
             .grown(13.5 * self.scale.max(1.0))
     }
 
-    /// The area of a tag on a node's lower edge. Its width is in the units of the node's drawing.
-    pub fn tag(&self, node: u32, width: f64) -> Rectangle {
-        let centre = self.node(node).moved(Point { x: 0.0, y: 53.0 }, self.scale);
-        Rectangle { centre, width: width * self.scale, height: 20.0 * self.scale }
-    }
-
-    /// The area of the button *Heal all*, on a stage that is wide enough to have it in a corner.
+    /// The area of the cluster's buttons, on a stage that is wide enough to have them in a corner.
     pub fn corner_button(&self) -> Option<Rectangle> {
-        let centre = Point { x: 50.0, y: self.height - 20.0 };
-        (self.width >= 560.0).then_some(Rectangle { centre, width: 100.0, height: 40.0 })
-    }
-
-    /// Returns the scale of one node. Beside a pair, the others are small.
-    pub fn scale_of(&self, node: u32) -> f64 {
-        if self.shows(RouteEnd::Node(node)) { self.scale } else { BYSTANDER_SIZE / 100.0 }
+        let centre = Point { x: 55.0, y: self.height - 50.0 };
+        (self.width >= 560.0).then_some(Rectangle { centre, width: 110.0, height: 100.0 })
     }
 
     /// Whether a node or a client is drawn in full, with its links and messages.
@@ -167,22 +167,27 @@ impl Geometry {
         LineSegment { from: start.towards(end, part(from)), to: end.towards(start, part(to)) }
     }
 
-    /// Returns the position of a message at this part of its lane. A cut link loses it halfway, so across a partition
-    /// the first half ends at the edge of the sender's group.
-    pub fn on_lane(&self, (from, to): (RouteEnd, RouteEnd), lane: &LineSegment, part: f64) -> Point {
-        let crosses =
-            matches!((from, to), (RouteEnd::Node(one), RouteEnd::Node(other)) if self.are_apart(one, other));
-        let Some(own) = self.areas.groups.iter().find(|area| crosses && area.distance(lane.from) == 0.0)
-        else {
-            return lane.at(part);
+    /// Whether a line passes under another node than its own, and would seem to end there.
+    pub fn passes_node(&self, line: &LineSegment, own: RouteEnd) -> bool {
+        (0..self.nodes).any(|node| {
+            RouteEnd::Node(node) != own && line.distance(self.node(node)) < NODE_RADIUS * self.scale
+        })
+    }
+
+    /// Returns where a cut ends this lane: at the first border of a partition, or else halfway.
+    pub fn cut(&self, ends: (RouteEnd, RouteEnd), lane: &LineSegment) -> Point {
+        let borders = match ends {
+            (RouteEnd::Node(one), RouteEnd::Node(other)) if self.are_apart(one, other) => &self.borders[..],
+            _ => &[],
         };
-        let (inside, whole) = (own.nearest(lane.to).moved(lane.from, -1.0), lane.to.moved(lane.from, -1.0));
-        let edge = lane.at((inside.x / whole.x).min(inside.y / whole.y));
-        if part <= 0.5 {
-            lane.from.towards(edge, 2.0 * part)
-        } else {
-            edge.towards(lane.to, 2.0 * part - 1.0)
-        }
+        lane.at(borders.iter().filter_map(|piece| lane.crossing(piece)).reduce(f64::min).unwrap_or(0.5))
+    }
+
+    /// Returns the position of a message at this part of its flight. A cut link loses it at half-time, so the first half
+    /// ends at the [cut](Geometry::cut).
+    pub fn on_lane(&self, ends: (RouteEnd, RouteEnd), lane: &LineSegment, part: f64) -> Point {
+        let cut = self.cut(ends, lane);
+        if part <= 0.5 { lane.from.towards(cut, 2.0 * part) } else { cut.towards(lane.to, 2.0 * part - 1.0) }
     }
 
     /// The radius of the space that a node needs with its power button and its halo.
@@ -206,52 +211,32 @@ impl Geometry {
         }
     }
 
-    /// Returns the stage without the strip for the clients, which is at the side of a low stage and else at the top.
-    fn room_for_groups(&self, clients: usize) -> Rectangle {
-        let (room, unit) = (self.stage().grown(-EDGE), self.text_scale());
-        match clients {
-            0 => room,
-            _ if self.width > 2.2 * self.height => room.split_at_x(room.width - CLIENT_COLUMN * unit, 0.0).0,
-            _ => room.split_at_y(CLIENT_SIZE * unit + EDGE, 0.0).1,
-        }
+    /// Returns a curve that enters the ring on one side of a group, and leaves it on the other.
+    fn border(&self, seating: &[NodeId], group: &[NodeId]) -> Vec<LineSegment> {
+        let mut links = gaps(seating, group)
+            .map(|(one, next)| LineSegment { from: self.node(one.0), to: self.node(next.0) });
+        let (Some(entry), Some(exit)) = (links.next(), links.next()) else { return Vec::new() };
+        let outside = |link: LineSegment, by: f64| link.at(0.5).moved(link.normal(), by * self.node_reach());
+        let [a, b, c, d] = [entry.at(0.5), outside(entry, -1.0), outside(exit, -1.0), exit.at(0.5)];
+        let bezier = (0..=BORDER_PIECES).map(|piece| {
+            let part = f64::from(piece) / f64::from(BORDER_PIECES);
+            let middle = b.towards(c, part);
+            a.towards(b, part).towards(middle, part).towards(middle.towards(c.towards(d, part), part), part)
+        });
+        let points: Vec<Point> =
+            [outside(entry, 1.0)].into_iter().chain(bezier).chain([outside(exit, 1.0)]).collect();
+        points.windows(2).map(|ends| LineSegment { from: ends[0], to: ends[1] }).collect()
     }
 
-    /// Places the nodes at the present scale. Returns whether they have enough room.
-    fn place_nodes(&mut self) -> bool {
-        self.centres = self.ring(self.nodes);
-        let (apart, headings) = match self.arrangement {
-            Arrangement::Pair(left, right) => {
-                let ends = self.ring(2);
-                let mut x = EDGE - BYSTANDER_SIZE / 2.0;
-                for (node, centre) in (0..).zip(&mut self.centres) {
-                    *centre = if node == left.0 || node == right.0 {
-                        ends[usize::from(node == right.0)]
-                    } else {
-                        x += BYSTANDER_SIZE;
-                        Point { x, y: self.height - BYSTANDER_SIZE / 2.0 }
-                    };
-                }
-                return self.node(left.0).distance(self.node(right.0)) >= NODES_APART * self.scale;
-            }
-            Arrangement::Ring => (NODES_APART, 0.0),
-            Arrangement::Partition(_) => (GROUPED_NODES_APART, 1.0),
-            Arrangement::Members(_) => (GROUPED_NODES_APART, 2.2),
-        };
-        let mut fits = true;
-        for (group, area) in self.arrangement.groups().iter().zip(&self.areas.groups) {
-            let (_, body) = area.split_at_y(headings * HEADING_HEIGHT * self.text_scale(), 0.0);
-            let room = body.grown(-self.node_reach() - EDGE);
-            fits &= group.is_empty() || room.width.min(room.height) > 0.0;
-            for (node, centre) in group.iter().zip(huddle(group.len() as u32, room, self.scale)) {
-                self.centres[node.0 as usize] = centre;
-            }
-        }
-        fits && (0..self.nodes)
-            .all(|a| (0..a).all(|b| self.node(a).distance(self.node(b)) >= apart * self.scale))
+    /// Places the seats at the present scale. Returns whether the nodes have enough room.
+    fn place_seats(&mut self) -> bool {
+        self.centres = self.ring();
+        (0..self.nodes)
+            .all(|a| (0..a).all(|b| self.node(a).distance(self.node(b)) >= NODES_APART * self.scale))
     }
 
-    fn ring(&self, nodes: u32) -> Vec<Point> {
-        let Geometry { width, height, .. } = *self;
+    fn ring(&self) -> Vec<Point> {
+        let Geometry { width, height, nodes, .. } = *self;
         let margin = self.node_reach() + 6.0;
         // A pentagon extends further up than down from its centre, so the middle of its height is put in the middle of
         // the stage.
@@ -283,7 +268,7 @@ impl Geometry {
         let is_free = |centre: &Point| {
             let area = self.client_area(*centre);
             self.centres.iter().all(|node| area.distance(*node) > self.node_reach())
-                && !self.areas.groups.iter().chain(&self.corner_button()).any(|other| other.overlaps(&area))
+                && !self.corner_button().is_some_and(|button| button.overlaps(&area))
         };
         places.filter(is_free).take(count).collect()
     }
@@ -294,34 +279,6 @@ impl Default for Geometry {
     fn default() -> Geometry {
         Geometry::new(1084.0, 556.0, 5)
     }
-}
-
-/// Returns the centres of a group's nodes in this room. They keep together, so that the rest is free for callouts.
-fn huddle(count: u32, room: Rectangle, scale: f64) -> Vec<Point> {
-    let is_tall = room.height > room.width;
-    let direction = |node: u32| {
-        // A slight turn keeps the links to other groups from lying on each other.
-        let turn = if count == 2 { 0.25 } else { 0.01 + f64::from(1 - count % 2) / f64::from(2 * count) };
-        let (sine, cosine) = (TAU * (f64::from(node) / f64::from(count) - turn)).sin_cos();
-        if is_tall { Point { x: cosine, y: sine } } else { Point { x: sine, y: -cosine } }
-    };
-    let extent = (0.24 * f64::from(count)).max(1.1) * NODES_APART * scale;
-    let rise = match count {
-        // In a narrow room, the tag of an upper node would touch the power button below it.
-        4 if room.height > 2.0 * room.width => 1.2,
-        ..=4 => 0.88,
-        _ => 1.4,
-    };
-    let (width, height) = (room.width.min(1.4 * extent), room.height.min(rise * extent));
-    let lower = if count == 1 { 0.3 } else { 0.1 } * (room.height - height);
-    let spread = |node: u32, axis: fn(Point) -> f64| {
-        let all = (0..count).map(|node| axis(direction(node)));
-        let (low, high) = all.fold((1.0f64, -1.0f64), |(low, high), at| (low.min(at), high.max(at)));
-        (axis(direction(node)) - (low + high) / 2.0) / (high - low).max(1.0)
-    };
-    let offset =
-        |node| Point { x: width * spread(node, |at| at.x), y: lower + height * spread(node, |at| at.y) };
-    (0..count).map(|node| room.centre.moved(offset(node), 1.0)).collect()
 }
 
 /// Returns the direction of a node from the ring's centre. The first node is at the top, and the others follow
@@ -374,13 +331,69 @@ mod tests {
         assert!(spread > 390.0 * 0.6, "{spread}");
     }
 
+    /// Returns every way to divide so many nodes into two or three groups.
+    fn partitions(nodes: u32) -> impl Iterator<Item = Arrangement> {
+        (0..3_u32.pow(nodes - 1)).filter_map(move |digits| {
+            let group = |digit| {
+                (0..nodes).filter(|node| digits / 3_u32.pow(*node) % 3 == digit).map(NodeId).collect()
+            };
+            let mut groups: Vec<Vec<NodeId>> = (0..3).map(group).collect();
+            groups.retain(|group| !group.is_empty());
+            groups.sort_by_key(Vec::len);
+            (groups.len() > 1).then_some(Arrangement::Partition(groups))
+        })
+    }
+
     #[test]
-    fn a_message_is_lost_before_it_crosses_a_partition() {
-        let groups = vec![vec![NodeId(0)], (1..5).map(NodeId).collect()];
-        let geometry = Geometry::arranged(SIZES[0], 5, 0, Arrangement::Partition(groups));
-        for ends in (1..5).map(|to| (RouteEnd::Node(0), RouteEnd::Node(to))) {
-            let lost_at = geometry.on_lane(ends, &geometry.lane(ends.0, ends.1), 0.5);
-            assert!((lost_at.x - geometry.areas.groups[0].right()).abs() < 0.01);
+    fn every_partition_uses_the_seats_of_the_ring_and_its_messages_end_at_a_border() {
+        for (size, nodes) in (2..=7).flat_map(|nodes| [((820.0, 440.0), nodes), ((390.0, 310.0), nodes)]) {
+            let ring = Geometry::new(size.0, size.1, nodes);
+            for partition in partitions(nodes) {
+                let (case, geometry) =
+                    (format!("{partition:?} on {size:?}"), Geometry::arranged(size, nodes, 2, partition));
+                assert!(
+                    geometry.scale == ring.scale
+                        && ring.centres.iter().all(|it| geometry.centres.contains(it))
+                );
+                let is_near_border = |at, by| geometry.borders.iter().any(|piece| piece.distance(at) < by);
+                assert!(
+                    !geometry.centres.iter().any(|at| is_near_border(*at, NODE_RADIUS * ring.scale)),
+                    "{case}"
+                );
+                for (a, b) in (0..nodes).flat_map(|a| (0..nodes).map(move |b| (a, b))) {
+                    let ends = (RouteEnd::Node(a), RouteEnd::Node(b));
+                    let lost_at = geometry.on_lane(ends, &geometry.lane(ends.0, ends.1), 0.5);
+                    assert!(
+                        !geometry.are_apart(a, b) || is_near_border(lost_at, 0.01),
+                        "{a} to {b} in {case}"
+                    );
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn servers_swap_seats_only_if_no_line_can_part_the_groups() {
+        let moved = |groups: &[&[u32]]| {
+            let groups = groups.iter().map(|group| group.iter().copied().map(NodeId).collect()).collect();
+            (0..)
+                .zip(Arrangement::Partition(groups).seating(5))
+                .filter(|(seat, node)| *seat != node.0)
+                .count()
+        };
+        assert_eq!(moved(&[&[0, 4], &[1, 2, 3]]), 0);
+        assert_eq!(moved(&[&[0], &[2], &[1, 3, 4]]), 0);
+        assert_eq!(moved(&[&[1, 3], &[0, 2, 4]]), 2);
+    }
+
+    #[test]
+    fn no_link_of_five_servers_runs_behind_a_third() {
+        for (width, height) in SIZES.into_iter().chain([(820.0, 440.0), (390.0, 280.0)]) {
+            let geometry = Geometry::new(width, height, 5);
+            for node in 0..5 {
+                let lane = geometry.lane(RouteEnd::Node((node + 4) % 5), RouteEnd::Node((node + 1) % 5));
+                assert!(lane.distance(geometry.node(node)) > geometry.node_reach(), "{node} on {width}");
+            }
         }
     }
 

@@ -1,7 +1,7 @@
 //! The positions and the appearance of messages in flight.
 
 use mini_raft_core::raft::{AppendOutcome, Body, Index, Message};
-use mini_raft_core::sim::{Endpoint, Machine, NetworkPayload, World};
+use mini_raft_core::sim::{DropReason, Endpoint, Machine, NetworkPayload, World};
 
 use super::geometry::{Geometry, LineSegment, Point, RouteEnd};
 use super::{Names, hue};
@@ -22,6 +22,8 @@ pub struct PlacedFlight {
     pub heading: Point,
     /// Its motion.
     pub motion: Motion,
+    /// Where it ends, if its link is cut.
+    pub cut: Option<Point>,
 }
 
 /// The motion of a message.
@@ -31,7 +33,7 @@ pub enum Motion {
     Flying,
     /// It is held back by the user.
     Held,
-    /// It is lost, and falls off.
+    /// It is lost, and fades.
     Lost,
 }
 
@@ -137,8 +139,11 @@ pub fn place_flights(world: &World, geometry: &Geometry, placed: &mut Vec<Placed
             }
         };
         let motion = if flight.held() { Motion::Held } else { Motion::Flying };
-        let at = geometry.on_lane(ends, &lane, flight.progress(now));
-        placed.push(PlacedFlight { id: flight.id, at, heading: lane.heading(), motion });
+        let cut = matches!(flight.lost, Some((_, DropReason::Cut))).then(|| geometry.cut(ends, &lane));
+        // A delayed message is lost later than at half-time.
+        let at =
+            geometry.on_lane(ends, &lane, flight.progress(now).min(if cut.is_some() { 0.5 } else { 1.0 }));
+        placed.push(PlacedFlight { id: flight.id, at, heading: lane.heading(), motion, cut });
     }
 }
 
@@ -285,7 +290,7 @@ mod tests {
             let (from, to) =
                 ends(world, &geometry, &flight.from, &flight.to).expect("both ends are on the stage");
             let at = geometry.lane(from, to).at(flight.progress(world.now()));
-            assert_eq!((placed.id, placed.at), (flight.id, at));
+            assert!(placed.id == flight.id && placed.at.distance(at) < 1e-6);
             lanes.push((from, to));
         }
         lanes.dedup();

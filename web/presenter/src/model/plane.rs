@@ -64,11 +64,6 @@ pub struct Rectangle {
 }
 
 impl Rectangle {
-    fn between(left: f64, top: f64, right: f64, bottom: f64) -> Rectangle {
-        let centre = Point { x: left, y: top }.middle(Point { x: right, y: bottom });
-        Rectangle { centre, width: right - left, height: bottom - top }
-    }
-
     pub(crate) fn left(&self) -> f64 {
         self.centre.x - self.width / 2.0
     }
@@ -92,25 +87,6 @@ impl Rectangle {
             height: (self.height + 2.0 * by).max(0.0),
             ..*self
         }
-    }
-
-    /// Returns it together with its neighbour on the right.
-    pub(crate) fn joined(&self, next: &Rectangle) -> Rectangle {
-        Rectangle::between(self.left(), self.top(), next.right(), next.bottom())
-    }
-
-    /// Cuts it at this distance from its left edge, with a gap between the parts.
-    pub(crate) fn split_at_x(&self, width: f64, gap: f64) -> (Rectangle, Rectangle) {
-        let part = |left, right| Rectangle::between(left, self.top(), right, self.bottom());
-        let x = self.left() + width;
-        (part(self.left(), x - gap / 2.0), part(x + gap / 2.0, self.right()))
-    }
-
-    /// Cuts it at this distance from its top edge, with a gap between the parts.
-    pub(crate) fn split_at_y(&self, height: f64, gap: f64) -> (Rectangle, Rectangle) {
-        let part = |top, bottom| Rectangle::between(self.left(), top, self.right(), bottom);
-        let y = self.top() + height;
-        (part(self.top(), y - gap / 2.0), part(y + gap / 2.0, self.bottom()))
     }
 
     /// Returns its point that is nearest to this one.
@@ -148,6 +124,29 @@ impl LineSegment {
     /// Returns its length.
     pub fn length(&self) -> f64 {
         self.from.distance(self.to)
+    }
+
+    /// Returns the part of this line at which another one crosses it.
+    pub(crate) fn crossing(&self, other: &LineSegment) -> Option<f64> {
+        let cross = |a: Point, b: Point| a.x * b.y - a.y * b.x;
+        let (own, its) = (self.to.moved(self.from, -1.0), other.to.moved(other.from, -1.0));
+        let parts = [its, own].map(|way| cross(other.from.moved(self.from, -1.0), way) / cross(own, its));
+        // Rounding must not let a line slip between two others that share an end.
+        parts.iter().all(|part| (-1e-6..=1.0 + 1e-6).contains(part)).then_some(parts[0])
+    }
+
+    /// Returns the distance to a point.
+    pub(crate) fn distance(&self, to: Point) -> f64 {
+        let (heading, way) = (self.heading(), to.moved(self.from, -1.0));
+        self.from
+            .moved(heading, (heading.x * way.x + heading.y * way.y).max(0.0).min(self.length()))
+            .distance(to)
+    }
+
+    /// Returns a step of one pixel to its left. That is outwards for a line that goes clockwise along the ring.
+    pub(crate) fn normal(&self) -> Point {
+        let heading = self.heading();
+        Point { x: heading.y, y: -heading.x }
     }
 
     /// Returns its direction, as a step of one pixel.

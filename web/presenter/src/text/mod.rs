@@ -126,6 +126,12 @@ pub fn scenario_name(name: &str) -> String {
     if name.is_empty() { "A scenario without a name".to_owned() } else { name.to_owned() }
 }
 
+/// Returns a number as a word, if it is below ten.
+pub fn number_word(number: usize) -> String {
+    let words = ["no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"];
+    words.get(number).map_or_else(|| number.to_string(), |word| (*word).to_owned())
+}
+
 /// Lists nodes in a sentence: `node-0`, `node-0 and node-2`, `node-0, node-1 and node-2`, or `nobody`.
 pub fn names(nodes: &[NodeId]) -> String {
     match nodes {

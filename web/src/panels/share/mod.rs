@@ -13,6 +13,7 @@ use mini_raft_presenter::text;
 
 use super::diagram::Diagram;
 use crate::browser::{self, PictureFormat, use_connection};
+use crate::panels::stage::SlideLogs;
 use crate::state::{PageView, Preferences, Refresh, use_dispatcher, use_preferences, use_run};
 use crate::ui::{CopyField, Modal};
 
@@ -188,12 +189,13 @@ fn Pictures() -> impl IntoView {
     let (under_way, error) = (RwSignal::new(0_usize), RwSignal::new(String::new()));
     // The button's word, the file's name, the element that is drawn, and the format.
     let save = |(word, file, selector, format): (&'static str, &'static str, &'static str, PictureFormat)| {
+        let beside = (selector == ".stage-svg").then_some(".slide-logs");
         let click = move |_| {
             error.set(String::new());
             under_way.update(|count| *count += 1);
             spawn_local(async move {
                 // The dialog may be closed meanwhile.
-                if browser::save_picture(file, selector, format).await.is_err() {
+                if browser::save_picture(file, selector, beside, format).await.is_err() {
                     error.try_set(text::share::NOT_SAVED.to_owned());
                 }
                 under_way.try_update(|count| *count -= 1);
@@ -217,7 +219,7 @@ fn Pictures() -> impl IntoView {
             <p class="files">{pictures.map(save).into_iter().collect_view()}</p>
             <p class="error" aria-live="assertive">{error}</p>
             // Only one tab of the laboratory has a diagram on the screen.
-            <Show when=move || under_way.get() != 0><div class="off-screen" inert><Diagram/></div></Show>
+            <Show when=move || under_way.get() != 0><div class="off-screen" inert><Diagram/><SlideLogs/></div></Show>
         </section>
     }
 }

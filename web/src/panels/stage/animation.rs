@@ -72,16 +72,6 @@ impl Animation {
         self.free_all_but(u64::MAX);
     }
 
-    /// Whether a message is on the stage. Otherwise only timers move, and they are slow.
-    pub fn has_messages(&self) -> bool {
-        !self.shown.is_empty()
-    }
-
-    /// Whether a message is on the stage that is more than a heartbeat.
-    pub fn has_words(&self) -> bool {
-        self.shown.iter().any(|shown| shown.style.as_ref().is_some_and(|style| style.words.is_some()))
-    }
-
     /// Notes that the browser lays out the page in this frame anyway. The elements of messages move only in such frames.
     pub fn share_layout(&mut self) {
         if self.frame + 1 >= self.moved_in + FRAMES_BETWEEN_MOVES {
@@ -120,13 +110,14 @@ impl Animation {
     ) {
         let Some(layer) = self.layer() else { return };
         self.assign_elements(&layer, flights, face_of);
+        let _ = layer.class_list().toggle_with_force("moving", moves);
         let all_follow = !moves
             || self.frame == self.moved_in
             || self.has_touch
             || layer.matches(".stage-svg:hover *").unwrap_or(true);
         let with_words = self.shown.iter().filter_map(|shown| shown.style.as_ref()?.words.as_ref()).count();
         let mut labels = (with_words <= LABELS_MAX).then(|| Labels::new(geometry, self.taken.get_value()));
-        let scale = message_scale(geometry);
+        let scale = geometry.text_scale();
         for flight in flights {
             let Ok(slot) = self.find(flight.id) else { continue };
             let shown = &mut self.shown[slot];
@@ -189,7 +180,7 @@ impl Animation {
                 let _ = layer.class_list().toggle_with_force("glows", self.highlighted.has(Part::Heartbeats));
             }
         }
-        if self.canvas.as_mut().is_some_and(|canvas| canvas.begin(geometry, message_scale(geometry))) {
+        if self.canvas.as_mut().is_some_and(|canvas| canvas.begin(geometry, geometry.text_scale())) {
             for shown in &mut self.shown {
                 shown.sprite = None;
             }
@@ -228,11 +219,6 @@ impl Animation {
     }
 }
 
-/// Returns the scale of messages. They shrink less than nodes, so that their words can be read.
-fn message_scale(geometry: &Geometry) -> f64 {
-    geometry.scale.clamp(0.88, 2.0)
-}
-
 /// Returns the pill with a message's words and its position, if the message has words and there is room for them.
 fn label(
     labels: &mut Labels,
@@ -243,6 +229,12 @@ fn label(
 ) -> Option<(MessageShape, Point)> {
     let says = style.words.as_ref()?;
     let words = if parts.has(Part::Laboratory) { &says.paper } else { &says.plain };
-    let at = labels.place(flight, pill_width(words) * scale, PILL_HEIGHT * scale)?;
+    // A snapshot is so rare that nobody knows its mark.
+    let place = if style.shape == MessageShape::Snapshot && flight.cut.is_none() {
+        Labels::place_near
+    } else {
+        Labels::place
+    };
+    let at = place(labels, flight, pill_width(words) * scale, PILL_HEIGHT * scale)?;
     Some((MessageShape::Pill { words: words.clone(), request: says.request }, at))
 }

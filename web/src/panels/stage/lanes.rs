@@ -105,8 +105,10 @@ fn Lane(
     };
     let transform = move || format!("{} rotate({:.2})", translate(way.read().from), angle());
     let length = move || way.read().length();
+    let cut = move || view.read().geometry.cut((RouteEnd::Node(from), RouteEnd::Node(to)), &way.read());
     // The cross is turned back, so that it never looks like a plus.
-    let upright = move || format!("translate({:.1} 0) rotate({:.2})", length() / 2.0, -angle());
+    let upright =
+        move || format!("translate({:.1} 0) rotate({:.2})", way.read().from.distance(cut()), -angle());
     // Each lane draws half of a single line. An arrow goes all the way.
     let line = move || match cuts.get() {
         "one" => format!("M4 0H{:.1}", length() - 12.0),

@@ -22,6 +22,7 @@ use mini_raft_presenter::model::StageView;
 use mini_raft_presenter::msg::{ClusterMsg, Msg, Selection};
 use mini_raft_presenter::panels::stage::drawing::drawing;
 use mini_raft_presenter::panels::stage::scene::{Scene, scene, tick};
+use mini_raft_presenter::panels::stage::tags::tags;
 use mini_raft_presenter::panels::stage::view::{links_view, message_view};
 use mini_raft_presenter::session::PageSession;
 use web_sys::Event;
@@ -37,6 +38,7 @@ use self::messages::Messages;
 use self::node_menu::NodeMenu;
 use self::nodes::Nodes;
 use self::pictures::Pictures;
+pub use self::pictures::SlideLogs;
 use crate::state::{Refresh, deduplicated, use_dispatcher, use_run, use_shared};
 use crate::ui::{is_press, target_of, watch_size};
 
@@ -75,7 +77,7 @@ pub fn Stage() -> impl IntoView {
             <div class="ring" use:watch_size=resized>
                 <Drawing stage scene focus_menu draws/>
                 <canvas class="animation" id=CANVAS data-hue="0" aria-hidden="true"></canvas>
-                <Badges stage scene/>
+                <Badges stage/>
                 <p class="refusal" role="status">{move || refusal.get()}</p>
                 <NodeMenu menu=menu.into() stage focus_menu/>
                 <MessageCard message=message.into() stage/>
@@ -95,7 +97,10 @@ fn Drawing(
     let (dispatcher, shared) = (use_dispatcher(), use_shared());
     let lasso = Lasso::new(stage, draws);
     let links = deduplicated(move || links_view(&stage.read()));
-    let drawing = Memo::new(move |_| drawing(&scene.read()));
+    let tags = Memo::new(move |_| {
+        tags(&scene.read(), &stage.read().nodes, &shared.what_if.read(), shared.parts.get())
+    });
+    let drawing = Memo::new(move |_| drawing(&scene.read(), &tags.read()));
     Effect::new(move |_| {
         shared.stage_words.set_value(drawing.read().taken.clone());
         // In a paused run, the labels of messages would otherwise stay where they are.
@@ -152,6 +157,7 @@ fn Drawing(
             // Messages are below the nodes, so that a click on a node never hits a message that passes over it.
             <Messages/>
             <Nodes stage scene focus_menu/>
+            <Pictures pictures=Signal::derive(move || drawing.read().tags.clone())/>
             <path class="lasso" d=move || lasso.path()></path>
         </svg>
     }

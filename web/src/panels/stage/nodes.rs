@@ -8,14 +8,14 @@ use mini_raft_presenter::model::what_if::Chance;
 use mini_raft_presenter::model::{NodeState, NodeView, RouteEnd, StageView, hue};
 use mini_raft_presenter::msg::Selection;
 use mini_raft_presenter::panels::stage::scene::Scene;
-use mini_raft_presenter::panels::stage::servers::{Face, tag_width};
-use mini_raft_presenter::panels::stage::values::ValueView;
+use mini_raft_presenter::panels::stage::servers::Face;
+use mini_raft_presenter::panels::stage::values::{ValueView, WIDTH};
 
 use crate::state::{deduplicated, use_dispatcher, use_shared};
 use crate::ui::{For, Press, pressable};
 
 /// Minimum scale at which a node has room for its term.
-const TINY: f64 = 0.56;
+const TINY: f64 = 0.69;
 
 /// All nodes. `focus_menu` is set to true when a menu is opened by keyboard.
 #[component]
@@ -29,13 +29,14 @@ pub(super) fn Nodes(
     let count = deduplicated(move || stage.read().nodes.len() as u32);
     let transform = move |node| {
         let geometry = geometry.get();
-        format!("translate({}) scale({:.3})", geometry.node(node), geometry.scale_of(node))
+        format!("translate({}) scale({:.3})", geometry.node(node), geometry.scale)
     };
     let is_aside = move |node| !geometry.read().shows(RouteEnd::Node(node));
+    let is_quiet = move |node| shared.highlight.with(|it| !it.nodes.is_empty() && !it.nodes.contains(&node));
     view! {
         <g
             class="nodes"
-            style=("--scale", move || format!("{:.2}", geometry.read().scale))
+            style=("--small", move || format!("{:.1}px", geometry.read().node_font()))
             data-tiny=move || (geometry.read().scale < TINY).to_string()
             data-timers=move || shared.shows(Part::Timers).to_string()
         >
@@ -44,11 +45,9 @@ pub(super) fn Nodes(
                     let view = node_signal(stage, node);
                     let face = Memo::new(move |_| scene.read().faces.get(node as usize).cloned().unwrap_or_default());
                     view! {
-                        <g transform=move || transform(node) class:bystander=move || is_aside(node)>
+                        <g transform=move || transform(node) class:bystander=move || is_aside(node) class:receded=move || is_quiet(node)>
                             <Button view face node focus_menu/>
                             <Words view face node/>
-                            <Tag face/>
-                            {move || is_aside(node).then(|| view! { <text aria-hidden="true" y="0.35em">{node}</text> })}
                         </g>
                     }
                 }
@@ -128,28 +127,13 @@ fn Button(view: Signal<NodeView>, face: Memo<Face>, node: u32, focus_menu: RwSig
             // The braces keep Leptos from treating a circle as constant, which would put it into an additional group.
             <circle class="node-halo" r={59}></circle>
             <circle class="node-track" r={51.5}></circle>
-            <circle class="node-body" r={46}></circle>
-            <circle class="node-hatch" r={46}></circle>
-            <circle class="node-disk" r={43}></circle>
+            <circle class="node-body" r={49}></circle>
+            <circle class="node-hatch" r={49}></circle>
+            <circle class="node-disk" r={46}></circle>
             <path class="node-crown" d={"M-16 -43l-4 -18 11 8 9 -13 9 13 11 -8 -4 18z"}></path>
             <path class="node-bars" d={"M-4.5 -37v13M4.5 -37v13"}></path>
             <path class="node-mute" d={"M-7 -30a7 7 0 1 0 14 0a7 7 0 1 0 -14 0M-5 -25L5 -35"}></path>
         </g>
-    }
-}
-
-/// A few words on the lower edge of a node.
-#[component]
-fn Tag(face: Memo<Face>) -> impl IntoView {
-    move || {
-        let (words, tone) = face.read().tag.clone()?;
-        let width = tag_width(&words);
-        Some(view! {
-            <g class=format!("node-tag {}", tone.class()) aria-hidden="true">
-                <rect x={-width / 2.0} y="43" width=width height="20" rx="10"></rect>
-                <text translate="no" y="57.3">{words}</text>
-            </g>
-        })
     }
 }
 
@@ -167,9 +151,17 @@ fn Words(view: Signal<NodeView>, face: Memo<Face>, node: u32) -> impl IntoView {
     let mark = |is_inferred: Memo<bool>| move || is_inferred.get().then_some("?");
     let value = move |value: ValueView| {
         view! {
-            <text translate="no" class="node-value" class:highlighted=is_highlighted(Part::Data) y="6" font-size=value.size>
+            <text
+                translate="no"
+                class="node-value"
+                class:highlighted=is_highlighted(Part::Data)
+                y="2"
+                font-size=value.size
+                textLength=value.is_condensed.then_some(WIDTH)
+                lengthAdjust="spacingAndGlyphs"
+            >
                 <tspan>{value.key}</tspan>
-                {value.words}
+                {if value.is_quoted { format!("“{}”", value.words) } else { value.words }}
             </text>
         }
     };
@@ -182,13 +174,13 @@ fn Words(view: Signal<NodeView>, face: Memo<Face>, node: u32) -> impl IntoView {
             data-word=move || word.get()
             data-has-term=move || term.read().is_some().then_some("true")
         >
-            <text translate="no" class="node-name" y="-0.2em">{move || shared.names.read().node(node)}</text>
+            <text translate="no" class="node-name" y="-5">{move || shared.names.read().node(node)}</text>
             // A new value gets a new element, which starts its animation.
-            <For each=move || face.get().value key=|value| (value.key.clone(), value.words.clone()) children=value/>
-            <text class="node-word" class:highlighted=is_highlighted(Part::Roles) y="0.95em" font-style=slant(is_role_inferred)>
+            <For each=move || face.get().value key=|value| (value.key.clone(), value.words.clone(), value.size, value.is_condensed) children=value/>
+            <text class="node-word" class:highlighted=is_highlighted(Part::Roles) y="13" font-style=slant(is_role_inferred)>
                 {move || word.get()} {mark(is_role_inferred)}
             </text>
-            <text class="node-term" class:highlighted=is_highlighted(Part::Terms) y="2.25em" font-style=slant(is_term_inferred)>
+            <text class="node-term" class:highlighted=is_highlighted(Part::Terms) y="29" font-style=slant(is_term_inferred)>
                 {move || term.get()} {mark(is_term_inferred)}
             </text>
         </g>

@@ -1,14 +1,29 @@
-//! The pictures around the servers: groups, clients and callouts.
+//! The pictures around the servers: groups, clients, callouts and tags, and the logs of a saved picture.
 
 use leptos::prelude::*;
 use mini_raft_presenter::panels::stage::figure::{Figure, Picture};
+use mini_raft_presenter::panels::stage::slide::slide_logs;
 
+use crate::state::{Refresh, use_run, use_shared};
 use crate::ui::For;
 
 /// A layer of pictures. A picture is replaced when it changes.
 #[component]
 pub(super) fn Pictures(pictures: Signal<Vec<Picture>>) -> impl IntoView {
     view! { <g class="pictures"><For each=move || pictures.get() key=Picture::clone children=picture/></g> }
+}
+
+/// The logs for a saved picture of the stage.
+#[component]
+pub fn SlideLogs() -> impl IntoView {
+    let what_if = use_shared().what_if;
+    let logs =
+        use_run().view(Refresh::Event, move |session| slide_logs(session.world(), &what_if.read().safe));
+    view! {
+        <svg class="slide-logs" width=move || logs.read().size.0 height=move || logs.read().size.1>
+            <Pictures pictures=Signal::derive(move || logs.get().pictures)/>
+        </svg>
+    }
 }
 
 fn picture(picture: Picture) -> impl IntoView {

@@ -45,7 +45,7 @@ fn ring(stage: RwSignal<StageView>) -> impl IntoView {
     use_preferences().view.set(PageView::Laboratory);
     view! {
         <svg><Nodes scene=Signal::default() stage=stage.into() focus_menu=RwSignal::new(false)/></svg>
-        <Badges scene=Signal::default() stage=stage.into()/>
+        <Badges stage=stage.into()/>
     }
 }
 
@@ -65,7 +65,7 @@ async fn a_node_says_what_it_is_by_attributes_and_words() {
         assert_eq!(attribute(&node, name), value);
     }
     let text = mounted.root.text_content().unwrap_or_default();
-    for word in ["node-0", "leader", "11 of 13", "term 3"] {
+    for word in ["node-0", "leader", "term 3"] {
         assert!(text.contains(word), "{word} in {text}");
     }
 
@@ -233,7 +233,13 @@ async fn messages_are_placed_on_elements_that_are_used_again() {
     let mounted = Mounted::new(|| view! { <svg><Messages/></svg> });
     let mut animation = Animation::default();
     let heading = Point { x: 1.0, y: 0.0 };
-    let at = |id: u64, x: f64| PlacedFlight { id, at: Point { x, y: 20.0 }, heading, motion: Motion::Flying };
+    let at = |id: u64, x: f64| PlacedFlight {
+        id,
+        at: Point { x, y: 20.0 },
+        heading,
+        motion: Motion::Flying,
+        cut: None,
+    };
     let face = |_| {
         Some(MessageStyle {
             kind: "client-request",

@@ -1,7 +1,7 @@
 //! Whether an entry is committed, what it waits for, and where it is.
 
 use mini_raft_core::raft::{
-    AppendOutcome, Body, Entry, EntryId, Index, Message, Node, NodeId, Rule, Switchable, Term,
+    AppendOutcome, Body, Entry, EntryId, Index, Message, Node, NodeId, Rule, Rules, Switchable, Term,
 };
 use mini_raft_core::sim::{Machine, NetworkPayload, Status, World};
 use mini_raft_course::what_if::logs::{is_committed, log_of, running};
@@ -56,6 +56,17 @@ pub struct Count {
     pub old_voters: Option<(Vec<NodeId>, usize)>,
     /// The voters for which it waits. Those out of reach are left out if the others are enough.
     pub missing: Vec<(NodeId, NotCounted)>,
+}
+
+/// What a leader knows of one voter's copy of an entry.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Confirmation {
+    /// The copy is on a disk, and counts.
+    Counted,
+    /// It is confirmed, but does not count, because the voter has lost a disk.
+    LostDisk,
+    /// It is not confirmed.
+    Awaited,
 }
 
 /// Why a leader does not count a voter as a holder.
@@ -168,6 +179,21 @@ pub fn replica(world: &World, machine: &Machine, index: Index, id: Option<EntryI
     }
 }
 
+/// Returns whether a leader counts a voter for the entry at this index. The stage and the inspector both ask this.
+pub fn confirmation(world: &World, leader: &Node<Switchable>, voter: NodeId, index: Index) -> Confirmation {
+    let has_own = leader.durable_index() >= index || !leader.rules().keeps(Rule::LeaderCountsAfterSync);
+    // A recording does not tell what a leader knows of lost disks, but the follower reports its own.
+    let reports_loss =
+        world.record().is_some() && world.machine(voter).and_then(|it| it.node()?.forgets()).is_some();
+    match leader.progress().find(|(id, _)| *id == voter) {
+        Some((_, progress)) if progress.match_index < index => Confirmation::Awaited,
+        Some((_, progress)) if progress.forgetful.is_some() || reports_loss => Confirmation::LostDisk,
+        Some(_) => Confirmation::Counted,
+        None if voter == leader.id() && has_own => Confirmation::Counted,
+        None => Confirmation::Awaited,
+    }
+}
+
 fn status(world: &World, id: NodeId) -> Status {
     world.machine(id).map_or(Status::Crashed, Machine::status)
 }
@@ -176,10 +202,7 @@ fn count(world: &World, leader: &Node<Switchable>, id: EntryId) -> Count {
     let counts_old_terms = world.setup().without.contains(&Rule::CommitOnlyCurrentTerm);
     let own = leader.log().iter_from(id.index).find(|entry| entry.term == leader.current_term());
     let awaited = own.filter(|_| !counts_old_terms).map_or(id, Entry::id);
-    let is_counted = |voter: NodeId| match leader.progress().find(|(follower, _)| *follower == voter) {
-        Some((_, progress)) => progress.match_index >= awaited.index && progress.forgetful.is_none(),
-        None => voter == leader.id() && leader.durable_index() >= awaited.index,
-    };
+    let is_counted = |voter| confirmation(world, leader, voter, awaited.index) == Confirmation::Counted;
     let counted =
         |voters: &[NodeId]| voters.iter().copied().filter(|voter| is_counted(*voter)).collect::<Vec<_>>();
     let configuration = leader.configuration();

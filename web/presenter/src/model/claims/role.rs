@@ -134,9 +134,9 @@ pub fn elected(world: &World, past: Past, node: &Node<Switchable>) -> Option<Ele
     (node.role() == RoleName::Leader && is_majority).then_some(Elected { voters, needed })
 }
 
-/// Returns the votes of a candidate or a pre-candidate.
+/// Returns the votes of a candidate or a pre-candidate. The stage, the caption and the inspector all show this count.
 pub fn tally(world: &World, past: Past, node: &Node<Switchable>) -> Tally {
-    let (id, configuration) = (node.id(), node.configuration());
+    let (id, configuration) = (node.id(), node.quorum_configuration());
     let pre_vote = node.role() == RoleName::PreCandidate;
     let term = if pre_vote { node.current_term().next() } else { node.current_term() };
     let refusal = |voter| {

@@ -59,7 +59,7 @@ fn of_fact(fact: &Fact, node: NodeId, term: Term, world: &World) -> Option<News>
         }
         Fact::SnapshotInstalled { .. } => News::SnapshotInstalled { node },
         Fact::ChangeRefused { refusal } => News::ChangeRefused { leader: node, refusal },
-        Fact::Committed { from, to, ref holders, .. } => {
+        Fact::Committed { from, to, .. } => {
             let mut logs = world.machines().iter().filter_map(Machine::node).map(|server| server.log());
             let log = logs.find(|log| log.get(to).is_some_and(|entry| entry.term == term))?;
             let committed = (from.0 + 1..=to.0).rev().map_while(|index| log.get(Index(index)));
@@ -73,7 +73,7 @@ fn of_fact(fact: &Fact, node: NodeId, term: Term, world: &World) -> Option<News>
                     let (voters, learners) = (members.voters().len(), members.learners().len());
                     News::MembersCommitted { leader: node, voters, learners }
                 }
-                None => News::Committed { leader: node, op: op_of(log.get(to)?)?, holders: holders.len() },
+                None => News::Committed { leader: node, op: op_of(log.get(to)?)? },
             }
         }
         _ => return None,

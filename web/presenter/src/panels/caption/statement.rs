@@ -48,8 +48,8 @@ pub(super) enum State {
     Disconnected,
     /// No leader reaches a majority, and votes take longer than the timers.
     TooSlow(SlowNetwork),
-    /// One candidate asks for votes, and can still win. `votes` includes its own. In a joint configuration, there is no
-    /// single `quorum`.
+    /// One candidate asks for votes, and can still win. `votes` includes its own, once that is on its disk. In a joint
+    /// configuration, there is no single `quorum`.
     Candidate { node: NodeId, votes: usize, quorum: Option<Quorum>, has_timed_out: bool },
     /// A pre-candidate asks whether it could win.
     PreCandidate { node: NodeId },
@@ -202,11 +202,10 @@ pub(super) enum News {
     SnapshotInstalled {
         node: NodeId,
     },
-    /// A leader has committed a command that so many servers had.
+    /// A leader has committed a command. This has no count, because the tally on the stage goes on growing.
     Committed {
         leader: NodeId,
         op: Op,
-        holders: usize,
     },
 }
 

@@ -6,6 +6,7 @@ use mini_raft_core::sim::{EventKind, Machine, Status, World};
 use mini_raft_course::what_if::reach::{has_broken_link, works};
 
 use super::statement::{Quorum, State};
+use crate::model::claims::role::tally;
 use crate::model::election::{
     can_elect, candidates, has_lost_disk, lost_too_many_disks, reaches, reaches_majority, slow_network,
     voting_node,
@@ -126,13 +127,13 @@ fn election(world: &World, past: Past, leader: Option<&Server>) -> Option<State>
         connected().filter(is_open).filter(|node| node.current_term() == term).collect();
     let nodes = rivals.iter().map(|node| node.id()).collect();
     Some(match rivals[..] {
-        [only] => candidacy(past, only),
+        [only] => candidacy(world, past, only),
         _ if rivals.iter().any(|rival| has_votes_left(world, rival)) => State::Rivals { nodes, term },
         _ => State::SplitVote { nodes, term },
     })
 }
 
-fn candidacy(past: Past, candidate: &Server) -> State {
+fn candidacy(world: &World, past: Past, candidate: &Server) -> State {
     let node = candidate.id();
     if !candidate.configuration().decides(0, |voter| candidate.votes_denied().all(|denied| denied != voter)) {
         return State::Refused { node };
@@ -140,14 +141,11 @@ fn candidacy(past: Past, candidate: &Server) -> State {
     let has_timed_out = past.important.last_of(node).is_some_and(|event| {
         matches!(event.kind, EventKind::Fact(Fact::RoleChanged { why: RoleReason::ElectionTimeout, .. }))
     });
-    // A candidate counts its own vote only once that is on its disk. If it is being removed, that vote does not count.
-    let configuration = candidate.configuration();
-    let others = candidate.votes_granted().filter(|voter| *voter != node).count();
-    let votes = others + usize::from(configuration.is_voter(node));
+    let tally = tally(world, past, candidate);
     State::Candidate {
         node,
-        votes,
-        quorum: (!configuration.is_joint()).then(|| quorum(candidate)),
+        votes: tally.counted().len(),
+        quorum: (!tally.is_joint).then_some(Quorum { needed: tally.needed, voters: tally.votes.len() }),
         has_timed_out,
     }
 }

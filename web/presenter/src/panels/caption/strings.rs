@@ -8,7 +8,7 @@ use mini_raft_core::sim::{Status, World};
 use mini_raft_course::what_if::safety::keeps_promises;
 
 use super::statement::{News, Quorum, State, Statement};
-use crate::text::{literals, names, plural};
+use crate::text::{literals, names, number_word, plural};
 
 /// Maximum number of characters of a key or a value.
 const WORD_MAX: usize = 12;
@@ -43,8 +43,14 @@ fn of_state(state: &State, world: &World) -> (String, String) {
                 1 => format!("Only 1 of {voters} servers is running{intact}"),
                 _ => format!("Only {running} of {voters} servers are running{intact}"),
             };
-            let mend = if *missing == Status::Paused { "resume" } else { "restart" };
-            (fact, &format!(", but a change needs a majority: {mend} one"))
+            let has = |status| world.machines().iter().any(|machine| machine.status() == status);
+            let lacking = voters / 2 + 1 - running;
+            let mend = match missing {
+                _ if lacking > 1 && has(Status::Paused) && has(Status::Crashed) => "bring back",
+                Status::Paused => "resume",
+                _ => "restart",
+            };
+            (fact, &format!(", but a change needs a majority: {mend} {}", number_word(lacking)))
         }
         State::DisksLost { lost, voters } => (
             format!("{lost} of {voters} servers have lost their disks"),
@@ -194,14 +200,9 @@ fn of_news(news: &News) -> (String, String) {
         News::SnapshotInstalled { node } => {
             (format!("{node} catches up with a snapshot: a copy of all the data"), "")
         }
-        News::Committed { leader, op, holders } => (
-            format!(
-                "{leader} commits {}: {} it",
-                change(op),
-                plural(*holders as u64, "server confirms", "servers confirm")
-            ),
-            ", so it is final",
-        ),
+        News::Committed { leader, op } => {
+            (format!("{leader} commits {}", change(op)), ": a majority has it, so it is final")
+        }
     };
     (fact, lesson.to_owned())
 }

@@ -111,7 +111,7 @@ impl Witness {
                 let server = self.server(node);
                 let voters = self.configuration(node).all_voters();
                 self.is(node, RoleName::Candidate)
-                    && votes == count(&voters, &|id| id == node || server.granted.contains(&id))
+                    && votes == count(&voters, &|id| server.granted.contains(&id))
                     && quorum == quorum_of(node)
                     && has_timed_out == server.has_timed_out
             }
@@ -264,13 +264,9 @@ impl Witness {
             News::SnapshotInstalled { node } => {
                 fact(node, &|it| matches!(it, Fact::SnapshotInstalled { .. }))
             }
-            News::Committed { leader, ref op, holders } => {
+            News::Committed { leader, ref op } => {
                 let applies = |it: &Event| matches!(&it.kind, EventKind::Apply { entry, .. } if op_of(entry).as_ref() == Some(op));
-                on(leader, &applies)
-                    && fact(
-                        leader,
-                        &|it| matches!(it, Fact::Committed { holders: ids, .. } if ids.len() == holders),
-                    )
+                on(leader, &applies) && fact(leader, &|it| matches!(it, Fact::Committed { .. }))
             }
         }
     }
@@ -450,4 +446,14 @@ fn a_recording_is_narrated() {
         Some(line.statement),
         page.session.world().leader().map(|leader| Statement::State(State::Leading { leader }))
     );
+}
+
+#[test]
+fn the_caption_says_how_many_servers_must_come_back() {
+    for (down, advice) in [(3, "restart one."), (4, "restart two."), (5, "restart three.")] {
+        let mut page = Page::new(0.5);
+        (0..down).for_each(|node| page.session.update(ClusterMsg::Crash(node)));
+        let line = page.frame();
+        assert!(page.text(&line).ends_with(advice), "{}", page.text(&line));
+    }
 }

@@ -2,12 +2,12 @@
 
 use super::figure::{Figure, Tone, text_width};
 use super::tally::{Answer, Count};
+use crate::model::geometry::TEXT_SIZE;
 use crate::model::{Point, Rectangle, RouteEnd};
 
 /// The sizes of a callout's parts, before it is scaled.
 const PADDING: f64 = 7.0;
 const TITLE_SIZE: f64 = 14.5;
-const TEXT_SIZE: f64 = 12.5;
 const ANSWER_WIDTH: f64 = 20.0;
 const THRESHOLD_WIDTH: f64 = 8.0;
 /// Widths are multiples of this, so that a callout keeps its place when a word changes.
@@ -24,6 +24,8 @@ pub struct Callout {
     pub hue: Option<u8>,
     /// Whether it is one side of a broken promise.
     pub is_wrong: bool,
+    /// Whether it is what the stage is about. Otherwise it recedes.
+    pub is_subject: bool,
     /// Its rows, from the top.
     pub rows: Vec<Row>,
 }
@@ -103,8 +105,8 @@ pub(super) fn draw(rows: &[&Row], tip: Point) -> Vec<Figure> {
 impl Row {
     fn width(&self) -> f64 {
         match self {
-            Row::Title(words) => 1.06 * text_width(words) * TITLE_SIZE,
-            Row::Status(words, _) => 1.03 * text_width(words) * TEXT_SIZE,
+            Row::Title(words) => text_width(words) * TITLE_SIZE,
+            Row::Status(words, _) => text_width(words) * TEXT_SIZE,
             Row::Detail(words) | Row::Bar(words, _) => 0.94 * text_width(words) * TEXT_SIZE,
             Row::Count(count) => {
                 label_width(count) + count.answers.len() as f64 * ANSWER_WIDTH + THRESHOLD_WIDTH
@@ -132,7 +134,12 @@ impl Row {
                 let track = Rectangle { centre: at(22.0), width, height: 10.0 };
                 figures.push(Figure::text("aside", words, at(12.5), TEXT_SIZE));
                 figures.push(Figure::rounded("lease-track", track, 3.0));
-                let (rest, _) = track.split_at_x(width * f64::from(*left) / 100.0, 0.0);
+                let length = width * f64::from(*left) / 100.0;
+                let rest = Rectangle {
+                    centre: Point { x: (length - width) / 2.0, ..at(22.0) },
+                    width: length,
+                    ..track
+                };
                 figures.push(Figure::rounded("lease-left", rest, 3.0));
             }
         }

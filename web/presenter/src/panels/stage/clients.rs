@@ -66,6 +66,7 @@ pub(super) fn clients(moment: &Moment) -> Vec<ClientView> {
                 name: client.id().to_string(),
                 hue: None,
                 is_wrong: request.is_wrong,
+                is_subject: false,
                 rows: [Row::Title(fitted(&title, SUBJECT_WIDTH)), request.status]
                     .into_iter()
                     .chain(source)
@@ -118,7 +119,7 @@ fn ended<'a>(moment: &Moment<'a>, own: &Client) -> Option<Request<'a>> {
     let EventKind::Return { op, result, served_by, .. } = &event.kind else { return None };
     let (answer, tone) = match result {
         Ok(Outcome::Value(value)) => {
-            (value.as_ref().map_or("nothing".to_owned(), |it| fitted(it, 6.0)), Tone::Good)
+            (value.as_ref().map_or("nothing".to_owned(), |it| fitted(it, 9.0)), Tone::Good)
         }
         Ok(Outcome::Done | Outcome::Swapped(true)) => ("done".to_owned(), Tone::Good),
         Ok(other) => (other.to_string(), Tone::Notable),

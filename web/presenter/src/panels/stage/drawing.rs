@@ -1,18 +1,21 @@
 //! Draws a [`Scene`]: its groups, its clients and its callouts.
 
-use super::callout::{self, Callout};
+use super::callout::{self, Callout, Row};
 use super::clients::ClientView;
-use super::figure::{Figure, Picture, fitted, text_width};
-use super::groups::GroupView;
+use super::figure::{Figure, Picture, Tone, fitted, text_width, transform};
+use super::groups::{CRASHED, GroupView};
 use super::placement::Room;
 use super::scene::Scene;
-use super::servers::tag_width;
-use crate::model::geometry::{HEADING_HEIGHT, line};
+use super::tags::{self, Tag};
+use crate::model::geometry::{TEXT_SIZE, line};
 use crate::model::{Geometry, LineSegment, Point, Rectangle, RouteEnd};
 use crate::text::names;
 
 /// The head and the shoulders of a client.
 const PERSON: &str = "M-7 -14a7 7 0 1 0 14 0a7 7 0 1 0 -14 0M-13 8c0 -18 26 -18 26 0z";
+const LINE_HEIGHT: f64 = 15.0;
+/// The width of a line that fits beside a client on a phone, in multiples of the font's size.
+const NARROW_WIDTH: f64 = 7.0;
 
 /// The pictures of a scene.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -21,104 +24,173 @@ pub struct Drawing {
     pub ground: Vec<Picture>,
     /// Those above the links.
     pub callouts: Vec<Picture>,
+    /// Those above the servers.
+    pub tags: Vec<Picture>,
     /// The areas with words, which the labels of messages must not cover.
     pub taken: Vec<Rectangle>,
 }
 
-/// Returns the pictures of a scene.
-pub fn drawing(scene: &Scene) -> Drawing {
+/// Returns the pictures of a scene whose servers have these tags.
+pub fn drawing(scene: &Scene, tags: &[Tag]) -> Drawing {
     let geometry = &scene.geometry;
     let mut room = Room::new(geometry);
-    let mut ground: Vec<Picture> = scene.groups.iter().map(|it| outline(geometry, it, &mut room)).collect();
-    if !scene.groups.is_empty() {
-        ground.extend(geometry.areas.cracks.iter().map(|it| crack(it, geometry.text_scale())));
+    let tags = tags::draw(tags, geometry, &mut room.taken);
+    let mut ground: Vec<Picture> = scene.groups.iter().filter_map(|it| outline(geometry, it)).collect();
+    if !scene.groups.is_empty() && !geometry.borders.is_empty() {
+        let path = geometry.borders.iter().map(|piece| line(piece.from, piece.to)).collect();
+        ground.push(Picture {
+            kind: "crack",
+            figures: vec![Figure::Path("crack", path)],
+            ..Picture::default()
+        });
     }
     for (position, client) in (0..).zip(&scene.clients) {
-        room.taken.push(geometry.client_area(geometry.client(position)));
+        let area = geometry.client_area(geometry.client(position));
+        room.taken.push(area);
+        room.reserved.push(area.grown(area.height));
         ground.push(person(geometry, position, client));
-        if let Some(server) = client.server {
-            let way = geometry.lane(RouteEnd::Client(position), RouteEnd::Node(server.0));
-            // A line that passes under another server seems to end there.
-            let body = |node| {
-                Rectangle { centre: geometry.node(node), ..Rectangle::default() }
-                    .grown(0.65 * geometry.node_reach())
-            };
-            if (0..geometry.nodes).any(|node| node != server.0 && body(node).is_crossed_by(&way)) {
-                continue;
-            }
+        let Some(server) = client.server.map(|id| RouteEnd::Node(id.0)) else { continue };
+        let way = geometry.lane(RouteEnd::Client(position), server);
+        if !geometry.passes_node(&way, server) {
             let figures = vec![Figure::Path("client-line", line(way.from, way.to))];
             ground.push(Picture {
                 kind: if client.is_wrong() { "wrong" } else { "way" },
                 figures,
                 ..Picture::default()
             });
-            room.add_link(way);
+            room.links.push(way);
         }
     }
-    for (node, face) in (0..).zip(&scene.faces) {
-        room.taken.extend(face.tag.as_ref().map(|(words, _)| geometry.tag(node, tag_width(words))));
-    }
-    room.taken.extend(geometry.corner_button());
-    let requests = scene.clients.iter().filter_map(|client| client.callout.as_ref());
+    let mut callouts = Vec::new();
     // While the servers glide, the best places would change in every frame.
-    let callouts = requests.chain(&scene.callouts).filter(|_| !scene.is_gliding);
-    let callouts = callouts.map(|callout| placed(geometry, callout, &mut room)).collect();
-    Drawing { ground, callouts, taken: room.taken }
+    if !scene.is_gliding {
+        let all = scene.clients.iter().filter_map(|client| client.callout.as_ref()).chain(&scene.callouts);
+        callouts.extend(all.clone().filter(|it| it.is_subject).map(|it| boxed(geometry, it, &mut room)));
+        room.reserved.clear();
+        callouts.extend(all.filter(|it| !it.is_subject).map(|it| quiet(geometry, it, &mut room)));
+        callouts.extend(scene.groups.iter().map(|group| heading(scene, group, &mut room)));
+    }
+    Drawing { ground, callouts, tags, taken: room.taken }
 }
 
-fn outline(geometry: &Geometry, group: &GroupView, room: &mut Room) -> Picture {
-    let (unit, (words, tone)) = (geometry.text_scale(), &group.heading);
-    let (heading, _) = group.area.split_at_y(HEADING_HEIGHT * unit, 0.0);
-    let size = (15.0 * unit).min(0.9 * heading.width / text_width(words));
-    room.taken.push(Rectangle { width: size * text_width(words), ..heading });
-    let baseline = Point { y: heading.bottom() - 5.0 * unit, ..heading.centre };
-    Picture {
-        kind: group.kind,
-        sentence: format!("The group of {}: {words}.", names(&group.servers)),
-        figures: vec![
-            Figure::rounded("group-outline", group.area, 16.0 * unit),
-            Figure::text(tone.class(), words, baseline, size),
-        ],
-        ..Picture::default()
+/// Returns the line around the old or the new members. It bends inwards where it passes a server that is none of them.
+fn outline(geometry: &Geometry, group: &GroupView) -> Option<Picture> {
+    let radius = match group.kind {
+        "old" => geometry.node_reach() - 2.0,
+        "new" => geometry.node_reach() + 4.0,
+        _ => return None,
+    };
+    let mut edges = Vec::new();
+    for (one, next) in group.servers.iter().zip(group.servers.iter().cycle().skip(1)) {
+        let link = LineSegment { from: geometry.node(one.0), to: geometry.node(next.0) };
+        let skipped = Some((one.0 + 1) % geometry.nodes).filter(|node| *node != next.0);
+        let is_tight = skipped.is_some_and(|node| link.distance(geometry.node(node)) < 1.8 * radius);
+        let bend = if is_tight { -0.2 } else { 1.0 };
+        let [from, control, to] = [(0.0, 1.0), (0.5, bend), (1.0, 1.0)]
+            .map(|(part, out)| link.at(part).moved(link.normal(), out * radius));
+        edges.push((from, format!("{from}Q{control} {to}A{radius:.1} {radius:.1} 0 0 1 ")));
     }
+    let start = edges.first()?.0;
+    let figure = match edges.len() {
+        1 => Figure::rounded(
+            "group-outline",
+            Rectangle { centre: start, ..Rectangle::default() }.grown(radius),
+            radius,
+        ),
+        _ => Figure::Path(
+            "group-outline",
+            format!("M{}{start}", String::from_iter(edges.into_iter().map(|it| it.1))),
+        ),
+    };
+    Some(Picture { kind: group.kind, figures: vec![figure], ..Picture::default() })
 }
 
-fn crack(along: &LineSegment, unit: f64) -> Picture {
-    let (steps, heading) = ((along.length() / (22.0 * unit)).ceil() as u32, along.heading());
-    let mut path = format!("M{}", along.from);
-    for step in 1..=steps {
-        let side = if step % 2 == 0 { 4.5 } else { -4.5 };
-        let on_line = along.at(f64::from(step) / f64::from(steps));
-        path += &format!("L{}", on_line.moved(Point { x: heading.y, y: heading.x }, side * unit));
+/// Returns the words of a group, beside a server that is in no other group if it has one.
+fn heading(scene: &Scene, group: &GroupView, room: &mut Room) -> Picture {
+    let (words, tone) = &group.heading;
+    let sentence = format!("The group of {}: {words}.", names(&group.servers));
+
+    let groups_of = |id| scene.groups.iter().filter(|it| it.servers.contains(id)).count();
+    let fewest = group.servers.iter().map(groups_of).min();
+    let own = group.servers.iter().filter(|id| Some(groups_of(id)) == fewest);
+    let servers: Vec<RouteEnd> = own.map(|id| RouteEnd::Node(id.0)).collect();
+    let lines: Vec<_> = words.split(": ").map(|line| (tone.class(), line)).collect();
+    // Crashed servers say so themselves.
+    let picture = (words != CRASHED).then(|| plate(&scene.geometry, &servers, &lines, room)).flatten();
+    Picture { kind: group.kind, sentence, ..picture.unwrap_or_default() }
+}
+
+/// Returns a callout that is not the subject: small words beside a client, and only a sentence for a server.
+fn quiet(geometry: &Geometry, callout: &Callout, room: &mut Room) -> Picture {
+    let mut picture = None;
+    if let RouteEnd::Client(_) = callout.owner {
+        let lines: Vec<_> = callout
+            .rows
+            .iter()
+            .filter_map(|row| match row {
+                Row::Title(words) => Some(("aside", words.as_str())),
+                Row::Status(words, tone) => Some((tone.class(), words.as_str())),
+                _ => None,
+            })
+            .collect();
+        let mut narrow = Vec::new();
+        for &(class, words) in &lines {
+            match words.rsplit_once(' ').filter(|_| text_width(words) > NARROW_WIDTH) {
+                Some((first, last)) => narrow.extend([(class, first), (class, last)]),
+                None => narrow.push((class, words)),
+            }
+        }
+        picture =
+            [&lines[..], &narrow].iter().find_map(|lines| plate(geometry, &[callout.owner], lines, room));
     }
-    Picture { kind: "crack", figures: vec![Figure::Path("crack", path)], ..Picture::default() }
+    Picture { kind: "quiet", sentence: callout.sentence(), ..picture.unwrap_or_default() }
+}
+
+/// Writes lines, each with its class, beside one of their owners if there is room.
+fn plate(
+    geometry: &Geometry,
+    owners: &[RouteEnd],
+    lines: &[(&'static str, &str)],
+    room: &mut Room,
+) -> Option<Picture> {
+    let width = lines.iter().map(|(_, words)| text_width(words)).fold(0.0, f64::max) * TEXT_SIZE;
+    let plate = Rectangle { centre: Point::default(), width, height: LINE_HEIGHT * lines.len() as f64 + 4.0 };
+    let area = room.take_beside(owners, (width, plate.height))?;
+    let mut figures =
+        vec![Figure::rounded("group-outline plate", Rectangle { width: width + 10.0, ..plate }, 8.0)];
+    for (number, (class, words)) in (1..).zip(lines) {
+        let baseline = Point { x: 0.0, y: plate.top() + LINE_HEIGHT * f64::from(number) - 1.0 };
+        figures.push(Figure::text(class, words, baseline, TEXT_SIZE));
+    }
+    Some(Picture { transform: transform(area.centre, geometry.text_scale()), figures, ..Picture::default() })
 }
 
 fn person(geometry: &Geometry, position: u32, client: &ClientView) -> Picture {
-    let name = Figure::text("subject", &fitted(&client.name, 3.8), Point { x: 0.0, y: 20.0 }, 12.0);
+    let name = Figure::text("aside", &fitted(&client.name, 3.8), Point { x: 0.0, y: 20.0 }, TEXT_SIZE);
     Picture {
         kind: "client",
         sentence: format!("A client: {}.", client.name),
         client: Some(client.name.clone()),
         hue: None,
-        transform: Some(transform(geometry.client(position), geometry.text_scale())),
+        transform: transform(geometry.client(position), geometry.text_scale()),
         figures: vec![Figure::Path("person", PERSON.to_owned()), name],
     }
 }
 
-fn placed(geometry: &Geometry, callout: &Callout, room: &mut Room) -> Picture {
+fn boxed(geometry: &Geometry, callout: &Callout, room: &mut Room) -> Picture {
     let kind = if callout.is_wrong { "wrong" } else { "callout" };
     let mut picture = Picture { kind, sentence: callout.sentence(), hue: callout.hue, ..Picture::default() };
-    if let Some(place) = room.take(callout) {
-        let owner = geometry.position_of(callout.owner);
-        let heading = LineSegment { from: owner, to: place.area.grown(-9.0).nearest(owner) }.heading();
-        let tip = owner.moved(heading, geometry.reach(callout.owner)).moved(place.area.centre, -1.0);
-        picture.figures = callout::draw(&place.rows, Point::default().moved(tip, 1.0 / place.zoom));
-        picture.transform = Some(transform(place.area.centre, place.zoom));
+    let name = Row::Status(format!("{}:", callout.name), Tone::Notable);
+    if let Some((area, rows)) = room.take(callout.owner, &name, &callout.forms()) {
+        let (owner, unit) = (geometry.position_of(callout.owner), geometry.text_scale());
+        let tail = LineSegment { from: owner, to: area.grown(-9.0).nearest(owner) };
+        let tip = match geometry.passes_node(&tail, callout.owner) {
+            true => area.centre,
+            false => owner.moved(tail.heading(), geometry.reach(callout.owner)),
+        };
+        picture.figures =
+            callout::draw(&rows, Point::default().moved(tip.moved(area.centre, -1.0), 1.0 / unit));
+        picture.transform = transform(area.centre, unit);
     }
     picture
-}
-
-fn transform(at: Point, zoom: f64) -> String {
-    format!("translate({at}) scale({zoom:.2})")
 }

@@ -75,11 +75,16 @@ impl Figure {
     }
 }
 
+/// Returns the `transform` of a picture that is drawn around the origin.
+pub(super) fn transform(at: Point, zoom: f64) -> Option<String> {
+    Some(format!("translate({at}) scale({zoom:.2})"))
+}
+
 /// Estimates the width of bold words, in multiples of the font's size.
 pub(super) fn text_width(words: &str) -> f64 {
     let width = |letter| match letter {
         ' ' | 'i' | 'j' | 'l' | 'I' | '.' | ',' | ':' | ';' => 0.33,
-        'f' | 'r' | 't' | '-' => 0.45,
+        'f' | 'r' | 't' | '-' | '“' | '”' => 0.45,
         'm' | 'w' | 'M' | 'W' | '@' | '\u{1100}'.. => 1.0,
         'A'..='Z' => 0.75,
         _ => 0.65,

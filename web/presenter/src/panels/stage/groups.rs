@@ -1,60 +1,48 @@
-//! The outlines around groups of servers: the sides of a partition, or the old and the new members.
+//! The groups of servers: the sides of a partition, or the old and the new members.
 
-use mini_raft_core::raft::{NodeId, RoleName, Rule, Rules};
-use mini_raft_core::sim::{Status, World};
+use mini_raft_core::raft::{Configuration, NodeId, RoleName, Rule, Rules};
+use mini_raft_core::sim::{Machine, Status, World};
 use mini_raft_course::parts::Part;
 use mini_raft_course::what_if::ballot::ballot;
 use mini_raft_course::what_if::reach::{reaches, voting_node};
 
 use super::figure::Tone;
 use super::scene::Moment;
-use super::tally::{Answer, tally};
 use crate::model::arrangement::Arrangement;
 use crate::model::election::configuration_of;
-use crate::model::geometry::HEADING_HEIGHT;
-use crate::model::{Geometry, Rectangle};
 
-/// An outline with a heading.
+/// The heading of a group in which no server runs.
+pub(super) const CRASHED: &str = "crashed";
+
+/// A group with its heading.
 #[derive(Clone, Debug, PartialEq)]
 pub struct GroupView {
     /// Its kind, for `data-picture`.
     pub kind: &'static str,
     /// The servers in it.
     pub servers: Vec<NodeId>,
-    /// The outline.
-    pub area: Rectangle,
     /// What it says.
     pub heading: (String, Tone),
 }
 
-/// Returns the outlines. There are none while the servers stand in groups that no longer exist.
-pub(super) fn groups(moment: &Moment, geometry: &Geometry) -> Vec<GroupView> {
-    let areas = &geometry.areas.groups;
-    match &geometry.arrangement {
-        Arrangement::Ring | Arrangement::Pair(..) => Vec::new(),
-        shown if *shown != Arrangement::of(moment.world) => Vec::new(),
-        Arrangement::Partition(groups) => {
-            groups.iter().zip(areas).map(|(group, area)| side(moment, group, *area)).collect()
+/// Returns the groups. There are none while the servers sit in groups that no longer exist.
+pub(super) fn groups(moment: &Moment) -> Vec<GroupView> {
+    match (&moment.geometry.arrangement, joint_configuration(moment.world)) {
+        (shown, _) if *shown != Arrangement::of(moment.world) => Vec::new(),
+        (Arrangement::Partition(groups), _) => groups.iter().map(|group| side(moment, group)).collect(),
+        (_, Some(joint)) => {
+            vec![members(moment, "old", joint.outgoing()), members(moment, "new", joint.voters())]
         }
-        Arrangement::Members(groups) => {
-            let heading = HEADING_HEIGHT * geometry.text_scale();
-            // The outlines share the servers that stay. The new one begins lower, so that both headings have room.
-            let (_, new) = areas[1].joined(&areas[2]).split_at_y(heading, 0.0);
-            vec![
-                members(moment, "old", groups[..2].concat(), areas[0].joined(&areas[1])),
-                members(moment, "new", groups[1..3].concat(), new.grown(-5.0)),
-            ]
-        }
+        (_, None) => Vec::new(),
     }
 }
 
-fn side(moment: &Moment, servers: &[NodeId], area: Rectangle) -> GroupView {
+fn side(moment: &Moment, servers: &[NodeId]) -> GroupView {
     let world = moment.world;
-    let view =
-        |kind, words, tone| GroupView { kind, servers: servers.to_vec(), area, heading: (words, tone) };
+    let view = |kind, words, tone| GroupView { kind, servers: servers.to_vec(), heading: (words, tone) };
     let machines = servers.iter().filter_map(|id| world.machine(*id));
     if machines.clone().all(|it| it.status() == Status::Crashed) {
-        return view("minority", "crashed".to_owned(), Tone::Quiet);
+        return view("minority", CRASHED.to_owned(), Tone::Quiet);
     }
     let newest = machines.max_by_key(|it| it.node().map(|node| node.log().last()));
     let Some(newest) = newest.filter(|_| moment.explains(Part::Roles)) else {
@@ -85,15 +73,23 @@ fn can_decide(world: &World, servers: &[NodeId]) -> bool {
     })
 }
 
-fn members(moment: &Moment, age: &'static str, servers: Vec<NodeId>, area: Rectangle) -> GroupView {
-    let counts = moment.world.leading().and_then(|leader| tally(moment, leader)).map(|tally| tally.counts);
-    let (state, tone) = match (age, counts.as_deref()) {
-        ("old", Some([count, _])) | ("new", Some([.., count])) => match count.those(Answer::Yes).len() {
-            yes if yes >= count.needed => (format!(": {yes} confirmed ✓"), Tone::Good),
-            yes => (format!(": {yes} confirmed, needs {}", count.needed), Tone::Notable),
-        },
-        (_, Some(_)) => (": no longer needed".to_owned(), Tone::Quiet),
-        (_, None) => (String::new(), Tone::Notable),
+fn members(moment: &Moment, age: &'static str, voters: &[NodeId]) -> GroupView {
+    let is_over =
+        age == "old" && moment.world.leading().is_some_and(|it| !it.quorum_configuration().is_joint());
+    let (state, tone) = if is_over { (": no longer needed", Tone::Quiet) } else { ("", Tone::Notable) };
+    let servers = moment.world.machines().iter().map(Machine::id).filter(|id| voters.contains(id)).collect();
+    GroupView { kind: age, servers, heading: (format!("{age} members{state}"), tone) }
+}
+
+/// Returns the old and the new voters, until the leader has committed the end of their change.
+fn joint_configuration(world: &World) -> Option<&Configuration> {
+    let Some(leader) = world.leading() else {
+        let newest =
+            world.machines().iter().filter_map(Machine::node).max_by_key(|node| node.log().last())?;
+        return Some(newest.configuration()).filter(|it| it.is_joint());
     };
-    GroupView { kind: age, servers, area, heading: (format!("{age} members{state}"), tone) }
+    // A later leader may merely not know yet that the change is over.
+    let is_own = leader.log().term_at(leader.configuration_index()) == Some(leader.current_term());
+    let applied = is_own.then(|| &**leader.applied_configuration());
+    [leader.configuration()].into_iter().chain(applied).find(|it| it.is_joint())
 }

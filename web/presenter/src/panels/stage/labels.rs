@@ -1,7 +1,7 @@
 //! Finds room for the labels of messages. A message whose label has no room is shown as a small mark.
 
 use crate::model::geometry::NODE_RADIUS;
-use crate::model::{Geometry, PlacedFlight, Point, Rectangle};
+use crate::model::{Geometry, LineSegment, PlacedFlight, Point, Rectangle};
 
 /// Maximum number of messages with words. If more are in flight, nobody could read them, and all are marks.
 pub const LABELS_MAX: usize = 20;
@@ -10,8 +10,6 @@ const WORDS_RADIUS: f64 = 34.0;
 /// The length of a step by which a label moves away from a node, in CSS pixels.
 const STEP: f64 = 1.0;
 
-/// The width of the note below a node, in the units of its drawing.
-const NOTE_WIDTH: f64 = 58.0;
 /// Maximum number of steps by which a label avoids a badge.
 const DETOUR_STEPS_MAX: u32 = 36;
 
@@ -19,9 +17,9 @@ const DETOUR_STEPS_MAX: u32 = 36;
 pub struct Labels {
     nodes: Vec<Point>,
     scale: f64,
-    /// The power buttons, and the notes that nodes may have. Both lie above the labels.
+    borders: Vec<LineSegment>,
+    /// The power buttons, which lie above the labels.
     buttons: Vec<Rectangle>,
-    notes: Vec<Rectangle>,
     taken: Vec<Rectangle>,
 }
 
@@ -30,12 +28,11 @@ impl Labels {
     pub fn new(geometry: &Geometry, taken: Vec<Rectangle>) -> Labels {
         let nodes = (0..geometry.nodes).map(|node| geometry.node(node)).collect();
         let buttons = (0..geometry.nodes).map(|node| geometry.power_button(node)).collect();
-        let notes = (0..geometry.nodes).map(|node| geometry.tag(node, NOTE_WIDTH)).collect();
-        Labels { nodes, scale: geometry.scale, buttons, notes, taken }
+        Labels { nodes, scale: geometry.scale, borders: geometry.borders.clone(), buttons, taken }
     }
 
-    /// Returns the centre of this message's label, or `None` if it would cover other words or a power button. At
-    /// both ends of its way, a label waits at the edge of the node, beside its badges if it can.
+    /// Returns the centre of this message's label, or `None` if it would cover other words or a power button, or
+    /// reach past a cut. At both ends of its way, a label waits at the edge of the node.
     pub fn place(&mut self, flight: &PlacedFlight, width: f64, height: f64) -> Option<Point> {
         let mut label = Rectangle { centre: flight.at, width, height };
         for step in [STEP, -STEP] {
@@ -53,7 +50,12 @@ impl Labels {
             .map(|way| Rectangle { centre: label.centre.moved(flight.heading, way), ..label })
             .find(|moved| !self.is_under_badge(moved) && self.clearance(moved) >= clearance)
             .unwrap_or(label);
+        let beyond = |cut: Point| LineSegment { from: cut, to: cut.moved(flight.heading, 2.0 * width) };
         if clearance < WORDS_RADIUS
+            || flight.cut.is_some_and(|cut| {
+                flight.at == cut
+                    || self.borders.iter().chain([&beyond(cut)]).any(|it| label.is_crossed_by(it))
+            })
             || self.taken.iter().chain(&self.buttons).any(|other| other.overlaps(&label))
         {
             return None;
@@ -62,8 +64,15 @@ impl Labels {
         Some(label.centre)
     }
 
+    /// Like [`Labels::place`], but beside its link if that is too short for the label.
+    pub fn place_near(&mut self, flight: &PlacedFlight, width: f64, height: f64) -> Option<Point> {
+        let aside = Point { x: -flight.heading.y * height, y: flight.heading.x * height };
+        let mut places = [0.0, -1.0, 1.0, -2.0, 2.0].into_iter().map(|steps| flight.at.moved(aside, steps));
+        places.find_map(|at| self.place(&PlacedFlight { at, ..*flight }, width, height))
+    }
+
     fn is_under_badge(&self, label: &Rectangle) -> bool {
-        self.buttons.iter().chain(&self.notes).any(|badge| badge.overlaps(label))
+        self.buttons.iter().any(|badge| badge.overlaps(label))
     }
 
     /// Returns the distance from a label to the centre of the nearest node, in the units of a node's drawing.
@@ -79,7 +88,7 @@ mod tests {
 
     fn flight(geometry: &Geometry, to: u32, part: f64) -> PlacedFlight {
         let lane = geometry.lane(RouteEnd::Node(1), RouteEnd::Node(to));
-        PlacedFlight { id: 0, at: lane.at(part), heading: lane.heading(), motion: Motion::Flying }
+        PlacedFlight { id: 0, at: lane.at(part), heading: lane.heading(), motion: Motion::Flying, cut: None }
     }
 
     #[test]
@@ -117,6 +126,17 @@ mod tests {
             let label = Rectangle { centre, width: 130.0, height: 24.0 };
             assert!((0..5).all(|node| !geometry.power_button(node).overlaps(&label)), "{centre}");
         }
+    }
+
+    #[test]
+    fn a_label_never_reaches_past_a_cut() {
+        let geometry = Geometry::new(846.0, 540.0, 5);
+        let cut = Some(flight(&geometry, 4, 0.5).at);
+        let is_shown = |part| {
+            let flight = PlacedFlight { cut, ..flight(&geometry, 4, part) };
+            Labels::new(&geometry, Vec::new()).place(&flight, 110.0, 28.0).is_some()
+        };
+        assert_eq!([0.2, 0.45, 0.5].map(is_shown), [true, false, false]);
     }
 
     #[test]

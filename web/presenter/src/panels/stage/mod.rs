@@ -6,6 +6,7 @@ pub mod callout;
 pub mod clients;
 pub mod drawing;
 pub mod figure;
+mod focus;
 pub mod groups;
 pub mod labels;
 mod lease;
@@ -14,6 +15,8 @@ mod placement;
 pub mod scene;
 pub mod servers;
 pub mod shapes;
+pub mod slide;
+pub mod tags;
 pub mod tally;
 #[cfg(test)]
 mod tests;

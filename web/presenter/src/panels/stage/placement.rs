@@ -1,125 +1,148 @@
-//! Finds a place for each callout. It never covers a server, a client, a heading or another callout, and as few links
-//! as it can. Where room is short, it shrinks, then loses words, and at last is left to screen readers.
+//! Finds a place for each callout and heading. It never covers a server, a client or other words, and as few lines as it
+//! can. Where room is short, it keeps the size of its letters: it loses words, and at last is left to screen readers.
 
 use std::f64::consts::TAU;
 
-use super::callout::{Callout, Row, size};
+use super::callout::{Row, size};
 use crate::model::{Geometry, LineSegment, Point, Rectangle, RouteEnd};
 
 /// The number of directions in which places are tried, and their distances from the owner, before scaling.
 const DIRECTIONS: u32 = 32;
-const GAPS: [f64; 8] = [1.0, 8.0, 18.0, 32.0, 50.0, 76.0, 110.0, 150.0];
-/// The distance from the edge of the stage, as a share of its width.
-const MARGIN: f64 = 0.012;
+const GAPS: [f64; 8] = [1.0, 8.0, 18.0, 32.0, 56.0, 90.0, 130.0, 170.0];
 /// The best distance from the owner, at which the tail can be seen.
 const TAIL: f64 = 14.0;
-/// The ways to show a callout: its form, its zoom, and the distance from its owner that would be as bad.
-const VARIANTS: [(usize, f64, f64); 6] =
-    [(0, 1.0, 0.0), (0, 0.86, 22.0), (1, 0.86, 130.0), (1, 0.74, 200.0), (2, 0.8, 320.0), (2, 0.62, 400.0)];
-/// The distance that is as bad as covering a link, as lying nearer to another server, or as leaving one's group.
-const LINK_COST: f64 = 50.0;
-const NEIGHBOUR_COST: f64 = 25.0;
-const OUTSIDE_COST: f64 = 45.0;
-/// On the other side of a partition, a tally seems to be about that side.
-const ASTRAY_COST: f64 = 400.0;
+/// The distance that is as bad as the next shorter form, as covering a link, and as covering or crossing a border.
+const FORM_COST: f64 = 220.0;
+const LINK_COST: f64 = 40.0;
+const BORDER_COST: f64 = 45.0;
+/// The same for taking the room that a client needs for its request, and for a place that needs the owner's name.
+const CLIENT_COST: f64 = 60.0;
+const NAME_COST: f64 = 60.0;
+/// The same for a place behind another server.
+const HIDDEN_COST: f64 = 500.0;
 
 /// The room on the stage.
 pub(super) struct Room<'a> {
     geometry: &'a Geometry,
-    links: Vec<LineSegment>,
+    /// The lines that words avoid if they have a choice.
+    pub(super) links: Vec<LineSegment>,
+    /// The areas that they avoid likewise.
+    pub(super) reserved: Vec<Rectangle>,
     pub(super) taken: Vec<Rectangle>,
-}
-
-/// The place of a callout, and the rows that fit there.
-pub(super) struct Place<'a> {
-    pub(super) area: Rectangle,
-    pub(super) zoom: f64,
-    pub(super) rows: Vec<&'a Row>,
 }
 
 impl Room<'_> {
     pub(super) fn new(geometry: &Geometry) -> Room<'_> {
         let pairs = (0..geometry.nodes).flat_map(|a| (0..a).map(move |b| (a, b)));
-        let links = pairs.filter(|(a, b)| !geometry.are_apart(*a, *b));
-        let links = links.map(|(a, b)| geometry.lane(RouteEnd::Node(a), RouteEnd::Node(b))).collect();
-        Room { geometry, links, taken: Vec::new() }
+        let links = pairs.map(|(a, b)| geometry.lane(RouteEnd::Node(a), RouteEnd::Node(b))).collect();
+        Room { geometry, links, reserved: Vec::new(), taken: Vec::from_iter(geometry.corner_button()) }
     }
 
-    /// Keeps callouts off this line, if they have a choice.
-    pub(super) fn add_link(&mut self, link: LineSegment) {
-        self.links.push(link);
-    }
-
-    /// Takes the best free place for a callout.
-    pub(super) fn take<'a>(&mut self, callout: &'a Callout) -> Option<Place<'a>> {
-        let (forms, unit) = (callout.forms(), self.geometry.text_scale());
+    /// Takes the best place for one of the forms of a callout. Where it could seem to be another's, it begins with `name`.
+    pub(super) fn take<'a>(
+        &mut self,
+        owner: RouteEnd,
+        name: &'a Row,
+        forms: &[Vec<&'a Row>],
+    ) -> Option<(Rectangle, Vec<&'a Row>)> {
         let (mut best, mut least) = (None, f64::INFINITY);
-        for (form, zoom, loss) in VARIANTS {
-            if loss >= least {
-                break;
-            }
-            let ((width, height), zoom) = (size(&forms[form]), zoom * unit);
-            for area in
-                self.around(callout.owner, width * zoom, height * zoom).filter(|area| self.is_free(area))
-            {
-                let cost = loss + self.cost(callout.owner, &area);
-                if cost < least {
-                    (best, least) = (Some((area, zoom, form)), cost);
+        for (position, form) in forms.iter().enumerate() {
+            for (heading, loss) in [(None, 0.0), (Some(name), NAME_COST)] {
+                let loss = loss + FORM_COST * position as f64;
+                if loss >= least {
+                    break;
+                }
+                let rows: Vec<&Row> = heading.into_iter().chain(form.iter().copied()).collect();
+                for area in self.around(owner, size(&rows), &GAPS) {
+                    let cost = loss + self.cost(owner, &area);
+                    if cost < least && (heading.is_some() || self.is_nearest(&[owner], &area)) {
+                        (best, least) = (Some((area, rows.clone())), cost);
+                    }
                 }
             }
         }
-        let (area, zoom, form) = best?;
-        self.taken.push(area);
-        Some(Place { area, zoom, rows: forms[form].clone() })
+        best.inspect(|(area, _)| self.taken.push(*area))
     }
 
-    /// Returns places of this size around an owner, pushed onto the stage.
-    fn around(&self, owner: RouteEnd, width: f64, height: f64) -> impl Iterator<Item = Rectangle> {
-        let geometry = self.geometry;
+    /// Takes the best place of this size close to any of these owners. For servers, it is on their side of all borders.
+    pub(super) fn take_beside(&mut self, owners: &[RouteEnd], size: (f64, f64)) -> Option<Rectangle> {
+        let (mut best, mut least) = (None, f64::INFINITY);
+        for owner in owners {
+            for area in self.around(*owner, size, &GAPS[..3]) {
+                // Between two servers, the words are not taken for those of one.
+                let to_all = owners.iter().map(|it| self.gap(*it, &area)).sum::<f64>() / owners.len() as f64;
+                let cost = self.cost(*owner, &area) + 0.1 * to_all;
+                let is_clear = || self.is_nearest(owners, &area) && self.border_conflicts(*owner, &area) == 0;
+                if cost < least && (matches!(owner, RouteEnd::Client(_)) || is_clear()) {
+                    (best, least) = (Some(area), cost);
+                }
+            }
+        }
+        best.inspect(|area| self.taken.push(*area))
+    }
+
+    /// Returns the free places of this size around an owner.
+    fn around(
+        &self,
+        owner: RouteEnd,
+        (width, height): (f64, f64),
+        gaps: &'static [f64],
+    ) -> impl Iterator<Item = Rectangle> {
+        let (geometry, unit) = (self.geometry, self.geometry.text_scale());
         let (middle, reach) = (geometry.position_of(owner), 1.17 * geometry.reach(owner));
-        let stage = geometry.stage().grown(-MARGIN * geometry.stage().width);
-        let centres = Rectangle { width: stage.width - width, height: stage.height - height, ..stage };
-        let directions = if centres.width.min(centres.height) < 0.0 { 0 } else { DIRECTIONS };
-        (0..directions).flat_map(move |step| {
+        let (width, height) = (width * unit, height * unit);
+        let places = (0..DIRECTIONS).flat_map(move |step| {
             let (y, x) = (TAU * f64::from(step) / f64::from(DIRECTIONS)).sin_cos();
             let corner =
                 Point { x: (1.6 * x).clamp(-1.0, 1.0) * width, y: (1.6 * y).clamp(-1.0, 1.0) * height };
-            GAPS.map(|gap| {
-                let touching = middle.moved(Point { x, y }, reach + gap * geometry.text_scale());
-                Rectangle { centre: centres.nearest(touching.moved(corner, 0.5)), width, height }
+            gaps.iter().map(move |gap| {
+                let centre = middle.moved(Point { x, y }, reach + gap * unit).moved(corner, 0.5);
+                geometry.pushed_in(Rectangle { centre, width, height })
             })
-        })
+        });
+        places.filter(move |area| self.is_free(area))
     }
 
+    /// Whether an area covers nothing.
     fn is_free(&self, area: &Rectangle) -> bool {
-        let (geometry, padded) = (self.geometry, area.grown(2.0));
+        let geometry = self.geometry;
         let is_clear = |node| {
             area.distance(geometry.node(node)) >= geometry.node_reach()
                 && !area.overlaps(&geometry.power_button(node))
         };
-        (0..geometry.nodes).all(is_clear) && !self.taken.iter().any(|other| other.overlaps(&padded))
+        (0..geometry.nodes).all(is_clear) && !self.taken.iter().any(|other| other.overlaps(&area.grown(1.0)))
+    }
+
+    /// Whether no other server is clearly nearer to an area than one of its owners is.
+    fn is_nearest(&self, owners: &[RouteEnd], area: &Rectangle) -> bool {
+        let own = owners.iter().map(|owner| self.gap(*owner, area)).fold(f64::INFINITY, f64::min);
+        (0..self.geometry.nodes).all(|node| self.gap(RouteEnd::Node(node), area) > own - 3.0)
+    }
+
+    fn gap(&self, end: RouteEnd, area: &Rectangle) -> f64 {
+        area.distance(self.geometry.position_of(end)) - self.geometry.reach(end)
+    }
+
+    /// Counts whether an area covers a border, and whether it lies beyond one.
+    fn border_conflicts(&self, owner: RouteEnd, area: &Rectangle) -> u8 {
+        let way = LineSegment { from: self.geometry.position_of(owner), to: area.centre };
+        let pieces = || self.geometry.borders.iter();
+        u8::from(pieces().any(|it| area.is_crossed_by(it)))
+            + u8::from(pieces().any(|it| way.crossing(it).is_some()))
     }
 
     fn cost(&self, owner: RouteEnd, area: &Rectangle) -> f64 {
-        let geometry = self.geometry;
-        let gap = |end| area.distance(geometry.position_of(end)) - geometry.reach(end);
-        let (middle, own_gap) = (geometry.position_of(owner), gap(owner));
+        let (middle, unit) = (self.geometry.position_of(owner), self.geometry.text_scale());
         let links = self.links.iter().filter(|link| area.is_crossed_by(link)).count();
-        let nearer = (0..geometry.nodes).filter(|node| gap(RouteEnd::Node(*node)) < own_gap).count();
-        let foreign =
-            geometry.areas.groups.iter().filter(|it| it.distance(middle) > 0.0 && it.overlaps(area)).count();
-        let is_astray = matches!(owner, RouteEnd::Node(_))
-            && !geometry.areas.cracks.is_empty()
-            && geometry
-                .areas
-                .groups
-                .iter()
-                .any(|it| it.distance(middle) > 0.0 && it.distance(area.centre) == 0.0);
-        ((own_gap - TAIL * geometry.text_scale()).abs() + 0.1 * area.centre.distance(middle))
-            / geometry.text_scale()
+        ((self.gap(owner, area) - TAIL * unit).abs() + 0.1 * area.centre.distance(middle)) / unit
+            + if self.geometry.passes_node(&LineSegment { from: middle, to: area.nearest(middle) }, owner) {
+                HIDDEN_COST
+            } else {
+                0.0
+            }
             + LINK_COST * (links as f64).sqrt()
-            + NEIGHBOUR_COST * nearer as f64
-            + OUTSIDE_COST * foreign as f64
-            + if is_astray { ASTRAY_COST } else { 0.0 }
+            + BORDER_COST * f64::from(self.border_conflicts(owner, area))
+            + CLIENT_COST
+                * self.reserved.iter().filter(|it| it.centre != middle && it.overlaps(area)).count() as f64
     }
 }

@@ -10,6 +10,7 @@ use mini_raft_course::parts::{Part, Parts};
 
 use super::callout::Callout;
 use super::clients::{ClientView, clients};
+use super::focus::{focus, subject};
 use super::groups::{GroupView, groups};
 use super::servers::{Face, describe};
 use super::values::{shown_key, value_view};
@@ -25,7 +26,7 @@ pub(super) const A_WHILE: Micros = Micros::from_millis(400);
 /// The latency up to which these two apply.
 const USUAL_LATENCY: Micros = Micros::from_millis(20);
 /// Maximum width of a request or an entry in a callout, in multiples of the font's size.
-pub(super) const SUBJECT_WIDTH: f64 = 11.5;
+pub(super) const SUBJECT_WIDTH: f64 = 13.0;
 
 /// What the stage says.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -38,7 +39,7 @@ pub struct Scene {
     pub callouts: Vec<Callout>,
     /// The clients.
     pub clients: Vec<ClientView>,
-    /// The outlines of groups.
+    /// The groups of servers.
     pub groups: Vec<GroupView>,
     /// Whether the servers are on their way to other places.
     pub is_gliding: bool,
@@ -50,6 +51,8 @@ pub(super) struct Moment<'a> {
     pub(super) past: Past<'a>,
     pub(super) checks: &'a Checks,
     pub(super) parts: Parts,
+    pub(super) geometry: &'a Geometry,
+    subject: Option<Vec<String>>,
     is_asked: bool,
 }
 
@@ -61,7 +64,7 @@ pub fn scene(session: &PageSession, parts: Parts) -> Scene {
         faces: Vec::new(),
         callouts: Vec::new(),
         clients: if parts.has(Part::Clients) { clients(&moment) } else { Vec::new() },
-        groups: groups(&moment, &stage.geometry),
+        groups: groups(&moment),
         is_gliding: stage.is_gliding(),
     };
     if session.message_log().is_none() {
@@ -77,6 +80,7 @@ pub fn scene(session: &PageSession, parts: Parts) -> Scene {
     if matches!(stage.geometry.arrangement, Arrangement::Pair(..)) {
         (scene.callouts, scene.clients, scene.faces) = Default::default();
     }
+    focus(&moment, &mut scene);
     scene
 }
 
@@ -103,12 +107,25 @@ pub fn hides_data(session: &PageSession) -> bool {
 impl<'a> Moment<'a> {
     pub(super) fn of(session: &'a PageSession, parts: Parts) -> Moment<'a> {
         let (world, checks) = (session.world(), session.run().present().checks());
-        Moment { world, past: session.past(), checks, parts, is_asked: session.asks_question() }
+        Moment {
+            world,
+            past: session.past(),
+            checks,
+            parts,
+            geometry: &session.player.stage.geometry,
+            subject: subject(session),
+            is_asked: session.asks_question(),
+        }
     }
 
     /// Whether the page shows this part, and no question is open that an explanation could give away.
     pub(super) fn explains(&self, part: Part) -> bool {
         self.parts.has(part) && !self.is_asked
+    }
+
+    /// Whether the user or a lesson points at the server or the client with this name.
+    pub(super) fn is_about(&self, name: &str) -> bool {
+        self.subject.iter().flatten().any(|it| it == name)
     }
 
     pub(super) fn node(&self, id: NodeId) -> Option<&'a Node<Switchable>> {

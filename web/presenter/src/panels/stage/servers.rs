@@ -5,8 +5,9 @@ use mini_raft_core::sim::{EventKind, Machine};
 use mini_raft_course::parts::Part;
 
 use super::callout::{Callout, Row};
-use super::figure::{Tone, text_width};
+use super::figure::Tone;
 use super::scene::{A_WHILE, BRIEFLY, Moment};
+use super::tags::UNEQUAL;
 use super::tally::{Subject, tally};
 use super::values::{Agreement, LOOK_BACK, ValueView, command, value_view};
 use super::{lease, violations};
@@ -36,11 +37,6 @@ impl Face {
         let parts: Vec<&str> = value.chain(self.tag.iter().map(|tag| tag.0.as_str())).collect();
         (!parts.is_empty()).then(|| parts.join("; ") + ".")
     }
-}
-
-/// Returns the width of a tag, in the units of a server's drawing.
-pub fn tag_width(words: &str) -> f64 {
-    (12.5 * text_width(words) + 14.0).round()
 }
 
 /// Returns the face of a server that shows this key, and its callout if it has something to say.
@@ -77,7 +73,7 @@ pub(super) fn describe(moment: &Moment, machine: &Machine, key: Option<&str>) ->
     }
     rows.extend(lease.unwrap_or_default());
     let tag = match agreement {
-        Agreement::Disagrees(other) => Some((format!("≠ {other}"), Tone::Bad)),
+        Agreement::Disagrees(other) => Some((format!("{UNEQUAL}{other}"), Tone::Bad)),
         _ if is_deposed => Some(("old leader".to_owned(), Tone::Notable)),
         _ => tag(moment, machine, agreement).map(|(words, tone)| (words.to_owned(), tone)),
     };
@@ -86,6 +82,7 @@ pub(super) fn describe(moment: &Moment, machine: &Machine, key: Option<&str>) ->
         name: machine.id().to_string(),
         hue: machine.node().and_then(|node| hue(node.current_term().0)),
         is_wrong,
+        is_subject: false,
         rows,
     });
     let is_wrong = is_wrong || matches!(agreement, Agreement::Disagrees(_));
@@ -99,8 +96,7 @@ fn tag(moment: &Moment, machine: &Machine, agreement: Agreement) -> Option<(&'st
     if moment.world.leading().is_some_and(|leader| is_leaving(leader, machine.id())) {
         return Some(("leaving", Tone::Notable));
     }
-    // The laboratory has numbers in this place, which say the same.
-    let is_behind = agreement == Agreement::Behind && !moment.parts.has(Part::Laboratory);
+    let is_behind = agreement == Agreement::Behind && moment.is_about(&machine.id().to_string());
     news(moment, machine).or(is_behind.then_some(("behind", Tone::Quiet)))
 }
 

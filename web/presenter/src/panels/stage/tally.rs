@@ -10,6 +10,8 @@ use mini_raft_course::parts::Part;
 use super::callout::Row;
 use super::figure::{Tone, fitted};
 use super::scene::{A_WHILE, BRIEFLY, Moment, SUBJECT_WIDTH};
+use crate::model::claims::commit::{Confirmation, confirmation};
+use crate::model::claims::role::{self, Vote};
 use crate::text::labels::entry_words;
 use crate::text::{names, plural};
 
@@ -82,9 +84,10 @@ pub(super) fn tally(moment: &Moment, node: &Node<Switchable>) -> Option<Tally> {
         RoleName::Follower => None,
         RoleName::Leader => elected(moment, node).or_else(|| of_entry(moment, node)),
         RoleName::Candidate | RoleName::PreCandidate => {
-            let answer = |voter| match voter {
-                _ if node.votes_granted().any(|id| id == voter) => Answer::Yes,
-                _ if node.votes_denied().any(|id| id == voter) => Answer::No,
+            let votes = role::tally(moment.world, moment.past, node).votes;
+            let answer = |voter| match votes.iter().find(|(id, _)| *id == voter) {
+                Some((_, Vote::Counted)) => Answer::Yes,
+                Some((_, Vote::Refused(_))) => Answer::No,
                 _ => Answer::Open,
             };
             Some(Tally { subject: Subject::Votes, counts: counts(node, Rule::ElectionMajority, &answer) })
@@ -142,16 +145,10 @@ fn of_entry(moment: &Moment, node: &Node<Switchable>) -> Option<Tally> {
 
 /// Counts the copies of an entry that its leader knows of.
 fn copies(moment: &Moment, leader: &Node<Switchable>, index: Index) -> Vec<Count> {
-    let has_own = leader.durable_index() >= index || !leader.rules().keeps(Rule::LeaderCountsAfterSync);
-    // A recording does not tell what a leader knows of lost disks, but the follower reports its own.
-    let reports_loss =
-        |id| moment.world.record().is_some() && moment.node(id).and_then(Node::forgets).is_some();
-    let answer = |voter| match leader.progress().find(|(id, _)| *id == voter) {
-        Some((_, progress)) if progress.match_index < index => Answer::Open,
-        Some((_, progress)) if progress.forgetful.is_some() || reports_loss(voter) => Answer::Uncounted,
-        Some(_) => Answer::Yes,
-        None if voter == leader.id() && has_own => Answer::Yes,
-        None => Answer::Open,
+    let answer = |voter| match confirmation(moment.world, leader, voter, index) {
+        Confirmation::Counted => Answer::Yes,
+        Confirmation::LostDisk => Answer::Uncounted,
+        Confirmation::Awaited => Answer::Open,
     };
     counts(leader, Rule::CommitMajority, &answer)
 }

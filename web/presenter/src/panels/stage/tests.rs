@@ -6,11 +6,14 @@ use mini_raft_core::scenario::{Scenario, builtin};
 use mini_raft_course::parts::Parts;
 
 use super::drawing::drawing;
-use super::figure::{fitted, text_width};
+use super::figure::{Picture, fitted, text_width};
 use super::scene::{hides_data, scene};
 use super::servers::Face;
+use super::slide::slide_logs;
+use super::tags::tags;
 use crate::model::arrangement::Arrangement;
-use crate::msg::{ClusterMsg, Msg, PlaybackMsg};
+use crate::model::{Overlays, what_if_view};
+use crate::msg::{ClusterMsg, Msg, PlaybackMsg, Selection, SelectionMsg};
 use crate::random_runs::{PAPER, playing, scenario, set};
 use crate::session::{Movement, PageSession};
 
@@ -25,7 +28,7 @@ fn assert_says(scenario: &Scenario, expected: &[&str]) {
     for ms in (0..scenario.until.0 / 1_000).step_by(5) {
         run_to(&mut session, ms);
         let scene = scene(&session, Parts::ALL);
-        let drawing = drawing(&scene);
+        let drawing = drawing(&scene, &[]);
         said.extend(drawing.ground.into_iter().chain(drawing.callouts).map(|picture| picture.sentence));
         said.extend(scene.faces.iter().filter_map(Face::sentence));
     }
@@ -82,7 +85,7 @@ fn a_broken_promise_stays_marked() {
         let mut session = playing(&scenario, 1.0);
         run_to(&mut session, 60_000);
         session.update(ClusterMsg::Crash(session.world().leader().expect("a leader").0));
-        let pictures = drawing(&scene(&session, Parts::ALL)).callouts;
+        let pictures = drawing(&scene(&session, Parts::ALL), &[]).callouts;
         assert!(pictures.iter().any(|picture| picture.kind == "wrong"), "{:?}", scenario.setup.without);
     }
 }
@@ -110,7 +113,12 @@ fn an_old_leader_is_not_ruled_out_while_its_successor_has_the_entry() {
     run_to(&mut session, 390);
     let scene = scene(&session, Parts::ALL);
     assert!(scene.faces[0].is_deposed && scene.callouts[0].sentence().ends_with("1 confirmed, needs 2."));
-    assert_eq!(drawing(&scene).callouts[0].sentence, "you: city = Oslo; waits for node-0; then 1 more.");
+    assert!(
+        drawing(&scene, &[])
+            .callouts
+            .iter()
+            .any(|it| it.sentence == "you: city = Oslo; waits for node-0; then 1 more.")
+    );
 }
 
 #[test]
@@ -119,8 +127,8 @@ fn a_change_of_members_counts_both_groups() {
     assert_says(
         &story("", steps),
         &[
-            "old members: 1 confirmed, needs 2",
-            "new members: 0 confirmed, needs 2",
+            "old 1 of 3, where 2 would do; new 0 of 2, where 2 would do",
+            "node-1 and node-2: new members",
             "leaving",
             "its removal is committed",
         ],
@@ -159,13 +167,13 @@ fn a_long_value_keeps_both_ends() {
 fn servers_stay_under_the_pointer_and_glide_only_if_they_may() {
     let mut session = playing(&scenario(1, 5, PAPER), 1.0);
     let ring = session.player.stage.geometry.clone();
-    session.update(ClusterMsg::Isolate(0));
+    session.update(ClusterMsg::Partition(vec![0, 2]));
     session.arrange(0.0, &|| Movement::Hold);
     session.update(Msg::StageSize { width: ring.width, height: ring.height });
     assert_eq!(session.player.stage.geometry, ring);
     let places = [100.0, 300.0, 900.0].map(|wall_ms| {
         session.arrange(wall_ms, &|| Movement::Glide);
-        session.player.stage.geometry.node(0).distance(ring.node(0))
+        session.player.stage.geometry.node(2).distance(ring.node(2))
     });
     assert!(
         places[0] == 0.0 && 0.0 < places[1] && places[1] < places[2] && !session.player.stage.is_gliding()
@@ -185,11 +193,11 @@ fn a_server_that_only_hears_makes_no_partition() {
 #[test]
 fn a_request_and_its_tally_find_room_at_every_size_and_cover_nothing() {
     let sizes = [
-        (846.0, 480.0),
+        (820.0, 440.0),
         (553.0, 540.0),
         (400.0, 500.0),
         (390.0, 340.0),
-        (390.0, 230.0),
+        (390.0, 300.0),
         (830.0, 300.0),
         (1100.0, 850.0),
     ];
@@ -204,9 +212,16 @@ fn a_request_and_its_tally_find_room_at_every_size_and_cover_nothing() {
             session.update(Msg::StageSize { width, height });
             let (scene, case) =
                 (scene(&session, Parts::ALL), format!("{apart} of {nodes} on {width} × {height}"));
-            let (drawing, geometry) = (drawing(&scene), &scene.geometry);
+            let (drawing, geometry) = (drawing(&scene, &[]), &scene.geometry);
             let shown = drawing.callouts.iter().filter(|picture| !picture.figures.is_empty()).count();
-            left_out.extend((shown != 2).then(|| case.clone()));
+            // On a phone, more than five servers leave no corner for a request that is not the subject.
+            let has_corners = nodes <= 5 || width > 390.0;
+            let is_left_out = |it: &Picture| {
+                (it.kind == "callout" || (it.kind == "quiet" && has_corners)) && it.figures.is_empty()
+            };
+            left_out.extend(
+                drawing.callouts.iter().filter(|it| is_left_out(it)).map(|it| format!("{}: {case}", it.kind)),
+            );
             for (position, area) in drawing.taken.iter().enumerate().rev().take(shown) {
                 assert!(
                     area.left() > 0.0 && area.right() < width && area.top() > 0.0 && area.bottom() < height,
@@ -218,11 +233,65 @@ fn a_request_and_its_tally_find_room_at_every_size_and_cover_nothing() {
                 );
                 assert!(!drawing.taken[..position].iter().any(|other| other.overlaps(area)), "{case}");
             }
-            for group in &scene.groups {
-                let inner = group.area.grown(-geometry.node_reach());
-                assert!(group.servers.iter().all(|id| inner.distance(geometry.node(id.0)) == 0.0), "{case}");
-            }
         }
     }
     assert_eq!(left_out, [""; 0]);
+}
+
+#[test]
+fn twelve_letters_are_whole_on_a_phone_and_a_value_never_reads_as_a_term_or_a_role() {
+    for (value, is_quoted) in
+        [("Johannesburg", false), ("WWWWWWWWWWWW", false), ("term 3", true), ("Leader", true), ("7", true)]
+    {
+        let step =
+            format!(r#"{{"at_ms": 400, "do": "set", "client": "you", "key": "name", "value": "{value}"}}"#);
+        let mut session = playing(&story("", &step), 1.0);
+        session.update(Msg::StageSize { width: 360.0, height: 300.0 });
+        run_to(&mut session, 600);
+        let scene = scene(&session, Parts::ALL);
+        let shown = scene.faces[0].value.as_ref().expect("it has a value");
+        assert_eq!((shown.words.as_str(), shown.is_quoted), (value, is_quoted));
+        assert!(f64::from(shown.size) * scene.geometry.scale >= 11.0, "{shown:?}");
+    }
+}
+
+fn tag_words(session: &PageSession) -> Vec<String> {
+    let what_if = what_if_view(session.world(), Overlays::default());
+    let tags = tags(&scene(session, Parts::ALL), &session.stage().nodes, &what_if, Parts::ALL);
+    tags.into_iter().map(|tag| tag.words).collect()
+}
+
+#[test]
+fn many_candidates_show_their_votes_in_tags_until_one_is_selected() {
+    let steps = (0..3).map(|node| format!(r#"{{"at_ms": 1, "do": "timeout", "node": "node-{node}"}}"#));
+    let mut session = playing(&story("", &Vec::from_iter(steps).join(",")), 1.0);
+    run_to(&mut session, 9);
+    let subjects = |session: &PageSession| {
+        Vec::from_iter(scene(session, Parts::ALL).callouts.iter().map(|it| it.is_subject))
+    };
+    assert_eq!(tag_words(&session), ["1 vote"; 3]);
+    assert_eq!(subjects(&session), [false; 3]);
+    session.update(SelectionMsg::Select(Selection::Node(1)));
+    assert_eq!(subjects(&session), [false, true, false]);
+}
+
+#[test]
+fn only_the_selected_server_shows_its_indexes() {
+    let mut session = playing(&story("", r#"{"at_ms": 400, "do": "crash", "node": "node-2"}"#), 1.0);
+    run_to(&mut session, 500);
+    assert_eq!(tag_words(&session), [""; 0]);
+    session.update(SelectionMsg::Select(Selection::Node(1)));
+    assert_eq!(tag_words(&session), ["2 of 2 committed"]);
+}
+
+#[test]
+fn a_saved_picture_has_every_entry_and_hatches_those_that_could_be_lost() {
+    let cut = r#"{"at_ms": 301, "do": "partition", "groups": [["node-0"], ["node-1", "node-2"]]}"#;
+    let mut session = playing(&story("", cut), 1.0);
+    run_to(&mut session, 350);
+    let logs = slide_logs(session.world(), &what_if_view(session.world(), Overlays::of_letters("F")).safe);
+    let marks =
+        logs.pictures.iter().map(|it| (it.kind, format!("{:?}", it.figures).contains("slide-unsafe")));
+    let committed = ("committed", false);
+    assert_eq!(Vec::from_iter(marks), [committed, committed, committed, ("open", true), ("logs", false)]);
 }

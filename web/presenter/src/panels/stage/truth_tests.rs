@@ -115,6 +115,7 @@ fn has_arrived(witness: &Witness, id: NodeId, subject: Subject, voter: NodeId, a
 fn judge_scene(run: &RandomRun, data: &Data, verdicts: &mut Verdicts) {
     let (scene, witness) = (scene(&run.session, Parts::ALL), &run.witness);
     assert!(!scene.faces.iter().any(|face| face.is_wrong), "these runs break no promise");
+    assert!(scene.callouts.iter().filter(|callout| callout.is_subject).count() <= 2);
     for group in scene.groups.iter().filter(|group| matches!(group.kind, "group" | "minority")) {
         let (inside, tone) = (&group.servers, group.heading.1);
         let is_closed =

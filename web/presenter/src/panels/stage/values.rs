@@ -10,12 +10,14 @@ use super::figure::{fitted, text_width};
 use super::scene::Moment;
 use crate::text::is_you;
 
-/// The room for a value in a server, and the sizes of its font, in the units of the server's drawing.
-const WIDTH: f64 = 82.0;
-const SIZE_MAX: f64 = 25.0;
-const SIZE_MIN: f64 = 14.0;
-/// The size of the key's font, as in `style/stage/nodes.css`.
-const KEY_SIZE: f64 = 12.0;
+/// The room for a value in a server, and the largest size of its font, in the units of the server's drawing.
+pub const WIDTH: f64 = 90.0;
+const SIZE_MAX: f64 = 23.0;
+/// A value of up to this many letters is always whole.
+const WHOLE_LETTERS: usize = 12;
+/// The beginnings of the other words in a server.
+const SERVER_WORDS: [&str; 10] =
+    ["term", "node", "leader", "follower", "candidate", "pre-", "learner", "crashed", "paused", "no "];
 /// How many entries are searched for a request.
 pub(super) const LOOK_BACK: usize = 24;
 
@@ -33,12 +35,16 @@ pub enum Agreement {
 /// A value in a server.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct ValueView {
-    /// The key, shortened. Empty if it has a value, and no other key is in use.
+    /// The key, shortened. Empty if the value is clear without it, or leaves no room for it.
     pub key: String,
     /// The value, shortened.
     pub words: String,
     /// The size of its font.
     pub size: u8,
+    /// Whether it needs quotes, because it reads like a term, a name or a role.
+    pub is_quoted: bool,
+    /// Whether its letters must be narrower to fit into [`WIDTH`].
+    pub is_condensed: bool,
     /// How it relates to the others.
     pub agreement: Agreement,
     /// Key and value at more length.
@@ -109,18 +115,32 @@ pub(super) fn value_view(moment: &Moment, machine: &Machine, key: &str) -> Optio
     let has_others =
         machines.iter().filter_map(Machine::kv).any(|kv| kv.iter().any(|(other, _)| **other != *key));
     let has_traffic = moment.world.clients().any(|client| client.setup().is_some());
-    let name = if has_others || has_traffic || !matches!(own, Some(Some(_))) {
-        format!("{}: ", fitted(key, 3.2))
+    let lower = words.to_ascii_lowercase();
+    let is_quoted = lower.starts_with(|it: char| it.is_ascii_digit())
+        || SERVER_WORDS.iter().any(|it| lower.starts_with(it));
+    let least = moment.geometry.node_font().ceil();
+    let words = if words.chars().nth(WHOLE_LETTERS).is_none() {
+        words.to_owned()
     } else {
-        String::new()
+        fitted(words, WIDTH / least)
     };
-    let room = WIDTH - 0.9 * KEY_SIZE * text_width(&name);
-    let words = fitted(words, room / SIZE_MIN);
-    // Beside a key, large letters would touch the ring.
-    let share = if name.is_empty() { 1.0 } else { 0.85 };
-    let size = (share * room / text_width(&words)).clamp(SIZE_MIN, SIZE_MAX) as u8;
+    let width = text_width(&words) + if is_quoted { text_width("“”") } else { 0.0 };
+    let room_beside = |name: &str| WIDTH - 0.95 * least * text_width(name);
+    let needs_key = has_others || has_traffic || is_quoted || !matches!(own, Some(Some(_)));
+    let name = Some(format!("{}: ", fitted(key, 3.2)))
+        .filter(|name| needs_key && width * least <= room_beside(name));
+    let name = name.unwrap_or_default();
+    let size = (0.94 * room_beside(&name) / width).min(SIZE_MAX).max(least) as u8;
     let sentence = format!("{} is {}", fitted(key, 40.0), fitted(spoken, 80.0));
-    Some(ValueView { key: name, words, size, agreement, sentence })
+    Some(ValueView {
+        key: name,
+        words,
+        size,
+        is_quoted,
+        is_condensed: width * least > WIDTH,
+        agreement,
+        sentence,
+    })
 }
 
 /// Returns the request in an entry.

@@ -33,6 +33,7 @@ struct FadingMessage {
     part: f64,
     /// Whether the message has arrived, and its way is shown now.
     arrives: bool,
+    is_cut: bool,
     /// Its last position on the stage.
     last_position: Option<Point>,
     /// When the message disappears, in milliseconds of real time. Set at the first update.
@@ -52,6 +53,7 @@ impl FadingMessages {
             payload: payload.clone(),
             part: if *why == DropReason::Down { 1.0 } else { 0.5 },
             arrives: false,
+            is_cut: *why == DropReason::Cut,
             // A message to a crashed node is lost at the node, and one on a cut link halfway, whatever its last
             // position.
             last_position: last_position.filter(|_| matches!(why, DropReason::ByHand | DropReason::Lost)),
@@ -74,6 +76,7 @@ impl FadingMessages {
             payload,
             part: 0.0,
             arrives: true,
+            is_cut: false,
             last_position: None,
             until_ms: None,
         });
@@ -108,7 +111,13 @@ impl FadingMessages {
             };
             let lane = geometry.lane(from, to);
             let at = message.last_position.unwrap_or_else(|| geometry.on_lane((from, to), &lane, part));
-            placed.push(PlacedFlight { id: message.id, at, heading: lane.heading(), motion });
+            placed.push(PlacedFlight {
+                id: message.id,
+                at,
+                heading: lane.heading(),
+                motion,
+                cut: message.is_cut.then_some(at),
+            });
         }
     }
 

@@ -87,8 +87,8 @@ impl StageLayout {
         self.is_held = false;
         if self.wanted(world) != self.geometry.arrangement || world.clients().count() != self.clients {
             let (from, movement) = (self.geometry.clone(), movement());
-            // A new client takes no room from a ring.
-            let moves = from.arrangement != Arrangement::Ring || self.wanted(world) != Arrangement::Ring;
+            let moves =
+                from.nodes as usize == world.machines().len() && !from.keeps_seats_in(&self.wanted(world));
             self.is_held = moves && movement == Movement::Hold;
             if !self.is_held {
                 self.measure(world);

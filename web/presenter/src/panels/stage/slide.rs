@@ -1,0 +1,86 @@
+//! The logs as they stand beside the stage in a saved picture. Those on the page are HTML, which a picture cannot hold.
+
+use mini_raft_core::raft::{Entry, Index, Payload};
+use mini_raft_core::sim::World;
+use mini_raft_course::what_if::logs::log_of;
+
+use super::figure::{Figure, Picture, fitted, text_width};
+use crate::model::log::has_only_term;
+use crate::model::{Names, Point, Rectangle, hue};
+use crate::text::labels::entry_words;
+use crate::text::short_index;
+
+/// Of longer logs, only the end is shown.
+const COLUMNS_MAX: u64 = 12;
+/// With more columns than this, entries show only their terms.
+const LABELLED_MAX: u64 = 6;
+const NAME_WIDTH: f64 = 90.0;
+const LEGEND_WIDTH: f64 = 340.0;
+const CELL: f64 = 46.0;
+const FONT: f64 = 16.0;
+
+/// The drawing of the logs.
+#[derive(Clone, Debug, PartialEq)]
+pub struct SlideLogs {
+    /// Its width and its height.
+    pub size: (f64, f64),
+    /// Its entries, and the words around them.
+    pub pictures: Vec<Picture>,
+}
+
+/// Draws the logs. `safe` has the last safe index of each, if *What if* asks for that.
+pub fn slide_logs(world: &World, safe: &[u64]) -> SlideLogs {
+    let (machines, names) = (world.machines(), Names::of(world));
+    let last = machines.iter().map(|it| log_of(it).last().index.0).max().unwrap_or(0);
+    let label = |entry: &Entry| match last > LABELLED_MAX
+        || entry.payload == Payload::Noop
+        || has_only_term(world, entry.id())
+    {
+        true => entry.term.to_string(),
+        false => format!("{} · {}", entry.term, fitted(&entry_words(&entry.payload), 13.0)),
+    };
+    let middle = |row: usize| CELL * (row as f64 + 1.5);
+    let text =
+        |class, words: &str, x, y: f64| Figure::text(class, words, Point { x, y: y + 0.35 * FONT }, FONT);
+    let name = |row| text("subject", &names.node(row as u32), NAME_WIDTH / 2.0, middle(row));
+    let (mut words, mut pictures, mut left) =
+        (Vec::from_iter((0..machines.len()).map(name)), Vec::new(), NAME_WIDTH);
+    for index in (last.saturating_sub(COLUMNS_MAX) + 1..=last).map(Index) {
+        let labels =
+            machines.iter().filter_map(|it| log_of(it).get(index)).map(label).chain([short_index(index.0)]);
+        let width = labels.map(|it| FONT * text_width(&it) + 18.0).fold(CELL, f64::max);
+        let x = left + width / 2.0;
+        words.push(text("aside", &short_index(index.0), x, 0.7 * CELL));
+        for (row, machine) in machines.iter().enumerate() {
+            let (log, y) = (log_of(machine), middle(row));
+            let Some(entry) = log.get(index) else {
+                words.extend((index < log.first_index()).then(|| text("aside", "…", x, y)));
+                continue;
+            };
+            let area = Rectangle { centre: Point { x, y }, width: width - 5.0, height: CELL - 10.0 };
+            let mut figures = vec![Figure::rounded("slide-entry", area, 6.0)];
+            figures.extend(safe.get(row).map(|safe| match index.0 <= *safe {
+                true => Figure::rounded(
+                    "subject",
+                    Rectangle { centre: Point { x, y: area.bottom() }, height: 5.0, ..area },
+                    1.0,
+                ),
+                false => Figure::rounded("slide-unsafe", area, 6.0),
+            }));
+            figures.push(text("slide-label", &label(entry), x, y));
+            let kind = if machine.node().is_some_and(|it| index <= it.commit_index()) {
+                "committed"
+            } else {
+                "open"
+            };
+            pictures.push(Picture { kind, hue: hue(entry.term.0), figures, ..Picture::default() });
+        }
+        left += width;
+    }
+    let (width, bottom) = (left.max(LEGEND_WIDTH) + FONT, middle(machines.len()));
+    let legend = |line, y| Figure::text("aside", line, Point { x: width / 2.0, y }, 13.0);
+    words.push(legend("number: term · filled: known as committed", bottom));
+    words.extend((!safe.is_empty()).then(|| legend("bar: safe · hatched: could be lost", bottom + 18.0)));
+    pictures.push(Picture { kind: "logs", figures: words, ..Picture::default() });
+    SlideLogs { size: (width.ceil(), bottom + CELL), pictures }
+}

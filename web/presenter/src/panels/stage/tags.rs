@@ -1,0 +1,110 @@
+//! The few words on the edge of a server.
+
+use mini_raft_course::parts::{Part, Parts};
+
+use super::figure::{Figure, Picture, Tone, text_width, transform};
+use super::scene::Scene;
+use crate::model::geometry::TEXT_SIZE;
+use crate::model::what_if::{Chance, strings};
+use crate::model::{Geometry, NodeState, NodeView, Point, Rectangle, RouteEnd, WhatIfView};
+use crate::text::short_index;
+
+/// A tag that begins with this gets the sign as a shape, because some fonts put its stroke beside the bars.
+pub(super) const UNEQUAL: &str = "≠ ";
+const HEIGHT: f64 = 19.0;
+
+/// A tag. Screen readers get its words from the server's name and description.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Tag {
+    node: u32,
+    is_above: bool,
+    pub(super) words: String,
+    tone: Tone,
+}
+
+/// Returns the tags. Below a server: whether it could win, or its news, or its indexes. Above it: what its crash would
+/// lose, or the rate of a wrong clock.
+pub fn tags(scene: &Scene, nodes: &[NodeView], what_if: &WhatIfView, parts: Parts) -> Vec<Tag> {
+    let mut tags = Vec::new();
+    for view in nodes.iter().filter(|view| scene.geometry.shows(RouteEnd::Node(view.node))) {
+        let note = what_if.nodes.get(view.node as usize).cloned().unwrap_or_default();
+        let tone =
+            |chance| if matches!(chance, Chance::No | Chance::Leads) { Tone::Quiet } else { Tone::Notable };
+        let below = (note.chance.map(|chance| (strings::chance(chance).to_owned(), tone(chance))))
+            .or_else(|| scene.faces.get(view.node as usize)?.tag.clone())
+            .or_else(|| Some((indexes(view).filter(|_| parts.has(Part::Laboratory))?, Tone::Quiet)));
+        let above = (note.loss.map(|loss| (loss.words, if loss.any { Tone::Bad } else { Tone::Quiet })))
+            .or_else(|| Some((format!("clock {}", view.clock.as_ref()?), Tone::Quiet)));
+        for (is_above, tag) in [(false, below), (true, above)] {
+            tags.extend(tag.map(|(words, tone)| Tag { node: view.node, is_above, words, tone }));
+        }
+    }
+    tags
+}
+
+/// Draws the tags, and adds their areas to `taken`. A quiet one gives way where two would overlap.
+pub(super) fn draw(tags: &[Tag], geometry: &Geometry, taken: &mut Vec<Rectangle>) -> Vec<Picture> {
+    let (mut pictures, first) = (Vec::new(), taken.len());
+    for is_quiet in [false, true] {
+        for tag in tags.iter().filter(|tag| (tag.tone == Tone::Quiet) == is_quiet) {
+            let (picture, area) = tag.draw(geometry);
+            if !is_quiet || !taken[first..].iter().any(|other| other.overlaps(&area)) {
+                pictures.push(picture);
+                taken.push(area);
+            }
+        }
+    }
+    pictures
+}
+
+/// Returns how much of its log the selected server has committed. A crashed one has lost its commit index.
+fn indexes(view: &NodeView) -> Option<String> {
+    match view.state {
+        // Only the messages of a leader show its commit index.
+        _ if view.names.are_of_log() => {
+            (view.commit_index > 0).then(|| format!("commit {}", view.commit_index))
+        }
+        _ if !view.selected => None,
+        NodeState::Down => Some(format!("{} on disk", short_index(view.last_index))),
+        NodeState::Unheard => None,
+        _ => {
+            Some(format!("{} of {} committed", short_index(view.commit_index), short_index(view.last_index)))
+        }
+    }
+}
+
+impl Tag {
+    /// Returns its picture, and the area that this takes.
+    fn draw(&self, geometry: &Geometry) -> (Picture, Rectangle) {
+        let pill = Rectangle {
+            centre: Point::default(),
+            width: 0.94 * TEXT_SIZE * text_width(&self.words) + 14.0,
+            height: HEIGHT,
+        };
+        let mut figures = vec![Figure::rounded(self.tone.class(), pill, HEIGHT / 2.0)];
+        let rest = self.words.strip_prefix(UNEQUAL);
+        let baseline = Point { x: rest.map_or(0.0, |_| 7.0), y: 4.3 };
+        figures.push(Figure::text("", rest.unwrap_or(&self.words), baseline, TEXT_SIZE));
+        let sign = Point { x: pill.left() + 8.0, y: -2.0 };
+        figures.extend(rest.map(|_| Figure::Path("unequal", format!("M{sign}h10m0 4h-10m2.5 3.5l5 -11"))));
+
+        let unit = geometry.text_scale();
+        let (width, height) = (pill.width * unit, HEIGHT * unit);
+        let y = 44.0 * geometry.scale + height / 2.0;
+        // The crown and the power button leave only the left of the upper edge.
+        let offset = if self.is_above {
+            Point { x: -20.0 * geometry.scale - width / 2.0, y: -y }
+        } else {
+            Point { x: 0.0, y }
+        };
+        let area = geometry.pushed_in(Rectangle {
+            centre: geometry.node(self.node).moved(offset, 1.0),
+            width,
+            height,
+        });
+        (
+            Picture { kind: "tag", transform: transform(area.centre, unit), figures, ..Picture::default() },
+            area,
+        )
+    }
+}
