@@ -136,7 +136,7 @@ pageTest("An overlay shows which nodes could win an election, and stays on after
   await stepUntil(page, "all have caught up", () => document.querySelectorAll('[data-could-win="yes"]').length === 4);
   await choose(page, name, "Crash");
   await page.locator(`[data-node="${name}"][data-could-win="no"]`).waitFor();
-  assert.match(await page.locator(`[data-node="${name}"]`).getAttribute("aria-label"), /could not win/);
+  assert.match(await page.locator(`[data-node="${name}"]`).getAttribute("aria-label"), /could win once it is back/);
   const others = page.locator(`[data-node]:not([data-node="${name}"])`);
   const other = await others.first().getAttribute("data-node");
   await others.first().click();

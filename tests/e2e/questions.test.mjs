@@ -90,6 +90,19 @@ pageTest("A teacher makes a lesson of a run, and sends it as a link", START, asy
   await page.getByRole("alert").getByText("a part of it is missing").waitFor();
 });
 
+pageTest("A teacher asks about the moment on the screen with one text", { fragment: "#s=commit_figure8_old_term_not_counted&t=109000" }, async ({ page }) => {
+  await page.getByRole("button", { name: "Share and save" }).click();
+  await page.getByRole("button", { name: "Make a lesson of this run" }).click();
+  const dialog = page.getByRole("dialog", { name: "Make a lesson of this run" });
+  await dialog.getByLabel("A question and a task").check();
+  await dialog.getByText("You have done nothing by hand").waitFor();
+  await dialog.getByLabel("Only a question").check();
+  await dialog.getByLabel("Question", { exact: true }).fill("Who could win?");
+  await dialog.getByText(/The right answer: .*node-4/).waitFor();
+  await dialog.getByRole("button", { name: "Try it" }).click();
+  await says(page, "Crashed servers count");
+});
+
 pageTest("A handout has the logs and the diagram, and nothing else", { fragment: "#s=log_matching&t=1200000", colorScheme: "dark" }, async ({ page }) => {
   const pdf = (await page.pdf({ format: "A4" })).toString("latin1");
   assert.equal(pdf.match(/\/Type ?\/Page\b/g).length, 2, "a sheet for the logs and one for the diagram");

@@ -137,8 +137,8 @@ impl Syllabus {
                 of_lessons(self.sheets().get(sheet).map_or(0, |(_, sheet)| sheet.after + 1))
             }
             Unit::Own if lesson.guide.introduced() != Parts::default() => Parts::default(),
-            Unit::Own => Parts::ALL,
-            Unit::Practice(_) | Unit::Decision(_) => {
+            Unit::Own if !lesson.tasks.is_empty() => Parts::ALL,
+            Unit::Own | Unit::Practice(_) | Unit::Decision(_) => {
                 Parts::ALL.without(Parts::of(&[Part::Requests, Part::RequestOptions, Part::Checks]))
             }
         };

@@ -54,8 +54,13 @@ pub(super) struct Script<'l> {
 impl Attempt {
     /// Begins the run anew, at the moment at which the student needs it for the current page.
     pub fn begin_run(&mut self) -> NewRun {
+        self.begin_run_at(self.moment())
+    }
+
+    /// The moment that the text of the current page describes.
+    pub fn moment(&self) -> Micros {
         let proof_at = self.proof_at.filter(|_| self.page() == Page::Answer);
-        self.begin_run_at(proof_at.map_or(self.start_time(), |at| at.max(self.lesson.start.at)))
+        proof_at.map_or(self.start_time(), |at| at.max(self.lesson.start.at))
     }
 
     /// Begins the run anew for a demonstration. That of an answer begins at its question.

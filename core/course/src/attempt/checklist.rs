@@ -1,11 +1,18 @@
 //! Divides the condition of a task into parts, and finds out how each stands.
 
+use std::ops::Range;
+
+use mini_raft_protocol::time::Micros;
 use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::scenario::Check;
 
 use super::begin_run::RunOf;
 use super::out_of_reach::{Obstacle, obstacle};
 use super::{Attempt, Page};
+
+/// How far advice looks ahead: enough for an election and a client's second try.
+const LOOK_AHEAD: Micros = Micros::from_millis(1_500);
+const LOOK_AHEAD_STEP: Micros = Micros::from_millis(50);
 
 /// A part of a condition. All parts together are the condition.
 #[derive(Clone, Debug)]
@@ -60,6 +67,23 @@ impl Attempt {
             }
             _ => Vec::new(),
         }
+    }
+
+    /// Whether these parts of the [`Attempt::checklist`] are soon done if the student only plays on, and no part fails.
+    pub fn is_waiting_enough(&self, run: &Run, parts: Range<usize>) -> bool {
+        let (mut future, mut events) = (run.clone(), Vec::new());
+        while future.now() < run.now() + LOOK_AHEAD {
+            future.run_until(future.now() + LOOK_AHEAD_STEP, &mut events);
+            events.clear();
+            let list = self.checklist(&future);
+            if list.iter().any(|(_, status)| status.is_failed()) {
+                return false;
+            }
+            if list.get(parts.clone()).is_some_and(|row| row.iter().all(|(_, it)| *it == Status::Done)) {
+                return true;
+            }
+        }
+        false
     }
 }
 

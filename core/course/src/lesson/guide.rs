@@ -21,6 +21,10 @@ pub struct Guide {
     pub part_names: Vec<Vec<Option<String>>>,
     /// For each choice of the prediction, the author's reason why it is right or wrong.
     pub reasons: Vec<Option<String>>,
+    /// Whether a question about who could win supposes that all servers run and all links work.
+    pub all_back: bool,
+    /// The servers and clients that the page of the answer is about, if the author names them.
+    pub answer_about: Option<Vec<String>>,
     /// The parts of earlier lessons that this one does not need.
     pub hides: Parts,
 }
@@ -34,6 +38,8 @@ pub struct CardPage {
     pub scene: Option<usize>,
     /// The text.
     pub say: String,
+    /// The servers and clients that the text is about, if the author names them.
+    pub about: Option<Vec<String>>,
     /// The button plays the run until this is true.
     pub when: Option<Check>,
     /// The name of the button; `None` for the default one.

@@ -45,11 +45,11 @@ pub struct Lesson {
     pub idea: String,
     /// The run in which it begins.
     pub start: StartingPoint,
-    /// What to do and to look at, in this order. A question of a [`Sheet`] has none.
+    /// What to do and to look at, in this order. A lesson that only asks a question has none.
     pub cards: Vec<Card>,
     /// What is asked on the way.
     pub prediction: Prediction,
-    /// What to do without guidance; at least one, except for a question of a [`Sheet`].
+    /// What to do without guidance; at least one, unless the lesson only asks a question.
     pub tasks: Vec<Task>,
     /// What the cards ask for, done at good moments. With these steps the run shows what the cards say.
     pub steps: Vec<Step>,
@@ -88,7 +88,7 @@ pub struct Prediction {
     pub ask: String,
     /// What kind of answer it has.
     pub answer: Question,
-    /// Why the answer is right, in one or two sentences. It is shown after the student has answered.
+    /// Why the answer is right, in one or two sentences. It is shown after the student has answered, and may be empty.
     pub because: String,
 }
 

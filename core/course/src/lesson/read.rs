@@ -6,7 +6,7 @@ use mini_raft_sim::scenario::{self, Check, EventLike, Mistakes, limits};
 use mini_raft_sim::scenario_reader::{self, Action, Bounds, Field, Object, condition, steps};
 
 use super::guide::{CardPage, Guide, Introduced};
-use super::read_guide::{guide, hidden, introduced};
+use super::read_guide::{about, flag, guide, hidden, introduced};
 use super::{Card, Choice, Forbidden, Lesson, Logs, Prediction, Question, Sheet, StartingPoint, Task};
 use crate::attempt::checklist::requirements;
 use crate::parts::Parts;
@@ -26,7 +26,7 @@ const QUESTIONS: usize = 20;
 /// The entries of a log in a question.
 const LOG: usize = 12;
 
-/// An optional text for each choice of a question, or for each part of a task.
+/// An optional text for each part of a task.
 type Texts = Vec<Option<String>>;
 
 /// See [`Lesson::from_json`].
@@ -52,21 +52,35 @@ fn read_sheet(object: &Object<'_>) -> Option<Sheet> {
 fn sheet_question(field: &Field<'_>, hides: Parts) -> Option<(String, Lesson)> {
     let object = field.object()?;
     let name = label(&object, "name");
-    let title = label(&object, "title");
-    let start = start(&object)?;
-    let bounds = bounds(&start, &object);
+    let mut lesson = lone_question(&object, |bounds, guide| asked(&object, 1, bounds, guide))?;
+    lesson.guide.hides = lesson.guide.hides.union(hides);
+    Some((name?, lesson))
+}
+
+/// A lesson that consists of nothing but the question that `read` reads.
+fn lone_question(
+    object: &Object<'_>,
+    read: impl FnOnce(&Bounds, &mut Guide) -> Option<Prediction>,
+) -> Option<Lesson> {
+    let title = label(object, "title");
+    let start = start(object)?;
+    let bounds = bounds(&start, object);
     let steps = steps(&object.optional("steps"), &bounds);
-    let prediction = asked(&object, 1, &bounds);
-    let hides = hides.union(hidden(&object));
+    let mut guide = Guide { hides: hidden(object), ..Guide::default() };
+    let prediction = read(&bounds, &mut guide);
     object.refuse_others();
     let (cards, tasks, until) = (Vec::new(), Vec::new(), bounds.until);
-    let (title, (prediction, reasons)) = (title?, prediction?);
-    let guide = Guide { hides, reasons, ..Guide::default() };
+    let (title, prediction) = (title?, prediction?);
     let idea = prediction.because.clone();
-    Some((name?, Lesson { title, idea, start, cards, prediction, tasks, steps, until, guide }))
+    Some(Lesson { title, idea, start, cards, prediction, tasks, steps, until, guide })
 }
 
 fn whole(object: &Object<'_>) -> Option<Lesson> {
+    if ["idea", "cards", "tasks"].into_iter().all(|name| object.given(name).is_none()) {
+        return lone_question(object, |bounds, guide| {
+            prediction(&object.required("prediction"), 0, bounds, guide)
+        });
+    }
     let title = label(object, "title");
     let idea = sentence(&object.required("idea"));
     // Without its scenario, nothing else in the lesson can be judged.
@@ -76,12 +90,12 @@ fn whole(object: &Object<'_>) -> Option<Lesson> {
     let cards: Vec<Card> =
         guide.cards.chunk_by(|a, b| a.card == b.card).map(|pages| card(&pages[0])).collect();
     let steps = steps(&object.required("steps"), &bounds);
-    let prediction = prediction(&object.required("prediction"), cards.len(), &bounds);
+    let prediction = prediction(&object.required("prediction"), cards.len(), &bounds, &mut guide);
     let tasks = object.required("tasks").one_or_more(TASKS, |field| task(field, &start));
     object.refuse_others();
-    let (title, idea, (prediction, reasons)) = (title?, idea?, prediction?);
+    let (title, idea, prediction) = (title?, idea?, prediction?);
     let (tasks, introduced, part_names) = tasks?.into_iter().collect();
-    (guide.tasks, guide.part_names, guide.reasons) = (introduced, part_names, reasons);
+    (guide.tasks, guide.part_names) = (introduced, part_names);
     Some(Lesson { title, idea, start, cards, prediction, tasks, steps, until: bounds.until, guide })
 }
 
@@ -125,30 +139,30 @@ pub(super) fn node(field: &Field<'_>, bounds: &Bounds) -> Option<NodeId> {
     id.filter(|id| id.0 < bounds.nodes).or_else(|| field.wrong_type("a node by its id"))
 }
 
-fn prediction(field: &Field<'_>, cards: usize, bounds: &Bounds) -> Option<(Prediction, Texts)> {
+fn prediction(field: &Field<'_>, cards: usize, bounds: &Bounds, guide: &mut Guide) -> Option<Prediction> {
     let object = field.object()?;
-    let before = object.required("before").whole(1..=cards as u64 + 1);
-    let prediction = asked(&object, before.unwrap_or(1) as usize, bounds);
+    let before = if cards == 0 { object.optional("before") } else { object.required("before") };
+    let prediction = asked(&object, before.whole(1..=cards as u64 + 1).unwrap_or(1) as usize, bounds, guide);
     object.refuse_others();
     prediction
 }
 
-/// The question in this object, with its answer and the reason.
-fn asked(object: &Object<'_>, before: usize, bounds: &Bounds) -> Option<(Prediction, Texts)> {
+/// The question in this object, with its answer and the reason. What only the page needs goes into the guide.
+fn asked(object: &Object<'_>, before: usize, bounds: &Bounds, guide: &mut Guide) -> Option<Prediction> {
     let ask = sentence(&object.required("ask"));
-    let answer = question(&object.required("answer"), bounds);
-    let because = sentence(&object.required("because"));
-    let (answer, reasons) = answer?;
-    Some((Prediction { before, ask: ask?, answer, because: because? }, reasons))
+    let answer = question(&object.required("answer"), bounds, guide);
+    let because = sentence(&object.optional("because")).unwrap_or_default();
+    guide.answer_about = about(object, bounds);
+    Some(Prediction { before, ask: ask?, answer: answer?, because })
 }
 
-fn question(field: &Field<'_>, bounds: &Bounds) -> Option<(Question, Texts)> {
+fn question(field: &Field<'_>, bounds: &Bounds, guide: &mut Guide) -> Option<Question> {
     let object = field.object()?;
     let node = |field: Field<'_>| node(&field, bounds);
-    let mut reasons = Vec::new();
     let mut choices = |field: Field<'_>| {
         let choices: Vec<Choice>;
-        (choices, reasons) = field.one_or_more(CHOICES, |field| choice(field, bounds))?.into_iter().unzip();
+        (choices, guide.reasons) =
+            field.one_or_more(CHOICES, |field| choice(field, bounds))?.into_iter().unzip();
         Some(choices)
     };
     let question = if let Some(field) = object.given("choices") {
@@ -161,6 +175,7 @@ fn question(field: &Field<'_>, bounds: &Bounds) -> Option<(Question, Texts)> {
     } else if let Some(field) = object.given("removed") {
         node(field).map(Question::Removed)
     } else if let Some(field) = object.given("could_win_at_ms") {
+        guide.all_back = flag(&object.optional("all_back"));
         field.millis((Micros::ZERO, bounds.until)).map(Question::CouldWin)
     } else if let Some(field) = object.given("several") {
         choices(field).map(Question::Several)
@@ -179,7 +194,7 @@ fn question(field: &Field<'_>, bounds: &Bounds) -> Option<(Question, Texts)> {
         field.wrong(format!("give one of {kinds}"))
     };
     object.refuse_others();
-    Some((question?, reasons))
+    question
 }
 
 /// The log with entries of these terms.

@@ -16,6 +16,8 @@ const FURTHER_PAGES: usize = 9;
 const NAMES: usize = 32;
 /// One of these names, in bytes.
 const NAME_BYTES: usize = 64;
+/// `about`.
+const SUBJECTS: usize = 2;
 /// `button`, in bytes.
 const BUTTON_BYTES: usize = 120;
 
@@ -53,6 +55,20 @@ pub(super) fn introduced(object: &Object<'_>) -> Introduced {
     Introduced { parts, terms: terms.into_iter().flatten().collect() }
 }
 
+/// Reads `about` of a page or a question.
+pub(super) fn about(object: &Object<'_>, bounds: &Bounds) -> Option<Vec<String>> {
+    let name = |field: &Field<'_>| match field.text(1..=NAME_BYTES)? {
+        name if name.starts_with("node-") => node(field, bounds).map(|node| node.to_string()),
+        client => Some(client.to_owned()),
+    };
+    object.given("about")?.list(SUBJECTS)?.iter().map(name).collect()
+}
+
+/// Reads a field that is false by default.
+pub(super) fn flag(field: &Field<'_>) -> bool {
+    field.value.as_bool().or_else(|| field.wrong_type("true or false")).unwrap_or_default()
+}
+
 /// The run of a card, if it has one of its own, and its pages.
 fn card(field: &Field<'_>, lesson: &Bounds) -> Option<(Option<Scene>, Vec<CardPage>)> {
     let object = field.object()?;
@@ -84,9 +100,8 @@ fn page(object: &Object<'_>, bounds: &Bounds) -> Option<CardPage> {
     if select.is_some() {
         introduces.parts = introduces.parts.with(Part::Inspector);
     }
-    let reveals = object.optional("reveals");
-    let reveals = reveals.value.as_bool().or_else(|| reveals.wrong_type("true or false")).unwrap_or_default();
-    Some(CardPage { card: 0, scene: None, say: say?, when, button, introduces, select, reveals })
+    let (about, reveals) = (about(object, bounds), flag(&object.optional("reveals")));
+    Some(CardPage { card: 0, scene: None, say: say?, about, when, button, introduces, select, reveals })
 }
 
 fn select(field: &Field<'_>, bounds: &Bounds) -> Option<Select> {

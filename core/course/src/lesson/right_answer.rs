@@ -12,6 +12,7 @@ use mini_raft_sim::scenario::Step;
 use super::{Choice, Decision, Lesson, Mark, Question};
 use crate::trial::Trial;
 use crate::what_if::ballot::ballot;
+use crate::what_if::repair::repair_all;
 use crate::what_if::risk::{Risk, risk};
 use crate::what_if::safety::is_durability_guaranteed;
 use crate::what_if::witness::lose;
@@ -97,7 +98,18 @@ impl Lesson {
         // The student has seen a step of that very moment only if a card before the question waits for it.
         let run = with_steps_before(at);
         let is_awaited = run.judges().iter().any(|judge| judge.met_at().is_none());
-        if is_awaited { with_steps_before(at + Micros(1)) } else { run }
+        self.trial_as_supposed(if is_awaited { with_steps_before(at + Micros(1)) } else { run }).run
+    }
+
+    /// Begins a trial in which all servers are back, if the question supposes that.
+    pub(super) fn trial_as_supposed(&self, run: Run) -> Trial {
+        let mut trial = Trial::new(run);
+        if self.guide.all_back {
+            for command in repair_all(trial.run.world()) {
+                trial.try_command(command);
+            }
+        }
+        trial
     }
 
     /// Returns the marks of the entries that can be lost, or the reason why that is not certain.

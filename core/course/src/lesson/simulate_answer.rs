@@ -86,7 +86,7 @@ impl Lesson {
     /// Returns the steps of [`Lesson::trial`], and the moment at which their result is there.
     #[doc(hidden)] // For the page only; not promised.
     pub fn demonstration(&self, mark: Mark) -> (Vec<Step>, Micros) {
-        let mut trial = Trial::new(self.at_start());
+        let mut trial = self.trial_as_supposed(self.at_start());
         match (&self.prediction.answer, mark) {
             (Question::CouldWin(at), Mark::Node(node)) if *at == self.start.at => _ = elect(&mut trial, node),
             (Question::CouldBeLost(node), Mark::Entry(entry)) => {

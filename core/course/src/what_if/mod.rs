@@ -6,6 +6,7 @@
 pub mod ballot;
 pub mod logs;
 pub mod reach;
+pub mod repair;
 pub mod risk;
 pub mod safety;
 pub(crate) mod witness;

@@ -36,7 +36,7 @@ use self::counterexample::Outcome;
 pub use self::counterexample::{Case, Counterexamples, Search};
 pub use self::course::{
     CheckedChoice, Course, Highlight, OpenLesson, choices, lesson_draft, lesson_key, lesson_suggestions,
-    named_node,
+    named_node, question_suggestions,
 };
 pub use self::library::Library;
 pub use self::live::LiveCluster;

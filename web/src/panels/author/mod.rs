@@ -6,7 +6,7 @@ mod tests;
 use leptos::prelude::*;
 use mini_raft_course::authoring::{LessonForm, Suggestion, Suggestions, label};
 use mini_raft_presenter::msg::{Msg, PlaybackMsg};
-use mini_raft_presenter::session::{lesson_draft, lesson_key, lesson_suggestions};
+use mini_raft_presenter::session::{lesson_draft, lesson_key, lesson_suggestions, question_suggestions};
 use mini_raft_presenter::shared::text_to_link;
 
 use crate::browser;
@@ -16,6 +16,11 @@ use crate::ui::{CopyField, Modal, sentence};
 /// What the dialog is for.
 const ABOUT: &str = "What you have done by hand becomes the solution of a task. Fill in what your students read. They can open \
                      the result as a file or as a link.";
+/// The same for a lesson without a task.
+const ABOUT_QUESTION: &str =
+    "The lesson begins at the moment on your screen. You ask, and the page finds the right answer.";
+/// What to do if the run cannot be written as a scenario.
+const NO_QUESTION: &str = "No lesson can begin at this moment. Choose an earlier one, in a simulated run.";
 /// What to do first.
 const FIRST: &str = "You have done nothing by hand in this run yet. Choose a scenario, go to the moment at which your \
                      lesson begins, and do there what your students have to find out. Then come back.";
@@ -45,16 +50,35 @@ pub fn Author() -> impl IntoView {
 fn Contents() -> impl IntoView {
     // The run stands still while the dialog is open, and finding the goals takes a while.
     use_dispatcher().send(Msg::Playback(PlaybackMsg::Pause));
-    let suggestions =
-        use_run().view(Refresh::Event, |session| lesson_suggestions(session.run())).get_untracked();
+    let run = use_run();
+    let for_task = run.view(Refresh::Event, |session| lesson_suggestions(session.run())).get_untracked();
+    let for_question = run.view(Refresh::Event, |session| question_suggestions(session.run()));
+    let form = use_preferences().author_form;
+    form.update(|form| form.only_asks |= for_task.goals.is_empty());
+    let only_asks = Memo::new(move |_| form.read().only_asks);
+    let kind = move |name: &'static str, value: bool| {
+        let choose = move |_| form.update(|form| form.only_asks = value);
+        view! { <label><input type="radio" name="author-kind" prop:checked=move || only_asks.get() == value on:change=choose/> {name}</label> }
+    };
+    let contents = move || {
+        let only_asks = only_asks.get();
+        let suggestions = if only_asks { for_question.get_untracked() } else { for_task.clone() };
+        let obstacle = match only_asks {
+            _ if suggestions.is_too_long => TOO_LONG,
+            true if suggestions.answers.is_empty() => NO_QUESTION,
+            false if suggestions.steps.is_empty() => FIRST,
+            false if suggestions.goals.is_empty() => PLAY_ON,
+            _ => return view! { <Form suggestions/> }.into_any(),
+        };
+        view! { <p>{obstacle}</p> }.into_any()
+    };
     view! {
         <div class="help-scroll" tabindex="0" data-scrolls="">
-            {match (suggestions.steps.as_slice(), suggestions.goals.as_slice()) {
-                _ if suggestions.is_too_long => view! { <p>{TOO_LONG}</p> }.into_any(),
-                ([], _) => view! { <p>{FIRST}</p> }.into_any(),
-                (_, []) => view! { <p>{PLAY_ON}</p> }.into_any(),
-                _ => view! { <Form suggestions/> }.into_any(),
-            }}
+            <div class="author-kind" role="radiogroup" aria-label="Kind of lesson">
+                {kind("Only a question", true)}
+                {kind("A question and a task", false)}
+            </div>
+            {contents}
         </div>
     }
 }
@@ -64,36 +88,43 @@ fn Form(suggestions: Suggestions) -> impl IntoView {
     let Suggestions { steps, goals, answers, .. } = suggestions.clone();
     // The texts stay from the last time. What was chosen then may not fit the run any more.
     let form = use_preferences().author_form;
+    let only_asks = steps.is_empty();
     let is_at_risk = use_preferences().author_form_at_risk;
     form.update(|form| suggestions.fit(form));
     let suggestions = StoredValue::new(suggestions);
     // Typing does not play the run again.
     let chosen = Memo::new(move |_| {
         let form = form.read();
-        suggestions.read_value().misfits(&form).is_empty().then(|| (form.answer.clone(), form.goal.clone()))
+        let (answer, goal) = (form.answer.clone(), form.goal.clone());
+        let fits = suggestions.read_value().misfits(&form).is_empty();
+        fits.then(|| LessonForm { only_asks, answer, goal, ..LessonForm::sample() })
     });
     let key = use_run().view(Refresh::Event, move |session| {
-        let key = chosen.get().and_then(|(answer, goal)| lesson_key(session.run(), &answer, &goal));
+        let key = chosen.get().and_then(|form| lesson_key(session.run(), &form));
         key.map(|key| format!("The right answer: {key}")).unwrap_or_default()
     });
     let steps = steps.into_iter().map(|step| view! { <li>{sentence(step)}</li> }).collect_view();
     view! {
-        <p>{ABOUT}</p>
-        <section>
+        <p>{if only_asks { ABOUT_QUESTION } else { ABOUT }}</p>
+        <section hidden=only_asks>
             <h3>"The solution"</h3>
             <ol>{steps}</ol>
         </section>
         <div class="author-fields">
-            <TextField name=label::TITLE rows=1 form of={|form| &mut form.title}/>
-            <TextField name=label::CARDS rows=3 form of={|form| &mut form.cards}/>
+            {(!only_asks).then(|| view! {
+                <TextField name=label::TITLE rows=1 form of={|form| &mut form.title}/>
+                <TextField name=label::CARDS rows=3 form of={|form| &mut form.cards}/>
+            })}
             <TextField name=label::ASK rows=2 form of={|form| &mut form.ask}/>
             <ChoiceField name=label::ANSWER choices=answers suggestions form of={|form| &mut form.answer}/>
             <p class="author-key" role="status">{move || key.get()}</p>
             <TextField name=label::BECAUSE rows=2 form of={|form| &mut form.because}/>
-            <TextField name=label::SAY rows=2 form of={|form| &mut form.say}/>
-            <ChoiceField name=label::GOAL choices=goals suggestions form of={|form| &mut form.goal}/>
-            <TextField name=label::HINTS rows=3 form of={|form| &mut form.hints}/>
-            <TextField name=label::IDEA rows=2 form of={|form| &mut form.idea}/>
+            {(!only_asks).then(|| view! {
+                <TextField name=label::SAY rows=2 form of={|form| &mut form.say}/>
+                <ChoiceField name=label::GOAL choices=goals suggestions form of={|form| &mut form.goal}/>
+                <TextField name=label::HINTS rows=3 form of={|form| &mut form.hints}/>
+                <TextField name=label::IDEA rows=2 form of={|form| &mut form.idea}/>
+            })}
         </div>
         <p class="note" role="status" hidden=move || !is_at_risk.get()>{NOT_STORED}</p>
         <Finished suggestions form/>
@@ -131,7 +162,7 @@ fn ChoiceField(
         });
     };
     let choices = choices.into_iter().map(
-        |Suggestion { name, json }| view! { <option selected=json == chosen value=json>{name}</option> },
+        |Suggestion { name, json, .. }| view! { <option selected=json == chosen value=json>{name}</option> },
     );
     view! {
         <label>

@@ -9,7 +9,7 @@ use crate::test_support::{Mounted, settled};
 
 #[wasm_bindgen_test]
 async fn the_form_offers_what_fits_the_run() {
-    let fitting = |name: &str, json: &str| vec![Suggestion { name: name.to_owned(), json: json.to_owned() }];
+    let fitting = |name: &str, json: &str| vec![Suggestion::new(name, json)];
     let (goals, answers) = (fitting("node-3 leads", "{}"), fitting("yes or no", ""));
     let suggestions = Suggestions {
         steps: vec!["0.100 s: node-3 times out".to_owned()],

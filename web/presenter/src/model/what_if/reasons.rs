@@ -26,7 +26,9 @@ pub fn reasons(lesson: &Lesson) -> Vec<(Mark, String)> {
     };
     let reason = |mark| match (question, mark) {
         (Question::CouldWin(_), Mark::Node(node)) => {
-            world.machine(node).map(|machine| of_ballot(&ballot(world, machine))).unwrap_or_default()
+            let Some(machine) = world.machine(node) else { return String::new() };
+            let now = ballot(world, machine);
+            of_ballot(&now) + strings::once_back(world, machine, &now)
         }
         (Question::CouldBeLost(node), Mark::Entry(entry)) => of_risk(&risk(world, *node, entry)),
         (Question::Removed(node), _) if is_right(mark) => {
@@ -74,6 +76,9 @@ fn of_ballot(ballot: &Ballot) -> String {
 fn of_risk(risk: &Risk) -> String {
     match risk {
         Risk::Safe => "No server without it can win any more.".to_owned(),
+        Risk::Rival(rival) if rival.is_down => {
+            format!("{} lacks it, and could win once it is back.", rival.node)
+        }
         Risk::Rival(rival) => format!("{} lacks it, and could still be elected.", rival.node),
         // A lesson asks about such an entry only if a run shows its loss.
         Risk::Undecided => "A server without it can still be elected, and replace it.".to_owned(),

@@ -1,7 +1,9 @@
 //! The texts of *What if …*: who could win an election, which entries are safe, what a crash would lose.
 
 use mini_raft_core::raft::{Node, NodeId, Switchable};
+use mini_raft_core::sim::{Machine, World};
 use mini_raft_course::what_if::ballot::{Ballot, Eligibility, LikelyVote};
+use mini_raft_course::what_if::repair::win_once_back;
 use mini_raft_course::what_if::risk::{Risk, Rival};
 
 use super::crash::CrashLoss;
@@ -33,6 +35,7 @@ pub fn chance(chance: Chance) -> &'static str {
     match chance {
         Chance::Leads => "leads",
         Chance::Yes => "✓ could win",
+        Chance::OnceBack => "could win once it is back",
         Chance::No => "✕ could not win",
     }
 }
@@ -112,6 +115,12 @@ pub fn ballot(ballot: &Ballot) -> String {
     text
 }
 
+/// Returns the sentence to add if a node could not win now, but could once it is back.
+pub fn once_back(world: &World, machine: &Machine, now: &Ballot) -> &'static str {
+    let could = !now.could_win && win_once_back(world, machine).is_some();
+    if could { " It could win once it is back." } else { "" }
+}
+
 /// Describes what a crash would lose of the state that a node must not forget.
 pub fn crash_loss(loss: &CrashLoss) -> String {
     let mut text = String::new();
@@ -164,7 +173,7 @@ pub fn risk(risk: &Risk) -> String {
 /// Explains which node could remove an entry, and why.
 fn lost_to(rival: &Rival) -> String {
     let Rival { node, is_down, voters } = rival;
-    let (is_down, once) = if *is_down { (", which is down,", "once it has restarted, ") } else { ("", "") };
+    let (is_down, once) = if *is_down { (", which is down,", "once it is back, ") } else { ("", "") };
     let votes = match voters.len() {
         0 => "its own vote is enough".to_owned(),
         _ => format!("{} would vote for it", names(voters)),

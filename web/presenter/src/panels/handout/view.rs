@@ -103,7 +103,7 @@ pub fn handout(session: &PageSession) -> HandoutView {
             (words.replace("**", ""), CaseView::asked(case))
         });
         QuestionView {
-            ask: lesson.prediction.ask.replace("**", ""),
+            ask: text::lesson::question(lesson, session.world()).replace("**", ""),
             choices: match &case {
                 Some((_, case)) => case.printed_choices(),
                 None => choices(&lesson.prediction.answer, session.world()),

@@ -49,7 +49,11 @@ pub(super) fn checklist(attempt: &Attempt, run: &Run) -> Vec<PartView> {
                 }
             }
             None if is_lost => ("open", None),
-            None => ("open", mistake(row, run).or_else(|| is_next.then(|| missing(row, run)).flatten())),
+            None if is_next => {
+                let is_waiting_enough = || attempt.is_waiting_enough(run, start..end);
+                ("open", mistake(row, run).or_else(|| missing(row, run, is_waiting_enough)))
+            }
+            None => ("open", mistake(row, run)),
         };
         let name = name_at(start).cloned().flatten().unwrap_or_else(|| name(first));
         rows.push(PartView { name, state, note: note.unwrap_or_default() });
@@ -86,12 +90,18 @@ fn mistake(row: &[(Requirement<'_>, Status)], run: &Run) -> Option<String> {
 }
 
 /// Says what the row that is next waits for.
-fn missing(row: &[(Requirement<'_>, Status)], run: &Run) -> Option<String> {
+fn missing(
+    row: &[(Requirement<'_>, Status)],
+    run: &Run,
+    is_waiting_enough: impl Fn() -> bool,
+) -> Option<String> {
     let world = run.world();
     let (open, _) = row.iter().find(|(_, status)| *status != Status::Done)?;
     match Request::of_row(row) {
         _ if is_stuck(world) && !open.is_guard => Some(strings::NO_MAJORITY.to_owned()),
-        Some(wanted) if wanted.is_pending(run) => Some(strings::PENDING.to_owned()),
+        Some(wanted) if wanted.is_pending(run) => {
+            Some(if is_waiting_enough() { strings::PLAY_ON } else { strings::PENDING }.to_owned())
+        }
         Some(wanted)
             if !wanted.values.is_empty()
                 && wanted.last_like(run).is_none()

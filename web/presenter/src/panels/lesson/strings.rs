@@ -33,7 +33,8 @@ pub(super) const LEFT_OUT: &str = "You left it out.";
 
 pub(super) const TOO_EARLY: &str = "That came too early. Do it again, in this order.";
 pub(super) const NO_MAJORITY: &str = "No server reaches a majority now.";
-pub(super) const PENDING: &str = "The client waits for its answer. Play on.";
+pub(super) const PENDING: &str = "The client waits for its answer.";
+pub(super) const PLAY_ON: &str = "The client waits for its answer. Play on.";
 pub(super) const NOT_SENT: &str = "You have not sent that yet.";
 
 /// Says why a part of a task can no longer come true.
@@ -83,6 +84,14 @@ pub(super) fn rule(acts: &[&str]) -> String {
 /// Returns the student's answer.
 pub(super) fn said(said: &str) -> String {
     format!("You said: {}.", within_a_sentence(said))
+}
+
+/// Repeats a question beside its answer. The sentences before it describe a moment that may have passed.
+pub(super) fn asked(ask: &str) -> String {
+    let end = ask.find('?').unwrap_or(ask.len());
+    let begins_sentence = |at: &usize| ask[*at..].starts_with(char::is_uppercase);
+    let start = ask[..end].rmatch_indices(". ").map(|(at, _)| at + 2).find(begins_sentence);
+    format!("The question was: {}", &ask[start.unwrap_or(0)..])
 }
 
 /// Says whether the student was right, or has skipped the question.

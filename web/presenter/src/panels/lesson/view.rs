@@ -12,8 +12,8 @@ use super::strings;
 use crate::msg::{CourseMsg, Unit};
 use crate::panels::decision::view::CaseView;
 use crate::session::{OpenLesson, PageSession, choices};
-use crate::text::decision;
 use crate::text::lesson::log;
+use crate::text::{self, decision};
 
 /// The card.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -133,7 +133,7 @@ pub struct AnswerView {
     pub is_right: Option<bool>,
     /// That in words. They repeat an answer that is none of today's choices.
     pub verdict: String,
-    /// The question.
+    /// The question, without the sentences that describe the moment at which it was asked.
     pub ask: String,
     /// Its choices.
     pub choices: Vec<ChoiceView>,
@@ -212,6 +212,7 @@ pub fn lesson_view(session: &PageSession) -> Option<LessonView> {
             (Page::Question, Some(case)) if action == Action::Answer => {
                 format!("{}\n\n{}", decision::you(case), decision::message(case))
             }
+            (Page::Question, _) => text::lesson::question(&attempt.lesson, session.world()),
             (Page::Answer, _) if open.choices.iter().any(|choice| choice.why == attempt.text()) => {
                 String::new()
             }
@@ -359,7 +360,7 @@ fn answer(open: &OpenLesson) -> AnswerView {
             Some(said) => strings::earlier_verdict(said, is_right == Some(true)),
             None => strings::verdict(is_right).to_owned(),
         },
-        ask: ask.clone(),
+        ask: strings::asked(ask),
         choices: (0..open.choices.len()).map(|position| choice(open, position)).collect(),
         are_logs: matches!(question, Question::Logs(_)),
         beside: beside(question),

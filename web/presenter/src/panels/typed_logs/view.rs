@@ -125,11 +125,18 @@ pub fn typed_view(text: &str) -> Result<TypedView, String> {
         view.election = strings::election(logs.servers.len());
         view.first_node = names.first_node();
         view.safety = names.safety(&outlook);
-        let candidates = outlook.ballots.iter().map(|ballot| CandidateView {
-            name: names.of(ballot.node).to_owned(),
-            could_win: ballot.could_win,
-            answer: if ballot.could_win { "✓ yes" } else { "✕ no" },
-            votes: names.votes(ballot),
+        let candidates = outlook.ballots.iter().map(|ballot| {
+            let later = outlook.wins_once_back.iter().find(|later| later.node == ballot.node);
+            CandidateView {
+                name: names.of(ballot.node).to_owned(),
+                could_win: ballot.could_win,
+                answer: match later {
+                    Some(_) => "once it is back",
+                    None if ballot.could_win => "✓ yes",
+                    None => "✕ no",
+                },
+                votes: names.votes(later.unwrap_or(ballot)),
+            }
         });
         view.candidates = candidates.collect();
     }

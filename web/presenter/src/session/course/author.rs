@@ -7,26 +7,40 @@ use super::answers::in_words;
 use crate::session::run::ActiveRun;
 use crate::text;
 
-/// Returns what this run offers for a lesson.
+/// Returns what this run offers for a lesson with a task.
 pub fn lesson_suggestions(run: &ActiveRun) -> Suggestions {
-    let suggest = |outline: Outline| {
-        outline.suggestions(|step| text::steps::step(step.at, &step.command), text::property)
-    };
-    outline(run).map(suggest).unwrap_or_default()
+    suggestions(run, &LessonForm::default())
+}
+
+/// Returns what the present moment offers for a lesson that only asks a question.
+pub fn question_suggestions(run: &ActiveRun) -> Suggestions {
+    suggestions(run, &LessonForm { only_asks: true, ..LessonForm::default() })
 }
 
 /// Returns the lesson as a file, and its mistakes.
 pub fn lesson_draft(run: &ActiveRun, form: &LessonForm) -> (String, Vec<String>) {
-    outline(run).map(|outline| outline.draft(form)).unwrap_or_default()
+    outline(run, form).map(|outline| outline.draft(form)).unwrap_or_default()
 }
 
-/// Returns the right answer in words, for these choices of a [`LessonForm`]. This plays the lesson's run.
-pub fn lesson_key(run: &ActiveRun, answer: &str, goal: &str) -> Option<String> {
-    let form = LessonForm { answer: answer.to_owned(), goal: goal.to_owned(), ..LessonForm::sample() };
-    let lesson = Lesson::from_json(&lesson_draft(run, &form).0).ok()?;
+/// Returns the right answer in words, for a form without mistakes. This plays the lesson's run.
+pub fn lesson_key(run: &ActiveRun, form: &LessonForm) -> Option<String> {
+    let lesson = Lesson::from_json(&lesson_draft(run, form).0).ok()?;
     Some(text::lesson::answer(&in_words(&lesson.prediction.answer, &lesson.answer()?)))
 }
 
-fn outline(run: &ActiveRun) -> Option<Outline> {
-    if run.is_recording() { None } else { Outline::of_run(&run.scenario, run.timeline()) }
+fn suggestions(run: &ActiveRun, form: &LessonForm) -> Suggestions {
+    let suggest = |outline: Outline| {
+        outline.suggestions(|step| text::steps::step(step.at, &step.command), text::property)
+    };
+    outline(run, form).map(suggest).unwrap_or_default()
+}
+
+fn outline(run: &ActiveRun, form: &LessonForm) -> Option<Outline> {
+    if run.is_recording() {
+        None
+    } else if form.only_asks {
+        Some(Outline::of_moment(&run.scenario, run.timeline()))
+    } else {
+        Outline::of_run(&run.scenario, run.timeline())
+    }
 }

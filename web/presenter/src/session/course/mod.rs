@@ -15,13 +15,12 @@ use mini_raft_core::scenario::link::text_to_link;
 use mini_raft_core::sim::{Command, Setup};
 use mini_raft_core::time::Micros;
 use mini_raft_course::attempt::{Action, Attempt, AttemptState, DemoStep, Page};
-use mini_raft_course::parts::Parts;
 use mini_raft_course::progress::{Progress, name_of_own};
 use mini_raft_course::syllabus::Syllabus;
 use serde::{Deserialize, Serialize};
 
 pub use self::answers::{CheckedChoice, choices};
-pub use self::author::{lesson_draft, lesson_key, lesson_suggestions};
+pub use self::author::{lesson_draft, lesson_key, lesson_suggestions, question_suggestions};
 pub use self::open_lesson::OpenLesson;
 pub use self::shown_parts::{Highlight, named_node};
 use self::unfinished_tasks::UnfinishedTasks;
@@ -356,7 +355,7 @@ impl Course {
         let Some(OpenLesson { unit, attempt, .. }) = self.open() else { return };
         let next = attempt.position() + 1;
         // A question of a sheet that is skipped keeps its answer to itself.
-        let is_skipped = attempt.lesson.cards.is_empty() && attempt.waits_for_answer();
+        let is_skipped = *unit != Unit::Own && attempt.lesson.cards.is_empty() && attempt.waits_for_answer();
         if next < attempt.pages.len() && !is_skipped {
             self.change_open(|open| open.go_to(next, player));
         } else if let Some(next) = self.syllabus.next(*unit) {
@@ -402,14 +401,11 @@ impl Course {
         let name = self.name(unit);
         let progress = name.as_ref().map(|name| self.syllabus.progress_in(name)).unwrap_or_default();
         let mut attempt = Attempt::new(lesson, progress);
-        attempt.state.shows_everything = match unit {
-            // Nobody knows what a teacher's lesson needs, unless it says so.
-            Unit::Own => attempt.lesson.guide.introduced() == Parts::default(),
-            _ => self
+        attempt.state.shows_everything = unit != Unit::Own
+            && self
                 .open
                 .as_ref()
-                .is_some_and(|open| open.unit != Unit::Own && open.attempt.state.shows_everything),
-        };
+                .is_some_and(|open| open.unit != Unit::Own && open.attempt.state.shows_everything);
         // The run of the previous lesson now belongs to this one, so it is replaced and not kept.
         let run_id = self.open.as_ref().and_then(|open| open.run_id);
         self.open = Some(OpenLesson::new(&self.syllabus, unit, name, attempt, run_id));

@@ -4,10 +4,11 @@ use mini_raft_core::raft::NodeId;
 use mini_raft_course::attempt::Page;
 use mini_raft_course::parts::{Part, Parts};
 
-use super::Course;
+use super::{Course, OpenLesson};
+use crate::msg::Unit;
 use crate::session::run::ActiveRun;
 
-/// What the card of a lesson names, and the page therefore highlights.
+/// What the card of a lesson is about, and the page therefore highlights.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Highlight {
     /// The numbers of the servers.
@@ -39,6 +40,9 @@ impl Course {
         if !matches!(open.attempt.page(), Page::Task(_)) {
             // Only a task can begin again with other timers.
             known = known.without(Parts::of(&[Part::TimerSettings]));
+        } else if open.unit == Unit::Own {
+            // A teacher's solution may use a control that only the laboratory has.
+            known = known.union(open.attempt.needed_actions());
         }
         let is_all = open.attempt.state.shows_everything || known.has(Part::Laboratory);
         Some(if is_all { Parts::ALL } else { known })
@@ -53,22 +57,36 @@ impl Course {
             .then_some((case.from, case.server.id))
     }
 
-    /// What the current page names and introduces, if this is the lesson's run.
+    /// What the current page is about and introduces, if this is the lesson's run.
     pub fn highlight(&self, run: &ActiveRun) -> Highlight {
         let Some(open) = self.lesson_of(run) else { return Highlight::default() };
-        let page = open.attempt.page();
-        let text = match page {
-            Page::Answer => format!("{} {}", open.right, open.attempt.text()),
-            _ => open.attempt.text().to_owned(),
-        };
-        let words = text.split(|sign: char| !sign.is_ascii_alphanumeric() && sign != '-');
-        let mut nodes: Vec<u32> = words.filter_map(named_node).collect();
-        let case = open.case.as_ref().filter(|_| matches!(page, Page::Question | Page::Answer));
-        nodes.extend(case.map(|case| case.server.id.0));
-        nodes.sort_unstable();
-        nodes.dedup();
-        Highlight { nodes, parts: open.attempt.introduced_by(page), needed: open.attempt.needed_actions() }
+        let attempt = &open.attempt;
+        let nodes = about(open).iter().flatten().filter_map(|name| named_node(name)).collect();
+        Highlight { nodes, parts: attempt.introduced_by(attempt.page()), needed: attempt.needed_actions() }
     }
+
+    /// The names of the servers and clients that the current page is about, while the run is at the moment that the page
+    /// describes. `None` if the page does not say.
+    pub fn subject(&self, run: &ActiveRun) -> Option<Vec<String>> {
+        let open = self.lesson_of(run)?;
+        let describes_run = matches!(open.attempt.page(), Page::Card(_) | Page::Question | Page::Answer);
+        (describes_run && run.now() == open.attempt.moment()).then(|| about(open))?
+    }
+}
+
+/// Returns whom the author has named, or else the servers that are the right answer, or else the first one of the text.
+fn about(open: &OpenLesson) -> Option<Vec<String>> {
+    let attempt = &open.attempt;
+    let named = match (attempt.page(), &open.case) {
+        (Page::Question | Page::Answer, Some(case)) => Some(vec![case.server.id.to_string()]),
+        (Page::Answer, _) => attempt.lesson.guide.answer_about.clone().or_else(|| {
+            let right = open.choices.iter().filter(|it| it.is_right && named_node(&it.name).is_some());
+            Some(right.map(|it| it.name.clone()).collect::<Vec<_>>()).filter(|names| !names.is_empty())
+        }),
+        _ => attempt.card().and_then(|card| card.about.clone()),
+    };
+    let mut words = attempt.text().split(|sign: char| !sign.is_ascii_alphanumeric() && sign != '-');
+    named.or_else(|| Some(vec![words.find(|word| named_node(word).is_some())?.to_owned()]))
 }
 
 /// Returns the number of the server, if this word is the name of one.

@@ -365,7 +365,7 @@ fn what_was_done_by_hand_becomes_a_lesson() {
         lesson_draft(session.run(), &long).1,
         [
             "What to look at and to do, a line for each sentence (line 2): 401 characters long, at most 400 are allowed",
-            "Up to three hints, a line for each: 4 lines, at most 3 are allowed",
+            "Up to three hints, a line for each: 4 items, at most 3 are allowed",
         ]
     );
     for field in

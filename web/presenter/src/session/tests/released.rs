@@ -6,6 +6,7 @@ use mini_raft_core::lesson::{Lesson, RightAnswer};
 use mini_raft_core::raft::NodeId;
 use mini_raft_core::scenario::{Scenario, builtin};
 use mini_raft_core::time::Micros;
+use mini_raft_course::parts::{Part, Parts};
 use serde_json::Value;
 
 use super::*;
@@ -156,7 +157,8 @@ fn the_file_of_a_teachers_lesson_opens_with_all_its_parts_and_can_be_solved() {
         ("Will another server lead?", Some(RightAnswer::Choice(0)))
     );
     assert_eq!(read.tasks[0].hints, ["Click node-3."]);
-    assert_eq!(opened.course.parts(), Some(mini_raft_course::parts::Parts::ALL));
+    let of_laboratory = Parts::of(&[Part::Laboratory, Part::TimerSettings]);
+    assert_eq!(opened.course.parts(), Some(Parts::ALL.without(of_laboratory)));
     // Its cards have no conditions, so the question plays the run that answers it.
     opened.update(CourseMsg::GoTo(2));
     opened.update(CourseMsg::Answer(vec!["Yes.".to_owned()]));

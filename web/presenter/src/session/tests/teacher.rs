@@ -2,9 +2,12 @@
 
 use mini_raft_core::lesson::{Lesson, Question, RightAnswer};
 use mini_raft_course::authoring::LessonForm;
+use mini_raft_course::parts::Part;
 
 use super::*;
+use crate::model::what_if::{Chance, Overlays, what_if_view};
 use crate::msg::CourseMsg;
+use crate::panels::lesson::view::lesson_view;
 
 const FIGURE_7: &str = "#logs=1,1,1,4,4,5,5,6,6,6/1,1,1,4,4,5,5,6,6/1,1,1,4/1,1,1,4,4,5,5,6,6,6,6/\
                         1,1,1,4,4,5,5,6,6,6,7,7/1,1,1,4,4,4,4/1,1,1,2,2,2,3,3,3,3,3";
@@ -57,7 +60,7 @@ fn the_keys_agree_with_the_paper_at_any_moment_and_latency() {
     for ((logs, words, key), after_ms) in cases.into_iter().flat_map(|case| [(case, 0), (case, 155)]) {
         let teacher = teacher(logs, after_ms);
         let form = form(&teacher, words);
-        assert_eq!(lesson_key(teacher.run(), &form.answer, &form.goal).as_deref(), Some(key), "{logs}");
+        assert_eq!(lesson_key(teacher.run(), &form).as_deref(), Some(key), "{logs}");
         let (file, _) = lesson_draft(teacher.run(), &form);
         let mut student = student("", &file);
         student.update(CourseMsg::GoTo(1));
@@ -150,4 +153,57 @@ fn typed_logs_keep_their_names_and_show_only_terms_in_a_run_a_file_and_a_lesson(
         let given: Vec<_> = row.cells[..2].iter().flatten().map(|it| (it.term, &*it.label)).collect();
         assert_eq!((&*row.name, given), ("node-1 = bob", vec![(1, ""), (2, "")]));
     }
+}
+
+/// Opens Figure 8 (c) of the library, in which node-4 is down.
+fn with_a_crashed_rival() -> PageSession {
+    let mut session = session();
+    session.update(Msg::OpenLink("#s=commit_figure8_old_term_not_counted&t=109000".to_owned()));
+    session
+}
+
+#[test]
+fn a_crashed_server_could_win_once_it_is_back_unless_its_log_is_too_old() {
+    let mut session = with_a_crashed_rival();
+    let chance = |session: &PageSession, node: usize| {
+        what_if_view(session.world(), Overlays::of_letters("V")).nodes[node].chance
+    };
+    assert_eq!(chance(&session, 4), Some(Chance::OnceBack));
+    session.update(ClusterMsg::Crash(3));
+    assert_eq!(chance(&session, 3), Some(Chance::No));
+}
+
+#[test]
+fn a_lone_question_needs_one_text_and_says_whether_crashed_servers_count() {
+    let teacher = with_a_crashed_rival();
+    let suggestions = question_suggestions(teacher.run());
+    for (kind, premise, counts) in
+        [(0, "Crashed servers count", true), (1, "Crashed servers do not count", false)]
+    {
+        let (ask, answer) = ("Who could win?".to_owned(), suggestions.answers[kind].json.clone());
+        let form = LessonForm { only_asks: true, ask, answer, ..LessonForm::default() };
+        let (file, mistakes) = lesson_draft(teacher.run(), &form);
+        assert_eq!([mistakes, suggestions.misfits(&form)].concat(), [""; 0]);
+
+        let mut student = student("", &file);
+        assert_eq!((student.page(), student.now()), (Some(Page::Question), teacher.now()));
+        assert!(student.course.parts().is_some_and(|parts| !parts.has(Part::Laboratory)));
+        assert!(lesson_view(&student).expect("a card").say.contains(premise));
+        student.update(CourseMsg::Answer(Vec::new()));
+        let rival = student.course.open().expect("it is open").choices[4].clone();
+        assert_eq!((rival.is_right, rival.why.contains("once it is back")), (counts, !counts));
+        if counts {
+            student.update(CourseMsg::ShowMark(4));
+            play_until(&mut student, "its election", |session| session.world().leader() == Some(NodeId(4)));
+        }
+    }
+}
+
+#[test]
+fn a_lone_question_begins_after_the_actions_of_the_teacher() {
+    let teacher = teacher(FIGURE_8_C, 0);
+    let mut form = LessonForm { only_asks: true, ..LessonForm::sample() };
+    question_suggestions(teacher.run()).fit(&mut form);
+    let student = student("", &lesson_draft(teacher.run(), &form).0);
+    assert_eq!((student.now(), student.run().event_count()), (teacher.now(), teacher.run().event_count()));
 }

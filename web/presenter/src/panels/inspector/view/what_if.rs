@@ -22,7 +22,9 @@ const COMPLETE: Clause = Clause {
 
 /// Answers whether this node could win an election now.
 pub(super) fn could_win(world: &World, machine: &Machine) -> Why {
-    Why::new(strings::could_win(machine.id()), strings::ballot(&ballot(world, machine)), UP_TO_DATE)
+    let now = ballot(world, machine);
+    let answer = strings::ballot(&now) + strings::once_back(world, machine, &now);
+    Why::new(strings::could_win(machine.id()), answer, UP_TO_DATE)
 }
 
 /// Answers what this node would lose if it crashed now.

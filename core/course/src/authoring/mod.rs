@@ -1,4 +1,7 @@
-//! Makes a lesson of a run: what happened to it from the first step by hand on becomes the solution.
+//! Makes a lesson of a run: what happened to it from the first step by hand on becomes the solution. A lesson
+//! that only asks a question begins at the present moment instead.
+
+mod form;
 
 use std::collections::BTreeMap;
 
@@ -9,149 +12,25 @@ use mini_raft_sim::cluster::{Command, Target};
 use mini_raft_sim::kv::Op;
 use mini_raft_sim::scenario::{Check, EntryIs, LeaderIs, Mistake, Scenario, Step};
 use mini_raft_sim::timeline::Timeline;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
+use self::form::FIELD_LABELS;
+pub use self::form::{LessonForm, Suggestion, Suggestions, label};
 use crate::decision::Case;
 use crate::decision::situation::Situation;
-use crate::lesson::{Lesson, Mark, RightAnswer, StartingPoint};
+use crate::lesson::{Lesson, Mark, Question, RightAnswer, StartingPoint};
 use crate::typed_logs::TypedNames;
+use crate::what_if::repair::repair_all;
 
 /// How long a lesson goes on after the last step of its solution.
 const TAIL: Micros = Micros::from_millis(500);
-
-/// What the author of a lesson fills in. Texts with several items have a line for each.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct LessonForm {
-    /// The title.
-    pub title: String,
-    /// What the student knows at the end.
-    pub idea: String,
-    /// What to look at and to do.
-    pub cards: String,
-    /// The question.
-    pub ask: String,
-    /// The kind of its answer, in the format of lessons. Empty: whether the task will succeed.
-    pub answer: String,
-    /// What that kind asks about, without its time. [`Suggestions::fit`] finds it again by this.
-    pub topic: String,
-    /// The reason of the answer.
-    pub because: String,
-    /// The task.
-    pub say: String,
-    /// Its condition, in the format of lessons.
-    pub goal: String,
-    /// The hints.
-    pub hints: String,
-}
-
-/// The labels of the fields of a [`LessonForm`].
-pub mod label {
-    /// The label of the title.
-    pub const TITLE: &str = "Title";
-    /// The label of the cards.
-    pub const CARDS: &str = "What to look at and to do, a line for each sentence";
-    /// The label of the question.
-    pub const ASK: &str = "Question before the task";
-    /// The label of the kind of answer.
-    pub const ANSWER: &str = "Its answer";
-    /// The label of the reason.
-    pub const BECAUSE: &str = "Why that is the answer";
-    /// The label of the task.
-    pub const SAY: &str = "Task";
-    /// The label of the task's condition.
-    pub const GOAL: &str = "It is solved when";
-    /// The label of the hints.
-    pub const HINTS: &str = "Up to three hints, a line for each";
-    /// The label of the idea.
-    pub const IDEA: &str = "What your students know afterwards";
-}
-
-/// The paths in a lesson's file, each with the label of the field that fills it.
-const FIELD_LABELS: [(&str, &str); 9] = [
-    ("title", label::TITLE),
-    ("cards", label::CARDS),
-    ("prediction.ask", label::ASK),
-    ("prediction.answer", label::ANSWER),
-    ("prediction.because", label::BECAUSE),
-    ("tasks[0].say", label::SAY),
-    ("tasks[0].when", label::GOAL),
-    ("tasks[0].hints", label::HINTS),
-    ("idea", label::IDEA),
-];
-
-impl LessonForm {
-    /// A form in which every text is filled in.
-    pub fn sample() -> LessonForm {
-        let text = || "…".to_owned();
-        LessonForm {
-            title: text(),
-            idea: text(),
-            cards: text(),
-            ask: text(),
-            because: text(),
-            say: text(),
-            hints: text(),
-            ..LessonForm::default()
-        }
-    }
-}
-
-/// Something that fits the run, for a list of choices.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Suggestion {
-    /// Its description.
-    pub name: String,
-    /// Its form in a lesson.
-    pub json: String,
-}
-
-/// What the run offers for a lesson. Without steps, it offers nothing.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Suggestions {
-    /// The steps of the solution, in words.
-    pub steps: Vec<String>,
-    /// The conditions that the solution achieves, and doing nothing does not.
-    pub goals: Vec<Suggestion>,
-    /// The kinds of answers that are not trivial.
-    pub answers: Vec<Suggestion>,
-    /// Whether the run has too many events for a lesson.
-    pub is_too_long: bool,
-}
-
-impl Suggestion {
-    /// The description without the time of a message.
-    fn topic(&self) -> &str {
-        self.name.split_once(" ms, ").map_or(&self.name, |(_, topic)| topic)
-    }
-}
-
-impl Suggestions {
-    /// Adapts a form that may be from an earlier run: its question moves to the times of this one. A choice that this
-    /// run does not offer stays, as one of the [`Suggestions::misfits`].
-    pub fn fit(&self, form: &mut LessonForm) {
-        if let Some(goal) = self.goals.first().filter(|_| form.goal.is_empty()) {
-            form.goal.clone_from(&goal.json);
-        }
-        let same = self.answers.iter().find(|it| it.json == form.answer);
-        if let Some(answer) = same.or_else(|| self.answers.iter().find(|it| it.topic() == form.topic)) {
-            (form.answer, form.topic) = (answer.json.clone(), answer.topic().to_owned());
-        }
-    }
-
-    /// Returns a mistake for each choice of the form that this run does not offer.
-    pub fn misfits(&self, form: &LessonForm) -> Vec<String> {
-        [(label::ANSWER, &form.answer, &self.answers), (label::GOAL, &form.goal, &self.goals)]
-            .into_iter()
-            .filter(|(_, chosen, offered)| offered.iter().all(|it| it.json != **chosen))
-            .map(|(label, ..)| format!("{label}: your earlier choice does not fit this run, so choose again"))
-            .collect()
-    }
-}
+/// The title of a lesson that only asks a question.
+const QUESTION_TITLE: &str = "A question";
 
 /// The part of a lesson that comes from the run.
 pub struct Outline {
     start: StartingPoint,
+    /// Empty if the lesson only asks a question.
     solution: Vec<Step>,
     until: Micros,
 }
@@ -205,21 +84,20 @@ impl Outline {
         let solution: Vec<Step> =
             later.map(|(at, command)| Step { at: *at, command: command.clone() }).collect();
         let last = solution.last()?.at;
-        let mut scenario = Scenario {
-            setup: timeline.present().world().setup().clone(),
-            about: TypedNames::of(original).after(""),
-            expect: Vec::new(),
-            key_moments: Vec::new(),
-            ..original.clone()
-        };
-        scenario.steps.retain(|step| step.at <= at);
-        scenario.until = scenario.until.max(at);
-        let end = end.max(last + TAIL);
+        let earlier = original.steps.iter().filter(|step| step.at <= at).cloned().collect();
         Some(Outline {
-            start: StartingPoint { scenario, at },
+            start: starting_point(original, timeline, earlier, at),
             solution,
-            until: Micros::from_millis(end.0.div_ceil(1_000)),
+            until: Micros::from_millis(end.max(last + TAIL).0.div_ceil(1_000)),
         })
+    }
+
+    /// Takes the present moment of the run, for a lesson that only asks a question about it.
+    pub fn of_moment(original: &Scenario, timeline: &Timeline) -> Outline {
+        let run = timeline.present();
+        let steps = run.journal().iter().map(|(at, command)| Step { at: *at, command: command.clone() });
+        let start = starting_point(original, timeline, steps.collect(), run.now());
+        Outline { start, solution: Vec::new(), until: run.now() + TAIL }
     }
 
     /// The conditions that the solution achieves, and doing nothing does not. `None` if the run is too long.
@@ -266,28 +144,43 @@ impl Outline {
             is_met(&solved, *position) && !is_met(&idle, *position)
         };
         let goals = goals.into_iter().enumerate().filter(fits);
-        Some(goals.map(|(_, (name, check))| Suggestion { name, json: json(&check) }).collect())
+        Some(goals.map(|(_, (name, check))| Suggestion::new(&name, &json(&check))).collect())
     }
 
     /// The kinds of answers that a question about this run may have.
     fn answers(&self) -> Vec<Suggestion> {
-        let suggestion = |name: &str, json: &str| Suggestion { name: name.to_owned(), json: json.to_owned() };
-        let could_win = format!(r#"{{ "could_win_at_ms": {} }}"#, self.start.at.0 / 1_000);
-        let mut answers = vec![
-            suggestion("yes or no: whether the goal of the task is reached", ""),
-            suggestion(
-                "the servers that become the leader",
-                r#"{ "nodes": { "ev": "role", "role": "leader" } }"#,
-            ),
-            suggestion("the servers that could win an election at the beginning", &could_win),
-        ];
-        answers.extend((0..self.start.scenario.setup.nodes).map(NodeId).map(|node| Suggestion {
-            name: format!("the entries that {node} removes from its log"),
-            json: format!(r#"{{ "removed": "{node}" }}"#),
+        let could_win = |premise: &str, fields: &str| {
+            Suggestion::new(
+                &format!("the servers that could win an election at the beginning{premise}"),
+                &format!(r#"{{ "could_win_at_ms": {}{fields} }}"#, self.start.at.as_millis_f64()),
+            )
+        };
+        let mut answers = Vec::new();
+        if !self.solution.is_empty() {
+            answers.push(Suggestion::new("yes or no: whether the goal of the task is reached", ""));
+        }
+        let start = self.start.play(&[], Vec::new(), self.start.at);
+        if start.is_some_and(|run| repair_all(run.world()).is_empty()) {
+            answers.push(could_win("", ""));
+        } else {
+            answers.push(could_win(", once all are back", r#", "all_back": true"#));
+            answers.push(could_win(", while crashes and cuts stay", ""));
+        }
+        answers.push(Suggestion::new(
+            "the servers that become the leader",
+            r#"{ "nodes": { "ev": "role", "role": "leader" } }"#,
+        ));
+        answers.extend((0..self.start.scenario.setup.nodes).map(NodeId).map(|node| {
+            Suggestion::new(
+                &format!("the entries that {node} removes from its log"),
+                &format!(r#"{{ "removed": "{node}" }}"#),
+            )
         }));
-        answers.extend((0..self.start.scenario.setup.nodes).map(NodeId).map(|node| Suggestion {
-            name: format!("the entries of {node} that can still be lost at the beginning"),
-            json: format!(r#"{{ "could_be_lost": "{node}" }}"#),
+        answers.extend((0..self.start.scenario.setup.nodes).map(NodeId).map(|node| {
+            Suggestion::new(
+                &format!("the entries of {node} that can still be lost at the beginning"),
+                &format!(r#"{{ "could_be_lost": "{node}" }}"#),
+            )
         }));
         answers.extend(self.decisions());
         answers
@@ -311,8 +204,10 @@ impl Outline {
                 continue;
             };
             situations.push(situation);
+            let topic = format!("{node} {}", situation.words());
             suggestions.push(Suggestion {
-                name: format!("be the server: at {} ms, {node} {}", case.at.0 / 1_000, situation.words()),
+                name: format!("be the server: at {} ms, {topic}", case.at.0 / 1_000),
+                topic,
                 json: format!(r#"{{ "decides": "{node}", "from_ms": {} }}"#, case.at.as_millis_f64()),
             });
         }
@@ -324,52 +219,64 @@ impl Outline {
         let lines = |text: &str| -> Vec<String> {
             text.lines().map(str::trim).filter(|line| !line.is_empty()).map(str::to_owned).collect()
         };
-        let cards = lines(&form.cards);
-        let said: Vec<String> = cards.iter().map(|card| format!(r#"{{ "say": {} }}"#, json(card))).collect();
         let goal = if form.goal.is_empty() { "{}" } else { &form.goal };
         let answer = if form.answer.is_empty() { yes_or_no(goal) } else { form.answer.clone() };
-        let (at, until) = (self.start.at.0 / 1_000, self.until.0 / 1_000);
-        let solution = json(&self.solution);
-        format!(
-            r#"{{
-  "version": {version},
-  "title": {title},
-  "idea": {idea},
-  "scenario": {scenario},
-  "at_ms": {at},
-  "cards": [{cards}],
-  "prediction": {{
-    "before": {before},
-    "ask": {ask},
-    "answer": {answer},
-    "because": {because}
-  }},
-  "steps": {solution},
-  "until_ms": {until},
-  "tasks": [
-    {{
-      "say": {say},
-      "when": {goal},
-      "hints": {hints},
-      "solution": {solution},
-      "wrong": [[]],
-      "until_ms": {until}
-    }}
-  ]
-}}
-"#,
-            version = Lesson::VERSION,
-            title = json(&form.title.trim()),
-            idea = json(&form.idea.trim()),
-            scenario = self.start.scenario.to_json(),
-            cards = said.join(", "),
-            before = cards.len() + 1,
-            ask = json(&form.ask.trim()),
-            because = json(&form.because.trim()),
-            say = json(&form.say.trim()),
-            hints = json(&lines(&form.hints)),
-        )
+        let until = self.until.as_millis_f64().to_string();
+        let title = if self.solution.is_empty() { QUESTION_TITLE } else { form.title.trim() };
+        let mut file = vec![
+            ("version", Lesson::VERSION.to_string()),
+            ("title", json(&title)),
+            ("scenario", self.start.scenario.to_json()),
+            ("at_ms", self.start.at.as_millis_f64().to_string()),
+            ("until_ms", until.clone()),
+        ];
+        let mut prediction = vec![("ask", json(&form.ask.trim())), ("answer", answer)];
+        if !form.because.trim().is_empty() {
+            prediction.push(("because", json(&form.because.trim())));
+        }
+        if !self.solution.is_empty() {
+            let cards: Vec<String> =
+                lines(&form.cards).iter().map(|card| format!(r#"{{ "say": {} }}"#, json(card))).collect();
+            let task = [
+                ("say", json(&form.say.trim())),
+                ("when", goal.to_owned()),
+                ("hints", json(&lines(&form.hints))),
+                ("solution", json(&self.solution)),
+                ("wrong", "[[]]".to_owned()),
+                ("until_ms", until),
+            ];
+            prediction.push(("before", (cards.len() + 1).to_string()));
+            file.extend([
+                ("idea", json(&form.idea.trim())),
+                ("cards", format!("[{}]", cards.join(", "))),
+                ("steps", json(&self.solution)),
+                ("tasks", format!("[{}]", object(&task, "  "))),
+            ]);
+        }
+        file.push(("prediction", object(&prediction, "  ")));
+        object(&file, "") + "\n"
     }
+}
+
+/// Returns the start of a lesson in this run, after these steps.
+fn starting_point(original: &Scenario, timeline: &Timeline, steps: Vec<Step>, at: Micros) -> StartingPoint {
+    let scenario = Scenario {
+        setup: timeline.present().world().setup().clone(),
+        about: TypedNames::of(original).after(""),
+        steps,
+        until: original.until.max(at),
+        expect: Vec::new(),
+        key_moments: Vec::new(),
+        ..original.clone()
+    };
+    StartingPoint { scenario, at }
+}
+
+/// Writes an object with a line for each field. The values are JSON already.
+fn object(fields: &[(&str, String)], indent: &str) -> String {
+    let lines: Vec<String> =
+        fields.iter().map(|(name, value)| format!("{indent}  \"{name}\": {value}")).collect();
+    format!("{{\n{}\n{indent}}}", lines.join(",\n"))
 }
 
 /// Words a mistake with the label of its field, and returns the position of that field too.
@@ -378,7 +285,7 @@ fn by_label(mistake: &Mistake) -> (usize, String) {
         let within = mistake.place.strip_prefix(path)?;
         let item = within.strip_prefix('[').and_then(|rest| rest.split_once(']')?.0.parse::<usize>().ok());
         let line = item.map(|item| format!(" (line {})", item + 1)).unwrap_or_default();
-        Some((position, format!("{label}{line}: {}", mistake.problem.replace(" items, ", " lines, "))))
+        Some((position, format!("{label}{line}: {}", mistake.problem)))
     });
     named.unwrap_or_else(|| (FIELD_LABELS.len(), format!("The run: {}", mistake.problem)))
 }
@@ -397,6 +304,10 @@ fn is_worth_asking(lesson: &Lesson) -> bool {
     let nodes = lesson.start.scenario.setup.nodes as usize;
     match lesson.answer() {
         None => false,
+        // So every moment has a question.
+        Some(_) if lesson.tasks.is_empty() && matches!(lesson.prediction.answer, Question::CouldWin(_)) => {
+            true
+        }
         Some(RightAnswer::Nodes(right)) => !right.is_empty() && right.len() < nodes,
         Some(RightAnswer::Entries(_, entries)) if entries.is_empty() => false,
         Some(RightAnswer::Entries(_, entries)) => {

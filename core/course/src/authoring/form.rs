@@ -1,0 +1,138 @@
+//! The form that the author of a lesson fills in, and the choices that a run offers for it.
+
+use serde::{Deserialize, Serialize};
+
+/// What the author of a lesson fills in. Texts with several items have a line for each.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct LessonForm {
+    /// Whether the lesson is only a question about the present moment. It then uses `ask`, `answer` and `because`.
+    pub only_asks: bool,
+    /// The title.
+    pub title: String,
+    /// What the student knows at the end.
+    pub idea: String,
+    /// What to look at and to do.
+    pub cards: String,
+    /// The question.
+    pub ask: String,
+    /// The kind of its answer, in the format of lessons. Empty: whether the task will succeed.
+    pub answer: String,
+    /// What that kind asks about, without its time. [`Suggestions::fit`] finds it again by this.
+    pub topic: String,
+    /// The reason of the answer.
+    pub because: String,
+    /// The task.
+    pub say: String,
+    /// Its condition, in the format of lessons.
+    pub goal: String,
+    /// The hints.
+    pub hints: String,
+}
+
+/// The labels of the fields of a [`LessonForm`].
+pub mod label {
+    /// The label of the title.
+    pub const TITLE: &str = "Title";
+    /// The label of the cards.
+    pub const CARDS: &str = "What to look at and to do, a line for each sentence";
+    /// The label of the question.
+    pub const ASK: &str = "Question";
+    /// The label of the kind of answer.
+    pub const ANSWER: &str = "Its answer";
+    /// The label of the reason.
+    pub const BECAUSE: &str = "Why that is the answer (optional)";
+    /// The label of the task.
+    pub const SAY: &str = "Task";
+    /// The label of the task's condition.
+    pub const GOAL: &str = "It is solved when";
+    /// The label of the hints.
+    pub const HINTS: &str = "Up to three hints, a line for each";
+    /// The label of the idea.
+    pub const IDEA: &str = "What your students know afterwards";
+}
+
+/// The paths in a lesson's file, each with the label of the field that fills it.
+pub(super) const FIELD_LABELS: [(&str, &str); 9] = [
+    ("title", label::TITLE),
+    ("cards", label::CARDS),
+    ("prediction.ask", label::ASK),
+    ("prediction.answer", label::ANSWER),
+    ("prediction.because", label::BECAUSE),
+    ("tasks[0].say", label::SAY),
+    ("tasks[0].when", label::GOAL),
+    ("tasks[0].hints", label::HINTS),
+    ("idea", label::IDEA),
+];
+
+impl LessonForm {
+    /// A form in which every text is filled in.
+    pub fn sample() -> LessonForm {
+        let text = || "…".to_owned();
+        LessonForm {
+            title: text(),
+            idea: text(),
+            cards: text(),
+            ask: text(),
+            because: text(),
+            say: text(),
+            hints: text(),
+            ..LessonForm::default()
+        }
+    }
+}
+
+/// Something that fits the run, for a list of choices.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Suggestion {
+    /// Its description.
+    pub name: String,
+    /// The same without the time of a message.
+    pub topic: String,
+    /// Its form in a lesson.
+    pub json: String,
+}
+
+/// What the run offers for a lesson. For a lone question, it has only answers.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Suggestions {
+    /// The steps of the solution, in words.
+    pub steps: Vec<String>,
+    /// The conditions that the solution achieves, and doing nothing does not.
+    pub goals: Vec<Suggestion>,
+    /// The kinds of answers that are not trivial.
+    pub answers: Vec<Suggestion>,
+    /// Whether the run has too many events for a lesson.
+    pub is_too_long: bool,
+}
+
+impl Suggestion {
+    /// Creates a suggestion whose description has no time.
+    pub fn new(name: &str, json: &str) -> Suggestion {
+        Suggestion { name: name.to_owned(), topic: name.to_owned(), json: json.to_owned() }
+    }
+}
+
+impl Suggestions {
+    /// Adapts a form that may be from an earlier run: its question moves to the times of this one. A choice that this
+    /// run does not offer stays, as one of the [`Suggestions::misfits`].
+    pub fn fit(&self, form: &mut LessonForm) {
+        if let Some(goal) = self.goals.first().filter(|_| form.goal.is_empty()) {
+            form.goal.clone_from(&goal.json);
+        }
+        let same = self.answers.iter().find(|it| it.json == form.answer || form.answer.is_empty());
+        if let Some(answer) = same.or_else(|| self.answers.iter().find(|it| it.topic == form.topic)) {
+            (form.answer, form.topic) = (answer.json.clone(), answer.topic.clone());
+        }
+    }
+
+    /// Returns a mistake for each choice of the form that this run does not offer.
+    pub fn misfits(&self, form: &LessonForm) -> Vec<String> {
+        [(label::ANSWER, &form.answer, &self.answers)]
+            .into_iter()
+            .chain((!form.only_asks).then_some((label::GOAL, &form.goal, &self.goals)))
+            .filter(|(_, chosen, offered)| offered.iter().all(|it| it.json != **chosen))
+            .map(|(label, ..)| format!("{label}: your earlier choice does not fit this run, so choose again"))
+            .collect()
+    }
+}
