@@ -1,6 +1,6 @@
 //! The order of the pages of a lesson, and the steps by which links and the stored progress name them.
 
-use crate::lesson::Lesson;
+use crate::lesson::{Lesson, Question};
 
 /// What the card of a lesson shows at one time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -23,7 +23,12 @@ pub fn pages(lesson: &Lesson) -> Vec<Page> {
     let asked_before = lesson.prediction.before - 1;
     let question = cards.partition_point(|page| page.card < asked_before);
     let revealed = cards.iter().rposition(|page| page.reveals).filter(|page| *page >= question);
-    let answer = revealed.map_or(cards.partition_point(|page| page.card <= asked_before), |page| page + 1);
+    let answer = match (revealed, &lesson.prediction.answer) {
+        (Some(page), _) => page + 1,
+        // The next card would leave the moment that the answer is about.
+        (None, Question::CouldWin(_) | Question::CouldBeLost(_) | Question::Forgotten(_)) => question,
+        (None, _) => cards.partition_point(|page| page.card <= asked_before),
+    };
     let mut pages: Vec<Page> = (0..cards.len()).map(Page::Card).collect();
     pages.insert(answer, Page::Answer);
     pages.insert(question, Page::Question);

@@ -2,11 +2,12 @@
 
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{EntryId, Index, Node, NodeId, RoleName, Switchable};
+use mini_raft_sim::cluster::event::MessageKind;
 use mini_raft_sim::cluster::{Machine, World};
 use mini_raft_sim::judge::Standing;
 
 use super::{lesson, lessons, steps};
-use crate::attempt::Attempt;
+use crate::attempt::{Attempt, Page};
 use crate::lesson::RightAnswer;
 
 /// Returns the world that a student sees beside the page of a lesson that has these words.
@@ -50,6 +51,10 @@ fn the_pages_of_lessons_0_to_5_describe_the_run() {
     let world = world_at(0, "The leader adds the request");
     assert_eq!([0, 1, 2].map(|id| indexes(&world, id)), [(1, 2), (1, 1), (1, 1)]);
 
+    let world = world_at(1, "has the least left");
+    let left = |id| node(&world, id).election_timer().expect("a timer").deadline - world.now();
+    assert!([0, 2, 3, 4].into_iter().all(|id| left(id).0 > 2 * left(1).0));
+    assert_eq!(world_at(1, "node-3 has won").leader(), Some(NodeId(3)));
     let world = world_at(1, "ran out first");
     assert!((0..5).all(|id| (node(&world, id).role() == RoleName::Candidate) == (id == 1)));
     assert_eq!(world_at(1, "While heartbeats arrive").leader(), Some(NodeId(1)));
@@ -91,7 +96,7 @@ fn the_pages_of_lessons_6_to_15_describe_the_run() {
 
     let world = world_at(8, "have heard nothing of it");
     assert_eq!([0, 1, 2].map(|id| term(&world, id)), [1, 2, 1]);
-    assert_eq!(indexes(&world, 0), (1, 2));
+    assert_eq!([0, 1].map(|id| indexes(&world, id)), [(1, 2), (3, 3)], "node-1 commits first");
 
     let world = world_at(9, "the whole log again");
     assert_eq!(world.machine(NodeId(4)).map(Machine::wipes), Some(1));
@@ -101,9 +106,9 @@ fn the_pages_of_lessons_6_to_15_describe_the_run() {
     assert!((0..4).all(|id| last(&world, id) > last(&world, 4) && term(&world, id) < term(&world, 4)));
     assert_eq!(world_at(10, "Now nobody leads").leader(), None);
 
-    let world = world_at(11, "Its lease is over");
-    assert_eq!(node(&world, 0).role(), RoleName::Leader, "only the lease keeps it from answering");
-    assert!(world.clients().any(|client| client.operation().is_some_and(|read| read.to == NodeId(0))));
+    let world = world_at(11, "the lease goes on");
+    let lease = node(&world, 0).lease().expect("it still leads");
+    assert!(world.machines()[0].to_local(world.now()) < lease.end && lease.end < world.now());
     assert_eq!(city(&world_at(11, "still says Oslo"), 0).as_deref(), Some("Oslo"));
 
     assert_eq!(world_at(13, "happens to be the leader").leader(), Some(NodeId(3)));
@@ -118,6 +123,48 @@ fn the_pages_of_lessons_6_to_15_describe_the_run() {
         [0, 1, 2, 3, 4].map(|id| indexes(asked.world(), id)),
         [(2, 2), (1, 2), (1, 2), (1, 2), (1, 1)]
     );
+}
+
+#[test]
+fn a_page_has_messages_in_flight_only_if_it_talks_about_them() {
+    use MessageKind::{AppendEntries, AppendEntriesReply, ClientReply, InstallSnapshot, RequestVote};
+    let subjects: &[(usize, &str, &[MessageKind])] = &[
+        (0, "Copies are on their way", &[AppendEntries]),
+        (1, "asks the others", &[RequestVote]),
+        (2, "its copies are on their way", &[AppendEntries]),
+        (2, "will write its copy", &[AppendEntries]),
+        (2, "the other two answers", &[AppendEntriesReply, ClientReply]),
+        (2, "answer to the client is on its way", &[AppendEntriesReply, ClientReply]),
+        (4, "The questions are on their way", &[RequestVote]),
+        (5, "tries again", &[AppendEntries]),
+        (6, "asks for votes", &[RequestVote]),
+        (7, "first messages are on their way", &[AppendEntries]),
+        (12, "sends copies", &[AppendEntries, AppendEntriesReply]),
+        (13, "is on its way", &[AppendEntries]),
+        (13, "first sends", &[AppendEntries]),
+        (13, "The first answer", &[AppendEntriesReply]),
+        (14, "sends its snapshot", &[InstallSnapshot]),
+        (14, "The late", &[InstallSnapshot]),
+        // At these pages, heartbeats and their answers overlap, so some are always in flight.
+        (0, "has caught up", &[AppendEntries]),
+        (4, "was early enough", &[AppendEntriesReply]),
+        (14, "still on its way", &[InstallSnapshot, AppendEntries]),
+    ];
+    for (number, (stem, lesson)) in lessons().into_iter().enumerate() {
+        let mut attempt = Attempt::new(lesson, Default::default());
+        while !matches!(attempt.page(), Page::Task(_)) {
+            let (timeline, text) = (attempt.begin_run().timeline, attempt.text());
+            let subject =
+                subjects.iter().find(|(lesson, words, _)| *lesson == number && text.contains(words));
+            let kinds: Vec<_> = timeline.present().world().flights().map(|it| it.payload.kind()).collect();
+            let fits = match subject {
+                Some((.., named)) => !kinds.is_empty() && kinds.iter().all(|kind| named.contains(kind)),
+                None => kinds.is_empty(),
+            };
+            assert!(fits, "{stem}: {kinds:?}: {text}");
+            attempt.go_to(attempt.position() + 1);
+        }
+    }
 }
 
 /// Lessons 3 and 5 ask to isolate the leader, and to send it a write.
@@ -137,7 +184,7 @@ fn a_card_is_not_done_by_half_of_what_it_asks() {
     }
 }
 
-/// While every rule is kept, no property is broken.
+/// While every rule is kept, only the wrong clock breaks a property.
 #[test]
 fn the_runs_keep_every_property() {
     for (stem, lesson) in
@@ -145,7 +192,11 @@ fn the_runs_keep_every_property() {
     {
         let mut run = lesson.run();
         run.run_until(lesson.until, &mut Vec::new());
-        assert_eq!(run.checks().broken(), [""; 0], "{stem}");
+        assert_eq!(
+            run.checks().broken(),
+            Vec::from_iter((stem == "11_clocks").then_some("linearizability")),
+            "{stem}"
+        );
     }
 }
 
@@ -174,7 +225,7 @@ fn the_answers_are_those_that_the_lessons_explain() {
         Choice(0),
         Choice(1),
         Choice(1),
-        Choice(1),
+        Choice(0),
         Choice(1),
         Choice(1),
         Choice(1),

@@ -1,6 +1,7 @@
 //! Tests of what the files in `lessons/` say.
 
 mod cards;
+mod hints;
 mod introductions;
 mod tasks;
 

@@ -202,6 +202,45 @@ fn no_solution_is_told_that_it_has_failed_or_came_too_early() {
     }
 }
 
+/// The student does the first steps of a solution or of a wrong attempt, and then plays for as long as the card says so.
+#[test]
+fn the_advice_to_play_on_never_loses_a_task() {
+    let mut followed = 0;
+    for (stem, lesson) in Syllabus::default().lessons() {
+        for (number, task) in lesson.tasks.iter().enumerate() {
+            let mut attempt = Attempt::new(lesson.clone(), Default::default());
+            attempt.go_to(attempt.first_page_of(lesson.cards.len() + 1 + number));
+            let mut runs = vec![attempt.begin_run().timeline.present().clone()];
+            for steps in task.wrong.iter().chain([&task.solution]) {
+                let mut run = runs[0].clone();
+                for step in steps {
+                    run.run_until(step.at.max(run.now()), &mut Vec::new());
+                    runs.extend(run.command(step.command.clone(), &mut Vec::new()).map(|()| run.clone()));
+                }
+            }
+            for mut run in runs {
+                let mut parts = super::checklist::checklist(&attempt, &run);
+                while parts.iter().any(|part| part.note.contains("Play on") || part.name.contains("Play on"))
+                {
+                    run.run_until(run.now() + Micros::from_millis(50), &mut Vec::new());
+                    parts = super::checklist::checklist(&attempt, &run);
+                    let is_lost = parts.iter().any(|part| part.state == "failed");
+                    assert!(!is_lost && run.now() < task.until, "{stem}: {parts:?}");
+                    followed += 1;
+                }
+            }
+        }
+    }
+    assert!(followed > 5, "the advice was given only {followed} times");
+}
+
+#[test]
+fn a_verdict_repeats_the_question_without_its_past_moment() {
+    let answer =
+        lesson_view(&answered("#lesson=2.2", &["4"])).and_then(|view| view.answer).expect("an answer");
+    assert!(answer.ask.starts_with("The question was: How many of the four"), "{}", answer.ask);
+}
+
 fn answered(link: &str, said: &[&str]) -> PageSession {
     let mut session = PageSession::new(1.0);
     session.update(Msg::OpenLink(link.to_owned()));

@@ -178,6 +178,10 @@ fn is_current(news: &LogNews, machine: &Machine, world: &World) -> bool {
             log.last() == ours
                 && candidate.is_some_and(|it| it.role() != RoleName::Follower && it.current_term() <= term)
         }
+        LogNews::Refused { leader, ref tries } => {
+            let compacted = world.machine(leader).map(|leader| log_of(leader).snapshot_id().index);
+            tries.iter().all(|entry| Some(entry.index) > compacted)
+        }
         LogNews::Matched { at, .. } => log.get(at.index).is_some(),
         LogNews::Replaced { first, .. } => log.get(first.index).is_some(),
         _ => true,

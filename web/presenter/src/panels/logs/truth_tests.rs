@@ -114,7 +114,6 @@ fn notes_at_answer(lesson: u32) -> Vec<LogNote> {
 fn the_key_moments_of_the_lessons_are_in_the_logs() {
     for (lesson, node, sentence) in [
         (5, 0, "took the entries of node-2 instead. It has removed entry 3."),
-        (6, 2, "refuses node-6, whose log is older"),
         (7, 2, "took the entries of node-4"),
         (8, 0, "committed city = Oslo, after node-1 was elected"),
         (9, 4, "lost its disk"),
@@ -124,6 +123,18 @@ fn the_key_moments_of_the_lessons_are_in_the_logs() {
         let note = &notes_at_answer(lesson)[node];
         assert!(note.sentence.contains(sentence), "{lesson}: {note:?}");
     }
+}
+
+#[test]
+fn a_refused_vote_is_shown_after_the_election_and_not_beside_the_possible_winners() {
+    assert!(notes_at_answer(6).iter().all(|note| note.sentence.is_empty()));
+    let note = &simple_log_view(&opened("#lesson=6.4"), None, 40).notes[2];
+    assert!(note.sentence.contains("refuses node-6, whose log is older"), "{note:?}");
+}
+
+#[test]
+fn an_entry_that_the_leader_has_compacted_is_not_drawn_as_its_own() {
+    assert_eq!(simple_log_view(&opened("#lesson=14.3"), None, 40).notes[4].sentence, "");
 }
 
 #[test]
