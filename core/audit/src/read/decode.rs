@@ -7,7 +7,7 @@ use super::guesses::{Guesses, Sample, may_name_verdict};
 use super::json::Json;
 use super::mapping::{Kind, Mapping};
 use super::names::{self, Field, mentions, plain};
-use super::proposal::Unreadable;
+use super::proposal::{self, Unreadable};
 use super::shown;
 use crate::message::{Append, Message, Position, Snapshot, VoteRequest};
 use crate::rules::Gap;
@@ -118,7 +118,14 @@ pub(crate) fn decode<'a>(
     };
     let commit = reader.highest(&["commit"]);
     reader.decoded.details.commit = reader.decoded.details.commit.max(commit);
-    if !reader.missing.is_empty() {
+    if let Some(first) = reader.missing.first() {
+        // A message may lack a term. But if it needs a mapping anyway, that should name the term too.
+        let term = names::FIELDS.iter().find(|it| (it.section, it.name) == (first.section, "term"));
+        if let Some(term) =
+            term.filter(|it| first.name != "term" && !reader.has(it) && reader.seems_to_have(&[it]))
+        {
+            reader.missing.insert(0, term);
+        }
         let unread = reader.rest.iter().map(|field| (field.name, field.value));
         reader.decoded.unreadable.insert(0, Unreadable::new(&reader.missing, body, unread));
     }
@@ -250,8 +257,12 @@ impl<'a> Reader<'a, '_> {
             Kind::RequestVote
         } else if self.has(names::LAST_INCLUDED_INDEX) {
             Kind::InstallSnapshot
-        } else if is_named(&["appendentr"]) && (self.mapping.omits_zero || is_from_leader) {
+        } else if is_named(&["appendentr"]) && (self.mapping.omits_zero || is_from_leader)
+            || self.seems_to_have(&[names::PREV_LOG_TERM, names::PREV_LOG_INDEX])
+        {
             Kind::AppendEntries
+        } else if has_candidate && self.seems_to_have(&[names::LAST_LOG_TERM, names::LAST_LOG_INDEX]) {
+            Kind::RequestVote
         } else {
             Kind::Other
         }
@@ -492,6 +503,10 @@ impl<'a> Reader<'a, '_> {
         self.mapping.find(field, self.body).is_some()
     }
 
+    fn seems_to_have(&self, fields: &[&Field]) -> bool {
+        proposal::finds(fields, self.rest.iter().map(|field| (field.name, field.value)))
+    }
+
     fn take(&mut self, field: &Field) -> Option<&'a Json<'a>> {
         let (name, value) = self.mapping.find(field, self.body)?;
         self.rest.retain(|field| field.name != name);
@@ -499,7 +514,10 @@ impl<'a> Reader<'a, '_> {
     }
 
     fn number(&mut self, field: &'static Field) -> i64 {
-        let number = match self.take(field) {
+        // An object stays unread, because the number may be in it.
+        let object =
+            self.mapping.find(field, self.body).map(|(_, it)| it).filter(|it| !it.fields().is_empty());
+        let number = match object.or_else(|| self.take(field)) {
             None if self.mapping.omits_zero => Some(0),
             // An empty log has no last term.
             Some(Json::Null) if field.name.ends_with("log_term") => Some(0),
@@ -558,9 +576,10 @@ impl<'a> Reader<'a, '_> {
 
     /// Returns the only flag of an answer. Without any, it is the only field that can be an enum.
     fn likely_verdict(&self) -> Option<(&'a str, &'a Json<'a>)> {
+        let has_flag = |object: &Json<'_>| object.fields().iter().any(|(_, it)| it.flag().is_some());
         let mut fields: Vec<&Unread<'a>> = self.rest.iter().filter(|it| it.value.flag().is_some()).collect();
         if fields.is_empty() && !self.mapping.omits_zero {
-            fields.extend(self.rest.iter().filter(|it| it.may_be_enum()));
+            fields.extend(self.rest.iter().filter(|it| it.may_be_enum() && !has_flag(it.value)));
             if fields.len() > 1 {
                 fields.retain(|it| may_name_verdict(&it.plain));
             }

@@ -4,6 +4,9 @@ use super::json::Json;
 use super::names::{self, Field, mentions, plain};
 use super::shown;
 
+/// How many fields of an object are looked at.
+const NAMES_MAX: usize = 20;
+
 /// The fields that a message or an entry lacks.
 pub(crate) struct Unreadable {
     /// What is missing, and what is there instead.
@@ -27,17 +30,11 @@ impl Unreadable {
         object: &Json<'_>,
         unread: impl Iterator<Item = (&'a str, &'a Json<'a>)>,
     ) -> Unreadable {
-        const NAMES_MAX: usize = 20;
-        let mut paths = Vec::new();
-        for (name, value) in unread.filter(|(name, _)| *name != "type" && !names::is_of_server(&plain(name)))
-        {
-            paths.push((name.to_owned(), value));
-            let inner = value.fields().iter().take(NAMES_MAX);
-            paths.extend(inner.map(|(inner, value)| (format!("{name}.{inner}"), value)));
-        }
+        let mut paths = paths_of(unread);
         // `term` comes first in a message, and must not take the field of `prev_log_term`.
+        let has_term = missing.iter().all(|field| field.name != "term");
         let likely: Vec<_> =
-            missing.iter().rev().map(|field| (*field, take_similar(field, &mut paths))).collect();
+            missing.iter().rev().map(|field| (*field, take_similar(field, has_term, &mut paths))).collect();
         let propose = |(field, name): (&'static Field, Option<String>)| {
             let fitting: Vec<_> = paths.iter().filter(|(_, value)| can_hold(field, value)).collect();
             let is_there = object.fields().iter().any(|(name, _)| field.known.contains(&&*plain(name)));
@@ -60,12 +57,39 @@ impl Unreadable {
     }
 }
 
-/// Removes the path whose words describe the field, if there is only one.
-fn take_similar(field: &Field, paths: &mut Vec<(String, &Json<'_>)>) -> Option<String> {
-    let mut fitting = (0..paths.len())
-        .filter(|it| can_hold(field, paths[*it].1) && describes(&plain(&paths[*it].0), field));
-    let (Some(only), None) = (fitting.next(), fitting.next()) else { return None };
-    Some(paths.remove(only).0)
+/// Returns whether a mapping could be proposed for all of these fields.
+pub(super) fn finds<'a>(fields: &[&Field], unread: impl Iterator<Item = (&'a str, &'a Json<'a>)>) -> bool {
+    let mut paths = paths_of(unread);
+    fields.iter().all(|field| take_similar(field, true, &mut paths).is_some())
+}
+
+/// Returns the values in these fields and in their objects, each with its path: `PrevLog.Index`.
+fn paths_of<'a>(fields: impl Iterator<Item = (&'a str, &'a Json<'a>)>) -> Vec<(String, &'a Json<'a>)> {
+    let mut waiting: Vec<_> = fields.map(|(name, value)| (shown(name), name, value)).collect();
+    let mut paths = Vec::new();
+    while let Some((path, name, value)) = waiting.pop() {
+        let inner = value.fields().iter().take(NAMES_MAX);
+        waiting.extend(inner.map(|(name, value)| (shown(&format!("{path}.{name}")), &**name, value)));
+        paths.extend((name != "type" && !names::is_of_server(&plain(name))).then_some((path, value)));
+    }
+    paths
+}
+
+/// Removes the path whose words describe the field, if there is only one. `has_term` says that the message's own term
+/// is not among the paths.
+fn take_similar(field: &Field, has_term: bool, paths: &mut Vec<(String, &Json<'_>)>) -> Option<String> {
+    let only = |fits: &dyn Fn(&str) -> bool| {
+        let mut fitting = (0..paths.len()).filter(|it| can_hold(field, paths[*it].1) && fits(&paths[*it].0));
+        fitting.next().filter(|_| fitting.next().is_none())
+    };
+    // RequestVote and InstallSnapshot name only one entry, so its object need not say "last": `Log.Index`.
+    let is_in_entry = |path: &str| {
+        path.contains('.')
+            && (has_term || plain(path).contains("log"))
+            && describes(&format!("last{}", plain(path)), field)
+    };
+    let position = only(&|path| describes(&plain(path), field)).or_else(|| only(&is_in_entry))?;
+    Some(paths.remove(position).0)
 }
 
 /// Returns whether a plain name has each word that matters in the name of the field, and none that changes its meaning.

@@ -52,11 +52,11 @@ macro_rules! rules {
 rules! {
     TERM_NEVER_DECREASES, "term-never-decreases", OwnWords, "§5.1, Figure 2", 3, "term-never-decreases",
     "The term of a server never decreases.",
-    "A late answer sets currentTerm without a comparison. Adopt a term only if it is higher than currentTerm is now, not higher than the term of the request.";
+    "One place copies the term of a message without a comparison. Adopt a term only if it is higher than currentTerm.";
 
     HIGHER_TERM_ADOPTED, "higher-term-adopted", OwnWords, "§5.1; Figure 2, All Servers", 3, "higher-term-adopted",
     "A server that gets a request with a higher term adopts that term.",
-    "One handler, often that of InstallSnapshot, returns before it adopts the term. Do that first in every handler. A late answer that sets the term back looks the same.";
+    "One handler, often that of InstallSnapshot, returns before it adopts the term. Do that first in every handler.";
 
     STALE_TERM_REJECTED, "stale-term-rejected", OwnWords, "§5.1; Figure 2, rule 1 of both RPCs", 8, "stale-term-rejected",
     "A server refuses a request of an old term.",
@@ -68,7 +68,7 @@ rules! {
 
     ONE_VOTE_PER_TERM, "one-vote-per-term", OwnWords, "§5.2; Figure 2, RequestVote, rule 2", 4, "one-vote-per-term",
     "A server votes for at most one candidate in a term, itself included.",
-    "One path of RequestVote grants without checking or setting votedFor, often through >= where the term must be greater. Or votedFor is cleared although the term stays, as on becoming a follower, or a late answer sets the term back.";
+    "One path of RequestVote grants without checking or setting votedFor, often through >= where the term must be greater. Or votedFor is cleared although the term stays, as on becoming a follower.";
 
     VOTE_IS_DURABLE, "vote-is-durable", OwnWords, "§5.2; Figure 2, State", 9, "vote-is-durable",
     "A server saves its vote before it answers, and has it after a restart.",
@@ -76,7 +76,7 @@ rules! {
 
     ELECTION_MAJORITY, "election-majority", Votes, "§5.2; Figure 2, Candidates", 1, "election-majority",
     "A server leads a term only with the votes of a majority in that term.",
-    "The candidate counts a vote twice, or one of an older term. Or a deposed leader goes on sending, with its new term. Check role and term after every wait.";
+    "The candidate counts a vote twice, keeps its count from an earlier election, or needs too few votes. Count each voter once in each term, up to more than half of all servers.";
 
     ELECTION_SAFETY, "election-safety", Cluster, "§5.2, Figure 3", 3, "one-vote-per-term",
     "At most one server leads a term.",
@@ -92,7 +92,7 @@ rules! {
 
     MATCHING_KEPT, "matching-kept", Confirmed, "§5.3; Figure 2, AppendEntries, rule 3", 5, "matching-kept",
     "A server keeps its entries, unless they conflict with those of a leader.",
-    "No request explains the loss. The server confirms entries that it does not store, or looks for an entry at the wrong index, often after its own snapshot.";
+    "No request explains the loss. The server confirms entries that it does not store, cuts its log when it refuses a request, or looks for an entry at the wrong index, often after its own snapshot.";
 
     SNAPSHOT_KEEPS_MATCHING, "snapshot-keeps-matching", Confirmed, "§7; Figure 13, rule 6", 14, "snapshot-keeps-matching",
     "A server keeps the entries after a snapshot that matches its log.",
@@ -120,7 +120,7 @@ rules! {
 
     COMMIT_MAJORITY, "commit-majority", Replicas, "§5.3; Figure 2, Leaders", 2, "commit-majority",
     "A leader commits an entry only after a majority has confirmed it.",
-    "matchIndex comes from the leader's log or nextIndex, or from an answer of an old term. Set it to prevLogIndex + len(entries) of the request, and to 0 after an election.";
+    "matchIndex comes from the leader's log or nextIndex. Set it to prevLogIndex + len(entries) of the request, and to 0 after an election.";
 
     COMMIT_ONLY_CURRENT_TERM, "commit-only-current-term", Replicas, "§5.4.2, Figure 8", 7, "commit-only-current-term",
     "A leader commits by counting replicas only if the entry is of its own term.",

@@ -161,8 +161,8 @@ impl<'a> Past<'a> {
         let longest = self.held.iter().map(|(_, it)| *it).filter(|it| self.leads_to(loss.entry, *it)).max();
         let conflicts =
             |prev: Position| longest.is_some_and(|it| prev.index <= it.index && logs.conflict(prev, it));
-        let refusals = || between().filter_map(|it| Some((it.refused()?, it.append.prev_log)));
-        if let Some((at, prev_log)) = refusals().rfind(|(_, prev_log)| conflicts(*prev_log)) {
+        let mut refusals = between().filter_map(|it| Some((it.refused()?, it.append.prev_log)));
+        if let Some((at, prev_log)) = refusals.rfind(|(_, prev_log)| conflicts(*prev_log)) {
             let text = format!(
                 "{name} refused an AppendEntries that follows {prev_log}, where it had another entry"
             );
@@ -185,15 +185,6 @@ impl<'a> Past<'a> {
                     (at, format!("{name} had {old}, which a later leader did not have")),
                 );
             }
-        }
-
-        if out.causes.is_empty()
-            && let Some((at, prev_log)) = refusals().rfind(|(at, _)| at.line < until)
-        {
-            out.suspect(
-                CUT_ON_REFUSAL,
-                (at, format!("{name} refused an AppendEntries that follows {prev_log}")),
-            );
         }
     }
 

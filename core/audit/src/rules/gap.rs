@@ -16,7 +16,7 @@ pub(crate) enum Gap {
     VagueVote,
     HiddenLog,
     MisnumberedEntry,
-    DummyEntry,
+    OwnNumbering,
     VoteIndexes,
     Contradiction,
     Ghost,
@@ -35,7 +35,7 @@ impl Gap {
             Gap::LateStart => matches!(basis, Votes | Replicas | Received | Clients),
             Gap::Membership | Gap::UnlinkedAnswer | Gap::NoAnswerArrives => matches!(basis, Votes | Replicas),
             Gap::HiddenLog | Gap::Contradiction => matches!(basis, Replicas | Confirmed | Received),
-            Gap::MisnumberedEntry | Gap::DummyEntry => {
+            Gap::MisnumberedEntry | Gap::OwnNumbering => {
                 matches!(basis, Replicas | Confirmed | Received | Cluster)
             }
             Gap::Ghost | Gap::Wipe => matches!(basis, Cluster | Clients),
@@ -105,9 +105,8 @@ impl Gap {
                 "Logs and commits: in line {line}, the \"{name}\" of an entry does not follow prevLogIndex. If it is \
                  no index of the log, list it under \"ignore\" in a mapping file."
             ),
-            Gap::DummyEntry => format!(
-                "Logs and commits from line {line} on: a leader sends the dummy entry of its log, so its entries do \
-                 not follow prevLogIndex."
+            Gap::OwnNumbering => format!(
+                "Logs and commits from line {line} on: {name}, so its indexes do not mean what they do in Figure 2."
             ),
             Gap::VoteIndexes => format!(
                 "The logs of candidates and voters: RequestVote and AppendEntries count indexes differently (line \

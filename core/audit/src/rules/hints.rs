@@ -20,16 +20,13 @@ const NO_TIMEOUT: (&str, &str) = (
 );
 const LATE_TIMEOUT: (&str, &str) = (
     "silence",
-    "The loop of the timer waits for the answers to its requests, and a lost request can take seconds. Send each \
-     request in a thread of its own, and do not wait for it.",
-);
-const IDLE_TIMER: (&str, &str) = (
-    "silence",
-    "The timer does not run in this role, is not started again after it has run out, or is far too long.",
+    "The loop of the timer waits for the answers to its requests, and a lost request can take seconds. Or the timer \
+     does not run in this role, is not started again after it has run out, or is far too long.",
 );
 const COMMIT_OVERDUE: (&str, &str) = (
     "commit-overdue",
-    "The leader ignores late answers, or advances commitIndex only now and then. That is safe, but slow.",
+    "A late answer lowers matchIndex, or the leader does not count every success. Let matchIndex only grow in a term, \
+     and advance commitIndex whenever it does.",
 );
 const TIMER_RESTARTS: (&str, &str) = (
     "timer-restarts",
@@ -62,8 +59,6 @@ struct Server {
     is_stopped: bool,
     /// The requests since the server last sent anything.
     unanswered: Option<Wait>,
-    /// The latest term in which it sent requests, and how many of them have got no answer.
-    awaited: (Option<i64>, u64),
     /// Its last message or its start, unless it may have heard a leader since.
     last_sent: Option<At>,
     /// The messages of the others since its timer should have run out. They show that the machine did not stand still.
@@ -80,6 +75,8 @@ struct Leadership {
     term: i64,
     /// The highest entry of this term that each follower has confirmed. Older entries must wait for one (§5.4.2).
     confirmed: BTreeMap<usize, i64>,
+    /// The followers whose last success confirmed less than an earlier one: its index, and its delivery.
+    late: BTreeMap<usize, (i64, At)>,
     /// The highest commit index that it has announced.
     announced: i64,
     /// The requests that it sent since it could have committed this index.
@@ -99,8 +96,6 @@ struct Silence {
     node: usize,
     from: At,
     to: At,
-    /// Whether the server still waited for an answer.
-    is_waiting: bool,
     /// Whether all others were silent too.
     is_shared: bool,
 }
@@ -161,7 +156,7 @@ impl Hints {
     pub(super) fn end(&mut self, at: At, out: &mut Verdicts) {
         (0..self.servers.len()).for_each(|node| self.stopped(node, at, out));
         if let Some(silence) = self.passing {
-            silence.report(if silence.is_waiting { LATE_TIMEOUT } else { IDLE_TIMER }, out);
+            silence.report(LATE_TIMEOUT, out);
         }
     }
 
@@ -193,21 +188,21 @@ impl Hints {
         server.refused.clear();
     }
 
-    pub(super) fn answer_delivered(&mut self, request: &Envelope, answer: &Envelope) {
-        let Server { leadership, awaited: (term, count), overdue, .. } = &mut self.servers[answer.dest];
-        // An answer that comes during a silence may be what the server has waited for.
-        if *term == request.message.term() && overdue.is_none() {
-            *count = count.saturating_sub(1);
-        }
+    pub(super) fn answer_delivered(&mut self, request: &Envelope, answer: &Envelope, at: At) {
+        let leadership = &mut self.servers[answer.dest].leadership;
         leadership.enter(answer.message.term());
         if let Message::AppendEntries(Append { term, last, .. }) = request.message
             && let Message::AppendEntriesReply { success: true, .. } = answer.message
-            && (term, last.term) == (leadership.term, leadership.term)
+            && term == leadership.term
             && !(request.details.is_vague || answer.details.is_vague || answer.src == answer.dest)
             && answer.details.match_index.is_none_or(|index| index >= last.index)
         {
-            let confirmed = leadership.confirmed.entry(answer.src).or_default();
-            *confirmed = last.index.max(*confirmed);
+            if leadership.confirmed.get(&answer.src).is_some_and(|known| *known > last.index) {
+                leadership.late.insert(answer.src, (last.index, at));
+            } else if last.term == term {
+                leadership.confirmed.insert(answer.src, last.index);
+                leadership.late.remove(&answer.src);
+            }
         }
     }
 
@@ -217,12 +212,7 @@ impl Hints {
         let server = &mut self.servers[node];
         (server.unanswered, server.last_sent) = (None, Some(at).filter(|_| !server.is_stopped));
         self.last_sent = at;
-        let term = message.message.term();
-        server.leadership.enter(term);
-        if message.reply_to.is_none() && term.is_some() {
-            server.awaited = server.awaited.max((term, 0));
-            server.awaited.1 += 1;
-        }
+        server.leadership.enter(message.message.term());
         match message.message {
             Message::RequestVote(_) | Message::PreVote(_) => {
                 server.refused.clear();
@@ -249,7 +239,6 @@ impl Hints {
             node,
             from,
             to,
-            is_waiting: false,
             is_shared: true,
         })
     }
@@ -270,15 +259,18 @@ impl Hints {
             node,
             from: server.last_sent?,
             to,
-            is_waiting: server.awaited.1 > 0,
             is_shared: false,
         })
     }
 
     fn check_commit(&mut self, request: &Envelope, append: Append, out: &mut Verdicts) {
         let (node, at, followers_needed) = (request.src, request.at, self.servers.len() / 2);
-        let Leadership { term, confirmed, announced, uncommitted } = &mut self.servers[node].leadership;
-        if append.term != *term || request.details.lacks_commit || out.has(Gap::Membership) {
+        let Leadership { term, confirmed, late, announced, uncommitted } = &mut self.servers[node].leadership;
+        if append.term != *term
+            || request.details.lacks_commit
+            || out.has(Gap::Membership)
+            || !out.trusts_indexes()
+        {
             return;
         }
         *announced = append.leader_commit.max(*announced);
@@ -293,9 +285,13 @@ impl Hints {
             && let Some(span) = wait.count(at)
         {
             out.hint(COMMIT_OVERDUE, at, node, |name| {
+                let late = late.iter().find(|(from, (lower, _))| lower < index && confirmed[from] >= *index);
+                let late = late.map_or(String::new(), |(_, (lower, At { line, .. }))| {
+                    format!(" In line {line}, a late answer from one of them confirmed only index {lower}.")
+                });
                 format!(
                     "By line {}, a majority had confirmed entry {index} to {name}, and that entry is of its own term \
-                     {term}. {span} later, {name} still announced commit index {announced}.",
+                     {term}. {span} later, {name} still announced commit index {announced}.{late}",
                     wait.since.line
                 )
             });

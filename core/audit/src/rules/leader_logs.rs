@@ -23,6 +23,8 @@ pub(crate) struct LeaderLogs {
     commit_is_next: Option<bool>,
     terms: BTreeMap<i64, TermEntries>,
     leaders: BTreeMap<i64, Leader>,
+    /// The index after which each leader first sent an entry of its own term, with the `prev_log` term of that request.
+    starts: BTreeMap<i64, Position>,
     /// The digest of each entry's command.
     commands: BTreeMap<Position, (u64, Source)>,
     /// Whether any entry had a field for its command; `None` before the first entry.
@@ -171,6 +173,32 @@ impl LeaderLogs {
         }
     }
 
+    /// Notices a request that contradicts how the judge counts entries: on from `prev_log`, through all terms.
+    pub(super) fn check_numbering(&mut self, request: &Envelope, entries: &[Entry<'_>], out: &mut Verdicts) {
+        let (term, named) = match request.message {
+            Message::AppendEntries(append) if !request.details.is_vague => (append.term, append.prev_log),
+            Message::RequestVote(vote) if !out.has(Gap::VoteIndexes) => (vote.term, vote.last_log),
+            _ => return,
+        };
+        if named.index == self.origin() && entries.first().is_some_and(|entry| entry.term <= 0) {
+            out.gap(Gap::OwnNumbering, request.at.line, "the program sends the dummy entry of its log");
+        }
+        if let Some(older) = entries.iter().position(|entry| entry.term == term) {
+            self.starts.entry(term).or_insert(Position { index: named.index + older as i64, ..named });
+        }
+        // A follower that stored an entry at a wrong index breaks a rule. But the creator of an entry knows its index,
+        // and a count that begins anew in each term shows at index 0 or 1.
+        if let Some(start) = self.starts.get(&named.term)
+            && start.term != named.term
+            && named.index <= start.index
+            && (named.index <= self.origin().max(1) || self.leader(named.term) == Some(request.src))
+        {
+            let reason =
+                format!("the program names {named}, although that term began after index {}", start.index);
+            out.gap(Gap::OwnNumbering, request.at.line, &reason);
+        }
+    }
+
     pub(super) fn requested(&mut self, request: &Envelope, entries: &[Entry<'_>], out: &mut Verdicts) {
         let (term, first, commit) = match request.message {
             Message::AppendEntries(append) => {
@@ -184,9 +212,6 @@ impl LeaderLogs {
         self.leaders.entry(term).or_insert(Leader { node: request.src, last: None });
         if request.details.is_vague {
             return;
-        }
-        if first.index == self.origin() && entries.first().is_some_and(|entry| entry.term <= 0) {
-            out.gap(Gap::DummyEntry, request.at.line, "");
         }
         let learnt = self.learn(source, first, entries);
         if out.has(Gap::Contradiction) {

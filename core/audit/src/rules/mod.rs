@@ -10,7 +10,7 @@
 //! | `clients` | linearizability |
 //! | `hints` | what rests on time |
 //!
-//! `causes` and `witness` explain a finding, and `summary` a run without one.
+//! `causes`, `late_answers` and `witness` explain a finding, and `summary` a run without one.
 //!
 //! A recorder sees a message some time after it was built, and a delivery some time before it is handled. So every
 //! rule assumes no more than this:
@@ -30,6 +30,7 @@ mod commits;
 mod elections;
 mod gap;
 mod hints;
+mod late_answers;
 mod leader_logs;
 mod server_logs;
 mod summary;
@@ -236,12 +237,18 @@ impl Judge {
             (_, Some((request, arrival))) => self.answer(&sent, request, arrival),
             (_, None) => self.request(&sent, decoded),
         }
+        let Verdicts { findings, names, .. } = &mut self.verdicts;
+        for finding in findings.iter_mut().filter(|it| it.line == at.line && src < self.processes.len()) {
+            let reached = self.terms.floor(src).map_or(0, |floor| floor.term);
+            late_answers::cite(finding, &sent, reached, &self.messages, names);
+        }
         self.messages.push(sent);
     }
 
     fn request(&mut self, request: &Envelope, decoded: &Decoded<'_>) {
         let (crash, out) = (self.processes[request.src].crash, &mut self.verdicts);
         self.leader_logs.learn_origin(request, out);
+        self.leader_logs.check_numbering(request, &decoded.entries, out);
         self.elections.requested(request, crash, out);
         self.leader_logs.requested(request, &decoded.entries, out);
         if !request.ghost {
@@ -307,7 +314,7 @@ impl Judge {
                     if let Some(request) = request.map(|request| &self.messages[request]) {
                         self.has_delivered_answer |= message.src != dest;
                         self.elections.answer_delivered(request, message, at);
-                        self.hints.answer_delivered(request, message);
+                        self.hints.answer_delivered(request, message, at);
                         self.commits.answer_delivered(
                             request,
                             message,

@@ -85,7 +85,10 @@ impl Judge {
     }
 
     fn replication(&self) -> Option<String> {
-        let (_, first) = self.appends().next().filter(|_| !self.verdicts.has(Gap::HiddenLog))?;
+        let (_, first) = self
+            .appends()
+            .next()
+            .filter(|_| self.verdicts.trusts_indexes() && !self.verdicts.has(Gap::HiddenLog))?;
         let Some(last) = self.appends().filter(|(_, it)| it.entries() > 0).map(|(_, it)| it.last).max()
         else {
             return Some("No entry was ever sent: all AppendEntries were empty.".to_owned());

@@ -87,7 +87,7 @@ impl Verdicts {
             cause: match causes[..] {
                 [] => rule.cause.to_owned(),
                 [only] => only.to_owned(),
-                [first, second, ..] => format!("Two causes fit this run. (1) {first} (2) {second}"),
+                [first, second, ..] => two_causes(first, second),
             },
             lesson: rule.lesson,
             counterexample: rule.counterexample,
@@ -123,6 +123,11 @@ impl Verdicts {
         self.gaps.contains_key(&gap)
     }
 
+    /// Returns whether the indexes of the program mean what they do in Figure 2, as far as the log shows.
+    pub(super) fn trusts_indexes(&self) -> bool {
+        !self.has(Gap::MisnumberedEntry) && !self.has(Gap::OwnNumbering)
+    }
+
     /// Returns the first line that showed the gap.
     pub(crate) fn line_of(&self, gap: Gap) -> Option<u64> {
         self.gaps.get(&gap).map(|(line, _)| *line)
@@ -131,4 +136,8 @@ impl Verdicts {
     pub(super) fn gaps(&self) -> Vec<String> {
         self.gaps.iter().map(|(gap, (line, name))| gap.sentence(*line, name)).collect()
     }
+}
+
+pub(super) fn two_causes(first: &str, second: &str) -> String {
+    format!("Two causes fit this run. (1) {first} (2) {second}")
 }

@@ -68,14 +68,6 @@ fn a_wrong_apply_is_traced_to_the_request_that_committed_it() {
 }
 
 #[test]
-fn any_refusal_explains_a_loss_that_nothing_else_does() {
-    let mut script = Script::replicated();
-    let refusal = script.ask("a", "b", append(1, (5, 1), &[], 0), success(1, false));
-    script.send("b", "c", vote(2, (1, 1)));
-    blames(&script, &["when it refuses"], &[refusal]);
-}
-
-#[test]
 fn a_crash_that_the_entry_survived_does_not_explain_a_vote() {
     let mut script = Script::replicated();
     script.reboot("b");
@@ -94,4 +86,40 @@ fn the_count_of_votes_is_blamed_only_in_a_candidate() {
     candidate.send("a", "b", vote(2, (2, 1)));
     let sent = candidate.send("a", "b", snapshot(2, (2, 1)));
     blames(&candidate, &["counts a vote twice"], &[sent]);
+}
+
+#[test]
+fn a_late_answer_is_cited_and_blamed_first_only_if_it_fits() {
+    type Deed = fn(&mut Script) -> usize;
+    let (old_vote, old_append) = (vote(1, (0, 0)), append(1, (0, 0), &[1], 0));
+    let leads: Deed = |script| script.send("a", "b", append(3, (0, 0), &[], 0));
+    let votes: Deed = |script| script.elect("b", "a", 3, (1, 2));
+    let goes_back: Deed = |script| script.ask("c", "a", vote(1, (0, 0)), granted(2, false));
+    let commits: Deed = |script| {
+        let campaign = 8;
+        script.deliver(campaign);
+        script.answer(campaign, granted(3, true));
+        script.send("a", "b", append(3, (1, 1), &[3], 2))
+    };
+    for (request, fitting, other, deed, cause) in [
+        (&old_vote, granted(1, true), granted(1, false), leads, "(1) The server counts a late answer"),
+        (&old_append, success(2, false), success(4, false), votes, "(1) A late answer sets currentTerm"),
+        (&old_vote, granted(2, false), granted(3, false), goes_back, "(1) A late answer sets currentTerm"),
+        (&old_append, success(1, true), success(1, false), commits, "(1) A late answer from an earlier"),
+    ] {
+        for (answer, fits) in [(fitting, true), (other, false)] {
+            let mut script = Script::new();
+            script.elect("a", "b", 1, (0, 0));
+            let request = script.tell("a", "c", request.clone());
+            script.send("a", "b", vote(3, (1, 1)));
+            let delivery = script.answer(request, answer) + 1;
+            deed(&mut script);
+            let finding = &script.report().findings[0];
+            assert_eq!(
+                [finding.cause.contains(cause), script.cited().contains(&delivery)],
+                [fits; 2],
+                "{finding:#?}"
+            );
+        }
+    }
 }

@@ -121,3 +121,20 @@ fn fields_that_share_an_object_are_all_read() {
     let log = script.text();
     assert_eq!(audit_with(log.as_bytes(), &proposed(&log, "{}")).expect("a mapping").findings, []);
 }
+
+#[test]
+fn one_proposed_mapping_names_the_nested_fields_of_all_messages() {
+    let at = |index: i64| json!({"Index": index, "Term": index});
+    let (mut script, answer) = (Script::new(), json!({"Reply": success(1, true)}));
+    script.ask("a", "b", json!({"type": "Vote", "Term": 1, "Tail": at(0)}), granted(1, true));
+    let push =
+        json!({"type": "Push", "Term": 1, "Prev": {"Id": at(0)}, "Log": [{"Id": at(1)}], "Commit": at(1)});
+    script.ask("a", "b", push, answer);
+    script.send("a", "c", json!({"type": "Snapshot", "Term": 1, "Meta": at(1)}));
+    let mapping = proposed(&script.text(), "{}");
+    for path in ["Tail.Index", "Prev.Id.Term", "Commit.Index", "\"Id.Term", "Reply.term", "Meta.Term"] {
+        assert!(mapping.contains(path), "{path}: {mapping}");
+    }
+    let report = audit_with(script.text().as_bytes(), &mapping).expect(&mapping);
+    assert_eq!(report.findings[0].rule, "commit-majority");
+}

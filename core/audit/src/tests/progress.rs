@@ -100,14 +100,9 @@ fn a_silence_counts_after_a_restart_but_not_in_a_pause() {
 }
 
 #[test]
-fn only_a_server_that_has_asked_is_said_to_wait_for_answers() {
-    for has_asked in [false, true] {
-        let mut script = Script::replicated();
-        if has_asked {
-            script.send("b", "a", vote(2, (2, 1)));
-        }
-        go_on(&mut script);
-        script.send("b", "a", vote(3, (2, 1)));
-        assert_eq!(script.report().hints[0].cause.contains("waits for the answers"), has_asked);
-    }
+fn an_overdue_commit_cites_the_late_answer_that_confirms_less() {
+    let mut script = Script::replicated();
+    let delivery = script.ask("a", "b", append(1, (0, 0), &[], 0), success(1, true)) + 1;
+    (0..12).for_each(|_| _ = script.send("a", "b", append(1, (0, 0), &[1, 1], 0)));
+    assert!(script.report().hints[0].text.contains(&format!("In line {delivery}, a late answer")));
 }

@@ -210,3 +210,19 @@ fn a_server_may_be_alone() {
     script.ask("a", "a", append(1, (0, 0), &[1], 1), success(1, true));
     script.is_clean();
 }
+
+#[test]
+fn a_program_may_count_its_entries_anew_in_each_term() {
+    for first in [0, 1] {
+        let mut script = Script::new();
+        script.elect("a", "b", 1, (0, 0));
+        script.ask("a", "b", append(1, (0, 0), &[1, 1], 0), success(1, true));
+        script.ask("a", "b", append(1, (first, 1), &[1], 2), success(1, true));
+        script.elect("b", "a", 2, (first + 1, 1));
+        script.ask("b", "a", append(2, (first + 1, 1), &[2], 2), success(2, true));
+        script.ask("b", "a", append(2, (first, 2), &[2], 3), success(2, true));
+        script.is_unchecked("its indexes do not mean");
+        let line = script.elect("c", "a", 2, (0, 0));
+        script.breaks("one-vote-per-term", line);
+    }
+}
