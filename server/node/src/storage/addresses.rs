@@ -3,7 +3,7 @@
 //! A node needs the addresses before it can learn which entries of its log are committed, so it keeps them here too.
 //! Nothing is lost with the file: `--peers`, the log and the other nodes can replace it. Released versions ignore it.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use mini_raft_protocol::NodeId;
 use serde::{Deserialize, Serialize};
@@ -29,9 +29,6 @@ pub struct KnownAddresses {
     pub listed: BTreeMap<NodeId, String>,
     /// The address that an operator has given this node, whatever the book says.
     pub advertised: Option<String>,
-    /// Addresses that a later `--peers` has replaced while there was no book. That list may be mistyped.
-    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
-    pub former: BTreeSet<(NodeId, String)>,
 }
 
 impl KnownAddresses {
@@ -88,5 +85,19 @@ impl Remembered {
             }
         }
         Ok(remembered)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::checksummed_json::{parse, with_checksum};
+    use super::*;
+
+    #[test]
+    fn the_former_addresses_in_a_released_file_are_ignored() {
+        let known = KnownAddresses { local: [(NodeId(1), "new:1".to_owned())].into(), ..Default::default() };
+        let mut released = serde_json::to_value(&known).expect("JSON");
+        released["former"] = serde_json::json!([["node-1", "old:1"]]);
+        assert_eq!(parse(&with_checksum(&released).0), Ok(known));
     }
 }

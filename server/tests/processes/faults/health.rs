@@ -41,8 +41,6 @@ fn followers_must_reach_each_other_though_each_is_ready() {
     let nobody = TestCluster::new(1);
     let mistyped = test.peers(3).replace(test.url("node-2").as_str(), nobody.url("node-0").as_str());
     test.kill("node-1");
-    // Otherwise the node falls back to the address that it knew before.
-    std::fs::remove_file(test.data("node-1").join("addresses.json")).expect("its addresses");
     test.spawn_with("node-1", &[STEADY, "--peers", &mistyped]);
     until_status(&test, &[], &[": degraded,", "node-1 cannot reach node-2"]);
 }

@@ -1,4 +1,4 @@
-//! An address counts only where its node answers, whatever a flag says or once said.
+//! A mistyped address is never published, and a replaced one is never called.
 
 use mini_raft_node::storage::{RealFiles, Remembered};
 
@@ -50,7 +50,7 @@ fn a_mistake_in_the_peers_of_the_leader_is_not_published() {
 }
 
 #[test]
-fn a_mistyped_peer_is_found_at_its_former_address() {
+fn a_node_keeps_to_a_changed_peer_address_until_the_operator_corrects_it() {
     let mut site = Site::with_cluster("");
     let name = site.until(MACHINES[0], "a status", |_| true).cluster;
     for machine in &MACHINES[..2] {
@@ -64,11 +64,18 @@ fn a_mistyped_peer_is_found_at_its_former_address() {
         &format!("{} --cluster {name}", Site::first_start(0).replace(MACHINES[1], MISTYPED)),
     );
     let data = RealFiles::at(&site.path(MACHINES[0], "/var/lib/mini-raft"));
-    eventually("the mistake on disk", || Remembered::read(&data).ok()?.addresses.former.pop_first());
+    let mistyped = site.url(MISTYPED).authority().to_owned();
+    eventually("the mistake on disk", || {
+        Remembered::read(&data).ok()?.addresses.local.into_values().find(|it| *it == mistyped)
+    });
     site.nodes.kill(MACHINES[0]);
 
-    site.start(MACHINES[0], &restart("node-0"));
     site.start(MACHINES[1], &restart("node-1"));
+    site.until(MACHINES[1], "its log", |status| status.loading.is_none());
+    site.start(MACHINES[0], &restart("node-0"));
+    site.nodes.until_logged(MACHINES[0], &format!("node-1 at {mistyped} does not answer"));
+    site.nodes.kill(MACHINES[0]);
+    site.start(MACHINES[0], &Site::first_start(0));
     site.until(MACHINES[0], "a leader", |status| status.ready);
 }
 
@@ -89,6 +96,11 @@ fn nodes_that_have_moved_one_by_one_move_back_together() {
     let name = site.until(MACHINES[0], "a status", |_| true).cluster;
     let peers = format!("--cluster {name} --peers node-0=http://10.0.0.1:8000,node-1=http://10.0.0.2:8000");
     let nodes = [("node-0", MACHINES[0], "10.0.1.1"), ("node-1", MACHINES[1], "10.0.1.2")];
+    // A list that a node first sees after a move would replace the new address.
+    site.nodes.kill(MACHINES[1]);
+    site.start(MACHINES[1], &format!("{} {peers}", restart("node-1")));
+    let data = RealFiles::at(&site.path(MACHINES[1], "/var/lib/mini-raft"));
+    eventually("the list on disk", || Remembered::read(&data).ok()?.addresses.listed.pop_first());
     for (id, home, away) in nodes {
         site.nodes.kill(home);
         site.start(

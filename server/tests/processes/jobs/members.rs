@@ -149,13 +149,16 @@ fn a_node_moves_while_the_cluster_needs_it_and_one_that_was_off_finds_it() {
     let status =
         site.until(MACHINES[2], "the new address", |status| status.ready && status.peers[1].url == url);
 
-    // An address at which the node never arrives does not cut it off.
+    // A changed address replaces that of the book, even if it is wrong, until the operator corrects it.
     let data = RealFiles::at(&site.path(MACHINES[2], "/var/lib/mini-raft"));
     eventually("the book on disk", || Remembered::read(&data).ok()?.addresses.book.exists().then_some(()));
     site.nodes.kill(MACHINES[2]);
     let wrong = Site::first_start(2).replace(MACHINES[1], FOURTH);
     site.start(MACHINES[2], &format!("{wrong} --cluster {}", status.cluster));
-    site.nodes.until_logged(MACHINES[2], "uses that address again");
+    let silent = format!("node-1 at {} does not answer", site.url(FOURTH).authority());
+    site.nodes.until_logged(MACHINES[2], &silent);
+    site.nodes.kill(MACHINES[2]);
+    site.start(MACHINES[2], &format!("{} --cluster {}", wrong.replace(FOURTH, FIFTH), status.cluster));
     writer.finish(site.client(&[MACHINES[2]]));
 }
 

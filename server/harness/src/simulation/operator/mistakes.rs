@@ -106,13 +106,15 @@ impl Operator {
             return Ok(right);
         }
         self.start_wrongly(slip, machine, wrong.clone()).await?;
+        let has_book = self.read_log()?.book.exists();
+        let keeps_list = right.join.is_none() || (has_book && !is_empty);
         if is_empty && !is_right_join {
             // It may have made the directory of another node or cluster.
             self.empty_disk(machine).await;
-        } else if !wrong.peers.is_empty() && wrong.peers != right.peers && right.join.is_none() {
+        } else if !wrong.peers.is_empty() && wrong.peers != right.peers && keeps_list {
             // The node keeps the addresses of a wrong list until a right one replaces them.
             (right.peers, right.cluster) = (self.addresses(), Some(self.cluster_name(other).await?));
-            if !self.read_log()?.book.exists() {
+            if !has_book {
                 // Only the list says where the others still look for a node that moves.
                 right.peers.iter_mut().for_each(|(id, at)| *at = id.0 as usize);
             }

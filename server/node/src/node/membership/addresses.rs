@@ -135,19 +135,19 @@ impl Addresses {
         self.proposed.get(&id).filter(|it| self.authority_of(id).as_ref() != Some(it)).cloned()
     }
 
-    /// The addresses of a peer in the book and in this and earlier `--peers`, without the one in use.
+    /// Where else a silent peer may be: it may have given up a move, or be back at its address in `--peers`.
+    ///
+    /// There is no alternative to an address from `--peers`. This node may be a copy, and its original's peer may run at
+    /// the address that the operator has replaced.
     pub(super) fn alternatives(&self, peer: NodeId) -> Vec<String> {
         let (used, known) = (self.authority_of(peer), self.known.borrow());
-        let published = known.book.nodes.get(&peer).map(|it| &it.authority).or(known.listed.get(&peer));
+        let listed = known.listed.get(&peer);
+        if listed == used.as_ref() {
+            return Vec::new();
+        }
+        let published = known.book.nodes.get(&peer).map(|it| &it.authority).or(listed);
         let proposed = self.proposed.get(&peer).filter(|it| Some(*it) != published);
-        let former = known.former.iter().filter(|(id, _)| *id == peer).map(|(_, it)| it);
-        published
-            .into_iter()
-            .chain(proposed)
-            .chain(former)
-            .filter(|it| Some(*it) != used.as_ref())
-            .cloned()
-            .collect()
+        published.into_iter().chain(proposed).filter(|it| Some(*it) != used.as_ref()).cloned().collect()
     }
 
     /// Like [`all`](Self::all), but without a move of this node that the cluster has not accepted.
@@ -185,8 +185,6 @@ fn with_flags(
                 .local
                 .remove_entry(&own)
                 .filter(|_| advertised.is_some() && advertised.as_ref() == listed.get(&own));
-            known.former.extend(known.local);
-            known.former.retain(|(id, it)| listed.get(id).is_some_and(|new| new != it));
             (known.local, known.advertised) = (listed.clone(), None);
             known.local.extend(former);
         }
@@ -205,7 +203,6 @@ fn with_flags(
 fn adopt(known: &mut KnownAddresses, book: &AddressBook) {
     let since = |book: &AddressBook, id| book.nodes.get(&id).map(|address| address.since);
     known.local.retain(|id, _| since(&known.book, *id) == since(book, *id));
-    known.former.clear();
     known.book = book.clone();
 }
 
@@ -303,5 +300,19 @@ mod tests {
         assert_eq!((all(&known), has_moved(&known, OWN)), (vec!["a3", "b3", "c"], false));
         adopt(&mut known, &book(3, &[("a3", 2), ("b4", 3), ("c", 1)]));
         assert_eq!(all(&known), ["a3", "b4", "c"]);
+    }
+
+    #[test]
+    fn a_node_returns_to_an_address_after_a_failed_move_but_not_after_its_operator_replaced_it() {
+        let without_book = started(KnownAddresses::default(), &["a", "b"], None);
+        let mut with_book = without_book.clone();
+        adopt(&mut with_book, &book(1, &[("a", 1), ("b", 1)]));
+        for known in [without_book, with_book] {
+            let replaced = Addresses::of(OWN, false, started(known.clone(), &["x", "y"], None));
+            assert_eq!(replaced.alternatives(NodeId(1)), [""; 0]);
+            let redirected = Addresses::of(OWN, false, known);
+            redirected.redirect(NodeId(1), "y".to_owned());
+            assert_eq!(redirected.alternatives(NodeId(1)), ["b"]);
+        }
     }
 }

@@ -18,8 +18,8 @@
 //! A node whose address differs from the book's tells all nodes. Each calls it back, and uses the new address at once:
 //! the cluster may need this node to commit the book.
 //!
-//! A flag only proposes an address. Where flags and the book disagree, the address counts at which the node answers
-//! (`search`).
+//! An address that an operator changes in `--peers` replaces the known one. A `--peers` that is older than a move counts
+//! only if the node answers there again (`search`).
 //!
 //! # Nodes that were away
 //! A follower answers on a connection of its own, so it cannot get the log from a leader whose address it lacks.
