@@ -33,6 +33,8 @@ const PROBE_AFTER_DIVISOR: u32 = 8;
 /// If the node does not send its status within `timeout / PROBE_TIMEOUT_DIVISOR`, the client considers it
 /// dead, and asks another one.
 const PROBE_TIMEOUT_DIVISOR: u32 = 4;
+/// If there is another node to ask, a longer timeout than this does not prolong those two waits.
+const PROBED_TIMEOUT_MAX: Duration = Duration::from_secs(16);
 /// Maximum number of redirects that a call follows before it asks the next node in their order. After more of them, the
 /// nodes probably do not agree on who leads: some were removed, or have not heard of the new leader yet.
 const REDIRECTS_MAX: u32 = 3;
@@ -222,10 +224,10 @@ impl ClusterClient {
     /// still loading its data, this notes its progress in `loading`.
     async fn until_unresponsive(&self, node: &NodeUrl, loading: &OnceLock<String>) {
         let sign = ApiRequest::get("/v1/status".to_owned());
+        let timeout = if self.nodes.len() > 1 { self.timeout.min(PROBED_TIMEOUT_MAX) } else { self.timeout };
         loop {
-            tokio::time::sleep(self.timeout / PROBE_AFTER_DIVISOR).await;
-            let Ok(reply) = self.http.exchange(node, &sign, self.timeout / PROBE_TIMEOUT_DIVISOR).await
-            else {
+            tokio::time::sleep(timeout / PROBE_AFTER_DIVISOR).await;
+            let Ok(reply) = self.http.exchange(node, &sign, timeout / PROBE_TIMEOUT_DIVISOR).await else {
                 return;
             };
             if let Some(found) = reply.json::<NodeStatus>().ok().and_then(|status| status.loading) {

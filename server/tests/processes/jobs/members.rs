@@ -381,3 +381,11 @@ fn answer_always(url: &str, status: &'static str, body: &'static str) {
         }
     });
 }
+
+#[test]
+fn a_join_turns_from_a_hanging_member_to_the_next_url() {
+    let mut site = Site::with_cluster("");
+    site.nodes.pause(MACHINES[0]);
+    site.start(FOURTH, &join("node-3", FOURTH, &format!("{}:8000,http://{}", MACHINES[0], MACHINES[1])));
+    site.nodes.until_logged(FOURTH, "the join is over");
+}

@@ -196,14 +196,26 @@ pub(super) async fn ask_leader(
     }
 }
 
-/// Sends a request of a node that joins, and logs it if the answer takes long.
+/// Sends a request of a node that joins, and waits for as long as the other node shows that it is alive.
 async fn ask(caller: &Caller, node: &str, request: &MemberRequest) -> Result<AddressBook, CallError> {
     let mut call = std::pin::pin!(caller.call(node, request));
     if let Ok(reply) = timeout(QUIET, &mut call).await {
         return reply;
     }
     tracing::info!("this node waits for the answer of {node} to its request to join");
-    call.await
+    let hangs = async {
+        loop {
+            match caller.call::<Applicant>(node, &MemberRequest::Identify).await {
+                Err(silence @ CallError::NoAnswer(_)) => return silence,
+                _ => sleep(QUIET).await,
+            }
+        }
+    };
+    tokio::select! {
+        biased;
+        reply = call => reply,
+        silence = hangs => Err(silence),
+    }
 }
 
 /// Logs why a node has to ask again, each reason once a minute.
