@@ -117,6 +117,7 @@ pub struct AppState {
     tls_url: Option<HeaderValue>,
     /// Whether this process was started with `--peers`.
     has_peers_flag: bool,
+    election_timeout_max: Duration,
     started: Instant,
     page: PageFiles,
 }
@@ -200,6 +201,7 @@ impl App {
             authorities,
             tls_url: tls_url.and_then(|url| HeaderValue::try_from(url).ok()),
             has_peers_flag: !settings.peers.is_empty(),
+            election_timeout_max: settings.election_timeout_max,
             started: Instant::now(),
             page,
         }))

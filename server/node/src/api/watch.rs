@@ -21,6 +21,9 @@ use crate::store::Compacted;
 
 /// Timeout for asking the leader for its status.
 const LEADER_TIMEOUT: Duration = Duration::from_secs(2);
+/// For how many election timeouts a node may fail to follow its cluster before its streams end. An election takes one
+/// or two.
+const STALLED_TIMEOUTS_MAX: u32 = 5;
 
 #[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -79,6 +82,10 @@ fn events(
             Ok(Ok(changes)) => {
                 let event_of = |change| Event::of_pieces(app.change_events.pieces_of(change));
                 changes.into_iter().map(event_of).collect()
+            }
+            // Silence would look as if nothing had changed. The client can continue at another node.
+            Err(_) if watcher.stalled_for() > app.election_timeout_max * STALLED_TIMEOUTS_MAX => {
+                return Some((vec![position_of(&watcher)], None));
             }
             Err(_) if watcher.is_ahead() => match next_index_of_cluster(&app, watcher.position()).await {
                 Some(next) => {

@@ -132,6 +132,7 @@ impl Actor {
             self.note_commit();
             self.settle_transfers();
             self.publish_leadership();
+            self.note_following();
             self.recorder.publish();
             if self.may_stop() {
                 self.fail_pending_requests();

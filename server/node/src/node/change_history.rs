@@ -2,6 +2,9 @@
 //! position.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use tokio::time::Instant;
 
 use crate::limits::Limits;
 use crate::platform::watch;
@@ -12,6 +15,8 @@ use crate::store::{ChangeHistory, Compacted, KeyChange};
 pub(super) struct SharedChanges {
     history: Arc<Mutex<ChangeHistory>>,
     more: watch::Sender<()>,
+    /// When the node was last seen to follow its cluster.
+    followed_at: Arc<Mutex<Instant>>,
 }
 
 /// A position in the changes of the store, which advances as they are read.
@@ -30,6 +35,7 @@ impl SharedChanges {
         SharedChanges {
             history: Arc::new(Mutex::new(ChangeHistory::beginning_at(oldest, limits))),
             more: watch::Sender::new(()),
+            followed_at: Arc::new(Mutex::new(Instant::now())),
         }
     }
 
@@ -46,6 +52,11 @@ impl SharedChanges {
     /// Wakes the watchers after new changes.
     pub(super) fn tell(&self) {
         self.more.send(());
+    }
+
+    /// Notes that the node has all committed changes, or is getting them.
+    pub(super) fn note_following(&self) {
+        *self.followed_at.lock().unwrap_or_else(PoisonError::into_inner) = Instant::now();
     }
 
     /// Watches keys with this prefix, from index `from`, or from now on without one.
@@ -85,6 +96,11 @@ impl Watcher {
     /// Whether the watcher waits for an index that comes later than the next change.
     pub fn is_ahead(&self) -> bool {
         self.next > self.changes.history().end()
+    }
+
+    /// How long the node has not followed its cluster, which may have made changes meanwhile.
+    pub(crate) fn stalled_for(&self) -> Duration {
+        self.changes.followed_at.lock().unwrap_or_else(PoisonError::into_inner).elapsed()
     }
 
     /// Continues from this index.

@@ -1,7 +1,7 @@
 //! Who leads as far as this node knows, and why it has lost leadership or its leader, for the process log.
 
 use mini_raft_protocol::time::Micros;
-use mini_raft_protocol::{Body, Fact, Input, Message, NodeId, Refusal, RoleName, RoleReason};
+use mini_raft_protocol::{Body, Fact, Index, Input, Message, NodeId, Refusal, RoleName, RoleReason};
 
 use super::actor::Actor;
 
@@ -12,11 +12,15 @@ pub(super) struct LeaderContact {
     leader_at: Micros,
     /// The leader of which nothing was heard for an election timeout.
     lost: Option<NodeId>,
+    /// The highest commit index that a leader has announced.
+    leader_commit: Index,
+    /// The last applied entry at the end of the previous turn.
+    applied: Index,
 }
 
 impl LeaderContact {
     fn leader(&mut self, now: Micros) {
-        *self = LeaderContact { leader_at: now, lost: None };
+        (self.leader_at, self.lost) = (now, None);
     }
 
     /// Notes the loss of this leader, and returns whether that is news. A node that may not stand for election notices
@@ -34,6 +38,22 @@ impl Actor {
             && (self.heard.lost == Some(*from) || self.node.leader().is_none_or(|leader| leader == *from))
         {
             self.heard.leader(self.now());
+            let announced = match body {
+                Body::AppendEntries(append) => append.leader_commit,
+                Body::InstallSnapshot(install) => install.last_included.index,
+                _ => Index::ZERO,
+            };
+            self.heard.leader_commit = self.heard.leader_commit.max(announced);
+        }
+    }
+
+    /// Tells watchers if this node follows its cluster. To hear a leader is not enough: a node whose answers are lost,
+    /// or whose disk is full, may get no entries.
+    pub(super) fn note_following(&mut self) {
+        let applied = self.committed.applied();
+        let has_advanced = std::mem::replace(&mut self.heard.applied, applied) < applied;
+        if has_advanced || (applied >= self.heard.leader_commit && self.leader().is_some()) {
+            self.changes.note_following();
         }
     }
 

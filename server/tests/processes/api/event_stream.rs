@@ -39,6 +39,17 @@ impl Listener {
         Deadline::after(TIMEOUT, what).repeat(|| Some(self.next()).filter(&is_wanted))
     }
 
+    /// Reads to the end of the stream, and returns its last id.
+    pub(crate) fn until_ended(&mut self) -> Option<String> {
+        let mut id = None;
+        Deadline::after(TIMEOUT, "the end of the stream").repeat(|| {
+            let line = self.line();
+            id = line.trim_end().strip_prefix("id: ").map(str::to_owned).or(id.take());
+            // The last chunk of a body is empty.
+            (line == "0\r\n").then(|| id.take())
+        })
+    }
+
     fn line(&mut self) -> String {
         let mut line = String::new();
         self.lines.read_line(&mut line).expect("a line");

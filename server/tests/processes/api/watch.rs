@@ -1,7 +1,10 @@
 //! Event streams: a client that reconnects misses nothing, or is told that it has.
 
+use mini_raft_node::client::ApiRequest;
+use serde_json::json;
+
 use super::event_stream::{Heard, Listener};
-use crate::fixture::{TestCluster, problem};
+use crate::fixture::{STEADY, TestCluster, problem};
 
 #[test]
 fn whoever_is_cut_off_before_the_first_change_misses_none() {
@@ -83,4 +86,28 @@ fn a_quiet_stream_moves_on_with_the_store() {
     let first = index(&watcher.next());
     test.put("b", "1");
     watcher.until("a later position", |heard| index(heard) > first);
+}
+
+#[test]
+fn a_stream_outlasts_an_election_and_ends_with_its_position_when_its_node_is_cut_off() {
+    let test = TestCluster::start(3, &[STEADY, "--enable-chaos"]);
+    test.make_leader("node-1");
+    let mut watcher = Listener::open(&test, "/v1/watch", "");
+    test.kill("node-1");
+    test.put("a", "1");
+    let change = watcher.until("the change", |heard| heard.name == "change");
+    test.ask("node-0", &ApiRequest::post("/v1/chaos/cut".to_owned(), &json!({})));
+    assert_eq!(watcher.until_ended(), Some(change.id));
+}
+
+#[test]
+fn a_stream_ends_when_its_node_hears_the_leader_but_gets_no_entries() {
+    let test = TestCluster::start(3, &["--enable-chaos"]);
+    test.make_leader("node-1");
+    let mut watcher = Listener::open(&test, "/v1/watch", "");
+    test.ask("node-0", &ApiRequest::post("/v1/chaos/cut".to_owned(), &json!({})));
+    test.put_many("missed", 3);
+    // The leader never learns what the node lacks.
+    test.ask("node-0", &ApiRequest::post("/v1/chaos/heal".to_owned(), &json!({ "direction": "in" })));
+    assert!(watcher.until_ended().is_some());
 }

@@ -90,7 +90,11 @@ fn a_follower_that_connects_anew_while_a_snapshot_is_written_is_no_old_copy() {
 /// missed changes.
 #[test]
 fn a_watcher_at_a_follower_that_gets_a_snapshot_learns_that_it_has_missed_changes() {
-    let test = TestCluster::start(3, &["--snapshot-every", "20", "--enable-chaos"]);
+    // With short election timeouts, the stream could end during the partition.
+    let test = TestCluster::start(
+        3,
+        &["--election-timeout-ms=3000,6000", "--snapshot-every", "20", "--enable-chaos"],
+    );
     let leader = test.leader();
     let behind = test.others(&leader.id)[0].clone();
     let mut watcher = connect(&test.url(&behind));
