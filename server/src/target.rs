@@ -9,7 +9,7 @@ use clap::parser::ValueSource;
 use clap::{ArgMatches, FromArgMatches};
 use mini_raft_cli::duration;
 use mini_raft_cli::shell::shell_word;
-use mini_raft_node::client::view::nodes_at;
+use mini_raft_node::client::view::{ClusterView, NodeAnswer, nodes_at};
 use mini_raft_node::client::{CallFailure, ClusterClient, Http, NodeUrl, ReportedPeer};
 
 use crate::access::Access;
@@ -17,7 +17,6 @@ use crate::output::waits;
 
 pub(crate) use mini_raft_harness::cluster::manifest::USUAL_DIR as DIR;
 use mini_raft_harness::cluster::manifest::{Manifest, ManifestNode};
-use mini_raft_node::storage::has_lost_an_earlier_disk;
 
 /// Timeout for the status of one node.
 pub(crate) const STATUS_MAX: Duration = Duration::from_secs(1);
@@ -151,6 +150,19 @@ impl ClusterTarget {
         Ok(nodes_at(http, &self.url, STATUS_MAX).await.map_err(CallFailure::Unavailable)?)
     }
 
+    /// Asks all nodes for their status.
+    pub(crate) async fn view(&self, http: &Http) -> anyhow::Result<ClusterView> {
+        Ok(self.view_of(http, &self.nodes(http).await?, STATUS_MAX).await)
+    }
+
+    /// Like `view`, for nodes that were found before.
+    pub(crate) async fn view_of(&self, http: &Http, nodes: &[ReportedPeer], within: Duration) -> ClusterView {
+        let local =
+            self.url.is_empty().then(|| self.manifest().ok()).flatten().into_iter().flat_map(|it| it.nodes);
+        let taken = local.filter(ManifestNode::is_replaced).map(|it| it.url()).collect();
+        ClusterView::avoiding(taken).with_cluster(http, nodes, &self.url, within).await
+    }
+
     /// The arguments with which another command works with this cluster; empty for the default one.
     pub(crate) fn argument(&self) -> String {
         let cluster = self.dir_argument().unwrap_or_else(|| {
@@ -171,19 +183,17 @@ impl ClusterTarget {
         manifest.member(id)?.pid()
     }
 
-    /// Whether the directory of this node says that it has lost an earlier disk, and has not been admitted again.
-    pub(crate) fn has_lost_its_disk(&self, id: &str) -> bool {
-        self.url.is_empty() && has_lost_an_earlier_disk(&self.dir.join(id))
-    }
-
-    /// The URL of the node with this name.
+    /// The URL of the node with this name, unless another program runs there.
     pub(crate) async fn url_of(&self, http: &Http, id: &str) -> anyhow::Result<NodeUrl> {
-        let nodes = self.nodes(http).await?;
-        let Some(node) = nodes.iter().find(|node| node.id == id) else {
-            let known: Vec<&str> = nodes.iter().map(|node| node.id.as_str()).collect();
+        let view = self.view(http).await?;
+        let Some(NodeAnswer { node, status }) = view.node(id).cloned() else {
+            let known: Vec<&str> = view.nodes.iter().map(|it| it.node.id.as_str()).collect();
             bail!("there is no node {id} in the {}, only {}", self.name(), known.join(", "));
         };
-        Ok(node.url.clone())
+        match status {
+            Err(why) if view.has_stranger_at(&node.url) => Err(CallFailure::Unavailable(why).into()),
+            _ => Ok(node.url),
+        }
     }
 }
 

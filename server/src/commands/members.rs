@@ -6,12 +6,11 @@ use std::time::Duration;
 use mini_raft_cli::duration;
 use mini_raft_node::client::CallFailure;
 use mini_raft_node::client::admin::{Members, MembersChange};
-use mini_raft_node::client::view::ClusterView;
 use serde_json::json;
 
 use crate::output::pipe;
 use crate::output::text::{harmless, json_text};
-use crate::target::{ClusterTarget, STATUS_MAX, TimedTarget};
+use crate::target::{ClusterTarget, TimedTarget};
 use crate::{OutputFormat, exit, runtime};
 
 /// Show the members of a cluster, or change them.
@@ -123,7 +122,7 @@ pub(crate) fn snapshot(args: &SnapshotArgs) -> anyhow::Result<ExitCode> {
         let id = match &args.node {
             Some(id) => id.clone(),
             None => {
-                let view = look(&args.asked.target).await?;
+                let view = args.asked.target.view(client.http()).await?;
                 let nobody = || CallFailure::Unavailable("there is no leader now: name the node".to_owned());
                 view.leader().ok_or_else(nobody)?.id.clone()
             }
@@ -149,7 +148,7 @@ pub(crate) fn snapshot(args: &SnapshotArgs) -> anyhow::Result<ExitCode> {
 
 /// The voters and the learners, as the leader sees them; without a leader, as the node with the longest log does.
 async fn current_members(target: &ClusterTarget) -> anyhow::Result<(Vec<String>, Vec<String>)> {
-    let view = look(target).await?;
+    let view = target.view(&target.http()?).await?;
     match view.best_informed() {
         Some(status) => Ok((status.voters.clone(), status.learners.clone())),
         None => {
@@ -158,12 +157,6 @@ async fn current_members(target: &ClusterTarget) -> anyhow::Result<(Vec<String>,
             Err(CallFailure::Unavailable(why).into())
         }
     }
-}
-
-async fn look(target: &ClusterTarget) -> anyhow::Result<ClusterView> {
-    let http = target.http()?;
-    let nodes = target.nodes(&http).await?;
-    Ok(ClusterView::of(&http, &nodes, STATUS_MAX).await.with_other_members(&http, STATUS_MAX).await)
 }
 
 fn print_members(

@@ -99,13 +99,9 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
 
 async fn record(args: &Args) -> anyhow::Result<Gathering> {
     let http = args.target.http()?;
-    let mut nodes = args.target.nodes(&http).await?;
-    if args.target.dir_argument().is_some() {
-        // The directory does not list the nodes that have joined.
-        let view =
-            ClusterView::of(&http, &nodes, STATUS_MAX).await.with_other_members(&http, STATUS_MAX).await;
-        nodes = view.nodes.into_iter().map(|answer| answer.node).collect();
-    }
+    let view = args.target.view(&http).await?;
+    let nodes: Vec<_> =
+        view.nodes.iter().map(|it| it.node.clone()).filter(|it| !view.has_stranger_at(&it.url)).collect();
     let interrupted = interrupted()?;
     let (end, stop) = watch::channel(false);
     let (all, count) = (nodes.len() as u64, Arc::new(Count::default()));

@@ -80,9 +80,7 @@ pub(crate) struct HealthArgs {
 pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let view = runtime::block_on(async {
         let http = args.target.http()?;
-        let nodes = args.target.nodes(&http).await?;
-        let view = ClusterView::with_other_urls(&http, &nodes, args.target.given_urls(), STATUS_MAX).await;
-        Ok(view.checked(&http, STATUS_MAX).await)
+        Ok(args.target.view(&http).await?.checked(&http, STATUS_MAX).await)
     })?;
     for url in view.strangers().map(|it| &it.node.url).filter(|it| args.target.given_urls().contains(it)) {
         pipe::to_stderr(&format!(

@@ -10,6 +10,7 @@ use mini_raft_cli::file_text::{decode, from_json};
 use mini_raft_cli::process::OsProcess;
 use mini_raft_cli::shell::shell_word;
 use mini_raft_node::client::{NodeUrl, ReportedPeer, Token};
+use mini_raft_node::storage::holder_of;
 use serde::{Deserialize, Serialize};
 use tempfile::NamedTempFile;
 
@@ -50,7 +51,7 @@ pub struct ManifestNode {
     /// Whether the node speaks TLS. Earlier versions refuse a file with this field, so it is there only if it is true.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub tls: bool,
-    /// The last process that was started for the node, whether or not it still runs.
+    /// The node's last known process, whether or not it still runs.
     pub process: Option<OsProcess>,
 }
 
@@ -68,7 +69,21 @@ impl ManifestNode {
 
     /// Whether another program listens on the node's port.
     pub fn is_replaced(&self) -> bool {
-        !self.is_running() && TcpStream::connect((Ipv4Addr::LOCALHOST, self.port)).is_ok()
+        !self.is_running() && self.is_port_open()
+    }
+
+    fn is_port_open(&self) -> bool {
+        TcpStream::connect((Ipv4Addr::LOCALHOST, self.port)).is_ok()
+    }
+
+    /// Finds the process that holds the node's data directory. The recorded one counts without that only while it starts
+    /// or ends, with a closed port: a copy of a manifest names the processes of its original.
+    fn find_process(&mut self, dir: &Path) {
+        let holder =
+            holder_of(&dir.join(&self.id), |pid| OsProcess::of_pid(pid).ok().filter(OsProcess::is_running));
+        if holder.is_some() || (self.is_running() && self.is_port_open()) {
+            self.process = holder;
+        }
     }
 
     /// The pid of the node's process, while it runs.
@@ -130,6 +145,7 @@ impl Manifest {
         }
         // An earlier version stored such flags.
         manifest.flags.retain(|flag| !flags::is_for_one_start(flag));
+        manifest.nodes.iter_mut().for_each(|node| node.find_process(dir));
         Ok(manifest)
     }
 

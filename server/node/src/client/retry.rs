@@ -15,7 +15,7 @@ use super::problem::{ReportedEffect, ReportedProblem};
 use super::request::{ApiRequest, Repeat};
 use super::status::NodeStatus;
 use super::url::NodeUrl;
-use super::view::nodes_known_to;
+use super::view::status_of;
 use super::wait::Wait;
 use crate::platform::os;
 use crate::platform::simulated_uptime;
@@ -170,8 +170,12 @@ impl ClusterClient {
         if self.nodes.len() > 1 || self.http.is_proxy(node) {
             return;
         }
-        if let Ok(known) = nodes_known_to(&self.http, node, within.min(PROBE_TIMEOUT)).await {
-            self.nodes.extend(known.into_iter().map(|known| known.url).filter(|url| url != node));
+        if let Ok(status) = status_of(&self.http, node, within.min(PROBE_TIMEOUT)).await {
+            // Another cluster may have the address of a removed node by now.
+            let members = status.members();
+            let peers =
+                status.peers.iter().filter(|it| members.is_empty() || members.contains(it.id.as_str()));
+            self.nodes.extend(peers.map(|it| it.url.clone()).filter(|url| url != node));
         }
     }
 

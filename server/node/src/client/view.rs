@@ -2,6 +2,7 @@
 
 mod checks;
 mod health;
+mod strangers;
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -17,6 +18,7 @@ use super::status::{NodeStatus, ReportedLoading, ReportedPeer};
 use super::url::NodeUrl;
 
 pub use health::ClusterHealth;
+use strangers::representative;
 
 /// The answers of all nodes. They were asked at the same time, but answered at different moments. So a difference
 /// between two answers may come from a change in progress.
@@ -26,9 +28,15 @@ pub struct ClusterView {
     pub nodes: Vec<NodeAnswer>,
     /// The nodes that run, but refuse this client's token, or have a certificate that it refuses.
     pub without_access: Vec<String>,
-    /// The answers at URLs that are not those of `nodes`.
+    /// The answers at further URLs, and those that another node gave in the place of one of `nodes`.
     others: Vec<NodeAnswer>,
-    /// Whether a node asks clients for a token, as far as that is known.
+    /// The URLs that the user gave.
+    given: Vec<NodeUrl>,
+    /// The URLs of `nodes` at which a process runs that is no part of this cluster.
+    taken: Vec<NodeUrl>,
+    /// Says which nodes answer at a given URL, but not at the address that the cluster has for them.
+    misplaced: Vec<String>,
+    /// Whether a node asks clients for a token, for those whose status does not say.
     asks_for_token: BTreeMap<String, bool>,
     /// The faults that further requests have shown.
     failed_checks: Vec<String>,
@@ -88,14 +96,19 @@ impl ClusterView {
     }
 
     async fn add(&mut self, http: &Http, nodes: &[ReportedPeer], within: Duration) {
-        let answers = join_all(nodes.iter().map(|it| ask::<NodeStatus>(http, &it.url, "/v1/status", within)));
+        let taken = &self.taken;
+        let answers = join_all(nodes.iter().map(|ReportedPeer { url, .. }| async move {
+            if taken.contains(url) {
+                return Err(NoStatus::Failed(format!(
+                    "the process at {url} does not use this node's directory"
+                )));
+            }
+            ask::<NodeStatus>(http, url, "/v1/status", within).await
+        }));
         for (node, answer) in nodes.iter().zip(answers.await) {
             let ReportedPeer { id, url } = node;
             let status = match answer {
-                Ok(status) if status.id == *id => {
-                    self.asks_for_token.extend(status.client_tokens.map(|count| (id.clone(), count > 0)));
-                    Ok(status)
-                }
+                Ok(status) if status.id == *id => Ok(status),
                 Ok(other) => {
                     let why = format!("{} answers in its place at {url}", other.id);
                     self.others.push(NodeAnswer { node: node.clone(), status: Ok(other) });
@@ -171,30 +184,22 @@ impl ClusterView {
         })
     }
 
+    fn is_removed(&self, id: &str) -> bool {
+        self.membership(id) == Some(Membership::Removed)
+    }
+
     /// Whether the cluster can serve requests.
     pub fn has_ready_leader(&self) -> bool {
         self.leader().is_some_and(|leader| leader.ready)
     }
 
-    /// Whether there is no leader, and none can be elected, because too many voters have lost their disks. Such nodes
-    /// do not vote until a leader has admitted them anew.
+    /// Whether the answers prove that no leader can be elected: a node with data names the voters, and half of them say
+    /// that they have lost their disks. Such nodes do not vote until a leader has admitted them anew.
     pub fn has_lost_its_majority(&self) -> bool {
-        self.has_lost_its_majority_if(|_| false)
-    }
-
-    /// Like [`has_lost_its_majority`](ClusterView::has_lost_its_majority), for a caller that knows which of the silent
-    /// nodes have lost their disks.
-    pub fn has_lost_its_majority_if(&self, has_lost_its_disk: impl Fn(&str) -> bool) -> bool {
-        let has_vote = |node: &&NodeAnswer| {
-            self.membership(&node.node.id).is_none_or(|membership| membership == Membership::Voter)
-        };
-        let voters: Vec<&NodeAnswer> = self.nodes.iter().filter(has_vote).collect();
-        let has_lost = |node: &&&NodeAnswer| match &node.status {
-            Ok(status) => status.forgetful,
-            Err(_) => has_lost_its_disk(&node.node.id),
-        };
-        let lost = voters.iter().filter(has_lost).count();
-        self.leader().is_none() && lost > 0 && lost * 2 >= voters.len()
+        let survivors = self.answers().filter(|it| !it.forgetful && it.last_index > 0);
+        let Some(NodeStatus { voters, .. }) = survivors.max_by_key(|it| it.last_index) else { return false };
+        let lost = self.answers().filter(|it| it.forgetful && !it.joining && voters.contains(&it.id)).count();
+        self.answers().all(|it| it.leader.is_none()) && lost > 0 && lost * 2 >= voters.len()
     }
 
     /// Whether there is a leader that is ready, and every member answers and follows it.
@@ -284,37 +289,21 @@ async fn ask<T: DeserializeOwned>(
     })
 }
 
-/// Like [`nodes_known_to`], for the first of these URLs at which a node answers.
+/// Asks at these URLs for the nodes of their cluster. If a proxy answers, the URLs of the nodes lead through it.
 ///
 /// # Errors
 /// Says for each URL why it did not name them.
 pub async fn nodes_at(http: &Http, urls: &[NodeUrl], within: Duration) -> Result<Vec<ReportedPeer>, String> {
-    let mut why = Vec::new();
-    for url in urls {
-        match nodes_known_to(http, url, within).await {
-            Ok(nodes) => return Ok(nodes),
-            Err(error) => why.push(error),
-        }
-    }
-    Err(why.join("; "))
-}
-
-/// Asks the node at this URL for all nodes of its cluster, including itself. If the URL is that of a proxy, the URLs of
-/// the nodes lead through it.
-///
-/// # Errors
-/// Says why the node did not name them.
-pub async fn nodes_known_to(
-    http: &Http,
-    url: &NodeUrl,
-    within: Duration,
-) -> Result<Vec<ReportedPeer>, String> {
-    let status = status_of(http, url, within).await?;
-    let mut nodes = status.peers;
+    let answers = join_all(urls.iter().map(|url| status_of(http, url, within))).await;
+    let found = urls.iter().zip(&answers).filter_map(|(url, it)| Some((url, it.as_ref().ok()?)));
+    let Some((url, status)) = representative(found) else {
+        return Err(answers.into_iter().filter_map(Result::err).collect::<Vec<_>>().join("; "));
+    };
+    let mut nodes = status.peers.clone();
     if http.is_proxy(url) {
         nodes.iter_mut().for_each(|node| node.url = url.behind_proxy(&node.id));
     } else if !nodes.iter().any(|node| node.id == status.id) {
-        nodes.push(ReportedPeer { id: status.id, url: url.clone() });
+        nodes.push(ReportedPeer { id: status.id.clone(), url: url.clone() });
     }
     nodes.sort_by(|a, b| (a.id.len(), &a.id).cmp(&(b.id.len(), &b.id)));
     Ok(nodes)

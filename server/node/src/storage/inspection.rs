@@ -6,7 +6,6 @@ use std::path::Path;
 use std::sync::Arc;
 
 use mini_raft_protocol::{Configuration, Entry, EntryId, HardState, NodeId, Payload};
-use serde::Deserialize;
 
 use super::DirectoryOwner;
 use super::error::{StorageProblem, UnusableDirectory, path_of};
@@ -14,7 +13,7 @@ use super::files::{Files, RealFiles};
 use super::read_directory::{LOCK, Reading, SPARE, SnapshotChoice, SnapshotFile, blank};
 use super::recovery::refuse_unfinished;
 use super::replay::SegmentView;
-use super::state::{Hex, STATE};
+use super::state::Hex;
 
 /// Maximum number of times that a directory with problems is read. A running node may have been in the middle of a
 /// write, which is complete at the next reading.
@@ -82,18 +81,6 @@ pub struct SegmentSummary {
     pub records: u64,
     /// Number of entries in these records, including entries that were truncated later.
     pub entries: u64,
-}
-
-/// Whether the node has lost an earlier disk, and the cluster has not admitted it again. Reads only `state.json`, and
-/// returns `false` if that cannot be read.
-pub fn has_lost_an_earlier_disk(dir: &Path) -> bool {
-    #[derive(Deserialize)]
-    struct Part {
-        forgetful: Option<Hex>,
-    }
-    let state = fs::read(dir.join(STATE)).ok();
-    let part = state.and_then(|bytes| serde_json::from_slice::<Part>(&bytes).ok());
-    part.is_some_and(|part| part.forgetful.is_some())
 }
 
 impl Inspection {

@@ -74,6 +74,15 @@ impl ReadLock {
     }
 }
 
+/// The process that uses a data directory. `find` returns the running process with a pid.
+pub fn holder_of<P>(dir: &Path, find: impl FnOnce(u32) -> Option<P>) -> Option<P> {
+    let file = File::open(dir.join(LOCK)).ok()?;
+    // The pid comes first, because trying a free lock could keep a starting node from taking it. The pid alone proves
+    // nothing: a copy of the directory has it too.
+    let process = find(io::read_to_string(&file).ok()?.trim().parse().ok()?)?;
+    matches!(file.try_lock_shared(), Err(TryLockError::WouldBlock)).then_some(process)
+}
+
 /// The problem with a directory whose lock file another process holds.
 fn in_use(dir: &Path, mut lock: &File) -> StorageProblem {
     let mut holder = String::new();

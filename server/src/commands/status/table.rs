@@ -36,7 +36,7 @@ pub(super) fn as_text(view: &ClusterView, target: &ClusterTarget, style: Style, 
     }
     let has_reasons = shown.contains(&(NAMES.len() - 1));
     text.push_str(&notes(view, !has_reasons).iter().map(|note| wrap(note, "", width)).collect::<String>());
-    if view.has_lost_its_majority_if(|id| target.has_lost_its_disk(id)) {
+    if view.has_lost_its_majority() {
         let lost = wrap(LOST_MAJORITY, "", width);
         text.push_str(&lost.lines().map(|line| style.bad(line) + "\n").collect::<String>());
         return text;
@@ -95,7 +95,13 @@ fn row(node: &NodeAnswer, view: &ClusterView, target: &ClusterTarget) -> [String
         Ok(status) => status,
         Err(why) => {
             let none = || "-".to_owned();
-            let role = if view.without_access.contains(&node.node.id) { "no-access" } else { "unreachable" };
+            let role = if view.has_stranger_at(&node.node.url) {
+                "stranger"
+            } else if view.without_access.contains(&node.node.id) {
+                "no-access"
+            } else {
+                "unreachable"
+            };
             let role = role.to_owned();
             return [id, role, none(), none(), none(), none(), none(), pid, member, harmless(why)];
         }
@@ -106,7 +112,8 @@ fn row(node: &NodeAnswer, view: &ClusterView, target: &ClusterTarget) -> [String
     let role = if status.loading.is_some() { "loading".to_owned() } else { harmless(&status.role) };
     let member = match status {
         _ if status.joining => format!("{member}, joining"),
-        _ if status.forgetful => format!("{member}, lost its disk"),
+        // A node that has only asked to join knows no voters, and has lost nothing.
+        _ if status.forgetful && !status.voters.is_empty() => format!("{member}, lost its disk"),
         _ => member,
     };
     [id, role, term, commit, applied, last, snapshot, pid, member, harmless(node.node.url.as_str())]
@@ -143,7 +150,8 @@ fn commands(view: &ClusterView, target: &ClusterTarget) -> Vec<(String, String)>
     let mut commands = Vec::new();
     let is_down = |node: &&NodeAnswer| {
         let is_removed = view.membership(&node.node.id) == Some(Membership::Removed);
-        node.status.is_err() && target.pid(&node.node.id).is_none() && !is_removed
+        let is_free = target.pid(&node.node.id).is_none() && !view.has_stranger_at(&node.node.url);
+        node.status.is_err() && is_free && !is_removed
     };
     let down: Vec<String> = view.nodes.iter().filter(is_down).map(|node| node.node.id.clone()).collect();
     if let (false, Some(dir_argument)) = (down.is_empty(), target.dir_argument()) {
@@ -248,29 +256,28 @@ mod tests {
         assert!(!one_lost.contains(start), "{one_lost}");
         let nobody_leads = text(vec![silent(0), node(1, ""), node(2, lost)], 80);
         assert!(!nobody_leads.contains("members --add") && nobody_leads.contains(start), "{nobody_leads}");
-        let majority_lost = text(vec![silent(0), node(1, lost), node(2, lost)], 80);
-        let words = majority_lost.split_whitespace().collect::<Vec<_>>().join(" ");
-        assert!(words.contains("mini-raft recover") && words.matches("mini-raft ").count() == 1, "{words}");
     }
 
-    /// No node runs here, because a start that cannot succeed ends the nodes again.
     #[test]
-    fn what_directories_say_of_lost_disks_counts_where_nobody_answers() {
-        let dir = tempfile::tempdir().expect("a directory");
-        for (id, forgetful) in [("node-0", "null"), ("node-1", r#""00000000000000a1""#), ("node-2", "null")] {
-            std::fs::create_dir(dir.path().join(id)).expect("a directory");
-            let state = format!(r#"{{"format":1,"forgetful":{forgetful},"record":9}}"#);
-            std::fs::write(dir.path().join(id).join("state.json"), state).expect("a file");
-        }
-        let target = target(&["--dir", dir.path().to_str().expect("UTF-8")]);
-        let text = || {
-            let nodes = vec![silent(0), silent(1), silent(2)];
-            as_text(&ClusterView::from(nodes), &target, Style::plain(), 500)
+    fn recovery_is_advised_only_if_a_survivor_and_the_lost_voters_answer() {
+        let leaderless = |number, more| {
+            let mut answer = node(number, more);
+            let status = answer.status.as_mut().expect("a status");
+            (status.role, status.leader) = ("follower".to_owned(), None);
+            answer
         };
-        assert!(text().contains("mini-raft start"), "{}", text());
-        std::fs::copy(dir.path().join("node-1/state.json"), dir.path().join("node-2/state.json"))
-            .expect("a copy");
-        assert!(text().contains(LOST_MAJORITY) && !text().contains("mini-raft start"), "{}", text());
+        let (survivor, lost) = (|| leaderless(0, ""), |number| leaderless(number, r#","forgetful":true"#));
+        let proven = text(vec![survivor(), lost(1), lost(2)], 500);
+        assert!(proven.contains(LOST_MAJORITY) && proven.matches("mini-raft ").count() == 1, "{proven}");
+        for nodes in [
+            vec![silent(0), lost(1), lost(2)],
+            vec![survivor(), lost(1)],
+            vec![survivor(), lost(1), silent(2), lost(3)],
+            vec![survivor(), lost(1), leaderless(2, r#","forgetful":true,"joining":true"#)],
+        ] {
+            let text = text(nodes, 500);
+            assert!(!text.contains("recover"), "{text}");
+        }
     }
 
     #[test]

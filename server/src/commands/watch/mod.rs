@@ -36,6 +36,8 @@ use crate::{OutputFormat, runtime};
 
 /// Width and height of a frame as text, if there is no terminal.
 const USUAL_SIZE: (u16, u16) = (100, 30);
+/// Time between two checks of the links, for which every node connects to every other one.
+const CHECK_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Watch a cluster: who leads, how far each node is, how many operations it does, and what happened.
 ///
@@ -118,18 +120,32 @@ struct ClusterPoll {
     wall: SystemTime,
 }
 
-impl ClusterPoll {
-    async fn now(
-        http: &Http,
-        nodes: &[ReportedPeer],
-        target: &ClusterTarget,
-        within: Duration,
-    ) -> ClusterPoll {
+/// Asks the same nodes again and again.
+struct Poller {
+    target: ClusterTarget,
+    http: Http,
+    nodes: Vec<ReportedPeer>,
+    /// The last view whose links were checked, and when.
+    checked: Option<(ClusterView, Instant)>,
+}
+
+impl Poller {
+    async fn of(target: &ClusterTarget) -> anyhow::Result<Poller> {
+        let http = target.http()?;
+        Ok(Poller { nodes: target.nodes(&http).await?, target: target.clone(), http, checked: None })
+    }
+
+    async fn poll(&mut self, within: Duration) -> ClusterPoll {
         let (at, wall) = (Instant::now(), SystemTime::now());
-        let mut view = ClusterView::with_other_urls(http, nodes, target.given_urls(), within).await;
-        // The checks would wait for a silent node, and cannot improve the verdict.
-        if view.health() == ClusterHealth::Healthy {
-            view = view.checked(http, STATUS_MAX).await;
+        let mut view = self.target.view_of(&self.http, &self.nodes, within).await;
+        match &self.checked {
+            // The checks would wait for a silent node, and cannot improve the verdict.
+            _ if view.health() != ClusterHealth::Healthy => self.checked = None,
+            Some((earlier, when)) if when.elapsed() < CHECK_INTERVAL => view = view.with_checks_of(earlier),
+            _ => {
+                view = view.checked(&self.http, STATUS_MAX).await;
+                self.checked = Some((view.clone(), Instant::now()));
+            }
         }
         ClusterPoll { view, at, wall }
     }
@@ -153,11 +169,11 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
 fn once(args: &Args) -> anyhow::Result<ExitCode> {
     let mut board = ScreenState::new(args, Theme::without_colour(args.ascii));
     runtime::block_on(async {
-        let (http, nodes) = find(args).await?;
-        board.take(ClusterPoll::now(&http, &nodes, &args.target, STATUS_MAX).await);
+        let mut poller = Poller::of(&args.target).await?;
+        board.take(poller.poll(STATUS_MAX).await);
         // Rates need two views.
         tokio::time::sleep(args.interval).await;
-        board.take(ClusterPoll::now(&http, &nodes, &args.target, STATUS_MAX).await);
+        board.take(poller.poll(STATUS_MAX).await);
         Ok(())
     })?;
     let (width, height) = terminal::size().unwrap_or(USUAL_SIZE);
@@ -167,8 +183,7 @@ fn once(args: &Args) -> anyhow::Result<ExitCode> {
 
 /// Prints a line for each view, until the reader closes the pipe.
 async fn tell(args: &Args) -> anyhow::Result<()> {
-    let (http, nodes) = find(args).await?;
-    let mut looks = poll_cluster(http, nodes, args);
+    let mut looks = poll_cluster(Poller::of(&args.target).await?, args.interval);
     while let Some(ClusterPoll { view, wall, .. }) = looks.recv().await {
         let mut look = status::as_json(&view, &args.target);
         look["time"] = draw::utc(wall).into();
@@ -204,15 +219,8 @@ fn as_text(board: &ScreenState, width: u16, height: u16) -> String {
     text.trim_end().to_owned() + "\n"
 }
 
-async fn find(args: &Args) -> anyhow::Result<(Http, Vec<ReportedPeer>)> {
-    let http = args.target.http()?;
-    let nodes = args.target.nodes(&http).await?;
-    Ok((http, nodes))
-}
-
 async fn watch(args: &Args) -> anyhow::Result<()> {
-    let (http, nodes) = find(args).await?;
-    let mut looks = poll_cluster(http, nodes, args);
+    let mut looks = poll_cluster(Poller::of(&args.target).await?, args.interval);
     let mut board = ScreenState::new(args, Theme::of_terminal(args.ascii));
     let mut interrupted = pin!(interrupted()?);
     // `try_init` also restores the terminal after a panic.
@@ -243,8 +251,7 @@ fn ends(key: KeyEvent) -> bool {
     key.kind == KeyEventKind::Press && (is_ctrl_c || matches!(key.code, KeyCode::Char('q') | KeyCode::Esc))
 }
 
-fn poll_cluster(http: Http, nodes: Vec<ReportedPeer>, args: &Args) -> mpsc::Receiver<ClusterPoll> {
-    let (target, interval) = (args.target.clone(), args.interval);
+fn poll_cluster(mut poller: Poller, interval: Duration) -> mpsc::Receiver<ClusterPoll> {
     let (sender, receiver) = mpsc::channel(1);
     tokio::spawn(async move {
         let mut ticks = tokio::time::interval(interval);
@@ -252,7 +259,7 @@ fn poll_cluster(http: Http, nodes: Vec<ReportedPeer>, args: &Args) -> mpsc::Rece
         loop {
             ticks.tick().await;
             // The timeout is short, so that a silent node does not delay the view of the others.
-            let seen = ClusterPoll::now(&http, &nodes, &target, interval.min(STATUS_MAX)).await;
+            let seen = poller.poll(interval.min(STATUS_MAX)).await;
             if sender.send(seen).await.is_err() {
                 return;
             }

@@ -6,7 +6,7 @@ use mini_raft_cli::process::OsProcess;
 use rustix::process::Signal;
 use serde_json::Value;
 
-use crate::fixture::{Launch, STEADY, TestCluster, code, mini_raft, run, stderr, stdout, until};
+use crate::fixture::{Launch, STEADY, TestCluster, code, copy_dir, mini_raft, run, stderr, stdout, until};
 
 /// The processes that `mini-raft status` reports.
 fn processes(test: &TestCluster) -> Vec<OsProcess> {
@@ -382,4 +382,20 @@ fn a_demo_that_is_ended_leaves_nothing_behind() {
     assert!(nodes.iter().all(|process| !process.is_running()));
     let left = std::fs::read_dir(temporary.path()).expect("the directory").count();
     assert_eq!(left, 0, "files were left");
+}
+
+#[test]
+fn commands_for_a_copied_directory_leave_the_original_alone() {
+    let test = TestCluster::start(1, &[]);
+    test.put("city", "Oslo");
+    test.pause("node-0");
+    copy_dir(&test.dir(), &test.path("copy"));
+    test.resume("node-0");
+    for command in [&["set", "city", "Rome"][..], &["snapshot", "node-0"], &["members"], &["start"]] {
+        let output = test.run(&[command, &["--dir", "copy"]].concat());
+        assert!(!output.status.success(), "{command:?}: {output:?}");
+    }
+    assert_eq!(test.json(&["status", "--dir", "copy"])["nodes"][0]["reachable"], false);
+    assert_eq!(test.json(&["stop", "--dir", "copy"])["not_running"][0], "node-0");
+    assert_eq!(test.get("city").as_deref(), Some("Oslo"));
 }

@@ -23,7 +23,11 @@ fn a_node_at_the_address_of_a_dead_one_does_not_pass_for_it() {
     test.kill_together(&["node-1", "node-2"]);
     let url = test.url("node-2");
     test.spawn_with("node-1", &["--listen", url.authority()]);
-    until_status(&test, &[], &["node-2 unreachable", "node-1 answers in its place"]);
+    until_status(
+        &test,
+        &["--url", test.url("node-0").as_str()],
+        &["node-2 unreachable", "node-1 answers in its place"],
+    );
     assert_eq!(test.json(&["status"])["healthy"], false);
 }
 
@@ -73,4 +77,30 @@ fn a_second_cluster_of_the_same_name_is_found_at_any_url() {
         until_status(test, &["--url", url], &[": healthy,", "can spare none"]);
     }
     until_status(&tests[0], &["--url", &urls.join(",")], &[": degraded,", "different clusters"]);
+}
+
+#[test]
+fn a_node_that_answers_at_the_given_url_is_shown_although_it_advertises_another() {
+    let test = TestCluster::unstarted(2);
+    let (real, mistyped) = (test.url("node-0"), test.url("node-1"));
+    test.spawn_with("node-0", &["--listen", real.authority(), "--peers", &format!("node-0={mistyped}")]);
+    until_status(&test, &["--url", real.as_str()], &["node-0 leads", "but not at its advertised URL"]);
+}
+
+#[test]
+fn a_stranger_is_a_fault_only_at_a_given_url_or_in_the_place_of_a_member() {
+    let test = TestCluster::start(3, &[]);
+    test.kill("node-2");
+    let [first, second, reused] = ["node-0", "node-1", "node-2"].map(|id| test.url(id).to_string());
+    test.spawn_with(
+        "node-2",
+        &["--data", "other", "--cluster", "other", "--peers", &format!("node-2={reused}")],
+    );
+    until_status(&test, &["--url", &first], &[": degraded,", "node-2 stranger", "different clusters"]);
+
+    test.done(&["members", "--remove", "node-2"]);
+    until_status(&test, &["--url", &first], &[": healthy,", "node-2 stranger"]);
+    let all = [reused, first, second].join(",");
+    until_status(&test, &["--url", &all], &[": degraded,", "node-2 stranger", "different clusters"]);
+    assert_eq!(test.json(&["members", "--url", &all])["voters"], json!(["node-0", "node-1"]));
 }

@@ -1,4 +1,4 @@
-//! The checks that take further requests: other clusters, the links between the members, and whether they keep up.
+//! The checks that take further requests: the links between the members, and whether they keep up.
 
 use std::time::Duration;
 
@@ -33,25 +33,7 @@ impl ClusterView {
     /// If no node at these URLs answers.
     pub async fn at_urls(http: &Http, urls: &[NodeUrl], within: Duration) -> Result<ClusterView, String> {
         let nodes = nodes_at(http, urls, within).await?;
-        Ok(ClusterView::with_other_urls(http, &nodes, urls, within).await.checked(http, within).await)
-    }
-
-    /// Asks these nodes, the other members, and whoever answers at these URLs: clients may send their requests there.
-    pub async fn with_other_urls(
-        http: &Http,
-        nodes: &[ReportedPeer],
-        urls: &[NodeUrl],
-        within: Duration,
-    ) -> ClusterView {
-        let mut view = ClusterView::of(http, nodes, within).await.with_other_members(http, within).await;
-        view.ask_others(http, urls, within).await;
-        // Without an identity, only a second leader shows a second cluster.
-        let direct = view.nodes.iter().chain(&view.others).filter(|it| !http.is_proxy(&it.node.url));
-        let own = view.leader().and_then(|it| it.leader_url.as_ref());
-        let leaders = direct.filter_map(|it| it.status.as_ref().ok()?.leader_url.clone());
-        let leaders: Vec<NodeUrl> = leaders.filter(|url| own.is_some_and(|own| own != url)).collect();
-        view.ask_others(http, &leaders, within).await;
-        view
+        Ok(ClusterView::default().with_cluster(http, &nodes, urls, within).await.checked(http, within).await)
     }
 
     /// Also checks what no status shows: followers send each other nothing until the leader is gone.
@@ -64,25 +46,12 @@ impl ClusterView {
         self
     }
 
-    async fn ask_others(&mut self, http: &Http, urls: &[NodeUrl], within: Duration) {
-        let mut new: Vec<&NodeUrl> = Vec::new();
-        for url in urls {
-            if !new.contains(&url) && self.nodes.iter().chain(&self.others).all(|it| it.node.url != *url) {
-                new.push(url);
-            }
-        }
-        let answers =
-            join_all(new.iter().map(|url| ask::<NodeStatus>(http, url, "/v1/status", within))).await;
-        for (url, answer) in new.into_iter().zip(answers) {
-            if let Err(why @ (NoStatus::Unauthorized(_) | NoStatus::Mistrusted(_))) = &answer {
-                self.failed_checks
-                    .push(format!("a node that may belong to another cluster runs at {url}: {why}"));
-                continue;
-            }
-            let status = answer.map_err(|why| why.to_string());
-            let id = status.as_ref().map(|it| it.id.clone()).unwrap_or_default();
-            self.others.push(NodeAnswer { node: ReportedPeer { id, url: url.clone() }, status });
-        }
+    /// Takes over the results of the checks of an earlier view, instead of repeating them.
+    #[must_use]
+    pub fn with_checks_of(mut self, earlier: &ClusterView) -> ClusterView {
+        self.failed_checks.clone_from(&earlier.failed_checks);
+        self.asks_for_token.clone_from(&earlier.asks_for_token);
+        self
     }
 
     async fn broken_links_of(&self, http: &Http, answer: &NodeAnswer) -> Vec<String> {
@@ -133,7 +102,7 @@ impl ClusterView {
     /// Finds out which nodes of older versions ask for a token: their status does not say.
     async fn try_without_token(&mut self, http: &Http, within: Duration) {
         for NodeAnswer { node, status } in &self.nodes {
-            if status.is_err() || self.asks_for_token.contains_key(&node.id) || http.is_proxy(&node.url) {
+            if !status.as_ref().is_ok_and(|it| it.client_tokens.is_none()) || http.is_proxy(&node.url) {
                 continue;
             }
             match ask::<NodeStatus>(&http.without_token(), &node.url, "/v1/status", within).await {

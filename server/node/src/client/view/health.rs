@@ -1,8 +1,6 @@
 //! Whether a cluster survives the loss of any one node, and why not.
 
-use std::collections::BTreeMap;
-
-use super::{ClusterView, NodeAnswer};
+use super::ClusterView;
 use crate::client::NodeStatus;
 
 /// The verdict on a cluster.
@@ -66,7 +64,7 @@ impl ClusterView {
 
     /// What an operator should know even of a healthy cluster.
     pub fn warnings(&self) -> Vec<String> {
-        let mut warnings = Vec::new();
+        let mut warnings = self.misplaced.clone();
         if self.leader().is_some() && !self.can_spare_a_node() {
             warnings.push("with fewer than three voters, the cluster can spare none".to_owned());
         }
@@ -84,12 +82,6 @@ impl ClusterView {
         let silent = self.others.iter().filter_map(|other| other.status.as_ref().err());
         warnings.extend(silent.map(|why| format!("not checked for another cluster: {why}")));
         warnings
-    }
-
-    /// The answers at [other URLs](Self::with_other_urls) that come from another cluster.
-    pub fn strangers(&self) -> impl Iterator<Item = &NodeAnswer> {
-        let is_stranger = |other: &NodeStatus| self.answers().any(|it| are_of_different_clusters(it, other));
-        self.others.iter().filter(move |other| other.status.as_ref().is_ok_and(is_stranger))
     }
 
     /// The gravest fault that a node reports of itself.
@@ -118,32 +110,14 @@ impl ClusterView {
         })
     }
 
-    fn different_clusters(&self) -> Option<String> {
-        let others = self.strangers().filter_map(|it| Some((it.node.url.as_str(), it.status.as_ref().ok()?)));
-        let all: Vec<_> = self.answers().map(|it| (it.id.as_str(), it)).chain(others).collect();
-        all.iter().find(|(_, one)| all.iter().any(|(_, other)| are_of_different_clusters(one, other)))?;
-        let has_one_name = all.iter().all(|(_, it)| it.cluster == all[0].1.cluster);
-        let has_one_identity = all.iter().all(|(_, it)| it.identity == all[0].1.identity);
-        let mut clusters = BTreeMap::<_, Vec<_>>::new();
-        for (node, status) in all {
-            let name = match (&status.identity, &status.leader_url) {
-                (Some(identity), _) if has_one_name && !has_one_identity => format!("identity {identity}"),
-                (_, Some(leader)) if has_one_name => format!("led by {leader}"),
-                _ => status.cluster.clone(),
-            };
-            clusters.entry(name).or_default().push(node);
-        }
-        let each: Vec<_> =
-            clusters.iter().map(|(name, nodes)| format!("{name}: {}", nodes.join(", "))).collect();
-        Some(format!(
-            "these nodes belong to different clusters ({}): stop the wrong ones, or clients may write to them",
-            each.join("; ")
-        ))
-    }
-
     fn unguarded_nodes(&self) -> Option<String> {
-        let asks = |it: &NodeStatus| self.asks_for_token.get(&it.id).copied();
-        self.asks_for_token.values().find(|asks| **asks)?;
+        let asks = |it: &NodeStatus| {
+            it.client_tokens.map(|count| count > 0).or(self.asks_for_token.get(&it.id).copied())
+        };
+        let refuses_us = self.asks_for_token.iter().any(|(id, asks)| *asks && !self.is_removed(id));
+        if !refuses_us && self.answers().all(|it| asks(it) != Some(true)) {
+            return None;
+        }
         let ids = self.nodes_that(|it| asks(it) == Some(false))?;
         Some(format!("anybody has access through {ids} without a token: give every node --client-token-file"))
     }
@@ -151,22 +125,6 @@ impl ClusterView {
     fn nodes_that(&self, is_meant: impl Fn(&NodeStatus) -> bool) -> Option<String> {
         list(self.answers().filter(|it| is_meant(it)).map(|it| it.id.as_str()))
     }
-}
-
-fn are_of_different_clusters(one: &NodeStatus, other: &NodeStatus) -> bool {
-    if one.cluster != other.cluster {
-        return true;
-    }
-    let are_two_leaders = one.is_leader() && other.is_leader() && one.leader_url != other.leader_url;
-    if let (Some(first), Some(second)) = (&one.identity, &other.identity) {
-        // A copy of a directory has the identity of its original. But no cluster has a leader twice, or two in a term.
-        return first != second || are_two_leaders && (one.id == other.id || one.term == other.term);
-    }
-    // Older versions have no identity. A deposed leader is still known to its successor, and has a lower term.
-    let knows = |one: &NodeStatus, other: &NodeStatus| {
-        one.term > other.term && one.members().contains(other.id.as_str()) && one.id != other.id
-    };
-    are_two_leaders && !knows(one, other) && !knows(other, one)
 }
 
 /// `None` if there are no ids.
