@@ -87,6 +87,10 @@ pub fn run() -> ExitCode {
         Ok(cli) => cli,
         Err(error) => return ExitCode::from(error_output::tell_of_command_line(&audit::with_tip(error))),
     };
+    // A node warns in the format of its log.
+    if !matches!(cli.command, Subcommands::Node(_)) {
+        warn_of_mistyped_variables();
+    }
     let result = match cli.command {
         Subcommands::Lab(args) => lab::run(&args),
         Subcommands::Start(args) => start::start(&args),
@@ -120,4 +124,11 @@ pub fn run() -> ExitCode {
         Subcommands::Node(args) => node::run(&args),
     };
     finish(result, exit::code_of)
+}
+
+fn warn_of_mistyped_variables() {
+    for warning in mini_raft_node::settings::mistyped_variables() {
+        // The command can do its work without standard error.
+        let _ = output::pipe::to_stderr(&format!("warning: {warning}\n"));
+    }
 }

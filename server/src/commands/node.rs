@@ -4,7 +4,7 @@ use std::process::ExitCode;
 
 use anyhow::{Context, Result};
 use mini_raft_node::platform::{memory, os, stderr};
-use mini_raft_node::settings::{NodeArgs, NodeSettings};
+use mini_raft_node::settings::{NodeArgs, NodeSettings, mistyped_variables};
 
 use crate::output::logging;
 
@@ -32,8 +32,11 @@ pub(crate) struct Args {
 pub(crate) fn run(args: &Args) -> Result<ExitCode> {
     os::ensure_nodes_can_run()?;
     memory::tune_allocator();
-    let settings = NodeSettings::load(&args.node)?;
+    let settings = NodeSettings::load(&args.node).inspect_err(|_| crate::warn_of_mistyped_variables())?;
     logging::start(settings.log_format, &settings.log_filter).context("cannot start the log")?;
+    for warning in mistyped_variables() {
+        tracing::warn!("{warning}");
+    }
     let code = mini_raft_node::run(settings, crate::page::file).unwrap_or_else(|error| {
         tracing::error!("{error:#}");
         ExitCode::from(crate::FAILED)

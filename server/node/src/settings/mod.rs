@@ -22,6 +22,7 @@ pub mod secret_file;
 pub mod sources;
 pub mod tls_files;
 pub mod values;
+mod variables;
 
 mod addresses;
 mod quota;
@@ -48,6 +49,7 @@ pub use quota::quota_for_one_of;
 use sources::Environment;
 pub use tls_files::NodeTls;
 pub use values::LogFormat;
+pub use variables::mistyped_variables;
 
 /// The default values.
 pub mod defaults {

@@ -128,7 +128,7 @@ fn from_toml(
 }
 
 /// Returns the setting whose name was misspelled, perhaps because it was written like a flag.
-fn meant_by<'a>(name: &str, known: &[&'a str]) -> Option<&'a str> {
+pub(super) fn meant_by<'a>(name: &str, known: &[&'a str]) -> Option<&'a str> {
     const LIKENESS_MIN: f64 = 0.9;
     let name = name.trim_start_matches('-').replace('-', "_").to_lowercase();
     let likeness = known.iter().map(|&key| (strsim::jaro_winkler(&name, key), key));

@@ -9,7 +9,7 @@ use rustix::io::ioctl_fionbio;
 use rustix::process::Signal;
 use serde_json::{Value, json};
 
-use crate::fixture::{TestCluster, until};
+use crate::fixture::{Launch, TestCluster, stderr, until};
 
 const ID: &str = "node-0";
 
@@ -112,4 +112,13 @@ fn a_filter_of_a_released_version_selects_the_same_lines() {
     test.spawn_with(ID, &["--log-filter", "off,mini_raft_server::node=info"]);
     serves_and_stops(&test);
     assert!(test.log(ID).ends_with("stopped\n"), "{}", test.log(ID));
+}
+
+#[test]
+fn nodes_and_clients_warn_of_a_mistyped_variable() {
+    let test = TestCluster::unstarted(1);
+    let (mistyped, warning) = ("MINI_RAFT_CLIENT_TOKEN", "did you mean MINI_RAFT_CLIENT_TOKEN_FILE?");
+    test.spawn_command(ID, test.node_command(ID, &[]).env(mistyped, "token"));
+    test.until_logged(ID, warning);
+    assert!(stderr(&test.command(&["status"]).env(mistyped, "token").run()).contains(warning));
 }
