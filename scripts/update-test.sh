@@ -5,7 +5,7 @@
 #   scripts/update-test.sh PROGRAM    use this build of one of them
 set -euo pipefail
 
-releases=(09daaf4 f528bdad)
+releases=(09daaf4 f528bdad d3c178dd)
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 
 fail() {
@@ -26,12 +26,12 @@ build() {
     rm -rf "$1/source" "$1/target"
 }
 
-# Runs the tests with this program, except those for the other release. Only the later one has a quota.
+# Runs the tests with this program, except those for other releases. Only 09daaf4 has no quota.
 update_from() {
-    local other=f528bdad
-    if [[ $("$1" node --help) == *--quota* ]]; then other=09daaf4; fi
+    local other=after_09daaf4
+    if [[ $("$1" node --help) == *--quota* ]]; then other=with_09daaf4; fi
     (cd "$root" && MINI_RAFT_OLD_PROGRAM=$1 cargo test --locked -p mini-raft-server --test processes -- \
-        --ignored jobs::update --skip "with_$other")
+        --ignored jobs::update --skip "$other")
 }
 
 if [ $# -gt 0 ]; then

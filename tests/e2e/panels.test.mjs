@@ -89,5 +89,5 @@ pageTest("The events panel lists an election, and a click on it shows its cause"
   await line.first().click();
   // The inspector shows the event, with the rule of the paper behind it.
   await page.getByRole("tabpanel").getByText(/§\d|Figure 2/).first().waitFor();
-  assert.ok(term >= 1);
+  await page.getByRole("tabpanel").getByText(`${name} becomes the leader of term ${term}`).first().waitFor();
 });

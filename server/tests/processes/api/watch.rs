@@ -108,6 +108,6 @@ fn a_stream_ends_when_its_node_hears_the_leader_but_gets_no_entries() {
     test.ask("node-0", &ApiRequest::post("/v1/chaos/cut".to_owned(), &json!({})));
     test.put_many("missed", 3);
     // The leader never learns what the node lacks.
-    test.ask("node-0", &ApiRequest::post("/v1/chaos/heal".to_owned(), &json!({ "direction": "in" })));
+    test.ask("node-0", &ApiRequest::post("/v1/chaos/cut".to_owned(), &json!({ "direction": "out" })));
     assert!(watcher.until_ended().is_some());
 }

@@ -98,13 +98,13 @@ impl Model for OneKey {
 pub(crate) fn judged_by_others(recorder: &HistoryRecorder) {
     let mut answered = 0;
     for (key, operations) in recorder.by_key() {
-        answered += operations.len();
+        answered += operations.iter().filter(|it| matches!(it.ends, Some((_, Ok(_))))).count();
         let operations: Vec<_> = operations.iter().filter_map(for_the_judge).collect();
         let verdict = porcupine_rs::check_operations_timeout(&operations, JUDGE_MAX);
         assert_eq!(verdict, CheckResult::Ok, "{key}: {operations:#?}");
     }
     // This only rules out an empty history. A higher number would measure the machine's speed.
-    assert!(answered > 50, "only {answered} operations: this shows nothing");
+    assert!(answered > 50, "only {answered} operations were answered: this shows nothing");
 }
 
 fn for_the_judge(operation: &RecordedOperation) -> Option<porcupine_rs::Operation<OneKey>> {

@@ -355,8 +355,8 @@ fn with_09daaf4_backups_quotas_tokens_and_tls_work_in_a_mixed_cluster_or_say_why
 }
 
 #[test]
-#[ignore = "needs a build of the release f528bdad: run `make update-test`"]
-fn with_f528bdad_nodes_of_both_versions_join_a_mixed_cluster() {
+#[ignore = "needs a build of a release after 09daaf4: run `make update-test`"]
+fn after_09daaf4_nodes_of_both_versions_join_a_mixed_cluster() {
     let mut cluster = Cluster::of_old_program();
     cluster.update(1);
     let [join] = manual::job("Add a node");
