@@ -19,10 +19,16 @@ use super::peer_acks::PeerAcks;
 use super::random::random_bytes;
 use super::request::DiskStatus;
 use crate::storage::Recovered;
-use crate::wire::{Hello, HelloAnswer, HelloReply, Nonce, SeenDisks};
+use crate::wire::{DiskRefusal, Hello, HelloAnswer, HelloReply, Nonce, SeenDisks};
 
-/// The beginning of the refusal of a disk that has a successor.
-pub(super) const REPLACED: &str = "another node or disk has taken the place of";
+/// What an operator can do about a node that has a successor.
+const ADVICE_IF_REPLACED: &str = "If its successor runs on another machine, keep this node stopped, or let it join with \
+     an empty directory and a free id. If it runs on this one, correct --data";
+/// What an operator can do about a node that lacks data which it once had.
+const ADVICE_IF_DATA_LOST: &str = "Check that --data names the latest directory of this node, and that its disk is \
+     mounted. If a majority of the nodes is refused, run `mini-raft recover` on the directory of another node \
+     (docs/operations.md). Otherwise move the data directory aside, and restore no copy: with --join URL, the node then \
+     catches up as a learner";
 
 /// What this node knows about its own disk and those of its peers.
 pub(super) struct DiskIdentities {
@@ -142,7 +148,7 @@ impl DiskIdentities {
         }
     }
 
-    /// Waits until a peer's answer shows that this node must not take part, and returns why.
+    /// Waits until a peer's answer shows that this node must not take part, and returns why, with advice.
     pub(super) async fn refused(&self) -> String {
         let mut refused = self.refused.subscribe();
         let why = refused.wait_for(Option::is_some).await.ok().and_then(|why| why.clone());
@@ -160,7 +166,7 @@ impl DiskIdentities {
     pub(super) async fn judge(&self, peer: NodeId, hello: &Hello) -> Result<DiskVerdict, DiskThreadEnded> {
         let Some(own) = self.own_disk.get() else { return Ok(DiskVerdict::Loading) };
         if self.addresses.is_retired(hello.disk_id) {
-            let refusal = Some(format!("{REPLACED} this {peer}"));
+            let refusal = Some(DiskRefusal::Replaced(peer));
             return Ok(DiskVerdict::Answer(HelloAnswer { known_disk: None, refusal }));
         }
         let known_disk = own.disk.remember_peer(peer, hello.disk_id).await?;
@@ -181,7 +187,7 @@ impl DiskIdentities {
         // back. An empty log alone is no excuse: a copy of the known disk may be from before its first entry.
         let refusal = match (hello.fresh && has_another_disk) || hello.forgetful {
             true => None,
-            false => self.is_rolled_back(own, peer, hello).await,
+            false => self.is_rolled_back(own, peer, hello).await.map(DiskRefusal::OldCopy),
         };
         Ok(DiskVerdict::Answer(HelloAnswer { known_disk, refusal }))
     }
@@ -198,7 +204,11 @@ impl DiskIdentities {
     /// Handles a peer's answer that says which disk of this node it knows.
     pub(super) fn handle_reply(&self, peer: NodeId, reply: &HelloReply) -> Result<()> {
         if let Some(why) = &reply.refusal {
-            self.refused.send_replace(Some(format!("{peer} refuses this node: {why}")));
+            let advice = match why {
+                DiskRefusal::Replaced(_) => ADVICE_IF_REPLACED,
+                DiskRefusal::OldCopy(_) => ADVICE_IF_DATA_LOST,
+            };
+            self.refused.send_replace(Some(format!("{peer} refuses this node: {why}. {advice}")));
         }
         let Some(own) = self.own_disk.get() else { return Ok(()) };
         let knows_another = reply.known_disk.is_some_and(|known| known != own.disk_id);
@@ -210,7 +220,7 @@ impl DiskIdentities {
                 "{peer} knows another disk of this node, which was lost: --peers leaves {peer} out, so this node began \
                  without asking it. Give --join URL in place of --peers"
             );
-            self.refused.send_replace(Some(why.clone()));
+            self.refused.send_replace(Some(format!("{why}. {ADVICE_IF_DATA_LOST}")));
             bail!(why);
         }
         match own.probation.handle(peer, knows_another) {
@@ -225,7 +235,7 @@ impl DiskIdentities {
                     "{peer} knows another disk of this node, which was lost: because of --new-cluster, this node began \
                      with its new disk before {peer} could say so"
                 );
-                self.refused.send_replace(Some(why.clone()));
+                self.refused.send_replace(Some(format!("{why}. {ADVICE_IF_DATA_LOST}")));
                 bail!(why);
             }
         }

@@ -12,7 +12,7 @@ use tokio::sync::oneshot;
 use tokio::time::Instant;
 
 use super::connection::PeerConnection;
-use super::disk_identity::{DiskIdentities, DiskVerdict, REPLACED};
+use super::disk_identity::{DiskIdentities, DiskVerdict};
 use super::handle::NodeHandle;
 use super::identity::ClusterIdentity;
 use super::link_faults::LinkFaults;
@@ -24,8 +24,8 @@ use crate::platform::spawn_blocking;
 use crate::settings::peers::PEERS_MAX;
 use crate::settings::{NodeSettings, NodeTls};
 use crate::wire::{
-    BootId, FrameContent, Hello, HelloReply, Nonce, PeerIdentity, Rejected, SignedFrame, Signer, Verified,
-    Verifier,
+    BootId, DiskRefusal, FrameContent, Hello, HelloReply, Nonce, PeerIdentity, Rejected, SignedFrame, Signer,
+    Verified, Verifier,
 };
 
 /// Frames with more bytes than this are signed and verified on another thread: they would keep the main thread, which
@@ -289,7 +289,7 @@ impl PeerAuth {
         if !is_identified {
             self.check_founding(peer, &hello, &reply).await?;
         }
-        let is_replaced = reply.refusal.as_ref().is_some_and(|why| why.starts_with(REPLACED));
+        let is_replaced = matches!(reply.refusal, Some(DiskRefusal::Replaced(_)));
         ensure!(!is_replaced, "{peer} knows a successor of this node");
         // Other refusals prove nothing: acknowledgements on the stream overtake the hello, which then looks like that
         // of an old copy. A node whose stream is refused ends.

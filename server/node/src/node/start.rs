@@ -4,7 +4,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, bail};
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{Config, Configuration, Incarnation, Node, Output, Paper};
 use tokio::time::Instant;
@@ -14,7 +14,7 @@ use super::apply::Committed;
 use super::batching::PendingBatch;
 use super::bootstrap::{self, Bootstrap};
 use super::disk::{DiskGauge, DiskHandle};
-use super::disk_identity::{DiskIdentities, REPLACED};
+use super::disk_identity::DiskIdentities;
 use super::handle::NodeHandle;
 use super::identity::{ClusterIdentity, Survey, refuse_replaced};
 use super::inbox::{ActorInput, Inbox, InboxReceiver, inbox};
@@ -219,7 +219,7 @@ impl StartingNode {
         tokio::select! {
             biased;
             () = &mut stop => {}
-            why = identities.refused() => return Err(refusal(&why)),
+            why = identities.refused() => bail!(why),
             error = survey.run() => return Err(error),
             error = &mut removed => return Err(error),
             Err(error) = application.run() => return Err(error),
@@ -233,19 +233,6 @@ impl StartingNode {
         tracing::info!("stopped");
         Ok(())
     }
-}
-
-/// The last words of a node whose disk a peer has refused for this reason.
-fn refusal(why: &str) -> anyhow::Error {
-    let mend = if why.contains(REPLACED) {
-        "If its successor runs on another machine, keep this node stopped, or let it join with an empty directory and a \
-         free id. If it runs on this one, correct --data"
-    } else {
-        "Check that --data names the latest directory of this node, and that its disk is mounted. If a majority of the \
-         nodes is refused, run `mini-raft recover` on the directory of another node (docs/operations.md). Otherwise move \
-         the data directory aside, and restore no copy: with --join URL, the node then catches up as a learner"
-    };
-    anyhow::anyhow!("{why}. {mend}")
 }
 
 /// Gives each change of the addresses to the disk, which has `saved` now.

@@ -1,8 +1,7 @@
 //! The exchange that begins a session between two nodes. Each learns the other's current run, and the asking node
 //! learns whether the other one knows its disk.
 
-use mini_raft_protocol::EntryId;
-use mini_raft_protocol::Term;
+use mini_raft_protocol::{EntryId, NodeId, Term};
 use serde::{Deserialize, Serialize};
 
 use super::codec::BadMessage;
@@ -50,8 +49,36 @@ pub struct HelloReply {
     pub session: u64,
     /// The first disk with which the asking node said hello to the answering one; `None` if it never did before.
     pub known_disk: Option<u64>,
-    /// Why messages from the asking node will be refused, in words for its log; `None` if they will be accepted.
-    pub refusal: Option<String>,
+    /// Why messages from the asking node will be refused; `None` if they will be accepted.
+    pub refusal: Option<DiskRefusal>,
+}
+
+/// Why a node refuses the disk that a hello names.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
+#[serde(from = "String", into = "String")]
+pub enum DiskRefusal {
+    #[error("{REPLACED}{0}")]
+    Replaced(NodeId),
+    /// The disk has less than its node has acknowledged. The text says what is missing.
+    #[error("{0}")]
+    OldCopy(String),
+}
+
+/// Released peers send and expect a refusal as a sentence, and accept no further field. So these words are a part of the
+/// wire format, and only the decoder below reads them.
+const REPLACED: &str = "another node or disk has taken the place of this ";
+
+impl From<String> for DiskRefusal {
+    fn from(sentence: String) -> DiskRefusal {
+        let replaced = sentence.strip_prefix(REPLACED).and_then(|id| id.parse().ok());
+        replaced.map_or(DiskRefusal::OldCopy(sentence), DiskRefusal::Replaced)
+    }
+}
+
+impl From<DiskRefusal> for String {
+    fn from(refusal: DiskRefusal) -> String {
+        refusal.to_string()
+    }
 }
 
 impl Hello {
@@ -71,7 +98,7 @@ impl HelloReply {
 
     pub(super) fn decode(bytes: &[u8]) -> Result<HelloReply, BadMessage> {
         let reply: HelloReply = decode(bytes)?;
-        if reply.refusal.as_ref().is_some_and(|text| text.len() > REFUSAL_MAX) {
+        if reply.refusal.as_ref().is_some_and(|refusal| refusal.to_string().len() > REFUSAL_MAX) {
             return Err(BadMessage::Impossible(format!("a refusal of more than {REFUSAL_MAX} bytes")));
         }
         Ok(reply)
@@ -91,5 +118,17 @@ fn decode<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> Result<T, BadMessage> {
         Ok((value, [])) => Ok(value),
         Ok((_, rest)) => Err(BadMessage::Form(format!("{} bytes follow its end", rest.len()))),
         Err(wrong) => Err(BadMessage::Form(wrong.to_string())),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_refusal_travels_as_the_sentence_of_released_versions() {
+        let released = encode(&"another node or disk has taken the place of this node-2");
+        assert_eq!(encode(&DiskRefusal::Replaced(NodeId(2))), released);
+        assert_eq!(decode(&released).ok(), Some(DiskRefusal::Replaced(NodeId(2))));
     }
 }

@@ -36,7 +36,7 @@ mod validity;
 pub use codec::BadMessage;
 pub use deframer::{Deframer, FrameTooLong};
 pub use frame::{ClusterId, FrameKind, MAX_BODY, MAX_FRAME, WIRE_VERSION};
-pub use hello::{Hello, HelloReply, Nonce};
+pub use hello::{DiskRefusal, Hello, HelloReply, Nonce};
 pub use membership::{Applicant, MemberCodec, MemberRequest, SeenDisks};
 pub use secret::Secret;
 pub use sign::{BootId, PeerIdentity, SignedFrame, SignedJson, Signer};

@@ -115,10 +115,11 @@ fn a_replayed_hello_changes_nothing() {
 fn a_refused_hello_begins_no_session() {
     let (signer, verifier) = (Signer::new(identity(0, 10), NodeId(1)), Verifier::new(identity(1, 20)));
     let opened = verifier.open(&signer.hello(&hello(1)).frame()).expect("a hello");
-    let answer = HelloAnswer { known_disk: Some(78), refusal: Some("an old backup".to_owned()) };
+    let answer =
+        HelloAnswer { known_disk: Some(78), refusal: Some(DiskRefusal::OldCopy("an old backup".to_owned())) };
     let reply =
         signer.accept(&hello(1), &verifier.reply(&opened, &hello(1), answer).frame()).expect("an answer");
-    assert_eq!(reply.refusal.as_deref(), Some("an old backup"));
+    assert_eq!(reply.refusal, Some(DiskRefusal::OldCopy("an old backup".to_owned())));
     assert_eq!(refusal(&verifier, &signer.message(&message(0, 1)).frame()), Rejected::Stale);
 }
 
@@ -262,7 +263,7 @@ proptest! {
         cut in any::<proptest::sample::Index>(),
         refusal in proptest::option::of(".{0,40}"),
     ) {
-        let reply = HelloReply { nonce: Nonce([3; 16]), boot: BootId(7), session: 4, known_disk: None, refusal };
+        let reply = HelloReply { nonce: Nonce([3; 16]), boot: BootId(7), session: 4, known_disk: None, refusal: refusal.map(DiskRefusal::OldCopy) };
         let (asked, answered) = (hello(3).encode(), reply.encode());
         prop_assert!(Hello::decode(&asked[..cut.index(asked.len())]).is_err());
         prop_assert!(Hello::decode(&[&asked[..], &[0]].concat()).is_err());

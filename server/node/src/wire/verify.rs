@@ -8,7 +8,7 @@ use mini_raft_protocol::{Message, NodeId};
 
 use super::codec::{BadMessage, decode, decode_json};
 use super::frame::{FrameHeader, FrameKind, NoFrame, UnverifiedFrame, WIRE_VERSION, parse};
-use super::hello::{Hello, HelloReply};
+use super::hello::{DiskRefusal, Hello, HelloReply};
 use super::replay_window::Window;
 use super::secret::KeyIndex;
 use super::sign::{BootId, PeerIdentity, SignedFrame, sign_reply};
@@ -269,7 +269,7 @@ pub struct HelloAnswer {
     /// As in [`HelloReply::known_disk`].
     pub known_disk: Option<u64>,
     /// As in [`HelloReply::refusal`].
-    pub refusal: Option<String>,
+    pub refusal: Option<DiskRefusal>,
 }
 
 fn parse_frame(bytes: &[u8]) -> Result<UnverifiedFrame<'_>, Rejected> {
