@@ -5,31 +5,22 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, Result, bail};
-use mini_raft_protocol::time::Micros;
-use mini_raft_protocol::{Config, Configuration, Incarnation, Node, Output, Paper};
-use tokio::time::Instant;
+use mini_raft_protocol::{Config, Configuration, Incarnation};
 
-use super::actor::{Actor, UnansweredRequests};
-use super::apply::Committed;
-use super::batching::PendingBatch;
+use super::actor::{Actor, ActorParts};
 use super::bootstrap::{self, Bootstrap};
+use super::disk::identities::DiskIdentities;
+use super::disk::loading::{Directory, Loaded, load};
 use super::disk::{DiskGauge, DiskHandle};
-use super::disk_identity::DiskIdentities;
 use super::handle::NodeHandle;
+use super::handle::inbox::{ActorInput, Inbox, InboxReceiver, inbox};
 use super::identity::{ClusterIdentity, Survey, refuse_replaced};
-use super::inbox::{ActorInput, Inbox, InboxReceiver, inbox};
-use super::leadership_log::LeaderContact;
-use super::loading::{Directory, Loaded, load};
-use super::log_on_disk::LogOnDisk;
 use super::membership::{Addresses, Application, Membership, cluster_name, explain_wait};
-use super::peer_acks::PeerAcks;
-use super::peer_auth::PeerAuth;
 use super::peers::PeerQueues;
-use super::quota::Quota;
+use super::peers::acks::PeerAcks;
+use super::peers::auth::PeerAuth;
 use super::random::random;
-use super::snapshot_due::SnapshotDue;
-use crate::feed::{Feed, FeedRecorder};
-use crate::platform::{self, StoreStep};
+use crate::feed::Feed;
 use crate::settings::NodeSettings;
 use crate::storage::{KnownAddresses, Presence, Recovered, Remembered};
 
@@ -157,62 +148,10 @@ impl StartingNode {
         let identity = peer_auth.identity().clone();
         let survey = Survey::new(settings, &recovered, &bootstrap, identity.clone(), disk.clone());
         let config = config_of(settings, &recovered, bootstrap)?;
-        let (mut out, epoch, found) = (Output::default(), Instant::now(), recovered.persistent.hard_state);
-        let snapshot_bytes = recovered.persistent.snapshot.as_ref().map_or(0, |it| it.data.len() as u64);
-        let node = Node::new(config, Paper, recovered.persistent, Micros::ZERO, &mut out);
-        warn_of_unlisted_voters(settings, addresses, node.configuration());
-        identity.follow(node.configuration());
-        application.warn_if_removed(settings.id, node.configuration());
-        // The store was already restored from this snapshot.
-        out.restore = None;
-        let log_on_disk = LogOnDisk::ending_at(node.log().last());
-        let changes = handle.changes();
-        changes.reset_at(store.applied_index() + 1);
-        let committed = Committed::after(node.last_applied(), node.log().last().index);
-        platform::report_store(StoreStep::Restored(node.last_applied()), || store.digest());
-        let recorder = FeedRecorder::start(feed, epoch, found, &node, &out);
-        let logged_role = (node.role(), node.current_term(), node.leader());
-        let leadership = handle.leadership_watch();
-        leadership.publish(logged_role.1, logged_role.2);
-        let snapshot_due = SnapshotDue::new(
-            settings.id,
-            settings.snapshot_every,
-            snapshot_bytes,
-            store.size(),
-            &settings.limits,
-        );
-        let actor = Actor {
-            node,
-            limits: settings.limits,
-            store,
-            quota: Quota::new(settings.quota_bytes),
-            committed,
-            disk,
-            log_on_disk,
-            peers,
-            peer_acks,
-            identity,
-            contradiction: recovered.contradiction,
-            arrivals,
-            inbox,
-            epoch,
-            heard: LeaderContact::default(),
-            asked_at: Micros::ZERO,
-            drafter,
-            snapshot_due,
-            out,
-            waiting: UnansweredRequests::default(),
-            gathered: PendingBatch::default(),
-            stopping: None,
-            pause: Duration::ZERO,
-            cluster_clock: None,
-            leadership,
-            logged_role,
-            elections: 0,
-            leader_changes: 0,
-            changes,
-            recorder,
-        };
+        let parts = ActorParts { store, disk, drafter, peers, peer_acks, identity, inbox, arrivals, feed };
+        let actor = Actor::new(settings, config, recovered, &handle, parts);
+        warn_of_unlisted_voters(settings, addresses, actor.configuration());
+        application.warn_if_removed(settings.id, actor.configuration());
         let actor = tokio::spawn(actor.run());
         handle.set_ready();
 

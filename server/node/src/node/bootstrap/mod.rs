@@ -44,9 +44,9 @@ use mini_raft_protocol::NodeId;
 use tokio::time::sleep;
 
 use super::disk::DiskHandle;
-use super::disk_identity::DiskIdentities;
+use super::disk::identities::DiskIdentities;
 use super::membership::Addresses;
-use super::peer_auth::PeerAuth;
+use super::peers::auth::PeerAuth;
 use crate::settings::NodeSettings;
 use crate::storage::Recovered;
 use decision::{Decision, EmptyNode, Start};

@@ -11,10 +11,10 @@ use serde::Deserialize;
 use tokio::task::JoinSet;
 
 use super::decision::{Answer, Answers};
-use crate::node::connection::PeerConnection;
 use crate::node::membership::Addresses;
-use crate::node::peer_auth::PeerAuth;
-use crate::node::refusal_log::Refused;
+use crate::node::peers::auth::PeerAuth;
+use crate::node::peers::connection::PeerConnection;
+use crate::node::peers::refusal_log::Refused;
 use crate::platform::tls::HandshakeFailed;
 use crate::settings::ClientToken;
 

@@ -28,10 +28,10 @@ use mini_raft_protocol::{Configuration, NodeId};
 use tokio::sync::Notify;
 use tokio::time::Instant;
 
-use super::connection::PeerConnection;
-use super::disk_identity::DiskIdentities;
+use super::disk::identities::DiskIdentities;
 use super::handle::NodeHandle;
 use super::membership::Addresses;
+use super::peers::connection::PeerConnection;
 use super::random::{random, random_bytes};
 use crate::settings::NodeSettings;
 use crate::storage::Lineage;

@@ -12,8 +12,8 @@ use super::ClusterIdentity;
 use super::report::{Question, Report, identity_of};
 use super::rule::{Evidence, Hold};
 use crate::node::bootstrap::Bootstrap;
-use crate::node::connection::PeerConnection;
 use crate::node::disk::DiskHandle;
+use crate::node::peers::connection::PeerConnection;
 use crate::settings::{NodeSettings, NodeTls, PeerUrl};
 use crate::storage::{Lineage, Recovered};
 

@@ -8,7 +8,7 @@ use mini_raft_protocol::NodeId;
 
 use super::ClusterIdentity;
 use super::report::Question;
-use crate::node::connection::PeerConnection;
+use crate::node::peers::connection::PeerConnection;
 use crate::wire::{Hello, Rejected};
 
 impl ClusterIdentity {

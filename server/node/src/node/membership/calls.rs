@@ -7,7 +7,7 @@ use hyper::StatusCode;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
-use crate::node::connection::{ANSWER_TIMEOUT, PeerConnection};
+use crate::node::peers::connection::{ANSWER_TIMEOUT, PeerConnection};
 use crate::node::random::random_bytes;
 use crate::settings::{NodeSettings, NodeTls, PeerUrl};
 use crate::wire::{ClusterId, MemberCodec, MemberRequest, Nonce};

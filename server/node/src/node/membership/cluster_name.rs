@@ -7,7 +7,7 @@ use serde::Deserialize;
 use super::calls::error_of;
 use super::joining::{Retries, ask_leader};
 use super::{CallError, Caller};
-use crate::node::connection::PeerConnection;
+use crate::node::peers::connection::PeerConnection;
 use crate::settings::{NodeSettings, PeerUrl, peers};
 use crate::wire::{ClusterId, MemberRequest};
 

@@ -14,7 +14,7 @@ use tokio::time::{Instant, sleep};
 
 use super::{ChangeError, Coordinator};
 use crate::client::ReportedLoading;
-use crate::node::connection::PeerConnection;
+use crate::node::peers::connection::PeerConnection;
 use crate::node::{ActorStatus, NodeFailure, Rejection};
 
 /// How long a new voter may take to start, and to tell the leader that its disk is lost.

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use mini_raft_protocol::NodeId;
 
 use super::{Addresses, CallError, Caller};
-use crate::node::disk_identity::DiskIdentities;
+use crate::node::disk::identities::DiskIdentities;
 use crate::settings::NodeSettings;
 use crate::wire::{Applicant, BootId, ClusterId, MemberCodec, MemberRequest, SeenDisks};
 

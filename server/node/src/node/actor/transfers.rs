@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use mini_raft_protocol::{Input, NodeId, Refusal, RoleName, Term};
 
-use super::actor::Actor;
-use super::request::{Rejection, Responder};
+use super::Actor;
+use crate::node::handle::request::{Rejection, Responder};
 
 /// A leader whose disk takes longer than this for one sync hands leadership over.
 pub(super) const STALL_MAX: Duration = Duration::from_millis(1000);

@@ -2,8 +2,8 @@
 
 use mini_raft_protocol::{Payload, Proposal, RoleName};
 
-use super::actor::Actor;
-use super::request::Rejection;
+use super::Actor;
+use crate::node::handle::request::Rejection;
 use crate::store::quota::{Forecast, growth_max};
 
 /// Maximum number of entries that are not applied yet, and that a leader examines for one group of writes.

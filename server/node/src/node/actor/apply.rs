@@ -12,10 +12,10 @@ use std::time::Duration;
 use mini_raft_protocol::{Answer, Entry, Index, Payload, ProposalId, Snapshot};
 use tokio::time::Instant;
 
-use super::actor::Actor;
-use super::inbox::ActorInput;
-use super::loading::{Loading, LoadingPhase};
-use super::request::{CompletedWrite, Rejection};
+use super::Actor;
+use crate::node::disk::loading::{Loading, LoadingPhase};
+use crate::node::handle::inbox::ActorInput;
+use crate::node::handle::request::{CompletedWrite, Rejection};
 use crate::platform::{self, StoreStep};
 use crate::store::Store;
 

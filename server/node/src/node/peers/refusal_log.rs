@@ -29,7 +29,7 @@ const DETAIL_MAX: usize = 300;
 /// A peer's answer that refuses what this node sent.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{peer} answers {status}: {detail:?}")]
-pub(super) struct Refused {
+pub(in crate::node) struct Refused {
     peer: NodeId,
     status: StatusCode,
     code: String,
@@ -47,22 +47,22 @@ struct Document {
 
 impl Refused {
     /// Whether the peer does not know the secret with which the frame was signed.
-    pub(super) fn is_not_authentic(&self) -> bool {
+    pub(in crate::node) fn is_not_authentic(&self) -> bool {
         self.code == Rejected::NotAuthentic.code()
     }
 
     /// Whether the peer belongs to another cluster.
-    pub(super) fn is_of_other_cluster(&self) -> bool {
+    pub(in crate::node) fn is_of_other_cluster(&self) -> bool {
         self.code == "other_cluster"
     }
 
     /// Whether the peer does not take part yet.
-    pub(super) fn is_starting(&self) -> bool {
+    pub(in crate::node) fn is_starting(&self) -> bool {
         self.code == "starting"
     }
 
     /// Reads the refusal from the peer's answer.
-    pub(super) fn of(peer: NodeId, status: StatusCode, body: &[u8]) -> Refused {
+    pub(in crate::node) fn of(peer: NodeId, status: StatusCode, body: &[u8]) -> Refused {
         let Document { code, detail } = serde_json::from_slice(body).unwrap_or_default();
         Refused { peer, status, code, detail: detail.chars().take(DETAIL_MAX).collect() }
     }
@@ -92,14 +92,14 @@ fn advice(code: &str) -> Option<&'static str> {
 
 /// What was logged about the refusals of one peer.
 #[derive(Debug, Default)]
-pub(super) struct RefusalLog {
+pub(in crate::node) struct RefusalLog {
     since: Option<Instant>,
     logged: Option<(Instant, String)>,
 }
 
 impl RefusalLog {
     /// Notes that the peer refuses this node, and logs it if that is due.
-    pub(super) fn handle(&mut self, now: Instant, refused: &Refused) {
+    pub(in crate::node) fn handle(&mut self, now: Instant, refused: &Refused) {
         let Refused { peer, code, detail, .. } = refused;
         let Some(mend) = advice(code) else { return };
         if self.is_due(now, code) {
@@ -108,7 +108,7 @@ impl RefusalLog {
     }
 
     /// Notes that there is no TLS connection to the peer, and logs it if somebody must act and that is due.
-    pub(super) fn handle_handshake(&mut self, now: Instant, peer: NodeId, failed: &HandshakeFailed) {
+    pub(in crate::node) fn handle_handshake(&mut self, now: Instant, peer: NodeId, failed: &HandshakeFailed) {
         if let HandshakeFailed::Mistake { what, .. } = failed
             && self.is_due(now, what)
         {
@@ -129,12 +129,12 @@ impl RefusalLog {
     }
 
     /// Whether the peer has refused this node since it last accepted it.
-    pub(super) fn has_begun(&self) -> bool {
+    pub(in crate::node) fn has_begun(&self) -> bool {
         self.since.is_some()
     }
 
     /// Notes that the peer accepts this node again, and logs that if the refusal was logged.
-    pub(super) fn end(&mut self, peer: NodeId) {
+    pub(in crate::node) fn end(&mut self, peer: NodeId) {
         if let (Some(since), Some(_)) = (self.since.take(), self.logged.take()) {
             tracing::info!(%peer, seconds = since.elapsed().as_secs(), "{peer} accepts this node again");
         }
@@ -144,7 +144,7 @@ impl RefusalLog {
 /// What was logged about frames that this node refuses. All frames that are refused with the same code share one log
 /// line.
 #[derive(Debug, Default)]
-pub(super) struct RejectionLog(Mutex<BTreeMap<&'static str, Series>>);
+pub(in crate::node) struct RejectionLog(Mutex<BTreeMap<&'static str, Series>>);
 
 /// Frames that were refused with the same code, each soon after the one before.
 #[derive(Clone, Copy, Debug)]
@@ -158,7 +158,7 @@ struct Series {
 impl RejectionLog {
     /// Notes a refused frame, and logs it if that is due. Frames of an old session are not logged: they come whenever a
     /// node restarts.
-    pub(super) fn handle(&self, now: Instant, rejected: &Rejected) {
+    pub(in crate::node) fn handle(&self, now: Instant, rejected: &Rejected) {
         let code = rejected.code();
         let mend = match rejected {
             Rejected::Stale | Rejected::Replayed { .. } | Rejected::Malformed(_) => None,

@@ -4,7 +4,7 @@
 use mini_raft_protocol::time::Micros;
 use tokio::task::yield_now;
 
-use super::actor::Actor;
+use super::Actor;
 
 /// A timer that is handled this much later was due while the process could not run.
 const LATE: Micros = Micros::from_millis(20);

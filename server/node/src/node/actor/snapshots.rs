@@ -8,9 +8,9 @@ use std::sync::Arc;
 
 use mini_raft_protocol::{EntryId, Index, Input, Snapshot};
 
-use super::actor::Actor;
-use super::inbox::ActorInput;
-use super::request::{Rejection, Responder};
+use super::Actor;
+use crate::node::handle::inbox::ActorInput;
+use crate::node::handle::request::{Rejection, Responder};
 use crate::platform::{spawn_blocking, spawn_thread};
 use crate::storage::{SnapshotDraft, WriteError};
 use crate::store::SavedState;
@@ -64,7 +64,7 @@ impl Actor {
                     tracing::warn!(%error, "no snapshot was taken, as there is no room for it");
                     None
                 }
-                Err(error) => super::disk::give_up(&error),
+                Err(error) => crate::node::disk::give_up(&error),
             };
             inbox.put(ActorInput::SnapshotDrafted(draft));
         };

@@ -6,12 +6,20 @@
 //! A task connects to the current address of its peer, and passes each new address book to it (`membership`). It stops
 //! trying to reach a node that is no member, unless there is a message for it.
 //!
-//! Two rules here protect against old copies of a data directory (`peer_acks.rs`):
+//! Two rules here protect against old copies of a data directory (`peers/acks.rs`):
 //!
 //! - A leader adds a *disk report* to its messages: a hello with the end of the log on its disk. Every released version
 //!   remembers a hello, so the report needs no new kind of frame.
 //! - A node that has started takes part in no election until each peer has answered its hello, or has failed to. So a
 //!   peer that knows better can refuse it before its vote counts.
+
+pub(super) mod acks;
+pub(super) mod auth;
+pub(super) mod connection;
+pub(super) mod link_faults;
+mod outbox;
+mod priority_link;
+pub(super) mod refusal_log;
 
 use std::collections::{BTreeMap, btree_map};
 use std::sync::Arc;
@@ -29,16 +37,16 @@ use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
 
-use super::connection::{SEND_TIMEOUT, answer_in};
-use super::link_faults::Delivery;
-use super::membership::{Membership, find_peer, share_books};
-use super::outbox::{Messages, Numbered, Outbox, outbox};
-use super::peer_auth::{LARGE, PeerAuth};
-use super::priority_link::PriorityLink;
-use super::refusal_log::{RefusalLog, Refused};
-use super::request::DiskStatus;
+use self::auth::{LARGE, PeerAuth};
+use self::connection::{SEND_TIMEOUT, answer_in};
+use self::link_faults::Delivery;
+use self::outbox::{Messages, Numbered, Outbox, outbox};
+use self::priority_link::PriorityLink;
+use self::refusal_log::{RefusalLog, Refused};
 use crate::feed::FrameId;
 use crate::limits::Limits;
+use crate::node::handle::request::DiskStatus;
+use crate::node::membership::{Membership, find_peer, share_books};
 use crate::platform::{self, spawn_blocking};
 use crate::storage::KnownAddresses;
 use crate::store::AddressBook;

@@ -15,25 +15,25 @@ use hyper::{Request, Response, StatusCode, header};
 use hyper_util::rt::TokioIo;
 use tokio::time::timeout;
 
-use super::IDENTITY_HEADER;
+use crate::node::IDENTITY_HEADER;
 use crate::platform::connect;
 use crate::settings::{ClientToken, NodeTls};
 use crate::wire::MAX_FRAME;
 
 /// How long a peer may take to accept a connection, or to answer.
-pub(super) const ANSWER_TIMEOUT: Duration = Duration::from_secs(1);
+pub(in crate::node) const ANSWER_TIMEOUT: Duration = Duration::from_secs(1);
 /// How long data may wait for room on a connection, or for the peer's TCP acknowledgement, before the connection is
 /// given up.
-pub(super) const SEND_TIMEOUT: Duration = Duration::from_secs(2);
+pub(in crate::node) const SEND_TIMEOUT: Duration = Duration::from_secs(2);
 
-pub(super) struct PeerConnection {
+pub(in crate::node) struct PeerConnection {
     sender: SendRequest<BoxBody<Bytes, Infallible>>,
     authority: String,
 }
 
 impl PeerConnection {
     /// Connects to `host:port`, with TLS if this node speaks it.
-    pub(super) async fn open(authority: &str, tls: Option<&NodeTls>) -> Result<PeerConnection> {
+    pub(in crate::node) async fn open(authority: &str, tls: Option<&NodeTls>) -> Result<PeerConnection> {
         // A peer that is cut off acknowledges nothing. Without the second timeout, TCP would keep the connection for
         // minutes, with ever longer intervals between retransmissions. After the network heals, data would wait for the
         // next one.
@@ -49,17 +49,17 @@ impl PeerConnection {
     }
 
     /// Whether the peer has closed it.
-    pub(super) fn is_closed(&self) -> bool {
+    pub(in crate::node) fn is_closed(&self) -> bool {
         self.sender.is_closed()
     }
 
     /// Sends one frame and returns the whole answer. Fails if the peer takes too long.
-    pub(super) async fn ask(&mut self, endpoint: &str, frame: Bytes) -> Result<(StatusCode, Bytes)> {
+    pub(in crate::node) async fn ask(&mut self, endpoint: &str, frame: Bytes) -> Result<(StatusCode, Bytes)> {
         self.ask_within(endpoint, frame, ANSWER_TIMEOUT).await
     }
 
     /// Like [`ask`](Self::ask), for an answer that may take this long to begin.
-    pub(super) async fn ask_within(
+    pub(in crate::node) async fn ask_within(
         &mut self,
         endpoint: &str,
         body: Bytes,
@@ -69,7 +69,7 @@ impl PeerConnection {
     }
 
     /// Like [`ask`](Self::ask), for a hello from a cluster with this identity. Also returns whether the answer names one.
-    pub(super) async fn hello(
+    pub(in crate::node) async fn hello(
         &mut self,
         frame: Bytes,
         identity: Option<String>,
@@ -87,7 +87,7 @@ impl PeerConnection {
 
     /// Reads a path of the API for clients. Fails if the peer takes too long. While the token changes, the peer may
     /// accept only the second one.
-    pub(super) async fn get(
+    pub(in crate::node) async fn get(
         &mut self,
         path: &str,
         token: Option<&ClientToken>,
@@ -126,7 +126,7 @@ impl PeerConnection {
 
     /// Begins a stream of frames, which lasts as long as the connection. The peer responds only when it ends the
     /// stream.
-    pub(super) async fn stream(
+    pub(in crate::node) async fn stream(
         &mut self,
         signature: String,
         frames: Channel<Bytes>,
@@ -147,7 +147,7 @@ impl PeerConnection {
 }
 
 /// Reads the whole answer. Fails if that takes too long.
-pub(super) async fn answer_in(response: Response<Incoming>) -> Result<(StatusCode, Bytes)> {
+pub(in crate::node) async fn answer_in(response: Response<Incoming>) -> Result<(StatusCode, Bytes)> {
     let (head, body) = response.into_parts();
     let body = Limited::new(body, MAX_FRAME).collect();
     let body = timeout(ANSWER_TIMEOUT, body).await.context("the answer has no end")?;

@@ -1,13 +1,65 @@
-//! Who leads as far as this node knows, and why it has lost leadership or its leader, for the process log.
+//! Who leads as far as this node knows, whether it follows that leader, and why it has lost leadership or its leader.
 
 use mini_raft_protocol::time::Micros;
-use mini_raft_protocol::{Body, Fact, Index, Input, Message, NodeId, Refusal, RoleName, RoleReason};
+use mini_raft_protocol::{
+    Body, Fact, Index, Input, Message, Node, NodeId, Paper, Refusal, RoleName, RoleReason, Term,
+};
 
-use super::actor::Actor;
+use super::Actor;
+use crate::node::handle::LeadershipWatch;
+
+/// What the actor keeps about leaders, in addition to the core.
+pub(super) struct Leadership {
+    heard: LeaderContact,
+    /// Tells the rest of the process.
+    watch: LeadershipWatch,
+    /// Role, term and leader as last published and logged.
+    published: (RoleName, Term, Option<NodeId>),
+    elections: u64,
+    leader_changes: u64,
+}
+
+impl Leadership {
+    pub(super) fn of(node: &Node<Paper>, watch: LeadershipWatch) -> Leadership {
+        watch.publish(node.current_term(), node.leader());
+        let published = (node.role(), node.current_term(), node.leader());
+        Leadership { heard: LeaderContact::default(), watch, published, elections: 0, leader_changes: 0 }
+    }
+
+    /// How often this node has stood for election since it started.
+    pub(super) fn elections(&self) -> u64 {
+        self.elections
+    }
+
+    /// How often this node has learned of a new leader.
+    pub(super) fn leader_changes(&self) -> u64 {
+        self.leader_changes
+    }
+
+    /// Logs, counts and publishes a change of the role, the term or the leader.
+    pub(super) fn publish(&mut self, role: RoleName, term: Term, leader: Option<NodeId>) {
+        let before @ (_, term_before, leader_before) =
+            std::mem::replace(&mut self.published, (role, term, leader));
+        if before == self.published {
+            return;
+        }
+        self.elections +=
+            u64::from(matches!(role, RoleName::Candidate | RoleName::Leader) && term > term_before);
+        self.leader_changes += u64::from(leader.is_some() && leader != leader_before);
+        self.watch.publish(term, leader);
+        let leader = leader.map(|leader| leader.to_string());
+        tracing::info!(
+            role = role.as_str(),
+            term = term.0,
+            leader,
+            "the role, the term or the leader changed"
+        );
+    }
+}
 
 /// What this node has heard of its leader, in addition to the core's facts.
 #[derive(Debug, Default)]
-pub(super) struct LeaderContact {
+struct LeaderContact {
     /// When the last message came from the leader that this node follows.
     leader_at: Micros,
     /// The leader of which nothing was heard for an election timeout.
@@ -35,15 +87,16 @@ impl Actor {
     pub(super) fn note_leader_contact(&mut self, input: &Input) {
         if let Input::Message(Message { from, body, .. }) = input
             && matches!(body, Body::AppendEntries(_) | Body::InstallSnapshot(_))
-            && (self.heard.lost == Some(*from) || self.node.leader().is_none_or(|leader| leader == *from))
+            && (self.leadership.heard.lost == Some(*from)
+                || self.node.leader().is_none_or(|leader| leader == *from))
         {
-            self.heard.leader(self.now());
+            self.leadership.heard.leader(self.now());
             let announced = match body {
                 Body::AppendEntries(append) => append.leader_commit,
                 Body::InstallSnapshot(install) => install.last_included.index,
                 _ => Index::ZERO,
             };
-            self.heard.leader_commit = self.heard.leader_commit.max(announced);
+            self.leadership.heard.leader_commit = self.leadership.heard.leader_commit.max(announced);
         }
     }
 
@@ -51,8 +104,8 @@ impl Actor {
     /// or whose disk is full, may get no entries.
     pub(super) fn note_following(&mut self) {
         let applied = self.committed.applied();
-        let has_advanced = std::mem::replace(&mut self.heard.applied, applied) < applied;
-        if has_advanced || (applied >= self.heard.leader_commit && self.leader().is_some()) {
+        let has_advanced = std::mem::replace(&mut self.leadership.heard.applied, applied) < applied;
+        if has_advanced || (applied >= self.leadership.heard.leader_commit && self.leader().is_some()) {
             self.changes.note_following();
         }
     }
@@ -61,13 +114,17 @@ impl Actor {
     /// last leader until it hears of another. A learner that was removed never does, and would send clients there for
     /// ever. A node that has withdrawn accepts no leader.
     pub(super) fn leader(&self) -> Option<NodeId> {
-        self.node.leader().filter(|leader| self.heard.lost != Some(*leader) && !self.is_withdrawn())
+        self.node
+            .leader()
+            .filter(|leader| self.leadership.heard.lost != Some(*leader) && !self.is_withdrawn())
     }
 
     /// Removes a leader that was [lost](Self::leader) from the core's refusal.
     pub(super) fn without_lost_leader(&self, refusal: Refusal) -> Refusal {
         match refusal {
-            Refusal::NotLeader { leader } if leader == self.heard.lost => Refusal::NotLeader { leader: None },
+            Refusal::NotLeader { leader } if leader == self.leadership.heard.lost => {
+                Refusal::NotLeader { leader: None }
+            }
             refusal => refusal,
         }
     }
@@ -79,8 +136,8 @@ impl Actor {
                 Fact::TransferAborted { to, why } => {
                     tracing::warn!(%to, "leadership was not handed over to {to}: {why}");
                 }
-                Fact::ElectionTimedOut { leader: Some(leader) } if self.heard.loses(*leader) => {
-                    let ms = self.now().0.saturating_sub(self.heard.leader_at.0) / 1000;
+                Fact::ElectionTimedOut { leader: Some(leader) } if self.leadership.heard.loses(*leader) => {
+                    let ms = self.now().0.saturating_sub(self.leadership.heard.leader_at.0) / 1000;
                     tracing::warn!(%leader, ms, "lost the leader: nothing was heard of {leader} for {ms} ms");
                 }
                 Fact::RoleChanged { from: RoleName::Leader, why, .. } => log_lost_leadership(why),

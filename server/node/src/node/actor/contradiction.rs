@@ -6,11 +6,11 @@
 //! messages, and serves only `stale` reads. A file in its data directory keeps it so after a restart.
 //!
 //! The core forgets its commit index at a restart, and would then let the leader replace the entries. So the node also
-//! notes that index among the [acknowledgements](super::peer_acks), and checks each message before the core gets it.
+//! notes that index among the [acknowledgements](crate::node::peers::acks), and checks each message before the core gets it.
 
 use mini_raft_protocol::{Body, EntryId, Index, Log, Message};
 
-use super::actor::Actor;
+use super::Actor;
 use crate::storage::Contradiction;
 
 impl Actor {

@@ -12,14 +12,14 @@ use tokio::sync::oneshot;
 use tokio::time::Instant;
 
 use super::connection::PeerConnection;
-use super::disk_identity::{DiskIdentities, DiskVerdict};
-use super::handle::NodeHandle;
-use super::identity::ClusterIdentity;
 use super::link_faults::LinkFaults;
-use super::membership::Addresses;
 use super::refusal_log::{Refused, RejectionLog};
-use super::request::DiskStatus;
 use crate::feed::FrameId;
+use crate::node::disk::identities::{DiskIdentities, DiskVerdict};
+use crate::node::handle::NodeHandle;
+use crate::node::handle::request::DiskStatus;
+use crate::node::identity::ClusterIdentity;
+use crate::node::membership::Addresses;
 use crate::platform::spawn_blocking;
 use crate::settings::peers::PEERS_MAX;
 use crate::settings::{NodeSettings, NodeTls};
@@ -30,7 +30,7 @@ use crate::wire::{
 
 /// Frames with more bytes than this are signed and verified on another thread: they would keep the main thread, which
 /// serves everything else, busy for milliseconds.
-pub(super) const LARGE: usize = 64 << 10;
+pub(in crate::node) const LARGE: usize = 64 << 10;
 
 /// Authenticates what this node and its peers send to each other. Clones share the same state.
 #[derive(Clone)]
@@ -85,7 +85,7 @@ impl FrameStream {
 
 impl PeerAuth {
     /// Creates the authenticator, which answers hellos only after [`DiskIdentities::open`].
-    pub(super) fn new(
+    pub(in crate::node) fn new(
         settings: &NodeSettings,
         cluster: ClusterIdentity,
         addresses: Addresses,
@@ -132,7 +132,7 @@ impl PeerAuth {
     }
 
     /// Signs the messages to a peer; `None` if this id is not a peer's.
-    pub(super) fn signer(&self, peer: NodeId) -> Option<&Signer> {
+    pub(in crate::node) fn signer(&self, peer: NodeId) -> Option<&Signer> {
         self.0.signers.get(&peer)
     }
 
@@ -213,14 +213,14 @@ impl PeerAuth {
     }
 
     /// Connects to a peer and exchanges hellos. Frames that are signed from now on belong to the new session.
-    pub(super) async fn connect(&self, peer: NodeId) -> Result<(PeerConnection, HelloReply)> {
+    pub(in crate::node) async fn connect(&self, peer: NodeId) -> Result<(PeerConnection, HelloReply)> {
         let mut connection = self.open_connection(peer).await?;
         let reply = self.say_hello(peer, &mut connection).await?;
         Ok((connection, reply))
     }
 
     /// Exchanges hellos over a connection to this peer, which begins a new session.
-    pub(super) async fn say_hello(
+    pub(in crate::node) async fn say_hello(
         &self,
         peer: NodeId,
         connection: &mut PeerConnection,
@@ -299,7 +299,7 @@ impl PeerAuth {
 
     /// Makes a hello for the stream to a peer, which tells the peer how far this leader's disk is. Nobody reads the
     /// answer, so the session stays the same.
-    pub(super) fn disk_report(&self, peer: NodeId, disk_status: DiskStatus) -> Option<Bytes> {
+    pub(in crate::node) fn disk_report(&self, peer: NodeId, disk_status: DiskStatus) -> Option<Bytes> {
         let DiskStatus { term, last_log, forgetful } = disk_status;
         let disk_id = self.0.disks.own_id()?;
         let hello = Hello { nonce: Nonce([0; 16]), disk_id, fresh: false, term, last_log, forgetful };
@@ -307,7 +307,7 @@ impl PeerAuth {
     }
 
     /// Opens a connection to a peer. The current session goes on.
-    pub(super) async fn open_connection(&self, peer: NodeId) -> Result<PeerConnection> {
+    pub(in crate::node) async fn open_connection(&self, peer: NodeId) -> Result<PeerConnection> {
         let authority = self.0.addresses.authority_of(peer).context("no such peer")?;
         PeerConnection::open(&authority, self.0.tls.as_ref()).await
     }

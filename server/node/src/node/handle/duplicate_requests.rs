@@ -12,7 +12,7 @@ use futures_util::FutureExt;
 use futures_util::future::Shared;
 use tokio::sync::{Semaphore, oneshot};
 
-use super::handle::NodeFailure;
+use super::NodeFailure;
 use super::request::{CompletedWrite, Rejection, Responder};
 use crate::store::{Fingerprint, RequestKey};
 

@@ -2,6 +2,31 @@
 //!
 //! Each turn of its loop handles the waiting arrivals, and passes client requests to the core in groups (`batching.rs`).
 //! The actor never waits for the disk or the network.
+//!
+//! | To follow | Read |
+//! |---|---|
+//! | a write | `batching`, `quota`, `handle_output` here, then `apply` |
+//! | a snapshot | `snapshot_due`, then `snapshots` |
+//! | a change of the leader | `leadership`, `transfers`, `leaving` |
+//! | the life of the process | `start`, `status`, `shutdown` |
+//! | a slow machine | `late_timers`, `follower_probes` |
+//! | an old copy of a disk | `log_on_disk`, `contradiction` |
+
+mod apply;
+mod batching;
+mod contradiction;
+mod follower_probes;
+mod late_timers;
+mod leadership;
+mod leaving;
+mod log_on_disk;
+mod quota;
+mod shutdown;
+mod snapshot_due;
+mod snapshots;
+mod start;
+pub(super) mod status;
+mod transfers;
 
 use std::collections::BTreeMap;
 use std::pin::pin;
@@ -9,87 +34,81 @@ use std::time::Duration;
 
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{
-    Answer, Body, EntryId, Index, Input, MembershipChange, Message, Node, NodeId, Output, Paper, ProposalId,
-    ReadId, Refusal, RoleName, Term,
+    Answer, Body, Configuration, EntryId, Index, Input, MembershipChange, Message, Node, Output, Paper,
+    ProposalId, ReadId, Refusal, RoleName, Term,
 };
 use tokio::task::yield_now;
 use tokio::time::{Instant, sleep};
 
-use super::apply::Committed;
-use super::batching::{PendingBatch, WaitingRead};
-use super::change_history::SharedChanges;
-use super::disk::DiskHandle;
-use super::handle::LeadershipWatch;
-use super::identity::ClusterIdentity;
-use super::inbox::{ActorInput, Inbox, InboxReceiver};
-use super::leadership_log::LeaderContact;
-use super::log_on_disk::LogOnDisk;
-use super::peer_acks::PeerAcks;
-use super::peers::PeerQueues;
-use super::quota::Quota;
-use super::request::{ActorRequest, CompletedWrite, Consistency, DiskStatus, Query, Rejection, Responder};
-use super::snapshot_due::SnapshotDue;
-use super::transfers::{STALL_MAX, Transfers};
+use self::apply::Committed;
+use self::batching::{PendingBatch, WaitingRead};
+use self::leadership::Leadership;
+use self::log_on_disk::LogOnDisk;
+use self::quota::Quota;
+use self::snapshot_due::SnapshotDue;
+pub(super) use self::start::ActorParts;
+use self::transfers::{STALL_MAX, Transfers};
 use crate::feed::FeedRecorder;
 use crate::limits::Limits;
+use crate::node::disk::DiskHandle;
+use crate::node::handle::change_history::SharedChanges;
+use crate::node::handle::inbox::{ActorInput, Inbox, InboxReceiver};
+use crate::node::handle::request::{
+    ActorRequest, CompletedWrite, Consistency, DiskStatus, Query, Rejection, Responder,
+};
+use crate::node::identity::ClusterIdentity;
+use crate::node::peers::PeerQueues;
+use crate::node::peers::acks::PeerAcks;
 use crate::storage::{Contradiction, Drafter};
 use crate::store::{AddressBook, ClusterClock, Store};
 
 pub(super) struct Actor {
-    pub(super) node: Node<Paper>,
-    pub(super) limits: Limits,
-    pub(super) store: Store,
-    pub(super) quota: Quota,
-    pub(super) committed: Committed,
-    pub(super) disk: DiskHandle,
-    pub(super) log_on_disk: LogOnDisk,
-    pub(super) peers: PeerQueues,
-    pub(super) peer_acks: PeerAcks,
-    pub(super) identity: ClusterIdentity,
+    node: Node<Paper>,
+    limits: Limits,
+    store: Store,
+    quota: Quota,
+    committed: Committed,
+    disk: DiskHandle,
+    log_on_disk: LogOnDisk,
+    peers: PeerQueues,
+    peer_acks: PeerAcks,
+    identity: ClusterIdentity,
     /// Why this node takes no part in its cluster; `None` while it does.
-    pub(super) contradiction: Option<Contradiction>,
-    pub(super) arrivals: InboxReceiver,
-    pub(super) inbox: Inbox,
-    pub(super) epoch: Instant,
-    pub(super) heard: LeaderContact,
+    contradiction: Option<Contradiction>,
+    arrivals: InboxReceiver,
+    inbox: Inbox,
+    epoch: Instant,
+    leadership: Leadership,
     /// When this leader last asked its silent followers for an answer (`follower_probes.rs`).
-    pub(super) asked_at: Micros,
-    pub(super) drafter: Drafter,
-    pub(super) snapshot_due: SnapshotDue,
-    pub(super) out: Output,
-    pub(super) waiting: UnansweredRequests,
-    pub(super) gathered: PendingBatch,
-    pub(super) stopping: Option<Instant>,
+    asked_at: Micros,
+    drafter: Drafter,
+    snapshot_due: SnapshotDue,
+    out: Output,
+    waiting: UnansweredRequests,
+    gathered: PendingBatch,
+    stopping: Option<Instant>,
     /// Pause after the current turn: an injected fault, or the time that the turn has taken on a simulated machine.
-    pub(super) pause: Duration,
+    pause: Duration,
     /// Clock that stamps commands, and the term in which it was started.
-    pub(super) cluster_clock: Option<(Term, ClusterClock)>,
-    pub(super) changes: SharedChanges,
-    pub(super) recorder: FeedRecorder,
-    /// Publishes the current leader to the rest of the process.
-    pub(super) leadership: LeadershipWatch,
-    /// Role, term and leader as last reported in the process log.
-    pub(super) logged_role: (RoleName, Term, Option<NodeId>),
-    /// How often this node has stood for election since it started.
-    pub(super) elections: u64,
-    /// Number of times this node has learned of a new leader.
-    pub(super) leader_changes: u64,
+    cluster_clock: Option<(Term, ClusterClock)>,
+    changes: SharedChanges,
+    recorder: FeedRecorder,
 }
 
 /// Requests that the actor has not answered yet.
 #[derive(Default)]
-pub(super) struct UnansweredRequests {
+struct UnansweredRequests {
     last_id: u64,
-    pub(super) writes: BTreeMap<ProposalId, Responder<Result<CompletedWrite, Rejection>>>,
-    pub(super) changes: BTreeMap<ProposalId, Responder<Result<EntryId, Rejection>>>,
-    pub(super) reads: BTreeMap<ReadId, Vec<WaitingRead>>,
-    pub(super) transfers: Transfers,
+    writes: BTreeMap<ProposalId, Responder<Result<CompletedWrite, Rejection>>>,
+    changes: BTreeMap<ProposalId, Responder<Result<EntryId, Rejection>>>,
+    reads: BTreeMap<ReadId, Vec<WaitingRead>>,
+    transfers: Transfers,
     /// Each with the last entry that its snapshot must cover.
-    pub(super) snapshots: Vec<(Index, Responder<Result<EntryId, Rejection>>)>,
+    snapshots: Vec<(Index, Responder<Result<EntryId, Rejection>>)>,
 }
 
 impl UnansweredRequests {
-    pub(super) fn next_id(&mut self) -> u64 {
+    fn next_id(&mut self) -> u64 {
         self.last_id += 1;
         self.last_id
     }
@@ -131,7 +150,7 @@ impl Actor {
             self.handle_output();
             self.note_commit();
             self.settle_transfers();
-            self.publish_leadership();
+            self.leadership.publish(self.node.role(), self.node.current_term(), self.leader());
             self.note_following();
             self.recorder.publish();
             if self.may_stop() {
@@ -144,11 +163,15 @@ impl Actor {
         }
     }
 
-    pub(super) fn now(&self) -> Micros {
+    pub(super) fn configuration(&self) -> &Configuration {
+        self.node.configuration()
+    }
+
+    fn now(&self) -> Micros {
         Micros(self.epoch.elapsed().as_micros() as u64)
     }
 
-    pub(super) fn step(&mut self, input: Input) {
+    fn step(&mut self, input: Input) {
         self.note_leader_contact(&input);
         let now = self.now();
         self.recorder.before(&self.node, &input);
@@ -157,7 +180,7 @@ impl Actor {
     }
 
     /// Handles waiting arrivals, but not too many, so that timers fire on time.
-    pub(super) fn handle_ready_inputs(&mut self) {
+    fn handle_ready_inputs(&mut self) {
         for _ in 1..self.limits.turn_arrivals {
             let Some(arrival) = self.arrivals.ready() else { break };
             self.take(arrival);
@@ -203,12 +226,12 @@ impl Actor {
     }
 
     /// Whether this node behaves as if it were cut off.
-    pub(super) fn is_withdrawn(&self) -> bool {
+    fn is_withdrawn(&self) -> bool {
         self.contradiction.is_some() || self.identity.is_withdrawn()
     }
 
     /// Whether this node leads, but must not serve clients.
-    pub(super) fn is_held_leader(&self) -> bool {
+    fn is_held_leader(&self) -> bool {
         self.node.role() == RoleName::Leader && self.identity.is_held()
     }
 
@@ -264,7 +287,7 @@ impl Actor {
     }
 
     /// Carries out what the core asks for, in the order of the fields of [`Output`].
-    pub(super) fn handle_output(&mut self) {
+    fn handle_output(&mut self) {
         let mut out = std::mem::take(&mut self.out);
         self.log_losses(&out.facts);
         if let Some(last) = out.writes.last() {
@@ -292,7 +315,7 @@ impl Actor {
 
     /// Answers the requests that wait for this result. `Answer::Applied` is always a membership change here: a write is
     /// answered when the store applies it (`apply.rs`).
-    pub(super) fn answer(&mut self, answer: Answer) {
+    fn answer(&mut self, answer: Answer) {
         match answer {
             Answer::Applied { proposal, entry } => {
                 if let Some(waiter) = self.waiting.changes.remove(&proposal) {
@@ -317,7 +340,7 @@ impl Actor {
         }
     }
 
-    pub(super) fn decline(&mut self, proposal: ProposalId, why: Rejection) {
+    fn decline(&mut self, proposal: ProposalId, why: Rejection) {
         if let Some(waiter) = self.waiting.writes.remove(&proposal) {
             waiter.tell(Err(why));
         } else if let Some(waiter) = self.waiting.changes.remove(&proposal) {

@@ -27,7 +27,10 @@ impl PageMemory {
     }
 
     /// Makes a page with `list`, which gets the maximum size, and reserves its memory.
-    pub(super) fn fill(&self, list: impl FnOnce(usize) -> RecordPage) -> (RecordPage, PageReservation) {
+    pub(in crate::node) fn fill(
+        &self,
+        list: impl FnOnce(usize) -> RecordPage,
+    ) -> (RecordPage, PageReservation) {
         let free = self.0.available_permits();
         let page = list(free.max(PAGE_BYTES_MIN));
         let reservation = Arc::clone(&self.0).try_acquire_many_owned(page.size().min(free) as u32).ok();

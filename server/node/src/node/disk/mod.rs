@@ -1,5 +1,8 @@
 //! The disk thread, which owns the storage and makes all waiting writes durable with one sync.
 
+pub(super) mod identities;
+pub(super) mod loading;
+
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::mpsc::RecvTimeoutError;

@@ -11,7 +11,7 @@ use crate::store::{SavedState, Store};
 
 /// An input of the actor.
 #[derive(Debug)]
-pub(super) enum ActorInput {
+pub(in crate::node) enum ActorInput {
     /// A message from a peer, and the frame that carried it. `permit` is the message's slot in the backlog.
     Peer { message: Message, frame: FrameId, permit: OwnedSemaphorePermit },
     /// A request from the rest of the process.
@@ -35,27 +35,27 @@ pub(super) enum ActorInput {
 
 /// The sending end of the queues. Clones send to the same queues.
 #[derive(Clone, Debug)]
-pub(super) struct Inbox {
+pub(in crate::node) struct Inbox {
     cluster: UnboundedSender<ActorInput>,
     requests: UnboundedSender<ActorInput>,
 }
 
 /// The receiving end of the queues.
 #[derive(Debug)]
-pub(super) struct InboxReceiver {
+pub(in crate::node) struct InboxReceiver {
     cluster: UnboundedReceiver<ActorInput>,
     requests: UnboundedReceiver<ActorInput>,
 }
 
 /// Creates the queues, and returns both ends.
-pub(super) fn inbox() -> (Inbox, InboxReceiver) {
+pub(in crate::node) fn inbox() -> (Inbox, InboxReceiver) {
     let ((to_cluster, cluster), (to_requests, requests)) = (unbounded_channel(), unbounded_channel());
     (Inbox { cluster: to_cluster, requests: to_requests }, InboxReceiver { cluster, requests })
 }
 
 impl Inbox {
     /// Queues an arrival for the actor.
-    pub(super) fn put(&self, arrival: ActorInput) {
+    pub(in crate::node) fn put(&self, arrival: ActorInput) {
         let queue = match arrival {
             ActorInput::Request(_) => &self.requests,
             _ => &self.cluster,
@@ -67,7 +67,7 @@ impl Inbox {
 
 impl InboxReceiver {
     /// Waits for the next arrival. Returns `None` when nothing can send one any more.
-    pub(super) async fn next(&mut self) -> Option<ActorInput> {
+    pub(in crate::node) async fn next(&mut self) -> Option<ActorInput> {
         tokio::select! {
             biased;
             arrival = self.cluster.recv() => arrival,
@@ -76,7 +76,7 @@ impl InboxReceiver {
     }
 
     /// Returns the next arrival, if one is waiting.
-    pub(super) fn ready(&mut self) -> Option<ActorInput> {
+    pub(in crate::node) fn ready(&mut self) -> Option<ActorInput> {
         self.cluster.try_recv().or_else(|_| self.requests.try_recv()).ok()
     }
 }

@@ -12,7 +12,7 @@ use crate::store::{ChangeHistory, Compacted, KeyChange};
 
 /// The latest changes, shared by the actor and all watchers. Clones share the same history.
 #[derive(Clone, Debug)]
-pub(super) struct SharedChanges {
+pub(in crate::node) struct SharedChanges {
     history: Arc<Mutex<ChangeHistory>>,
     more: watch::Sender<()>,
     /// When the node was last seen to follow its cluster.
@@ -31,7 +31,7 @@ pub struct Watcher {
 
 impl SharedChanges {
     /// Starts an empty history. Changes before `oldest` are unknown.
-    pub(super) fn beginning_at(oldest: u64, limits: &Limits) -> SharedChanges {
+    pub(in crate::node) fn beginning_at(oldest: u64, limits: &Limits) -> SharedChanges {
         SharedChanges {
             history: Arc::new(Mutex::new(ChangeHistory::beginning_at(oldest, limits))),
             more: watch::Sender::new(()),
@@ -39,23 +39,23 @@ impl SharedChanges {
         }
     }
 
-    pub(super) fn push(&self, change: Arc<KeyChange>) {
+    pub(in crate::node) fn push(&self, change: Arc<KeyChange>) {
         self.history().push(change);
     }
 
     /// Starts a new history after a snapshot has replaced the store. The changes that led to the snapshot are unknown,
     /// and a watcher that still needs them gets an error.
-    pub(super) fn reset_at(&self, oldest: u64) {
+    pub(in crate::node) fn reset_at(&self, oldest: u64) {
         self.history().reset_at(oldest);
     }
 
     /// Wakes the watchers after new changes.
-    pub(super) fn tell(&self) {
+    pub(in crate::node) fn tell(&self) {
         self.more.send(());
     }
 
     /// Notes that the node has all committed changes, or is getting them.
-    pub(super) fn note_following(&self) {
+    pub(in crate::node) fn note_following(&self) {
         *self.followed_at.lock().unwrap_or_else(PoisonError::into_inner) = Instant::now();
     }
 
@@ -63,7 +63,7 @@ impl SharedChanges {
     ///
     /// # Errors
     /// If changes from that index on are no longer kept.
-    pub(super) fn watch(&self, prefix: String, from: Option<u64>) -> Result<Watcher, Compacted> {
+    pub(in crate::node) fn watch(&self, prefix: String, from: Option<u64>) -> Result<Watcher, Compacted> {
         let more = self.more.subscribe();
         let next = from.map_or_else(|| self.history().end(), |from| from.max(1));
         self.history().since(next, &prefix)?;

@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use mini_raft_protocol::{Index, NodeId, RoleName, Term};
 use serde::Serialize;
 
-use super::actor::Actor;
-use super::loading::Loading;
+use super::Actor;
+use crate::node::disk::loading::Loading;
 
 /// The state of a node at one moment.
 #[derive(Clone, Debug, Serialize)]
@@ -143,25 +143,6 @@ impl ActorStatus {
 }
 
 impl Actor {
-    /// Logs, counts and publishes a change of the role, the term or the leader.
-    pub(super) fn publish_leadership(&mut self) {
-        let now = (self.node.role(), self.node.current_term(), self.leader());
-        if now != self.logged_role {
-            let stands = matches!(now.0, RoleName::Candidate | RoleName::Leader);
-            self.elections += u64::from(stands && now.1 > self.logged_role.1);
-            self.leader_changes += u64::from(now.2.is_some() && now.2 != self.logged_role.2);
-            let leader = now.2.map(|leader| leader.to_string());
-            tracing::info!(
-                role = now.0.as_str(),
-                term = now.1.0,
-                leader,
-                "the role, the term or the leader changed"
-            );
-            self.leadership.publish(now.1, now.2);
-            self.logged_role = now;
-        }
-    }
-
     pub(super) fn status(&self) -> ActorStatus {
         let node = &self.node;
         let configuration = node.configuration();
@@ -195,8 +176,8 @@ impl Actor {
                 && self.stopping.is_none(),
             loading: self.loading(),
             caught_up,
-            elections: self.elections,
-            leader_changes: self.leader_changes,
+            elections: self.leadership.elections(),
+            leader_changes: self.leadership.leader_changes(),
             messages,
             messages_lost,
             keys: self.store.len() as u64,

@@ -3,11 +3,11 @@
 //! Followers acknowledge entries only when these are on disk, and while a leader sends entries it sends no heartbeats.
 //! With large values or slow disks an acknowledgement can take longer than an election timeout, and a leader that hears
 //! no majority for that long steps down. A question is answered at once, because it waits neither for the disk nor
-//! behind entries: it has a [connection of its own](super::priority_link).
+//! behind entries: it has a connection of its own (`peers/priority_link.rs`).
 
 use mini_raft_protocol::{Input, Progress};
 
-use super::actor::Actor;
+use super::Actor;
 
 impl Actor {
     pub(super) fn ask_silent_followers(&mut self) {

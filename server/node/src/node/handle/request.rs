@@ -7,14 +7,14 @@ use tokio::sync::{OwnedSemaphorePermit, oneshot};
 
 use super::duplicate_requests::InProgressGuard;
 use super::page_memory::{PageMemory, PageReservation};
-use super::status::ActorStatus;
 use crate::feed::FeedView;
+use crate::node::actor::status::ActorStatus;
 use crate::store::{KeyRecord, RecordPage, Store, WriteResult};
 
 /// Answers one request and frees its slot. The slot stays taken after the client disconnects, because the request is
 /// still being processed.
 #[derive(Debug)]
-pub(super) struct Responder<T> {
+pub(in crate::node) struct Responder<T> {
     answer: oneshot::Sender<T>,
     _permit: OwnedSemaphorePermit,
     _mark: Option<InProgressGuard>,
@@ -22,7 +22,7 @@ pub(super) struct Responder<T> {
 
 impl<T> Responder<T> {
     /// Sends the answer to `answer`, and keeps `permit` until then.
-    pub(super) fn new(answer: oneshot::Sender<T>, permit: OwnedSemaphorePermit) -> Responder<T> {
+    pub(in crate::node) fn new(answer: oneshot::Sender<T>, permit: OwnedSemaphorePermit) -> Responder<T> {
         Responder { answer, _permit: permit, _mark: None }
     }
 
@@ -37,7 +37,7 @@ impl<T> Responder<T> {
     }
 
     /// Sends the answer and frees the slot. If the client no longer waits, the answer is dropped.
-    pub(super) fn tell(self, answer: T) {
+    pub(in crate::node) fn tell(self, answer: T) {
         let _ = self.answer.send(answer);
     }
 }
@@ -45,7 +45,7 @@ impl<T> Responder<T> {
 /// A request to the actor. If a client no longer waits, its answer is dropped, and the request is processed all the
 /// same.
 #[derive(Debug)]
-pub(super) enum ActorRequest {
+pub(in crate::node) enum ActorRequest {
     /// A command for the log.
     Write {
         /// The encoded command, to which the actor adds the time.
@@ -98,13 +98,13 @@ pub(super) enum ActorRequest {
 
 /// What this node tells its peers about its disk.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct DiskStatus {
+pub(in crate::node) struct DiskStatus {
     /// Its `current_term`.
-    pub(super) term: Term,
+    pub(in crate::node) term: Term,
     /// The last entry of its log on stable storage.
-    pub(super) last_log: EntryId,
+    pub(in crate::node) last_log: EntryId,
     /// Whether it has lost its disk and was not admitted anew yet.
-    pub(super) forgetful: bool,
+    pub(in crate::node) forgetful: bool,
 }
 
 /// What to read.

@@ -1,5 +1,11 @@
 //! Lets the rest of the process reach the actor.
 
+pub(super) mod change_history;
+mod duplicate_requests;
+pub(super) mod inbox;
+pub(super) mod page_memory;
+pub(super) mod request;
+
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -8,16 +14,16 @@ use mini_raft_protocol::{EntryId, MembershipChange, Message, NodeId, Term};
 use tokio::sync::oneshot::error::RecvError;
 use tokio::sync::{Semaphore, oneshot};
 
-use super::change_history::{SharedChanges, Watcher};
-use super::duplicate_requests::Repeats;
-use super::inbox::{ActorInput, Inbox};
-use super::loading::{Loading, ReadingGauge};
-use super::request::{
+use self::change_history::{SharedChanges, Watcher};
+use self::duplicate_requests::Repeats;
+use self::inbox::{ActorInput, Inbox};
+use self::request::{
     ActorRequest, CompletedRead, CompletedWrite, Consistency, DiskStatus, Query, Rejection, Responder,
 };
-use super::status::ActorStatus;
 use crate::feed::{FeedView, FrameId};
 use crate::limits::Limits;
+use crate::node::actor::status::ActorStatus;
+use crate::node::disk::loading::{Loading, ReadingGauge};
 use crate::platform::watch;
 use crate::store::{Compacted, RequestKey};
 
@@ -327,7 +333,7 @@ mod tests {
     use std::pin::pin;
     use std::task::{Context, Waker};
 
-    use super::super::inbox::inbox;
+    use super::inbox::inbox;
     use super::*;
     use crate::store::Fingerprint;
 

@@ -20,11 +20,11 @@ use crate::storage::{Acknowledged, AcknowledgedByPeer};
 
 /// The greatest acknowledgement of each peer. Clones share the same record.
 #[derive(Clone, Debug, Default)]
-pub(super) struct PeerAcks(AcknowledgedByPeer);
+pub(in crate::node) struct PeerAcks(AcknowledgedByPeer);
 
 impl PeerAcks {
     /// Starts with the acknowledgements in this map.
-    pub(super) fn of(by_peer: AcknowledgedByPeer) -> PeerAcks {
+    pub(in crate::node) fn of(by_peer: AcknowledgedByPeer) -> PeerAcks {
         PeerAcks(by_peer)
     }
 
@@ -33,7 +33,7 @@ impl PeerAcks {
     }
 
     /// Records what a message acknowledges. Its sender was authenticated.
-    pub(super) fn heard(&self, message: &Message) {
+    pub(in crate::node) fn heard(&self, message: &Message) {
         let index = match &message.body {
             // These are sent only when a vote is durable: the sender's vote for itself, or the one that it grants.
             Body::RequestVote(_) => Index::ZERO,
@@ -56,7 +56,7 @@ impl PeerAcks {
 
     /// Checks a peer whose hello names this term and this last log entry. If that is less than the peer acknowledged,
     /// returns the reason in words. Otherwise the entry becomes an acknowledgement.
-    pub(super) fn hello(&self, peer: NodeId, term: Term, last: EntryId) -> Option<String> {
+    pub(in crate::node) fn hello(&self, peer: NodeId, term: Term, last: EntryId) -> Option<String> {
         let mut by_peer = self.by_peer();
         let acknowledged = by_peer.entry(peer).or_default();
         let Acknowledged { term: acknowledged_term, index } = *acknowledged;
@@ -73,21 +73,21 @@ impl PeerAcks {
     }
 
     /// Records that this node, whose id is `own`, has committed this entry and has it on disk.
-    pub(super) fn committed(&self, own: NodeId, EntryId { term, index }: EntryId) {
+    pub(in crate::node) fn committed(&self, own: NodeId, EntryId { term, index }: EntryId) {
         let mut by_peer = self.by_peer();
         let acknowledged = by_peer.entry(own).or_default();
         *acknowledged = (*acknowledged).max(Acknowledged { term, index });
     }
 
     /// The index that [`committed`](Self::committed) has recorded, in this run of the node or in an earlier one.
-    pub(super) fn committed_index(&self, own: NodeId) -> Index {
+    pub(in crate::node) fn committed_index(&self, own: NodeId) -> Index {
         self.by_peer().get(&own).map_or(Index::ZERO, |acknowledged| acknowledged.index)
     }
 
     /// Adjusts the acknowledgement of a peer that has lost its disk. It stays known, because a copy of that disk may
     /// come back. But the peer may have stood for election in a term that no other node has reached, and may now come
     /// back in the current one. So the acknowledgement is lowered to the current term.
-    pub(super) fn disk_lost(&self, peer: NodeId, current_term: Term) {
+    pub(in crate::node) fn disk_lost(&self, peer: NodeId, current_term: Term) {
         let mut by_peer = self.by_peer();
         if let Some(acknowledged) =
             by_peer.get_mut(&peer).filter(|acknowledged| acknowledged.term > current_term)

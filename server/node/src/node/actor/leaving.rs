@@ -6,7 +6,7 @@
 
 use mini_raft_protocol::{Body, Input, Message, Refusal, RoleName};
 
-use super::actor::Actor;
+use super::Actor;
 
 impl Actor {
     /// The refusal of writes while this node leads a cluster in which it has no vote.

@@ -5,8 +5,8 @@ use std::time::Duration;
 use mini_raft_protocol::{Input, RoleName};
 use tokio::time::Instant;
 
-use super::actor::{Actor, UnansweredRequests};
-use super::request::Rejection;
+use super::{Actor, UnansweredRequests};
+use crate::node::handle::request::Rejection;
 
 impl Actor {
     pub(super) fn begin_shutdown(&mut self) {

@@ -11,13 +11,13 @@ use anyhow::{Context, Result, bail};
 use mini_raft_protocol::{Configuration, NodeId, Payload, Persistent};
 use tokio::sync::watch;
 
-use super::bootstrap::{HelloVerdict, Probation};
-use super::disk::{DiskHandle, DiskThreadEnded};
-use super::handle::NodeHandle;
-use super::membership::Addresses;
-use super::peer_acks::PeerAcks;
-use super::random::random_bytes;
-use super::request::DiskStatus;
+use super::{DiskHandle, DiskThreadEnded};
+use crate::node::bootstrap::{HelloVerdict, Probation};
+use crate::node::handle::NodeHandle;
+use crate::node::handle::request::DiskStatus;
+use crate::node::membership::Addresses;
+use crate::node::peers::acks::PeerAcks;
+use crate::node::random::random_bytes;
 use crate::storage::Recovered;
 use crate::wire::{DiskRefusal, Hello, HelloAnswer, HelloReply, Nonce, SeenDisks};
 
@@ -31,7 +31,7 @@ const ADVICE_IF_DATA_LOST: &str = "Check that --data names the latest directory 
      catches up as a learner";
 
 /// What this node knows about its own disk and those of its peers.
-pub(super) struct DiskIdentities {
+pub(in crate::node) struct DiskIdentities {
     id: NodeId,
     addresses: Addresses,
     node: NodeHandle,
@@ -60,7 +60,7 @@ struct OwnDisk {
 }
 
 /// What to do about a peer's hello.
-pub(super) enum DiskVerdict {
+pub(in crate::node) enum DiskVerdict {
     /// Give this answer, which may be a refusal.
     Answer(HelloAnswer),
     /// Say which disk this node knows, but accept no messages.
@@ -70,7 +70,7 @@ pub(super) enum DiskVerdict {
 }
 
 impl DiskIdentities {
-    pub(super) fn new(id: NodeId, addresses: Addresses, node: NodeHandle) -> DiskIdentities {
+    pub(in crate::node) fn new(id: NodeId, addresses: Addresses, node: NodeHandle) -> DiskIdentities {
         DiskIdentities { id, addresses, node, own_disk: OnceLock::new(), refused: watch::channel(None).0 }
     }
 
@@ -78,7 +78,7 @@ impl DiskIdentities {
     ///
     /// # Panics
     /// If it is called twice.
-    pub(super) fn open(&self, recovered: &Recovered, disk: DiskHandle, peer_acks: PeerAcks) {
+    pub(in crate::node) fn open(&self, recovered: &Recovered, disk: DiskHandle, peer_acks: PeerAcks) {
         let persistent = &recovered.persistent;
         let snapshot = persistent.snapshot.as_ref().map(|snapshot| snapshot.last_included);
         let last = persistent.entries.last().map(|entry| entry.id()).or(snapshot).unwrap_or_default();
@@ -103,18 +103,18 @@ impl DiskIdentities {
     }
 
     /// The id of this node's disk; `None` while the data directory is being read.
-    pub(super) fn own_id(&self) -> Option<u64> {
+    pub(in crate::node) fn own_id(&self) -> Option<u64> {
         self.own_disk.get().map(|own| own.disk_id)
     }
 
     /// The disks with which this node has seen its peers.
-    pub(super) fn seen(&self) -> SeenDisks {
+    pub(in crate::node) fn seen(&self) -> SeenDisks {
         let Some(own) = self.own_disk.get() else { return SeenDisks::new() };
         own.disk.first_disks().into_iter().chain(lock(&own.replacements).clone()).collect()
     }
 
     /// Whether this node knows the peer with another disk, and has not heard that this one replaces it.
-    pub(super) fn is_unexpected(&self, peer: NodeId, disk_id: u64) -> bool {
+    pub(in crate::node) fn is_unexpected(&self, peer: NodeId, disk_id: u64) -> bool {
         self.own_disk.get().is_some_and(|own| {
             own.disk.first_disks().get(&peer).is_some_and(|first| *first != disk_id)
                 && !lock(&own.replacements).contains(&(peer, disk_id))
@@ -122,12 +122,12 @@ impl DiskIdentities {
     }
 
     /// Whether this node's hellos say `fresh` or `forgetful`.
-    pub(super) fn began_empty(&self) -> bool {
+    pub(in crate::node) fn began_empty(&self) -> bool {
         self.own_disk.get().is_some_and(|own| own.fresh || own.came_back.load(Ordering::Acquire))
     }
 
     /// Whether this node's disk replaces a lost one.
-    pub(super) fn is_replacement(&self) -> bool {
+    pub(in crate::node) fn is_replacement(&self) -> bool {
         self.own_disk.get().is_some_and(|own| {
             own.came_back.load(Ordering::Acquire) || lock(&own.replacements).contains(&(self.id, own.disk_id))
         })
@@ -135,21 +135,26 @@ impl DiskIdentities {
 
     /// Puts this node on probation: it votes before it is certain that its disk is its first. The answers to its hellos
     /// will tell.
-    pub(super) fn begin_probation(&self, id: NodeId, first_voters: Vec<NodeId>, witnesses: BTreeSet<NodeId>) {
+    pub(in crate::node) fn begin_probation(
+        &self,
+        id: NodeId,
+        first_voters: Vec<NodeId>,
+        witnesses: BTreeSet<NodeId>,
+    ) {
         if let Some(own) = self.own_disk.get() {
             own.probation.begin(id, first_voters, witnesses);
         }
     }
 
     /// Notes that this node's disk is empty and replaces a lost one.
-    pub(super) fn comes_back_without_its_disk(&self) {
+    pub(in crate::node) fn comes_back_without_its_disk(&self) {
         if let Some(own) = self.own_disk.get() {
             own.came_back.store(true, Ordering::Release);
         }
     }
 
     /// Waits until a peer's answer shows that this node must not take part, and returns why, with advice.
-    pub(super) async fn refused(&self) -> String {
+    pub(in crate::node) async fn refused(&self) -> String {
         let mut refused = self.refused.subscribe();
         let why = refused.wait_for(Option::is_some).await.ok().and_then(|why| why.clone());
         match why {
@@ -163,7 +168,11 @@ impl DiskIdentities {
     ///
     /// The disk of a new peer is remembered before the answer: a node that comes later with another disk under this id
     /// has lost one. A replayed hello can only make this node remember a disk that the peer really had.
-    pub(super) async fn judge(&self, peer: NodeId, hello: &Hello) -> Result<DiskVerdict, DiskThreadEnded> {
+    pub(in crate::node) async fn judge(
+        &self,
+        peer: NodeId,
+        hello: &Hello,
+    ) -> Result<DiskVerdict, DiskThreadEnded> {
         let Some(own) = self.own_disk.get() else { return Ok(DiskVerdict::Loading) };
         if self.addresses.is_retired(hello.disk_id) {
             let refusal = Some(DiskRefusal::Replaced(peer));
@@ -202,7 +211,7 @@ impl DiskIdentities {
     }
 
     /// Handles a peer's answer that says which disk of this node it knows.
-    pub(super) fn handle_reply(&self, peer: NodeId, reply: &HelloReply) -> Result<()> {
+    pub(in crate::node) fn handle_reply(&self, peer: NodeId, reply: &HelloReply) -> Result<()> {
         if let Some(why) = &reply.refusal {
             let advice = match why {
                 DiskRefusal::Replaced(_) => ADVICE_IF_REPLACED,
@@ -243,7 +252,7 @@ impl DiskIdentities {
     }
 
     /// Describes this node's disk to a peer.
-    pub(super) async fn hello(&self) -> Result<Hello> {
+    pub(in crate::node) async fn hello(&self) -> Result<Hello> {
         let own_disk = self.own_disk.get().context("the data directory is still being read")?;
         let OwnDisk { disk_id, fresh, status_at_start, ref came_back, .. } = *own_disk;
         let DiskStatus { term, last_log, forgetful } =

@@ -8,8 +8,10 @@ use mini_raft_protocol::{Input, Proposal, ProposalId, ReadId, RoleName};
 use tokio::task::yield_now;
 use tokio::time::Instant;
 
-use super::actor::Actor;
-use super::request::{CompletedRead, CompletedWrite, Consistency, Query, ReadResult, Rejection, Responder};
+use super::Actor;
+use crate::node::handle::request::{
+    CompletedRead, CompletedWrite, Consistency, Query, ReadResult, Rejection, Responder,
+};
 use crate::store::{ClusterClock, command};
 
 /// Maximum time for which a group waits for more requests.

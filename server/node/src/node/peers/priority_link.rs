@@ -8,10 +8,10 @@ use hyper::StatusCode;
 use mini_raft_protocol::NodeId;
 use tokio::sync::mpsc::{Receiver, Sender, channel};
 
+use super::auth::PeerAuth;
 use super::connection::PeerConnection;
 use super::link_faults::Delivery;
 use super::outbox::Numbered;
-use super::peer_auth::PeerAuth;
 
 /// Maximum number of waiting questions. Further ones are dropped: the next question is as good.
 const QUEUE_MAX: usize = 2;

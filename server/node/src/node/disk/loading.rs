@@ -43,7 +43,7 @@ pub enum LoadingPhase {
 
 /// Progress in reading the data directory. Clones share the same counters.
 #[derive(Clone, Debug, Default)]
-pub(super) struct ReadingGauge {
+pub(in crate::node) struct ReadingGauge {
     bytes_read: Arc<AtomicU64>,
     bytes: Arc<AtomicU64>,
     is_done: Arc<AtomicBool>,
@@ -51,7 +51,7 @@ pub(super) struct ReadingGauge {
 
 impl ReadingGauge {
     /// The progress; `None` when everything is read.
-    pub(super) fn now(&self) -> Option<Loading> {
+    pub(in crate::node) fn now(&self) -> Option<Loading> {
         let total = self.bytes.load(Ordering::Relaxed);
         let done = self.bytes_read.load(Ordering::Relaxed).min(total);
         (!self.is_done.load(Ordering::Acquire)).then_some(Loading {
@@ -62,7 +62,7 @@ impl ReadingGauge {
     }
 
     /// Notes that everything is read.
-    pub(super) fn finish(&self) {
+    pub(in crate::node) fn finish(&self) {
         self.is_done.store(true, Ordering::Release);
     }
 }
@@ -103,16 +103,16 @@ impl Directory {
 }
 
 /// The contents of a data directory.
-pub(super) struct Loaded {
-    pub(super) storage: Storage,
-    pub(super) recovered: Recovered,
+pub(in crate::node) struct Loaded {
+    pub(in crate::node) storage: Storage,
+    pub(in crate::node) recovered: Recovered,
     /// The store, restored from the newest snapshot.
-    pub(super) store: Store,
+    pub(in crate::node) store: Store,
 }
 
 /// Reads the data directory, or creates it. If the caller stops waiting, the thread runs on until the process ends.
 /// Ending the thread at any moment does no harm, just as a crash does none.
-pub(super) async fn load(
+pub(in crate::node) async fn load(
     settings: &NodeSettings,
     cluster: &ClusterId,
     directory: Directory,
