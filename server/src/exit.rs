@@ -60,7 +60,7 @@ mod tests {
     }
 
     #[test]
-    fn only_what_is_certain_is_called_certain() {
+    fn exit_codes_tell_certain_from_unknown_outcomes() {
         let cases = [
             (404, "not_applied", FAILED),
             (412, "not_applied", FAILED),

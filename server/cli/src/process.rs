@@ -104,7 +104,7 @@ mod tests {
     }
 
     #[test]
-    fn a_process_runs_until_it_is_killed_also_if_nobody_takes_note() {
+    fn a_paused_process_counts_as_running_and_a_zombie_does_not() {
         for system @ System { is_running, signal, .. } in &SYSTEMS {
             let (mut child, process) = sleeper(system);
             assert!(is_running(&process));
@@ -122,7 +122,7 @@ mod tests {
     }
 
     #[test]
-    fn a_pid_that_was_given_again_is_not_signalled() {
+    fn a_reused_pid_is_not_signalled() {
         for system @ System { is_running, signal, .. } in &SYSTEMS {
             let (mut child, process) = sleeper(system);
             let before = OsProcess { started: "another boot+1".to_owned(), ..process.clone() };

@@ -34,7 +34,7 @@ mod tests {
 
     /// A real shell reads each word.
     #[test]
-    fn a_shell_takes_a_word_for_the_argument_that_it_was() {
+    fn a_quoted_argument_passes_through_a_shell_unchanged() {
         let arguments: [&[u8]; 8] = [
             b".mini-raft/x",
             b"",

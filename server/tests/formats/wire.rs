@@ -17,7 +17,7 @@ fn random_runs() -> u64 {
 /// What the wire refuses as impossible, no run of the simulator says: neither those of the library nor random ones.
 /// Runs that leave out a rule of the paper are left out, as they say what they like.
 #[test]
-fn all_that_simulated_servers_say_can_be_sent() {
+fn every_simulated_message_fits_the_wire_format() {
     let mut carried = BTreeMap::new();
     let of_library = library().iter().map(|builtin| builtin.scenario());
     for scenario in of_library.chain((0..random_runs()).map(swarm::draw)) {

@@ -100,7 +100,7 @@ async fn a_node_that_lives_is_waited_for() {
 
 /// "Did not answer" alone would make users look for a fault in the network.
 #[tokio::test]
-async fn a_node_that_loads_a_long_log_is_said_to() {
+async fn the_error_says_that_a_node_is_still_loading_its_log() {
     let (node, of_node) = fake(vec![Act::Slow(usize::MAX / 2, "")]).await;
     of_node.is(r#"{"id":"node-0","role":"leader","term":3,"commit_index":9,"last_applied":4,"last_index":9,
             "loading":{"doing":"applying","done":4,"total":10}}"#);
@@ -110,7 +110,7 @@ async fn a_node_that_loads_a_long_log_is_said_to() {
 }
 
 #[tokio::test]
-async fn what_has_no_key_is_sent_again_only_when_it_was_not_done() {
+async fn a_request_without_idempotency_key_is_retried_only_if_it_had_no_effect() {
     let (node, of_node) =
         fake(vec![problem(503, "no_leader", "not_applied"), problem(504, "timeout", "unknown")]).await;
     let failure = client(&[&node], LONG).transfer(None).await.expect_err("nobody knows");
@@ -120,7 +120,7 @@ async fn what_has_no_key_is_sent_again_only_when_it_was_not_done() {
 
 /// A paused process would accept the request, and perhaps process it later.
 #[tokio::test]
-async fn what_has_no_key_goes_to_a_node_that_lives() {
+async fn a_request_without_idempotency_key_goes_only_to_a_responsive_node() {
     let (stopped, of_stopped) = fake(vec![Act::Hang]).await;
     let (leader, of_leader) = fake(vec![ok(r#"{"leader":"node-1"}"#)]).await;
     let done = client(&[&stopped, &leader], LONG).transfer(None).await;
@@ -187,7 +187,7 @@ async fn a_full_store_is_not_asked_again() {
 
 /// A web server, or that of `mini-raft lab`, answers 200 or 404 to everything.
 #[tokio::test]
-async fn what_something_else_than_a_node_answers_is_no_result() {
+async fn an_answer_from_another_program_is_no_result() {
     let lab = Act::Answer(404, vec![], r#"{"code":"not_found","outcome":"not_applied"}"#.to_owned());
     for act in [stranger(200), stranger(404), lab] {
         let (url, of_stranger) = fake(vec![act]).await;

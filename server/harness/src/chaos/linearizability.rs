@@ -81,7 +81,7 @@ mod tests {
     }
 
     #[test]
-    fn an_acknowledged_write_that_a_later_read_misses_is_a_break() {
+    fn a_read_that_misses_an_acknowledged_write_is_a_violation() {
         let recorder = HistoryRecorder::default();
         let write = recorder.begin(1, set("a"));
         recorder.end(write, Ok(Outcome::Done));

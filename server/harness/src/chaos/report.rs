@@ -183,7 +183,7 @@ mod tests {
     }
 
     #[test]
-    fn a_run_is_good_only_if_it_lost_nothing_and_showed_something() {
+    fn a_run_passes_only_if_faults_struck_and_no_write_was_lost() {
         assert!(good().close().ok);
         let bad: [fn(&mut ChaosReport); 9] = [
             |report| report.read_back.lost.push("k".to_owned()),

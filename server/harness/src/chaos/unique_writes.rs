@@ -64,7 +64,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_lost_or_came_from_nowhere_is_named() {
+    fn lost_and_unexpected_writes_are_reported() {
         let ledger = Ledger::default();
         for (key, result) in [
             ("kept", ClientResult::Done),

@@ -120,7 +120,7 @@ mod tests {
     }
 
     #[test]
-    fn flags_are_right_if_a_node_takes_them() {
+    fn flags_are_checked_as_a_node_checks_them() {
         assert_eq!(wrong(&[]), "");
         assert_eq!(wrong(&["--enable-chaos", "--election-timeout-ms", "300,600"]), "");
         assert!(wrong(&["--bogus"]).starts_with("unexpected argument '--bogus' found, among"));
@@ -148,7 +148,7 @@ mod tests {
     }
 
     #[test]
-    fn files_are_found_from_everywhere() {
+    fn paths_in_flags_become_absolute() {
         let here = std::env::current_dir().expect("a directory");
         let here = here.to_str().expect("UTF-8");
         let flags =
@@ -159,7 +159,7 @@ mod tests {
     }
 
     #[test]
-    fn chaos_is_for_one_start() {
+    fn the_chaos_flag_is_not_kept_for_later_starts() {
         assert!(is_for_one_start("--enable-chaos") && is_for_one_start("--enable-chaos=true"));
         assert!(!is_for_one_start("--enable-chaos-of-another-kind") && !is_for_one_start("--join"));
     }

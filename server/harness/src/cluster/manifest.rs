@@ -251,7 +251,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_was_saved_is_found_again() {
+    fn a_saved_manifest_loads_unchanged() {
         let dir = tempfile::tempdir().expect("a directory");
         let mut manifest = Manifest::new("c".to_owned(), &[8000, 8001]);
         manifest.member_mut("node-1").expect("it is there").process =

@@ -30,7 +30,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_new_file_is_of_this_user_alone_and_an_old_one_keeps_its_rights() {
+    fn a_new_file_is_private_and_an_old_one_keeps_its_permissions() {
         let dir = tempfile::tempdir().expect("a directory");
         let path = dir.path().join("file");
         let mode = || fs::metadata(&path).expect("it is there").permissions().mode() & 0o777;

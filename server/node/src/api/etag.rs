@@ -157,7 +157,7 @@ mod tests {
     }
 
     #[test]
-    fn a_writer_asks_for_versions_for_any_or_for_none() {
+    fn conditional_headers_become_write_conditions() {
         let condition = |name, value| condition_of(&headers(&[(name, value)])).ok();
         assert_eq!(condition_of(&headers(&[])).ok(), Some(Condition::None));
         let these = Condition::IfMatch(vec![3, 4]);
@@ -167,7 +167,7 @@ mod tests {
     }
 
     #[test]
-    fn a_tag_of_somebody_else_or_a_weak_one_matches_nothing() {
+    fn a_foreign_or_weak_etag_matches_nothing() {
         let condition = |value| condition_of(&headers(&[(header::IF_MATCH, value)])).ok();
         assert_eq!(condition("\"abc\""), Some(Condition::IfMatch(vec![])));
         assert_eq!(condition("W/\"3\""), Some(Condition::IfMatch(vec![])));
@@ -198,7 +198,7 @@ mod tests {
     }
 
     #[test]
-    fn a_reader_learns_what_it_has_and_what_is_not_there_any_more() {
+    fn a_conditional_read_compares_its_etags_with_the_current_version() {
         let verdict = |pairs: &[(HeaderName, &str)]| judge(&headers(pairs), "7").ok();
         assert_eq!(verdict(&[]), Some(ConditionalRead::Send));
         for has in ["\"7\"", "W/\"7\"", "\"6\", W/\"7\"", "*"] {
@@ -218,7 +218,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_tag_is_refused() {
+    fn a_malformed_etag_is_refused() {
         assert!(condition_of(&headers(&[(header::IF_MATCH, "3")])).is_err());
         assert!(condition_of(&headers(&[(header::IF_NONE_MATCH, "\"3\"")])).is_err());
         let both = headers(&[(header::IF_MATCH, "*"), (header::IF_NONE_MATCH, "*")]);

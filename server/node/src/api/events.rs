@@ -187,7 +187,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_reader_goes_on_where_it_was_unless_the_process_is_another() {
+    fn a_reader_resumes_at_its_position_unless_the_node_has_restarted() {
         let seq = |text: &str| From::parse(text).map(|from| from.seq(BootId(0xab)));
         assert_eq!(seq("start"), Some(Some(1)));
         assert_eq!(seq("17"), Some(Some(18)));

@@ -155,7 +155,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn headers_have_seconds_once_they_have_begun_and_minutes_to_begin() {
+    async fn partial_headers_time_out_sooner_than_an_idle_connection() {
         let timer = timer(8);
         let idle_until = Instant::now() + IDLE_TIMEOUT;
         let mut wait = timer.wait(idle_until);
@@ -169,7 +169,7 @@ mod tests {
     /// The reads do not tell where a body ends. So headers that came together with one have as long as an idle
     /// connection.
     #[tokio::test]
-    async fn headers_that_came_with_the_request_before_have_begun() {
+    async fn pipelined_partial_headers_get_the_short_timeout() {
         let timer = timer(8);
         let idle_until = Instant::now() + IDLE_TIMEOUT;
         let deadline_after = |parts: [&[u8]; 2], has_body| {

@@ -107,7 +107,7 @@ mod tests {
     }
 
     #[test]
-    fn only_who_prefers_open_metrics_gets_it() {
+    fn open_metrics_is_sent_only_to_clients_that_prefer_it() {
         // The second and the third are what Prometheus 2 and 3 send.
         for accept in [
             "application/openmetrics-text",

@@ -217,7 +217,7 @@ mod tests {
     }
 
     #[test]
-    fn only_what_is_named_by_its_content_is_kept_for_long() {
+    fn only_files_with_a_hash_in_their_name_are_cached_for_long() {
         for path in [
             "style-c9e1b93dc39cda5b.css",
             "mini-raft-web-55ce7e76d7b337b2_bg.wasm",

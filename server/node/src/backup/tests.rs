@@ -223,7 +223,7 @@ fn learners_and_forgetful_and_contradicted_nodes_are_named_as_such() {
 }
 
 #[test]
-fn an_empty_or_damaged_directory_is_no_source_and_a_used_one_is_no_target() {
+fn recovery_refuses_an_empty_or_damaged_source_and_a_used_target() {
     let empty = tempfile::tempdir().expect("a directory");
     assert!(matches!(Recovery::of_path(empty.path()), Err(RecoveryError::Directory(_))));
     drop(open(empty.path(), "old"));

@@ -209,7 +209,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_event_ends_with_an_empty_line_and_a_comment_is_none() {
+    fn an_empty_line_ends_an_event_and_comments_are_skipped() {
         let mut event = StreamEvent::default();
         let said = ": still here\n\nid: ab.3\ndata: {\"a\":\"b: c\"}\n\nevent: lagged\ndata: {}\n\n:\n\nevent: end\ndata: {}\n\n";
         let items: Vec<FeedItem> = said.lines().filter_map(|line| event.add(line)).collect();

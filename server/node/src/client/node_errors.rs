@@ -92,7 +92,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_missing_majority_is_reported_before_the_single_troubles() {
+    fn a_missing_majority_is_reported_before_the_errors_of_each_node() {
         let mut node_errors = NodeErrors::default();
         node_errors.said(&NodeUrl::local(1), "node-0: no leader is known".to_owned());
         node_errors.silent(&NodeUrl::local(2), "cannot connect to the second".to_owned());
@@ -117,7 +117,7 @@ mod tests {
     }
 
     #[test]
-    fn a_single_node_is_no_majority_to_be_missed() {
+    fn the_error_of_a_single_node_mentions_no_majority() {
         let mut node_errors = NodeErrors::default();
         node_errors.silent(&NodeUrl::local(1), "cannot connect to it".to_owned());
         assert_eq!(node_errors.in_words(1), "cannot connect to it");

@@ -122,14 +122,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn any_text_is_one_segment() {
+    fn any_text_is_encoded_as_one_path_segment() {
         assert_eq!(percent_encoded("a-b_c.d~9"), "a-b_c.d~9");
         assert_eq!(percent_encoded("a/b?c#d é%"), "a%2Fb%3Fc%23d%20%C3%A9%25");
         assert_eq!(percent_encoded(".."), "%2E%2E");
     }
 
     #[test]
-    fn two_writes_have_two_keys() {
+    fn each_write_gets_its_own_idempotency_key() {
         let key = |request: ApiRequest| request.headers[0].1.clone();
         let write = || ApiRequest::write(Method::PUT, "/".to_owned(), Bytes::new());
         assert_ne!(key(write()), key(write()));

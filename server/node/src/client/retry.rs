@@ -423,7 +423,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_clock_goes_on() {
+    fn the_boot_clock_advances() {
         let before = BootInstant::now();
         assert!((0..1_000_000).any(|_| BootInstant::now() > before));
     }
@@ -454,7 +454,7 @@ mod tests {
 
     /// Otherwise the cluster could have forgotten the idempotency key, and apply the request twice.
     #[test]
-    fn what_may_have_been_done_is_not_repeated_when_the_cluster_may_have_forgotten_it() {
+    fn retries_end_before_the_cluster_forgets_the_idempotency_key() {
         let at = |seconds| BootInstant(Duration::from_secs(seconds));
         let (short, long) = (Duration::from_secs(20), Duration::from_secs(3600));
         let node = "http://127.0.0.1:1".parse().expect("a URL");

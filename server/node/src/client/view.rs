@@ -351,7 +351,7 @@ mod tests {
 
     /// A node that only waits to be added was never removed.
     #[test]
-    fn each_node_is_called_what_it_is_to_the_cluster() {
+    fn voters_learners_removed_and_new_nodes_are_told_apart() {
         let nodes = [("node-0", "leader", 9), ("node-1", "follower", 9), ("node-2", "follower", 7)];
         let mut nodes: Vec<NodeAnswer> = nodes.map(|(id, role, last)| node(id, role, last)).into();
         nodes.push(node("node-3", "follower", 0));

@@ -177,7 +177,7 @@ mod tests {
     }
 
     #[test]
-    fn there_are_permits_for_so_many_readers_and_a_reader_that_leaves_gives_its_own_back() {
+    fn readers_are_limited_and_one_that_leaves_frees_its_permit() {
         let feed = Feed::new(BootId(7), &Limits::DEFAULT);
         assert!(!feed.is_read());
         let mut readers: Vec<FeedReader> = std::iter::from_fn(|| feed.reader()).collect();

@@ -87,7 +87,7 @@ mod tests {
     }
 
     #[test]
-    fn the_least_limit_of_a_group_and_of_those_above_it_counts() {
+    fn the_lowest_memory_limit_of_a_cgroup_and_its_parents_counts() {
         let service = "0::/system.slice/raft.service\n";
         let own = ("system.slice/raft.service/memory.max", "max\n");
         assert_eq!(limit(service, &[own]), None);

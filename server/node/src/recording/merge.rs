@@ -318,7 +318,7 @@ mod tests {
     }
 
     #[test]
-    fn after_a_break_one_learns_whose_process_ended_meanwhile() {
+    fn a_resumed_recording_reports_processes_that_ended_meanwhile() {
         let mut merger = Merger::new(4);
         let last = Some("0.1".to_owned());
         merger.resume(1_000_000, &[last.clone(), last.clone(), last, None]);
@@ -338,7 +338,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_that_says_nothing_is_reported_to_stand_still_until_it_does() {
+    fn a_silent_node_is_shown_as_paused_until_it_sends_again() {
         let mut merger = merger(&[&[(100, 100, COMMIT)], &[]]);
         assert_eq!(names(&merged(&mut merger, 1_000_000)), ["0 commit"]);
         assert_eq!(merged(&mut merger, 2_000_000), [(100 + SILENCE_US, "0 pause".to_owned())]);

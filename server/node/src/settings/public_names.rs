@@ -103,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn all_that_is_no_public_name_is_named() {
+    fn every_invalid_public_name_is_reported() {
         let wrong = list("kv:8000,ftp://a,https://a/b,https://a:0,https://,*").expect_err("wrong");
         let wrong: Vec<&str> = wrong.iter().filter_map(|wrong| wrong.what.split(": ").last()).collect();
         assert_eq!(

@@ -53,7 +53,7 @@ mod tests {
     }
 
     #[test]
-    fn the_released_secret_is_kept_beside_it() {
+    fn a_secret_is_also_read_as_released_versions_read_it() {
         for (file, as_released) in
             [("a secret\n", "a secret"), ("a secret\r\n", "a secret"), ("a secret \n\n", "a secret \n")]
         {

@@ -78,7 +78,7 @@ fn node<'a>(more: &[&'a str]) -> Vec<&'a str> {
 }
 
 #[test]
-fn the_line_of_the_contract_is_enough() {
+fn the_basic_flags_are_enough_and_the_rest_has_defaults() {
     let settings = User::new().settings(&node(&["--listen", "127.0.0.1:8001"]));
     assert_eq!((settings.id, settings.listen.to_string()), (NodeId(1), "127.0.0.1:8001".to_owned()));
     assert_eq!(settings.peers.iter().map(|peer| peer.id.0).collect::<Vec<_>>(), [0, 1, 2]);
@@ -123,7 +123,7 @@ fn flags_count_more_than_variables_and_variables_more_than_the_file() {
 }
 
 #[test]
-fn a_file_says_everything_and_in_its_own_way() {
+fn a_toml_file_gives_settings_as_numbers_lists_and_tables() {
     let user = User::new();
     let secret = user.secret("s", 0o600);
     let file = user.file(
@@ -215,7 +215,7 @@ fn mistakes_between_settings_are_named_too() {
 
 /// The file spells settings with underscores, unlike flags. The message names the setting that was meant.
 #[test]
-fn a_setting_that_was_meant_is_named() {
+fn a_misspelled_setting_gets_a_suggestion() {
     let user = User::new();
     for name in ["peer-secret-file", "--peer-secret-file", "peer_secret_fiel", "PEER_SECRET_FILE"] {
         let file = user.file("raft.toml", &format!("'{name}' = 's'\n"));
@@ -265,7 +265,7 @@ fn a_file_that_is_not_there_or_not_toml_is_named() {
 }
 
 #[test]
-fn a_wider_bind_needs_a_secret() {
+fn listening_beyond_loopback_needs_a_secret() {
     let user = User::new();
     let found = user.mistakes(&node(&["--listen", "0.0.0.0:8001"]));
     assert_eq!(
@@ -282,7 +282,7 @@ fn a_wider_bind_needs_a_secret() {
 }
 
 #[test]
-fn a_secret_is_a_file_of_some_length_that_others_do_not_write() {
+fn a_secret_file_must_be_long_enough_and_not_writable_by_others() {
     let user = User::new();
     let with = |path: &Path| node(&["--peer-secret-file", text(path)]).join(" ");
     let mistake = |path: &Path| user.mistakes(&with(path).split(' ').collect::<Vec<_>>()).join("\n");
@@ -312,7 +312,7 @@ fn a_secret_is_a_file_of_some_length_that_others_do_not_write() {
 }
 
 #[test]
-fn the_secret_of_a_user_is_made_once_and_is_of_this_user_alone() {
+fn the_default_secret_is_created_once_and_is_private() {
     let user = User::new();
     let path = user.home.path().join(".config/mini-raft/loopback-secret");
     user.settings(&node(&[]));
@@ -339,7 +339,7 @@ fn wrong_settings_leave_nothing_behind() {
 }
 
 #[test]
-fn clients_have_a_token_where_a_file_with_one_is_named() {
+fn the_client_token_comes_from_the_named_file() {
     let user = User::new();
     let file = user.file("token", "correct-horse-battery\r\n");
     fs::set_permissions(&file, fs::Permissions::from_mode(0o600)).expect("permissions");

@@ -129,7 +129,7 @@ mod tests {
     }
 
     #[test]
-    fn terms_are_what_was_pushed() {
+    fn the_terms_of_pushed_entries_can_be_looked_up() {
         let log = terms(EntryId::new(1, 2), &[1, 1, 3, 3, 4]);
         assert_eq!(listed(&log), [1, 1, 1, 3, 3, 4]);
         assert_eq!((log.term_at(Index(1)), log.term_at(Index(8))), (None, None));

@@ -32,7 +32,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_leader_goes_on_from_what_the_state_machine_has_reached() {
+    fn a_new_leader_continues_the_clock_of_the_state_machine() {
         let clock = ClusterClock::begin(5000, Duration::from_secs(77));
         assert_eq!(clock.read_ms(Duration::from_millis(77_250)), 5250);
         assert_eq!(clock.read_ms(Duration::ZERO), 5000, "it never goes back");

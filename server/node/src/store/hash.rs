@@ -47,7 +47,7 @@ mod tests {
 
     /// Similar inputs, which are common in state machines, have unrelated hashes.
     #[test]
-    fn near_inputs_have_far_hashes() {
+    fn similar_inputs_have_very_different_hashes() {
         let mut seen = BTreeSet::new();
         let mut flipped_bits = 0;
         for number in 0..20_000u64 {

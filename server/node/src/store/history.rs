@@ -155,7 +155,7 @@ mod tests {
     }
 
     #[test]
-    fn a_part_is_bounded_and_the_next_goes_on_behind_it() {
+    fn changes_come_in_bounded_parts_without_gaps() {
         let mut history = ChangeHistory::beginning_at(0, &Limits::DEFAULT);
         for index in 0..100 {
             history.push(change(index, "k", 1));
@@ -169,7 +169,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_forgotten_is_known_to_be() {
+    fn dropped_changes_are_reported_as_compacted() {
         let mut history = ChangeHistory::beginning_at(0, &Limits::DEFAULT);
         for index in 1..=Limits::DEFAULT.history_changes as u64 + 3 {
             history.push(change(index, "k", 1));

@@ -36,7 +36,7 @@ fn asked(at_ms: u64, key: &str, op: StoreOp<'_>) -> Vec<u8> {
 }
 
 #[test]
-fn puts_and_deletes_come_to_what_http_says() {
+fn puts_and_deletes_have_the_outcomes_that_http_defines() {
     let mut store = Store::new();
     let mut run = |index, op| store.apply(index, &plain(op)).outcome;
     let none = || Condition::None;
@@ -48,7 +48,7 @@ fn puts_and_deletes_come_to_what_http_says() {
 }
 
 #[test]
-fn a_condition_that_does_not_hold_changes_nothing_and_names_what_is() {
+fn a_failed_condition_changes_nothing_and_names_the_current_version() {
     let mut store = Store::new();
     store.apply(1, &plain(put("a", b"1", Condition::IfNoneMatchAny)));
     let failed = |current| WriteResult::PreconditionFailed { current };
@@ -301,7 +301,7 @@ fn a_list_joins_the_snapshot_with_the_changes_since() {
 }
 
 #[test]
-fn a_page_ends_before_its_values_are_too_much() {
+fn a_page_ends_at_its_size_limit() {
     let mut store = Store::new();
     let value = vec![7; VALUE_MAX];
     for (index, key) in (1..).zip(["a", "b", "c", "d", "e", "f"]) {
@@ -479,7 +479,7 @@ proptest! {
 
     /// For any log, the store behaves like its model.
     #[test]
-    fn the_store_is_its_model(steps in steps(120)) {
+    fn the_store_agrees_with_its_model(steps in steps(120)) {
         let (mut store, mut model) = (Store::new(), Model::default());
         for (index, command) in (1..).zip(log(&steps)) {
             let applied = store.apply(index, &command);
@@ -522,7 +522,7 @@ proptest! {
     /// A replica that starts from a snapshot reaches the same state, byte for byte, as one that applied all entries. A
     /// frozen state does not change.
     #[test]
-    fn a_snapshot_stands_for_what_it_replaces(steps in steps(80), cut in any::<proptest::sample::Index>()) {
+    fn a_store_restored_from_a_snapshot_equals_the_original(steps in steps(80), cut in any::<proptest::sample::Index>()) {
         let entries: Vec<_> = (1..).zip(log(&steps)).collect();
         let cut = cut.index(entries.len() + 1);
         let mut store = Store::new();

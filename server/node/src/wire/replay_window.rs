@@ -94,7 +94,7 @@ mod tests {
     }
 
     #[test]
-    fn the_greatest_counter_is_one_like_others() {
+    fn the_window_handles_the_largest_counter() {
         let mut window = Window::new();
         assert!(window.admit(u64::MAX) && !window.admit(u64::MAX));
         assert!(window.admit(u64::MAX - 1) && !window.admit(1));

@@ -97,7 +97,7 @@ mod tests {
 
     /// The code is HMAC-SHA-256 and nothing else: test case 6 of RFC 4231, with a key longer than a block.
     #[test]
-    fn the_code_is_that_of_rfc_4231() {
+    fn the_mac_matches_rfc_4231() {
         let secret = Secret::new(&[0xaa; 131]).expect("long enough");
         let text = b"Test Using Larger Than Block-Size Key - Hash Key First";
         let expected = "60e431591ee0b67f0d8a26aacbf5b77f8e0bc6213728c5140546040f0ee37f54";

@@ -124,7 +124,7 @@ fn a_refused_hello_begins_no_session() {
 }
 
 #[test]
-fn every_frame_but_the_true_one_is_refused_by_its_own_name() {
+fn each_kind_of_wrong_frame_is_refused_with_its_own_reason() {
     let (signer, verifier) = met();
     let (met_frame, fresh) = (signer.message(&message(0, 1)).frame(), message(0, 1));
     let other_cluster = PeerIdentity { cluster: "shop".parse().expect("a name"), ..identity(0, 10) };

@@ -201,7 +201,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn seeds_are_a_range_or_one() {
+    fn seeds_are_parsed_as_a_range_or_a_single_number() {
         assert_eq!(seeds("3..7").expect("a range"), 3..7);
         assert_eq!(seeds("7").expect("one seed"), 7..8);
         for wrong in ["", "..", "7..3", "3..3", "3..", "-1..3", "1..=3", "18446744073709551615"] {

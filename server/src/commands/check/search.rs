@@ -123,7 +123,7 @@ mod tests {
 
     /// The first failing seed and all counts are the same, however many threads there are.
     #[test]
-    fn threads_do_not_matter() {
+    fn the_number_of_threads_does_not_change_the_result() {
         let search = Search { scenarios: Vec::new(), seeds: 10..300, without: vec![Rule::LogUpToDateTerm] };
         let [one, many] = [1, 4].map(|jobs| run(&search, jobs, |_| {}).expect("threads"));
         assert_eq!((one.runs, one.idle, one.exercise), (many.runs, many.idle, many.exercise));

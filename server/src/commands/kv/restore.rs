@@ -136,7 +136,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_no_backup_is_refused_as_a_whole() {
+    fn a_malformed_file_is_refused_as_a_whole() {
         let good =
             r#"[{"key":"a","value":"1","mod_index":3},{"key":"b","value_base64":"/wA=","mod_index":4}]"#;
         let pairs = pairs_in(good).expect("a backup");

@@ -80,7 +80,7 @@ mod tests {
     }
 
     #[test]
-    fn an_answer_from_nothing_fails_even_if_the_node_has_caught_up_since() {
+    fn a_stale_read_fails_if_its_node_had_applied_nothing() {
         let ready = NodeStatus { ready: true, ..alone(9, 9) };
         for status in [None, Some(&alone(0, 0)), Some(&alone(0, 9)), Some(&ready)] {
             assert!(matches!(warning_about(&at(0), status), Err(CallFailure::Unavailable(_))), "{status:?}");

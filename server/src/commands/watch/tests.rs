@@ -107,7 +107,7 @@ fn a_small_screen_keeps_the_nodes_and_one_line_for_the_rest() {
 
 /// Without this key, users do not know how to quit.
 #[test]
-fn the_key_that_ends_it_is_on_every_screen_that_has_room_for_it() {
+fn the_quit_key_is_shown_wherever_there_is_room() {
     for (width, updated) in [(60, "2024-11-01 08:30:46 UTC"), (30, "08:30:46"), (18, "08:30:46"), (9, "")] {
         let text = as_text(&board(true), width, 8);
         let footer = text.lines().last().expect("a footer");
@@ -116,7 +116,7 @@ fn the_key_that_ends_it_is_on_every_screen_that_has_room_for_it() {
 }
 
 #[test]
-fn who_has_no_vote_is_called_what_it_is() {
+fn nodes_without_a_vote_are_labelled() {
     let mut board = board(true);
     let mut leader = node(0, "leader", 5, 1_100);
     if let Ok(status) = &mut leader.status {
@@ -140,7 +140,7 @@ fn who_has_no_vote_is_called_what_it_is() {
 }
 
 #[test]
-fn ascii_is_ascii() {
+fn ascii_mode_draws_no_other_characters() {
     for (width, height) in [(120, 50), (80, 24), (40, 10)] {
         let text = as_text(&board(false), width, height);
         assert!(text.is_ascii(), "{text}");
@@ -173,7 +173,7 @@ fn a_node_that_was_started_again_counts_from_zero() {
 }
 
 #[test]
-fn what_is_older_than_a_minute_is_forgotten() {
+fn samples_older_than_a_minute_are_dropped() {
     let mut history = SampleHistory::default();
     let began = Instant::now();
     for second in 0..100 {

@@ -153,7 +153,7 @@ fn inspect_refuses_what_is_no_data_directory() {
 
 /// Users who have started a cluster inspect its directory first.
 #[test]
-fn who_inspects_the_directory_of_a_cluster_learns_where_those_of_its_nodes_are() {
+fn inspect_of_a_cluster_directory_points_to_those_of_its_nodes() {
     let dir = tempfile::tempdir().expect("a directory");
     fs::write(dir.path().join("cluster.json"), "{}").expect("it can be written");
     let output = inspect(dir.path(), &[]);

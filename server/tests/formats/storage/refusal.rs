@@ -45,7 +45,7 @@ fn a_real_directory_is_made_and_read_back() {
 
 /// Fault 18: the directory of another node or another cluster is refused, and the message names both owners.
 #[test]
-fn anothers_directory_is_refused() {
+fn a_directory_with_another_owner_is_refused() {
     let dir = tempfile::tempdir().expect("a directory");
     with_a_log(dir.path());
     for other in [

@@ -260,7 +260,7 @@ fn a_segment_of_another_disk_is_refused() {
 
 /// Fault 20: a disk is fresh until something is written to its log. The storage remembers that the node was born.
 #[test]
-fn an_empty_disk_is_fresh_and_a_birth_is_remembered() {
+fn an_empty_disk_is_fresh_and_its_bootstrap_is_remembered() {
     let disk = MemoryDisk::new();
     let life = |work: fn(&mut Storage)| {
         let (mut storage, recovered) = open(&disk).expect("it opens");
@@ -276,7 +276,7 @@ fn an_empty_disk_is_fresh_and_a_birth_is_remembered() {
 /// Fault 21: the storage saves what peers have promised, but not at once: that waits until there is nothing else to
 /// write.
 #[test]
-fn what_peers_promised_is_on_the_disk_with_the_next_note() {
+fn acknowledgements_of_peers_are_saved_with_the_next_state_file() {
     let disk = with_six_entries(false);
     let (mut storage, _) = open(&disk).expect("it opens");
     let book = storage.peer_acks();

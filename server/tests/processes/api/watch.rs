@@ -7,7 +7,7 @@ use super::event_stream::{Heard, Listener};
 use crate::fixture::{STEADY, TestCluster, problem};
 
 #[test]
-fn whoever_is_cut_off_before_the_first_change_misses_none() {
+fn a_watcher_that_disconnects_before_the_first_change_misses_none() {
     let test = TestCluster::start(1, &[]);
     test.put("before", "1");
     let first = Listener::open(&test, "/v1/watch?prefix=a", "").next();
@@ -49,7 +49,7 @@ fn a_browser_that_comes_back_too_late_is_notified_in_the_stream() {
 /// The cluster was created anew, and the browser still has an id of the old one. Otherwise it would wait until the new
 /// cluster has as many entries.
 #[test]
-fn whoever_has_seen_changes_of_another_cluster_is_notified_and_sees_those_of_this_one() {
+fn a_watcher_from_another_cluster_gets_lagged_and_then_new_changes() {
     let test = TestCluster::start(1, &[]);
     let mut back = Listener::open(&test, "/v1/watch", "Last-Event-ID: 1000000\r\n");
     let lagged = back.until("an event", |heard| !heard.name.is_empty());

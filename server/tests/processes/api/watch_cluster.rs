@@ -54,7 +54,7 @@ impl Watcher {
 }
 
 #[test]
-fn whoever_watches_by_way_of_one_node_sees_all_of_them_and_goes_on_after_a_break() {
+fn the_cluster_feed_shows_all_nodes_and_resumes_after_a_break() {
     let test = TestCluster::start(3, &[STEADY]);
     let id = test.leader().id;
     let leader = test.nodes.iter().position(|node| node.id == id).expect("a node");
@@ -128,7 +128,7 @@ fn a_node_asks_another_one_only_what_its_page_may_ask() {
 }
 
 #[test]
-fn without_chaos_nobody_is_harmed_by_way_of_another() {
+fn chaos_requests_are_not_relayed_unless_chaos_is_enabled() {
     let test = TestCluster::start(3, &[]);
     let reply = test.ask("node-0", &ApiRequest::post("/v1/cluster/node-1/chaos/heal".to_owned(), &json!({})));
     assert_eq!(reply.status, StatusCode::NOT_FOUND);

@@ -43,7 +43,7 @@ fn report(run: &mut Process) -> (Option<i32>, Value, String) {
 }
 
 #[test]
-fn a_cluster_of_its_own_suffers_loses_nothing_and_is_gone_afterwards() {
+fn chaos_on_a_temporary_cluster_loses_nothing_and_cleans_up() {
     let _load = exclusive_load();
     let report = good_run(&[]);
     assert_eq!(report["ok"], true);
@@ -52,7 +52,7 @@ fn a_cluster_of_its_own_suffers_loses_nothing_and_is_gone_afterwards() {
 }
 
 #[test]
-fn a_run_in_which_nothing_struck_is_no_good_run() {
+fn a_chaos_run_without_faults_fails() {
     let (code, report, complaints) = chaos(&["--for", "1ms"]);
     assert_eq!(code, Some(1), "{report:#} {complaints}");
     assert_eq!(report["ok"], false);
@@ -76,7 +76,7 @@ fn a_node_that_ends_by_itself_is_a_finding() {
 
 /// A script's time limit or a closed terminal ends the command in the same way as Ctrl-C.
 #[test]
-fn whoever_ends_it_early_gets_the_cluster_back_as_it_was() {
+fn an_interrupted_chaos_run_undoes_its_faults() {
     let _load = exclusive_load();
     let test = TestCluster::start(3, &[]);
     let mut run = start_pauses(&test);
@@ -89,7 +89,7 @@ fn whoever_ends_it_early_gets_the_cluster_back_as_it_was() {
 
 /// The cluster keeps running and keeps its keys. Only the keys of the test are removed.
 #[test]
-fn a_cluster_that_exists_suffers_and_keeps_what_it_had() {
+fn chaos_on_an_existing_cluster_keeps_its_data() {
     let _load = exclusive_load();
     let test = TestCluster::start(3, &[]);
     let dir = &test.dir().display().to_string();

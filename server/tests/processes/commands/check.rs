@@ -155,7 +155,7 @@ fn scenarios_are_judged_with_every_seed() {
 }
 
 #[test]
-fn a_folder_is_all_its_scenarios() {
+fn every_scenario_in_a_folder_is_checked() {
     let files =
         std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../scenarios")).expect("a folder").count();
     let (_, report) = json(&["check", "scenarios", "--seeds", "42"]);
@@ -166,7 +166,7 @@ fn a_folder_is_all_its_scenarios() {
 
 /// macOS creates a hidden `._NAME.json`, which is no scenario, beside each file on a foreign disk.
 #[test]
-fn a_folder_is_taken_as_people_have_it() {
+fn a_folder_may_hold_other_files_beside_its_scenarios() {
     let folder = tempfile::tempdir().expect("a folder");
     let scenario = "\u{feff}{\"version\":1,\"nodes\":3,\"until_ms\":2000}\r\n";
     for (name, text) in [("A.JSON", scenario), ("b.json", scenario), ("._b.json", "\0\u{5}\u{16}\u{7}")] {
@@ -204,7 +204,7 @@ fn an_idle_scenario_in_a_folder_is_named() {
 }
 
 #[test]
-fn whatever_is_wrong_outside_exits_2() {
+fn wrong_arguments_and_files_exit_2() {
     let cases: &[&[&str]] = &[
         &["check", "no/such/file.json"],
         &["check", "initial_election", "--random"],

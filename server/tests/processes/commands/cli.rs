@@ -12,7 +12,7 @@ use crate::fixture::{Launch, Process, Scratch, code, mini_raft, raw, run, run_wi
 const FAILING: &str = r#"{"version":1,"nodes":3,"until_ms":1000,"expect":[{"at_ms":900,"leader":false}]}"#;
 
 #[test]
-fn a_scenario_that_comes_true_exits_0() {
+fn a_scenario_that_meets_its_expectations_exits_0() {
     let output = run(&["sim", "scenarios/initial_election.json"]);
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
     let text = stdout(&output);
@@ -90,7 +90,7 @@ fn a_wrong_argument_does_not_steer_the_terminal() {
 }
 
 #[test]
-fn whatever_is_wrong_outside_exits_2() {
+fn wrong_arguments_and_files_exit_2() {
     let cases: &[&[&str]] = &[
         &[],
         &["simulate"],
@@ -138,7 +138,7 @@ fn a_wrong_number_is_refused_with_the_valid_range() {
 }
 
 #[test]
-fn the_report_counts_as_one_counts() {
+fn the_report_uses_singular_and_plural_correctly() {
     let one = r#"{"version":1,"nodes":3,"until_ms":3000}"#;
     let text = stdout(&run_with_input(&["sim", "-"], one));
     assert!(text.contains("; 1 entry committed"), "{text}");

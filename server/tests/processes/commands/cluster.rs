@@ -79,7 +79,7 @@ fn a_disk_lost_after_a_first_start_that_was_cut_off_is_not_taken_for_new() {
 }
 
 #[test]
-fn stopping_ends_a_node_that_is_paused_and_minds_none_that_is_dead() {
+fn stop_ends_a_paused_node_and_skips_a_dead_one() {
     let test = TestCluster::start(3, &[]);
     let processes = processes(&test);
     test.pause("node-0");
@@ -207,7 +207,7 @@ fn a_node_that_dies_while_it_starts_is_named_with_the_end_of_its_log() {
 }
 
 #[test]
-fn the_secret_and_the_data_are_of_this_user_alone() {
+fn the_secret_and_the_data_are_private() {
     use std::os::unix::fs::PermissionsExt;
     let test = TestCluster::start(3, &[]);
     let mode = |path: &str| {

@@ -66,7 +66,7 @@ fn the_exit_code_says_whether_anything_was_done() {
 
 #[test]
 #[cfg_attr(not(target_os = "linux"), ignore = "only Linux has /dev/full")]
-fn what_was_done_is_not_denied_when_it_cannot_be_printed() {
+fn a_done_write_is_not_reported_as_failed_when_printing_fails() {
     let (node, _) =
         fake(vec![ok(r#"{"voters":["node-0"],"index":7,"leader":"node-0","term":2}"#)]).block_on();
     let url = node.to_string();
@@ -121,7 +121,7 @@ fn a_list_is_read_page_by_page_and_shows_no_control_character() {
 }
 
 #[test]
-fn a_node_is_alive_or_it_is_not() {
+fn health_says_whether_a_node_is_alive() {
     let (node, of_node) = fake(vec![ok("ok"), problem(503, "no_leader", "not_applied")]).block_on();
     assert_eq!(code(&run_at(&node, &["health"], "")), 0);
     let output = run_at(&node, &["health", "--ready", "--format", "json"], "");

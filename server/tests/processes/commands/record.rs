@@ -46,7 +46,7 @@ fn doctored(trace: &str, parts: &[&str], change: Change) -> String {
 }
 
 #[test]
-fn a_recording_in_which_a_leader_is_killed_passes_for_what_it_is_and_a_doctored_one_does_not() {
+fn a_recording_of_a_killed_leader_passes_the_checks_and_an_altered_one_fails() {
     let test = TestCluster::start(5, &[]);
     let mut client = test.client();
     write(&mut client, 0..10);
@@ -99,7 +99,7 @@ fn a_recording_in_which_a_leader_is_killed_passes_for_what_it_is_and_a_doctored_
 }
 
 #[test]
-fn a_cluster_that_does_not_run_tells_nothing() {
+fn recording_a_stopped_cluster_fails() {
     let test = TestCluster::start(5, &[]);
     test.kill_together(&test.ids());
     let output = test.run(&["record", "--for", "300ms"]);

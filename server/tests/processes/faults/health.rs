@@ -60,7 +60,7 @@ fn a_follower_whose_disk_hangs_cannot_stand_in() {
 }
 
 #[test]
-fn a_missing_token_is_named_be_it_that_of_the_command_or_of_a_node() {
+fn status_names_a_missing_token_of_the_command_or_of_a_node() {
     let test = TestCluster::with_token(3, &[]);
     test.done(&["secret", "other"]);
     until_status(&test, &["--client-token-file", "other"], &[": unknown,", "does not accept the token"]);

@@ -101,13 +101,13 @@ fn one_way(shape: PartitionShape) {
 }
 
 #[test]
-fn a_ring_goes_on_and_keeps_its_terms() {
+fn a_cluster_partitioned_into_a_ring_serves_and_keeps_its_terms() {
     goes_on(PartitionShape::Ring, 0);
 }
 
 /// The leader is the one that both sides hear.
 #[test]
-fn a_bridge_goes_on_and_keeps_its_terms() {
+fn a_partition_with_a_bridge_node_serves_and_keeps_its_terms() {
     goes_on(PartitionShape::Bridge, 2);
 }
 

@@ -103,7 +103,7 @@ fn forged_frames_and_those_of_other_clusters_change_nothing() {
 /// While the nodes of a cluster are updated to another version of the wire protocol, old and new ones do not understand
 /// each other. They say so and count it, but none of them ends because of it.
 #[test]
-fn a_peer_of_another_version_is_counted_and_ends_nobody() {
+fn frames_of_another_version_are_counted_and_stop_no_node() {
     let (test, leader) = cluster();
     let member = claimant(&test, None, None);
     let mut newer = member.hello(&hello()).frame().to_vec();

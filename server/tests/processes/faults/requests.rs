@@ -97,7 +97,7 @@ fn malformed_and_oversize_requests_are_refused_and_never_a_fault_of_the_server()
 /// A client that sends long messages slowly has not proved to be a peer. It must not keep the short messages of a
 /// leader out.
 #[test]
-fn slow_messages_of_nobody_are_not_in_the_way_of_short_ones() {
+fn slow_unauthenticated_messages_do_not_block_short_ones() {
     let test = TestCluster::start(1, &[]);
     let url = test.url("node-0");
     let post = |length: usize| {
@@ -164,7 +164,7 @@ fn every_problem_names_the_leader_and_where_it_is() {
 }
 
 #[test]
-fn chaos_is_not_there_unless_it_is_wanted() {
+fn chaos_routes_exist_only_with_their_flag() {
     let test = TestCluster::start(1, &[]);
     for what in ["cut", "heal", "delay", "pause", "crash"] {
         let request = ApiRequest::post(format!("/v1/chaos/{what}"), &serde_json::json!({ "ms": 1 }));

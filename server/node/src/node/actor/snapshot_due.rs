@@ -192,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn what_found_no_room_is_not_tried_again_at_once() {
+    fn a_snapshot_is_postponed_after_a_full_disk() {
         let mut due = node_0(Some(1_600), 0);
         due.begun(0);
         due.postpone(1_700);
@@ -219,7 +219,7 @@ mod tests {
     }
 
     #[test]
-    fn five_nodes_take_turns() {
+    fn five_nodes_take_their_snapshots_at_different_times() {
         let at = |every| {
             let due = |node| SnapshotDue::new(NodeId(node), every, 0, 0, &Limits::DEFAULT);
             [0, 1, 4].map(|node| entries_until_due(due(node), 1024 - ENTRY_BYTES, false))

@@ -135,14 +135,14 @@ mod tests {
     }
 
     #[test]
-    fn only_the_leader_that_was_asked_for_is_a_success() {
+    fn a_transfer_succeeds_only_if_its_target_leads() {
         assert_eq!(outcome(Some(ONE), following(Some(ONE))), Some(Ok((ONE, Term(4)))));
         assert!(has_failed(outcome(Some(ONE), following(Some(TWO)))));
         assert_eq!(outcome(None, following(Some(TWO))), Some(Ok((TWO, Term(4)))), "anybody was asked for");
     }
 
     #[test]
-    fn while_it_is_not_decided_nothing_is_said() {
+    fn an_undecided_transfer_gets_no_answer_yet() {
         assert_eq!(outcome(Some(ONE), leading(Some(ONE))), None);
         assert_eq!(outcome(None, leading(Some(ONE))), None);
         assert_eq!(outcome(Some(ONE), following(None)), None);

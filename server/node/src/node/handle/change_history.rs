@@ -128,7 +128,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn who_watches_sees_each_change_once_and_waits_for_more() {
+    async fn a_watcher_sees_each_change_once_and_waits_for_more() {
         let changes = SharedChanges::beginning_at(1, &Limits::DEFAULT);
         changes.push(change(1));
         let (mut now, mut before) = (
@@ -158,7 +158,7 @@ mod tests {
 
     /// The changes that led to a snapshot are unknown. To a watcher it must not look as if there had been none.
     #[tokio::test]
-    async fn who_watches_while_a_snapshot_comes_hears_that_changes_are_missing() {
+    async fn a_watcher_learns_that_a_snapshot_has_skipped_changes() {
         let changes = SharedChanges::beginning_at(1, &Limits::DEFAULT);
         let mut watcher = changes.watch(String::new(), None).expect("known");
         changes.push(change(1));

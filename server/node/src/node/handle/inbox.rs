@@ -89,7 +89,7 @@ mod tests {
 
     /// However many clients wait, messages from the disk and the peers come first.
     #[tokio::test]
-    async fn what_clients_want_comes_after_what_the_cluster_needs() {
+    async fn client_requests_wait_behind_the_other_inputs() {
         let (inbox, mut arrivals) = inbox();
         for _ in 0..3 {
             inbox.put(ActorInput::Request(ActorRequest::Pause(Duration::ZERO)));

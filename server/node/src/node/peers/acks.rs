@@ -158,7 +158,7 @@ mod tests {
     }
 
     #[test]
-    fn a_log_that_was_shown_is_shown_again() {
+    fn a_peer_must_keep_the_log_that_its_last_hello_named() {
         let peer_acks = PeerAcks::default();
         assert!(is_welcome(&peer_acks, 9, (7, 100)), "nothing is known of it");
         assert!(!is_welcome(&peer_acks, 6, (6, 100)) && !is_welcome(&peer_acks, 7, (7, 99)));

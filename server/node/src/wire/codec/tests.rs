@@ -140,7 +140,7 @@ proptest! {
 
     /// A message that was cut is not a message, wherever it was cut.
     #[test]
-    fn a_cut_message_is_none(message in messages(), cut in any::<proptest::sample::Index>()) {
+    fn a_truncated_message_is_refused(message in messages(), cut in any::<proptest::sample::Index>()) {
         let bytes = encode(&message);
         prop_assert!(decode(&bytes[..cut.index(bytes.len())]).is_err());
         let json = encode_json(&message);

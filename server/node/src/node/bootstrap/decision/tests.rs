@@ -32,7 +32,7 @@ fn voters_of(decision: &Decision) -> Option<&[NodeId]> {
 
 /// Any majority that relied on a lost disk includes one of the nodes that are asked.
 #[test]
-fn enough_answers_always_include_one_who_would_remember() {
+fn enough_answers_always_include_a_witness_of_an_earlier_disk() {
     for others in 0..20 {
         let all = others + 1;
         assert_eq!(majority_with_us(others) + 1, all / 2 + 1);
