@@ -198,7 +198,6 @@ impl ClusterTarget {
 }
 
 impl TimedTarget {
-    /// Creates a client of the cluster.
     pub(crate) fn client(&self) -> anyhow::Result<ClusterClient> {
         self.target.client(self.timeout)
     }

@@ -62,7 +62,6 @@ pub struct Environment<S> {
     pub listener: Listener,
     /// The file system with its data directory.
     pub directory: Directory,
-    /// The page that it serves.
     pub page: api::PageFiles,
     /// Completes when the node has to stop.
     pub stop: S,

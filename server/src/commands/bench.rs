@@ -159,7 +159,6 @@ async fn load(
     }
 }
 
-/// The work of one client.
 #[derive(Clone, Copy)]
 struct ClientLoad {
     work: Work,

@@ -17,14 +17,12 @@ pub enum HistoryEvent {
     Begins {
         /// The client, which does one operation at a time.
         client: u32,
-        /// The operation.
         op: Op,
     },
     /// The operation that began at this position of the history ends.
     Ends {
         /// The position.
         begun: usize,
-        /// Its result.
         result: Result<Outcome, ClientError>,
     },
 }
@@ -32,7 +30,6 @@ pub enum HistoryEvent {
 /// An operation with its beginning and its end, both as positions in the history of its key.
 #[derive(Clone, Debug)]
 pub struct RecordedOperation {
-    /// Its client.
     pub client: u32,
     /// What it does.
     pub op: Op,

@@ -33,7 +33,6 @@ pub enum ChaosFaultKind {
 }
 
 impl ChaosFaultKind {
-    /// All of them.
     pub const ALL: [ChaosFaultKind; 3] =
         [ChaosFaultKind::Kill, ChaosFaultKind::Pause, ChaosFaultKind::Partition];
 }
@@ -41,7 +40,6 @@ impl ChaosFaultKind {
 /// One fault: what it does to whom, and for how long.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ChaosFault {
-    /// Its kind.
     pub kind: ChaosFaultKind,
     /// In words, for people: `the leader and two more`, `a ring`.
     pub what: String,
@@ -77,7 +75,6 @@ pub enum PartitionShape {
 }
 
 impl PartitionShape {
-    /// All of them.
     pub const ALL: [PartitionShape; 5] = [
         PartitionShape::Halves,
         PartitionShape::Deaf,

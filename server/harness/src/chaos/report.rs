@@ -23,7 +23,6 @@ pub struct ChaosReport {
     pub duration_ms: u64,
     /// What the clients did.
     pub operations: Operations,
-    /// The faults that struck.
     pub faults: Vec<InjectedFault>,
     /// How many times a process was killed.
     pub kills: u64,
@@ -52,12 +51,10 @@ pub struct Operations {
     pub unknown: u64,
 }
 
-/// A fault that struck.
 #[derive(Clone, Debug, Serialize)]
 pub struct InjectedFault {
     /// When, from the start of the clients.
     pub at_ms: u64,
-    /// Its kind.
     pub kind: ChaosFaultKind,
     /// In words.
     pub what: String,

@@ -34,7 +34,6 @@ const LOG_LINES: usize = 20;
 /// What a run has to do.
 #[derive(Clone, Debug)]
 pub struct ChaosPlan {
-    /// Which faults strike.
     pub kinds: Vec<ChaosFaultKind>,
     /// The least time that it takes.
     pub span: Duration,
@@ -42,7 +41,6 @@ pub struct ChaosPlan {
     pub kills: u64,
     /// The seed from which the faults and the operations are drawn.
     pub seed: u64,
-    /// The prefix of all keys.
     pub prefix: String,
 }
 
@@ -59,10 +57,8 @@ pub struct ChaosProgress<'a> {
     pub what: &'a str,
 }
 
-/// A run that has ended.
 #[derive(Debug)]
 pub struct FinishedRun {
-    /// Its report.
     pub report: ChaosReport,
     /// What the clients did and saw, for further checks.
     pub recorder: Arc<HistoryRecorder>,

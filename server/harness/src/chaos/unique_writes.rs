@@ -10,7 +10,6 @@ pub enum ClientResult {
     Done,
     /// The key is not written, and will not be.
     Refused,
-    /// The outcome is unknown.
     Unknown,
 }
 

@@ -40,11 +40,9 @@ pub struct Manifest {
     pub nodes: Vec<ManifestNode>,
 }
 
-/// One node of the cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, expecting = "an object")]
 pub struct ManifestNode {
-    /// The name of the node.
     pub id: String,
     /// The port on 127.0.0.1 where the node listens.
     pub port: u16,
@@ -56,7 +54,6 @@ pub struct ManifestNode {
 }
 
 impl ManifestNode {
-    /// The URL of the node.
     pub fn url(&self) -> NodeUrl {
         let url = NodeUrl::local(self.port);
         if self.tls { url.with_tls() } else { url }
@@ -225,12 +222,10 @@ impl Manifest {
         self.nodes.iter().any(|node| node.tls)
     }
 
-    /// The nodes with their URLs.
     pub fn urls(&self) -> Vec<ReportedPeer> {
         self.nodes.iter().map(|member| ReportedPeer { id: member.id.clone(), url: member.url() }).collect()
     }
 
-    /// The node with this name.
     pub fn member(&self, id: &str) -> Option<&ManifestNode> {
         self.nodes.iter().find(|member| member.id == id)
     }

@@ -183,17 +183,14 @@ impl LocalCluster {
         self.flags = vec![flags::CHAOS.to_owned()];
     }
 
-    /// The directory of the cluster.
     pub fn dir(&self) -> &Path {
         &self.dir
     }
 
-    /// The nodes with their URLs.
     pub fn nodes(&self) -> Vec<ReportedPeer> {
         self.manifest.urls()
     }
 
-    /// The URLs of the nodes.
     pub fn urls(&self) -> Vec<NodeUrl> {
         self.manifest.nodes.iter().map(|member| member.url()).collect()
     }
@@ -338,7 +335,6 @@ impl LocalCluster {
         end_of_file(&self.log_file(id), begins, lines_max).unwrap_or_default()
     }
 
-    /// The data directory of this node.
     pub fn data_of(&self, id: &str) -> PathBuf {
         self.dir.join(id)
     }

@@ -17,7 +17,6 @@ use super::{LocalCluster, must_be_free, port_must_be_free, stop_command};
 
 /// Delay between two checks whether the nodes serve requests.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
-/// Timeout for the answer of one node.
 const ANSWER_TIMEOUT: Duration = Duration::from_millis(500);
 /// Range in which free ports are searched, below the ports of outgoing connections (from 32768 on, unless Linux is
 /// configured otherwise).
@@ -55,7 +54,6 @@ pub struct Started {
 /// A node that did not start properly, while the others go on without it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Failed {
-    /// The name of the node.
     pub id: String,
     /// What is wrong with it.
     pub why: String,

@@ -5,7 +5,6 @@ use super::network::MachineId;
 
 pub(super) const PORT: u16 = 8000;
 
-/// The host name of a machine.
 pub(super) fn host_of(machine: usize) -> String {
     format!("node-{machine}")
 }
@@ -15,7 +14,6 @@ pub(super) fn authority_of(machine: MachineId) -> String {
     format!("{}:{PORT}", host_of(machine as usize))
 }
 
-/// The URL of a machine.
 pub(super) fn url_of(machine: usize) -> String {
     format!("http://{}", authority_of(machine as MachineId))
 }

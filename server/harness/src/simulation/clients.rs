@@ -90,7 +90,6 @@ pub(super) async fn use_cluster(
     *result.lock().unwrap_or_else(PoisonError::into_inner) = seen;
 }
 
-/// All clients of a run.
 struct Clients {
     peers: Vec<ReportedPeer>,
     reference: SharedReference,

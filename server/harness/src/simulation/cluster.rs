@@ -45,7 +45,6 @@ const DISK_REPORT_MS: u64 = 500;
 
 type NodeProcess = SimulatedProcess<anyhow::Result<ExitCode>>;
 
-/// A simulated cluster.
 pub(super) struct SimulatedCluster {
     plan: SimulationPlan,
     /// The time since the start, in milliseconds.
@@ -75,7 +74,6 @@ struct SimulatedNode {
     flags: Option<Flags>,
     /// The causes for which its flags may be refused. The machine is then off.
     allowed_causes: Vec<&'static str>,
-    /// The reference of its cluster.
     reference: SharedReference,
     disk: MemoryDisk,
     saved_book: SavedBook,
@@ -152,7 +150,6 @@ enum Later {
 }
 
 impl SimulatedCluster {
-    /// Starts all nodes of a new cluster.
     pub(super) fn start(plan: SimulationPlan, event_log: EventLog) -> SimulatedCluster {
         let network = MemoryNetwork::new(plan.seed, plan.travel_ms, event_log.clone());
         let (reference, (console, orders)) = (SharedReference::new(&plan), mpsc::unbounded_channel());
@@ -425,7 +422,6 @@ impl SimulatedCluster {
         self.agenda.is_empty() && self.nodes.iter().all(|node| node.process.is_some() || node.flags.is_none())
     }
 
-    /// The parts of a machine for all clients.
     pub(super) fn client_machine(&self) -> Hardware {
         self.hardware_of(CLIENTS as MachineId)
     }

@@ -34,7 +34,6 @@ pub enum Loss {
     Some(u64),
 }
 
-/// A moment in the work of a disk.
 #[derive(Clone, Copy, Debug)]
 pub enum DiskMoment {
     /// After this many further operations.
@@ -120,7 +119,6 @@ impl MemoryDisk {
         disk
     }
 
-    /// Its file system.
     pub fn files(&self) -> Box<dyn Files> {
         Box::new(self.clone())
     }
@@ -194,7 +192,6 @@ impl MemoryDisk {
         disk
     }
 
-    /// Returns the disk after a power failure.
     pub fn after_power_failure(&self, loss: Loss) -> MemoryDisk {
         let disk = self.after_kill();
         let mut rng = Rng::new(if let Loss::Some(seed) = loss { seed } else { 0 });
@@ -234,7 +231,6 @@ impl MemoryDisk {
         disk
     }
 
-    /// The paths of all files.
     pub fn paths(&self) -> Vec<String> {
         let state = self.state();
         let mut paths = Vec::new();

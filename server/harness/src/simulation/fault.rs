@@ -22,9 +22,7 @@ pub(super) const DISK_ERROR: &str = "failed disk operation";
 pub enum SimulatedFault {
     /// The power of these nodes fails, at a moment in the work of the first one's disk.
     Power {
-        /// The nodes.
         nodes: Vec<usize>,
-        /// The moment.
         moment: DiskMoment,
         /// What happens to data that was not synced.
         loss: Loss,
@@ -36,7 +34,6 @@ pub enum SimulatedFault {
     /// The process dies at a moment in the work of its disk, and its machine goes on. Then the power fails while the next
     /// process starts, and repairs what the first one has left.
     Crash {
-        /// The node.
         node: usize,
         /// The moment at which the process dies.
         moment: DiskMoment,
@@ -49,28 +46,24 @@ pub enum SimulatedFault {
     },
     /// The process is killed. Its machine goes on.
     Kill {
-        /// The node.
         node: usize,
         /// How long it does not run.
         for_ms: u64,
     },
     /// The process is told to stop, and started again.
     Restart {
-        /// The node.
         node: usize,
         /// How long it does not run.
         for_ms: u64,
     },
     /// The process does not run for a while, and does not notice.
     Pause {
-        /// The node.
         node: usize,
         /// How long.
         for_ms: u64,
     },
     /// All connections of this machine break, again and again.
     Reset {
-        /// The node.
         node: usize,
         /// Whether each is only closed in one direction, as a proxy may do.
         is_half: bool,
@@ -81,14 +74,12 @@ pub enum SimulatedFault {
     },
     /// Nothing gets from the first machine to the second of each pair.
     Cut {
-        /// The links.
         links: Vec<(usize, usize)>,
         /// How long.
         for_ms: u64,
     },
     /// What this machine sends and receives is delayed.
     Delay {
-        /// The node.
         node: usize,
         /// The greatest delay.
         delay_ms: u64,
@@ -98,32 +89,25 @@ pub enum SimulatedFault {
     /// An operation of the disk fails after `operations` more. The process ends, and starts again on a system that
     /// believes that everything is on disk.
     DiskError {
-        /// The node.
         node: usize,
         /// How many operations the disk still does.
         operations: usize,
         /// How long it does not run.
         for_ms: u64,
     },
-    /// The disk is full.
     FullDisk {
-        /// The node.
         node: usize,
         /// How long.
         for_ms: u64,
     },
-    /// The disk is slow.
     SlowDisk {
-        /// The node.
         node: usize,
-        /// Its speed.
         speed: DiskSpeed,
         /// How long.
         for_ms: u64,
     },
     /// Other programs take most of the processor, so the node applies entries more slowly than they are committed.
     Overload {
-        /// The node.
         node: usize,
         /// The greatest time that an entry takes.
         entry_ms: u64,
@@ -141,7 +125,6 @@ pub enum SimulatedFault {
     },
     /// The clock of the node runs at another rate.
     Clock {
-        /// The node.
         node: usize,
         /// Its rate, in thousandths.
         rate: u64,
@@ -150,21 +133,18 @@ pub enum SimulatedFault {
     },
     /// The clock of the node jumps ahead, as after a virtual machine has moved. A monotonic clock never goes back.
     ClockJump {
-        /// The node.
         node: usize,
         /// How far.
         by_ms: u64,
     },
     /// The node loses its data directory, and starts again with the same flags.
     Wipe {
-        /// The node.
         node: usize,
         /// How long it does not run.
         for_ms: u64,
     },
     /// The node gets back its data directory as it is now.
     Restore {
-        /// The node.
         node: usize,
         /// The age of the copy when the node gets it.
         age_ms: u64,
@@ -178,7 +158,6 @@ pub enum SimulatedFault {
 pub enum StallCause {
     /// Its entries reach the followers, but their answers do not come back.
     LostAnswers,
-    /// The disks of the followers are slow.
     SlowFollowers,
     /// It commits entries, but hardly applies them. Later it is cut off, so a snapshot may replace them.
     SlowStore,
@@ -302,7 +281,6 @@ impl fmt::Display for SimulatedFault {
     }
 }
 
-/// The name of a machine in reports.
 pub(super) fn name_of(machine: usize) -> impl fmt::Display {
     fmt::from_fn(
         move |f| if machine == CLIENTS { f.write_str("clients") } else { write!(f, "node-{machine}") },

@@ -22,7 +22,6 @@ use super::network::MachineId;
 /// How long a connection may be silent.
 pub(super) const SILENCE_MAX: Duration = Duration::from_secs(2);
 
-/// A request.
 #[derive(Clone, Debug)]
 pub(super) struct HttpRequest {
     pub(super) method: Method,
@@ -141,7 +140,6 @@ impl OpenAnswer {
     }
 }
 
-/// The text of a header of this answer.
 pub(super) fn header<'a>(answer: &'a Response<Bytes>, name: &str) -> Option<&'a str> {
     answer.headers().get(name)?.to_str().ok()
 }

@@ -145,7 +145,6 @@ impl SimulatedMachine for Host {
     }
 }
 
-/// A running process.
 pub(super) struct SimulatedProcess<T> {
     pub(super) host: Rc<Host>,
     /// `None` only while this is dropped.
@@ -181,7 +180,6 @@ pub(super) struct Hardware {
 }
 
 impl<T: Send + 'static> SimulatedProcess<T> {
-    /// Starts a process with this main task.
     pub(super) fn start<F>(parts: Hardware, muted: Arc<AtomicBool>, main: F) -> SimulatedProcess<T>
     where
         F: Future<Output = T> + Send + 'static,

@@ -52,7 +52,6 @@ const JOB_MAX: Duration = Duration::from_secs(120);
 /// The time between two looks at something that the operator waits for.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
-/// The operator of one cluster.
 pub(super) struct Operator {
     plan: SimulationPlan,
     console: Console,

@@ -49,7 +49,6 @@ impl Shared {
     }
 }
 
-/// One of these clients.
 pub(super) struct PlainClient {
     shared: Arc<Shared>,
     rng: Rng,

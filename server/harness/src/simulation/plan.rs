@@ -11,7 +11,6 @@ use super::fault::SimulatedFault;
 use super::limits;
 use super::machine::{DiskSpeed, Processor};
 
-/// A run.
 #[derive(Clone, Debug)]
 pub struct SimulationPlan {
     /// Determines everything else that is left to chance.
@@ -22,13 +21,10 @@ pub struct SimulationPlan {
     pub machines: usize,
     /// The least and the greatest time that bytes travel, in milliseconds.
     pub travel_ms: (u64, u64),
-    /// The speed of all disks.
     pub disk_speed: DiskSpeed,
     /// How busy the processors of the nodes are.
     pub processor: Processor,
-    /// The limits of all nodes.
     pub limits: Limits,
-    /// The quota of the store, in bytes.
     pub quota_bytes: u64,
     /// Number of log entries between two snapshots; `None` lets the size of the log decide.
     pub snapshot_every: Option<u64>,
@@ -69,12 +65,10 @@ pub struct SimulationPlan {
 pub struct ScheduledFault {
     /// Milliseconds since the start of the run.
     pub at_ms: u64,
-    /// The fault.
     pub fault: SimulatedFault,
 }
 
 impl SimulationPlan {
-    /// Draws a run.
     pub fn draw(seed: u64) -> SimulationPlan {
         let mut rng = Rng::stream(seed, 1);
         let mut jobs = Rng::stream(seed, 4);
@@ -161,7 +155,6 @@ impl SimulationPlan {
     }
 }
 
-/// Draws one of these.
 pub(super) fn pick<'a, T>(rng: &mut Rng, from: &'a [T]) -> &'a T {
     &from[rng.below(from.len() as u64) as usize]
 }

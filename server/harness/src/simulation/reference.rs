@@ -63,7 +63,6 @@ pub(super) struct Committed {
 }
 
 impl SharedReference {
-    /// The reference of a new cluster.
     pub(super) fn new(plan: &SimulationPlan) -> SharedReference {
         SharedReference(Arc::new(Mutex::new(Reference {
             store: ReferenceStore::new(plan.limits.requests),

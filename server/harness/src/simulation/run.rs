@@ -18,7 +18,6 @@ use crate::chaos::run::judged;
 /// How long the clients may take to check everything after the last fault.
 const END_MAX_MS: u64 = 400_000;
 
-/// The result of a run.
 #[derive(Clone, Debug, Default)]
 pub struct RunReport {
     /// What went wrong.
@@ -39,7 +38,6 @@ pub struct RunReport {
     pub hash: (u64, u64),
 }
 
-/// Plays a run.
 pub fn play(plan: &SimulationPlan, event_log: &EventLog) -> RunReport {
     play_before(plan, event_log, &mut plan.is_recorded.then(RecorderProcess::default))
 }

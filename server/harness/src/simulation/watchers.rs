@@ -31,7 +31,6 @@ struct Position {
     oldest: Option<u64>,
 }
 
-/// A watcher.
 pub(super) struct Watcher {
     pub(super) plan: SimulationPlan,
     pub(super) reference: SharedReference,
@@ -39,7 +38,6 @@ pub(super) struct Watcher {
     pub(super) rng: Rng,
 }
 
-/// A stream from one node.
 #[derive(Clone, Copy, Debug)]
 struct Stream {
     node: MachineId,

@@ -121,7 +121,6 @@ pub(super) enum Admission {
     Unidentified(OwnedSemaphorePermit),
 }
 
-/// All connection slots of a node.
 #[derive(Clone, Debug)]
 pub(super) struct Slots {
     pub(super) clients: ClientSlots,

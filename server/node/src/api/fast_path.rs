@@ -30,7 +30,6 @@ impl Front {
         Front { router: TowerToHyperService::new(super::router(app.clone())), app }
     }
 
-    /// Answers a request.
     pub(super) async fn serve(self, request: hyper::Request<Incoming>) -> Result<Response, Infallible> {
         let request = request.map(Body::new);
         let tls_url = self.app.tls_url.clone();

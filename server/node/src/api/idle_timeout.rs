@@ -35,7 +35,6 @@ struct ReadState {
 }
 
 impl SharedReadState {
-    /// Notes a read of these bytes.
     pub(super) fn add(&self, bytes: &[u8]) {
         self.0.count.fetch_add(1, Ordering::Relaxed);
         let end = self.0.end.load(Ordering::Relaxed);

@@ -29,7 +29,6 @@ const LARGE: usize = 64 << 10;
 
 /// The beginning of every key's path.
 pub(super) const PATH_OF_KEYS: &str = "/v1/kv/";
-/// The route of a key.
 pub(super) const ROUTE_OF_A_KEY: &str = "/v1/kv/{*key}";
 
 const RAFT_INDEX: HeaderName = HeaderName::from_static("raft-index");

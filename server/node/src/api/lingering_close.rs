@@ -18,7 +18,6 @@ const DRAIN_BYTES_MAX: usize = 64 << 20;
 /// Maximum time for draining.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Closes connections.
 #[derive(Clone, Debug)]
 pub(super) struct LingeringClose(Arc<Semaphore>);
 

@@ -13,7 +13,6 @@ use crate::node::PeerAuth;
 /// Time limit for a connection, its handshake and a hello together.
 const PROBE_TIMEOUT: Duration = Duration::from_millis(2_500);
 
-/// The link to one member.
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct Link {
     id: NodeId,

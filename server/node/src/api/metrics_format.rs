@@ -3,7 +3,6 @@
 
 use axum::http::{HeaderMap, header};
 
-/// A text format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum MetricsFormat {
     /// The text format of Prometheus, 0.0.4.

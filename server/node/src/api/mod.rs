@@ -86,7 +86,6 @@ impl std::ops::Deref for App {
     }
 }
 
-/// See [`App`].
 pub struct AppState {
     identity: ApiIdentity,
     served_by: HeaderValue,
@@ -126,28 +125,22 @@ pub struct AppState {
 pub struct ApiParts {
     /// Sends requests to the actor of the node.
     pub node: NodeHandle,
-    /// Authenticates peers.
     pub peer_auth: PeerAuth,
     /// The cluster of the node, and its addresses.
     pub membership: Membership,
     /// Measurements of the disk thread.
     pub gauge: Arc<DiskGauge>,
-    /// The events of the node.
     pub feed: Arc<Feed>,
     /// Becomes true when the node stops: then streams end.
     pub stopping: watch_channel::Receiver<bool>,
-    /// The page that the node serves.
     pub page: PageFiles,
 }
 
 /// This node and the other nodes of its cluster.
 #[derive(Clone, Debug)]
 struct ApiIdentity {
-    /// This node.
     id: NodeId,
-    /// The cluster's name.
     cluster: String,
-    /// The addresses of all nodes.
     addresses: Addresses,
     /// Further names under which clients reach this node.
     public: PublicNames,
@@ -158,7 +151,6 @@ struct ApiIdentity {
 }
 
 impl App {
-    /// The state of a node with these settings.
     pub fn new(settings: &NodeSettings, parts: ApiParts) -> App {
         let ApiParts { node, peer_auth, membership, gauge, feed, stopping, page } = parts;
         let authorities =
@@ -263,7 +255,6 @@ impl App {
     }
 }
 
-/// All endpoints.
 fn router(app: App) -> Router {
     let mut clients = Router::new()
         .route("/v1/kv", get(kv::list))

@@ -15,9 +15,7 @@ use super::problem::Problem;
 /// Looks up a file of the built page by its path.
 pub type PageFiles = fn(&str) -> Option<PageFile>;
 
-/// A file of the built page.
 pub struct PageFile {
-    /// Its bytes.
     pub content: Cow<'static, [u8]>,
     /// The hash of its bytes.
     pub sha256: [u8; 32],

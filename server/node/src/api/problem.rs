@@ -72,7 +72,6 @@ impl Problem {
         }))
     }
 
-    /// Creates a problem for an invalid request.
     pub(super) fn bad_request(detail: impl Into<String>) -> Problem {
         Problem::new(StatusCode::BAD_REQUEST, "bad_request", detail)
     }

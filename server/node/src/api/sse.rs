@@ -39,7 +39,6 @@ impl Event {
         Event::of_pieces([head.into(), line, Bytes::from_static(b"\n\n")].into_iter())
     }
 
-    /// The event that these pieces are together.
     pub(super) fn of_pieces(pieces: impl Iterator<Item = Bytes> + Send + 'static) -> Event {
         Event(Box::new(pieces))
     }

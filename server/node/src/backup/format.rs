@@ -27,7 +27,6 @@ const PART_RECORDS_MAX: usize = 4096;
 /// What a backup says about itself.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BackupHead {
-    /// The name of its cluster.
     pub cluster: String,
     /// The last log entry that it includes.
     pub index: u64,
@@ -66,7 +65,6 @@ pub fn is_backup(bytes: &[u8]) -> bool {
     bytes.starts_with(MAGIC)
 }
 
-/// A record of a backup.
 #[derive(Debug)]
 pub(crate) enum Record<'a> {
     Head(&'a BackupHead),
@@ -74,7 +72,6 @@ pub(crate) enum Record<'a> {
     Request(SavedRequest<'a>),
 }
 
-/// A key with its value.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct SavedKey<'a> {
     pub(super) key: &'a str,

@@ -20,10 +20,8 @@ pub struct MembersChange {
     pub learners: Vec<String>,
 }
 
-/// The members of the cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Members {
-    /// The voters.
     pub voters: Vec<String>,
     /// The learners, which receive the log and do not vote.
     #[serde(default)]
@@ -32,13 +30,10 @@ pub struct Members {
     pub index: u64,
 }
 
-/// The leader and its term.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(expecting = "an object")]
 pub struct ReportedLeader {
-    /// The leader.
     pub leader: String,
-    /// Its term.
     pub term: u64,
 }
 

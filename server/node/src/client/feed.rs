@@ -20,7 +20,6 @@ const QUIET_MAX: Duration = Duration::from_secs(30);
 /// Maximum length of a line, in bytes. The longest one contains the longest message between nodes.
 const LINE_BYTES_MAX: usize = 64 << 20;
 
-/// An open feed of a node.
 #[derive(Debug)]
 pub struct FeedSubscription {
     body: Incoming,
@@ -30,7 +29,6 @@ pub struct FeedSubscription {
     event: StreamEvent,
 }
 
-/// One item of a feed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FeedItem {
     /// An event on the node.

@@ -48,11 +48,8 @@ pub struct Http {
 /// The answer of a node, with any status.
 #[derive(Clone, Debug)]
 pub struct Reply {
-    /// The HTTP status.
     pub status: StatusCode,
-    /// All headers.
     pub headers: HeaderMap,
-    /// The whole body.
     pub body: Bytes,
 }
 

@@ -29,7 +29,6 @@ pub enum RequestedConsistency {
 /// The condition under which a key is written.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum WriteCondition {
-    /// No condition.
     Always,
     /// The key does not exist.
     Absent,
@@ -40,7 +39,6 @@ pub enum WriteCondition {
 /// The result of a read.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FetchedValue {
-    /// The value.
     pub value: Bytes,
     /// The ETag, with its quotes: the index of the log entry that wrote the value.
     pub etag: String,
@@ -48,7 +46,6 @@ pub struct FetchedValue {
     pub served: Served,
 }
 
-/// The result of a write.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WriteReceipt {
     /// Whether the key did not exist before.
@@ -66,7 +63,6 @@ pub struct Served {
     pub by: Option<String>,
     /// The index of the last log entry that its store had applied.
     pub index: Option<u64>,
-    /// The term of the node.
     pub term: Option<u64>,
 }
 
@@ -74,7 +70,6 @@ pub struct Served {
 #[derive(Clone, Debug, Deserialize)]
 #[serde(expecting = "an object")]
 pub struct KeyPage {
-    /// The keys of this page.
     pub items: Vec<KeyItem>,
     /// The cursor for the next page; `None` on the last page.
     #[serde(default)]
@@ -84,11 +79,9 @@ pub struct KeyPage {
     pub served: Served,
 }
 
-/// A key with its value.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(expecting = "an object")]
 pub struct KeyItem {
-    /// The key.
     pub key: String,
     /// The value, if it is text.
     #[serde(default)]
@@ -225,7 +218,6 @@ impl ClusterClient {
 }
 
 impl WriteCondition {
-    /// Adds this condition to a request.
     pub fn on(&self, request: ApiRequest) -> ApiRequest {
         match self {
             WriteCondition::Always => request,
@@ -278,7 +270,6 @@ impl Reply {
     }
 }
 
-/// The path of a key.
 pub fn path_of(key: &str) -> String {
     format!("/v1/kv/{}", percent_encoded(key))
 }

@@ -9,7 +9,6 @@ use super::url::NodeUrl;
 /// An answer that is an error: `application/problem+json` (RFC 9457) with the fields of this project.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ReportedProblem {
-    /// The HTTP status.
     #[serde(default)]
     pub status: u16,
     /// The kind of problem, for programs: `not_leader`, `timeout`, …
@@ -27,13 +26,11 @@ pub struct ReportedProblem {
     /// The node that answered.
     #[serde(default)]
     pub node: Option<String>,
-    /// The term of that node.
     #[serde(default)]
     pub term: Option<u64>,
     /// The leader, as far as that node knows.
     #[serde(default)]
     pub leader: Option<String>,
-    /// The URL of the leader.
     #[serde(default)]
     pub leader_url: Option<NodeUrl>,
     /// Delay after which the client should retry, in milliseconds.

@@ -11,13 +11,11 @@ use crate::platform;
 /// A request that any node of the cluster may receive.
 #[derive(Clone, Debug)]
 pub struct ApiRequest {
-    /// The HTTP method.
     pub method: Method,
     /// The path and the query, each part percent-encoded.
     pub path: String,
     /// Further headers.
     pub headers: Vec<(&'static str, String)>,
-    /// The body.
     pub body: Bytes,
     /// When the request may be retried.
     pub repeat: Repeat,
@@ -35,7 +33,6 @@ pub enum Repeat {
 }
 
 impl ApiRequest {
-    /// Creates a read.
     pub fn get(path: String) -> ApiRequest {
         ApiRequest {
             method: Method::GET,

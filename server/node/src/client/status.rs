@@ -9,19 +9,15 @@ use super::url::NodeUrl;
 /// A node and its cluster, as the node sees them. Unknown fields, which a newer node may send, are ignored.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct NodeStatus {
-    /// Its name.
     pub id: String,
-    /// The cluster it belongs to.
     #[serde(default)]
     pub cluster: String,
     /// `follower`, `pre-candidate`, `candidate` or `leader`.
     pub role: String,
-    /// Its current term.
     pub term: u64,
     /// The leader, as far as this node knows.
     #[serde(default)]
     pub leader: Option<String>,
-    /// The URL of the leader.
     #[serde(default)]
     pub leader_url: Option<NodeUrl>,
     /// The highest entry known to be committed.
@@ -33,7 +29,6 @@ pub struct NodeStatus {
     /// The last entry that its snapshot covers; 0 without a snapshot.
     #[serde(default)]
     pub snapshot_index: u64,
-    /// The voters.
     #[serde(default)]
     pub voters: Vec<String>,
     /// The previous voters, while a membership change is in progress.
@@ -51,7 +46,6 @@ pub struct NodeStatus {
     /// How long its process has run, in milliseconds.
     #[serde(default)]
     pub uptime_ms: u64,
-    /// The version of its program.
     #[serde(default)]
     pub version: String,
     /// How many keys its store holds.
@@ -138,9 +132,7 @@ impl ReportedLoading {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(expecting = "an object")]
 pub struct ReportedPeer {
-    /// Its name.
     pub id: String,
-    /// Its URL.
     pub url: NodeUrl,
 }
 

@@ -25,7 +25,6 @@ impl Token {
         Ok(Token(value))
     }
 
-    /// Adds the token to the headers of a request.
     pub(super) fn add_header(&self, headers: &mut HeaderMap) {
         headers.insert(AUTHORIZATION, self.0.clone());
     }

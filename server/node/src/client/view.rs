@@ -48,7 +48,6 @@ impl From<Vec<NodeAnswer>> for ClusterView {
     }
 }
 
-/// One node and its answer.
 #[derive(Clone, Debug)]
 pub struct NodeAnswer {
     /// The name of the node, and the URL at which it was asked.
@@ -231,7 +230,6 @@ impl ClusterView {
         self.answers().filter_map(|status| Some((status.id.as_str(), status.contradiction.as_deref()?)))
     }
 
-    /// The node with this name.
     pub fn node(&self, id: &str) -> Option<&NodeAnswer> {
         self.nodes.iter().find(|node| node.node.id == id)
     }

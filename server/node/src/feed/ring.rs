@@ -12,7 +12,6 @@ use crate::wire::BootId;
 /// Maximum number of readers at the same time.
 const READERS_MAX: usize = 16;
 
-/// The feed of a node.
 #[derive(Debug)]
 pub struct Feed {
     boot: BootId,
@@ -119,7 +118,6 @@ impl FeedReader {
         let _ = self.last.wait_for(|last| *last >= seq).await;
     }
 
-    /// The feed.
     pub fn feed(&self) -> &Feed {
         &self.feed
     }

@@ -52,7 +52,6 @@ pub trait SimulatedMachine {
 /// How the store of a node has changed.
 #[derive(Clone, Copy, Debug)]
 pub enum StoreStep<'a> {
-    /// It has applied this entry.
     Applied(&'a Entry),
     /// It begins with the state after this entry: the node has started, or has received a snapshot.
     Restored(Index),

@@ -64,13 +64,14 @@ impl LineHeader {
     }
 }
 
-/// News of a node.
 #[derive(Clone, Debug)]
 pub(super) enum News {
-    /// A line of its feed.
     Line(TimedLine),
     /// Its feed failed, for this reason. `is_gone` says whether nothing listens at its address.
-    Trouble { why: String, is_gone: bool },
+    Trouble {
+        why: String,
+        is_gone: bool,
+    },
 }
 
 /// A recording that has ended.

@@ -17,7 +17,6 @@ const SILENCE_US: u64 = 1_500_000;
 /// Maximum number of sendings that are remembered. After that the oldest are forgotten: their messages are lost.
 const SENDINGS_MAX: usize = 200_000;
 
-/// An event in the merged order.
 #[derive(Clone, Debug)]
 pub(super) struct MergedEvent {
     /// Microseconds after the recording began; never less than for the event before.
@@ -75,7 +74,6 @@ enum QueuedLine {
 }
 
 impl Merger {
-    /// Creates a merger for this many nodes.
     pub(super) fn new(nodes: usize) -> Merger {
         let queues = (0..nodes).map(|_| LineQueue::default()).collect();
         Merger { queues, sendings: BTreeMap::new(), last_number: 0, now_us: 0, began_us: 0 }
@@ -91,7 +89,6 @@ impl Merger {
         }
     }
 
-    /// Adds a line of a node.
     pub(super) fn push_line(&mut self, node: usize, heard: TimedLine) {
         if heard.brief.ev == "send"
             && let Some(message) = heard.brief.message()

@@ -33,9 +33,7 @@ pub(crate) struct AcceptedToken(std::sync::Arc<str>);
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{what}; {mend}")]
 pub struct NoToken {
-    /// What is wrong.
     pub what: String,
-    /// How to mend it.
     pub mend: String,
 }
 
@@ -83,7 +81,6 @@ impl ClientToken {
         self.accepted.borrow().get(1).map(AcceptedToken::authorization)
     }
 
-    /// The first token.
     pub(crate) fn first(&self) -> AcceptedToken {
         self.accepted.borrow()[0].clone()
     }

@@ -10,9 +10,7 @@ pub enum SettingOrigin {
     Flag(&'static str),
     /// From the environment variable for this key.
     Variable(&'static str),
-    /// From the settings file.
     File {
-        /// The path of the file.
         path: PathBuf,
         /// The line, from 1; `None` for the file as a whole.
         line: Option<usize>,
@@ -48,7 +46,6 @@ pub fn variable(key: &str) -> String {
     format!("MINI_RAFT_{}", key.to_ascii_uppercase())
 }
 
-/// One mistake in the settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SettingsMistake {
     /// Where the wrong value comes from.

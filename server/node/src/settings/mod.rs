@@ -51,7 +51,6 @@ pub use tls_files::NodeTls;
 pub use values::LogFormat;
 pub use variables::mistyped_variables;
 
-/// The default values.
 pub mod defaults {
     /// Minimum election timeout, in milliseconds. The paper's 150 ms are for a machine that does nothing else: with
     /// five nodes on two cores, a node may wait for the processor longer than that.
@@ -66,14 +65,12 @@ pub mod defaults {
     pub const MAX_PROPOSALS: usize = super::Limits::DEFAULT.proposals;
     /// Maximum number of clients that watch for changes.
     pub const MAX_WATCHERS: usize = super::Limits::DEFAULT.watchers;
-    /// The filter for log lines.
     pub const LOG_FILTER: &str = "info";
 }
 
 /// The valid settings of a node.
 #[derive(Clone, Debug)]
 pub struct NodeSettings {
-    /// The id of the node.
     pub id: NodeId,
     /// The address on which the node listens.
     pub listen: SocketAddr,
@@ -81,7 +78,6 @@ pub struct NodeSettings {
     pub advertise_url: Option<PeerUrl>,
     /// The nodes in `--peers`, sorted by id, including this one; none without that flag.
     pub peers: Vec<Peer>,
-    /// The data directory of the node.
     pub data: PathBuf,
     /// The name of the cluster, if `--cluster` gives it.
     pub cluster: Option<ClusterId>,
@@ -93,9 +89,7 @@ pub struct NodeSettings {
     pub tls: Option<NodeTls>,
     /// Further names under which clients reach the node.
     pub public_names: PublicNames,
-    /// Minimum election timeout.
     pub election_timeout_min: Duration,
-    /// Maximum election timeout.
     pub election_timeout_max: Duration,
     /// Interval between the heartbeats that the node sends when it leads.
     pub heartbeat: Duration,

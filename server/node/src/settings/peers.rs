@@ -14,10 +14,8 @@ use crate::wire::ClusterId;
 /// Maximum number of nodes in a cluster. More nodes make every write slower, and few clusters safer.
 pub const PEERS_MAX: usize = 9;
 
-/// A node and its address.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Peer {
-    /// The id of the node.
     pub id: NodeId,
     /// The URL that the node's peers use, and clients that are sent to the node.
     pub url: PeerUrl,
@@ -36,7 +34,6 @@ pub struct PeerUrl {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{text:?} is no address of a node: {why}")]
 pub struct BadPeerUrl {
-    /// The text.
     pub text: String,
     /// What is wrong with it.
     pub why: &'static str,
@@ -80,7 +77,6 @@ impl PeerUrl {
         &self.host
     }
 
-    /// The port.
     pub fn port(&self) -> u16 {
         self.port
     }

@@ -24,7 +24,6 @@ use crate::wire::secret::TooShort;
 /// Maximum size of a file with a secret, in bytes.
 const SECRET_FILE_MAX: u64 = 64 << 10;
 
-/// The content of a file with a secret.
 pub(super) struct SecretFile {
     /// The secret, for the traffic between peers.
     pub(super) secret: Secret,
@@ -132,7 +131,6 @@ fn owned_by_this_user(path: &Path, forbidden_mode: u32, mend: &str) -> Result<()
     Ok(())
 }
 
-/// Reads the secret in a file.
 fn open(path: &Path, mend: &str) -> Result<SecretFile, BadValue> {
     let cannot =
         |error: io::Error| BadValue::new(format!("{} cannot be read: {error}", path.display()), mend);

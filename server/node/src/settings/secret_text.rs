@@ -4,7 +4,6 @@ use std::borrow::Cow;
 
 use mini_raft_cli::file_text::decode;
 
-/// The secret in a file.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct SecretText<'a> {
     /// The secret. If the file is text, these are its lines without a byte-order mark, spaces around them and empty

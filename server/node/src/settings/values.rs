@@ -23,7 +23,6 @@ pub enum LogFormat {
     Json,
 }
 
-/// A whole number in a range.
 pub(super) fn number(range: RangeInclusive<u64>) -> impl Fn(&str) -> Result<u64, BadValue> {
     move |text| {
         let whole = text.trim().replace('_', "");

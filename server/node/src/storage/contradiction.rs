@@ -23,9 +23,7 @@ pub(super) const CONTRADICTION: &str = "contradiction.json";
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(expecting = "an object")]
 pub struct Contradiction {
-    /// The leader.
     pub leader: NodeId,
-    /// Its term.
     pub term: Term,
     /// A committed entry that the leader lacks.
     pub index: Index,

@@ -35,7 +35,6 @@ impl From<StorageProblem> for UnusableDirectory {
 /// One thing that is wrong with a data directory.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StorageProblem {
-    /// The kind of problem.
     pub kind: ProblemKind,
     /// The file or directory that has the problem.
     pub file: PathBuf,
@@ -49,7 +48,6 @@ pub struct StorageProblem {
     pub advice: &'static str,
 }
 
-/// The kinds of [`StorageProblem`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ProblemKind {
     /// The bytes differ from those that were written.
@@ -142,7 +140,6 @@ pub enum WriteError {
     Failed {
         /// The file or directory.
         file: PathBuf,
-        /// The operation that failed.
         operation: &'static str,
         /// The error that the system returned.
         source: io::Error,

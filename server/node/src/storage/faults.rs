@@ -56,7 +56,6 @@ pub enum FileOperation {
     Sync,
     /// Renaming a file or a directory.
     Rename,
-    /// Removing a file.
     Remove,
 }
 
@@ -91,7 +90,6 @@ struct Armed {
 }
 
 impl Faults {
-    /// Starts with these faults.
     pub fn new(faults: Vec<DiskFault>) -> Faults {
         Faults { source: None, armed: Mutex::new(Armed::of(faults)) }
     }
@@ -103,7 +101,6 @@ impl Faults {
         Ok(faults)
     }
 
-    /// Replaces all faults.
     pub fn set(&self, faults: Vec<DiskFault>) {
         *self.armed.lock().unwrap_or_else(PoisonError::into_inner) = Armed::of(faults);
     }

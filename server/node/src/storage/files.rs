@@ -34,7 +34,6 @@ pub trait Files: Send + Sync {
     fn make_dir(&self, dir: &str) -> io::Result<()>;
     /// Renames a file or directory. Replaces an existing file of the new name.
     fn rename(&self, from: &str, to: &str) -> io::Result<()>;
-    /// Removes a file.
     fn remove(&self, name: &str) -> io::Result<()>;
     /// Makes the names in a directory durable.
     fn sync_dir(&self, dir: &str) -> io::Result<()>;

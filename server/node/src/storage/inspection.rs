@@ -24,7 +24,6 @@ const READINGS: usize = 3;
 pub struct Inspection {
     /// The cluster and the node that the directory belongs to.
     pub identity: Option<DirectoryOwner>,
-    /// The identity of the disk.
     pub disk_id: Option<u64>,
     /// Whether the node has asked its peers if it had an earlier disk, and acts on their answer.
     pub born: bool,
@@ -55,12 +54,10 @@ pub struct Inspection {
     pub problems: Vec<StorageProblem>,
 }
 
-/// A snapshot file.
 #[derive(Clone, Debug)]
 pub struct SnapshotSummary {
     /// Path relative to the data directory.
     pub name: String,
-    /// The size of the file, in bytes.
     pub file_bytes: u64,
     /// The last entry it covers, and the size of the state machine's state in bytes; `None` if it is damaged.
     pub content: Option<(EntryId, u64)>,
@@ -73,7 +70,6 @@ pub struct SnapshotSummary {
 pub struct SegmentSummary {
     /// Path relative to the data directory.
     pub name: String,
-    /// The size of the file, in bytes.
     pub file_bytes: u64,
     /// Offset at which the next record would begin, in bytes.
     pub used_bytes: u64,

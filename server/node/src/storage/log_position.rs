@@ -6,7 +6,6 @@ use mini_raft_protocol::{EntryId, HardState, Index, Term};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct SnapshotName {
     pub(super) last_included: EntryId,
-    /// The checksum of the file.
     pub(super) checksum: u32,
 }
 

@@ -100,12 +100,9 @@ use log_position::{Position, SnapshotName};
 use state::{Hex, StateFile};
 use wal::Wal;
 
-/// The owner of a data directory.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DirectoryOwner {
-    /// The name of the cluster.
     pub cluster: String,
-    /// The id of the node.
     pub node: NodeId,
 }
 
@@ -141,7 +138,6 @@ pub struct Recovered {
     pub born: bool,
     /// The voters that were given to [`Storage::born`] or [`Storage::found`].
     pub first_voters: Vec<NodeId>,
-    /// The identity of the disk.
     pub disk_id: u64,
     /// What was given to [`Storage::record_contradiction`]; `None` if nothing was.
     pub contradiction: Option<Contradiction>,

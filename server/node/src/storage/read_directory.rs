@@ -21,7 +21,6 @@ use super::snapshot_draft::OWN_DRAFT;
 use super::state::{STATE, STATE_DRAFT, StateFile};
 use crate::recovered_name;
 
-/// The directory of the log.
 pub(super) const LOG: &str = "log";
 /// The directory of the log while the data directory is made.
 pub(super) const LOG_DRAFT: &str = "log.new";
@@ -63,7 +62,6 @@ pub(super) struct Reading {
     pub(super) survivable: Vec<StorageProblem>,
 }
 
-/// One of the two snapshot files.
 #[derive(Debug)]
 pub(super) struct SnapshotFile {
     pub(super) name: &'static str,

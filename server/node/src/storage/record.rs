@@ -25,7 +25,6 @@ const NOOP: u8 = 4;
 const COMMAND: u8 = 5;
 const CONFIGURATION: u8 = 6;
 
-/// One part of a record.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum RecordPart {
     HardState(HardState),

@@ -57,7 +57,6 @@ pub(super) struct StateFile {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Acknowledged {
-    /// The term.
     pub term: Term,
     /// Index of the last entry that the peer's log certainly contains.
     pub index: Index,

@@ -17,7 +17,6 @@ pub struct AddressBook {
     /// Counts the changes; 0 while the cluster has no book. A book replaces only one of a lower version, so of two
     /// changes to the same book only the first counts.
     pub version: u64,
-    /// The nodes.
     pub nodes: BTreeMap<NodeId, Address>,
     /// The disks of nodes whose id or address another node has taken, the latest last.
     pub retired_disks: Vec<u64>,

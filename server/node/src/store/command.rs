@@ -59,7 +59,6 @@ pub enum StoreOp<'a> {
     },
     /// Removes the key.
     Delete {
-        /// The key.
         key: &'a str,
         /// The condition under which the key is removed.
         condition: Condition,
@@ -69,7 +68,6 @@ pub enum StoreOp<'a> {
 /// A condition on the current state of the key, as in the conditional headers of HTTP.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Condition {
-    /// No condition.
     #[default]
     None,
     /// `If-Match: *`: the key exists.
@@ -114,7 +112,6 @@ impl<'a> StoreOp<'a> {
         }
     }
 
-    /// The condition of the operation.
     pub fn condition(&self) -> &Condition {
         match self {
             StoreOp::Put { condition, .. } | StoreOp::Delete { condition, .. } => condition,

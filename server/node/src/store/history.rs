@@ -10,12 +10,10 @@ use bytes::Bytes;
 
 use crate::limits::Limits;
 
-/// A change of one key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct KeyChange {
     /// The index of the log entry that made the change.
     pub index: u64,
-    /// The key.
     pub key: Arc<str>,
     /// What happened to the key.
     pub value: ValueChange,
@@ -51,7 +49,6 @@ impl KeyChange {
 /// Some consecutive changes of the history.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ChangeBatch {
-    /// The changes.
     pub changes: Vec<Arc<KeyChange>>,
     /// The index from which the next part continues.
     pub next: u64,

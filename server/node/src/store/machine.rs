@@ -15,7 +15,6 @@ use super::saved::SavedState;
 use super::snapshot::{BadSnapshot, Frozen};
 use crate::limits::{Limits, RequestLimits};
 
-/// The result of a command.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum WriteResult {
     /// The key was created, with this index as its tag.
@@ -61,7 +60,6 @@ impl WriteResult {
 /// The effect of applying a log entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ApplyEffect {
-    /// The result of the command.
     pub outcome: WriteResult,
     /// Whether the request was executed before. The outcome is then the remembered one.
     pub repeated: bool,
@@ -72,7 +70,6 @@ pub struct ApplyEffect {
 /// The value of a key, with its tag.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct KeyRecord {
-    /// The value.
     pub value: Bytes,
     /// The index of the entry that set the value: the key's tag.
     pub mod_index: u64,
@@ -133,7 +130,6 @@ impl Default for Store {
 }
 
 impl Store {
-    /// Returns an empty store.
     pub fn new() -> Store {
         Store::of(StoreState::default())
     }
@@ -193,7 +189,6 @@ impl Store {
         }
     }
 
-    /// The address book of the cluster.
     pub fn addresses(&self) -> &AddressBook {
         &self.state.addresses
     }
@@ -242,7 +237,6 @@ impl Store {
         ApplyEffect { outcome, repeated: false, change }
     }
 
-    /// Returns the value of a key.
     pub fn get(&self, key: &str) -> Option<KeyRecord> {
         self.record(key).map(|record| self.share(record))
     }

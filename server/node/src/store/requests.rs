@@ -66,7 +66,6 @@ pub(super) struct RememberedRequests {
 }
 
 impl RememberedRequests {
-    /// The requests of a snapshot.
     pub(super) fn of(saved: &Arc<SavedState>) -> RememberedRequests {
         let mut requests = RememberedRequests { saved: Arc::clone(saved), ..RememberedRequests::default() };
         saved.requests_from(0).for_each(|(key, request)| requests.count_in(key, &request));

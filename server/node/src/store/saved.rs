@@ -63,7 +63,6 @@ impl SavedState {
         self.starting_at(&self.offsets.records, key).iter().map(|offset| self.read(*offset))
     }
 
-    /// The request with this key.
     pub(super) fn request(&self, key: &str) -> Option<RememberedRequest> {
         let offset = *self.starting_at(&self.requests_by_key, key).first()?;
         (self.key_at(offset) == key.as_bytes()).then(|| self.read::<(&[u8], _)>(offset).1)

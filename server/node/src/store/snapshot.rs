@@ -40,7 +40,6 @@ pub enum BadSnapshot {
     /// The bytes do not have the form of a snapshot.
     #[error("not a snapshot: {what}, at byte {at}")]
     Form {
-        /// What is wrong.
         what: String,
         /// The offset of the mistake, in bytes.
         at: usize,

@@ -71,7 +71,6 @@ mod tests {
     }
 
     proptest! {
-        /// The same frames come out however the stream is cut.
         #[test]
         fn frames_come_out_whole_however_the_stream_is_cut(
             frames in proptest::collection::vec(proptest::collection::vec(any::<u8>(), 0..40), 0..10),

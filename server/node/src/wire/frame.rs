@@ -48,7 +48,6 @@ impl FromStr for ClusterId {
 }
 
 impl ClusterId {
-    /// The name.
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -63,13 +62,10 @@ impl fmt::Display for ClusterId {
 /// What a frame carries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FrameKind {
-    /// A [`Hello`](super::Hello).
     Hello,
-    /// A [`HelloReply`](super::HelloReply).
     HelloReply,
     /// A message of the core, in compact form.
     Message,
-    /// A message of the core as JSON.
     MessageJson,
     /// Nothing: the beginning of a stream of frames.
     Stream,
@@ -116,12 +112,10 @@ pub(super) struct FrameHeader {
 }
 
 impl FrameHeader {
-    /// The code for a header's `kind`.
     pub(super) fn kind(kind: FrameKind) -> u8 {
         kind.code()
     }
 
-    /// Appends the header to `bytes`.
     pub(super) fn write(&self, cluster: &ClusterId, bytes: &mut Vec<u8>) {
         bytes.extend_from_slice(MAGIC);
         bytes.push(WIRE_VERSION);

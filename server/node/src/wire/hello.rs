@@ -22,13 +22,11 @@ pub struct Nonce(pub [u8; 16]);
 /// Anyone who recorded it can send it to its receiver again: see the [module above](super).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Hello {
-    /// Identifies this hello.
     pub nonce: Nonce,
     /// The random id of the data directory, drawn when it was created. Another id means that the old directory is lost.
     pub disk_id: u64,
     /// The directory was empty at this start.
     pub fresh: bool,
-    /// Its `current_term`.
     pub term: Term,
     /// The last entry of its log on stable storage.
     pub last_log: EntryId,
@@ -37,7 +35,6 @@ pub struct Hello {
     pub forgetful: bool,
 }
 
-/// The answer to a hello.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HelloReply {
     /// The nonce of the hello.

@@ -49,7 +49,6 @@ pub enum MemberRequest {
 /// A running node, as it describes itself.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Applicant {
-    /// Its id.
     pub id: NodeId,
     /// The `HOST:PORT` at which it wants to be reached.
     pub authority: String,
@@ -72,16 +71,13 @@ struct Envelope<T> {
 /// Signs and verifies the requests and replies of one cluster.
 #[derive(Clone, Debug)]
 pub struct MemberCodec {
-    /// The cluster.
     pub cluster: ClusterId,
     /// Its identity, once this node knows it.
     pub identity: Arc<OnceLock<String>>,
-    /// Its secret.
     pub secret: Secret,
 }
 
 impl MemberCodec {
-    /// Signs a request.
     pub fn request(&self, nonce: Nonce, request: &MemberRequest) -> Vec<u8> {
         self.sign(REQUEST, nonce, request)
     }

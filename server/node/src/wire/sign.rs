@@ -26,12 +26,9 @@ impl BootId {
     pub const NONE: BootId = BootId(0);
 }
 
-/// Who a node is to its peers.
 #[derive(Clone, Debug)]
 pub struct PeerIdentity {
-    /// Its cluster.
     pub cluster: ClusterId,
-    /// Its id.
     pub id: NodeId,
     /// Its current run.
     pub boot: BootId,

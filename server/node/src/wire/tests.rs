@@ -256,7 +256,6 @@ proptest! {
         prop_assert_eq!(verifier.open(&frame).expect("the true one").body, FrameContent::Message(message));
     }
 
-    /// A hello and its answer are read whole or not at all.
     #[test]
     fn hellos_are_read_whole_or_not_at_all(
         junk in proptest::collection::vec(any::<u8>(), 0..80),

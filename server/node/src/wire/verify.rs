@@ -45,7 +45,6 @@ pub struct Verified {
 pub enum FrameContent {
     /// The beginning of a session: answer with [`Verifier::reply`].
     Hello(Hello),
-    /// A message of the core.
     Message(Message),
 }
 
@@ -83,10 +82,7 @@ pub enum Rejected {
     Stale,
     /// It was seen before, or is too old to tell.
     #[error("replayed: counter {counter} was seen before, or is too far back")]
-    Replayed {
-        /// Its counter.
-        counter: u64,
-    },
+    Replayed { counter: u64 },
     /// It is authentic, but carries no valid message.
     #[error("{0}")]
     Malformed(#[from] BadMessage),
@@ -133,7 +129,6 @@ impl Rejected {
     }
 }
 
-/// The sessions of all peers.
 #[derive(Debug, Default)]
 struct PeerSessions {
     sessions_given: u64,
@@ -150,7 +145,6 @@ struct PeerSession {
 }
 
 impl Verifier {
-    /// Creates a verifier for frames to this node.
     pub fn new(identity: PeerIdentity) -> Verifier {
         Verifier { identity, peers: Mutex::default() }
     }
@@ -263,7 +257,6 @@ impl Verifier {
     }
 }
 
-/// What a node answers to a hello.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct HelloAnswer {
     /// As in [`HelloReply::known_disk`].

@@ -12,7 +12,6 @@ use super::Args;
 use super::search::{FailedRun, Search, SearchResult};
 use crate::output::text::{Style, harmless, json_text, pad, thousands};
 
-/// A search and its outcome.
 pub(super) struct SearchReport<'a> {
     pub(super) args: &'a Args,
     pub(super) search: &'a Search,

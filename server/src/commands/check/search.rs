@@ -10,7 +10,6 @@ use mini_raft_core::swarm::{Exercise, Finding, draw, examine};
 
 use crate::parallel;
 
-/// The runs of a search.
 pub(super) struct Search {
     /// The scenarios with their names. If there are none, a random scenario is drawn from each seed.
     pub(super) scenarios: Vec<(String, Scenario)>,
@@ -46,7 +45,6 @@ impl Search {
     }
 }
 
-/// The result of a search.
 #[derive(Default)]
 pub(super) struct SearchResult {
     /// The number of runs, up to the first that failed.
@@ -61,7 +59,6 @@ pub(super) struct SearchResult {
     pub(super) failure: Option<FailedRun>,
 }
 
-/// A run that failed.
 pub(super) struct FailedRun {
     /// The index in `Search::scenarios`; `None` for a random scenario.
     pub(super) scenario_index: Option<usize>,

@@ -15,12 +15,10 @@ use crate::output::waits;
 pub(super) const WAIT_TIMEOUT: Duration = Duration::from_secs(30);
 /// Interval between two looks at the cluster. It limits how exactly times are measured.
 const POLL_INTERVAL: Duration = Duration::from_millis(5);
-/// Timeout for the answer of one node.
 const ANSWER_TIMEOUT: Duration = Duration::from_millis(500);
 /// Timeout of the clients in the demo.
 const CLIENT_MAX: Duration = Duration::from_secs(10);
 
-/// The cluster of the demo.
 pub(super) struct DemoCluster<'a> {
     pub(super) cluster: &'a mut LocalCluster,
     http: Http,
@@ -47,7 +45,6 @@ impl<'a> DemoCluster<'a> {
         ClusterView::of(&self.http, &self.cluster.nodes(), ANSWER_TIMEOUT).await
     }
 
-    /// The current leader.
     pub(super) async fn leader(&self) -> anyhow::Result<NodeStatus> {
         self.look().await.leader().cloned().context("nobody leads")
     }

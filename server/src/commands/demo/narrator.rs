@@ -53,7 +53,6 @@ impl Narrator {
         Narrator { format, pace, style: Style::of_stdout(), acts: Vec::new() }
     }
 
-    /// Begins an act.
     pub(super) fn act(&mut self, name: &'static str) -> anyhow::Result<()> {
         self.acts.push((name, Vec::new()));
         let title = format!("Act {}: {name}", self.acts.len());

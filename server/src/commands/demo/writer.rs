@@ -13,10 +13,8 @@ use tokio::time::Instant;
 /// The beginning of all its keys.
 pub(super) const PREFIX: &str = "ledger/";
 
-/// The outcomes of a writer's writes.
 #[derive(Debug, Default)]
 pub(super) struct WriteOutcomes {
-    /// The acknowledged writes.
     pub(super) acknowledged: Vec<Acknowledged>,
     /// The numbers of the writes that failed. They may have taken effect.
     pub(super) unknown: Vec<u64>,
@@ -36,7 +34,6 @@ impl Acknowledged {
     }
 }
 
-/// A running writer.
 pub(super) struct DemoWriter {
     stop: oneshot::Sender<()>,
     progress: watch::Receiver<u64>,

@@ -17,7 +17,6 @@ pub(super) struct Events {
     lines: VecDeque<ChangeLine>,
 }
 
-/// One change.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct ChangeLine {
     pub(super) at: SystemTime,

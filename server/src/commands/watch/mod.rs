@@ -80,7 +80,6 @@ pub(crate) struct Args {
 
 /// The data that the screen shows.
 struct ScreenState {
-    /// The name of the cluster.
     name: String,
     /// The latest view; `None` before the first.
     view: Option<ClusterView>,

@@ -18,7 +18,6 @@ const WITH_SIGNS: u16 = 64;
 const MORE_COLUMNS: u16 = 54;
 /// Minimum width for all columns.
 const ALL_COLUMNS: u16 = 76;
-/// Width of the column with the term.
 const TERM_WIDTH: u16 = 6;
 
 /// How many nodes are in each role.

@@ -39,7 +39,6 @@ fn refused(disk: &MemoryDisk) -> UnusableDirectory {
     open(disk).expect_err("it must be refused")
 }
 
-/// The offset of this text in the log.
 fn offset_of(disk: &MemoryDisk, text: &str) -> usize {
     let bytes = disk.bytes(LOG);
     bytes.windows(text.len()).position(|window| window == text.as_bytes()).expect("it is in the log")

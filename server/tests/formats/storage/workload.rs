@@ -120,12 +120,10 @@ pub(crate) fn life(seed: u64, steps: usize) -> Vec<Step> {
     life
 }
 
-/// A write with nothing in it.
 pub(crate) fn no_write() -> Write {
     Write { id: WriteId(1), hard_state: None, snapshot: None, truncate_from: None, entries: [].into() }
 }
 
-/// A write of one command with these bytes.
 pub(crate) fn command(term: u64, index: u64, bytes: &[u8]) -> Write {
     let payload = Payload::Command(bytes.into());
     Write { entries: [Entry { term: Term(term), index: Index(index), payload }].into(), ..no_write() }

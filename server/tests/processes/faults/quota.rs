@@ -7,7 +7,6 @@ use mini_raft_node::client::{ApiRequest, CallFailure, ReportedEffect};
 
 use crate::fixture::{BlockOn, TestCluster, eventually, until};
 
-/// The value of a metric of a node.
 fn metric(test: &TestCluster, id: &str, name: &str) -> u64 {
     eventually(name, || {
         let reply = test.try_ask(id, &ApiRequest::get("/metrics".to_owned())).ok()?;

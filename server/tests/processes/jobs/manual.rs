@@ -1,6 +1,5 @@
 //! The commands in `docs/operations.md`.
 
-/// The text of the manual.
 const MANUAL: &str = include_str!("../../../../docs/operations.md");
 
 /// The `N` commands of the job under this heading. No job may need more than three.

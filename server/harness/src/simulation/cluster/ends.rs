@@ -82,7 +82,6 @@ impl SimulatedCluster {
         }
     }
 
-    /// Handles the end of a process.
     pub(super) fn after(&mut self, number: usize, end: ProcessEnd<anyhow::Result<ExitCode>>) {
         let node = &mut self.nodes[number];
         let is_waiting =

@@ -65,7 +65,6 @@ impl Operator {
         Ok(())
     }
 
-    /// The status of the node on this machine.
     pub(super) async fn status_of(&self, machine: usize) -> Result<NodeStatus> {
         let status = status_of(&self.http, &node_url(machine), ANSWER_TIMEOUT).await;
         status.map_err(|why| anyhow::anyhow!("gets no status: {why}"))

@@ -162,7 +162,6 @@ impl Operator {
     }
 }
 
-/// All keys of a cluster.
 async fn list(client: &mut ClusterClient) -> Result<BTreeMap<String, Bytes>> {
     let (mut keys, mut cursor) = (BTreeMap::new(), None);
     loop {

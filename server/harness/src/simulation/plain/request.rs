@@ -7,7 +7,6 @@ use super::mistakes::Mistake;
 use crate::simulation::http::{HttpRequest, percent_encoded};
 use crate::simulation::reference::{Precondition, Write};
 
-/// A request.
 #[derive(Clone, Debug)]
 pub(super) enum Request {
     Write(WriteRequest),

@@ -169,7 +169,6 @@ impl ReferenceStore {
         last.filter(|version| version.value.is_some())
     }
 
-    /// The changes after this index.
     pub(in crate::simulation) fn changes_after(&self, index: u64) -> &[Change] {
         &self.changes[self.changes.partition_point(|change| change.index <= index)..]
     }

@@ -9,7 +9,6 @@ use crate::store::quota::{Forecast, growth_max};
 /// Maximum number of entries that are not applied yet, and that a leader examines for one group of writes.
 const EXAMINED_MAX: u64 = 4096;
 
-/// The quota of a node's store.
 #[derive(Debug)]
 pub(super) struct Quota {
     /// The size up to which writes may grow the store, in bytes.

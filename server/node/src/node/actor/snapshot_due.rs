@@ -69,7 +69,6 @@ impl SnapshotDue {
         }
     }
 
-    /// Counts an applied entry.
     pub(super) fn applied(&mut self, entry: &Entry) {
         self.count(entry.command_bytes());
         if matches!(&entry.payload, Payload::Command(command) if has_request(command)) {

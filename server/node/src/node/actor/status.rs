@@ -11,18 +11,13 @@ use crate::node::disk::loading::Loading;
 /// The state of a node at one moment.
 #[derive(Clone, Debug, Serialize)]
 pub struct ActorStatus {
-    /// This node.
     pub id: NodeId,
-    /// Its role.
     #[serde(serialize_with = "role_name")]
     pub role: RoleName,
-    /// `current_term`.
     pub term: Term,
     /// The leader, if this node knows one.
     pub leader: Option<NodeId>,
-    /// `commit_index`.
     pub commit_index: Index,
-    /// `last_applied`.
     pub last_applied: Index,
     /// The last entry of the log.
     pub last_index: Index,
@@ -44,7 +39,6 @@ pub struct ActorStatus {
     pub identity: Option<String>,
     /// Why it serves no client: its flags or other nodes say that it belongs to another cluster. `None` otherwise.
     pub conflict: Option<String>,
-    /// Whether the disk is full.
     pub disk_full: bool,
     /// Whether the process is about to end.
     pub stopping: bool,
@@ -73,7 +67,6 @@ pub struct ActorStatus {
     /// The size of the store that counts towards the quota, in bytes.
     #[serde(skip)]
     pub store_bytes: u64,
-    /// This node's quota, in bytes.
     #[serde(skip)]
     pub quota_bytes: u64,
     /// Number of writes that this node has refused because of its quota.
@@ -88,7 +81,6 @@ pub struct ActorStatus {
 /// What a leader knows of another server.
 #[derive(Clone, Debug, Serialize)]
 pub struct PeerProgress {
-    /// The server.
     pub id: NodeId,
     /// `match_index` of Figure 2.
     pub match_index: Index,

@@ -103,7 +103,6 @@ impl Watcher {
         self.changes.followed_at.lock().unwrap_or_else(PoisonError::into_inner).elapsed()
     }
 
-    /// Continues from this index.
     pub fn resume_from(&mut self, index: u64) {
         self.next = index;
     }

@@ -64,9 +64,7 @@ pub enum NodeFailure {
 pub enum Missing {
     /// Answers from a majority.
     Majority,
-    /// A new leader.
     Leader,
-    /// The snapshot.
     Snapshot,
     /// An answer from this node's busy actor.
     Moment,
@@ -247,7 +245,6 @@ impl NodeHandle {
         self.ask(&self.questions, IMMEDIATE, |answer| ActorRequest::View { answer }).await
     }
 
-    /// The status of the node.
     pub async fn status(&self) -> Result<ActorStatus, NodeFailure> {
         self.ask(&self.questions, IMMEDIATE, |answer| ActorRequest::Status { answer }).await
     }

@@ -50,7 +50,6 @@ pub(in crate::node) enum ActorRequest {
     Write {
         /// The encoded command, to which the actor adds the time.
         command: Vec<u8>,
-        /// The result of the command.
         answer: Responder<Result<CompletedWrite, Rejection>>,
     },
     /// A read from the store.
@@ -64,7 +63,6 @@ pub(in crate::node) enum ActorRequest {
     },
     /// A change of the membership (§6).
     Members {
-        /// The change.
         change: MembershipChange,
         /// The entry of the new configuration, when it is committed.
         answer: Responder<Result<EntryId, Rejection>>,
@@ -84,12 +82,9 @@ pub(in crate::node) enum ActorRequest {
     },
     /// The current state of the node, for the feed.
     View {
-        /// The state.
         answer: Responder<FeedView>,
     },
-    /// The status of the node.
     Status {
-        /// The status.
         answer: Responder<ActorStatus>,
     },
     /// An injected fault: the actor does nothing for this time.
@@ -110,7 +105,6 @@ pub(in crate::node) struct DiskStatus {
 /// What to read.
 #[derive(Clone, Debug)]
 pub enum Query {
-    /// One key.
     Key(String),
     /// The keys with this prefix, in order.
     Prefix {
@@ -127,7 +121,6 @@ pub enum Query {
     Store,
 }
 
-/// The result of a read.
 #[derive(Debug)]
 pub struct CompletedRead {
     /// The last entry that the store had applied.
@@ -141,7 +134,6 @@ pub struct CompletedRead {
 /// What was found.
 #[derive(Debug)]
 pub enum ReadResult {
-    /// The value of a key.
     Key(Option<KeyRecord>),
     /// A page of keys, and its memory.
     Page(RecordPage, PageReservation),
@@ -167,7 +159,6 @@ pub enum Consistency {
 pub struct CompletedWrite {
     /// The log entry of the command.
     pub entry: EntryId,
-    /// The result of the command.
     pub outcome: WriteResult,
 }
 
@@ -199,6 +190,5 @@ pub enum Rejection {
     NothingToSnapshot,
     /// The system has no thread for a snapshot now.
     NoThread,
-    /// The node is stopping.
     Stopping,
 }

@@ -90,7 +90,6 @@ impl ClusterIdentity {
         Ok(ClusterIdentity(Arc::new(Shared { id, boot, codec, addresses, node, disks, state, contact })))
     }
 
-    /// The id of this run of the node.
     pub(super) fn boot(&self) -> BootId {
         self.0.boot
     }

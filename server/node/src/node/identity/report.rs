@@ -19,10 +19,8 @@ pub(super) struct Question {
     pub(super) known_as: Option<String>,
 }
 
-/// A node and its cluster.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct Report {
-    /// The name of the cluster.
     pub(super) cluster: String,
     /// Its identity; `None` while the node knows none.
     pub(super) identity: Option<String>,

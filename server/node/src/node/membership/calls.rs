@@ -30,7 +30,6 @@ pub(super) enum CallError {
     /// The node runs a version without such requests.
     #[error("runs an older version of mini-raft")]
     OldVersion,
-    /// The node has another secret.
     #[error("has another peer secret")]
     OtherSecret,
     /// The node belongs to another cluster.

@@ -30,7 +30,6 @@ impl Membership {
         Membership { id: settings.id, caller: Caller::with_codec(settings, codec), boot, addresses, disks }
     }
 
-    /// The addresses of all nodes.
     pub(crate) fn addresses(&self) -> &Addresses {
         &self.addresses
     }
@@ -40,7 +39,6 @@ impl Membership {
         &self.caller.codec
     }
 
-    /// The name of the cluster.
     pub(crate) fn cluster(&self) -> &ClusterId {
         &self.caller.codec.cluster
     }
@@ -62,7 +60,6 @@ impl Membership {
         book.nodes.get(&self.id).is_some_and(|address| address.joining && address.disk == disk)
     }
 
-    /// The disks with which this node has seen its peers.
     pub(crate) fn seen_disks(&self) -> SeenDisks {
         self.disks.seen()
     }

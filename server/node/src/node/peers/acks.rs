@@ -6,9 +6,9 @@
 //! time later, with the next note of how far its log reaches. So after a restart it enforces only what it had written.
 //!
 //! A leader acknowledges no entries. Instead, it repeats its hello on the open connection, with the end of the log on
-//! its own disk (`peers.rs`). Its `leader_commit` will not do: followers can commit entries that its disk lacks.
+//! its own disk (`mod.rs`). Its `leader_commit` will not do: followers can commit entries that its disk lacks.
 //!
-//! Under its own id, the node records the last entry that it has committed (`contradiction.rs`). Released versions read
+//! Under its own id, the node records the last entry that it has committed (`actor/contradiction.rs`). Released versions read
 //! such a record and ignore it.
 
 use std::collections::BTreeMap;

@@ -116,17 +116,14 @@ impl PeerAuth {
         })))
     }
 
-    /// The id of this run of the node.
     pub fn boot(&self) -> BootId {
         self.0.boot
     }
 
-    /// The identity of this node's cluster.
     pub(crate) fn identity(&self) -> &ClusterIdentity {
         &self.0.cluster
     }
 
-    /// The injected faults of this node's links.
     pub fn links(&self) -> &LinkFaults {
         &self.0.links
     }

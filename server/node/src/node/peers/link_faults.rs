@@ -12,7 +12,6 @@ use serde::Deserialize;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Direction {
-    /// Both ways.
     #[default]
     Both,
     /// Messages from the peer are lost.
@@ -21,7 +20,6 @@ pub enum Direction {
     Out,
 }
 
-/// An injected fault of a link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum InjectedLinkFault {
     /// The link works.
@@ -40,7 +38,6 @@ pub struct LinkFaults {
 }
 
 impl LinkFaults {
-    /// Sets the fault of the links to these peers.
     pub fn set(&self, peers: &[NodeId], fault: InjectedLinkFault) {
         let mut faults = self.faults.write().unwrap_or_else(PoisonError::into_inner);
         for peer in peers {

@@ -61,7 +61,6 @@ const STABLE_AFTER: Duration = Duration::from_secs(1);
 /// Minimum time between two disk reports to a peer, which keeps their cost independent of the load.
 const REPORT_INTERVAL: Duration = Duration::from_millis(20);
 
-/// The queues of messages to all peers.
 pub(super) struct PeerQueues {
     peer_auth: PeerAuth,
     membership: Membership,
@@ -107,7 +106,6 @@ impl MessageTally {
 }
 
 impl PeerQueues {
-    /// Starts the tasks for all peers.
     pub(super) fn start(peer_auth: &PeerAuth, membership: &Membership, limits: &Limits) -> PeerQueues {
         let mut peers = PeerQueues {
             peer_auth: peer_auth.clone(),

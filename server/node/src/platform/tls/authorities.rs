@@ -37,7 +37,6 @@ impl Authorities {
         Ok(Authorities { config, truster: Truster::Client })
     }
 
-    /// Only these authorities.
     pub(crate) fn of(roots: RootCertStore, truster: Truster) -> Authorities {
         Authorities {
             config: watch::Sender::new(config_of(builder().with_root_certificates(roots))),

@@ -13,7 +13,6 @@ pub(crate) const KEY_TYPES: &str =
 pub(crate) enum Truster {
     /// A command that asks nodes.
     Client,
-    /// A node.
     Node,
 }
 
