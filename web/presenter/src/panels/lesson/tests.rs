@@ -241,6 +241,19 @@ fn a_verdict_repeats_the_question_without_its_past_moment() {
     assert!(answer.ask.starts_with("The question was: How many of the four"), "{}", answer.ask);
 }
 
+#[test]
+fn a_page_is_about_its_first_server_unless_it_names_its_subject() {
+    for (link, subject) in [
+        ("#lesson=8.1", &["node-0"][..]),
+        ("#lesson=3.4", &["node-0", "node-1"]),
+        ("#lesson=12.3", &["guest"]),
+    ] {
+        let mut session = PageSession::new(1.0);
+        session.update(Msg::OpenLink(link.to_owned()));
+        assert_eq!(session.course.subject(session.run()).expect(link), subject);
+    }
+}
+
 fn answered(link: &str, said: &[&str]) -> PageSession {
     let mut session = PageSession::new(1.0);
     session.update(Msg::OpenLink(link.to_owned()));

@@ -25,11 +25,10 @@ enum Rank {
 
 /// Returns the names of those whom the user has selected, or else of those whom a lesson talks about.
 pub(super) fn subject(session: &PageSession) -> Option<Vec<String>> {
-    let nodes = match session.selection.current() {
-        Selection::Node(node) => vec![node],
-        _ => session.course.highlight(session.run()).nodes,
-    };
-    (!nodes.is_empty()).then(|| nodes.into_iter().map(|node| NodeId(node).to_string()).collect())
+    match session.selection.current() {
+        Selection::Node(node) => Some(vec![NodeId(node).to_string()]),
+        _ => session.course.subject(session.run()),
+    }
 }
 
 /// Marks at most two callouts as the subject. A candidate that is not the subject shows its votes in a tag.
@@ -60,6 +59,7 @@ fn rank(moment: &Moment, callout: &Callout) -> Option<Rank> {
     Some(match callout.owner {
         _ if callout.is_wrong => Rank::Wrong,
         _ if moment.is_about(&callout.name) => Rank::Named,
+        _ if moment.is_about_nobody() => return None,
         RouteEnd::Client(_) => return None,
         RouteEnd::Node(node) if moment.world.leader() == Some(NodeId(node)) => Rank::Leader,
         RouteEnd::Node(node) if candidates(moment.world).any(|it| it.id().0 == node) => Rank::Candidate,

@@ -128,6 +128,11 @@ impl<'a> Moment<'a> {
         self.subject.iter().flatten().any(|it| it == name)
     }
 
+    /// Whether a lesson wants no server or client to stand out.
+    pub(super) fn is_about_nobody(&self) -> bool {
+        self.subject.as_ref().is_some_and(Vec::is_empty)
+    }
+
     pub(super) fn node(&self, id: NodeId) -> Option<&'a Node<Switchable>> {
         self.world.machine(id)?.node()
     }

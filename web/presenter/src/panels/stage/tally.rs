@@ -103,9 +103,10 @@ fn has_just_timed_out(moment: &Moment, node: &Node<Switchable>) -> bool {
         && node.votes_granted().chain(node.votes_denied()).all(|id| id == node.id())
 }
 
-/// Returns the full tally of a new leader, until a follower confirms an entry.
+/// Returns the full tally of a new leader, until a follower confirms an entry that the page shows.
 fn elected(moment: &Moment, node: &Node<Switchable>) -> Option<Tally> {
-    if node.progress().any(|(_, progress)| progress.match_index > Index::ZERO) {
+    if moment.parts.has(Part::Logs) && node.progress().any(|(_, progress)| progress.match_index > Index::ZERO)
+    {
         return None;
     }
     let votes = moment.facts(node.id(), BRIEFLY).find_map(|fact| match fact {

@@ -65,12 +65,11 @@ impl Course {
         Highlight { nodes, parts: attempt.introduced_by(attempt.page()), needed: attempt.needed_actions() }
     }
 
-    /// The names of the servers and clients that the current page is about, while the run is at the moment that the page
-    /// describes. `None` if the page does not say.
+    /// The names of the servers and clients that the current page is about. `None` if the page does not say. A page about
+    /// nobody keeps the stage quiet only until its run plays.
     pub fn subject(&self, run: &ActiveRun) -> Option<Vec<String>> {
         let open = self.lesson_of(run)?;
-        let describes_run = matches!(open.attempt.page(), Page::Card(_) | Page::Question | Page::Answer);
-        (describes_run && run.now() == open.attempt.moment()).then(|| about(open))?
+        about(open).filter(|names| !names.is_empty() || run.now() == open.attempt.moment())
     }
 }
 
