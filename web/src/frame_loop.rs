@@ -218,9 +218,6 @@ impl FrameLoop {
         let (due, text_waits) = self.due(session, now_ms);
         let announcements_wait = self.announce(session, now_ms);
         session.player.place_messages();
-        if !due.is_empty() {
-            self.animation.share_layout();
-        }
         self.animation.show(session);
 
         let plays = session.player.is_playing();
@@ -241,6 +238,8 @@ impl FrameLoop {
     fn due(&mut self, session: &PageSession, now_ms: f64) -> (Vec<Refresh>, bool) {
         let mut due = Vec::new();
         let revision = Some(session.player.revision);
+        // The frame of an event is the busiest, so text follows at least one frame later.
+        let has_text_waited = self.text_revision != self.event_revision;
         if self.event_revision != revision
             || !session.player.is_playing()
             || now_ms - self.clock_ms >= CLOCK_MS
@@ -255,7 +254,7 @@ impl FrameLoop {
         if self.text_revision == revision {
             return (due, false);
         }
-        if session.player.is_playing() && now_ms - self.text_ms < TEXT_MS {
+        if session.player.is_playing() && (!has_text_waited || now_ms - self.text_ms < TEXT_MS) {
             return (due, true);
         }
         (self.text_revision, self.text_ms) = (revision, now_ms);

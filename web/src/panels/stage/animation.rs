@@ -16,9 +16,10 @@ use web_sys::Element;
 use super::canvas::Canvas;
 use super::messages::{LAYER, MessageElement};
 
-/// Minimum number of frames between two moves of the elements of flying messages, while no pointer is over the stage. For the
-/// browser, moving them costs more than drawing them.
-const FRAMES_BETWEEN_MOVES: u64 = 8;
+/// While no pointer is over the stage, the invisible elements of flying messages follow their pictures in batches: so many
+/// elements, once in so many frames. Moving hundreds at once would take the browser half of a frame.
+const BATCH: usize = 24;
+const FRAMES_BETWEEN_BATCHES: u64 = 8;
 
 /// Places everything that moves on the stage.
 #[derive(Default)]
@@ -35,8 +36,6 @@ pub struct Animation {
     /// Hidden elements, for reuse.
     free: Vec<MessageElement>,
     frame: u64,
-    /// The frame in which the elements of flying messages last moved, or are about to.
-    moved_in: u64,
     /// The areas that labels must not cover.
     taken: StoredValue<Vec<Rectangle>>,
 }
@@ -72,13 +71,6 @@ impl Animation {
         self.free_all_but(u64::MAX);
     }
 
-    /// Notes that the browser lays out the page in this frame anyway. The elements of messages move only in such frames.
-    pub fn share_layout(&mut self) {
-        if self.frame + 1 >= self.moved_in + FRAMES_BETWEEN_MOVES {
-            self.moved_in = self.frame + 1;
-        }
-    }
-
     /// Shows everything at its present position.
     pub fn show(&mut self, session: &PageSession) {
         let selected = match session.selection.current() {
@@ -111,10 +103,10 @@ impl Animation {
         let Some(layer) = self.layer() else { return };
         self.assign_elements(&layer, flights, face_of);
         let _ = layer.class_list().toggle_with_force("moving", moves);
-        let all_follow = !moves
-            || self.frame == self.moved_in
-            || self.has_touch
-            || layer.matches(".stage-svg:hover *").unwrap_or(true);
+        let all_follow = !moves || self.has_touch || layer.matches(".stage-svg:hover *").unwrap_or(true);
+        let batch = (self.frame.is_multiple_of(FRAMES_BETWEEN_BATCHES)).then(|| {
+            (self.frame / FRAMES_BETWEEN_BATCHES) as usize % self.shown.len().div_ceil(BATCH).max(1)
+        });
         let with_words = self.shown.iter().filter_map(|shown| shown.style.as_ref()?.words.as_ref()).count();
         let mut labels = (with_words <= LABELS_MAX).then(|| Labels::new(geometry, self.taken.get_value()));
         let scale = geometry.text_scale();
@@ -128,7 +120,7 @@ impl Animation {
             let is_selected = selected == Some(flight.id);
             let changes =
                 [shown.sprite.is_none(), shown.reshape(shape), shown.mark(flight.motion, is_selected)];
-            if changes.contains(&true) || all_follow || is_selected {
+            if changes.contains(&true) || all_follow || is_selected || batch == Some(slot / BATCH) {
                 shown.place(at, scale);
             }
             let Some(canvas) = self.canvas.as_mut().filter(|_| flight.motion != Motion::Lost) else {

@@ -135,22 +135,14 @@ pub fn elected(world: &World, past: Past, node: &Node<Switchable>) -> Option<Ele
 }
 
 /// Returns the votes of a candidate or a pre-candidate. The stage, the caption and the inspector all show this count.
-pub fn tally(world: &World, past: Past, node: &Node<Switchable>) -> Tally {
+pub fn count_votes(world: &World, node: &Node<Switchable>) -> Tally {
     let (id, configuration) = (node.id(), node.quorum_configuration());
     let pre_vote = node.role() == RoleName::PreCandidate;
     let term = if pre_vote { node.current_term().next() } else { node.current_term() };
-    let refusal = |voter| {
-        past.on_node(voter).rev().find_map(|event| match event.kind {
-            EventKind::Fact(Fact::VoteRefused { candidate, campaign_term, pre_vote: is_pre_vote, why }) => {
-                ((candidate, campaign_term, is_pre_vote) == (id, term, pre_vote)).then_some(why)
-            }
-            _ => None,
-        })
-    };
     let vote = |voter| match voter {
         _ if node.votes_granted().any(|granted| granted == voter) => Vote::Counted,
         _ if voter == id => Vote::NotOnDisk,
-        _ if node.votes_denied().any(|denied| denied == voter) => Vote::Refused(refusal(voter)),
+        _ if node.votes_denied().any(|denied| denied == voter) => Vote::Refused(None),
         _ if known(world, voter).is_some_and(|machine| machine.node().is_none()) => Vote::Down,
         _ => Vote::Awaited,
     };
@@ -163,6 +155,22 @@ pub fn tally(world: &World, past: Past, node: &Node<Switchable>) -> Tally {
         needed: configuration.quorum(),
         is_joint: configuration.is_joint(),
     }
+}
+
+/// Returns that count with the reason for each refusal, which takes a search of the past.
+pub fn tally(world: &World, past: Past, node: &Node<Switchable>) -> Tally {
+    let mut tally = count_votes(world, node);
+    let campaign = (tally.node, tally.term, tally.pre_vote);
+    for (voter, vote) in &mut tally.votes {
+        let Vote::Refused(reason) = vote else { continue };
+        *reason = past.on_node(*voter).rev().find_map(|event| match event.kind {
+            EventKind::Fact(Fact::VoteRefused { candidate, campaign_term, pre_vote, why }) => {
+                ((candidate, campaign_term, pre_vote) == campaign).then_some(why)
+            }
+            _ => None,
+        });
+    }
+    tally
 }
 
 /// Returns why a follower does not ask for votes. `None` for any other server.

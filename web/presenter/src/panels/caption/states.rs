@@ -6,7 +6,7 @@ use mini_raft_core::sim::{EventKind, Machine, Status, World};
 use mini_raft_course::what_if::reach::{has_broken_link, works};
 
 use super::statement::{Quorum, State};
-use crate::model::claims::role::tally;
+use crate::model::claims::role::count_votes;
 use crate::model::election::{
     can_elect, candidates, has_lost_disk, lost_too_many_disks, reaches, reaches_majority, slow_network,
     voting_node,
@@ -141,7 +141,7 @@ fn candidacy(world: &World, past: Past, candidate: &Server) -> State {
     let has_timed_out = past.important.last_of(node).is_some_and(|event| {
         matches!(event.kind, EventKind::Fact(Fact::RoleChanged { why: RoleReason::ElectionTimeout, .. }))
     });
-    let tally = tally(world, past, candidate);
+    let tally = count_votes(world, candidate);
     State::Candidate {
         node,
         votes: tally.counted().len(),

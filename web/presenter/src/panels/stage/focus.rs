@@ -7,7 +7,7 @@ use super::callout::Callout;
 use super::figure::Tone;
 use super::scene::{Moment, Scene};
 use crate::model::RouteEnd;
-use crate::model::claims::role::tally;
+use crate::model::claims::role::count_votes;
 use crate::model::election::candidates;
 use crate::msg::Selection;
 use crate::session::PageSession;
@@ -47,7 +47,7 @@ pub(super) fn focus(moment: &Moment, scene: &mut Scene) {
     callouts.into_iter().take(shown).for_each(|callout| callout.is_subject = true);
     for node in candidates(moment.world).filter(|node| node.role() == RoleName::Candidate) {
         if scene.callouts.iter().any(|it| it.owner == RouteEnd::Node(node.id().0) && !it.is_subject) {
-            let votes = tally(moment.world, moment.past, node).counted().len() as u64;
+            let votes = count_votes(moment.world, node).counted().len() as u64;
             scene.faces[node.id().0 as usize]
                 .tag
                 .get_or_insert((plural(votes, "vote", "votes"), Tone::Quiet));

@@ -11,7 +11,7 @@ use super::callout::Row;
 use super::figure::{Tone, fitted};
 use super::scene::{A_WHILE, BRIEFLY, Moment, SUBJECT_WIDTH};
 use crate::model::claims::commit::{Confirmation, confirmation};
-use crate::model::claims::role::{self, Vote};
+use crate::model::claims::role::{Vote, count_votes};
 use crate::text::labels::entry_words;
 use crate::text::{names, plural};
 
@@ -84,7 +84,7 @@ pub(super) fn tally(moment: &Moment, node: &Node<Switchable>) -> Option<Tally> {
         RoleName::Follower => None,
         RoleName::Leader => elected(moment, node).or_else(|| of_entry(moment, node)),
         RoleName::Candidate | RoleName::PreCandidate => {
-            let votes = role::tally(moment.world, moment.past, node).votes;
+            let votes = count_votes(moment.world, node).votes;
             let answer = |voter| match votes.iter().find(|(id, _)| *id == voter) {
                 Some((_, Vote::Counted)) => Answer::Yes,
                 Some((_, Vote::Refused(_))) => Answer::No,
