@@ -244,7 +244,7 @@ for (const drawing of ["Stage", "Diagram"]) {
 pageTest("The saved stage has the logs and the marks of What if", { fragment: "#s=commit_figure8_old_term_not_counted&t=109000" }, async ({ page }) => {
   for (const key of ["v", "f"]) await page.keyboard.press(key);
   const svg = (await saved(page, "Stage as SVG")).text.toString();
-  for (const part of [/>could win/, />2 · x = /, /class="slide-unsafe"/]) assert.match(svg, part);
+  for (const part of [/>could win/, /class="slide-label"[^>]*>x = term 2/, /class="slide-unsafe"/]) assert.match(svg, part);
 });
 
 const IN_PLAY = { fragment: "#s=initial_election&t=600000&view=play" };

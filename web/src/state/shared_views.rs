@@ -10,7 +10,7 @@ use mini_raft_presenter::msg::Selection;
 use mini_raft_presenter::panels::logs::subject::{are_disks_the_subject, are_logs_the_subject};
 use mini_raft_presenter::panels::stage::scene::hides_data;
 use mini_raft_presenter::panels::timeline::view::{TimelineView, timeline};
-use mini_raft_presenter::session::{Highlight, PageSession};
+use mini_raft_presenter::session::{Highlight, PageSession, without_old_count};
 use mini_raft_presenter::text::scenario_name;
 
 use super::{PageView, Preferences, Refresh, RunHandle, deduplicated};
@@ -172,7 +172,10 @@ fn shown_overlays(chosen: Overlays, parts: Parts, is_asked: bool) -> Overlays {
 
 fn scenario_view(session: &PageSession) -> ScenarioView {
     let (scenarios, current) = session.library.menu(session.run());
-    let names = scenarios.iter().map(|scenario| scenario_name(&scenario.name)).collect();
+    let names = scenarios
+        .iter()
+        .map(|scenario| scenario_name(&without_old_count(scenario, &scenario.name)))
+        .collect();
     let typed_names = TypedNames::of(&session.run().scenario);
     ScenarioView { current, names, typed_names, about: session.run().description(), seed: session.run().seed }
 }

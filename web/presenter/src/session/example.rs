@@ -49,6 +49,15 @@ pub(super) fn is(scenario: &Scenario) -> bool {
     scenario.name == NAME
 }
 
+/// Returns the name or the description of a scenario, without the number of servers if the settings have changed that.
+/// Links keep the number, because the name identifies the scenario.
+pub fn without_old_count(scenario: &Scenario, words: &str) -> String {
+    match words.strip_prefix("Five servers") {
+        Some(rest) if is(scenario) && scenario.setup.nodes != 5 => format!("Servers{rest}"),
+        _ => words.to_owned(),
+    }
+}
+
 /// Returns the speed at which the scenario opens. Older links have it with a faster network.
 pub(super) fn speed(scenario: &Scenario) -> f64 {
     let (least, most) = scenario.setup.network.latency;

@@ -38,6 +38,7 @@ pub use self::course::{
     CheckedChoice, Course, Highlight, OpenLesson, choices, lesson_draft, lesson_key, lesson_suggestions,
     named_node, question_suggestions,
 };
+pub use self::example::without_old_count;
 pub use self::library::Library;
 pub use self::live::LiveCluster;
 pub use self::message_log::{EXAMPLE as EXAMPLE_LOG, LogLoader};

@@ -172,7 +172,11 @@ fn go_to_linked_moment(link: &Fragment<'_>, player: &mut Player) {
     if !reached {
         lines.push(text::share::LINK_TOO_FAR.to_owned());
     }
-    let notice = NoticeView::new(Tone::Plain, text::share::link_opened(&scenario.name), lines);
+    let notice = NoticeView::new(
+        Tone::Plain,
+        text::share::link_opened(&example::without_old_count(scenario, &scenario.name)),
+        lines,
+    );
     if link.plays {
         player.notices.show(notice);
     } else {

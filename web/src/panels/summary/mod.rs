@@ -38,8 +38,8 @@ fn Headline() -> impl IntoView {
         // The focused button disappears.
         browser::focus_once_drawn(".stage-svg");
     };
+    let name = move || scenario.with(|scenario| scenario.names[scenario.current].clone());
     let other = move || {
-        let name = move || scenario.with(|scenario| scenario.names[scenario.current].clone());
         view! {
             <h2>{name}</h2>
             <p class="other-run">
@@ -51,7 +51,7 @@ fn Headline() -> impl IntoView {
     view! {
         <header class="headline">
             <Show when=move || is_example.get() fallback=other>
-                <h2>"Five servers keep the same data, even when some of them fail."</h2>
+                <h2>{move || name() + ", even when some of them fail."}</h2>
                 <p>
                     "That is Raft. Switch a server off, click a line to cut it, and see whether you can make them disagree."
                 </p>

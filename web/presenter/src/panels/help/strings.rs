@@ -9,7 +9,7 @@ pub const BASIC_TRY: &[&str] = &[
     "Switch off the server with the crown, with its power button. The others wait a moment, and then choose a new leader.",
     "Switch it on again. It gets the changes that it has missed.",
     "Send a change of your own, and watch it travel to every server.",
-    "Switch off three of the five. The other two change nothing more, because they are no majority.",
+    "Switch off more than half of the servers. The others change nothing more, because they are no majority.",
     "Click a line to cut it, and again to mend it.",
     "Drag the mark on the timeline at the bottom to go back in time.",
 ];

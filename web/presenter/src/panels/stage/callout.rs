@@ -105,7 +105,7 @@ pub(super) fn draw(rows: &[&Row], tip: Point) -> Vec<Figure> {
 impl Row {
     fn width(&self) -> f64 {
         match self {
-            Row::Title(words) => text_width(words) * TITLE_SIZE,
+            Row::Title(words) => 1.03 * text_width(words) * TITLE_SIZE,
             Row::Status(words, _) => text_width(words) * TEXT_SIZE,
             Row::Detail(words) | Row::Bar(words, _) => 0.94 * text_width(words) * TEXT_SIZE,
             Row::Count(count) => {

@@ -3,7 +3,7 @@
 use super::callout::{self, Callout, Row};
 use super::clients::ClientView;
 use super::figure::{Figure, Picture, Tone, fitted, text_width, transform};
-use super::groups::{CRASHED, GroupView};
+use super::groups::GroupView;
 use super::placement::Room;
 use super::scene::Scene;
 use super::tags::{self, Tag};
@@ -115,8 +115,10 @@ fn heading(scene: &Scene, group: &GroupView, room: &mut Room) -> Picture {
     let own = group.servers.iter().filter(|id| Some(groups_of(id)) == fewest);
     let servers: Vec<RouteEnd> = own.map(|id| RouteEnd::Node(id.0)).collect();
     let lines: Vec<_> = words.split(": ").map(|line| (tone.class(), line)).collect();
-    // Crashed servers say so themselves.
-    let picture = (words != CRASHED).then(|| plate(&scene.geometry, &servers, &lines, room)).flatten();
+    // That a side of a partition is alone or has crashed can be seen without words.
+    let picture = (*tone != Tone::Quiet || group.kind == "old")
+        .then(|| plate(&scene.geometry, &servers, &lines, room))
+        .flatten();
     Picture { kind: group.kind, sentence, ..picture.unwrap_or_default() }
 }
 

@@ -11,9 +11,6 @@ use super::scene::Moment;
 use crate::model::arrangement::Arrangement;
 use crate::model::election::configuration_of;
 
-/// The heading of a group in which no server runs.
-pub(super) const CRASHED: &str = "crashed";
-
 /// A group with its heading.
 #[derive(Clone, Debug, PartialEq)]
 pub struct GroupView {
@@ -42,7 +39,7 @@ fn side(moment: &Moment, servers: &[NodeId]) -> GroupView {
     let view = |kind, words, tone| GroupView { kind, servers: servers.to_vec(), heading: (words, tone) };
     let machines = servers.iter().filter_map(|id| world.machine(*id));
     if machines.clone().all(|it| it.status() == Status::Crashed) {
-        return view("minority", CRASHED.to_owned(), Tone::Quiet);
+        return view("minority", "crashed".to_owned(), Tone::Quiet);
     }
     let newest = machines.max_by_key(|it| it.node().map(|node| node.log().last()));
     let Some(newest) = newest.filter(|_| moment.explains(Part::Roles)) else {

@@ -10,6 +10,7 @@ use mini_raft_course::parts::{Part, Parts};
 
 use super::callout::Callout;
 use super::clients::{ClientView, clients};
+use super::figure::Tone;
 use super::focus::{focus, subject};
 use super::groups::{GroupView, groups};
 use super::servers::{Face, describe};
@@ -79,6 +80,11 @@ pub fn scene(session: &PageSession, parts: Parts) -> Scene {
     }
     if matches!(stage.geometry.arrangement, Arrangement::Pair(..)) {
         (scene.callouts, scene.clients, scene.faces) = Default::default();
+    }
+    for node in session.course.possible_winners(session.run()) {
+        if let Some(face) = scene.faces.get_mut(node as usize) {
+            face.tag = Some(("could win".to_owned(), Tone::Good));
+        }
     }
     focus(&moment, &mut scene);
     scene

@@ -37,7 +37,7 @@ pub fn slide_logs(world: &World, safe: &[u64]) -> SlideLogs {
         || has_only_term(world, entry.id())
     {
         true => entry.term.to_string(),
-        false => format!("{} · {}", entry.term, fitted(&entry_words(&entry.payload), 13.0)),
+        false => fitted(&entry_words(&entry.payload), 13.0),
     };
     let middle = |row: usize| CELL * (row as f64 + 1.5);
     let text =
@@ -48,7 +48,7 @@ pub fn slide_logs(world: &World, safe: &[u64]) -> SlideLogs {
     for index in (last.saturating_sub(COLUMNS_MAX) + 1..=last).map(Index) {
         let labels =
             machines.iter().filter_map(|it| log_of(it).get(index)).map(label).chain([short_index(index.0)]);
-        let width = labels.map(|it| FONT * text_width(&it) + 18.0).fold(CELL, f64::max);
+        let width = labels.map(|it| FONT * text_width(&it) + 34.0).fold(CELL, f64::max);
         let x = left + width / 2.0;
         words.push(text("aside", &short_index(index.0), x, 0.7 * CELL));
         for (row, machine) in machines.iter().enumerate() {
@@ -67,7 +67,10 @@ pub fn slide_logs(world: &World, safe: &[u64]) -> SlideLogs {
                 ),
                 false => Figure::rounded("slide-unsafe", area, 6.0),
             }));
-            figures.push(text("slide-label", &label(entry), x, y));
+            let (content, term) = (label(entry), entry.term.to_string());
+            let corner = Point { x: area.left() + 9.0, y: area.top() + 12.0 };
+            figures.push(text("slide-label", &content, x, y));
+            figures.extend((content != term).then(|| Figure::text("slide-label", &term, corner, 11.0)));
             let kind = if machine.node().is_some_and(|it| index <= it.commit_index()) {
                 "committed"
             } else {

@@ -78,12 +78,12 @@ impl Tag {
     fn draw(&self, geometry: &Geometry) -> (Picture, Rectangle) {
         let pill = Rectangle {
             centre: Point::default(),
-            width: 0.94 * TEXT_SIZE * text_width(&self.words) + 14.0,
+            width: TEXT_SIZE * text_width(&self.words) + 14.0,
             height: HEIGHT,
         };
         let mut figures = vec![Figure::rounded(self.tone.class(), pill, HEIGHT / 2.0)];
         let rest = self.words.strip_prefix(UNEQUAL);
-        let baseline = Point { x: rest.map_or(0.0, |_| 7.0), y: 4.3 };
+        let baseline = Point { x: rest.map_or(0.0, |_| 8.0), y: 4.3 };
         figures.push(Figure::text("", rest.unwrap_or(&self.words), baseline, TEXT_SIZE));
         let sign = Point { x: pill.left() + 8.0, y: -2.0 };
         figures.extend(rest.map(|_| Figure::Path("unequal", format!("M{sign}h10m0 4h-10m2.5 3.5l5 -11"))));

@@ -2,6 +2,7 @@
 
 use mini_raft_core::raft::NodeId;
 use mini_raft_course::attempt::Page;
+use mini_raft_course::lesson::Question;
 use mini_raft_course::parts::{Part, Parts};
 
 use super::{Course, OpenLesson};
@@ -55,6 +56,17 @@ impl Course {
         let is_about_it = matches!(open.attempt.page(), Page::Question | Page::Answer);
         (is_about_it && !state.shows_consequence && !state.shows_everything)
             .then_some((case.from, case.server.id))
+    }
+
+    /// The servers that could win, while the page gives them as the answer about this very moment.
+    pub(crate) fn possible_winners(&self, run: &ActiveRun) -> impl Iterator<Item = u32> {
+        let open = self.lesson_of(run).filter(|open| {
+            matches!((open.attempt.page(), &open.attempt.lesson.prediction.answer), (Page::Answer, Question::CouldWin(at)) if *at == run.now())
+        });
+        open.into_iter()
+            .flat_map(|open| &open.choices)
+            .filter(|it| it.is_right)
+            .filter_map(|it| named_node(&it.name))
     }
 
     /// What the current page is about and introduces, if this is the lesson's run.

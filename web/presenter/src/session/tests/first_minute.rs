@@ -178,3 +178,11 @@ fn a_link_that_counts_requests_keeps_its_meaning() {
     session.update(Msg::OpenLink(format!("#s={packed}&app=4000000000")));
     assert!(session.notice().title.contains("the run has fewer requests"));
 }
+
+#[test]
+fn nine_servers_are_not_called_five() {
+    let mut scenario = example::scenario();
+    assert_eq!(example::without_old_count(&scenario, &scenario.name), "Five servers keep the same data");
+    scenario.setup.nodes = 9;
+    assert_eq!(example::without_old_count(&scenario, &scenario.name), "Servers keep the same data");
+}
