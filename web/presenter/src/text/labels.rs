@@ -65,11 +65,14 @@ pub fn entry_words(payload: &Payload) -> String {
     }
 }
 
-/// The label of a message whose entries are all no-ops.
+/// The label of a message whose only entry is a no-op.
 pub(super) const NOOP_WORDS: &str = "I am the leader";
 
 /// Names the first change among these entries, and counts the others. A no-op changes nothing.
 fn entries_words(entries: &[Entry]) -> String {
+    if entries.len() > 1 && entries.iter().all(|entry| entry.payload == Payload::Noop) {
+        return format!("{} entries", entries.len());
+    }
     let mut changes = entries.iter().filter(|entry| entry.payload != Payload::Noop);
     let first = changes.next().map_or(NOOP_WORDS.to_owned(), |entry| shorten(entry_words(&entry.payload)));
     match changes.count() {

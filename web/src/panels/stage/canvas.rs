@@ -132,9 +132,10 @@ impl Canvas {
         let radius = TIMER_RADIUS * geometry.scale * self.density;
         for timer in timers {
             let Some(hue) = timer.hue else { continue };
-            let (at, end) = (geometry.node(timer.node), TAU * timer.left - FRAC_PI_2);
+            // The last of a ring is on the left, where no power button hides it.
+            let (at, start) = (geometry.node(timer.node), -FRAC_PI_2 - TAU * timer.left);
             context.begin_path();
-            let _ = context.arc(at.x * self.density, at.y * self.density, radius, -FRAC_PI_2, end);
+            let _ = context.arc(at.x * self.density, at.y * self.density, radius, start, -FRAC_PI_2);
             self.stroke(hue, TIMER_WIDTH * geometry.scale);
         }
     }

@@ -8,7 +8,7 @@ use super::figure::Tone;
 use super::scene::{Moment, Scene};
 use crate::model::RouteEnd;
 use crate::model::claims::role::count_votes;
-use crate::model::election::candidates;
+use crate::model::election::{candidates, reaches_majority};
 use crate::msg::Selection;
 use crate::session::PageSession;
 use crate::text::plural;
@@ -61,7 +61,12 @@ fn rank(moment: &Moment, callout: &Callout) -> Option<Rank> {
         _ if moment.is_about(&callout.name) => Rank::Named,
         _ if moment.is_about_nobody() => return None,
         RouteEnd::Client(_) => return None,
-        RouteEnd::Node(node) if moment.world.leader() == Some(NodeId(node)) => Rank::Leader,
+        RouteEnd::Node(node)
+            if moment.world.leader() == Some(NodeId(node))
+                && reaches_majority(moment.world, NodeId(node)) =>
+        {
+            Rank::Leader
+        }
         RouteEnd::Node(node) if candidates(moment.world).any(|it| it.id().0 == node) => Rank::Candidate,
         RouteEnd::Node(_) => Rank::Other,
     })

@@ -68,7 +68,9 @@ impl Room<'_> {
     pub(super) fn take_beside(&mut self, owners: &[RouteEnd], size: (f64, f64)) -> Option<Rectangle> {
         let (mut best, mut least) = (None, f64::INFINITY);
         for owner in owners {
-            for area in self.around(*owner, size, &GAPS[..3]) {
+            // Only nearness tells whose request it is.
+            let gaps: &[f64] = if matches!(owner, RouteEnd::Client(_)) { &GAPS[..3] } else { &GAPS };
+            for area in self.around(*owner, size, gaps) {
                 // Between two servers, the words are not taken for those of one.
                 let to_all = owners.iter().map(|it| self.gap(*it, &area)).sum::<f64>() / owners.len() as f64;
                 let cost = self.cost(*owner, &area) + 0.1 * to_all;

@@ -15,7 +15,7 @@ use crate::model::election::has_lost_disk;
 use crate::model::{RouteEnd, hue};
 
 /// The tag of a server that has not applied a request for a second time.
-const SKIPPED: (&str, Tone) = ("repeat skipped", Tone::Notable);
+const SKIPPED: (&str, Tone) = ("repeat skipped", Tone::Quiet);
 
 /// What stands in a server and on its edge, besides its name, role and term.
 #[derive(Clone, Debug, Default, PartialEq)]

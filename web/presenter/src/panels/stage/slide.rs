@@ -54,7 +54,8 @@ pub fn slide_logs(world: &World, safe: &[u64]) -> SlideLogs {
         for (row, machine) in machines.iter().enumerate() {
             let (log, y) = (log_of(machine), middle(row));
             let Some(entry) = log.get(index) else {
-                words.extend((index < log.first_index()).then(|| text("aside", "…", x, y)));
+                let is_far_behind = index.0 + COLUMNS_MAX == last + 1 && log.last().index > Index::ZERO;
+                words.extend((is_far_behind || index < log.first_index()).then(|| text("aside", "…", x, y)));
                 continue;
             };
             let area = Rectangle { centre: Point { x, y }, width: width - 5.0, height: CELL - 10.0 };

@@ -22,19 +22,25 @@ pub struct Tag {
     tone: Tone,
 }
 
-/// Returns the tags. Below a server: whether it could win, or its news, or its indexes. Above it: what its crash would
-/// lose, or the rate of a wrong clock.
+/// Returns the tags. Below a server: whether it could win, or its news, or its indexes. Above it: news that has no room
+/// below, what its crash would lose, and the rate of a wrong clock.
 pub fn tags(scene: &Scene, nodes: &[NodeView], what_if: &WhatIfView, parts: Parts) -> Vec<Tag> {
     let mut tags = Vec::new();
     for view in nodes.iter().filter(|view| scene.geometry.shows(RouteEnd::Node(view.node))) {
         let note = what_if.nodes.get(view.node as usize).cloned().unwrap_or_default();
         let tone =
             |chance| if matches!(chance, Chance::No | Chance::Leads) { Tone::Quiet } else { Tone::Notable };
-        let below = (note.chance.map(|chance| (strings::chance(chance).to_owned(), tone(chance))))
-            .or_else(|| scene.faces.get(view.node as usize)?.tag.clone())
+        let chance = note.chance.map(|chance| (strings::chance(chance).to_owned(), tone(chance)));
+        let mut news = scene.faces.get(view.node as usize).and_then(|face| face.tag.clone());
+        let below = chance
+            .or_else(|| news.take())
             .or_else(|| Some((indexes(view).filter(|_| parts.has(Part::Laboratory))?, Tone::Quiet)));
-        let above = (note.loss.map(|loss| (loss.words, if loss.any { Tone::Bad } else { Tone::Quiet })))
-            .or_else(|| Some((format!("clock {}", view.clock.as_ref()?), Tone::Quiet)));
+        let loss = note.loss.map(|loss| (loss.words, if loss.any { Tone::Bad } else { Tone::Quiet }));
+        let clock = view.clock.as_ref().map(|rate| (format!("clock {rate}"), Tone::Quiet));
+        let above = [news, loss, clock]
+            .into_iter()
+            .flatten()
+            .reduce(|all, next| (format!("{}, {}", all.0, next.0), all.1));
         for (is_above, tag) in [(false, below), (true, above)] {
             tags.extend(tag.map(|(words, tone)| Tag { node: view.node, is_above, words, tone }));
         }
@@ -42,13 +48,13 @@ pub fn tags(scene: &Scene, nodes: &[NodeView], what_if: &WhatIfView, parts: Part
     tags
 }
 
-/// Draws the tags, and adds their areas to `taken`. A quiet one gives way where two would overlap.
+/// Draws the tags, and adds their areas to `taken`. A quiet one above a server gives way where two would overlap.
 pub(super) fn draw(tags: &[Tag], geometry: &Geometry, taken: &mut Vec<Rectangle>) -> Vec<Picture> {
     let (mut pictures, first) = (Vec::new(), taken.len());
-    for is_quiet in [false, true] {
-        for tag in tags.iter().filter(|tag| (tag.tone == Tone::Quiet) == is_quiet) {
+    for gives_way in [false, true] {
+        for tag in tags.iter().filter(|tag| (tag.is_above && tag.tone == Tone::Quiet) == gives_way) {
             let (picture, area) = tag.draw(geometry);
-            if !is_quiet || !taken[first..].iter().any(|other| other.overlaps(&area)) {
+            if !gives_way || !taken[first..].iter().any(|other| other.overlaps(&area)) {
                 pictures.push(picture);
                 taken.push(area);
             }
@@ -93,7 +99,7 @@ impl Tag {
         let y = 44.0 * geometry.scale + height / 2.0;
         // The crown and the power button leave only the left of the upper edge.
         let offset = if self.is_above {
-            Point { x: -20.0 * geometry.scale - width / 2.0, y: -y }
+            Point { x: -34.0 * geometry.scale - width / 2.0, y: -y }
         } else {
             Point { x: 0.0, y }
         };

@@ -240,9 +240,13 @@ fn a_request_and_its_tally_find_room_at_every_size_and_cover_nothing() {
 
 #[test]
 fn twelve_letters_are_whole_on_a_phone_and_a_value_never_reads_as_a_term_or_a_role() {
-    for (value, is_quoted) in
-        [("Johannesburg", false), ("WWWWWWWWWWWW", false), ("term 3", true), ("Leader", true), ("7", true)]
-    {
+    for (value, is_quoted) in [
+        ("Johannesburg", false),
+        ("WWWWWWWWWWWW", false),
+        ("term 3", true),
+        ("Leader", true),
+        ("Terminal", false),
+    ] {
         let step =
             format!(r#"{{"at_ms": 400, "do": "set", "client": "you", "key": "name", "value": "{value}"}}"#);
         let mut session = playing(&story("", &step), 1.0);

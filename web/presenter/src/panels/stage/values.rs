@@ -15,9 +15,9 @@ pub const WIDTH: f64 = 90.0;
 const SIZE_MAX: f64 = 23.0;
 /// A value of up to this many letters is always whole.
 const WHOLE_LETTERS: usize = 12;
-/// The beginnings of the other words in a server.
+/// The first words of the other lines in a server.
 const SERVER_WORDS: [&str; 10] =
-    ["term", "node", "leader", "follower", "candidate", "pre-", "learner", "crashed", "paused", "no "];
+    ["term", "node", "leader", "follower", "candidate", "pre", "learner", "crashed", "paused", "no"];
 /// How many entries are searched for a request.
 pub(super) const LOOK_BACK: usize = 24;
 
@@ -116,8 +116,9 @@ pub(super) fn value_view(moment: &Moment, machine: &Machine, key: &str) -> Optio
         machines.iter().filter_map(Machine::kv).any(|kv| kv.iter().any(|(other, _)| **other != *key));
     let has_traffic = moment.world.clients().any(|client| client.setup().is_some());
     let lower = words.to_ascii_lowercase();
-    let is_quoted = lower.starts_with(|it: char| it.is_ascii_digit())
-        || SERVER_WORDS.iter().any(|it| lower.starts_with(it));
+    let first_word = lower.split(|it: char| !it.is_ascii_alphabetic()).next().unwrap_or_default();
+    let is_quoted = SERVER_WORDS.contains(&first_word);
+    let is_number = words.starts_with(|it: char| it.is_ascii_digit());
     let least = moment.geometry.node_font().ceil();
     let words = if words.chars().nth(WHOLE_LETTERS).is_none() {
         words.to_owned()
@@ -126,7 +127,7 @@ pub(super) fn value_view(moment: &Moment, machine: &Machine, key: &str) -> Optio
     };
     let width = text_width(&words) + if is_quoted { text_width("“”") } else { 0.0 };
     let room_beside = |name: &str| WIDTH - 0.95 * least * text_width(name);
-    let needs_key = has_others || has_traffic || is_quoted || !matches!(own, Some(Some(_)));
+    let needs_key = has_others || has_traffic || is_quoted || is_number || !matches!(own, Some(Some(_)));
     let name = Some(format!("{}: ", fitted(key, 3.2)))
         .filter(|name| needs_key && width * least <= room_beside(name));
     let name = name.unwrap_or_default();
