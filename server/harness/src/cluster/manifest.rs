@@ -4,6 +4,7 @@ use std::fs;
 use std::io::{ErrorKind, Write};
 use std::net::{Ipv4Addr, TcpStream};
 use std::path::Path;
+use std::time::Duration;
 
 use anyhow::{Context, anyhow, bail};
 use mini_raft_cli::file_text::{decode, from_json};
@@ -70,15 +71,21 @@ impl ManifestNode {
     }
 
     fn is_port_open(&self) -> bool {
-        TcpStream::connect((Ipv4Addr::LOCALHOST, self.port)).is_ok()
+        // The queue of a paused listener may be full.
+        let connected =
+            TcpStream::connect_timeout(&(Ipv4Addr::LOCALHOST, self.port).into(), Duration::from_secs(1));
+        connected.err().is_none_or(|error| error.kind() == ErrorKind::TimedOut)
     }
 
     /// Finds the process that holds the node's data directory. The recorded one counts without that only while it starts
     /// or ends, with a closed port: a copy of a manifest names the processes of its original.
     fn find_process(&mut self, dir: &Path) {
-        let holder =
-            holder_of(&dir.join(&self.id), |pid| OsProcess::of_pid(pid).ok().filter(OsProcess::is_running));
-        if holder.is_some() || (self.is_running() && self.is_port_open()) {
+        let mut has_had_lock = false;
+        let holder = holder_of(&dir.join(&self.id), |pid| {
+            has_had_lock = self.pid() == Some(pid);
+            OsProcess::of_pid(pid).ok().filter(OsProcess::is_running)
+        });
+        if holder.is_some() || has_had_lock || (self.is_running() && self.is_port_open()) {
             self.process = holder;
         }
     }

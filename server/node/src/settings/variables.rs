@@ -6,6 +6,14 @@ use super::sources::meant_by;
 
 /// The keys of the variables that are no settings of a node.
 const OTHER_KEYS: [&str; 5] = ["config", "url", "dir", "ca_file", "proxy_login_file"];
+/// Words that show which setting a made-up name stands for.
+const TOPICS: [(&str, &str); 5] = [
+    ("token", "client_token_file"),
+    ("secret", "peer_secret_file"),
+    ("cert", "tls_cert_file"),
+    ("log", "log_filter"),
+    ("listen", "listen"),
+];
 
 /// A warning for each variable of this process that no command reads, but that resembles one. Other unknown names are
 /// no mistakes: Kubernetes sets `MINI_RAFT_PORT` and more for a service of this name.
@@ -21,7 +29,10 @@ fn warning_about(name: &str) -> Option<String> {
             || other.ends_with(&format!("_{key}"))
             || key.ends_with(&format!("_{other}"))
     };
-    let meant = variable(meant_by(&key, &known).or_else(|| known.iter().copied().find(is_close))?);
+    let by_topic =
+        || TOPICS.iter().find(|(word, _)| key.split('_').any(|it| it == *word)).map(|(_, meant)| *meant);
+    let meant =
+        variable(meant_by(&key, &known).or_else(|| known.iter().copied().find(is_close)).or_else(by_topic)?);
     (meant != name)
         .then(|| format!("the variable {} has no effect: did you mean {meant}?", name.escape_debug()))
 }

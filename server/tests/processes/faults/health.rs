@@ -96,11 +96,11 @@ fn a_stranger_is_a_fault_only_at_a_given_url_or_in_the_place_of_a_member() {
         "node-2",
         &["--data", "other", "--cluster", "other", "--peers", &format!("node-2={reused}")],
     );
-    until_status(&test, &["--url", &first], &[": degraded,", "node-2 stranger", "different clusters"]);
+    until_status(&test, &["--url", &first], &[": degraded,", "node-2 stranger", "stop the wrong ones"]);
 
     test.done(&["members", "--remove", "node-2"]);
     until_status(&test, &["--url", &first], &[": healthy,", "node-2 stranger"]);
     let all = [reused, first, second].join(",");
-    until_status(&test, &["--url", &all], &[": degraded,", "node-2 stranger", "different clusters"]);
+    until_status(&test, &["--url", &all], &[": degraded,", "node-2 stranger", "one of them in --url"]);
     assert_eq!(test.json(&["members", "--url", &all])["voters"], json!(["node-0", "node-1"]));
 }

@@ -117,7 +117,7 @@ fn a_filter_of_a_released_version_selects_the_same_lines() {
 #[test]
 fn nodes_and_clients_warn_of_a_mistyped_variable() {
     let test = TestCluster::unstarted(1);
-    let (mistyped, warning) = ("MINI_RAFT_CLIENT_TOKEN", "did you mean MINI_RAFT_CLIENT_TOKEN_FILE?");
+    let (mistyped, warning) = ("MINI_RAFT_TOKEN", "did you mean MINI_RAFT_CLIENT_TOKEN_FILE?");
     test.spawn_command(ID, test.node_command(ID, &[]).env(mistyped, "token"));
     test.until_logged(ID, warning);
     assert!(stderr(&test.command(&["status"]).env(mistyped, "token").run()).contains(warning));

@@ -131,8 +131,14 @@ impl ClusterView {
         }
         let each: Vec<_> =
             clusters.iter().map(|(name, nodes)| format!("{name}: {}", nodes.join(", "))).collect();
+        let has_own_address = |it: &NodeAnswer| {
+            self.nodes.iter().all(|own| own.node.url != it.node.url || self.is_removed(&own.node.id))
+        };
+        let is_only_given = self.strangers().any(|it| self.given.contains(&it.node.url))
+            && self.strangers().all(has_own_address);
+        let mend = if is_only_given { "name only one of them in --url" } else { "stop the wrong ones" };
         Some(format!(
-            "these nodes belong to different clusters ({}): stop the wrong ones, or clients may write to them",
+            "these nodes belong to different clusters ({}): {mend}, or clients may write to both",
             each.join("; ")
         ))
     }
