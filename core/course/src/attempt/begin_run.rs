@@ -59,7 +59,7 @@ impl Attempt {
 
     /// The moment that the text of the current page describes.
     pub fn moment(&self) -> Micros {
-        let proof_at = self.proof_at.filter(|_| self.page() == Page::Answer);
+        let proof_at = self.proof_at.filter(|_| matches!(self.page(), Page::Answer | Page::Idea));
         proof_at.map_or(self.start_time(), |at| at.max(self.lesson.start.at))
     }
 
@@ -180,7 +180,11 @@ impl Attempt {
             (Page::Card(page), _) => RunOf::Cards(cards[page].scene),
             (Page::Task(task), _) => RunOf::Task(task),
             // The student's own solution stays on the screen.
-            (Page::Idea, RunOf::Task(task)) if task < self.lesson.tasks.len() => RunOf::Task(task),
+            (Page::Idea, RunOf::Task(task))
+                if task < self.lesson.tasks.len() && self.state.progress.solved.contains(&task) =>
+            {
+                RunOf::Task(task)
+            }
             _ => RunOf::Cards(None),
         }
     }

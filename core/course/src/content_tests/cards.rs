@@ -147,7 +147,6 @@ fn a_page_has_messages_in_flight_only_if_it_talks_about_them() {
         (14, "The late", &[InstallSnapshot]),
         // At these pages, heartbeats and their answers overlap, so some are always in flight.
         (0, "has caught up", &[AppendEntries]),
-        (4, "was early enough", &[AppendEntriesReply]),
         (14, "still on its way", &[InstallSnapshot, AppendEntries]),
     ];
     for (number, (stem, lesson)) in lessons().into_iter().enumerate() {

@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 
 use super::view::*;
 use crate::msg::{CourseMsg, Msg, Unit};
+use crate::panels::stage::scene::scene;
 use crate::session::PageSession;
 
 fn opened(file: &Value) -> PageSession {
@@ -251,6 +252,16 @@ fn a_page_is_about_its_first_server_unless_it_names_its_subject() {
         let mut session = PageSession::new(1.0);
         session.update(Msg::OpenLink(link.to_owned()));
         assert_eq!(session.course.subject(session.run()).expect(link), subject);
+    }
+}
+
+#[test]
+fn only_the_subject_of_a_card_has_a_callout() {
+    for (link, names) in [("#lesson=7.1", &["node-0"][..]), ("#lesson=7.2", &[])] {
+        let mut session = PageSession::new(1.0);
+        session.update(Msg::OpenLink(link.to_owned()));
+        let callouts = scene(&session, session.course.parts().expect(link)).callouts;
+        assert_eq!(Vec::from_iter(callouts.iter().filter(|it| it.is_subject).map(|it| &*it.name)), names);
     }
 }
 

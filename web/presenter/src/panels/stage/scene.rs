@@ -54,6 +54,7 @@ pub(super) struct Moment<'a> {
     pub(super) parts: Parts,
     pub(super) geometry: &'a Geometry,
     subject: Option<Vec<String>>,
+    is_described: bool,
     is_asked: bool,
 }
 
@@ -120,6 +121,7 @@ impl<'a> Moment<'a> {
             parts,
             geometry: &session.player.stage.geometry,
             subject: subject(session),
+            is_described: session.course.describes_present(session.run()),
             is_asked: session.asks_question(),
         }
     }
@@ -134,9 +136,9 @@ impl<'a> Moment<'a> {
         self.subject.iter().flatten().any(|it| it == name)
     }
 
-    /// Whether a lesson wants no server or client to stand out.
-    pub(super) fn is_about_nobody(&self) -> bool {
-        self.subject.as_ref().is_some_and(Vec::is_empty)
+    /// Whether a lesson describes this moment and names its subject, so that nothing else may stand out.
+    pub(super) fn shows_only_subject(&self) -> bool {
+        self.is_described && self.subject.is_some()
     }
 
     pub(super) fn node(&self, id: NodeId) -> Option<&'a Node<Switchable>> {

@@ -77,11 +77,14 @@ impl Course {
         Highlight { nodes, parts: attempt.introduced_by(attempt.page()), needed: attempt.needed_actions() }
     }
 
-    /// The names of the servers and clients that the current page is about. `None` if the page does not say. A page about
-    /// nobody keeps the stage quiet only until its run plays.
+    /// The names of the servers and clients that the current page is about. `None` if the page does not say.
     pub fn subject(&self, run: &ActiveRun) -> Option<Vec<String>> {
-        let open = self.lesson_of(run)?;
-        about(open).filter(|names| !names.is_empty() || run.now() == open.attempt.moment())
+        about(self.lesson_of(run)?)
+    }
+
+    /// Whether the run is at the moment that the current page describes.
+    pub fn describes_present(&self, run: &ActiveRun) -> bool {
+        self.lesson_of(run).is_some_and(|open| run.now() == open.attempt.moment())
     }
 }
 

@@ -44,6 +44,11 @@ fn what_a_task_forbids_is_refused_wherever_its_run_is_shown() {
     };
     for leave in [Msg::SwitchView(Laboratory), Msg::SwitchView(Play), CourseMsg::GoTo(usize::MAX).into()] {
         let mut session = at_task(7, 0);
+        if matches!(leave, Msg::Course(_)) {
+            // The last page keeps only the run of a solved task.
+            let solved = r#"{"mini_raft_progress":1,"lessons":{"07_majority_not_enough":{"solved":[0]}}}"#;
+            assert_eq!(session.course.merge_file(solved), Some(Ok(())));
+        }
         session.update(leave.clone());
         assert!(is_refused(&mut reloaded(&mut session)) && is_refused(&mut session), "{leave:?}");
         session.update(LibraryMsg::Load(0));
@@ -91,4 +96,11 @@ fn a_task_begins_anew_after_start_over_and_after_its_solution_was_shown() {
         go_to(&mut session, Page::Task(0));
         assert_eq!(work(&session), new, "{msgs:?}");
     }
+}
+
+#[test]
+fn the_idea_after_a_skipped_task_stands_beside_the_result_of_the_lesson() {
+    let mut session = at_task(1, 0);
+    go_to(&mut session, Page::Idea);
+    assert!(session.world().leader().is_some());
 }
