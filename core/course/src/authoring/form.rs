@@ -120,9 +120,14 @@ impl Suggestions {
         if let Some(goal) = self.goals.first().filter(|_| form.goal.is_empty()) {
             form.goal.clone_from(&goal.json);
         }
-        let same = self.answers.iter().find(|it| it.json == form.answer || form.answer.is_empty());
+        let same = self.answers.iter().find(|it| it.json == form.answer);
         if let Some(answer) = same.or_else(|| self.answers.iter().find(|it| it.topic == form.topic)) {
             (form.answer, form.topic) = (answer.json.clone(), answer.topic.clone());
+        } else if let Some(first) =
+            self.answers.first().filter(|_| form.answer.is_empty() || form.topic.is_empty())
+        {
+            // This is no choice of the author, so the topic stays for a run that offers it.
+            form.answer.clone_from(&first.json);
         }
     }
 

@@ -6,7 +6,7 @@ use mini_raft_sim::cluster::World;
 
 use super::{TypedLogs, common_length, last, majority};
 use crate::what_if::ballot::{Ballot, ballot};
-use crate::what_if::repair::win_once_back;
+use crate::what_if::repair::{Back, win_once_back};
 use crate::what_if::risk::{Risk, risk};
 use crate::what_if::safety::safe_up_to;
 
@@ -15,8 +15,8 @@ use crate::what_if::safety::safe_up_to;
 pub struct Outlook {
     /// The result of each server's candidacy.
     pub ballots: Vec<Ballot>,
-    /// The elections that servers which are down would win once they are back.
-    pub wins_once_back: Vec<Ballot>,
+    /// The elections that can be won only once crashed servers are back.
+    pub wins_once_back: Vec<(Back, Ballot)>,
     /// The fate of each entry of each server. Servers that are down may return, so they count here.
     pub fates: Vec<Vec<Fate>>,
     /// The first entry that a majority has, and that is not safe (Figure 8).

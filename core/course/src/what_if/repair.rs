@@ -5,6 +5,7 @@ use mini_raft_sim::cluster::command::LinkTargets;
 use mini_raft_sim::cluster::{Command, Machine, Status, World};
 
 use super::ballot::{Ballot, ballot};
+use super::reach::reaches_majority;
 
 /// Returns the commands that bring all servers back. There are none if nothing has failed.
 pub fn repair_all(world: &World) -> Vec<Command> {
@@ -15,17 +16,32 @@ pub fn repair_all(world: &World) -> Vec<Command> {
     commands
 }
 
-/// Returns the election that a crashed, paused or cut off server would win once it is back, while the others stay as
-/// they are. `None` if it is not away, or would lose.
-pub fn win_once_back(world: &World, machine: &Machine) -> Option<Ballot> {
+/// Who must be back before a server could win.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Back {
+    /// Only the server itself, which is crashed, paused or cut off from a majority.
+    Itself,
+    /// Some of its voters too.
+    All,
+}
+
+/// Returns the election that a server would win after a repair. `None` if it could win now, or if no repair helps.
+pub fn win_once_back(world: &World, machine: &Machine) -> Option<(Back, Ballot)> {
+    if ballot(world, machine).could_win {
+        return None;
+    }
     let id = machine.id();
-    let heals = cut_off_from(world, id).map(|other| Command::Heal {
-        link: Some(LinkTargets { from: id.into(), to: other.into(), both: true }),
-    });
-    let commands: Vec<Command> = start(machine).into_iter().chain(heals).collect();
-    let mut repaired = (!commands.is_empty()).then(|| world.clone())?;
-    commands.iter().try_for_each(|command| repaired.command(command, &mut Vec::new())).ok()?;
-    Some(ballot(&repaired, repaired.machine(id)?)).filter(|ballot| ballot.could_win)
+    let win_after = |back: Back, commands: Vec<Command>| {
+        let mut repaired = (!commands.is_empty()).then(|| world.clone())?;
+        commands.iter().try_for_each(|command| repaired.command(command, &mut Vec::new())).ok()?;
+        Some((back, ballot(&repaired, repaired.machine(id)?))).filter(|(_, ballot)| ballot.could_win)
+    };
+    let mut own = Vec::from_iter(start(machine));
+    if machine.status() != Status::Running || !reaches_majority(world, id) {
+        let link = |other: NodeId| Some(LinkTargets { from: id.into(), to: other.into(), both: true });
+        own.extend(cut_off_from(world, id).map(|other| Command::Heal { link: link(other) }));
+    }
+    win_after(Back::Itself, own).or_else(|| win_after(Back::All, repair_all(world)))
 }
 
 fn start(machine: &Machine) -> Option<Command> {

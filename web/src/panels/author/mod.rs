@@ -54,7 +54,7 @@ fn Contents() -> impl IntoView {
     let for_task = run.view(Refresh::Event, |session| lesson_suggestions(session.run())).get_untracked();
     let for_question = run.view(Refresh::Event, |session| question_suggestions(session.run()));
     let form = use_preferences().author_form;
-    form.update(|form| form.only_asks |= for_task.goals.is_empty());
+    form.update(|form| form.only_asks = for_task.goals.is_empty());
     let only_asks = Memo::new(move |_| form.read().only_asks);
     let kind = move |name: &'static str, value: bool| {
         let choose = move |_| form.update(|form| form.only_asks = value);

@@ -7,7 +7,7 @@ pub mod strings;
 
 use mini_raft_core::sim::World;
 use mini_raft_course::what_if::ballot::{Eligibility, ballot};
-use mini_raft_course::what_if::repair::win_once_back;
+use mini_raft_course::what_if::repair::{Back, win_once_back};
 use mini_raft_course::what_if::safety::safe_up_to;
 
 use self::crash::crash_loss;
@@ -52,8 +52,8 @@ pub enum Chance {
     Leads,
     /// The node could win.
     Yes,
-    /// The node could win once it runs again and its links are healed.
-    OnceBack,
+    /// The node could win after a repair.
+    OnceBack(Back),
     /// The node could not win.
     No,
 }
@@ -119,7 +119,7 @@ impl Chance {
         match self {
             Chance::Leads => "leads",
             Chance::Yes => "yes",
-            Chance::OnceBack | Chance::No => "no",
+            Chance::OnceBack(_) | Chance::No => "no",
         }
     }
 }
@@ -133,8 +133,7 @@ pub fn what_if_view(world: &World, overlays: Overlays) -> WhatIfView {
                 chance: overlays.shows(Overlay::Elections).then(|| match ballot(world, machine) {
                     ballot if ballot.standing == Eligibility::Leads => Chance::Leads,
                     ballot if ballot.could_win => Chance::Yes,
-                    _ if win_once_back(world, machine).is_some() => Chance::OnceBack,
-                    _ => Chance::No,
+                    _ => win_once_back(world, machine).map_or(Chance::No, |(back, _)| Chance::OnceBack(back)),
                 }),
                 loss: overlays.shows(Overlay::Crashes).then(|| {
                     let loss = crash_loss(machine);

@@ -2,8 +2,10 @@
 
 use mini_raft_core::lesson::{Lesson, Mark, Question, RightAnswer};
 use mini_raft_core::raft::VoteRefusal;
+use mini_raft_core::sim::World;
 use mini_raft_course::attempt::Attempt;
 use mini_raft_course::what_if::ballot::{Ballot, LikelyVote, ballot};
+use mini_raft_course::what_if::repair::win_once_back;
 use mini_raft_course::what_if::risk::{Risk, risk};
 
 use super::strings;
@@ -27,10 +29,9 @@ pub fn reasons(lesson: &Lesson) -> Vec<(Mark, String)> {
     let reason = |mark| match (question, mark) {
         (Question::CouldWin(_), Mark::Node(node)) => {
             let Some(machine) = world.machine(node) else { return String::new() };
-            let now = ballot(world, machine);
-            of_ballot(&now) + strings::once_back(world, machine, &now)
+            of_ballot(&ballot(world, machine)) + &strings::once_back(world, machine)
         }
-        (Question::CouldBeLost(node), Mark::Entry(entry)) => of_risk(&risk(world, *node, entry)),
+        (Question::CouldBeLost(node), Mark::Entry(entry)) => of_risk(world, &risk(world, *node, entry)),
         (Question::Removed(node), _) if is_right(mark) => {
             format!("{node} removes it to match a leader's log.")
         }
@@ -73,13 +74,13 @@ fn of_ballot(ballot: &Ballot) -> String {
     text
 }
 
-fn of_risk(risk: &Risk) -> String {
+fn of_risk(world: &World, risk: &Risk) -> String {
     match risk {
         Risk::Safe => "No server without it can win any more.".to_owned(),
-        Risk::Rival(rival) if rival.is_down => {
-            format!("{} lacks it, and could win once it is back.", rival.node)
-        }
-        Risk::Rival(rival) => format!("{} lacks it, and could still be elected.", rival.node),
+        Risk::Rival(rival) => match world.machine(rival.node).and_then(|it| win_once_back(world, it)) {
+            Some((back, _)) => format!("{} lacks it, and could win {}.", rival.node, strings::once(back)),
+            None => format!("{} lacks it, and could still be elected.", rival.node),
+        },
         // A lesson asks about such an entry only if a run shows its loss.
         Risk::Undecided => "A server without it can still be elected, and replace it.".to_owned(),
         _ => strings::risk(risk),

@@ -3,7 +3,7 @@
 use mini_raft_core::raft::{Node, NodeId, Switchable};
 use mini_raft_core::sim::{Machine, World};
 use mini_raft_course::what_if::ballot::{Ballot, Eligibility, LikelyVote};
-use mini_raft_course::what_if::repair::win_once_back;
+use mini_raft_course::what_if::repair::{Back, win_once_back};
 use mini_raft_course::what_if::risk::{Risk, Rival};
 
 use super::crash::CrashLoss;
@@ -35,7 +35,8 @@ pub fn chance(chance: Chance) -> &'static str {
     match chance {
         Chance::Leads => "leads",
         Chance::Yes => "✓ could win",
-        Chance::OnceBack => "could win once it is back",
+        Chance::OnceBack(Back::All) => "could win once all are back",
+        Chance::OnceBack(Back::Itself) => "could win once it is back",
         Chance::No => "✕ could not win",
     }
 }
@@ -116,9 +117,18 @@ pub fn ballot(ballot: &Ballot) -> String {
 }
 
 /// Returns the sentence to add if a node could not win now, but could once it is back.
-pub fn once_back(world: &World, machine: &Machine, now: &Ballot) -> &'static str {
-    let could = !now.could_win && win_once_back(world, machine).is_some();
-    if could { " It could win once it is back." } else { "" }
+pub fn once_back(world: &World, machine: &Machine) -> String {
+    win_once_back(world, machine)
+        .map(|(back, _)| format!(" It could win {}.", once(back)))
+        .unwrap_or_default()
+}
+
+/// Says when a node could win.
+pub fn once(back: Back) -> &'static str {
+    match back {
+        Back::Itself => "once it is back",
+        Back::All => "once all are back",
+    }
 }
 
 /// Describes what a crash would lose of the state that a node must not forget.

@@ -24,7 +24,7 @@ pub struct PartView {
 }
 
 /// Returns the parts of the current task. What it forbids is listed only once it has happened.
-pub(super) fn checklist(attempt: &Attempt, run: &Run) -> Vec<PartView> {
+pub(super) fn checklist(attempt: &Attempt, run: &Run, is_playing: bool) -> Vec<PartView> {
     let Page::Task(task) = attempt.page() else { return Vec::new() };
     let (parts, names) = (attempt.checklist(run), attempt.lesson.guide.part_names.get(task));
     let name_at = |position: usize| names.and_then(|names| names.get(position));
@@ -50,7 +50,8 @@ pub(super) fn checklist(attempt: &Attempt, run: &Run) -> Vec<PartView> {
             }
             None if is_lost => ("open", None),
             None if is_next => {
-                let is_waiting_enough = || attempt.is_waiting_enough(run, start..end);
+                // Looking ahead is too slow for every frame.
+                let is_waiting_enough = || !is_playing && attempt.is_waiting_enough(run, start..end);
                 ("open", mistake(row, run).or_else(|| missing(row, run, is_waiting_enough)))
             }
             None => ("open", mistake(row, run)),

@@ -86,12 +86,9 @@ pub(super) fn said(said: &str) -> String {
     format!("You said: {}.", within_a_sentence(said))
 }
 
-/// Repeats a question beside its answer. The sentences before it describe a moment that may have passed.
+/// Quotes the last paragraph of a question beside its answer. The earlier ones describe a moment that may have passed.
 pub(super) fn asked(ask: &str) -> String {
-    let end = ask.find('?').unwrap_or(ask.len());
-    let begins_sentence = |at: &usize| ask[*at..].starts_with(char::is_uppercase);
-    let start = ask[..end].rmatch_indices(". ").map(|(at, _)| at + 2).find(begins_sentence);
-    format!("The question was: {}", &ask[start.unwrap_or(0)..])
+    format!("You were asked: “{}”", ask.rsplit_once("\n\n").map_or(ask, |(_, last)| last))
 }
 
 /// Says whether the student was right, or has skipped the question.

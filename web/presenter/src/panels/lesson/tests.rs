@@ -81,7 +81,7 @@ fn parts_after(lesson: Lesson, steps: &[Value], until_ms: u64) -> Vec<String> {
         run.command(step.command, &mut Vec::new()).expect("it is possible");
     }
     run.run_until(Micros::from_millis(until_ms), &mut Vec::new());
-    let parts = super::checklist::checklist(&attempt, &run);
+    let parts = super::checklist::checklist(&attempt, &run, false);
     assert_eq!(attempt.needs_new_run(&run), parts.iter().any(|part| part.state == "failed"));
     parts
         .iter()
@@ -186,7 +186,7 @@ fn no_solution_is_told_that_it_has_failed_or_came_too_early() {
         let (mut run, task) = (attempt.begin_run().timeline.present().clone(), &lesson.tasks[0]);
         let mut steps = task.solution.iter().peekable();
         while run.judges()[0].met_at().is_none() {
-            let parts = super::checklist::checklist(&attempt, &run);
+            let parts = super::checklist::checklist(&attempt, &run, false);
             assert!(
                 run.now() < task.until && parts.iter().any(|part| part.state == "open"),
                 "{stem}: {parts:?}"
@@ -220,11 +220,11 @@ fn the_advice_to_play_on_never_loses_a_task() {
                 }
             }
             for mut run in runs {
-                let mut parts = super::checklist::checklist(&attempt, &run);
+                let mut parts = super::checklist::checklist(&attempt, &run, false);
                 while parts.iter().any(|part| part.note.contains("Play on") || part.name.contains("Play on"))
                 {
                     run.run_until(run.now() + Micros::from_millis(50), &mut Vec::new());
-                    parts = super::checklist::checklist(&attempt, &run);
+                    parts = super::checklist::checklist(&attempt, &run, false);
                     let is_lost = parts.iter().any(|part| part.state == "failed");
                     assert!(!is_lost && run.now() < task.until, "{stem}: {parts:?}");
                     followed += 1;
@@ -239,7 +239,7 @@ fn the_advice_to_play_on_never_loses_a_task() {
 fn a_verdict_repeats_the_question_without_its_past_moment() {
     let answer =
         lesson_view(&answered("#lesson=2.2", &["4"])).and_then(|view| view.answer).expect("an answer");
-    assert!(answer.ask.starts_with("The question was: How many of the four"), "{}", answer.ask);
+    assert!(answer.ask.starts_with("You were asked: “How many of the four"), "{}", answer.ask);
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! What the card of a lesson shows.
 
 use mini_raft_core::judge::Standing;
-use mini_raft_core::lesson::{Prediction, Question};
+use mini_raft_core::lesson::Question;
 use mini_raft_course::attempt::{Action, Attempt, Page};
 use mini_raft_course::parts::Part;
 use mini_raft_course::progress::LessonProgress;
@@ -133,7 +133,7 @@ pub struct AnswerView {
     pub is_right: Option<bool>,
     /// That in words. They repeat an answer that is none of today's choices.
     pub verdict: String,
-    /// The question, without the sentences that describe the moment at which it was asked.
+    /// The question, without the paragraphs that describe the moment at which it was asked.
     pub ask: String,
     /// Its choices.
     pub choices: Vec<ChoiceView>,
@@ -192,7 +192,7 @@ pub fn lesson_view(session: &PageSession) -> Option<LessonView> {
     };
     let is_shown = |act: &&str| course.parts().is_some_and(|parts| parts.has(Part::of_act(act)));
     let forbidden = task.iter().flat_map(|task| &task.forbid).map(|forbidden| forbidden.act).filter(is_shown);
-    let parts = checklist(attempt, session.run().present());
+    let parts = checklist(attempt, session.run().present(), session.player.is_playing());
     Some(LessonView {
         link: course.link(),
         step_label: strings::step_label(open.unit, at + 1, steps.len()),
@@ -223,7 +223,7 @@ pub fn lesson_view(session: &PageSession) -> Option<LessonView> {
         state: state(attempt, &parts, session),
         parts,
         question: (action == Action::Answer).then(|| question(open, session)),
-        answer: (page == Page::Answer).then(|| answer(open)),
+        answer: (page == Page::Answer).then(|| answer(open, session)),
         rule: strings::rule(&forbidden.collect::<Vec<_>>()),
         hint: task.map(|task| strings::hint(&task.hints, attempt.state.hints)).unwrap_or_default(),
         button: button(open, action, session),
@@ -347,9 +347,9 @@ fn beside(question: &Question) -> String {
     logs.beside.as_deref().map(log).unwrap_or_default()
 }
 
-fn answer(open: &OpenLesson) -> AnswerView {
+fn answer(open: &OpenLesson, session: &PageSession) -> AnswerView {
     let (lesson, said) = (&open.attempt.lesson, open.progress().said.as_deref());
-    let Prediction { ask, answer: question, .. } = &lesson.prediction;
+    let question = &lesson.prediction.answer;
     // If the choices had other words when the student answered, the stored verdict counts.
     let unknown = said.filter(|_| open.choices.iter().all(|choice| choice.is_chosen.is_none()));
     let is_right =
@@ -360,7 +360,7 @@ fn answer(open: &OpenLesson) -> AnswerView {
             Some(said) => strings::earlier_verdict(said, is_right == Some(true)),
             None => strings::verdict(is_right).to_owned(),
         },
-        ask: strings::asked(ask),
+        ask: strings::asked(&text::lesson::question(lesson, session.world())),
         choices: (0..open.choices.len()).map(|position| choice(open, position)).collect(),
         are_logs: matches!(question, Question::Logs(_)),
         beside: beside(question),

@@ -7,12 +7,14 @@ use mini_raft_core::check::Checks;
 use mini_raft_core::raft::{EntryId, Index, NodeId};
 use mini_raft_core::sim::{EventKind, Machine, World};
 use mini_raft_course::what_if::logs::log_of;
+use mini_raft_course::what_if::repair::win_once_back;
 
 use super::cell::LogCellView;
 use super::news::{LogNews, entries_before, log_news};
 use crate::model::entry::{EntryView, Mark};
 use crate::model::log::{LogCell, LogRow, has_only_term};
 use crate::model::past_events::Past;
+use crate::model::what_if::strings::once;
 use crate::panels::stage::servers::has_skipped;
 use crate::text::{self, labels::entry_words};
 
@@ -240,8 +242,8 @@ fn note(node: NodeId, news: &LogNews, world: &World, past: Past) -> LogNote {
         }
         LogNews::Rival(entry) => {
             note.foretells = true;
-            let when =
-                if world.machine(node).and_then(Machine::node).is_some() { "" } else { " once it is back," };
+            let later = world.machine(node).and_then(|machine| win_once_back(world, machine));
+            let when = later.map(|(back, _)| format!(" {},", once(back))).unwrap_or_default();
             format!("could win{when} and erase {}", name(entry))
         }
         LogNews::LostDisk => "lost its disk: its copies do not count".to_owned(),

@@ -58,9 +58,8 @@ pub(super) fn focus(moment: &Moment, scene: &mut Scene) {
 fn rank(moment: &Moment, callout: &Callout) -> Option<Rank> {
     Some(match callout.owner {
         _ if callout.is_wrong => Rank::Wrong,
-        // The subject of a card stays beside a broken promise, which it may explain.
-        _ if moment.shows_only_subject() => moment.is_about(&callout.name).then_some(Rank::Wrong)?,
         _ if moment.is_about(&callout.name) => Rank::Named,
+        _ if moment.shows_only_subject() => return None,
         RouteEnd::Client(_) => return None,
         RouteEnd::Node(node)
             if moment.world.leader() == Some(NodeId(node))

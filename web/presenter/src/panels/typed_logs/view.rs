@@ -6,6 +6,7 @@ use mini_raft_course::typed_logs::{Existence, Fate, LeaderConflict, Outlook, Typ
 use super::reading::{ReadingNote, notes};
 use super::strings::{self, Names};
 use crate::model::entry::{EntryView, Mark};
+use crate::model::what_if::strings::once;
 
 /// The logs of a text, and the answers.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -126,16 +127,16 @@ pub fn typed_view(text: &str) -> Result<TypedView, String> {
         view.first_node = names.first_node();
         view.safety = names.safety(&outlook);
         let candidates = outlook.ballots.iter().map(|ballot| {
-            let later = outlook.wins_once_back.iter().find(|later| later.node == ballot.node);
+            let later = outlook.wins_once_back.iter().find(|(_, later)| later.node == ballot.node);
             CandidateView {
                 name: names.of(ballot.node).to_owned(),
                 could_win: ballot.could_win,
                 answer: match later {
-                    Some(_) => "once it is back",
+                    Some((back, _)) => once(*back),
                     None if ballot.could_win => "✓ yes",
                     None => "✕ no",
                 },
-                votes: names.votes(later.unwrap_or(ballot)),
+                votes: names.votes(later.map_or(ballot, |(_, later)| later)),
             }
         });
         view.candidates = candidates.collect();
@@ -235,7 +236,7 @@ mod tests {
     fn the_answers_use_the_names_of_the_text() {
         let view = view("ann: 1 2 4\nbob: 1 2\ncid: 1 2\ndan: 1\neve: 1 3 (down)");
         let votes: Vec<&str> = view.candidates.iter().map(|candidate| candidate.votes.as_str()).collect();
-        assert_eq!((votes[1], votes[4]), ("3 votes: bob, cid and dan", "it is down"));
+        assert_eq!((votes[1], votes[4]), ("3 votes: bob, cid and dan", "4 votes: bob, cid, dan and eve"));
         assert!(view.safety.starts_with("Entry 1 is safe") && view.safety.contains("eve"), "{}", view.safety);
         assert!(view.verdict.history[2].starts_with("Term 3: eve wins"), "{:?}", view.verdict.history);
     }

@@ -30,8 +30,10 @@ impl Course {
         let needed =
             if matches!(page, Page::Task(_)) { open.attempt.needed_actions() } else { Parts::default() };
         let used = needed.union(open.attempt.introduced_by(page));
+        // A teacher's text may ask for a request that the solution does not send.
+        let may_send = open.unit == Unit::Own && matches!(page, Page::Card(_) | Page::Task(_));
         known.has(Part::Laboratory)
-            || (known.has(Part::Requests) && OF_FORM.iter().any(|part| used.has(*part)))
+            || (known.has(Part::Requests) && (may_send || OF_FORM.iter().any(|part| used.has(*part))))
     }
 
     /// The parts that the student has met so far, or all if the student wants that. `None` if no lesson is open.
@@ -41,9 +43,6 @@ impl Course {
         if !matches!(open.attempt.page(), Page::Task(_)) {
             // Only a task can begin again with other timers.
             known = known.without(Parts::of(&[Part::TimerSettings]));
-        } else if open.unit == Unit::Own {
-            // A teacher's solution may use a control that only the laboratory has.
-            known = known.union(open.attempt.needed_actions());
         }
         let is_all = open.attempt.state.shows_everything || known.has(Part::Laboratory);
         Some(if is_all { Parts::ALL } else { known })

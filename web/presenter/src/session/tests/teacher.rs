@@ -3,6 +3,7 @@
 use mini_raft_core::lesson::{Lesson, Question, RightAnswer};
 use mini_raft_course::authoring::LessonForm;
 use mini_raft_course::parts::Part;
+use mini_raft_course::what_if::repair::Back;
 
 use super::*;
 use crate::model::what_if::{Chance, Overlays, what_if_view};
@@ -168,9 +169,10 @@ fn a_crashed_server_could_win_once_it_is_back_unless_its_log_is_too_old() {
     let chance = |session: &PageSession, node: usize| {
         what_if_view(session.world(), Overlays::of_letters("V")).nodes[node].chance
     };
-    assert_eq!(chance(&session, 4), Some(Chance::OnceBack));
+    assert_eq!(chance(&session, 4), Some(Chance::OnceBack(Back::Itself)));
     session.update(ClusterMsg::Crash(3));
     assert_eq!(chance(&session, 3), Some(Chance::No));
+    assert_eq!(chance(&session, 4), Some(Chance::OnceBack(Back::All)));
 }
 
 #[test]

@@ -22,8 +22,7 @@ const COMPLETE: Clause = Clause {
 
 /// Answers whether this node could win an election now.
 pub(super) fn could_win(world: &World, machine: &Machine) -> Why {
-    let now = ballot(world, machine);
-    let answer = strings::ballot(&now) + strings::once_back(world, machine, &now);
+    let answer = strings::ballot(&ballot(world, machine)) + &strings::once_back(world, machine);
     Why::new(strings::could_win(machine.id()), answer, UP_TO_DATE)
 }
 
