@@ -141,10 +141,15 @@ impl Geometry {
             .grown(13.5 * self.scale.max(1.0))
     }
 
+    /// Whether the ring leaves little room beside it, as on a phone.
+    pub fn is_narrow(&self) -> bool {
+        self.width < 560.0
+    }
+
     /// The area of the cluster's buttons, on a stage that is wide enough to have them in a corner.
     pub fn corner_button(&self) -> Option<Rectangle> {
         let centre = Point { x: 55.0, y: self.height - 50.0 };
-        (self.width >= 560.0).then_some(Rectangle { centre, width: 110.0, height: 100.0 })
+        (!self.is_narrow()).then_some(Rectangle { centre, width: 110.0, height: 100.0 })
     }
 
     /// Whether a node or a client is drawn in full, with its links and messages.

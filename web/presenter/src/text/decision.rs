@@ -36,7 +36,7 @@ pub fn message(case: &Case) -> String {
             };
             let label = match new.len() {
                 1 if *are_noops => format!(" (a no-op: “{NOOP_WORDS}”)"),
-                2.. if *are_noops => format!(" (no-ops: “{NOOP_WORDS}”)"),
+                2.. if *are_noops => " (no-ops)".to_owned(),
                 _ => String::new(),
             };
             let position = match previous.index {

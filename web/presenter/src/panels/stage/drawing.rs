@@ -181,6 +181,13 @@ fn person(geometry: &Geometry, position: u32, client: &ClientView) -> Picture {
 
 fn boxed(geometry: &Geometry, callout: &Callout, room: &mut Room) -> Picture {
     let kind = if callout.is_wrong { "wrong" } else { "callout" };
+    if geometry.is_narrow() {
+        // A client's box would find room only among the servers.
+        let small = quiet(geometry, callout, room);
+        if !small.figures.is_empty() {
+            return Picture { kind, ..small };
+        }
+    }
     let mut picture = Picture { kind, sentence: callout.sentence(), hue: callout.hue, ..Picture::default() };
     let name = Row::Status(format!("{}:", callout.name), Tone::Notable);
     if let Some((area, rows)) = room.take(callout.owner, &name, &callout.forms()) {

@@ -15,6 +15,8 @@ const TAIL: f64 = 14.0;
 const FORM_COST: f64 = 220.0;
 const LINK_COST: f64 = 40.0;
 const BORDER_COST: f64 = 45.0;
+/// The same for each piece of a border that is hidden, and with it the crosses on the cut links.
+const PIECE_COST: f64 = 18.0;
 /// The same for taking the room that a client needs for its request, and for a place that needs the owner's name.
 const CLIENT_COST: f64 = 60.0;
 const NAME_COST: f64 = 60.0;
@@ -144,6 +146,8 @@ impl Room<'_> {
             }
             + LINK_COST * (links as f64).sqrt()
             + BORDER_COST * f64::from(self.border_conflicts(owner, area))
+            + PIECE_COST
+                * self.geometry.borders.iter().filter(|it| area.distance(it.at(0.5)) == 0.0).count() as f64
             + CLIENT_COST
                 * self.reserved.iter().filter(|it| it.centre != middle && it.overlaps(area)).count() as f64
     }
