@@ -44,8 +44,13 @@ fn Panel(#[prop(into)] view: Signal<DiagramView>) -> impl IntoView {
         found.map_or_else(|| strings::how_to_read(view.left_out), |hit| hit.text)
     });
     let is_large = RwSignal::new(false);
+    let shrink = move |event: web_sys::KeyboardEvent| {
+        if event.key() == "Escape" {
+            is_large.set(false);
+        }
+    };
     view! {
-        <div class="diagram" data-large=move || is_large.get()>
+        <div class="diagram" data-large=move || is_large.get() on:keydown=shrink>
             <Tools state is_large/>
             <Drawing state/>
             <p class="diagram-status" role="status">{move || explained(text.get())}</p>

@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 use mini_raft_presenter::session::named_node;
 
+use crate::state::use_shared;
 use crate::ui::explained_with;
 
 /// Shows a text in which an empty line begins a paragraph, and `**` stands around bold words.
@@ -19,8 +20,12 @@ pub(super) fn paragraphs(text: &str) -> AnyView {
 
 /// Shows a text whose servers are marked as they are on the stage.
 pub(super) fn marked(text: &str) -> AnyView {
+    let highlight = use_shared().highlight;
     explained_with(text, &|literal: String| match named_node(&literal) {
-        Some(_) => view! { <mark translate="no">{literal}</mark> }.into_any(),
+        Some(node) => {
+            let is_subject = move || highlight.read().nodes.contains(&node);
+            view! { <mark translate="no" data-marked=is_subject>{literal}</mark> }.into_any()
+        }
         None => view! { <span translate="no">{literal}</span> }.into_any(),
     })
 }

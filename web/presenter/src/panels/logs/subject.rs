@@ -4,6 +4,7 @@ use mini_raft_core::lesson::Question;
 use mini_raft_core::raft::Rule;
 use mini_raft_core::scenario::Check;
 use mini_raft_core::sim::{Command, Event, EventKind};
+use mini_raft_core::time::Micros;
 use mini_raft_course::attempt::Page;
 use mini_raft_course::parts::Part;
 
@@ -39,14 +40,17 @@ pub fn are_logs_the_subject(session: &PageSession) -> bool {
 /// Whether it matters which entries are only in memory. An ordinary disk is too quick for that.
 pub fn are_disks_the_subject(session: &PageSession) -> bool {
     let setup = session.world().setup();
+    let is_slow = |(shortest, _): (Micros, Micros)| shortest > setup.network.latency.1;
     let journal = session.run().branches().timeline().journal();
     let question = session.course.lesson_of(session.run()).map(|open| &open.attempt.lesson.prediction.answer);
     matches!(question, Some(Question::Forgotten(_)))
         || setup.without.iter().any(|rule| {
             matches!(rule, Rule::AckAfterSync | Rule::LeaderCountsAfterSync | Rule::TermBeforeEntries)
         })
-        || setup.disk.sync.0 > setup.network.latency.1
-        || journal.iter().any(|(_, command)| matches!(command, Command::Disk { .. }))
+        || is_slow(setup.disk.sync)
+        || journal
+            .iter()
+            .any(|(_, command)| matches!(command, Command::Disk { sync: Some(sync), .. } if is_slow(*sync)))
 }
 
 fn asks_about_logs(check: &Check) -> bool {

@@ -38,7 +38,7 @@ pub struct LogView {
     pub notes: Vec<LogNote>,
     /// In Play and Learn, the sentence below the logs.
     pub remark: String,
-    /// The nodes whose logs are pale, because the card of a lesson is about others.
+    /// The nodes whose logs are greyer, because the card of a lesson is about others.
     pub receding: Vec<u32>,
     /// In Play and Learn, the room that typed names take beside those of the nodes, in letters.
     pub typed_name_letters: usize,
@@ -99,10 +99,12 @@ pub fn simple_log_view(session: &PageSession, end: Option<u64>, columns: u64) ->
     mark_skipped(&mut view.notes, &view.rows, session.world());
     let named = session.course.highlight(session.run()).nodes;
     view.remark = remark(&view.notes, &named);
-    // To answer a question, the student compares all logs.
-    let is_asked = session.course.open().is_some_and(|open| open.attempt.page() == Page::Question);
+    // The student compares all logs in a question, and watches all of them in a task or while a step plays.
+    let is_told = session.course.lesson_of(session.run()).is_some_and(|open| {
+        !matches!(open.attempt.page(), Page::Question | Page::Task(_)) && !session.player.is_playing()
+    });
     let logs_differ = view.rows.windows(2).any(|pair| pair[0].cells != pair[1].cells);
-    if !named.is_empty() && logs_differ && !is_asked {
+    if !named.is_empty() && logs_differ && is_told {
         let is_quiet = |node: &u32| {
             !named.contains(node) && view.notes.get(*node as usize).is_none_or(LogNote::is_blank)
         };
