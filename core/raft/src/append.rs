@@ -12,23 +12,7 @@ use super::role::Role;
 use super::rules::{Rule, Rules};
 
 impl<R: Rules> Node<R> {
-    /// Refuses a request of an old term, so that its sender learns the current one (§5.1).
-    pub(crate) fn answer_stale(&mut self, from: NodeId, body: &Body, out: &mut Output) {
-        if !self.rules.keeps(Rule::StaleLeaderAnswered) {
-            return;
-        }
-        match body {
-            Body::AppendEntries(request) => {
-                let outcome = self.failure(request.prev_log.index);
-                self.answer(from, self.append_reply(request.round, outcome), out);
-            }
-            Body::InstallSnapshot(request) => {
-                self.answer(from, self.install_reply(request.round, Index::ZERO, 0), out);
-            }
-            _ => {}
-        }
-    }
-
+    /// The five steps of Figure 2. `receive` has done the first: it refuses a request of an old term.
     pub(crate) fn handle_append_entries(
         &mut self,
         from: NodeId,
@@ -39,6 +23,7 @@ impl<R: Rules> Node<R> {
         if !is_well_formed(&request, term) || !self.follow(from, out) {
             return;
         }
+        // 2. Reply false if the log lacks the entry that precedes the new ones.
         if !self.matches_at(request.prev_log) {
             return self.refuse_append(from, &request, out);
         }
@@ -47,8 +32,10 @@ impl<R: Rules> Node<R> {
             return;
         }
         let verified = prev_log.index.plus(entries.len() as u64).max(self.log.snapshot_id().index);
+        // 3. Delete a conflicting entry and all that follow it. 4. Append the entries that are new.
         let new_entries = self.merge(prev_log, &entries, out);
         self.note(out, || Fact::AppendAccepted { leader: from, prev_log, new_entries, verified });
+        // 5. Commit what the leader has committed, as far as this request proves that the logs match.
         self.learn_commit(leader_commit, verified, out);
         self.acknowledge(from, round, verified, entries.is_empty(), out);
     }
@@ -82,40 +69,6 @@ impl<R: Rules> Node<R> {
         prev_log.index < self.log.snapshot_id().index
             || self.log.holds(prev_log)
             || (!self.rules.keeps(Rule::PrevLogChecked) && prev_log.index <= self.log.last().index)
-    }
-
-    fn refuse_append(&mut self, from: NodeId, request: &AppendEntries, out: &mut Output) {
-        let outcome = self.failure(request.prev_log.index);
-        if let AppendOutcome::Failure { conflict_term, conflict_index, .. } = outcome {
-            let prev_log = request.prev_log;
-            self.note(out, || Fact::AppendRefused {
-                leader: from,
-                prev_log,
-                our_term: conflict_term,
-                conflict_index,
-            });
-        }
-        self.answer(from, self.append_reply(request.round, outcome), out);
-    }
-
-    /// §5.3, last paragraph: the conflicting term and its first index let the leader skip the whole term.
-    fn failure(&self, prev_log_index: Index) -> AppendOutcome {
-        let conflict_term = self.log.get(prev_log_index).map(|entry| entry.term);
-        let conflict_index = match conflict_term {
-            Some(term) => self.log.first_index_of_term(term, prev_log_index),
-            None => self.log.last().index.next(),
-        };
-        AppendOutcome::Failure { prev_log_index, conflict_term, conflict_index }
-    }
-
-    /// Returns whether `entries` conflict with committed entries, which cannot be undone.
-    ///
-    /// Leader Completeness: a leader has every committed entry, so it never conflicts with one. Such a message is
-    /// forged, comes from a run with a rule left out, or from a majority that lost data. A real node checks for it
-    /// before the core does, and reports it.
-    fn conflicts_with_committed(&self, entries: &[Entry]) -> bool {
-        let differs = |entry: &Entry| self.log.get(entry.index).is_some_and(|ours| ours.term != entry.term);
-        entries.iter().take_while(|entry| entry.index <= self.commit_index).any(differs)
     }
 
     /// Adds the leader's entries to the log (Figure 2, AppendEntries 3 and 4). Returns how many of them are new.
@@ -174,6 +127,57 @@ impl<R: Rules> Node<R> {
         } else {
             self.send_when_durable(leader, reply(self, verified));
         }
+    }
+
+    fn refuse_append(&mut self, from: NodeId, request: &AppendEntries, out: &mut Output) {
+        let outcome = self.failure(request.prev_log.index);
+        if let AppendOutcome::Failure { conflict_term, conflict_index, .. } = outcome {
+            let prev_log = request.prev_log;
+            self.note(out, || Fact::AppendRefused {
+                leader: from,
+                prev_log,
+                our_term: conflict_term,
+                conflict_index,
+            });
+        }
+        self.answer(from, self.append_reply(request.round, outcome), out);
+    }
+
+    /// Refuses a request of an old term, so that its sender learns the current one (§5.1).
+    pub(crate) fn answer_stale(&mut self, from: NodeId, body: &Body, out: &mut Output) {
+        if !self.rules.keeps(Rule::StaleLeaderAnswered) {
+            return;
+        }
+        match body {
+            Body::AppendEntries(request) => {
+                let outcome = self.failure(request.prev_log.index);
+                self.answer(from, self.append_reply(request.round, outcome), out);
+            }
+            Body::InstallSnapshot(request) => {
+                self.answer(from, self.install_reply(request.round, Index::ZERO, 0), out);
+            }
+            _ => {}
+        }
+    }
+
+    /// §5.3, last paragraph: the conflicting term and its first index let the leader skip the whole term.
+    fn failure(&self, prev_log_index: Index) -> AppendOutcome {
+        let conflict_term = self.log.get(prev_log_index).map(|entry| entry.term);
+        let conflict_index = match conflict_term {
+            Some(term) => self.log.first_index_of_term(term, prev_log_index),
+            None => self.log.last().index.next(),
+        };
+        AppendOutcome::Failure { prev_log_index, conflict_term, conflict_index }
+    }
+
+    /// Returns whether `entries` conflict with committed entries, which cannot be undone.
+    ///
+    /// Leader Completeness: a leader has every committed entry, so it never conflicts with one. Such a message is
+    /// forged, comes from a run with a rule left out, or from a majority that lost data. A real node checks for it
+    /// before the core does, and reports it.
+    fn conflicts_with_committed(&self, entries: &[Entry]) -> bool {
+        let differs = |entry: &Entry| self.log.get(entry.index).is_some_and(|ours| ours.term != entry.term);
+        entries.iter().take_while(|entry| entry.index <= self.commit_index).any(differs)
     }
 
     fn append_reply(&self, round: u64, outcome: AppendOutcome) -> Body {

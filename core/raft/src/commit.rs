@@ -1,7 +1,7 @@
 //! Commits entries (§5.3, §5.4.2; Figure 2), and passes them to the driver.
 
 use super::fact::Fact;
-use super::ids::{Index, NodeId};
+use super::ids::{EntryId, Index, NodeId};
 use super::io::{Answer, Output};
 use super::node::Node;
 use super::role::Role;
@@ -11,41 +11,15 @@ impl<R: Rules> Node<R> {
     /// Figure 2, Leaders: "If there exists an N such that N > commitIndex, a majority of matchIndex[i] ≥ N, and
     /// log[N].term == currentTerm: set commitIndex = N."
     pub(crate) fn advance_commit(&mut self, out: &mut Output) {
-        let is_all_committed = self.commit_index >= self.log.last().index;
-        if !matches!(self.role, Role::Leader(_)) || is_all_committed {
-            return;
-        }
-        let short = self.quorum_slack(Rule::CommitMajority) + self.counts_although_removed();
-        let (from, voters) = (self.commit_index, self.quorum_configuration());
-        // Most replies commit nothing. This check notices that without sorting every `match_index`.
-        if !voters.decides(short, |voter| self.match_index_of(voter) > from) {
-            return;
-        }
-        let held_by_quorum = voters.reached(short, |voter| self.match_index_of(voter), Index::ZERO);
-        let Some(term) = self.log.term_at(held_by_quorum) else { return };
+        let Some(entry) = self.newly_on_majority() else { return };
         let current_term = self.hard_state.current_term;
-        if term != current_term && self.rules.keeps(Rule::CommitOnlyCurrentTerm) {
-            let entry = super::ids::EntryId { term, index: held_by_quorum };
+        if entry.term != current_term && self.rules.keeps(Rule::CommitOnlyCurrentTerm) {
+            // §5.4.2, Figure 8: a server whose log ends with a later term can still win an election, and replace this
+            // entry. The entry is committed later, together with the first one of this leader's term.
             return self.note(out, || Fact::OldTermNotCounted { entry, current_term });
         }
-        self.committed_to(held_by_quorum);
-        self.note(out, || {
-            let voters = self.quorum_configuration();
-            let needed = voters.quorum().saturating_sub(short) as u32;
-            let holds = |voter: &NodeId| self.match_index_of(*voter) >= held_by_quorum;
-            let holders = voters.all_voters().into_iter().filter(holds).collect();
-            Fact::Committed { from, to: held_by_quorum, holders, needed }
-        });
-    }
-
-    fn committed_to(&mut self, to: Index) {
-        let from = std::mem::replace(&mut self.commit_index, to);
-        let count = to.0 - from.0;
-        if let Role::Leader(leader) = &mut self.role {
-            let committed = self.log.iter_from(from.next()).take(count as usize);
-            let bytes = committed.map(super::entry::Entry::command_bytes).sum();
-            leader.uncommitted_bytes = leader.uncommitted_bytes.saturating_sub(bytes);
-        }
+        self.note(out, || self.commit_fact(entry.index));
+        self.committed_to(entry.index);
     }
 
     /// Figure 2, AppendEntries 5: a follower commits what the leader has committed, as far as its own log is known to
@@ -58,19 +32,6 @@ impl<R: Rules> Node<R> {
             self.committed_to(to);
             self.forget_incoming();
             self.note(out, || Fact::CommitLearnt { from, to, leader_commit, verified });
-        }
-    }
-
-    /// Commits the log up to `index`, or to its end if it is shorter, and adds the entries to `out.apply`.
-    ///
-    /// A server forgets its commit index at a restart. This is for a driver that stored it, and cannot wait for a
-    /// leader. `index` must be an earlier [`commit_index`](Self::commit_index) of this server, and the entries up to it
-    /// must have been on stable storage.
-    pub fn restore_commit_index(&mut self, index: Index, out: &mut Output) {
-        let index = index.min(self.log.last().index);
-        if index > self.commit_index {
-            self.committed_to(index);
-            self.apply_committed(out);
         }
     }
 
@@ -97,14 +58,29 @@ impl<R: Rules> Node<R> {
         leader.proposals.drain(..answered);
     }
 
-    /// Returns 1 if a leader counts itself although it is not in the new configuration, otherwise 0. This happens only
-    /// without [`Rule::RemovedLeaderNotCounted`].
-    fn counts_although_removed(&self) -> usize {
-        if self.rules.keeps(Rule::RemovedLeaderNotCounted) {
-            return 0;
+    /// Commits the log up to `index`, or to its end if it is shorter, and adds the entries to `out.apply`.
+    ///
+    /// A server forgets its commit index at a restart. This is for a driver that stored it, and cannot wait for a
+    /// leader. `index` must be an earlier [`commit_index`](Self::commit_index) of this server, and the entries up to it
+    /// must have been on stable storage.
+    pub fn restore_commit_index(&mut self, index: Index, out: &mut Output) {
+        self.committed_to(index.min(self.log.last().index).max(self.commit_index));
+        self.apply_committed(out);
+    }
+
+    /// Returns the last entry that a majority has on disk, if this server leads and has not committed it yet.
+    fn newly_on_majority(&self) -> Option<EntryId> {
+        let is_all_committed = self.commit_index >= self.log.last().index;
+        if !matches!(self.role, Role::Leader(_)) || is_all_committed {
+            return None;
         }
-        let configuration = self.configuration();
-        usize::from(!configuration.is_joint() && !configuration.is_voter(self.config.id))
+        let (voters, slack) = (self.quorum_configuration(), self.commit_slack());
+        // Most replies commit nothing. This check notices that without sorting every `match_index`.
+        if !voters.decides(slack, |voter| self.match_index_of(voter) > self.commit_index) {
+            return None;
+        }
+        let index = voters.reached(slack, |voter| self.match_index_of(voter), Index::ZERO);
+        Some(EntryId { term: self.log.term_at(index)?, index })
     }
 
     fn match_index_of(&self, voter: NodeId) -> Index {
@@ -114,5 +90,30 @@ impl<R: Rules> Node<R> {
             let counts = self.progress_of(voter).filter(|progress| progress.forgetful.is_none());
             counts.map_or(Index::ZERO, |progress| progress.match_index)
         }
+    }
+
+    fn committed_to(&mut self, to: Index) {
+        let from = std::mem::replace(&mut self.commit_index, to);
+        let count = to.0 - from.0;
+        if let Role::Leader(leader) = &mut self.role {
+            let committed = self.log.iter_from(from.next()).take(count as usize);
+            let bytes = committed.map(super::entry::Entry::command_bytes).sum();
+            leader.uncommitted_bytes = leader.uncommitted_bytes.saturating_sub(bytes);
+        }
+    }
+
+    fn commit_fact(&self, to: Index) -> Fact {
+        let voters = self.quorum_configuration();
+        let needed = voters.quorum().saturating_sub(self.commit_slack()) as u32;
+        let holders = voters.all_voters().into_iter().filter(|id| self.match_index_of(*id) >= to).collect();
+        Fact::Committed { from: self.commit_index, to, holders, needed }
+    }
+
+    /// Returns the number of voters by which a commit may miss a majority: 0, unless a rule is left out.
+    fn commit_slack(&self) -> usize {
+        let counts_although_removed = !self.rules.keeps(Rule::RemovedLeaderNotCounted)
+            && !self.configuration().is_joint()
+            && !self.configuration().is_voter(self.config.id);
+        self.quorum_slack(Rule::CommitMajority) + usize::from(counts_although_removed)
     }
 }

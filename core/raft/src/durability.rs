@@ -1,8 +1,10 @@
-//! Holds back what must wait for the disk, until the driver reports the write as complete.
+//! Figure 2: term, vote and log are "updated on stable storage before responding to RPCs".
 //!
-//! A driver cannot break durability: a vote, an acknowledgement, a candidate's own vote and a leader's own count stay
-//! here until the write that they depend on is complete. Writes complete in order and are matched by their id, never by
-//! an index: an entry may be written, cut off and written again before the first report comes in.
+//! A step *stages* its changes, and the messages that rely on them. `flush` asks the driver for one write, and
+//! `write_done` releases the messages. A candidate's own vote and a leader's own copy of an entry wait in the same way.
+//!
+//! Writes complete in order and are matched by their id, never by an index: an entry may be written, cut off and
+//! written again before the first report comes in.
 
 use std::sync::Arc;
 
@@ -12,6 +14,96 @@ use super::io::{HardState, Output, Write, WriteId};
 use super::message::{AppendOutcome, Body, Message};
 use super::node::Node;
 use super::rules::{Rule, Rules};
+
+impl<R: Rules> Node<R> {
+    /// Sends a message once all writes so far, including this step's, are on stable storage.
+    pub(crate) fn send_when_durable(&mut self, to: NodeId, body: Body) {
+        let message = self.message(to, body);
+        self.durability.staged.held.push(Held::Message(message));
+    }
+
+    /// Sends a reply at once, unless a new term, vote or admission is not on stable storage yet: then the reply waits
+    /// for it (Figure 2, "updated on stable storage before responding"). Otherwise, a leader might step down for a term
+    /// that a crash can undo.
+    pub(crate) fn answer(&mut self, to: NodeId, body: Body, out: &mut Output) {
+        if self.durability.hard_state_is_pending() {
+            self.send_when_durable(to, body);
+        } else {
+            self.send(to, body, out);
+        }
+    }
+
+    /// Counts this candidate's own vote when it is on stable storage.
+    pub(crate) fn count_own_vote_when_durable(&mut self) {
+        self.durability.staged.held.push(Held::OwnVote(self.hard_state.current_term));
+    }
+
+    /// Ends a step: requests one write for all its changes, and sends the messages that need not wait.
+    #[inline]
+    pub(crate) fn flush(&mut self, out: &mut Output) {
+        if !self.durability.staged.is_empty() {
+            self.flush_staged(out);
+        }
+    }
+
+    fn flush_staged(&mut self, out: &mut Output) {
+        // Without `Rule::TermBeforeEntries`, a term that comes with entries is written only with the next term or vote.
+        let staged = &mut self.durability.staged;
+        staged.hard_state &= staged.entries.is_none() || self.rules.keeps(Rule::TermBeforeEntries);
+        if let Some(write) = self.durability.close(self.hard_state) {
+            out.writes.push(write);
+        }
+        let Durability { staged, pending, held, .. } = &mut self.durability;
+        let waits_for = pending.last().map(|write| write.id);
+        for staged in staged.held.drain(..) {
+            match (waits_for, staged) {
+                (Some(id), staged) => held.push((id, staged)),
+                (None, Held::Message(message)) => out.messages.push(message),
+                (None, Held::OwnVote(_)) => unreachable!("a candidate's own vote is always written"),
+            }
+        }
+    }
+
+    /// Records that all writes up to `id` are on stable storage, and sends the messages that waited for them.
+    pub(crate) fn write_done(&mut self, id: WriteId, out: &mut Output) {
+        let by_id = self.rules.keeps(Rule::WriteMatchedById);
+        let Durability { pending, index, .. } = &mut self.durability;
+        let done = pending.partition_point(|write| write.id <= id);
+        for write in pending.drain(..done) {
+            let durable = if by_id { write.last_index } else { write.written_to.min(self.log.last().index) };
+            *index = durable.max(*index);
+        }
+        let index = *index;
+        // Until the end of the step, nothing is added to `held`.
+        let mut held = std::mem::take(&mut self.durability.held);
+        let done = held.partition_point(|(waits_for, _)| *waits_for <= id);
+        self.release_held(held.drain(..done), out);
+        if !by_id {
+            let acknowledges = |held: &Held| held.acknowledges().is_some_and(|it| it <= index);
+            self.release_held(held.extract_if(.., |(_, held)| acknowledges(held)), out);
+        }
+        self.durability.held = held;
+        self.advance_commit(out);
+    }
+
+    fn release_held(&mut self, held: impl Iterator<Item = (WriteId, Held)>, out: &mut Output) {
+        for (_, held) in held {
+            match held {
+                Held::Message(message) => out.messages.push(message),
+                Held::OwnVote(term) => self.own_vote_is_durable(term, out),
+            }
+        }
+    }
+
+    /// Returns the leader's own `match_index`: the last index on its stable storage (thesis 10.2.1).
+    pub(crate) fn own_match_index(&self) -> Index {
+        if self.rules.keeps(Rule::LeaderCountsAfterSync) {
+            self.durability.index
+        } else {
+            self.log.last().index
+        }
+    }
+}
 
 /// The writes under way, and the messages and votes that wait for them.
 #[derive(Clone, Debug)]
@@ -165,95 +257,5 @@ impl Durability {
             hard_state: write.hard_state.is_some(),
         });
         Some(write)
-    }
-}
-
-impl<R: Rules> Node<R> {
-    /// Sends a message once all writes so far, including this step's, are on stable storage.
-    pub(crate) fn send_when_durable(&mut self, to: NodeId, body: Body) {
-        let message = self.message(to, body);
-        self.durability.staged.held.push(Held::Message(message));
-    }
-
-    /// Sends a reply at once, unless a new term, vote or admission is not on stable storage yet: then the reply waits
-    /// for it (Figure 2, "updated on stable storage before responding"). Otherwise, a leader might step down for a term
-    /// that a crash can undo.
-    pub(crate) fn answer(&mut self, to: NodeId, body: Body, out: &mut Output) {
-        if self.durability.hard_state_is_pending() {
-            self.send_when_durable(to, body);
-        } else {
-            self.send(to, body, out);
-        }
-    }
-
-    /// Counts this candidate's own vote when it is on stable storage.
-    pub(crate) fn count_own_vote_when_durable(&mut self) {
-        self.durability.staged.held.push(Held::OwnVote(self.hard_state.current_term));
-    }
-
-    /// Ends a step: requests one write for all its changes, and sends the messages that need not wait.
-    #[inline]
-    pub(crate) fn flush(&mut self, out: &mut Output) {
-        if !self.durability.staged.is_empty() {
-            self.flush_staged(out);
-        }
-    }
-
-    fn flush_staged(&mut self, out: &mut Output) {
-        // Without `Rule::TermBeforeEntries`, a term that comes with entries is written only with the next term or vote.
-        let staged = &mut self.durability.staged;
-        staged.hard_state &= staged.entries.is_none() || self.rules.keeps(Rule::TermBeforeEntries);
-        if let Some(write) = self.durability.close(self.hard_state) {
-            out.writes.push(write);
-        }
-        let Durability { staged, pending, held, .. } = &mut self.durability;
-        let waits_for = pending.last().map(|write| write.id);
-        for staged in staged.held.drain(..) {
-            match (waits_for, staged) {
-                (Some(id), staged) => held.push((id, staged)),
-                (None, Held::Message(message)) => out.messages.push(message),
-                (None, Held::OwnVote(_)) => unreachable!("a candidate's own vote is always written"),
-            }
-        }
-    }
-
-    /// Records that all writes up to `id` are on stable storage, and sends the messages that waited for them.
-    pub(crate) fn write_done(&mut self, id: WriteId, out: &mut Output) {
-        let by_id = self.rules.keeps(Rule::WriteMatchedById);
-        let Durability { pending, index, .. } = &mut self.durability;
-        let done = pending.partition_point(|write| write.id <= id);
-        for write in pending.drain(..done) {
-            let durable = if by_id { write.last_index } else { write.written_to.min(self.log.last().index) };
-            *index = durable.max(*index);
-        }
-        let index = *index;
-        // Until the end of the step, nothing is added to `held`.
-        let mut held = std::mem::take(&mut self.durability.held);
-        let done = held.partition_point(|(waits_for, _)| *waits_for <= id);
-        self.release_held(held.drain(..done), out);
-        if !by_id {
-            let acknowledges = |held: &Held| held.acknowledges().is_some_and(|it| it <= index);
-            self.release_held(held.extract_if(.., |(_, held)| acknowledges(held)), out);
-        }
-        self.durability.held = held;
-        self.advance_commit(out);
-    }
-
-    fn release_held(&mut self, held: impl Iterator<Item = (WriteId, Held)>, out: &mut Output) {
-        for (_, held) in held {
-            match held {
-                Held::Message(message) => out.messages.push(message),
-                Held::OwnVote(term) => self.own_vote_is_durable(term, out),
-            }
-        }
-    }
-
-    /// Returns the leader's own `match_index`: the last index on its stable storage (thesis 10.2.1).
-    pub(crate) fn own_match_index(&self) -> Index {
-        if self.rules.keeps(Rule::LeaderCountsAfterSync) {
-            self.durability.index
-        } else {
-            self.log.last().index
-        }
     }
 }

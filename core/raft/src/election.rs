@@ -1,4 +1,6 @@
-//! Leader election (§5.2, §5.4.1), PreVote (thesis 9.6) and the withholding of votes (thesis 4.2.3).
+//! Leader election (§5.2, §5.4.1), in the order in which it happens: a timeout, the request, the vote, the count.
+//!
+//! The extensions of the thesis follow: PreVote (9.6), the withholding of votes (4.2.3), leadership transfer (3.10).
 
 use super::fact::{Fact, RoleReason, VoteRefusal};
 use super::ids::{EntryId, NodeId, Term};
@@ -9,7 +11,7 @@ use super::role::{Campaign, Role};
 use super::rules::{Rule, Rules};
 
 impl<R: Rules> Node<R> {
-    /// Tries to become leader, after an election timeout without a message from a leader.
+    /// Figure 2, Followers: tries to become leader, after an election timeout without a message from a leader.
     pub(crate) fn election_timed_out(&mut self, out: &mut Output) {
         if self.keeps_lease() {
             // Only a timer set by `Input::SetElectionDeadline` expires so early.
@@ -26,35 +28,6 @@ impl<R: Rules> Node<R> {
         } else {
             self.start_election(RoleReason::ElectionTimeout, out);
         }
-    }
-
-    pub(crate) fn note_abstention(&self, out: &mut Output) {
-        self.note(out, || Fact::ElectionNotStarted { lost_disk: self.forgets().is_some() });
-    }
-
-    /// Starts an election because the leader asked for it (thesis 3.10), without PreVote.
-    pub(crate) fn campaign_on_transfer(&mut self, leader: NodeId, out: &mut Output) {
-        if self.rules.keeps(Rule::TransferSkipsPreVote) || !self.config.pre_vote {
-            self.start_election(RoleReason::TimeoutNow { leader }, out);
-        } else {
-            self.start_pre_vote(RoleReason::TimeoutNow { leader }, out);
-        }
-    }
-
-    /// Asks all other voters if they would vote for this server in the next term. This changes neither their state nor
-    /// the term of this server.
-    fn start_pre_vote(&mut self, why: RoleReason, out: &mut Output) {
-        self.reset_election_timer();
-        self.change_role(Role::PreCandidate(Campaign::default()), why, out);
-        let request = RequestVote {
-            campaign_term: self.hard_state.current_term.next(),
-            last_log: self.log.last(),
-            leadership_transfer: false,
-        };
-        for to in self.other_voters() {
-            self.send(to, Body::PreVote(request), out);
-        }
-        self.count_vote(self.config.id, out);
     }
 
     /// Begins a new term, votes for this server, and asks all other voters (Rules for Servers, Candidates).
@@ -78,10 +51,147 @@ impl<R: Rules> Node<R> {
         self.count_own_vote_when_durable();
     }
 
+    /// Figure 2, RequestVote, Receiver: grants or refuses a vote. A granted vote leaves only when it is on disk.
+    pub(crate) fn handle_request_vote(
+        &mut self,
+        from: NodeId,
+        term: Term,
+        request: RequestVote,
+        out: &mut Output,
+    ) {
+        if request.campaign_term != term || self.abstains() {
+            return;
+        }
+        if self.keeps_lease() && !request.leadership_transfer {
+            return self.note_vote(from, &request, false, Some(self.lease_kept()), out);
+        }
+        let refusal = self.vote_withheld(&request).or_else(|| {
+            if term > self.hard_state.current_term {
+                self.become_follower(term, None, self.higher_term(from, term), out);
+            }
+            self.vote_refusal(from, &request)
+        });
+        self.note_vote(from, &request, false, refusal, out);
+        let reply =
+            Body::RequestVoteReply(VoteReply { campaign_term: term, vote_granted: refusal.is_none() });
+        if refusal.is_some() {
+            return self.answer(from, reply, out);
+        }
+        if self.hard_state.voted_for != Some(from) {
+            self.hard_state.voted_for = Some(from);
+            self.durability.stage_hard_state();
+        }
+        self.reset_election_timer();
+        self.send_after_vote(from, reply, out);
+    }
+
+    /// Returns the reason to refuse a vote, or `None` to grant it (Figure 2, RequestVote 1 and 2). This server's term is
+    /// already at least the candidate's.
+    fn vote_refusal(&self, candidate: NodeId, request: &RequestVote) -> Option<VoteRefusal> {
+        let HardState { current_term, voted_for, .. } = self.hard_state;
+        let rival = voted_for.filter(|rival| *rival != candidate && self.rules.keeps(Rule::OneVotePerTerm));
+        if request.campaign_term < current_term {
+            Some(VoteRefusal::StaleTerm { current_term })
+        } else if self.forgets().is_some() {
+            Some(VoteRefusal::LostDisk)
+        } else if let Some(voted_for) = rival {
+            Some(VoteRefusal::AlreadyVoted { voted_for })
+        } else {
+            self.log_refusal(request)
+        }
+    }
+
+    /// §5.4.1: the candidate's log must be at least as up-to-date as ours, or it might lack a committed entry. The last
+    /// entries decide: `EntryId` compares first their terms, then their indexes.
+    fn log_refusal(&self, request: &RequestVote) -> Option<VoteRefusal> {
+        let (ours, theirs) = (self.log.last(), request.last_log);
+        let up_to_date = |ours: EntryId, theirs: EntryId| {
+            if self.rules.keeps(Rule::LogUpToDateTerm) { theirs >= ours } else { theirs.index >= ours.index }
+        };
+        let granted = up_to_date(ours, theirs) || !self.rules.keeps(Rule::LogUpToDate);
+        (!granted).then_some(VoteRefusal::LogNotUpToDate { ours, theirs })
+    }
+
+    /// Counts a vote only in the election for which it was given: a late one says nothing about this term.
+    pub(crate) fn handle_vote_reply(&mut self, from: NodeId, reply: VoteReply, out: &mut Output) {
+        let current = reply.campaign_term == self.hard_state.current_term;
+        let counts = current || !self.rules.keeps(Rule::VotesOfCurrentTerm);
+        match &mut self.role {
+            Role::Candidate(_) if counts && reply.vote_granted => self.count_vote(from, out),
+            Role::Candidate(campaign) if current => {
+                campaign.denied.insert(from);
+                self.note(out, || Fact::VoteDenied { voter: from, pre_vote: false });
+            }
+            _ => {}
+        }
+    }
+
     pub(crate) fn own_vote_is_durable(&mut self, term: Term, out: &mut Output) {
         if term == self.hard_state.current_term && matches!(self.role, Role::Candidate(_)) {
             self.count_vote(self.config.id, out);
         }
+    }
+
+    /// Figure 2, Candidates: with the votes of a majority, become leader. Each voter counts once.
+    fn count_vote(&mut self, voter: NodeId, out: &mut Output) {
+        let pre_vote = matches!(self.role, Role::PreCandidate(_));
+        let (Role::PreCandidate(campaign) | Role::Candidate(campaign)) = &mut self.role else {
+            return;
+        };
+        if !campaign.granted.insert(voter) {
+            return;
+        }
+        let (votes, needed) = (campaign.granted.len() as u32, self.votes_needed());
+        self.note(out, || Fact::VoteCounted { voter, pre_vote, votes, needed });
+        if !self.has_majority_of_votes() {
+            return;
+        }
+        if pre_vote {
+            self.start_election(RoleReason::PreVoteWon { votes, needed }, out);
+        } else {
+            self.become_leader(RoleReason::ElectionWon { votes, needed }, out);
+        }
+    }
+
+    fn has_majority_of_votes(&self) -> bool {
+        let has_voted = |voter| self.votes_granted().any(|granted| granted == voter);
+        self.quorum_configuration().decides(self.quorum_slack(Rule::ElectionMajority), has_voted)
+    }
+
+    fn votes_needed(&self) -> u32 {
+        let slack = self.quorum_slack(Rule::ElectionMajority);
+        self.quorum_configuration().quorum().saturating_sub(slack).max(1) as u32
+    }
+
+    fn send_after_vote(&mut self, to: NodeId, body: Body, out: &mut Output) {
+        if self.rules.keeps(Rule::VoteIsDurable) {
+            self.send_when_durable(to, body)
+        } else {
+            self.send(to, body, out)
+        }
+    }
+
+    fn other_voters(&self) -> Vec<NodeId> {
+        // A learner may have been promoted without this server knowing, but its vote would not count here.
+        let mut voters = self.configuration().all_voters();
+        voters.retain(|id| *id != self.config.id);
+        voters
+    }
+
+    /// Asks all other voters if they would vote for this server in the next term. This changes neither their state nor
+    /// the term of this server.
+    fn start_pre_vote(&mut self, why: RoleReason, out: &mut Output) {
+        self.reset_election_timer();
+        self.change_role(Role::PreCandidate(Campaign::default()), why, out);
+        let request = RequestVote {
+            campaign_term: self.hard_state.current_term.next(),
+            last_log: self.log.last(),
+            leadership_transfer: false,
+        };
+        for to in self.other_voters() {
+            self.send(to, Body::PreVote(request), out);
+        }
+        self.count_vote(self.config.id, out);
     }
 
     pub(crate) fn handle_pre_vote(
@@ -110,53 +220,16 @@ impl<R: Rules> Node<R> {
         }
     }
 
-    pub(crate) fn handle_request_vote(
-        &mut self,
-        from: NodeId,
-        term: Term,
-        request: RequestVote,
-        out: &mut Output,
-    ) {
-        if request.campaign_term != term || self.abstains() {
-            return;
-        }
-        if self.keeps_lease() && !request.leadership_transfer {
-            return self.note_vote(from, &request, false, Some(self.lease_kept()), out);
-        }
-        let withholds = self.config.check_quorum && self.rules.keeps(Rule::VotesWithheld);
-        let alive = self.leader_alive().filter(|_| withholds && !request.leadership_transfer);
-        if term > self.hard_state.current_term && alive.is_none() {
-            self.become_follower(term, None, self.higher_term(from, term), out);
-        }
-        let refusal = match alive {
-            // thesis 4.2.3: this server does not even adopt the higher term.
-            Some(leader) if term > self.hard_state.current_term => Some(VoteRefusal::LeaderAlive { leader }),
-            _ => self.vote_refusal(from, &request),
-        };
-        self.note_vote(from, &request, false, refusal, out);
-        let reply =
-            Body::RequestVoteReply(VoteReply { campaign_term: term, vote_granted: refusal.is_none() });
-        if refusal.is_some() {
-            return self.answer(from, reply, out);
-        }
-        if self.hard_state.voted_for != Some(from) {
-            self.hard_state.voted_for = Some(from);
-            self.durability.stage_hard_state();
-        }
-        self.reset_election_timer();
-        self.send_after_vote(from, reply, out);
-    }
-
-    pub(crate) fn handle_vote_reply(&mut self, from: NodeId, reply: VoteReply, out: &mut Output) {
-        let current = reply.campaign_term == self.hard_state.current_term;
-        let counts = current || !self.rules.keeps(Rule::VotesOfCurrentTerm);
-        match &mut self.role {
-            Role::Candidate(_) if counts && reply.vote_granted => self.count_vote(from, out),
-            Role::Candidate(campaign) if current => {
-                campaign.denied.insert(from);
-                self.note(out, || Fact::VoteDenied { voter: from, pre_vote: false });
-            }
-            _ => {}
+    fn pre_vote_refusal(&self, request: &RequestVote) -> Option<VoteRefusal> {
+        let current_term = self.hard_state.current_term;
+        if request.campaign_term <= current_term {
+            Some(VoteRefusal::StaleTerm { current_term })
+        } else if let Some(leader) = self.leader_alive() {
+            Some(VoteRefusal::LeaderAlive { leader })
+        } else if self.forgets().is_some() {
+            Some(VoteRefusal::LostDisk)
+        } else {
+            self.log_refusal(request)
         }
     }
 
@@ -178,74 +251,13 @@ impl<R: Rules> Node<R> {
         }
     }
 
-    fn count_vote(&mut self, voter: NodeId, out: &mut Output) {
-        let short = self.quorum_slack(Rule::ElectionMajority);
-        let (voters, needed) = (
-            self.quorum_configuration().into_owned(),
-            self.quorum_configuration().quorum().saturating_sub(short),
-        );
-        let needed = needed.max(1) as u32;
-        let pre_vote = matches!(self.role, Role::PreCandidate(_));
-        let (Role::PreCandidate(campaign) | Role::Candidate(campaign)) = &mut self.role else {
-            return;
-        };
-        if !campaign.granted.insert(voter) {
-            return;
-        }
-        let votes = campaign.granted.len() as u32;
-        let won = voters.decides(short, |voter| campaign.granted.contains(&voter));
-        self.note(out, || Fact::VoteCounted { voter, pre_vote, votes, needed });
-        if !won {
-            return;
-        }
-        if pre_vote {
-            self.start_election(RoleReason::PreVoteWon { votes, needed }, out);
-        } else {
-            self.become_leader(RoleReason::ElectionWon { votes, needed }, out);
-        }
-    }
-
-    fn lease_kept(&self) -> VoteRefusal {
-        VoteRefusal::LeaseKept { until: self.lease_kept_until }
-    }
-
-    /// Returns the reason to refuse a vote, or `None` to grant it. This server's term is already at least the
-    /// candidate's.
-    fn vote_refusal(&self, candidate: NodeId, request: &RequestVote) -> Option<VoteRefusal> {
-        let HardState { current_term, voted_for, .. } = self.hard_state;
-        let rival = voted_for.filter(|rival| *rival != candidate && self.rules.keeps(Rule::OneVotePerTerm));
-        if request.campaign_term < current_term {
-            Some(VoteRefusal::StaleTerm { current_term })
-        } else if self.forgets().is_some() {
-            Some(VoteRefusal::LostDisk)
-        } else if let Some(voted_for) = rival {
-            Some(VoteRefusal::AlreadyVoted { voted_for })
-        } else {
-            self.log_refusal(request)
-        }
-    }
-
-    fn pre_vote_refusal(&self, request: &RequestVote) -> Option<VoteRefusal> {
-        let current_term = self.hard_state.current_term;
-        if request.campaign_term <= current_term {
-            Some(VoteRefusal::StaleTerm { current_term })
-        } else if let Some(leader) = self.leader_alive() {
-            Some(VoteRefusal::LeaderAlive { leader })
-        } else if self.forgets().is_some() {
-            Some(VoteRefusal::LostDisk)
-        } else {
-            self.log_refusal(request)
-        }
-    }
-
-    /// §5.4.1: the candidate's log must be at least as up-to-date as ours.
-    fn log_refusal(&self, request: &RequestVote) -> Option<VoteRefusal> {
-        let (ours, theirs) = (self.log.last(), request.last_log);
-        let up_to_date = |ours: EntryId, theirs: EntryId| {
-            if self.rules.keeps(Rule::LogUpToDateTerm) { theirs >= ours } else { theirs.index >= ours.index }
-        };
-        let granted = up_to_date(ours, theirs) || !self.rules.keeps(Rule::LogUpToDate);
-        (!granted).then_some(VoteRefusal::LogNotUpToDate { ours, theirs })
+    /// Thesis 4.2.3: a server that hears a leader refuses a candidate, and does not even adopt its higher term.
+    fn vote_withheld(&self, request: &RequestVote) -> Option<VoteRefusal> {
+        let withholds = self.config.check_quorum
+            && self.rules.keeps(Rule::VotesWithheld)
+            && !request.leadership_transfer
+            && request.campaign_term > self.hard_state.current_term;
+        self.leader_alive().filter(|_| withholds).map(|leader| VoteRefusal::LeaderAlive { leader })
     }
 
     /// Returns the leader, if this server heard from it within the minimum election timeout, so that no election is
@@ -261,25 +273,27 @@ impl<R: Rules> Node<R> {
         }
     }
 
+    fn lease_kept(&self) -> VoteRefusal {
+        VoteRefusal::LeaseKept { until: self.lease_kept_until }
+    }
+
+    /// Starts an election because the leader asked for it (thesis 3.10), without PreVote.
+    pub(crate) fn campaign_on_transfer(&mut self, leader: NodeId, out: &mut Output) {
+        if self.rules.keeps(Rule::TransferSkipsPreVote) || !self.config.pre_vote {
+            self.start_election(RoleReason::TimeoutNow { leader }, out);
+        } else {
+            self.start_pre_vote(RoleReason::TimeoutNow { leader }, out);
+        }
+    }
+
     /// Returns whether this server ignores requests for votes because it is no voter in its own log. This happens only
     /// without [`Rule::LearnersVoteWhenAsked`]: the server may have been promoted without knowing it.
     fn abstains(&self) -> bool {
         !self.rules.keeps(Rule::LearnersVoteWhenAsked) && !self.configuration().is_voter(self.config.id)
     }
 
-    fn other_voters(&self) -> Vec<NodeId> {
-        // A learner may have been promoted without this server knowing, but its vote would not count here.
-        let mut voters = self.configuration().all_voters();
-        voters.retain(|id| *id != self.config.id);
-        voters
-    }
-
-    fn send_after_vote(&mut self, to: NodeId, body: Body, out: &mut Output) {
-        if self.rules.keeps(Rule::VoteIsDurable) {
-            self.send_when_durable(to, body)
-        } else {
-            self.send(to, body, out)
-        }
+    pub(crate) fn note_abstention(&self, out: &mut Output) {
+        self.note(out, || Fact::ElectionNotStarted { lost_disk: self.forgets().is_some() });
     }
 
     fn note_vote(

@@ -1,12 +1,6 @@
-//! The Raft consensus algorithm (Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", extended
-//! version, 2014; and Ongaro's thesis), without I/O, clock, threads or entropy of its own.
+#![doc = include_str!("../README.md")]
 //!
-//! A driver, such as a simulator or a server, passes each event to [`Node::step`]: a timer check, a message, a
-//! proposal, a completed write. The resulting [`Output`] says what to write, send, apply and answer. [`Node::deadline`]
-//! says when the next timer check is due.
-//!
-//! A driver cannot break durability: the node holds back each message that depends on a write until the driver reports
-//! that write as complete.
+//! This tour is `core/raft/README.md` in the repository. Its links to files work there.
 
 #![warn(missing_docs)]
 
@@ -24,6 +18,7 @@ pub mod rules;
 pub mod servers;
 pub mod time;
 
+mod accessors;
 mod append;
 mod check_quorum;
 mod commit;

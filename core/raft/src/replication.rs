@@ -3,32 +3,122 @@
 use std::sync::Arc;
 
 use super::config::Config;
-use super::entry::Entry;
+use super::entry::{Entry, Payload};
 use super::fact::Fact;
 use super::ids::{EntryId, Incarnation, Index, NodeId, Term};
-use super::io::Output;
+use super::io::{Answer, Output, Proposal, Refusal};
 use super::message::{AppendEntries, AppendEntriesReply, AppendOutcome, Body};
 use super::node::Node;
 use super::progress::{InFlight, Progress, ProgressState};
 use super::role::{Leader, Role};
 use super::rules::{Rule, Rules};
 
-/// The entries sent to one follower, and their first index. The next follower that needs the same entries shares them.
-#[derive(Default)]
-struct SharedEntries(Option<(Index, Arc<[Entry]>)>);
-
-impl SharedEntries {
-    /// Starts with the entries that were just appended, if they fit into one message: most followers need exactly
-    /// these.
-    fn appended(entries: Arc<[Entry]>, config: &Config) -> SharedEntries {
-        let bytes: u64 = entries.iter().map(Entry::command_bytes).sum();
-        let is_one_message = entries.len() as u64 <= u64::from(config.max_entries_per_append.max(1))
-            && (bytes <= config.max_bytes_per_append || entries.len() == 1);
-        SharedEntries(entries.first().filter(|_| is_one_message).map(|entry| (entry.index, entries.clone())))
-    }
-}
-
 impl<R: Rules> Node<R> {
+    /// Appends commands to the leader's log and sends them to every follower (Rules for Leaders).
+    pub(crate) fn propose(&mut self, proposals: Vec<Proposal>, out: &mut Output) {
+        if let Some(refusal) = self.proposal_refusal() {
+            self.note(out, || Fact::ProposalRefused { refusal });
+            let refused = proposals
+                .into_iter()
+                .map(|proposal| Answer::ProposalRefused { proposal: proposal.id, refusal });
+            return out.answers.extend(refused);
+        }
+        if proposals.is_empty() {
+            return;
+        }
+        let Role::Leader(leader) = &mut self.role else { unreachable!("only a leader gets here") };
+        let (term, first) = (self.hard_state.current_term, self.log.last().index.next());
+        let entries: Arc<[Entry]> = (first.0..)
+            .zip(proposals)
+            .map(|(index, proposal)| {
+                leader.proposals.push((Index(index), proposal.id));
+                leader.uncommitted_bytes += proposal.command.len() as u64;
+                Entry { term, index: Index(index), payload: Payload::Command(proposal.command) }
+            })
+            .collect();
+        self.note(out, || Fact::Proposed { first, count: entries.len() as u64 });
+        self.append_own(entries.clone(), out);
+        self.replicate_appended(entries, out);
+    }
+
+    /// Figure 2, Leaders: after a success, raise the follower's `match_index`; after a refusal, lower its `next_index`
+    /// and try again.
+    pub(crate) fn handle_append_reply(&mut self, from: NodeId, reply: AppendEntriesReply, out: &mut Output) {
+        if !self.heard_from(from, reply.round, reply.forgetful, out) {
+            return;
+        }
+        match reply.outcome {
+            AppendOutcome::Success { match_index } => self.matched(from, match_index, out),
+            AppendOutcome::Failure { prev_log_index, conflict_term, conflict_index } => {
+                self.backtrack(from, prev_log_index, conflict_term, conflict_index, out);
+            }
+        }
+        self.replicate_to(from, out);
+        self.check_transfer(out);
+    }
+
+    /// Records that a follower has this log up to `match_index` on stable storage (Figure 2, Leaders).
+    pub(crate) fn matched(&mut self, from: NodeId, match_index: Index, out: &mut Output) {
+        let last = self.log.last().index;
+        let Some(progress) = self.progress_mut(from).filter(|_| match_index <= last) else {
+            return;
+        };
+        let before = progress.match_index;
+        if progress.advance(match_index) {
+            self.note(out, || Fact::MatchAdvanced { follower: from, from: before, to: match_index });
+            self.advance_commit(out);
+        }
+    }
+
+    /// Goes back after a refusal at `prev_log_index`, to find where the follower's log matches (§5.3).
+    fn backtrack(
+        &mut self,
+        from: NodeId,
+        prev_log_index: Index,
+        conflict_term: Option<Term>,
+        conflict_index: Index,
+        out: &mut Output,
+    ) {
+        let ours = conflict_term.and_then(|term| self.log.last_index_of_term(term, prev_log_index));
+        let first_index = self.log.first_index();
+        let Some(progress) = self.progress_mut(from) else {
+            return;
+        };
+        let current = match progress.state {
+            ProgressState::Probe { .. } => prev_log_index == progress.next_index.prev(),
+            ProgressState::Replicate { .. } => {
+                // For entries that the snapshot covers, `send_append` names the last of them instead.
+                prev_log_index > progress.match_index && prev_log_index < progress.next_index.max(first_index)
+            }
+            ProgressState::Snapshot { .. } => false,
+        };
+        if !current {
+            return;
+        }
+        let (before, was_probing) =
+            (progress.next_index, matches!(progress.state, ProgressState::Probe { .. }));
+        // If we have the follower's conflicting term too, our logs may match at our last entry of it.
+        let hinted = ours.map_or(conflict_index, Index::next);
+        progress.probe_from(hinted.min(prev_log_index).max(Index(1)));
+        if was_probing && progress.next_index == before {
+            // The follower refuses an entry that it acknowledged. Without this wait for the next heartbeat, leader and
+            // follower would repeat the request and the refusal as fast as messages travel.
+            progress.state = ProgressState::Probe { sent: true };
+        }
+        let to = progress.next_index;
+        self.note(out, || Fact::NextIndexBacked { follower: from, from: before, to, conflict_term });
+    }
+
+    fn proposal_refusal(&self) -> Option<Refusal> {
+        match &self.role {
+            Role::Leader(leader) if leader.uncommitted_bytes >= self.config.max_uncommitted_bytes => {
+                Some(Refusal::TooMuchUncommitted)
+            }
+            Role::Leader(leader) => leader.transfer.map(|transfer| Refusal::Transferring { to: transfer.to }),
+            _ => Some(Refusal::NotLeader { leader: self.leader() }),
+        }
+    }
+
     /// Sends every follower the entries that it lacks, as far as its window allows.
     pub(crate) fn replicate_to_all(&mut self, out: &mut Output) {
         self.replicate_to_all_sharing(SharedEntries::default(), out);
@@ -213,20 +303,6 @@ impl<R: Rules> Node<R> {
         self.send(to, Body::AppendEntries(AppendEntries { prev_log, entries, leader_commit, round }), out);
     }
 
-    pub(crate) fn handle_append_reply(&mut self, from: NodeId, reply: AppendEntriesReply, out: &mut Output) {
-        if !self.heard_from(from, reply.round, reply.forgetful, out) {
-            return;
-        }
-        match reply.outcome {
-            AppendOutcome::Success { match_index } => self.matched(from, match_index, out),
-            AppendOutcome::Failure { prev_log_index, conflict_term, conflict_index } => {
-                self.backtrack(from, prev_log_index, conflict_term, conflict_index, out);
-            }
-        }
-        self.replicate_to(from, out);
-        self.check_transfer(out);
-    }
-
     /// Records a reply of the current term. Returns `false` if the reply does not count, because the follower has since
     /// left and rejoined the cluster, or has lost its disk.
     pub(crate) fn heard_from(
@@ -266,58 +342,6 @@ impl<R: Rules> Node<R> {
         true
     }
 
-    /// Records that a follower has this log up to `match_index` on stable storage (Figure 2, Leaders).
-    pub(crate) fn matched(&mut self, from: NodeId, match_index: Index, out: &mut Output) {
-        let last = self.log.last().index;
-        let Some(progress) = self.progress_mut(from).filter(|_| match_index <= last) else {
-            return;
-        };
-        let before = progress.match_index;
-        if progress.advance(match_index) {
-            self.note(out, || Fact::MatchAdvanced { follower: from, from: before, to: match_index });
-            self.advance_commit(out);
-        }
-    }
-
-    /// Goes back after a refusal at `prev_log_index`, to find where the follower's log matches (§5.3).
-    fn backtrack(
-        &mut self,
-        from: NodeId,
-        prev_log_index: Index,
-        conflict_term: Option<Term>,
-        conflict_index: Index,
-        out: &mut Output,
-    ) {
-        let ours = conflict_term.and_then(|term| self.log.last_index_of_term(term, prev_log_index));
-        let first_index = self.log.first_index();
-        let Some(progress) = self.progress_mut(from) else {
-            return;
-        };
-        let current = match progress.state {
-            ProgressState::Probe { .. } => prev_log_index == progress.next_index.prev(),
-            ProgressState::Replicate { .. } => {
-                // For entries that the snapshot covers, `send_append` names the last of them instead.
-                prev_log_index > progress.match_index && prev_log_index < progress.next_index.max(first_index)
-            }
-            ProgressState::Snapshot { .. } => false,
-        };
-        if !current {
-            return;
-        }
-        let (before, was_probing) =
-            (progress.next_index, matches!(progress.state, ProgressState::Probe { .. }));
-        // If we have the follower's conflicting term too, our logs may match at our last entry of it.
-        let hinted = ours.map_or(conflict_index, Index::next);
-        progress.probe_from(hinted.min(prev_log_index).max(Index(1)));
-        if was_probing && progress.next_index == before {
-            // The follower refuses an entry that it acknowledged. Without this wait for the next heartbeat, leader and
-            // follower would repeat the request and the refusal as fast as messages travel.
-            progress.state = ProgressState::Probe { sent: true };
-        }
-        let to = progress.next_index;
-        self.note(out, || Fact::NextIndexBacked { follower: from, from: before, to, conflict_term });
-    }
-
     /// Returns the servers to which this leader sends its log, by id.
     fn followers(&self) -> Vec<NodeId> {
         match &self.role {
@@ -342,5 +366,20 @@ impl<R: Rules> Node<R> {
             Role::Leader(leader) => Some(leader),
             _ => None,
         }
+    }
+}
+
+/// The entries sent to one follower, and their first index. The next follower that needs the same entries shares them.
+#[derive(Default)]
+struct SharedEntries(Option<(Index, Arc<[Entry]>)>);
+
+impl SharedEntries {
+    /// Starts with the entries that were just appended, if they fit into one message: most followers need exactly
+    /// these.
+    fn appended(entries: Arc<[Entry]>, config: &Config) -> SharedEntries {
+        let bytes: u64 = entries.iter().map(Entry::command_bytes).sum();
+        let is_one_message = entries.len() as u64 <= u64::from(config.max_entries_per_append.max(1))
+            && (bytes <= config.max_bytes_per_append || entries.len() == 1);
+        SharedEntries(entries.first().filter(|_| is_one_message).map(|entry| (entry.index, entries.clone())))
     }
 }

@@ -102,3 +102,22 @@ fn every_seed_is_that_of_the_search() {
     }
     fs::write(root().join(PAGE), lines.join("\n") + "\n").expect("the page can be written");
 }
+
+#[test]
+fn the_tour_and_the_index_name_functions_and_scenarios_that_exist() {
+    let (tour, page) = (read("core/raft/README.md"), read(PAGE));
+    let stops: Vec<&str> = tour.lines().filter(|line| line.starts_with("Read `")).collect();
+    assert!(!stops.is_empty(), "the tour names no functions");
+    for place in rows_of(&page).into_iter().map(|(_, [_, _, code, _])| code).chain(stops) {
+        let (files, functions): (Vec<_>, Vec<_>) = quoted(place).into_iter().partition(|it| it.ends_with(".rs"));
+        let folder = if files[0].contains('/') { "" } else { "core/raft/src/" };
+        let source = read(&format!("{folder}{}", files[0]));
+        for function in functions {
+            let exists = ['(', '<'].iter().any(|next| source.contains(&format!("fn {function}{next}")));
+            assert!(exists, "{} has no function {function}", files[0]);
+        }
+    }
+    for name in tour.split("#s=").skip(1).filter_map(|rest| rest.split([')', '&']).next()) {
+        assert!(root().join(format!("scenarios/{name}.json")).exists(), "there is no scenario {name}");
+    }
+}
