@@ -247,7 +247,7 @@ mod tests {
         assert_eq!(configuration.learners(), ids(&[5, 6]));
     }
 
-    /// `reached` and `decides` agree with a brute-force count, for every vector of small values and many pairs of sets.
+    /// `reached`, `decides` and `undecided` agree with a brute-force count, for all small values and many pairs of sets.
     #[test]
     fn commit_quorum_table() {
         let sets: [&[u32]; 7] =
@@ -262,6 +262,11 @@ mod tests {
                         count * 2 > set.len() || set.is_empty()
                     };
                     let decided = |n: u32| holds(voters, n) && holds(outgoing, n);
+                    let lacking = [voters, outgoing].into_iter().find(|set| !holds(set, 1));
+                    assert_eq!(
+                        configuration.undecided(|id| value(id) >= 1),
+                        ids(lacking.unwrap_or_default())
+                    );
                     let expected = (0..3).rev().find(|n| decided(*n)).unwrap_or(0);
                     assert_eq!(configuration.reached(0, value, 0), expected, "{configuration:?} {code}");
                     assert_eq!(

@@ -42,6 +42,15 @@ pub(crate) mod bytes {
             Ok(bytes.into())
         }
     }
+
+    #[test]
+    fn a_compact_format_must_have_raw_bytes() {
+        use serde::de::value::Error;
+        assert_eq!(Raw.visit_bytes::<Error>(b"raft"), Ok(Bytes::from(*b"raft")));
+        assert!(
+            Raw.visit_bool::<Error>(true).is_err_and(|error| error.to_string().ends_with("expected bytes"))
+        );
+    }
 }
 
 /// Reading of entries. It does not trust the number of entries that a message claims: memory grows only as entries

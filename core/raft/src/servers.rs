@@ -85,5 +85,6 @@ mod tests {
     fn in_json_they_are_a_list_of_names() {
         let servers: Servers = [NodeId(2), NodeId(0)].into_iter().collect();
         assert_eq!(serde_json::to_string(&servers).expect("JSON"), r#"["node-2","node-0"]"#);
+        assert_eq!(serde_json::from_str::<Servers>(r#"["node-2","node-0"]"#).expect("a list"), servers);
     }
 }

@@ -7,8 +7,9 @@ use std::sync::Arc;
 use goldenscript::{ArgumentConsumer, Command};
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{
-    AppendEntries, Body, ClockDrift, Config, Configuration, Entry, EntryId, Index, Input, MembershipChange,
-    Message, NodeId, Payload, ProposalId, ReadId, RequestVote, Rule, Term, VoteReply,
+    AppendEntries, AppendEntriesReply, AppendOutcome, Body, ClockDrift, Config, Configuration, Entry,
+    EntryId, Index, Input, MembershipChange, Message, NodeId, Payload, ProposalId, ReadId, RequestVote, Rule,
+    Term, VoteReply,
 };
 
 use super::cluster::Bench;
@@ -321,6 +322,17 @@ fn inject(bench: &mut Bench, args: &mut ArgumentConsumer) -> Result<(), ScriptEr
                 leader_commit: Index(key(args, "commit")?.unwrap_or(0)),
                 round: 0,
             })
+        }
+        "AppendEntriesReply" => {
+            let outcome = match key(args, "match")? {
+                Some(index) => AppendOutcome::Success { match_index: Index(index) },
+                None => AppendOutcome::Failure {
+                    prev_log_index: prev.index,
+                    conflict_term: None,
+                    conflict_index: Index(1),
+                },
+            };
+            Body::AppendEntriesReply(AppendEntriesReply { round: 0, forgetful: None, outcome })
         }
         other => return Err(format!("no {other} can be injected").into()),
     };

@@ -33,9 +33,9 @@
 //! | `transfer ID ID` | asks the first server to transfer leadership to the second |
 //! | `members ID add="ID…" remove="ID…" learners="ID…"` | asks the server for a change of membership |
 //! | `snapshot ID size=N` | the server takes a snapshot and compacts its log |
-//! | `inject ID ID KIND term=T …` | delivers an invented message from the first server to the second: `last=3@1`, `prev=3@1 entries="4@2" commit=3`, `granted=true` |
+//! | `inject ID ID KIND term=T …` | delivers an invented message from the first server to the second: `last=3@1`, `prev=3@1 entries="4@2" commit=3`, `granted=true`. An AppendEntriesReply confirms `match=3`, or refuses `prev=3@1` |
 //! | `state ID…` | shows the state of these servers |
-//! | `expect ID …` | fails unless the server has this state: `role=`, `term=`, `vote=`, `leader=`, `log="1@1 2@1"`, `last=2@1`, `durable=`, `commit=`, `commands="a b"`, `answered="a r"` (requests answered and not refused), `config=`, `snapshot=`, `halted=`, and for a leader `match="n1:3"`, `next="n1:4"`, `sends="n1:probe"` |
+//! | `expect ID …` | fails unless the server has this state: `role=`, `term=`, `vote=`, `leader=`, `log="1@1 2@1"`, `last=2@1`, `durable=`, `commit=`, `commands="a b"`, `answered="a r"` (requests answered and not refused), `config=`, `snapshot=`, `halted=`, `writing=`, `timer=` (whether any runs), and for a leader `match="n1:3"`, `next="n1:4"`, `sends="n1:probe"` |
 //! | `count N …` | fails unless N matching messages are under way |
 //! | `converged` | fails unless all running servers have the same log and have applied the same commands |
 //!

@@ -1,5 +1,6 @@
 //! The state of nodes as golden scripts show it and check it.
 
+use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{Index, Node, NodeId, Progress, ProgressState, Switchable};
 
 use super::cluster::Bench;
@@ -58,6 +59,8 @@ impl Bench {
             "config" => notation::configuration(node.configuration()),
             "snapshot" => node.log().snapshot_id().to_string(),
             "halted" => node.is_halted().to_string(),
+            "writing" => node.waits_for_disk().to_string(),
+            "timer" => (node.deadline() < Micros::MAX).to_string(),
             "match" => of(|progress| progress.match_index.to_string())?,
             "next" => of(|progress| progress.next_index.to_string())?,
             "sends" => of(|progress| sending(progress).to_owned())?,

@@ -109,7 +109,8 @@ fn the_tour_and_the_index_name_functions_and_scenarios_that_exist() {
     let stops: Vec<&str> = tour.lines().filter(|line| line.starts_with("Read `")).collect();
     assert!(!stops.is_empty(), "the tour names no functions");
     for place in rows_of(&page).into_iter().map(|(_, [_, _, code, _])| code).chain(stops) {
-        let (files, functions): (Vec<_>, Vec<_>) = quoted(place).into_iter().partition(|it| it.ends_with(".rs"));
+        let (files, functions): (Vec<_>, Vec<_>) =
+            quoted(place).into_iter().partition(|it| it.ends_with(".rs"));
         let folder = if files[0].contains('/') { "" } else { "core/raft/src/" };
         let source = read(&format!("{folder}{}", files[0]));
         for function in functions {

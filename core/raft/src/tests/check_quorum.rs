@@ -2,25 +2,6 @@ use super::cluster::Cluster;
 use crate::time::Micros;
 use crate::*;
 
-/// Thesis 6.2: a leader that hears from no majority for an election timeout steps down, and tells its clients.
-#[test]
-fn checkquorum_isolated_leader_steps_down() {
-    let mut cluster = Cluster::new(5);
-    cluster.elect(0);
-    cluster.isolate(0);
-    let proposal = cluster.propose(0, "lost");
-    for _ in 0..4 {
-        cluster.pass(Micros::from_millis(50));
-        cluster.network.clear();
-    }
-    assert_eq!(cluster.node(0).role(), RoleName::Follower);
-    assert!(cluster.answers[0].contains(&Answer::ProposalUnknown { proposal }));
-    assert!(cluster.has_fact(0, |fact| matches!(
-        fact,
-        Fact::RoleChanged { why: RoleReason::QuorumLost { heard: 1, needed: 3, .. }, .. }
-    )));
-}
-
 /// Thesis 6.2: a leader steps down exactly at the end of the timeout, or later if its process slept. Without
 /// CheckQuorum, it never does.
 #[test]

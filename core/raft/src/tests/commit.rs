@@ -18,61 +18,6 @@ fn lonely_leader(rule: Option<Rule>) -> Cluster {
     cluster
 }
 
-/// §5.3: an entry is committed by the reply that completes a majority, not before.
-#[test]
-fn commit_needs_quorum_step_by_step() {
-    let mut cluster = lonely_leader(None);
-    cluster.facts[0].clear();
-    cluster.inject(1, 0, 1, success(2));
-    assert_eq!(cluster.node(0).commit_index(), Index(1));
-    cluster.inject(1, 0, 1, success(2));
-    assert_eq!(cluster.node(0).commit_index(), Index(1), "one follower counts once");
-    let anew = |fact: &Fact| matches!(fact, Fact::Committed { .. });
-    assert!(!cluster.has_fact(0, anew), "nothing is committed anew");
-    cluster.facts[0].clear();
-    cluster.inject(2, 0, 1, success(2));
-    assert_eq!(cluster.node(0).commit_index(), Index(2));
-    assert_eq!(cluster.commands(0), ["x"]);
-    let holders = vec![NodeId(0), NodeId(1), NodeId(2)];
-    let committed = Fact::Committed { from: Index(1), to: Index(2), holders, needed: 3 };
-    assert!(cluster.has_fact(0, |fact| *fact == committed));
-
-    let mut broken = lonely_leader(Some(Rule::CommitMajority));
-    broken.inject(1, 0, 1, success(2));
-    assert_eq!(broken.node(0).commit_index(), Index(2), "without the rule two of five commit");
-}
-
-/// §5.4.2, Figure 8: an entry of an old term is not committed by being on a majority, but only with an entry of the
-/// leader's own term.
-#[test]
-fn commit_figure8_old_term_not_counted() {
-    let leader = |rule: Option<Rule>| {
-        let mut cluster = Cluster::with(5, |_| {}, rule);
-        for id in 0..5 {
-            cluster.start_with_log(id, 3, if id < 3 { &[1, 2] } else { &[1] });
-        }
-        cluster.time_out(0);
-        // The no-op of term 4 is lost: the followers only confirm what they have.
-        cluster.deliver_while(|message| !matches!(&message.body, Body::AppendEntries(_)));
-        assert_eq!(cluster.node(0).role(), RoleName::Leader);
-        cluster.inject(1, 0, 4, success(2));
-        cluster.inject(2, 0, 4, success(2));
-        cluster
-    };
-    let mut cluster = leader(None);
-    assert_eq!(cluster.node(0).commit_index(), Index(0));
-    assert!(cluster.has_fact(0, |fact| matches!(fact, Fact::OldTermNotCounted { .. })));
-    cluster.inject(1, 0, 4, success(3));
-    cluster.inject(2, 0, 4, success(3));
-    assert_eq!(
-        cluster.node(0).commit_index(),
-        Index(3),
-        "§5.4.2: an entry of its own term commits all before it"
-    );
-
-    assert_eq!(leader(Some(Rule::CommitOnlyCurrentTerm)).node(0).commit_index(), Index(2));
-}
-
 /// Figure 2, Leaders: match_index begins at 0, so that a leader alone commits nothing.
 #[test]
 fn commit_match_index_is_proven() {
@@ -123,21 +68,6 @@ fn commit_is_final() {
     };
     cluster.inject(2, 0, 2, Body::AppendEntries(request));
     assert_eq!(cluster.terms(0), [1, 1]);
-}
-
-/// §5.3: an idle follower learns of the commit with the next heartbeat.
-#[test]
-fn commit_idle_follower_learns_within_heartbeat() {
-    let mut cluster = Cluster::new(3);
-    cluster.elect(0);
-    cluster.propose(0, "a");
-    cluster.deliver_all();
-    assert_eq!(cluster.node(1).commit_index(), Index(1));
-    cluster.heartbeat(0);
-    assert_eq!(cluster.node(1).commit_index(), Index(2));
-    cluster.facts[1].clear();
-    cluster.heartbeat(0);
-    assert!(!cluster.has_fact(1, |fact| matches!(fact, Fact::CommitLearnt { .. })), "it is learnt once");
 }
 
 /// Figure 2, Leaders: only a leader commits by counting copies. Not even the only voter of a cluster does so as a
@@ -193,4 +123,17 @@ fn commit_counts_no_acknowledgement_of_an_old_term() {
     cluster.inject(2, 0, 1, Body::InstallSnapshotReply(installed));
     assert!(cluster.node(0).progress().all(|(_, progress)| progress.match_index < last));
     assert!(cluster.node(0).commit_index() < last);
+}
+
+#[test]
+fn a_restored_commit_index_applies_entries_once_and_stays_within_the_log() {
+    let entry = |index| Entry { term: Term(1), index: Index(index), payload: Payload::Noop };
+    let disk = Persistent { entries: (1..=3).map(entry).collect(), ..Persistent::default() };
+    let (config, mut out) = (Config::new(NodeId(0), Configuration::of_size(3)), Output::default());
+    let mut node = Node::new(config, Paper, disk, time::Micros::ZERO, &mut out);
+    for (restored, committed) in [(2, 2), (1, 2), (9, 3)] {
+        node.restore_commit_index(Index(restored), &mut out);
+        assert_eq!(node.commit_index(), Index(committed));
+        assert_eq!(out.apply, (1..=committed).map(entry).collect::<Vec<_>>());
+    }
 }

@@ -79,40 +79,6 @@ fn slow_disk_answers_heartbeats() {
     assert_eq!(cluster.node(1).commit_index(), Index(1));
 }
 
-/// A late report of a write does not make an entry durable that has since replaced the written one.
-#[test]
-fn persist_async_aba() {
-    let durable_index_after = |rule: Option<Rule>| {
-        let mut cluster = Cluster::with(3, |_| {}, rule);
-        cluster.disks[0].slow = true;
-        let append = |term| {
-            let entry = Entry { term: Term(term), index: Index(1), payload: Payload::Noop };
-            let (prev_log, entries) = (EntryId::ZERO, Arc::from([entry]));
-            Body::AppendEntries(AppendEntries { prev_log, entries, leader_commit: Index(0), round: 0 })
-        };
-        // Entry 1 of term 1 is written, replaced by one of term 2, and returns with the leader of term 3.
-        cluster.inject(1, 0, 1, append(1));
-        cluster.inject(2, 0, 2, append(2));
-        cluster.inject(1, 0, 3, append(1));
-        let writes = cluster.disks[0].queue.iter().map(|write| write.id);
-        let (first, last) = (writes.clone().min(), writes.max());
-        [first, last].map(|id| {
-            cluster.step(0, Input::WriteDone(id.expect("a write is queued")));
-            cluster.node(0).durable_index().0
-        })
-    };
-    assert_eq!(
-        durable_index_after(None),
-        [0, 1],
-        "after the first write the disk is about to lose that entry again"
-    );
-    assert_eq!(
-        durable_index_after(Some(Rule::WriteMatchedById)),
-        [1, 1],
-        "without the rule it counts too early"
-    );
-}
-
 /// If rules are left out, a new entry may be committed at once, so that a change of membership has more to append. It
 /// continues in a later step, because a step appends only once.
 #[test]

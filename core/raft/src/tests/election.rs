@@ -1,7 +1,6 @@
 use std::collections::BTreeSet;
 
 use super::cluster::Cluster;
-use crate::time::Micros;
 use crate::*;
 
 /// Returns a RequestVote for `term` from a candidate with this last entry.
@@ -57,77 +56,6 @@ fn election_timeouts_randomised() {
     assert!(drawn.first() < Some(&165_000) && drawn.last() > Some(&285_000), "the whole range is used");
 }
 
-/// §5.4.1: the later last term is more up-to-date; with equal terms the longer log is.
-#[test]
-fn election_log_up_to_date_grid() {
-    let logs: [&[u64]; 6] = [&[], &[1], &[1, 1], &[1, 2], &[2], &[1, 1, 1]];
-    let end = |terms: &[u64]| EntryId::new(terms.last().copied().unwrap_or(0), terms.len() as u64);
-    for ours in logs {
-        for theirs in logs {
-            let mut cluster = Cluster::new(3);
-            cluster.start_with_log(0, 2, ours);
-            cluster.inject(1, 0, 3, request_vote(3, end(theirs)));
-            let (our, their) = (end(ours), end(theirs));
-            let expected = their.term > our.term || (their.term == our.term && their.index >= our.index);
-            assert_eq!(vote_granted(&mut cluster, 1), expected, "ours {ours:?}, theirs {theirs:?}");
-        }
-    }
-    let mut broken = Cluster::without(3, Rule::LogUpToDateTerm);
-    broken.start_with_log(0, 2, &[2]);
-    broken.inject(1, 0, 3, request_vote(3, EntryId::new(1, 5)));
-    assert!(vote_granted(&mut broken, 1), "without the rule only the length counts");
-    let mut broken = Cluster::without(3, Rule::LogUpToDate);
-    broken.start_with_log(0, 2, &[2]);
-    broken.inject(1, 0, 3, request_vote(3, EntryId::ZERO));
-    assert!(vote_granted(&mut broken, 1), "without the rule the log is not looked at");
-}
-
-/// §5.2: a candidate that hears from a leader of its term follows it, and keeps its vote.
-#[test]
-fn election_candidate_yields_to_leader() {
-    let mut cluster = Cluster::with(3, |config| config.pre_vote = false, []);
-    cluster.time_out(0);
-    cluster.inject(1, 0, 1, heartbeat(EntryId::ZERO, 0));
-    assert_eq!(cluster.node(0).role(), RoleName::Follower);
-    assert_eq!(cluster.node(0).leader(), Some(NodeId(1)));
-    assert_eq!(cluster.node(0).voted_for(), Some(NodeId(0)), "the vote lives as long as the term");
-    cluster.inject(2, 0, 2, request_vote(2, EntryId::ZERO));
-    let leader = NodeId(1);
-    let refused = |fact: &Fact| matches!(fact, Fact::VoteRefused { why: VoteRefusal::LeaderAlive { leader: it }, .. } if *it == leader);
-    assert!(cluster.has_fact(0, refused), "thesis 4.2.3: it has heard the leader just now");
-
-    let mut broken = Cluster::with(3, |config| config.pre_vote = false, [Rule::VoteKeptForTerm]);
-    broken.time_out(0);
-    broken.inject(1, 0, 1, heartbeat(EntryId::ZERO, 0));
-    assert_eq!(broken.node(0).voted_for(), None, "without the rule the vote is free again");
-}
-
-/// §5.2: votes of an old election, and a repeated vote of the same voter, do not count towards a majority.
-#[test]
-fn election_late_and_duplicate_votes_ignored() {
-    let candidate = |rule: Option<Rule>| {
-        let mut cluster = Cluster::with(5, |config| config.pre_vote = false, rule);
-        cluster.time_out(0);
-        cluster.time_out(0);
-        cluster.network.clear();
-        cluster
-    };
-    let vote = |term| Body::RequestVoteReply(VoteReply { campaign_term: Term(term), vote_granted: true });
-    let mut cluster = candidate(None);
-    cluster.inject(1, 0, 1, vote(1));
-    cluster.inject(2, 0, 1, vote(1));
-    cluster.inject(3, 0, 2, vote(2));
-    cluster.inject(3, 0, 2, vote(2));
-    assert_eq!(cluster.node(0).role(), RoleName::Candidate, "itself and node-3 are two of the three needed");
-    cluster.inject(4, 0, 2, vote(2));
-    assert_eq!(cluster.node(0).role(), RoleName::Leader);
-
-    let mut broken = candidate(Some(Rule::VotesOfCurrentTerm));
-    broken.inject(1, 0, 1, vote(1));
-    broken.inject(2, 0, 1, vote(1));
-    assert_eq!(broken.node(0).role(), RoleName::Leader, "without the rule votes of term 1 count in term 2");
-}
-
 /// §5.2: half of the votes are not enough.
 #[test]
 fn election_needs_a_majority() {
@@ -161,90 +89,6 @@ fn prevote_asked_again_is_no_change() {
     assert_eq!(changes(&cluster), [(follower, asking), (asking, candidate)]);
     cluster.time_out(0);
     assert_eq!(changes(&cluster)[2..], [(candidate, asking)]);
-}
-
-/// Thesis 9.6: answering a pre-vote alters no term, no vote, no timer and nothing on disk.
-#[test]
-fn prevote_changes_nothing() {
-    let mut cluster = Cluster::new(3);
-    let before =
-        (cluster.node(0).current_term(), cluster.node(0).voted_for(), cluster.node(0).election_timer());
-    let request =
-        RequestVote { campaign_term: Term(8), last_log: EntryId::new(1, 1), leadership_transfer: false };
-    cluster.inject(1, 0, 7, Body::PreVote(request));
-    assert!(matches!(&cluster.take_messages_to(1)[0].body, Body::PreVoteReply(reply) if reply.vote_granted));
-    assert_eq!(
-        before,
-        (cluster.node(0).current_term(), cluster.node(0).voted_for(), cluster.node(0).election_timer())
-    );
-    assert_eq!(cluster.disks[0].durable, Persistent::default());
-
-    let mut broken = Cluster::without(3, Rule::PreVoteSetsNoTimer);
-    broken.inject(1, 0, 7, Body::PreVote(request));
-    assert_ne!(before.2, broken.node(0).election_timer(), "without the rule it waits once more");
-}
-
-/// Thesis 9.6: a server refuses a pre-vote for the minimum election timeout after it heard from a leader, and grants it
-/// later.
-#[test]
-fn prevote_recent_leader_refused() {
-    let mut cluster = Cluster::new(3);
-    cluster.elect(0);
-    cluster.crash(0);
-    cluster.time_out(1);
-    cluster.deliver_all();
-    assert_eq!(cluster.node(1).role(), RoleName::PreCandidate);
-    assert!(cluster.has_fact(2, |fact| matches!(
-        fact,
-        Fact::VoteRefused { pre_vote: true, why: VoteRefusal::LeaderAlive { leader: NodeId(0) }, .. }
-    )));
-    cluster.now += Micros::from_millis(150);
-    cluster.time_out(1);
-    cluster.deliver_all();
-    assert_eq!(cluster.node(1).role(), RoleName::Leader);
-}
-
-/// Thesis 9.6: pre-votes that arrive late do not count as votes.
-#[test]
-fn prevote_late_grants_after_win_ignored() {
-    let late = |rule: Option<Rule>| {
-        let mut cluster = Cluster::with(5, |_| {}, rule);
-        cluster.time_out(0);
-        // Two pre-votes are enough to make it a candidate. Its requests for votes are lost.
-        let mut granted = 0;
-        cluster.deliver_while(|message| match &message.body {
-            Body::PreVoteReply(_) => {
-                granted += 1;
-                granted <= 2
-            }
-            Body::RequestVote(_) => false,
-            _ => true,
-        });
-        assert_eq!(cluster.node(0).role(), RoleName::Candidate);
-        for voter in [3, 4] {
-            let reply = VoteReply { campaign_term: Term(1), vote_granted: true };
-            cluster.inject(voter, 0, 0, Body::PreVoteReply(reply));
-        }
-        cluster.node(0).role()
-    };
-    assert_eq!(late(None), RoleName::Candidate);
-    assert_eq!(late(Some(Rule::PreVoteIsNoVote)), RoleName::Leader, "without the rule they are counted");
-}
-
-/// §5.2: the only voter leads without asking anybody, as soon as its vote is durable.
-#[test]
-fn election_single_node_cluster() {
-    let mut cluster = Cluster::new(1);
-    cluster.disks[0].slow = true;
-    cluster.time_out(0);
-    assert_eq!(cluster.node(0).role(), RoleName::Candidate);
-    cluster.sync(0);
-    assert_eq!(cluster.node(0).role(), RoleName::Leader);
-    cluster.propose(0, "alone");
-    assert_eq!(cluster.commands(0), Vec::<String>::new(), "not durable, not committed");
-    cluster.sync(0);
-    assert_eq!(cluster.commands(0), ["alone"]);
-    assert!(cluster.network.is_empty());
 }
 
 /// §5.2: a candidate's own vote from an older term does not count in the current term, even if it becomes durable only

@@ -169,3 +169,23 @@ fn an_answer_of_a_former_member_is_reported() {
     );
     assert!(cluster.has_fact(0, |fact| *fact == Fact::OldAnswerIgnored { from: NodeId(2) }));
 }
+
+#[test]
+fn leader_and_follower_report_a_commit_once() {
+    let mut cluster = Cluster::new(5);
+    cluster.elect(0);
+    cluster.facts.iter_mut().for_each(Vec::clear);
+    cluster.propose(0, "x");
+    cluster.deliver_all();
+    cluster.heartbeat(0);
+    cluster.heartbeat(0);
+    let commit = |fact: &Fact| {
+        matches!(fact, Fact::Committed { .. } | Fact::CommitLearnt { .. }).then(|| fact.clone())
+    };
+    let (from, to, holders) = (Index(1), Index(2), vec![NodeId(0), NodeId(1), NodeId(2)]);
+    assert_eq!(picked(&cluster, 0, commit), [Fact::Committed { from, to, holders, needed: 3 }]);
+    assert_eq!(
+        picked(&cluster, 1, commit),
+        [Fact::CommitLearnt { from, to, leader_commit: to, verified: to }]
+    );
+}

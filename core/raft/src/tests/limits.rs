@@ -5,24 +5,6 @@ use super::snapshots::behind_a_snapshot;
 use crate::time::Micros;
 use crate::*;
 
-/// At the limit of uncommitted bytes, a leader refuses proposals, but not its own no-op. A commit makes room again.
-#[test]
-fn replicate_uncommitted_limit() {
-    let mut cluster = Cluster::with(3, |config| config.max_uncommitted_bytes = 10, []);
-    cluster.elect(0);
-    cluster.isolate(0);
-    cluster.propose(0, "12345678901");
-    let refused = cluster.propose(0, "x");
-    let refusal = Refusal::TooMuchUncommitted;
-    assert_eq!(cluster.answers[0], [Answer::ProposalRefused { proposal: refused, refusal }]);
-    cluster.heal();
-    cluster.heartbeat(0);
-    cluster.heartbeat(0);
-    cluster.propose(0, "y");
-    cluster.deliver_all();
-    assert_eq!(cluster.commands(0), ["12345678901", "y"]);
-}
-
 /// A commit makes room only for the bytes that it has committed.
 #[test]
 fn replicate_uncommitted_limit_counts_what_is_left() {
@@ -100,32 +82,6 @@ fn replicate_batch_within_message_limits() {
     assert_eq!(sizes_of(|config| config.max_entries_per_append = 2, &["1", "2", "3"]), [2, 1]);
 }
 
-/// A failed write stops a server for good: it steps down, drops the messages that wait for the disk, and answers
-/// nobody.
-#[test]
-fn persist_write_failure_stops_node() {
-    let mut cluster = Cluster::new(3);
-    cluster.elect(0);
-    cluster.disks[0].slow = true;
-    let proposal = cluster.propose(0, "x");
-    cluster.network.clear();
-    cluster.disks[0].queue.clear();
-    cluster.step(0, Input::WriteFailed);
-    assert!(cluster.node(0).is_halted());
-    assert!(!cluster.node(0).waits_for_disk(), "no write is under way any more");
-    assert!(cluster.answers[0].contains(&Answer::ProposalUnknown { proposal }));
-    cluster.propose(0, "y");
-    cluster.now += Micros::from_millis(1_000);
-    cluster.step(0, Input::TimerCheck);
-    assert!(cluster.network.is_empty());
-    assert_eq!(cluster.node(0).deadline(), Micros::MAX);
-
-    let mut broken = Cluster::without(3, Rule::WriteFailureStops);
-    broken.elect(0);
-    broken.step(0, Input::WriteFailed);
-    assert!(!broken.node(0).is_halted());
-}
-
 /// Figure 13: a leader sends a snapshot in chunks, each after the reply to the one before.
 #[test]
 fn snapshot_in_chunks() {
@@ -144,37 +100,6 @@ fn snapshot_in_chunks() {
         cluster.restored[2].as_ref().map(|snapshot| snapshot.data.clone()),
         Some(Arc::from(*b"state at 2"))
     );
-}
-
-/// Figure 13: with lost and repeated chunks, and after a restart, a follower gets the whole snapshot, and never a
-/// mixture.
-#[test]
-fn snapshot_chunks_lost_reordered_resumed() {
-    let mut cluster = chunked();
-    let mut chunks = 0;
-    for _ in 0..20 {
-        cluster.pass(Micros::from_millis(50));
-        cluster.deliver_while(|message| {
-            let chunk = matches!(message.body, Body::InstallSnapshot(_));
-            chunks += u32::from(chunk);
-            // Every second chunk is lost.
-            !chunk || chunks % 2 == 0
-        });
-    }
-    assert_eq!(cluster.node(2).log().snapshot_id(), EntryId::new(1, 2));
-
-    let mut cluster = chunked();
-    cluster.pass(Micros::from_millis(50));
-    let first = cluster.take_messages_to(2);
-    first.iter().chain(&first).for_each(|message| cluster.step(2, Input::Message(message.clone())));
-    cluster.crash(2);
-    cluster.start(2);
-    cluster.deliver_all();
-    for _ in 0..6 {
-        cluster.heartbeat(0);
-    }
-    let whole: Bytes = Arc::from(*b"state at 2");
-    assert_eq!(cluster.restored[2].as_ref().map(|snapshot| snapshot.data.clone()), Some(whole));
 }
 
 /// A chunk of another leader or of another snapshot starts a new transfer.

@@ -1,7 +1,6 @@
 use std::sync::Arc;
 
 use super::cluster::Cluster;
-use super::election::request_vote;
 use crate::time::Micros;
 use crate::*;
 
@@ -43,61 +42,6 @@ pub(super) fn refusal(cluster: &Cluster, id: u32) -> Option<Refusal> {
     })
 }
 
-/// Thesis 4.2.1: a learner never counts, neither for a commit nor for an election, and never campaigns.
-#[test]
-fn member_learner_never_campaigns() {
-    let mut cluster = Cluster::new(3);
-    cluster.add_stranger(3);
-    cluster.elect(0);
-    ask(&mut cluster, 0, change(&[], &[], &[3]));
-    settle(&mut cluster, 0);
-    assert_eq!(cluster.node(0).configuration().learners(), ids(&[3]));
-    cluster.time_out(3);
-    assert_eq!(cluster.node(3).role(), RoleName::Follower);
-    cluster.crash(1);
-    cluster.crash(2);
-    cluster.propose(0, "not on a majority");
-    cluster.deliver_all();
-    assert!(cluster.commands(0).is_empty());
-
-    let mut broken = Cluster::without(3, Rule::LearnersNotCounted);
-    broken.add_stranger(3);
-    broken.elect(0);
-    ask(&mut broken, 0, change(&[], &[1], &[3]));
-    settle(&mut broken, 0);
-    broken.crash(2);
-    broken.propose(0, "with a learner");
-    broken.deliver_all();
-    assert_eq!(broken.commands(0), ["with a learner"], "without the rule the learner's answer commits");
-}
-
-/// Thesis 4.2.1: a promoted learner that does not know of its promotion votes when it is asked.
-#[test]
-fn member_promoted_learner_must_vote() {
-    let votes = |rule: Option<Rule>| {
-        let mut cluster = Cluster::with(1, |_| {}, rule);
-        cluster.add_stranger(1);
-        cluster.inject(0, 1, 1, request_vote(1, EntryId::new(1, 1)));
-        let reply = cluster.take_messages_to(0).pop();
-        reply.is_some_and(|it| matches!(it.body, Body::RequestVoteReply(reply) if reply.vote_granted))
-    };
-    assert!(votes(None) && !votes(Some(Rule::LearnersVoteWhenAsked)));
-}
-
-/// Thesis 4.1: a leader refuses a second change while the first is not committed.
-#[test]
-fn member_one_change_at_a_time() {
-    let second_change = |rule: Option<Rule>| {
-        let mut cluster = Cluster::with(4, |_| {}, rule);
-        cluster.elect(0);
-        cluster.step(0, Input::ChangeMembership { id: ProposalId(1), change: change(&[], &[3], &[]) });
-        ask(&mut cluster, 0, change(&[], &[2], &[]));
-        refusal(&cluster, 0)
-    };
-    assert_eq!(second_change(None), Some(Refusal::ChangeUnderWay));
-    assert_eq!(second_change(Some(Rule::OneChangeAtATime)), None);
-}
-
 /// Thesis 4.1: a leader refuses a second change while the first waits for an unreachable newcomer, even if all its
 /// entries so far are committed.
 #[test]
@@ -117,7 +61,7 @@ fn member_one_change_at_a_time_while_a_newcomer_catches_up() {
 /// Thesis 4.1: a new leader that completes its predecessor's change refuses another one until that is committed.
 #[test]
 fn member_one_change_at_a_time_while_a_former_leaders_is_completed() {
-    let mut cluster = joint_on(&[3, 4], None);
+    let mut cluster = joint_on(&[3, 4]);
     cluster.crash(0);
     cluster.now += Micros::from_millis(500);
     cluster.time_out(3);
@@ -154,25 +98,10 @@ fn member_change_goes_on_from_what_may_be_cut_off_without_own_term_commit() {
     assert!(cluster.node(1).configuration_index() > configuration);
 }
 
-/// raft-dev 2015: a leader changes the configuration only after committing an entry of its own term.
-#[test]
-fn member_change_needs_own_term_commit() {
-    let early_change = |rule: Option<Rule>| {
-        let mut cluster = Cluster::with(3, |_| {}, rule);
-        cluster.time_out(0);
-        cluster.deliver_while(|message| !matches!(message.body, Body::AppendEntries(_)));
-        assert_eq!(cluster.node(0).role(), RoleName::Leader);
-        ask(&mut cluster, 0, change(&[], &[2], &[]));
-        refusal(&cluster, 0)
-    };
-    assert_eq!(early_change(None), Some(Refusal::ChangeUnderWay));
-    assert_eq!(early_change(Some(Rule::ChangeAfterOwnTermCommit)), None);
-}
-
 /// Returns a bench on which the leader node-0 changes the voters from {0, 1, 2} to {0, 3, 4}. Its joint configuration
 /// has reached only the servers in `reached`.
-fn joint_on(reached: &[u32], rule: Option<Rule>) -> Cluster {
-    let mut cluster = Cluster::with(3, |_| {}, rule);
+fn joint_on(reached: &[u32]) -> Cluster {
+    let mut cluster = Cluster::new(3);
     cluster.add_stranger(3);
     cluster.add_stranger(4);
     cluster.elect(0);
@@ -185,68 +114,6 @@ fn joint_on(reached: &[u32], rule: Option<Rule>) -> Cluster {
     });
     assert!(cluster.node(0).configuration().is_joint());
     cluster
-}
-
-/// §6: in a joint configuration, one of the two majorities alone can neither commit an entry nor elect a leader.
-#[test]
-fn member_joint_needs_both_majorities() {
-    let joint_index = |cluster: &Cluster| cluster.node(0).configuration_index();
-    let only_new = joint_on(&[3, 4], None);
-    assert!(only_new.node(0).commit_index() < joint_index(&only_new));
-    let only_old = joint_on(&[1], None);
-    assert!(only_old.node(0).commit_index() < joint_index(&only_old));
-
-    let mut cluster = joint_on(&[3, 4], None);
-    cluster.crash(0);
-    cluster.now += Micros::from_millis(500);
-    cluster.time_out(3);
-    cluster.deliver_while(|message| [3, 4].contains(&message.from.0) && [3, 4].contains(&message.to.0));
-    assert_ne!(cluster.node(3).role(), RoleName::Leader, "two of the three new voters, none of the old");
-
-    let mut broken = Cluster::without(3, Rule::JointNeedsBoth);
-    broken.add_stranger(3);
-    broken.add_stranger(4);
-    broken.elect(0);
-    ask(&mut broken, 0, change(&[], &[], &[3, 4]));
-    settle(&mut broken, 0);
-    let before = broken.node(0).commit_index();
-    broken.step(0, Input::ChangeMembership { id: ProposalId(1), change: change(&[3, 4], &[1, 2], &[]) });
-    broken.deliver_while(|message| ![1, 2].contains(&message.from.0) && ![1, 2].contains(&message.to.0));
-    assert!(broken.node(0).commit_index() > before, "without the rule the new voters commit alone");
-}
-
-/// §6: when the leader dies in the joint configuration, its successor completes the change.
-#[test]
-fn member_joint_leader_crash_resumes() {
-    let mut cluster = joint_on(&[3, 4], None);
-    cluster.heal();
-    cluster.crash(0);
-    cluster.elect(3);
-    settle(&mut cluster, 3);
-    assert_eq!(voters(&cluster, 3), [0, 3, 4]);
-    assert!(!cluster.node(3).configuration().is_joint());
-}
-
-/// Thesis 4.2.2: a leader that removes itself leads until the change is committed, without counting itself, and then
-/// steps down.
-#[test]
-fn member_remove_leader() {
-    let mut cluster = Cluster::new(3);
-    cluster.elect(0);
-    ask(&mut cluster, 0, change(&[], &[0], &[]));
-    settle(&mut cluster, 0);
-    assert_eq!(cluster.node(0).role(), RoleName::Follower);
-    assert!(
-        cluster.has_fact(0, |fact| matches!(fact, Fact::RoleChanged { why: RoleReason::Removed { .. }, .. }))
-    );
-    cluster.time_out(0);
-    assert_eq!(cluster.node(0).role(), RoleName::Follower, "it cannot campaign");
-    cluster.elect(1);
-    cluster.heartbeat(1);
-    assert_eq!(voters(&cluster, 1), [1, 2]);
-    cluster.propose(1, "goes on");
-    cluster.deliver_all();
-    assert_eq!(cluster.commands(1), ["goes on"]);
 }
 
 /// Thesis 4.2.2: a server may campaign while only its own log has the entry that removes it. Nobody else can be elected
@@ -313,46 +180,6 @@ fn member_replacement_in_one_step() {
     settle(&mut cluster, 0);
     assert_eq!(voters(&cluster, 0), [0, 1, 3]);
     assert!(was_applied(&cluster, 0));
-}
-
-/// §5.3: waiting entries are committed when a removal makes the majority smaller.
-#[test]
-fn member_commit_lowers_after_removal() {
-    let mut cluster = Cluster::new(5);
-    cluster.elect(0);
-    cluster.crash(3);
-    cluster.crash(4);
-    ask(&mut cluster, 0, change(&[], &[3, 4], &[]));
-    settle(&mut cluster, 0);
-    assert_eq!(voters(&cluster, 0), [0, 1, 2]);
-    cluster.crash(2);
-    cluster.propose(0, "two of three");
-    cluster.deliver_all();
-    assert_eq!(cluster.commands(0), ["two of three"]);
-}
-
-/// A delayed reply from a server's earlier membership does not count for its new one.
-#[test]
-fn member_rejoin_same_term_stale_ack() {
-    let rejoined = |rule: Option<Rule>| {
-        let mut cluster = Cluster::with(3, |_| {}, rule);
-        cluster.elect(0);
-        cluster.propose(0, "x");
-        let sent = cluster.take_messages_to(2);
-        sent.into_iter().for_each(|message| cluster.step(2, Input::Message(message)));
-        let stale: Vec<Message> =
-            cluster.take_messages_to(0).into_iter().filter(|message| message.from == NodeId(2)).collect();
-        assert!(!stale.is_empty());
-        ask(&mut cluster, 0, change(&[], &[2], &[]));
-        settle(&mut cluster, 0);
-        cluster.crash(2);
-        ask(&mut cluster, 0, change(&[], &[], &[2]));
-        stale.into_iter().for_each(|message| cluster.step(0, Input::Message(message)));
-        let of_2 = cluster.node(0).progress().find(|(id, _)| *id == NodeId(2)).expect("it is back");
-        of_2.1.match_index
-    };
-    assert_eq!(rejoined(None), Index(0));
-    assert_eq!(rejoined(Some(Rule::AnswersOfThisMembership)), Index(2), "what was there before it left");
 }
 
 /// The leader refuses a change that changes nothing, leaves no voter, or names a server twice. A follower refuses any

@@ -67,3 +67,35 @@ fn a_cleared_output_is_as_new() {
     out.clear();
     assert_eq!(out, Output::default());
 }
+
+#[test]
+fn a_refusal_says_why_and_names_the_servers() {
+    let missing: Servers = [NodeId(2), NodeId(0)].into_iter().collect();
+    assert!(Refusal::MajorityMissing { missing }.to_string().contains("no majority: node-2, node-0 did not"));
+    assert_eq!(format!("{missing:?}"), "[NodeId(2), NodeId(0)]");
+    assert!(TransferFailure::TookTooLong.to_string().contains("election timeout"));
+}
+
+#[test]
+fn entries_are_a_list_in_json_and_their_commands_are_base64() {
+    let entry = Entry { term: Term(1), index: Index(1), payload: Payload::Command(Arc::from(*b"raft")) };
+    let request = AppendEntries {
+        prev_log: EntryId::ZERO,
+        entries: Arc::from([entry]),
+        leader_commit: Index(0),
+        round: 0,
+    };
+    let json = serde_json::to_string(&request).expect("JSON");
+    assert!(json.contains("cmFmdA=="), "{json}");
+    assert_eq!(serde_json::from_str::<AppendEntries>(&json).expect("a request"), request);
+    let error = serde_json::from_str::<AppendEntries>(r#"{"entries": 7}"#).expect_err("no list");
+    assert!(error.to_string().contains("expected a list of entries"), "{error}");
+}
+
+#[test]
+fn a_configuration_is_read_only_in_its_canonical_form() {
+    let read = |json: &str| serde_json::from_str::<Configuration>(json).ok();
+    let json = serde_json::to_string(&Configuration::of_size(2)).expect("JSON");
+    assert_eq!(read(&json), Some(Configuration::of_size(2)));
+    assert_eq!(read(&json.replace("node-1", "node-0")), None);
+}

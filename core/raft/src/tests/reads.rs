@@ -27,60 +27,6 @@ fn read_index_answers_after_a_round() {
         == Fact::ReadConfirmed { read_index: Index(1), confirmed_by: confirmed_by.clone() }));
 }
 
-/// Thesis 6.4: a reply to a round that began before the read does not confirm it.
-#[test]
-fn read_index_ack_counts_only_later_rounds() {
-    let read_with_old_acks = |rule: Option<Rule>| {
-        let mut cluster = Cluster::with(3, |_| {}, rule);
-        cluster.elect(0);
-        cluster.step(0, Input::TimerCheck);
-        cluster.now += crate::time::Micros::from_millis(50);
-        cluster.step(0, Input::TimerCheck);
-        // The heartbeats have arrived, and their replies are under way when the read arrives.
-        let heartbeats: Vec<Message> = cluster.network.drain(..).collect();
-        heartbeats.into_iter().for_each(|message| cluster.step(message.to.0, Input::Message(message)));
-        let old_answers: Vec<Message> = cluster.take_messages_to(0);
-        assert_eq!(old_answers.len(), 2);
-        cluster.step(0, Input::Read(ReadId(1)));
-        cluster.network.clear();
-        old_answers.into_iter().for_each(|message| cluster.step(0, Input::Message(message)));
-        ready(&cluster, 0)
-    };
-    assert_eq!(read_with_old_acks(None), []);
-    assert_eq!(
-        read_with_old_acks(Some(Rule::ReadNeedsLaterRound)),
-        [(1, 1)],
-        "without the rule old answers count"
-    );
-}
-
-/// §8: a new leader answers no read before an entry of its own term is committed.
-#[test]
-fn read_index_waits_for_own_term_commit() {
-    let read_at_new_leader = |rule: Option<Rule>| {
-        let mut cluster = Cluster::with(3, |_| {}, rule);
-        (0..3).for_each(|id| cluster.start_with_log(id, 1, &[1]));
-        cluster.time_out(0);
-        cluster.deliver_while(|message| !matches!(message.body, Body::AppendEntries(_)));
-        assert_eq!(cluster.node(0).role(), RoleName::Leader);
-        cluster.step(0, Input::Read(ReadId(1)));
-        // Only messages without entries arrive, so the round can be confirmed, but the no-op cannot be committed.
-        cluster.deliver_while(|message| match &message.body {
-            Body::AppendEntries(request) => request.entries.is_empty(),
-            _ => true,
-        });
-        (ready(&cluster, 0), cluster)
-    };
-    let (answers, mut cluster) = read_at_new_leader(None);
-    assert_eq!(answers, []);
-    assert!(cluster.has_fact(0, |fact| matches!(fact, Fact::ReadWaitsForCommit { commit_index: Index(0) })));
-    cluster.heartbeat(0);
-    cluster.heartbeat(0);
-    assert_eq!(ready(&cluster, 0), [(1, 2)], "the read waited for the no-op");
-    let (answers, _) = read_at_new_leader(Some(Rule::ReadNeedsOwnTermCommit));
-    assert_eq!(answers, [(1, 0)], "without the rule it reads at a commit index that may be old");
-}
-
 /// Only a leader answers reads: any other server refuses them, and a leader that steps down refuses the waiting ones.
 #[test]
 fn reads_are_refused_without_leadership() {

@@ -46,47 +46,6 @@ fn replicate_conflict_removed() {
     assert_eq!(receive(Some(Rule::ConflictRemoved)), [1, 2, 2], "without the rule the conflict stays");
 }
 
-/// §5.3: a refusal of an earlier probe, or at an index that is known to match, does not lower `next_index`.
-#[test]
-fn replicate_stale_reject_ignored() {
-    let mut cluster = Cluster::new(3);
-    cluster.elect(0);
-    cluster.propose(0, "a");
-    cluster.deliver_all();
-    let before: Vec<Progress> = cluster.node(0).progress().map(|(_, progress)| progress.clone()).collect();
-    // These indexes are before the last one known to match, at it, and after the last one sent.
-    for prev_log_index in [1, 2, 3, 4].map(Index) {
-        let outcome =
-            AppendOutcome::Failure { prev_log_index, conflict_term: None, conflict_index: Index(1) };
-        let reply = AppendEntriesReply { round: 0, forgetful: None, outcome };
-        cluster.inject(1, 0, 1, Body::AppendEntriesReply(reply));
-    }
-    let after: Vec<Progress> = cluster.node(0).progress().map(|(_, progress)| progress.clone()).collect();
-    assert_eq!(before, after);
-}
-
-/// §5.3: a lost AppendEntries is sent again after the next heartbeat.
-#[test]
-fn replicate_lost_append_recovered() {
-    let commands = |rule: Option<Rule>| {
-        let mut cluster = Cluster::with(3, |_| {}, rule);
-        cluster.elect(0);
-        cluster.propose(0, "lost");
-        cluster.network.clear();
-        cluster.propose(0, "follows");
-        cluster.network.clear();
-        cluster.heartbeat(0);
-        cluster.heartbeat(0);
-        [0, 1, 2].map(|id| cluster.commands(id))
-    };
-    for commands in commands(None) {
-        assert_eq!(commands, ["lost", "follows"]);
-    }
-    for commands in commands(Some(Rule::LostAppendNoticed)) {
-        assert_eq!(commands, [""; 0], "nobody asks, nobody refuses");
-    }
-}
-
 /// Messages to several followers share the same entries.
 #[test]
 fn replicate_shares_what_it_sends() {

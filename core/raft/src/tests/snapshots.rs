@@ -153,42 +153,6 @@ fn snapshot_to_returning_follower_is_the_newest_though_it_has_a_part_of_another(
     assert_eq!(cluster.node(2).log().snapshot_id(), newest);
 }
 
-/// Figure 13, rule 6: entries after a snapshot that matches the log are kept.
-#[test]
-fn snapshot_stale_keeps_matching_suffix() {
-    let receive = |rule: Option<Rule>| {
-        let mut cluster = Cluster::with(3, |_| {}, rule);
-        cluster.start_with_log(0, 1, &[1, 1, 1]);
-        cluster.inject(1, 0, 1, install(EntryId::new(1, 2)));
-        cluster
-    };
-    let cluster = receive(None);
-    assert_eq!(cluster.node(0).log().last(), EntryId::new(1, 3));
-    assert_eq!(cluster.disks[0].durable.entries.len(), 1);
-    let broken = receive(Some(Rule::SnapshotKeepsMatching));
-    assert_eq!(
-        broken.node(0).log().last(),
-        EntryId::new(1, 2),
-        "without the rule an acknowledged entry is lost"
-    );
-}
-
-/// Figure 13, rule 7: if the log does not match the snapshot, the follower discards all of it, also on disk.
-#[test]
-fn snapshot_conflicting_suffix_dropped() {
-    let receive = |rule: Option<Rule>| {
-        let mut cluster = Cluster::with(3, |_| {}, rule);
-        cluster.start_with_log(0, 2, &[1, 1, 1]);
-        cluster.inject(1, 0, 2, install(EntryId::new(2, 2)));
-        cluster
-    };
-    let cluster = receive(None);
-    assert_eq!(cluster.node(0).log().last(), EntryId::new(2, 2));
-    assert!(cluster.disks[0].durable.entries.is_empty());
-    let broken = receive(Some(Rule::SnapshotDropsConflict));
-    assert_eq!(broken.node(0).log().last(), EntryId::new(1, 3), "without the rule a conflict stays");
-}
-
 /// Figure 13, rule 5: a snapshot that is not newer than what is committed changes nothing.
 #[test]
 fn snapshot_never_goes_back() {

@@ -3,58 +3,6 @@ use super::membership::{ask, change, settle};
 use crate::time::Micros;
 use crate::*;
 
-/// Thesis 3.10: the target takes over without waiting for a timeout, and voters do not withhold their votes.
-#[test]
-fn transfer_to_up_to_date() {
-    let mut cluster = Cluster::new(5);
-    cluster.elect(0);
-    cluster.propose(0, "kept");
-    cluster.deliver_all();
-    cluster.step(0, Input::TransferLeadership(NodeId(3)));
-    cluster.deliver_all();
-    assert_eq!(cluster.node(3).role(), RoleName::Leader);
-    assert_eq!(cluster.node(0).role(), RoleName::Follower);
-    assert_eq!(cluster.commands(3), ["kept"]);
-
-    let mut broken = Cluster::without(5, Rule::TransferSkipsPreVote);
-    broken.elect(0);
-    broken.step(0, Input::TransferLeadership(NodeId(3)));
-    broken.deliver_all();
-    assert_eq!(
-        broken.node(0).role(),
-        RoleName::Leader,
-        "without the rule everyone still hears the old leader"
-    );
-}
-
-/// Thesis 3.10: the leader refuses proposals during a transfer. After an election timeout, it gives up the transfer and
-/// continues.
-#[test]
-fn transfer_refuses_proposals_and_times_out() {
-    let mut cluster = Cluster::new(3);
-    cluster.elect(0);
-    cluster.crash(2);
-    cluster.propose(0, "behind");
-    cluster.deliver_all();
-    cluster.step(0, Input::TransferLeadership(NodeId(2)));
-    let refused = cluster.propose(0, "meanwhile");
-    let refusal = Refusal::Transferring { to: NodeId(2) };
-    assert!(cluster.answers[0].contains(&Answer::ProposalRefused { proposal: refused, refusal }));
-    for _ in 0..7 {
-        cluster.pass(Micros::from_millis(50));
-        cluster.deliver_all();
-    }
-    assert!(
-        cluster.has_fact(0, |fact| matches!(
-            fact,
-            Fact::TransferAborted { why: TransferFailure::TookTooLong, .. }
-        ))
-    );
-    cluster.propose(0, "afterwards");
-    cluster.deliver_all();
-    assert_eq!(cluster.commands(0), ["behind", "afterwards"]);
-}
-
 /// Thesis 3.10: a lost TimeoutNow is sent again, long before the transfer is given up. Regression: one lost message
 /// stopped the transfer for an election timeout.
 #[test]
