@@ -37,9 +37,7 @@ pub enum Verdict {
 /// An operation, with its beginning and, if it has one, its end.
 #[derive(Clone, Debug)]
 pub struct Whole {
-    /// The client.
     pub client: u32,
-    /// The operation.
     pub op: Op,
     /// The position of the beginning in the history.
     pub begins: usize,

@@ -66,7 +66,6 @@ impl Damage {
 /// Maximum length of a piece that is removed or copied. With longer ones, hardly anything would stay intact.
 const PIECE: usize = 40;
 
-/// Returns the bytes with this damage.
 pub fn damaged(bytes: &[u8], damage: &[Damage]) -> Vec<u8> {
     let mut bytes = bytes.to_vec();
     for one in damage {

@@ -22,7 +22,6 @@ pub fn read(path: &str) -> String {
 pub struct SourceFile {
     /// The path below the root, with `/` between folders.
     pub path: String,
-    /// The content.
     pub text: String,
 }
 

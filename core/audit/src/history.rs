@@ -34,7 +34,6 @@ pub struct Event {
     pub line: u64,
     /// Its time, which is never before that of an earlier line.
     pub t_us: u64,
-    /// What happened.
     pub kind: EventKind,
 }
 
@@ -59,21 +58,17 @@ pub enum EventKind {
     Resume(usize),
     /// A server applied a command.
     Apply {
-        /// The server.
         node: usize,
         /// The index, as the program tells it to its state machine.
         index: i64,
     },
 }
 
-/// A message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Sent {
     /// The line that sends it.
     pub line: u64,
-    /// The sender.
     pub src: usize,
-    /// The receiver.
     pub dest: usize,
     /// The message that it answers.
     pub reply_to: Option<usize>,
@@ -110,11 +105,9 @@ pub enum Role {
 pub struct ServerState {
     /// Whether it has not crashed, or has started again.
     pub running: bool,
-    /// Whether it is paused.
     pub paused: bool,
     /// Its current term.
     pub term: Option<(i64, Certainty)>,
-    /// Its role.
     pub role: Option<(Role, Certainty)>,
     /// The server that it voted for in that term.
     pub voted_for: Option<usize>,
@@ -124,10 +117,8 @@ pub struct ServerState {
     pub last_index: Option<i64>,
 }
 
-/// An entry in the log of a server.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LogEntry {
-    /// Its index.
     pub index: i64,
     /// Its term, if a message shows it.
     pub term: Option<i64>,

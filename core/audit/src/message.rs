@@ -9,9 +9,7 @@ use std::fmt;
 /// The order is that of §5.4.1: the greater position is more up-to-date.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Position {
-    /// The term of the entry.
     pub term: i64,
-    /// The index of the entry.
     pub index: i64,
 }
 
@@ -26,16 +24,13 @@ impl fmt::Display for Position {
 pub enum Message {
     /// A candidate asks for a vote.
     RequestVote(VoteRequest),
-    /// The answer to a `RequestVote`.
     RequestVoteReply {
-        /// The term of the voter.
         term: Option<i64>,
         /// Whether the candidate has the vote.
         granted: bool,
     },
     /// A server asks whether it could win an election (thesis 9.6), or sends a request that may mean this.
     PreVote(VoteRequest),
-    /// The answer to a `PreVote`.
     PreVoteReply {
         /// The term of the voter, or that of the request.
         term: Option<i64>,
@@ -44,23 +39,18 @@ pub enum Message {
     },
     /// A leader sends entries, or a heartbeat.
     AppendEntries(Append),
-    /// The answer to an `AppendEntries`.
     AppendEntriesReply {
-        /// The term of the follower.
         term: Option<i64>,
         /// Whether the follower accepted the request.
         success: bool,
     },
     /// A leader sends its snapshot, or a chunk of it.
     InstallSnapshot(Snapshot),
-    /// The answer to an `InstallSnapshot`.
     InstallSnapshotReply {
-        /// The term of the follower.
         term: Option<i64>,
     },
     /// A request of a client, also one that a server passes on.
     ClientRequest,
-    /// The answer to a `ClientRequest`.
     ClientReply,
     /// A message that Figures 2 and 13 do not have.
     Other,
@@ -78,13 +68,11 @@ pub struct VoteRequest {
 /// The arguments of AppendEntries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Append {
-    /// The term of the leader.
     pub term: i64,
     /// The entry before the new ones.
     pub prev_log: Position,
     /// The last new entry; in a heartbeat, it is `prev_log`.
     pub last: Position,
-    /// The commit index of the leader.
     pub leader_commit: i64,
 }
 
@@ -105,7 +93,6 @@ pub struct Snapshot {
 }
 
 impl Message {
-    /// Returns the term that the message carries.
     pub fn term(&self) -> Option<i64> {
         match *self {
             Message::RequestVote(request) | Message::PreVote(request) => Some(request.term),

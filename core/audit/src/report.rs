@@ -104,7 +104,6 @@ pub struct Hint {
     pub line: u64,
     /// The time of that line.
     pub t_us: u64,
-    /// The server.
     pub node: String,
     /// What happened, in whole sentences.
     pub text: String,

@@ -273,7 +273,7 @@ mod tests {
     proptest! {
         /// The map behaves like the standard one, and a clone does not change with the original.
         #[test]
-        fn it_is_a_map_and_clones_are_frozen(
+        fn the_map_behaves_like_a_btree_map_and_changes_do_not_reach_its_clones(
             steps in proptest::collection::vec((0..12u8, 0..400u64), 0..1500),
             from in 0..400u64,
         ) {
@@ -306,7 +306,7 @@ mod tests {
 
         /// Texts that begin alike are told apart, even if one of them ends within the prefix.
         #[test]
-        fn texts_are_in_their_order(
+        fn text_keys_are_sorted(
             steps in proptest::collection::vec(("[ab\0]{0,3}", "[é\0]{0,9}", any::<bool>()), 0..300),
         ) {
             let (mut map, mut model) = (SharedMap::<Arc<str>, usize>::default(), BTreeMap::new());

@@ -24,7 +24,7 @@ impl ClockDrift {
 /// `seed` and `facts`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Config {
-    /// The id of this node.
+    /// Must be unique in the cluster, and stay the same after a restart.
     pub id: NodeId,
     /// The first configuration of the cluster. A later one in the snapshot or the log replaces it. For a server that
     /// joins an existing cluster, it is empty: the server waits until a leader adds it.

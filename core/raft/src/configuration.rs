@@ -280,7 +280,7 @@ mod tests {
     }
 
     #[test]
-    fn no_voters_decide_nothing() {
+    fn a_configuration_without_voters_has_no_majority() {
         let nobody = Configuration::new([]);
         assert_eq!(nobody.reached(0, |_| 7, 0), 0);
         assert!(!nobody.decides(0, |_| true));

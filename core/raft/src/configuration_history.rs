@@ -97,7 +97,7 @@ mod tests {
     }
 
     #[test]
-    fn each_entry_has_the_configuration_before_it_or_of_it() {
+    fn an_index_has_the_latest_configuration_up_to_it() {
         let all = growing_at(&[3, 5]);
         let sizes: Vec<usize> = (0..7).map(|index| all.at(Index(index)).voters().len()).collect();
         assert_eq!(sizes, [1, 1, 1, 2, 2, 3, 3]);
@@ -107,7 +107,7 @@ mod tests {
 
     /// The configuration in use changes only if truncation removes one.
     #[test]
-    fn truncation_says_whether_a_configuration_went() {
+    fn truncation_reports_whether_it_removed_a_configuration() {
         let mut all = growing_at(&[3, 5]);
         assert!(!all.truncated(Index(6)));
         assert!(all.truncated(Index(5)));

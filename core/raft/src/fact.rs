@@ -26,7 +26,7 @@ pub enum Fact {
     /// This server should start an election but does not: it is no voter in any configuration that may be in force, or
     /// it lost its disk (thesis 4.2.1).
     ElectionNotStarted {
-        /// Whether it lost its disk.
+        /// `false` if the reason is that it is no voter.
         lost_disk: bool,
     },
     /// The role changed, or the term, or both.
@@ -37,12 +37,12 @@ pub enum Fact {
         to: RoleName,
         /// The term now.
         term: Term,
-        /// The reason.
+        /// The timeout, message or count that caused the change.
         why: RoleReason,
     },
     /// This server granted a vote or a pre-vote (§5.2, §5.4.1).
     VoteGranted {
-        /// The candidate.
+        /// The server that asked for the vote.
         candidate: NodeId,
         /// The term that the candidate wants to lead.
         campaign_term: Term,
@@ -55,20 +55,20 @@ pub enum Fact {
     },
     /// This server refused a vote or a pre-vote.
     VoteRefused {
-        /// The candidate.
+        /// The server that asked for the vote.
         candidate: NodeId,
         /// The term that the candidate wants to lead.
         campaign_term: Term,
         /// Whether this is a pre-vote (thesis 9.6).
         pre_vote: bool,
-        /// The reason.
+        /// The first condition for a vote that the request failed.
         why: VoteRefusal,
     },
     /// A candidate or pre-candidate received a vote and counted it.
     VoteCounted {
-        /// The voter.
+        /// The server that granted it, which may be the candidate itself.
         voter: NodeId,
-        /// Whether this is a pre-vote.
+        /// `true` if the server only asked whether it could win (thesis 9.6).
         pre_vote: bool,
         /// The number of votes, including this one.
         votes: u32,
@@ -77,16 +77,16 @@ pub enum Fact {
     },
     /// A voter refused its vote or pre-vote to this candidate.
     VoteDenied {
-        /// The voter.
+        /// The server that said no.
         voter: NodeId,
-        /// Whether this is a pre-vote.
+        /// `true` if the server only asked whether it could win (thesis 9.6).
         pre_vote: bool,
     },
     /// A message of an old term changed nothing (§5.1).
     StaleTermIgnored {
-        /// The sender.
+        /// The server whose term is out of date.
         from: NodeId,
-        /// The term of the message.
+        /// Always lower than `current_term`.
         message_term: Term,
         /// The current term of this server.
         current_term: Term,
@@ -94,13 +94,13 @@ pub enum Fact {
     /// A leader ignored a reply from before the sender left and rejoined the cluster, or lost its disk. It says nothing
     /// about the sender's present log.
     OldAnswerIgnored {
-        /// The sender.
+        /// The server whose reply does not count.
         from: NodeId,
     },
     /// A follower has lost its disk, and with it all entries that it acknowledged. The leader resets what it knows of
     /// the follower (§5.1).
     DiskLossNoticed {
-        /// The follower.
+        /// The server whose earlier acknowledgements no longer count.
         follower: NodeId,
         /// The follower's incarnation since the loss.
         incarnation: Incarnation,
@@ -114,13 +114,13 @@ pub enum Fact {
     },
     /// This server refused clients' commands.
     ProposalRefused {
-        /// The reason.
+        /// What the client is told.
         refusal: Refusal,
     },
     /// A leader sends a follower no more entries until the follower answers some of the earlier messages (thesis
     /// 10.2.1).
     WindowFull {
-        /// The follower.
+        /// The server that must reply before it gets more entries.
         follower: NodeId,
         /// The number of unanswered messages.
         messages: u64,
@@ -129,7 +129,7 @@ pub enum Fact {
     },
     /// A follower accepted an AppendEntries: its log matched at `prev_log` (Figure 2, AppendEntries 2).
     AppendAccepted {
-        /// The leader.
+        /// The sender of the AppendEntries.
         leader: NodeId,
         /// The entry at which the logs matched.
         prev_log: EntryId,
@@ -140,7 +140,7 @@ pub enum Fact {
     },
     /// A follower refused an AppendEntries: its log does not match at `prev_log` (Figure 2, AppendEntries 2).
     AppendRefused {
-        /// The leader.
+        /// The sender of the AppendEntries.
         leader: NodeId,
         /// The entry that the follower's log does not have.
         prev_log: EntryId,
@@ -160,7 +160,7 @@ pub enum Fact {
     },
     /// A leader learnt how far a follower's log matches (Figure 2).
     MatchAdvanced {
-        /// The follower.
+        /// The server that confirmed more of the log.
         follower: NodeId,
         /// `match_index` before.
         from: Index,
@@ -169,7 +169,7 @@ pub enum Fact {
     },
     /// A leader moves back to find where a follower's log matches (§5.3).
     NextIndexBacked {
-        /// The follower.
+        /// The server that refused an AppendEntries.
         follower: NodeId,
         /// `next_index` before.
         from: Index,
@@ -191,7 +191,7 @@ pub enum Fact {
     },
     /// A majority holds an entry, but of an earlier term: it is not committed by counting (§5.4.2, Figure 8).
     OldTermNotCounted {
-        /// The entry.
+        /// The last entry that a majority holds.
         entry: EntryId,
         /// The leader's term.
         current_term: Term,
@@ -209,7 +209,7 @@ pub enum Fact {
     },
     /// A leader sends its snapshot, because the entry that the follower needs is compacted (§7).
     SnapshotSent {
-        /// The follower.
+        /// The server that needs entries which the leader has compacted.
         follower: NodeId,
         /// The index that the follower needs next.
         next_index: Index,
@@ -260,7 +260,7 @@ pub enum Fact {
     },
     /// A follower asks its leader for an index to read at (thesis 6.4).
     ReadIndexAsked {
-        /// The leader.
+        /// The server that must confirm the index.
         leader: NodeId,
     },
     /// A follower's read waits until the follower has applied the entry at the read's index (thesis 6.4).
@@ -289,12 +289,12 @@ pub enum Fact {
     ConfigurationInUse {
         /// The index of its entry.
         index: Index,
-        /// The configuration.
+        /// The members from now on, even if the entry is not committed yet.
         configuration: Arc<Configuration>,
     },
     /// New servers have caught up, quickly enough not to delay the others, and may become voters (thesis 4.2.1).
     CaughtUp {
-        /// The servers.
+        /// The learners that become voters next.
         servers: Vec<NodeId>,
         /// The index up to which they have the log.
         up_to: Index,
@@ -303,31 +303,31 @@ pub enum Fact {
     AdmittedAnew {
         /// The index of the configuration that admits it, or of the snapshot that holds this configuration.
         index: Index,
-        /// The admitted incarnation.
+        /// Identifies the loss of a disk that the admission covers.
         incarnation: Incarnation,
     },
     /// A change of the configuration was refused (thesis 4.1).
     ChangeRefused {
-        /// The reason.
+        /// What the client is told.
         refusal: Refusal,
     },
     /// A write failed, and this server stops for good.
     Halted,
     /// A leader begins to hand over leadership (thesis 3.10).
     TransferStarted {
-        /// The target.
+        /// The server that should lead next.
         to: NodeId,
     },
     /// The target of a transfer has the whole log, and the leader tells it to start an election (thesis 3.10).
     TimeoutNowSent {
-        /// The target.
+        /// The server that should lead next.
         to: NodeId,
     },
     /// A transfer of leadership failed, or could not begin.
     TransferAborted {
-        /// The target.
+        /// The server that should have taken over.
         to: NodeId,
-        /// The reason.
+        /// What kept the transfer from starting or finishing.
         why: TransferFailure,
     },
 }
@@ -354,7 +354,7 @@ pub enum RoleReason {
     },
     /// A message had a higher term (§5.1).
     HigherTerm {
-        /// The sender.
+        /// The server whose message had that term.
         from: NodeId,
         /// The term that this server adopts.
         term: Term,
@@ -364,7 +364,7 @@ pub enum RoleReason {
     },
     /// This server heard from a leader of this term (§5.2).
     LeaderDiscovered {
-        /// The leader.
+        /// The server that this one follows from now on.
         leader: NodeId,
     },
     /// A leader did not hear from a majority for an election timeout (thesis 6.2).
@@ -383,7 +383,7 @@ pub enum RoleReason {
     },
     /// The leader told this server to start an election (thesis 3.10).
     TimeoutNow {
-        /// The leader.
+        /// The server that hands over its leadership.
         leader: NodeId,
     },
     /// The leader is not in the committed configuration (thesis 4.2.2).
@@ -418,7 +418,7 @@ pub enum VoteRefusal {
     },
     /// The voter heard from a leader within the minimum election timeout (thesis 4.2.3).
     LeaderAlive {
-        /// The leader.
+        /// The leader that the voter hears, which may be the voter itself.
         leader: NodeId,
     },
     /// The voter promised a leader to ignore all candidates for some time, because the leader may rely on a lease. It

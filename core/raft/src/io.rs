@@ -168,7 +168,7 @@ impl Persistent {
 pub enum Answer {
     /// The command was applied as this entry. Its result is that of applying the entry in [`Output::apply`].
     Applied {
-        /// The proposal.
+        /// The id that the driver gave to the command or the change of membership.
         proposal: ProposalId,
         /// The entry with the command.
         entry: EntryId,
@@ -176,26 +176,26 @@ pub enum Answer {
     /// This node did not append the command, and will not. If it refuses a change of membership, the voters stay the
     /// same, but servers that were being added stay learners.
     ProposalRefused {
-        /// The proposal.
+        /// The id that the driver gave to the command or the change of membership.
         proposal: ProposalId,
         /// The reason, and what the client can do.
         refusal: Refusal,
     },
     /// This node lost leadership with the command in its log. Another leader may or may not commit it.
     ProposalUnknown {
-        /// The proposal.
+        /// The id that the driver gave to the command or the change of membership.
         proposal: ProposalId,
     },
     /// The driver can answer the read from the state machine, after `apply`.
     ReadReady {
-        /// The read.
+        /// The id from [`Input::Read`] or [`Input::ReadHere`].
         read: ReadId,
         /// The commit index when the read arrived, or a later one. The state machine has reached it.
         read_index: Index,
     },
     /// The read cannot be answered here.
     ReadRefused {
-        /// The read.
+        /// The id from [`Input::Read`] or [`Input::ReadHere`].
         read: ReadId,
         /// The reason, and what the client can do.
         refusal: Refusal,

@@ -385,7 +385,7 @@ mod tests {
     }
 
     #[test]
-    fn runs_of_a_term() {
+    fn the_log_finds_the_first_and_last_index_of_a_term() {
         let log = log_of(&[1, 1, 2, 2, 2, 4]);
         assert_eq!(log.first_index_of_term(Term(2), Index(5)), Index(3));
         assert_eq!(log.first_index_of_term(Term(1), Index(2)), Index(1));
@@ -396,7 +396,7 @@ mod tests {
 
     /// The search for runs of terms finds the same as a look at every entry, for any runs and any snapshot.
     #[test]
-    fn runs_of_a_term_are_found_as_by_walking() {
+    fn the_search_for_a_term_agrees_with_a_linear_scan() {
         for seed in 0..50 {
             let mut rng = Rng::new(seed);
             let mut term = 1;
@@ -423,7 +423,7 @@ mod tests {
 
     /// A refused message reads only a few entries of the log, however long the run of its term is.
     #[test]
-    fn runs_of_a_term_are_found_with_few_looks() {
+    fn the_search_for_a_term_reads_few_entries() {
         let log = log_of(&[1; 100_000]);
         let mut looks = 0;
         let found = log.partition_point(Index(1), Index(100_000), |_| {

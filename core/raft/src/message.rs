@@ -20,7 +20,7 @@ use super::serialization::{bytes, entries};
 pub struct Message {
     /// The sender: `candidate_id` or `leader_id` of the paper, or the server that replies.
     pub from: NodeId,
-    /// The receiver.
+    /// Any other server ignores the message.
     pub to: NodeId,
     /// The sender's `current_term`. In a [`PreVote`](Body::PreVote) it is still the old term.
     pub term: Term,
@@ -34,25 +34,25 @@ pub struct Message {
 pub enum Body {
     /// A candidate asks for a vote (§5.2, Figure 2).
     RequestVote(RequestVote),
-    /// The reply to a `RequestVote`.
+    /// Grants or refuses a vote.
     RequestVoteReply(VoteReply),
     /// A server asks whether it could win an election in the term after its own (thesis 9.6).
     PreVote(RequestVote),
-    /// The reply to a `PreVote`.
+    /// Says whether the server would vote, and promises nothing.
     PreVoteReply(VoteReply),
     /// A leader replicates entries; without entries it is a heartbeat (§5.2, §5.3, Figure 2).
     AppendEntries(AppendEntries),
-    /// The reply to an `AppendEntries`.
+    /// Confirms entries, or tells the leader how far to go back.
     AppendEntriesReply(AppendEntriesReply),
     /// A leader sends its snapshot in place of entries that it no longer has (§7, Figure 13).
     InstallSnapshot(InstallSnapshot),
-    /// The reply to an `InstallSnapshot`.
+    /// Says how much of the snapshot the follower has.
     InstallSnapshotReply(InstallSnapshotReply),
     /// A leader tells a server to start an election at once (thesis 3.10).
     TimeoutNow,
     /// A follower asks the leader for an index to read at (thesis 6.4).
     ReadIndex(ReadIndex),
-    /// The reply to a `ReadIndex`.
+    /// Tells a follower at which index it may read, if at any.
     ReadIndexReply(ReadIndexReply),
 }
 
@@ -87,7 +87,7 @@ pub struct AppendEntries {
     /// The new entries, in order, without gaps. Messages to several followers share them.
     #[serde(deserialize_with = "entries::deserialize")]
     pub entries: Arc<[Entry]>,
-    /// The leader's `commit_index`.
+    /// How far the leader has committed. This may be beyond the entries of this request.
     pub leader_commit: Index,
     /// The number of the current round of the leader's messages. A reply confirms the reads that arrived before the
     /// round began (thesis 6.4).

@@ -29,7 +29,7 @@ use crate::time::Micros;
 pub struct Sight {
     /// The term and the vote.
     pub hard_state: HardState,
-    /// The role.
+    /// The role at the moment of the recording.
     pub role: RoleName,
     /// The leader that the node knew.
     pub leader: Option<NodeId>,

@@ -74,7 +74,7 @@ mod tests {
     }
 
     #[test]
-    fn between_reaches_both_ends_and_nothing_else() {
+    fn between_includes_both_bounds_and_stays_within_them() {
         let mut rng = Rng::new(1);
         let drawn: Vec<u64> = (0..200).map(|_| rng.between(3, 5)).collect();
         assert!(drawn.iter().all(|n| (3..=5).contains(n)));

@@ -75,14 +75,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_first_eight_are_named() {
+    fn the_list_keeps_the_first_eight_servers() {
         let servers: Servers = (1..20).map(NodeId).collect();
         assert_eq!(servers.as_slice(), (1..9).map(NodeId).collect::<Vec<_>>());
         assert_eq!(Servers::default().as_slice(), []);
     }
 
     #[test]
-    fn in_json_they_are_a_list_of_names() {
+    fn servers_are_a_list_of_names_in_json() {
         let servers: Servers = [NodeId(2), NodeId(0)].into_iter().collect();
         assert_eq!(serde_json::to_string(&servers).expect("JSON"), r#"["node-2","node-0"]"#);
         assert_eq!(serde_json::from_str::<Servers>(r#"["node-2","node-0"]"#).expect("a list"), servers);

@@ -65,14 +65,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_published_vectors() {
+    fn the_hash_matches_the_published_test_vectors() {
         assert_eq!(Fnv1a::default().bytes(b"").finish(), 0xcbf2_9ce4_8422_2325);
         assert_eq!(Fnv1a::default().bytes(b"a").finish(), 0xaf63_dc4c_8601_ec8c);
         assert_eq!(Fnv1a::default().bytes(b"foobar").finish(), 0x8594_4171_f739_67e8);
     }
 
     #[test]
-    fn where_a_field_ends_counts() {
+    fn the_hash_depends_on_the_boundaries_of_fields() {
         let hash = |fields: [&[u8]; 2]| FieldHasher::new().field(fields[0]).field(fields[1]).finish();
         assert_ne!(hash([b"ab", b"c"]), hash([b"a", b"bc"]));
     }

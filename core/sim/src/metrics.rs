@@ -387,7 +387,7 @@ mod tests {
     }
 
     #[test]
-    fn at_the_start_there_is_nothing() {
+    fn metrics_start_empty() {
         let view = Feed::default().view(0);
         let expected = MetricsView { seconds: vec![SecondView::default()], ..MetricsView::default() };
         assert_eq!(view, expected);
@@ -406,7 +406,7 @@ mod tests {
     }
 
     #[test]
-    fn the_slowest_of_a_hundred_is_not_the_99th() {
+    fn the_99th_percentile_excludes_the_slowest_of_a_hundred() {
         let mut feed = Feed::default();
         (0..99).for_each(|_| feed.operation(100, 110, Ok(Outcome::Done)));
         feed.operation(100, 900, Ok(Outcome::Done));
@@ -418,7 +418,7 @@ mod tests {
 
     /// The end of a span's step is not below the span, and at most 1/32 above it.
     #[test]
-    fn steps_are_narrow() {
+    fn a_histogram_bucket_exceeds_its_values_by_at_most_a_32nd() {
         let spans = (0..5_000).chain((0..64).map(|bit| 1u64 << bit)).chain([u64::MAX, u64::MAX / 3]);
         for span in spans {
             let end = end_of(step_of(span));

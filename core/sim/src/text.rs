@@ -112,14 +112,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_quoted_text_stays_on_one_line_and_ends_where_it_ends() {
+    fn quoting_escapes_line_breaks_and_quotation_marks() {
         assert_eq!(Quoted("Zürich").to_string(), "\"Zürich\"");
         assert_eq!(Quoted("a\"b\\c\nd\u{7}").to_string(), r#""a\"b\\c\nd\u{7}""#);
         assert_eq!(Quoted("").to_string(), "\"\"");
     }
 
     #[test]
-    fn a_quoted_text_shows_what_would_turn_or_hide_text() {
+    fn quoting_escapes_invisible_and_directional_characters() {
         let harmful = "\r\u{9b}\u{61c}\u{200b}\u{200f}\u{2028}\u{202e}\u{2066}\u{feff}";
         let shown = r#""\u{d}\u{9b}\u{61c}\u{200b}\u{200f}\u{2028}\u{202e}\u{2066}\u{feff}""#;
         assert_eq!(Quoted(harmful).to_string(), shown);

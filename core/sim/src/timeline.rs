@@ -61,7 +61,6 @@ pub struct Timeline {
     scratch: Vec<Event>,
 }
 
-/// A position in a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct RunPosition {
     at: Micros,

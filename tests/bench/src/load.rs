@@ -50,7 +50,6 @@ pub struct Load {
     pub outstanding: u64,
 }
 
-/// The command of this number.
 pub fn command(number: u64) -> [u8; COMMAND_BYTES] {
     let mut bytes = [0; COMMAND_BYTES];
     bytes[..8].copy_from_slice(&number.to_le_bytes());

@@ -36,7 +36,6 @@ struct Server<R: Rules> {
     applied: Applied,
 }
 
-/// The cluster.
 pub struct Cluster<R: Rules> {
     servers: Vec<Server<R>>,
     leader: usize,

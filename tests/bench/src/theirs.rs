@@ -15,7 +15,6 @@ struct Server {
     compacted: u64,
 }
 
-/// The cluster.
 pub struct Cluster {
     servers: Vec<Server>,
     leader: usize,

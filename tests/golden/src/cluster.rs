@@ -20,7 +20,6 @@ const NO_END: &str = "timers and messages without end";
 
 /// A server: its process, if it is running, and what survives a crash.
 pub(super) struct Server {
-    /// The process.
     pub(super) node: Option<Node<Switchable>>,
     /// The node's configuration.
     pub(super) config: Config,

@@ -104,7 +104,7 @@ mod tests {
 
     /// A violation fails. Here, the script itself creates an impossible entry.
     #[test]
-    fn a_broken_law_fails() {
+    fn a_violated_property_fails_the_script() {
         let complaint = complaint_about("cluster 3\n(elect n0)\nlog n1 1\n---\n");
         assert!(complaint.contains("log matching: 1@1"), "{complaint}");
         let vote_twice = "(cluster 3 pre_vote=false)\n(timeout n0)\n(settle)\n(isolate n0)\n(log n1 term=0)\n(log n2 term=0)\n";
@@ -114,7 +114,7 @@ mod tests {
 
     /// A script that leaves out a rule may violate properties.
     #[test]
-    fn laws_are_not_watched_without_a_rule() {
+    fn a_script_that_leaves_out_a_rule_may_violate_properties() {
         let script = "(cluster 3 without=vote-is-durable)\n(elect n0)\nlog n1 1\n---\n";
         assert!(goldenscript::generate(&mut Stage::default(), script).is_ok());
     }

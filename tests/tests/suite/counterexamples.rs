@@ -33,7 +33,7 @@ fn rules_and_aims() -> Vec<(Rule, Aim)> {
 }
 
 #[test]
-fn what_is_stored_goes_wrong_only_without_its_rule() {
+fn a_stored_counterexample_fails_only_without_its_rule() {
     if env::var_os("MINI_RAFT_UPDATE").is_some() {
         let found = filter_map(&rules_and_aims(), |&(rule, aim)| {
             stored(rule, aim).or_else(|| smallest(rule, aim)).map(|scenario| scenario.to_json() + "\n")
@@ -69,7 +69,7 @@ fn no_run_with_harm_is_smaller_than_the_one_that_is_shown_first() {
 
 /// An early acknowledgement harms only if a crash follows within milliseconds, which runs from the start hardly ever hit.
 #[test]
-fn the_search_for_harm_goes_on_where_the_law_broke() {
+fn the_search_for_harm_continues_after_the_violation() {
     let found = (0..300).find_map(|seed| search(&[Rule::AckAfterSync], Aim::Harm, seed)).expect("harm");
     assert!(explain(&found.0, Aim::Harm).is_some_and(|why| why.is_visible()));
 }
@@ -84,7 +84,7 @@ fn entries_behind_a_snapshot_that_does_not_match_harm_nobody() {
 
 /// A person may play on after the property has broken. A failed assertion would end the page.
 #[test]
-fn every_run_can_go_on() {
+fn every_counterexample_can_continue_without_a_panic() {
     let ended = filter_map(&rules_and_aims(), |&(rule, aim)| {
         let scenario = stored(rule, aim)?;
         let play_on = || {

@@ -62,7 +62,7 @@ fn judgement(history: &[Happening]) -> Verdict {
 
 /// Both checkers agree on random histories, correct ones and others.
 #[test]
-fn random_histories_are_judged_alike() {
+fn both_checkers_agree_on_random_histories() {
     let histories = short_or_full(500, 3_000);
     let (mut broken, mut undecided) = (0, 0);
     for seed in 0..histories {
@@ -88,7 +88,7 @@ fn random_histories_are_judged_alike() {
 
 /// Both checkers agree on the examples of the independent one: histories of etcd, recorded by Jepsen.
 #[test]
-fn the_judges_own_examples_are_judged_alike() {
+fn both_checkers_agree_on_the_known_examples() {
     let mut verdicts = Vec::new();
     let mut files: Vec<_> = std::fs::read_dir(sources_of_the_judge().join("test_data/jepsen"))
         .expect("its examples")

@@ -35,7 +35,7 @@ fn every_rule_left_out_is_found_where_the_table_says() {
 }
 
 #[test]
-fn with_all_rules_the_same_seeds_show_nothing() {
+fn the_same_seeds_pass_with_all_rules() {
     let found =
         filter_map(&rows(), |row| Some((row.seed, examine(&draw(row.seed?), &mut Exercise::default())?)));
     assert_eq!(found, []);

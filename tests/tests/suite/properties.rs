@@ -10,7 +10,7 @@ use mini_raft_tests::search::for_each_seed;
 use mini_raft_tests::short_or_full;
 
 #[test]
-fn whatever_goes_wrong_the_laws_hold_and_then_the_cluster_works_again() {
+fn a_cluster_stays_safe_under_any_faults_and_recovers_after_them() {
     let seeds = short_or_full(60, 400);
     let runs = for_each_seed(0..seeds, |seed| {
         let mut exercise = Exercise::default();

@@ -118,7 +118,7 @@ fn without_its_rule_a_scenario_breaks_the_law_that_it_is_about() {
 
 /// If servers keep naming each other as the leader, or name none, a client follows a few hints and then pauses.
 #[test]
-fn a_client_that_is_sent_on_does_not_ask_without_end() {
+fn a_redirected_client_does_not_loop_forever() {
     let scenario = Scenario::from_json(json_of("client_redirect_no_loop")).expect("it is right");
     let mut attempts = 0;
     play(&scenario, |event| {

@@ -25,20 +25,15 @@ pub fn list<T: fmt::Display>(items: impl IntoIterator<Item = T>) -> String {
 /// An entry: an operator of `Raft.tla` with its arguments.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Entry {
-    /// The entry's term.
     pub term: u64,
-    /// The entry's content.
     pub content: Content,
 }
 
-/// The content of an entry.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Content {
     /// A command, by its number from 1; 0 is the empty entry of a new leader.
     Command(u64),
-    /// A configuration.
     Config {
-        /// The voters.
         voters: BTreeSet<Server>,
         /// The outgoing voters.
         outgoing: BTreeSet<Server>,
@@ -94,9 +89,7 @@ pub enum Message {
         /// The last entry of the candidate's log.
         last: EntryId,
     },
-    /// A vote.
     Vote {
-        /// The term.
         term: u64,
         /// The voter.
         from: Server,
@@ -109,14 +102,12 @@ pub enum Message {
         term: u64,
         /// The entry before them.
         prev: EntryId,
-        /// The entries.
         entries: Vec<Entry>,
         /// The commit index in the message.
         commit: u64,
     },
     /// An acknowledgement: the follower's log matches the leader's up to `match_index`.
     Ack {
-        /// The term.
         term: u64,
         /// The follower.
         from: Server,
@@ -131,10 +122,7 @@ pub enum Message {
         last: EntryId,
     },
     /// Any other message. Only its term matters.
-    Notice {
-        /// The term.
-        term: u64,
-    },
+    Notice { term: u64 },
 }
 
 impl Message {

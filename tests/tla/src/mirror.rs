@@ -9,7 +9,6 @@ use super::recording::Kept;
 /// The state of one server.
 #[derive(Default)]
 pub(super) struct Mirror {
-    /// The role.
     pub(super) role: Role,
     /// The state in memory that will be written to disk.
     pub(super) memory: End,

@@ -33,7 +33,6 @@ pub(super) struct Moment {
     pub waiting: Vec<(NodeId, Vec<WriteId>, Vec<Write>)>,
 }
 
-/// A part of a moment.
 pub(super) enum Part {
     /// One step of a server, with its events.
     Step(NodeId, Vec<Event>),
@@ -44,9 +43,7 @@ pub(super) enum Part {
 /// The part of a server's state that survives a crash. Of the log, it has only the end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
 pub struct Kept {
-    /// `current_term`.
     pub term: u64,
-    /// `voted_for`.
     pub vote: Option<NodeId>,
     /// The last index that the snapshot covers.
     pub base: u64,
@@ -63,7 +60,6 @@ pub struct Seen {
     pub disk: Kept,
     /// `Follower`, `Candidate` or `Leader`.
     pub role: &'static str,
-    /// `commit_index`.
     pub commit: u64,
 }
 

@@ -88,7 +88,7 @@ fn commit_is_counted_by_leaders_alone() {
 
 /// Without `Rule::RemovedLeaderNotCounted`, a leader that is not removed still needs a majority.
 #[test]
-fn commit_needs_a_majority_where_only_removed_leaders_count_themselves() {
+fn commit_needs_a_majority_even_without_the_rule_for_removed_leaders() {
     let mut cluster = lonely_leader(Some(Rule::RemovedLeaderNotCounted));
     cluster.inject(1, 0, 1, success(2));
     assert_eq!(cluster.node(0).commit_index(), Index(1));

@@ -104,7 +104,7 @@ fn membership_change_that_commits_at_once_appends_once_in_a_step() {
 /// Without `Rule::WriteMatchedById`, a completed write also releases the acknowledgements up to its index, but no
 /// earlier or other messages.
 #[test]
-fn persist_matched_by_index_lets_go_by_index() {
+fn a_write_matched_by_index_releases_acknowledgements_up_to_that_index() {
     let append = |term: u64, count: u64| {
         let entry = |index| Entry { term: Term(term), index: Index(index), payload: Payload::Noop };
         Body::AppendEntries(AppendEntries {

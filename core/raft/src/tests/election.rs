@@ -71,7 +71,7 @@ fn election_needs_a_majority() {
 
 /// Thesis 9.6: a pre-candidate that asks again records no change of role.
 #[test]
-fn prevote_asked_again_is_no_change() {
+fn a_repeated_pre_vote_reports_no_change_of_role() {
     let mut cluster = Cluster::new(3);
     for _ in 0..3 {
         cluster.time_out(0);

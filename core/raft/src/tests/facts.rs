@@ -9,7 +9,7 @@ fn picked<T>(cluster: &Cluster, id: u32, pick: impl FnMut(&Fact) -> Option<T>) -
 
 /// A node with facts turned off records none, and behaves the same.
 #[test]
-fn facts_are_recorded_only_for_who_listens() {
+fn turning_facts_off_records_none_and_changes_nothing_else() {
     let elected = |config: fn(&mut Config)| {
         let mut cluster = Cluster::with(3, config, []);
         cluster.elect(0);

@@ -27,7 +27,7 @@ fn checkquorum_leader_that_asks_hears_followers_with_busy_disks() {
 }
 
 #[test]
-fn only_a_leader_asks() {
+fn only_a_leader_probes_followers() {
     let mut cluster = Cluster::new(3);
     cluster.step(1, Input::AskFollowers);
     assert!(cluster.network.is_empty());

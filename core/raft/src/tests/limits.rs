@@ -290,7 +290,7 @@ fn snapshot_chunks_are_sent_again_when_they_are_lost() {
 
 /// A server adopts the greatest term that one message may bring, and follows the leader of that term.
 #[test]
-fn the_farthest_term_in_reach_is_a_term() {
+fn a_server_adopts_the_highest_term_that_one_message_may_bring() {
     let mut cluster = Cluster::new(3);
     let farthest = (1 << 62) + (1 << 32);
     let heartbeat =

@@ -104,7 +104,7 @@ fn persist_lost_disk_is_filled_again() {
 /// then forgot the admission in a crash, the leader would take all its later replies for outdated. Regression: the
 /// server was ignored for the rest of the term.
 #[test]
-fn persist_lost_disk_tells_of_no_admission_that_a_crash_can_undo() {
+fn a_wiped_server_reports_its_admission_only_when_that_is_durable() {
     let mut cluster = filled_again();
     cluster.disks[1].slow = true;
     let last = cluster.node(1).log().last();
@@ -289,7 +289,7 @@ fn persist_lost_disk_twice_is_filled_twice() {
 /// A leader repeats its request to a follower that refuses acknowledged entries only with the heartbeats. Regression:
 /// leader and follower exchanged messages without a pause.
 #[test]
-fn persist_lost_disk_makes_no_storm() {
+fn a_wiped_server_causes_no_flood_of_messages() {
     let mut cluster = Cluster::without(3, Rule::ForgetfulNotCounted);
     cluster.elect(0);
     cluster.propose(0, "kept");
@@ -310,7 +310,7 @@ fn persist_lost_disk_makes_no_storm() {
 
 /// Thesis 6.2: a server that lost its disk also does not count for the majority that a leader must hear from.
 #[test]
-fn persist_lost_disk_keeps_no_leader() {
+fn a_wiped_server_does_not_count_for_check_quorum() {
     let mut cluster = Cluster::new(3);
     cluster.elect(0);
     lose_disk(&mut cluster);

@@ -20,7 +20,7 @@ fn servers(ids: &[u32]) -> Servers {
 
 /// Thesis 6.2: the reason names the servers that did not answer, and the time since a majority did.
 #[test]
-fn no_majority_names_the_missing_and_for_how_long() {
+fn a_leader_without_a_majority_reports_who_was_silent_and_for_how_long() {
     let mut cluster = Cluster::new(5);
     cluster.elect(0);
     [2, 3, 4].into_iter().for_each(|id| cluster.crash(id));
@@ -35,7 +35,7 @@ fn no_majority_names_the_missing_and_for_how_long() {
 
 /// A voter that lost its disk answers, but still counts as missing.
 #[test]
-fn no_majority_names_who_lost_its_disk() {
+fn a_leader_without_a_majority_reports_wiped_voters_as_missing() {
     let mut cluster = Cluster::new(3);
     cluster.elect(0);
     cluster.crash(2);
@@ -52,7 +52,7 @@ fn no_majority_names_who_lost_its_disk() {
 
 /// §6: in a joint configuration the old majority may be the one that is missing.
 #[test]
-fn no_majority_of_the_old_voters_names_them() {
+fn a_leader_without_a_majority_of_the_old_voters_reports_them() {
     let mut cluster = Cluster::new(3);
     cluster.add_stranger(3);
     cluster.add_stranger(4);

@@ -81,7 +81,7 @@ fn member_one_change_at_a_time_while_a_former_leaders_is_completed() {
 
 /// raft-dev 2015: without the rule, a leader builds on a configuration of its predecessor that may still be truncated.
 #[test]
-fn member_change_goes_on_from_what_may_be_cut_off_without_own_term_commit() {
+fn a_leader_without_the_own_term_rule_builds_on_an_uncommitted_configuration() {
     let mut cluster = Cluster::with(3, |_| {}, [Rule::ChangeAfterOwnTermCommit]);
     cluster.elect(0);
     cluster.step(0, Input::ChangeMembership { id: ProposalId(1), change: change(&[], &[], &[3]) });
@@ -223,7 +223,7 @@ fn snapshot_carries_configuration() {
 
 /// If a hostile message has a configuration without voters, no server is elected and nothing is committed.
 #[test]
-fn member_nobody_is_harmless() {
+fn a_configuration_without_voters_elects_and_commits_nothing() {
     let mut cluster = Cluster::new(3);
     let nobody = Payload::Configuration(Arc::new(Configuration::new([])));
     let entry = Entry { term: Term(1), index: Index(1), payload: nobody };

@@ -50,7 +50,7 @@ fn facts_are_switched_on_and_off() {
 
 /// A driver that reuses its output starts each step with an empty one.
 #[test]
-fn a_cleared_output_is_as_new() {
+fn clearing_an_output_empties_every_field() {
     let mut config = Config::new(NodeId(0), Configuration::of_size(1));
     config.facts = true;
     let mut out = Output::default();

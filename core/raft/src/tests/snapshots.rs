@@ -191,7 +191,7 @@ fn snapshot_crash_before_it_is_durable() {
 
 /// The node ignores a snapshot at an index that is not applied, not newer than its last one, or not in the log.
 #[test]
-fn snapshot_of_the_unapplied_is_refused() {
+fn a_snapshot_of_unapplied_entries_is_refused() {
     let mut cluster = Cluster::new(3);
     cluster.start_with_log(0, 1, &[1, 1]);
     for index in [2, 9, 0] {
@@ -243,7 +243,7 @@ fn snapshot_that_is_not_newer_is_acknowledged_when_the_term_is_durable() {
 /// Figure 2, AppendEntries 2, with a snapshot: entries before its end are committed and match every leader; its last
 /// entry is compared by its term, and entries after it as usual.
 #[test]
-fn snapshot_end_is_a_previous_entry() {
+fn the_last_entry_of_a_snapshot_can_be_prev_log() {
     let outcome = |prev_log: EntryId, first: u64| {
         let mut cluster = Cluster::new(3);
         cluster.start_with_log(0, 2, &[1, 1]);
@@ -362,7 +362,7 @@ fn snapshot_of_many_parts_ends_while_clients_write() {
 /// A slow link loses nothing, but needs twice the minimum election timeout for one chunk. Repeated chunks delay later
 /// messages there, so their number must not grow. Regression: the link filled with copies of one chunk.
 #[test]
-fn snapshot_over_a_slow_link_is_not_buried_under_copies() {
+fn a_leader_does_not_flood_a_slow_link_with_snapshot_chunks() {
     let mut cluster = behind_a_snapshot(Cluster::with(3, |config| config.snapshot_chunk_bytes = 1, []));
     let a_part = cluster.node(0).config().election_timeout_min.0 * 2;
     let (mut link, mut free_at, mut sent) = (VecDeque::new(), cluster.now, 0);
@@ -392,7 +392,7 @@ fn snapshots_sent(cluster: &Cluster) -> usize {
 
 /// Equal snapshots of several servers can share their memory in a checkpoint.
 #[test]
-fn equal_snapshots_of_two_servers_can_be_one() {
+fn equal_snapshots_of_two_servers_share_memory() {
     let mut cluster = Cluster::new(3);
     cluster.elect(0);
     cluster.propose(0, "a");

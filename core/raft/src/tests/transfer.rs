@@ -70,7 +70,7 @@ fn transfer_to_a_server_that_leaves_is_given_up() {
 /// Thesis 3.10: a candidate starts no new election when it is told to take over. Neither does a server that may not
 /// campaign.
 #[test]
-fn transfer_to_who_cannot_take_over() {
+fn a_transfer_to_an_unfit_server_fails() {
     let mut cluster = Cluster::with(3, |config| config.pre_vote = false, []);
     cluster.time_out(1);
     cluster.inject(0, 1, 1, Body::TimeoutNow);

@@ -249,7 +249,7 @@ mod tests {
 
     /// A leader of an earlier term that is elected late does not need entries committed in later terms.
     #[test]
-    fn a_late_leader_of_an_earlier_term_needs_nothing_of_later_ones() {
+    fn a_late_leader_may_lack_entries_committed_in_later_terms() {
         let mut history = History::new();
         history.leads(0, 5).stores(0, &[(5, 1)]).stores(1, &[(5, 1)]).commits(0, 1).leads(2, 4);
         assert_eq!(history.broken(), [""; 0]);
@@ -269,7 +269,7 @@ mod tests {
 
     /// A follower's commit index alone requires nothing of later leaders.
     #[test]
-    fn a_follower_commits_nothing() {
+    fn the_commit_index_of_a_follower_binds_no_later_leader() {
         let mut history = History::new();
         history.appends(0, &[(1, 1)]).commits(0, 1).leads(2, 2);
         assert_eq!(history.broken(), [""; 0]);

@@ -342,7 +342,7 @@ mod tests {
     /// A late message of an old leader may truncate entries committed in a later term, but not entries committed in its
     /// own term.
     #[test]
-    fn a_late_word_cuts_off_what_was_committed_since() {
+    fn an_old_leader_may_truncate_only_entries_committed_in_later_terms() {
         let mut history = History::new();
         for node in 0..3 {
             history.stores(node, &[(1, 1), (1, 2)]);
@@ -355,7 +355,7 @@ mod tests {
 
     /// Once a disk has made a truncation, committed entries must stay on it again, however far it is behind the log.
     #[test]
-    fn a_slow_disk_that_has_been_cut_loses_nothing_more() {
+    fn a_slow_disk_must_keep_committed_entries_after_its_truncation() {
         let mut history = History::new();
         for node in 0..3 {
             history.stores(node, &[(1, 1), (1, 2)]);
@@ -381,7 +381,7 @@ mod tests {
     /// A server may send a very old vote after it has voted in many later terms. The checks have forgotten that vote,
     /// and accept it.
     #[test]
-    fn a_vote_of_long_ago() {
+    fn the_checks_accept_a_vote_too_old_to_remember() {
         let mut history = History::new();
         for term in 1..=500 {
             history.in_term(0, term).votes(0, term, 1);

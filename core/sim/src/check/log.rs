@@ -138,7 +138,7 @@ mod tests {
 
     /// Entries with the same term and index, but another content or predecessor, violate log-matching.
     #[test]
-    fn two_entries_of_one_name() {
+    fn different_entries_with_the_same_index_and_term_violate_log_matching() {
         let mut history = History::new();
         history.appends(0, &[(1, 1), (2, 2), (2, 3)]).appends(1, &[(1, 1), (2, 2), (2, 3)]);
         assert_eq!(history.broken(), [""; 0]);

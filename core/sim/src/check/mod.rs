@@ -178,7 +178,7 @@ mod tests {
 
     /// A clone is independent: the events that it observes do not affect the original.
     #[test]
-    fn a_clone_is_a_branch() {
+    fn a_clone_of_the_checks_is_independent() {
         let mut history = History::new();
         history.leads(0, 1).appends(0, &[(1, 1)]);
         let mut branch = history.checks().clone();
@@ -201,7 +201,7 @@ mod tests {
 
     /// Memory stays bounded, even if one server is down for long.
     #[test]
-    fn what_lies_far_behind_is_forgotten() {
+    fn the_checks_forget_entries_far_behind_the_commit_index() {
         let mut history = History::new();
         history.leads(0, 1);
         for index in 1..=ENTRIES_REMEMBERED + 1_000 {
@@ -217,7 +217,7 @@ mod tests {
 
     /// All violations are counted; only the first ones of a property are kept.
     #[test]
-    fn a_flood_is_counted_and_cut() {
+    fn all_violations_are_counted_but_only_the_first_are_kept() {
         let mut history = History::new();
         for _ in 0..50 {
             history.leads(0, 1).leads(1, 1);

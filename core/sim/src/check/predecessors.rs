@@ -233,7 +233,7 @@ mod tests {
     }
 
     #[test]
-    fn what_differs_from_elsewhere_is_a_mismatch() {
+    fn an_entry_that_differs_between_logs_is_a_mismatch() {
         let mut predecessors = three_branches();
         let other_origin = predecessors.add(EntryId::new(2, 2), &noop(3, 3));
         let elsewhere = Some(EntryId::new(1, 2));

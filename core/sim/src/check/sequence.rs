@@ -76,7 +76,7 @@ mod tests {
     }
 
     #[test]
-    fn the_end_stays_when_all_may_be_forgotten() {
+    fn the_sequence_keeps_its_end_when_it_forgets_old_values() {
         let mut sequence = Sequence::starting_at(1);
         (0..300).for_each(|value| sequence.push(value));
         sequence.forget_before(u64::MAX);

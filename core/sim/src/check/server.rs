@@ -88,7 +88,6 @@ impl KnownServer {
         older_snapshot_index: Index::ZERO,
     };
 
-    /// Returns whether the server leads this term.
     pub(super) fn leads(&self, term: Term) -> bool {
         self.role == RoleName::Leader && self.role_term == term
     }

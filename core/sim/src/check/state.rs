@@ -339,7 +339,7 @@ mod tests {
 
     /// A retried request with another outcome violates exactly-once, even if it changes nothing.
     #[test]
-    fn a_retry_comes_to_another_outcome() {
+    fn a_retry_with_another_outcome_is_a_violation() {
         let request = swap(1, None, "a");
         let mut history = History::new();
         history.applies(0, (1, 1), &request).applies(0, (1, 2), &request);

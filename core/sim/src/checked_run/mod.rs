@@ -37,7 +37,6 @@ pub struct Run {
     judges: Vec<Judge>,
 }
 
-/// The origin of a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub(crate) enum StepOrigin {
     /// The scenario, at this position.

@@ -60,34 +60,34 @@ impl Serialize for Target {
 pub enum Command {
     /// Ends a node's process: volatile state and unsynced writes are lost.
     Crash {
-        /// Which node.
+        /// The node whose process ends.
         node: Target,
     },
     /// Starts a crashed node again, from what its disk holds.
     Restart {
-        /// Which node.
+        /// The node that starts again.
         node: Target,
     },
     /// Erases the disk of a crashed node.
     Wipe {
-        /// Which node.
+        /// The node that loses its disk.
         node: Target,
     },
     /// Stops a node's process without losing anything. Messages to the node wait.
     Pause {
-        /// Which node.
+        /// The node that stands still.
         node: Target,
     },
     /// Continues a paused process.
     Resume {
-        /// Which node.
+        /// The paused node that continues.
         node: Target,
     },
     /// Cuts a link: it drops every message in this direction.
     Cut {
-        /// The sender.
+        /// The node at which the link begins.
         from: Target,
-        /// The receiver.
+        /// The node at which the link ends.
         to: Target,
         /// Whether to cut the other direction too.
         both: bool,
@@ -101,7 +101,7 @@ pub enum Command {
     /// Cuts every link between nodes of different groups, and repairs the links within a group. A node in no group is
     /// cut off from all others.
     Partition {
-        /// The groups.
+        /// Each lists nodes that can still reach each other.
         groups: Vec<Vec<Target>>,
     },
     /// Changes the network, or some of its links, from now on. Fields that are `None` stay as they are.
@@ -118,7 +118,7 @@ pub enum Command {
     },
     /// Changes a node's disk from now on.
     Disk {
-        /// Which node.
+        /// The node whose disk changes.
         node: Target,
         /// The new range of sync times; `None` leaves it as it is.
         #[serde(
@@ -133,14 +133,14 @@ pub enum Command {
     },
     /// Changes the rate of a node's clock from now on.
     Clock {
-        /// Which node.
+        /// The node whose clock changes.
         node: Target,
         /// Local seconds in a simulated second: 1.0 is accurate. Above 0, and at most 100.
         rate: f64,
     },
     /// Lets a node's election timer run out now.
     Timeout {
-        /// Which node.
+        /// The node whose election timer runs out.
         node: Target,
     },
     /// Moves all running election timers, apart or together.
@@ -151,7 +151,7 @@ pub enum Command {
     /// Draws all random numbers from another seed from now on. Earlier draws keep their effect: on running timers, and
     /// on messages under way.
     Chance {
-        /// The new seed.
+        /// The same seed gives the same continuation.
         seed: u64,
     },
     /// Asks the leader to transfer leadership (thesis 3.10).
@@ -174,7 +174,7 @@ pub enum Command {
     },
     /// Lets a node take a snapshot and compact its log now.
     Snapshot {
-        /// Which node.
+        /// The node that compacts its log.
         node: Target,
     },
     /// Loses the next matching messages.
@@ -187,7 +187,7 @@ pub enum Command {
     Duplicate(MessageFilter),
     /// Delivers the next matching messages later.
     Delay {
-        /// Which messages.
+        /// Selects the messages that arrive later.
         #[serde(flatten)]
         filter: MessageFilter,
         /// The additional delay.
@@ -199,7 +199,7 @@ pub enum Command {
     Request {
         /// The client. It is created if no client has this name.
         client: ClientId,
-        /// The operation.
+        /// What the client wants to read or change.
         op: Op,
         /// The server to which the client sends its first attempt.
         to: Target,
@@ -211,9 +211,9 @@ pub enum Command {
 /// The two ends of a link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize)]
 pub struct LinkTargets {
-    /// The sender.
+    /// The node at which the link begins.
     pub from: Target,
-    /// The receiver.
+    /// The node at which the link ends.
     pub to: Target,
     /// Whether the other direction is meant too.
     pub both: bool,
@@ -256,10 +256,10 @@ pub struct MessageFilter {
     /// The kind of message, as in the trace: `append-entries`, ….
     #[serde(skip_serializing_if = "Option::is_none")]
     pub kind: Option<super::event::MessageKind>,
-    /// The sender.
+    /// `None` matches every sender.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from: Option<Target>,
-    /// The receiver.
+    /// `None` matches every receiver.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub to: Option<Target>,
     /// How many messages.

@@ -51,7 +51,7 @@ pub enum EventKind {
     },
     /// The node appended entries to its log in memory.
     Append {
-        /// The entries.
+        /// In the order of the log, without gaps.
         #[serde(with = "event_json::message::entries")]
         entries: Arc<[Entry]>,
     },
@@ -74,7 +74,7 @@ pub enum EventKind {
     },
     /// The node applied an entry to the state machine.
     Apply {
-        /// The entry.
+        /// The committed entry that the state machine got.
         #[serde(flatten, with = "event_json::applied")]
         entry: Entry,
         /// The outcome of the entry's command; `None` for an entry without one.
@@ -98,11 +98,11 @@ pub enum EventKind {
         /// The message's id, unique in a run.
         #[serde(rename = "id")]
         message: u64,
-        /// The sender.
+        /// The server or client that sent the message.
         from: Endpoint,
-        /// The receiver.
+        /// The server or client to which it is addressed.
         to: Endpoint,
-        /// The content.
+        /// A message of Raft, a client's request, or the reply to one.
         #[serde(flatten, with = "event_json::payload")]
         payload: Arc<NetworkPayload>,
     },
@@ -111,11 +111,11 @@ pub enum EventKind {
         /// The message's id.
         #[serde(rename = "id")]
         message: u64,
-        /// The sender.
+        /// The server or client that sent the message.
         from: Endpoint,
-        /// The receiver.
+        /// The server or client to which it is addressed.
         to: Endpoint,
-        /// The content.
+        /// A message of Raft, a client's request, or the reply to one.
         #[serde(flatten, with = "event_json::payload")]
         payload: Arc<NetworkPayload>,
     },
@@ -125,14 +125,14 @@ pub enum EventKind {
         /// The message's id.
         #[serde(rename = "id")]
         message: u64,
-        /// The sender.
+        /// The server or client that sent the message.
         from: Endpoint,
-        /// The receiver.
+        /// The server or client to which it is addressed.
         to: Endpoint,
-        /// The content.
+        /// A message of Raft, a client's request, or the reply to one.
         #[serde(flatten, with = "event_json::payload")]
         payload: Arc<NetworkPayload>,
-        /// The reason.
+        /// What kept the message from arriving.
         why: DropReason,
     },
     /// A node's process ended.
@@ -144,7 +144,7 @@ pub enum EventKind {
     /// The complete state of a node. Only recordings of real nodes have such events, for example at their beginning.
     #[serde(skip)]
     Sight {
-        /// The node.
+        /// Its state in Raft, such as role, term and log.
         node: Arc<Sight>,
         /// Its keys and values, as far as the recording has them.
         kv: Arc<kv::KvMachine>,
@@ -174,22 +174,22 @@ pub enum EventKind {
     /// A client's operation began.
     #[serde(skip_deserializing)]
     Invoke {
-        /// The client.
+        /// Together with the number of the request, this identifies the operation.
         client: ClientId,
         /// The number of the request.
         request: u64,
-        /// The operation.
+        /// What the client asked to read or change.
         #[serde(flatten)]
         op: Op,
     },
     /// A client's operation ended.
     #[serde(skip_deserializing)]
     Return {
-        /// The client.
+        /// Together with the number of the request, this identifies the operation.
         client: ClientId,
         /// The number of the request.
         request: u64,
-        /// The operation.
+        /// What the client asked to read or change.
         #[serde(flatten)]
         op: Op,
         /// The result, or why there is none.
@@ -204,7 +204,7 @@ pub enum EventKind {
     Skipped {
         /// The step's position in the scenario, from 0.
         step: usize,
-        /// The reason.
+        /// What prevented the step, in words for the user.
         why: String,
     },
     /// A check found a violation of a property of Raft.
@@ -239,9 +239,9 @@ pub enum SnapshotOrigin {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(untagged)]
 pub enum Endpoint {
-    /// A server.
+    /// A server that runs Raft.
     Node(NodeId),
-    /// A client.
+    /// A user of the key-value store.
     Client(ClientId),
 }
 
@@ -267,11 +267,11 @@ pub enum NetworkPayload {
     Peer(Message),
     /// A client's request.
     Request {
-        /// The client.
+        /// Together with the number of the request, this identifies the operation.
         client: ClientId,
         /// The number of the request; a retry has the same.
         request: u64,
-        /// The operation.
+        /// What the client asked to read or change.
         op: Op,
         /// The time of the log in the last [`Outcome::Expired`] that the client received; see
         /// [`Stamp`](crate::kv::Stamp).
@@ -283,7 +283,7 @@ pub enum NetworkPayload {
         client: ClientId,
         /// The number of the request.
         request: u64,
-        /// The answer.
+        /// The result, or why this server has none.
         answer: ClientAnswer,
     },
 }
@@ -293,7 +293,7 @@ pub enum NetworkPayload {
 pub enum ClientAnswer {
     /// The server carried out the operation.
     Done {
-        /// The outcome.
+        /// What the state machine returned.
         outcome: Outcome,
         /// The index of the operation's log entry; for a read, the index of the state that was read.
         index: Index,

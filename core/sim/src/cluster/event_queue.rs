@@ -78,7 +78,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn earlier_first_and_at_one_moment_in_the_order_of_asking() {
+    fn events_are_ordered_by_time_and_then_by_insertion() {
         let mut queue = EventQueue::default();
         queue.add(Micros(5), Scheduled::Flight(1));
         let removed = queue.add(Micros(3), Scheduled::Flight(2));

@@ -37,7 +37,7 @@ pub struct InitialDisk {
 /// An entry with which a server begins. Its command sets a key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct InitialEntry {
-    /// The term of the entry.
+    /// The term in which a leader created the entry; at least 1.
     pub term: Term,
     /// The key and its value. If no server gives them for this entry, the entries of term 3 are `x = 3a`, `x = 3b`, ….
     pub set: Option<(Arc<str>, Arc<str>)>,

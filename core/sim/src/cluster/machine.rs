@@ -37,7 +37,7 @@ impl Status {
     }
 }
 
-/// One server.
+/// A simulated server, with its process, disk and clock.
 #[derive(Clone, Debug)]
 pub struct Machine {
     id: NodeId,

@@ -40,11 +40,11 @@ pub struct Link {
 pub struct Flight {
     /// The message's id, unique in a run.
     pub id: u64,
-    /// The sender.
+    /// The server or client that sent the message.
     pub from: Endpoint,
-    /// The receiver.
+    /// The server or client to which it is addressed.
     pub to: Endpoint,
-    /// The content.
+    /// A message of Raft, a client's request, or the reply to one.
     pub payload: Arc<NetworkPayload>,
     /// When it was sent. A hold or a delay shifts this time, so that [`progress`](Flight::progress) does not jump.
     pub sent_at: Micros,

@@ -57,7 +57,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_purpose_link_node_boot_and_client_draws_by_itself() {
+    fn each_purpose_link_node_boot_and_client_has_its_own_random_stream() {
         let mut first_draws: Vec<u64> = [
             link(1, StreamPurpose::Latency, NodeId(0), NodeId(1)),
             link(1, StreamPurpose::Latency, NodeId(1), NodeId(0)),

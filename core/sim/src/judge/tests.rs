@@ -98,7 +98,7 @@ fn a_sequence_needs_its_order() {
 
 /// The check of a `while` begins anew whenever its guard has stopped being true.
 #[test]
-fn what_is_interrupted_begins_anew() {
+fn an_interrupted_condition_starts_again() {
     let steps = [CRASH, RESTART].concat();
     let two_run = |span| format!(r#"{{"while":{{"running":2}},"for_ms":{span}}}"#);
     assert_eq!(standing(&steps, &two_run(400), 3_000), Standing::Met(Micros(1_000_000)));
@@ -111,7 +111,7 @@ fn what_is_interrupted_begins_anew() {
 }
 
 #[test]
-fn what_cannot_come_true_any_more_has_failed() {
+fn a_condition_fails_once_it_cannot_be_met() {
     let condition = r#"{"event":{"ev":"restart"},"not":{"event":{"ev":"crash"}}}"#;
     let standing = standing(&[CRASH, RESTART].concat(), &format!(r#"{{"all":[{condition}]}}"#), 3_000);
     let Standing::Failed(unmet) = standing else { panic!("{standing:?}") };
@@ -148,7 +148,7 @@ fn the_missing_part_is_named() {
 
 /// A judge knows the same however the run was moved: in one go, in small pieces, or from a checkpoint.
 #[test]
-fn the_way_to_a_moment_does_not_matter() {
+fn a_verdict_does_not_depend_on_how_the_run_reached_a_moment() {
     let steps = [SET, CRASH, RESTART].concat();
     let condition =
         r#"{"then":[{"for_ms":333},{"while":{"running":3},"for_ms":777},{"leader":true},{"for_ms":11}]}"#;

@@ -34,7 +34,7 @@ pub enum DecodeError {
     Tag {
         /// The value that should have been read.
         of: &'static str,
-        /// The tag.
+        /// The byte that names none of its variants.
         tag: u8,
     },
     /// A whole number is greater than 2^64 - 1, or not in its shortest form.
@@ -322,7 +322,7 @@ pub(super) mod tests {
 
         /// Each command has only one valid form.
         #[test]
-        fn command_has_one_form(bytes in proptest::collection::vec(any::<u8>(), 0..40)) {
+        fn a_command_has_only_one_encoding(bytes in proptest::collection::vec(any::<u8>(), 0..40)) {
             let versioned = [&[VERSION], &bytes[..]].concat();
             if let Ok(command) = KvCommand::decode(&versioned) {
                 prop_assert_eq!(&command.encode()[..], &versioned[..]);
@@ -331,7 +331,7 @@ pub(super) mod tests {
 
         /// A truncated command is refused. A command with one changed byte is refused, or is another command.
         #[test]
-        fn damaged_command_is_not_the_same(command in command(), at in any::<prop::sample::Index>(), mask in 1..=255u8) {
+        fn damaged_bytes_never_decode_to_the_same_command(command in command(), at in any::<prop::sample::Index>(), mask in 1..=255u8) {
             let bytes = command.encode();
             let at = at.index(bytes.len());
             prop_assert!(KvCommand::decode(&bytes[..at]).is_err());
@@ -387,7 +387,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn each_fault_has_its_name() {
+    fn each_decoding_error_names_its_cause() {
         assert_eq!(KvCommand::decode(&[]), Err(DecodeError::Truncated));
         assert_eq!(KvCommand::decode(&[7]), Err(DecodeError::Version(7)));
         assert_eq!(KvCommand::decode(&[VERSION, 1, 0xff]), Err(DecodeError::Utf8));

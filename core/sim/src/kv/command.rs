@@ -36,26 +36,26 @@ pub const APPENDED_BYTES_MAX: usize = 4 << 10;
 pub enum Op {
     /// Reads the value. This operation is never in the log: a leader answers it by ReadIndex.
     Get {
-        /// The key.
+        /// A missing key is no error: the result is then no value.
         key: Arc<str>,
     },
     /// Sets the value, whether the key exists or not.
     Set {
-        /// The key.
+        /// A missing key is created.
         key: Arc<str>,
-        /// The new value.
+        /// Replaces any earlier value.
         value: Arc<str>,
     },
     /// Removes the key, if it exists.
     Delete {
-        /// The key.
+        /// A missing key is no error.
         key: Arc<str>,
     },
     /// Sets the value if the present one is `expected`.
     Cas {
-        /// The key.
+        /// The key whose value is compared with `expected`.
         key: Arc<str>,
-        /// The new value.
+        /// Is stored only if the comparison succeeds.
         value: Arc<str>,
         /// The expected value; `None` means that the key must not exist.
         expected: Option<Arc<str>>,
@@ -63,7 +63,7 @@ pub enum Op {
     /// Appends to the present value; a missing key counts as empty. Nothing changes if the result would be longer than
     /// [`APPENDED_BYTES_MAX`].
     Append {
-        /// The key.
+        /// A missing key is created.
         key: Arc<str>,
         /// The text to append.
         value: Arc<str>,
@@ -103,7 +103,7 @@ pub(crate) fn appended(before: Option<&Arc<str>>, more: &Arc<str>) -> Option<Arc
 /// once (§8).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct KvCommand {
-    /// The client.
+    /// Names the session in which a repeated request is recognised.
     pub client: ClientId,
     /// The number of the client's request, from 1. A retry has the same number.
     pub request: u64,

@@ -22,7 +22,7 @@ pub struct Expect {
     pub checks: Vec<Check>,
 }
 
-/// A condition.
+/// A condition that a scenario can expect of its run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Check {
     /// The leader: the running one with the highest term.
@@ -35,18 +35,18 @@ pub enum Check {
     CommittedAtLeast(Index),
     /// The value of a key in a node's state machine.
     Applied {
-        /// The node.
+        /// The node whose state machine is read.
         node: Target,
-        /// The key.
+        /// The key to look up there.
         key: String,
         /// The value. `None` means that the key must not exist.
         value: Option<String>,
     },
     /// The role of a node.
     Role {
-        /// The node.
+        /// The node that must have the role.
         node: Target,
-        /// The role.
+        /// Any other role fails the check.
         role: RoleName,
     },
     /// All properties that the run violates until its end, each once. The moment of the expectation has no effect.
@@ -82,7 +82,7 @@ pub enum Check {
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize)]
 #[serde(untagged)]
 pub enum RunningAre {
-    /// So many.
+    /// Exactly this number of nodes, no matter which.
     Count(u64),
     /// Exactly these, in the order of their ids.
     These(Vec<NodeId>),
@@ -91,10 +91,10 @@ pub enum RunningAre {
 /// An entry, and the number of logs in which it is expected. What is `None` may be anything.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize)]
 pub struct EntryIs {
-    /// Its index.
+    /// Its position in the log, from 1.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub index: Option<Index>,
-    /// Its term.
+    /// The term in which a leader created it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub term: Option<Term>,
     /// The key of its command.
@@ -112,11 +112,11 @@ pub struct EntryIs {
 /// The expected leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LeaderIs {
-    /// Any node.
+    /// There is a leader, no matter which.
     Someone,
-    /// No node.
+    /// The cluster has no leader.
     NoOne,
-    /// This node.
+    /// Exactly this node leads.
     Node(NodeId),
 }
 

@@ -98,7 +98,7 @@ mod tests {
     }
 
     #[test]
-    fn each_is_found_by_its_name() {
+    fn each_scenario_is_found_by_its_name() {
         for builtin in library() {
             assert_eq!(super::builtin(builtin.stem), Some(builtin));
         }

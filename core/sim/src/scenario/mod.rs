@@ -74,7 +74,7 @@ pub struct Step {
     /// The simulated time.
     #[serde(rename = "at_ms", serialize_with = "json::millis")]
     pub at: Micros,
-    /// The command.
+    /// What is done to the world at that time.
     #[serde(flatten)]
     pub command: Command,
 }

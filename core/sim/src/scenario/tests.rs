@@ -39,7 +39,7 @@ fn mistakes_with(fields: &str) -> Vec<String> {
 }
 
 #[test]
-fn the_example_of_the_form_is_read() {
+fn the_example_of_the_scenario_format_is_valid() {
     let scenario = Scenario::from_json(EXAMPLE).unwrap();
     let client = ClientSetup {
         id: ClientId::new("c1"),
@@ -69,7 +69,7 @@ fn only_three_fields_are_required() {
 }
 
 #[test]
-fn what_is_no_scenario_at_all_is_refused() {
+fn a_text_that_is_no_scenario_is_refused() {
     assert_eq!(mistakes_in("[]"), ["expected an object, found a list"]);
     assert_eq!(mistakes_in(""), ["line 1, column 1: the text ends before the value does"]);
     assert_eq!(
@@ -270,7 +270,7 @@ fn conditions_are_counted_with_their_parts() {
 }
 
 #[test]
-fn every_action_is_read_as_what_it_says() {
+fn every_action_is_parsed_into_its_command() {
     for action in Action::ALL {
         let fields = match action {
             Action::Crash | Action::Restart | Action::Wipe | Action::Pause | Action::Resume => {
@@ -440,7 +440,7 @@ fn nodes_named_in(form: &serde_json::Value) -> Vec<String> {
 proptest! {
     /// The targets of a command are exactly the nodes that its JSON names.
     #[test]
-    fn targets_are_the_nodes_that_the_form_names(command in command()) {
+    fn targets_resolve_to_the_documented_nodes(command in command()) {
         let mut named: Vec<_> = command.targets().into_iter().map(|target| target.to_string()).collect();
         named.sort();
         let scenario = Scenario {

@@ -99,7 +99,7 @@ mod tests {
 
     /// A typed text can change only one value, and no other part of the scenario.
     #[test]
-    fn what_is_wrong_is_reported_with_its_path() {
+    fn an_invalid_value_is_reported_with_its_path() {
         for (path, typed, expected) in [
             ("nodes", "10", "nodes: expected a whole number from 1 to 9, found the number 10"),
             ("nodes", "", "nodes: expected a whole number from 1 to 9, found the string \"\""),

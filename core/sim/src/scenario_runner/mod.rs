@@ -45,7 +45,7 @@ pub struct Verdict {
     /// The time at which the expectation was checked.
     #[serde(rename = "at_ms", serialize_with = "json::millis")]
     pub at: Micros,
-    /// The expectation.
+    /// The condition that was judged.
     #[serde(flatten)]
     pub check: Check,
     /// Whether the expectation was met.

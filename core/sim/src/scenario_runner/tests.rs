@@ -14,7 +14,7 @@ fn played(scenario: &Scenario) -> Report {
 }
 
 #[test]
-fn what_is_expected_is_judged_at_its_moment() {
+fn an_expectation_is_judged_at_its_time() {
     let report = played(&scenario(
         r#""expect":[{"at_ms":0,"leader":false,"term":0},{"at_ms":1000,"leader":true},{"term_at_least":1}]"#,
     ));
@@ -36,7 +36,7 @@ fn what_is_expected_is_judged_at_its_moment() {
 
 /// A scenario produces its trace, and another scenario does not.
 #[test]
-fn a_scenario_comes_to_its_own_trace() {
+fn a_trace_matches_only_its_own_scenario() {
     let (one, other) = (scenario(r#""seed":1"#), scenario(r#""seed":2"#));
     let summary = fingerprint(&one);
     assert!(comes_to(&one, summary) && !comes_to(&other, summary));
@@ -45,7 +45,7 @@ fn a_scenario_comes_to_its_own_trace() {
 
 /// A step is carried out before the expectations of the same moment are checked, even at time 0.
 #[test]
-fn a_step_comes_before_what_is_expected_at_its_moment() {
+fn a_step_runs_before_an_expectation_of_the_same_time() {
     let crash = |at| {
         format!(
             r#""steps":[{{"at_ms":{at},"do":"crash","node":"node-1"}}],"expect":[{{"at_ms":{at},"role":{{"node":"node-1","role":"follower"}}}}]"#
@@ -60,7 +60,7 @@ fn a_step_comes_before_what_is_expected_at_its_moment() {
 }
 
 #[test]
-fn a_report_says_what_did_not_come_true_and_what_was_left_out() {
+fn a_report_lists_failed_expectations_and_skipped_steps() {
     let scenario = scenario(
         r#""steps":[{"at_ms":0,"do":"crash","node":"leader"}],"expect":[{"at_ms":0,"leader":true},{"committed_at_least":1}]"#,
     );
@@ -193,7 +193,7 @@ fn every_fact_of_the_library_cites_a_section_that_exists() {
 
 /// Every line is JSON, lines are in the order of time, and events on a node have the node's name and term.
 #[test]
-fn every_line_of_the_library_begins_as_the_form_says() {
+fn every_trace_line_of_the_library_begins_with_the_documented_fields() {
     for builtin in library() {
         let mut scenario = builtin.scenario();
         scenario.end_at(scenario.until.min(Micros::from_millis(10_000)));

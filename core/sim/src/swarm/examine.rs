@@ -162,7 +162,7 @@ mod tests {
 
     /// A failed assertion is a finding, and does not end the search.
     #[test]
-    fn what_an_assertion_said_is_kept() {
+    fn the_message_of_a_failed_assertion_is_kept() {
         assert_eq!(catch_panic(|| 7), Ok(7));
         assert_eq!(catch_panic(|| panic!("seed {}", 7)), Err::<(), _>("seed 7".to_owned()));
     }
@@ -182,7 +182,7 @@ mod tests {
 
     /// Minimizing a scenario does not mistake one bug for another.
     #[test]
-    fn one_assertion_is_not_another() {
+    fn different_assertions_count_as_different_failures() {
         let finding = |wrong, detail: &str| Finding { wrong, at: Micros::ZERO, detail: detail.to_owned() };
         let panic = finding(Wrong::Panic, "entry 7 is gone");
         assert!(panic.is_like(&finding(Wrong::Panic, "entry 12 is gone")));

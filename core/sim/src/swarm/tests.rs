@@ -4,7 +4,7 @@ use super::*;
 
 /// The scenario of every seed is valid, within the limits, and unchanged after writing and reading it.
 #[test]
-fn what_is_drawn_is_a_scenario() {
+fn a_random_scenario_is_valid() {
     for seed in 0..500 {
         let scenario = draw(seed);
         let read = Scenario::from_json(&scenario.to_json())
@@ -34,7 +34,7 @@ fn the_same_seed_is_the_same_run() {
 
 /// A failing scenario can be reduced, and still fails in the same way.
 #[test]
-fn what_fails_is_made_smaller() {
+fn a_failing_scenario_is_minimized() {
     let without = |seed| {
         let mut scenario = draw(seed);
         scenario.setup.without = vec![Rule::AckAfterSync];
@@ -52,7 +52,7 @@ fn what_fails_is_made_smaller() {
 
 /// Only commands that make something worse count as faults.
 #[test]
-fn what_mends_is_no_fault() {
+fn a_repair_does_not_count_as_a_fault() {
     let faults = |steps: &str| {
         let text = format!(r#"{{"version":1,"nodes":3,"until_ms":500,"steps":[{steps}]}}"#);
         let scenario = Scenario::from_json(&text).unwrap_or_else(|mistakes| panic!("{mistakes}"));

@@ -44,7 +44,7 @@ pub enum Origin {
     Did {
         /// The other branch.
         from: BranchId,
-        /// The commands.
+        /// What was done there to begin this branch.
         deed: Deed,
     },
     /// Somebody undid commands of another branch, or left out some of its steps.

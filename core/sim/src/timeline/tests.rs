@@ -41,7 +41,7 @@ fn view(timeline: &Timeline) -> String {
 
 /// A moment is the same however it is reached, and the caller gets each event once.
 #[test]
-fn any_moment_from_any_other() {
+fn the_timeline_reaches_any_moment_from_any_other() {
     let mut events = Vec::new();
     let mut forward = timeline(&mut events);
     let mut views = Vec::new();
@@ -174,7 +174,7 @@ fn checkpoints_are_bounded() {
 
 /// Recalled events equal those returned before, and the next new event follows them.
 #[test]
-fn what_was_forgotten_is_recalled() {
+fn recalled_events_equal_the_original_ones() {
     let mut events = Vec::new();
     let mut timeline = timeline(&mut events);
     timeline.seek(ms(20_000), &mut events);

@@ -54,7 +54,7 @@ pub struct TraceWriter {
 pub struct Summary {
     /// How many lines come before `end`.
     pub events: u64,
-    /// Their hash.
+    /// Equal traces have equal hashes, so this identifies the run.
     pub hash: u64,
 }
 
@@ -145,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn facts_beside_roles_are_not_part_of_the_form() {
+    fn a_trace_omits_all_facts_but_changes_of_role() {
         let kind = EventKind::Fact(mini_raft_protocol::Fact::ElectionTimedOut { leader: None });
         assert_eq!(line_of(Some(NodeId(0)), 1, kind), "");
     }

@@ -31,7 +31,7 @@ const LOST_AFTER: Micros = Micros::from_millis(1_000);
 /// A node of a recording.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub struct Source {
-    /// The node's id.
+    /// The name under which its events appear in the recording.
     pub id: NodeId,
     /// The node's address.
     pub url: String,

@@ -8,7 +8,7 @@ use crate::trace::Summary;
 /// What the trace of a simulation says about its run.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Simulated {
-    /// The scenario.
+    /// Playing it produces the events of the trace again.
     pub scenario: Scenario,
     /// The summary in the trace's last line; `None` if the trace is incomplete.
     pub told: Option<Summary>,

@@ -117,7 +117,7 @@ fn shown(machine: &Machine) -> String {
 
 /// The nodes of the record equal those of the run, even after crashes, elections, lost messages and snapshots.
 #[test]
-fn who_reads_what_a_cluster_tells_sees_its_nodes_as_they_are() {
+fn a_recording_reproduces_the_state_of_the_nodes() {
     for seed in 0..short_or_full(2, 6) {
         let mut watched = Watched::new(seed, Micros::from_millis(seed * 700));
         let mut rng = Rng::new(seed);
@@ -149,7 +149,7 @@ fn who_reads_what_a_cluster_tells_sees_its_nodes_as_they_are() {
 
 /// A timeline can go to any moment of a record, and shows the state of that moment.
 #[test]
-fn a_record_is_gone_through_forth_and_back() {
+fn a_recording_plays_forwards_and_backwards() {
     let mut watched = Watched::new(1, Micros::ZERO);
     let mut seen = Vec::new();
     for _ in 0..60 {
@@ -200,7 +200,7 @@ fn reader_of(lines: &[&str]) -> Result<Reader, String> {
 /// A record that is read while it is being made grows by the nodes' events and by those of the caller, and can lose its
 /// beginning.
 #[test]
-fn a_record_goes_on_while_it_is_read_and_forgets() {
+fn a_live_recording_grows_and_drops_old_events() {
     let link = |to| LinkTargets { from: NodeId(0).into(), to: NodeId(to).into(), both: false };
     let cut = |to| EventKind::Fault(Command::Cut { from: link(to).from, to: link(to).to, both: false });
     let mut reader = reader_of(&[r#"{"t_us":40,"ev":"now"}"#]).expect("it can have been so");
@@ -231,7 +231,7 @@ fn a_record_goes_on_while_it_is_read_and_forgets() {
 
 /// The checks also watch a record, although it begins in the middle of a run.
 #[test]
-fn a_broken_law_is_found_in_a_record() {
+fn the_checks_find_a_violation_in_a_recording() {
     let append = |node: u32, index: u64, term: u64| {
         format!(
             r#"{{"t_us":2,"ev":"append","node":"node-{node}","term":{term},"entries":[{{"index":{index},"term":{term},"kind":"noop"}}]}}"#
@@ -290,7 +290,7 @@ fn a_broken_law_is_found_in_a_record() {
 
 /// The reader refuses an impossible line with a reason, and ignores all of it.
 #[test]
-fn a_line_that_cannot_be_is_refused() {
+fn an_impossible_line_is_refused() {
     for (line, expected) in [
         ("", "column 1: the text ends before the value does"),
         ("[]", "the line is no object"),
@@ -371,7 +371,7 @@ fn the_trace_of_a_simulation_holds_its_scenario() {
 /// No line that was changed, left out, repeated or moved makes the reader panic, nor a timeline that replays the
 /// result.
 #[test]
-fn hostile_records_are_survived() {
+fn hostile_recordings_cause_no_panic() {
     let mut watched = Watched::new(5, Micros::from_millis(400));
     let mut lines = vec![START.to_owned()];
     lines.extend(watched.run.world().machines().iter().map(|machine| view(watched.run.now(), machine)));

@@ -15,7 +15,7 @@ use victim::{Stimulus, Victim};
 proptest! {
     /// After any inputs in any order, a node still works, and has kept all committed entries.
     #[test]
-    fn a_node_lives_through_any_messages(
+    fn no_message_makes_a_node_panic(
         seed: u64,
         inputs in proptest::collection::vec(victim::stimulus(), 1..150),
     ) {
@@ -29,7 +29,7 @@ proptest! {
 /// The random inputs reach much of the code: nodes become leaders, apply entries, truncate their logs and install
 /// snapshots.
 #[test]
-fn what_is_tried_goes_deep() {
+fn random_inputs_reach_elections_truncations_and_snapshots() {
     let mut runner = TestRunner::deterministic();
     let mut draw = |strategy: &BoxedStrategy<Vec<Stimulus>>| {
         strategy.new_tree(&mut runner).expect("no filter").current()

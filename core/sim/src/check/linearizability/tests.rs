@@ -71,7 +71,7 @@ fn broken(text: &str) -> String {
 
 /// If operations do not overlap, each read must see the last write.
 #[test]
-fn one_after_the_other() {
+fn a_read_sees_the_last_write_if_no_operations_overlap() {
     linearizable("a>get a<- a>set:1 a<ok b>get b<1 b>app:2 b<ok a>get a<12 a>cas:12:3 a<yes a>cas:12:4 a<no");
     linearizable("a>set:1 a<ok a>del a<ok a>get a<- a>cas:-:2 a<yes a>get a<2");
     broken("a>get a<1");
@@ -123,7 +123,7 @@ fn an_append_beyond_the_limit() {
 
 /// Each acknowledged append is in the value exactly once.
 #[test]
-fn appends_are_there_once() {
+fn each_acknowledged_append_is_in_the_value_once() {
     linearizable("a>app:1 b>app:2 a<ok b<ok c>get c<12");
     linearizable("a>app:1 b>app:2 a<ok b<ok c>get c<21");
     broken("a>app:1 b>app:2 a<ok b<ok c>get c<1");
@@ -133,7 +133,7 @@ fn appends_are_there_once() {
 
 /// An operation without an answer may have taken effect, or may do so later, or never.
 #[test]
-fn never_answered() {
+fn an_unanswered_operation_may_take_effect_at_any_later_time() {
     linearizable("a>set:1 a<? b>get b<- b>get b<1");
     linearizable("a>set:1 a<? b>set:2 b<ok b>get b<2 b>get b<1");
     linearizable("a>app:1 a<? b>app:2 b<? c>get c<2 c>get c<21");
@@ -148,7 +148,7 @@ fn never_answered() {
 /// An operation without an answer cannot take effect any more once its client has been told the outcome of a later
 /// change. It may have done so before.
 #[test]
-fn never_answered_and_over() {
+fn an_unanswered_operation_expires_with_the_next_answered_change_of_its_client() {
     linearizable("a>set:1 a<? a>set:2 a<ok b>get b<2");
     broken("a>set:1 a<? a>set:2 a<ok b>get b<1");
     linearizable("b>set:0 b<ok a>set:1 a<? a>cas:1:2 a<no b>get b<0");
@@ -160,7 +160,7 @@ fn never_answered_and_over() {
 
 /// A rejected operation does not take effect.
 #[test]
-fn rejected() {
+fn a_rejected_operation_has_no_effect() {
     linearizable("a>set:1 a<ok b>set:2 b<! c>get c<1");
     broken("a>set:1 a<ok b>set:2 b<! c>get c<2");
     let why = broken("a>set:1 a<ok b>set:2 c>get c<2 b<!");
@@ -169,7 +169,7 @@ fn rejected() {
 
 /// After a violation, the check continues when a read shows the value of the key.
 #[test]
-fn it_goes_on_after_a_violation() {
+fn the_check_continues_after_a_violation() {
     let history = tell("a>set:1 a<ok b>get b<9 b>get b<8 b>get b<8 b>get b<7");
     assert_eq!(history.checks().status(Property::Linearizability).violations, 2);
     // A read that overlaps a change does not show the value.
@@ -179,7 +179,7 @@ fn it_goes_on_after_a_violation() {
 
 /// If there are too many possibilities, the check reports that, and no violation.
 #[test]
-fn too_much_is_possible() {
+fn the_search_gives_up_if_too_many_orders_are_possible() {
     let clients: Vec<char> = ('a'..='p').collect();
     let for_each_client =
         |form: &dyn Fn(char) -> String| clients.iter().map(|it| form(*it)).collect::<String>();

@@ -10,27 +10,27 @@ pub enum InitialError {
     /// The cluster does not have this server.
     #[error("{node} is not in the cluster: leave it out, or raise \"nodes\" to {}", u64::from(.node.0) + 1)]
     UnknownServer {
-        /// The server.
+        /// The id that no member has.
         node: NodeId,
     },
     /// A server has voted for one that the cluster does not have.
     #[error("{node} has voted for {candidate}, which is not in the cluster")]
     UnknownCandidate {
-        /// The voter.
+        /// The server with this vote.
         node: NodeId,
-        /// The candidate.
+        /// The id that no member has.
         candidate: NodeId,
     },
     /// A log has more than [`Initial::ENTRIES_MAX`] entries.
     #[error("the log of {node} is too long: at most {} entries are allowed", Initial::ENTRIES_MAX)]
     TooLong {
-        /// The server.
+        /// The server with this log.
         node: NodeId,
     },
     /// An entry has the term 0, or a term is above [`Initial::TERM_MAX`].
     #[error("{}", out_of_range(*.node, *.index))]
     TermOutOfRange {
-        /// The server.
+        /// The server whose given state has the mistake.
         node: NodeId,
         /// The index of the entry; `None` for the term of the server.
         index: Option<Index>,
@@ -40,11 +40,11 @@ pub enum InitialError {
         "{node} has term {term} at index {index}, after term {before}: the terms in a log never decrease"
     )]
     TermDecreases {
-        /// The server.
+        /// The server with this log.
         node: NodeId,
         /// The index of the entry.
         index: Index,
-        /// Its term.
+        /// Always lower than `before`.
         term: Term,
         /// The term of the entry before it.
         before: Term,
@@ -55,17 +55,17 @@ pub enum InitialError {
         .last.term, .last.index
     )]
     TermBelowLog {
-        /// The server.
+        /// The server whose given state has the mistake.
         node: NodeId,
-        /// Its term.
+        /// The server's current term.
         term: Term,
-        /// Its last entry.
+        /// The entry whose term is later than that.
         last: EntryId,
     },
     /// A server has voted in term 0.
     #[error("{node} has voted, but is in term 0: the first election is that of term 1")]
     VoteWithoutTerm {
-        /// The server.
+        /// The server with this vote.
         node: NodeId,
     },
     /// Two logs have the same entry, but differ before it.
@@ -75,7 +75,7 @@ pub enum InitialError {
         .nodes[0], .nodes[1], .entry.term, .entry.index
     )]
     LogMatching {
-        /// The servers.
+        /// The servers whose logs contradict each other.
         nodes: [NodeId; 2],
         /// The entry that both have.
         entry: EntryId,
@@ -89,9 +89,9 @@ pub enum InitialError {
         .indexes[0], .nodes[0], .indexes[1], .nodes[1]
     )]
     TermBeginsTwice {
-        /// The servers.
+        /// The servers whose logs contradict each other.
         nodes: [NodeId; 2],
-        /// The term.
+        /// The term that has two first entries.
         term: Term,
         /// The index of its first entry on each of the servers.
         indexes: [Index; 2],
@@ -103,9 +103,9 @@ pub enum InitialError {
         .nodes[0], .nodes[1], .entry.index, .entry.term
     )]
     TwoCommands {
-        /// The servers.
+        /// The servers whose logs contradict each other.
         nodes: [NodeId; 2],
-        /// The entry.
+        /// The index and term that both logs have.
         entry: EntryId,
     },
 }

@@ -16,7 +16,7 @@ fn lab_with(seed: u64) -> Lab {
 
 /// After a reseed, earlier draws stay, the same seed gives the same events, and another seed gives others.
 #[test]
-fn chance_goes_on_with_another_seed() {
+fn a_run_can_continue_with_another_seed() {
     let timers = |lab: &Lab| lab.nodes().map(Node::deadline).collect::<Vec<_>>();
     let arrivals = |lab: &Lab| lab.world.flights().map(|flight| flight.ends_at()).collect::<Vec<_>>();
     let after = |seed| {
@@ -35,7 +35,7 @@ fn chance_goes_on_with_another_seed() {
 
 /// Reseeding changes every random number stream: for each of these observations, some of a few worlds differ.
 #[test]
-fn every_stream_of_chance_is_drawn_anew() {
+fn a_new_seed_changes_every_random_stream() {
     type Seen = fn(&mut Lab) -> String;
     let looks: [(&str, Seen); 8] = [
         ("the election timeouts", |lab| {

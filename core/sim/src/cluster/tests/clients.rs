@@ -142,7 +142,7 @@ fn a_request_to_one_server_alone_is_not_done_by_another() {
 
 /// Without a leader, every server refuses: after ten seconds, the client knows that its operation was not done.
 #[test]
-fn refused_by_everyone_is_rejected() {
+fn a_request_that_every_server_refuses_ends_as_rejected() {
     let mut lab = Lab::new(3);
     let alone = (0..3).map(|id| vec![Target::Node(NodeId(id))]).collect();
     lab.execute(Command::Partition { groups: alone });
@@ -157,7 +157,7 @@ fn refused_by_everyone_is_rejected() {
 /// The outcome of a request is unknown if a leader accepted it but could not commit it: here it commits after the
 /// client has given up.
 #[test]
-fn taken_and_not_answered_is_unknown() {
+fn an_accepted_request_without_an_answer_ends_as_unknown() {
     let (mut lab, leader) = Lab::with_leader(3, |setup| setup.config.check_quorum = false);
     lab.set("x", "1", Target::Leader);
     lab.run_until_true(|lab| lab.node(leader).log().last().index.0 == 2);
@@ -193,7 +193,7 @@ fn a_request_with_a_doubled_message_is_never_certainly_rejected() {
 
 /// A client follows the answer "not the leader" to the leader that it names.
 #[test]
-fn hints_are_followed() {
+fn a_client_follows_a_redirect_to_the_leader() {
     let (mut lab, leader) = Lab::with_leader(5, |_| {});
     lab.set("x", "1", Target::Follower);
     lab.run_ms(200);
@@ -253,7 +253,7 @@ fn operations_are_drawn_from_the_mix() {
 
 /// A client waits longer for an answer if the network is slow, instead of repeating its request.
 #[test]
-fn patience_grows_with_latency() {
+fn the_timeout_of_a_client_grows_with_latency() {
     let (mut lab, _) = Lab::with_leader(3, |setup| {
         setup.config.election_timeout = (Micros(2_000_000), Micros(4_000_000));
     });
@@ -270,7 +270,7 @@ fn patience_grows_with_latency() {
 
 /// A client that knows no leader also tries servers that joined later.
 #[test]
-fn servers_that_came_later_are_tried() {
+fn clients_try_servers_that_joined_later() {
     let (mut lab, _) = Lab::with_leader(3, |_| {});
     lab.run_ms(500);
     let nodes = |ids: std::ops::Range<u32>| ids.map(|id| Target::Node(NodeId(id))).collect::<Vec<_>>();

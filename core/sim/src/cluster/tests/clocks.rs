@@ -46,7 +46,7 @@ fn no_clock_stands_still_or_runs_away() {
 
 /// A command lets an election timer run out at once; a leader has none.
 #[test]
-fn a_timeout_by_hand() {
+fn a_command_can_expire_an_election_timer() {
     let (mut lab, leader) = Lab::with_leader(3, |_| {});
     let follower = lab.followers()[0];
     lab.forget();

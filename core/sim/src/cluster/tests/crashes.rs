@@ -67,7 +67,7 @@ fn only_figure_2s_persistent_state_survives() {
 
 /// Writes that wait during a sync are synced together by the next one.
 #[test]
-fn what_waits_is_synced_together() {
+fn waiting_writes_share_one_sync() {
     let (mut lab, leader) = Lab::with_leader(1, |setup| {
         setup.disk.sync = (Micros(50_000), Micros(50_000));
         setup.clients.extend(["c1", "c2", "c3", "c4"].map(|name| busy_client(name, 40)));
@@ -141,7 +141,7 @@ fn every_boot_draws_other_timeouts() {
 }
 
 #[test]
-fn what_cannot_be_done_is_refused_and_changes_nothing() {
+fn an_impossible_command_is_refused_and_changes_nothing() {
     let mut lab = Lab::new(3);
     let node = NodeId(1).into();
     assert_eq!(lab.refuse(Command::Restart { node }), "node-1 is not down");
@@ -181,7 +181,7 @@ fn a_write_that_fails_ends_the_process() {
 
 /// If a disk may keep unsynced writes, a crash leaves any prefix of them, but never a write without those before it.
 #[test]
-fn a_crash_may_keep_a_beginning_of_what_was_not_synced() {
+fn a_crash_may_keep_a_prefix_of_the_unsynced_writes() {
     let mut kept = BTreeSet::new();
     for seed in 0..40 {
         let (mut lab, _) = Lab::with_leader(3, |setup| {

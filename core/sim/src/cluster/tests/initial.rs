@@ -46,7 +46,7 @@ fn the_entries_of_the_longest_log_have_different_commands() {
 
 /// A scenario's reader refuses these before it asks for the rules; a program that builds a state gets them as values.
 #[test]
-fn sizes_are_rules_too() {
+fn a_given_state_beyond_the_limits_is_refused() {
     let logs = [vec![1; Initial::ENTRIES_MAX + 1], vec![0, 1], vec![u64::MAX], vec![]];
     let mut initial = Initial::of_terms(&logs);
     initial.disks.get_mut(&NodeId(3)).expect("it is listed").term = Initial::TERM_MAX.next();

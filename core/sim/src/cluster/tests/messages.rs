@@ -19,7 +19,7 @@ fn is_deliver(kind: &EventKind) -> bool {
 
 /// Every message either arrives once, within the latency of its link, or is dropped once, or is still under way.
 #[test]
-fn every_message_ends_once() {
+fn every_message_is_delivered_or_dropped_once() {
     let mut lab = Lab::with(5, |setup| {
         setup.network.loss = 0.2;
         setup.network.duplicate = 0.2;
@@ -52,7 +52,7 @@ fn every_message_ends_once() {
 
 /// With a duplication of 1, every message between servers arrives twice, and every message of a client once.
 #[test]
-fn duplicates_are_of_servers_only() {
+fn the_network_duplicates_only_messages_between_servers() {
     let mut lab = Lab::with(3, |setup| {
         setup.network.duplicate = 1.0;
         setup.clients.push(busy_client("c1", 50));
@@ -161,7 +161,7 @@ fn one_slow_link() {
 
 /// A command to drop messages affects those under way first, the oldest first, and then the next ones sent.
 #[test]
-fn drops_by_hand() {
+fn a_command_can_drop_messages() {
     let (mut lab, _) = Lab::with_leader(3, |_| {});
     lab.run_until_true(|lab| lab.world.flights().count() == 2);
     let under_way: Vec<u64> = lab.world.flights().map(|flight| flight.id).collect();
@@ -186,7 +186,7 @@ fn drops_by_hand() {
 
 /// A command can select a single message by its id.
 #[test]
-fn a_drop_of_this_very_message() {
+fn a_command_can_drop_one_chosen_message() {
     let (mut lab, _) = Lab::with_leader(3, |_| {});
     lab.run_until_true(|lab| lab.world.flights().count() == 2);
     let second = lab.world.flights().nth(1).map(|flight| flight.id);
@@ -259,7 +259,7 @@ fn delayed_messages_arrive_later() {
 
 /// A message that a command duplicates arrives twice, with the same content.
 #[test]
-fn a_double_by_hand() {
+fn a_command_can_duplicate_a_message() {
     let (mut lab, _) = Lab::with_leader(3, |_| {});
     lab.run_until_true(|lab| lab.world.flights().count() == 2);
     let original = lab.world.flights().next().cloned().expect("one is under way");
@@ -277,7 +277,7 @@ fn a_double_by_hand() {
 /// The number of messages under way is bounded, however slow the network is: a full link drops further messages at
 /// once. Regression: a scenario within its limits filled the memory with messages.
 #[test]
-fn a_link_that_is_full_drops_what_comes() {
+fn a_full_link_drops_new_messages() {
     let mut lab = Lab::with(3, |setup| {
         setup.config.election_timeout = (Micros::from_millis(2), Micros::from_millis(3));
         setup.config.heartbeat = Micros::from_millis(1);
@@ -310,7 +310,7 @@ fn copies_do_not_multiply_without_end() {
 
 /// The number of messages that wait for a paused server is bounded, and messages to other servers are not delayed.
 #[test]
-fn a_paused_server_keeps_so_much_waiting() {
+fn the_backlog_of_a_paused_server_is_limited() {
     let (mut lab, leader) = Lab::with_leader(3, |setup| setup.config.heartbeat = Micros::from_millis(1));
     let paused = lab.followers()[0];
     lab.execute(Command::Pause { node: paused.into() });
@@ -326,7 +326,7 @@ fn a_paused_server_keeps_so_much_waiting() {
 
 /// The bytes on a link are bounded, but a single larger message is still sent.
 #[test]
-fn a_link_holds_so_many_bytes() {
+fn the_bytes_on_a_link_are_limited() {
     let mut load = NetworkLoad::default();
     assert!(load.add_load(2 * LINK_BYTES_MAX), "the first one");
     assert!(!load.add_load(1));

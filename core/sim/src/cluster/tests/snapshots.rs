@@ -12,7 +12,7 @@ fn taken(kind: &EventKind) -> bool {
 
 /// Every node takes a snapshot after `snapshot_every` applied entries, and compacts its log.
 #[test]
-fn snapshots_come_every_so_many_entries() {
+fn a_node_takes_snapshots_at_the_configured_interval() {
     let (mut lab, _) = Lab::with_leader(3, |setup| {
         setup.config.snapshot_every = 10;
         setup.clients.push(busy_client("c1", 40));
@@ -47,7 +47,7 @@ fn a_very_long_log_is_compacted_all_the_same() {
 }
 
 #[test]
-fn zero_means_never() {
+fn an_interval_of_zero_turns_snapshots_off() {
     let (mut lab, _) = Lab::with_leader(3, |setup| {
         setup.config.snapshot_every = 0;
         setup.clients.push(busy_client("c1", 20));
@@ -58,7 +58,7 @@ fn zero_means_never() {
 
 /// A command takes a snapshot, and is refused if nothing was applied since the last one.
 #[test]
-fn a_snapshot_by_hand() {
+fn a_command_can_take_a_snapshot() {
     let (mut lab, leader) = Lab::with_leader(3, |_| {});
     lab.set("city", "Oslo", Target::Leader);
     lab.run_ms(300);

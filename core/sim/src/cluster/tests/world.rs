@@ -27,7 +27,7 @@ fn same_seed_same_events() {
 
 /// A clone is independent, and continues in the same way as the original.
 #[test]
-fn a_clone_goes_on_the_same() {
+fn a_cloned_world_produces_the_same_events() {
     let mut lab = eventful(3);
     let mut clone = Lab { world: lab.world.clone(), events: Vec::new() };
     lab.forget();
@@ -75,7 +75,7 @@ fn causes_lead_back_to_the_client() {
 
 /// A command in one place changes no random numbers elsewhere: the latencies of another link stay the same.
 #[test]
-fn an_action_here_shifts_no_draw_elsewhere() {
+fn an_action_does_not_change_unrelated_random_numbers() {
     let latencies = |by_hand: bool| {
         let (mut lab, leader) = Lab::with_leader(3, |_| {});
         let others = lab.followers();
@@ -100,7 +100,7 @@ fn an_action_here_shifts_no_draw_elsewhere() {
 
 /// Time advances to the next item on the event queue at most, and never goes back.
 #[test]
-fn time_does_not_pass_what_is_due() {
+fn time_never_skips_a_scheduled_event() {
     let mut lab = Lab::new(3);
     let due = lab.world.next_at().expect("an election timer");
     lab.world.advance_to(due + Micros(1));

@@ -181,7 +181,7 @@ fn a_clone_is_not_changed_by_the_original() {
 
 /// The digest depends only on the present keys and values, not on the commands that led to them.
 #[test]
-fn the_digest_is_of_the_state() {
+fn the_digest_depends_only_on_the_state() {
     let (mut one, mut two) = (KvMachine::new(), KvMachine::new());
     assert_eq!(one.digest(), 0);
     one.apply(&set("c1", 1, "a", "1"));
@@ -232,7 +232,7 @@ proptest! {
 
     /// Every command sent twice in a row has the same effect as when sent once.
     #[test]
-    fn twice_is_once(log in proptest::collection::vec(command(), 0..40)) {
+    fn applying_a_request_twice_equals_applying_it_once(log in proptest::collection::vec(command(), 0..40)) {
         let (mut once, mut twice) = (KvMachine::new(), KvMachine::new());
         for command in &log {
             let bytes = command.encode();

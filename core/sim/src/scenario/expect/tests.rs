@@ -36,7 +36,7 @@ fn violations(names: &[&str]) -> Check {
 }
 
 #[test]
-fn what_is_so_is_met() {
+fn a_true_expectation_is_met() {
     let (mut world, leader) = world_with_leader(Setup { nodes: 3, ..Setup::default() });
     let (leads, follower) = (RoleName::Leader, RoleName::Follower);
     for check in [
@@ -63,7 +63,7 @@ fn what_is_so_is_met() {
 }
 
 #[test]
-fn what_is_not_so_is_reported_with_what_is_there() {
+fn a_failed_expectation_reports_the_actual_state() {
     let (mut world, leader) = world_with_leader(Setup { nodes: 3, ..Setup::default() });
     let down = (0..3).map(NodeId).find(|id| *id != leader).expect("another");
     execute(&mut world, Command::Crash { node: Target::Node(down) });

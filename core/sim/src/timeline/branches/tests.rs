@@ -83,7 +83,7 @@ fn a_step_is_left_out_in_a_branch_of_its_own() {
 
 /// Undoing restores a step that was left out, unless something was done since: then that is undone.
 #[test]
-fn leaving_out_is_undone() {
+fn undo_restores_a_step_that_was_left_out() {
     let (mut branches, mut events) = branches_at(1_000);
     branches.act(&[CRASH], &mut events).expect("there is a leader");
     let first = branches.current().id;
@@ -124,7 +124,7 @@ fn later_steps_are_left_out_without_going_there() {
 
 /// Switching stays at the same moment, or goes to the end of a shorter branch.
 #[test]
-fn one_switches_at_the_same_moment() {
+fn switching_branches_keeps_the_current_time() {
     let (mut branches, mut events) = branches_at(2_000);
     branches.timeline_mut().seek(ms(800), &mut events);
     branches.act(&[CRASH], &mut events).expect("there is a leader");
@@ -151,7 +151,7 @@ fn a_refused_act_changes_nothing() {
 
 /// Undoing continues the run as if the deed had never been done. Redoing restores the run, without additional branches.
 #[test]
-fn undone_and_done_again() {
+fn redo_restores_the_run_after_undo() {
     let (mut branches, mut events) = branches_at(2_500);
     let untouched = recalled(&mut branches);
     branches.timeline_mut().seek(ms(800), &mut events);
@@ -177,7 +177,7 @@ fn undone_and_done_again() {
 /// At the end of the only branch, no other branch lacks the deed: the old run stays as a branch until the deed is
 /// redone.
 #[test]
-fn what_was_done_last_is_undone() {
+fn undo_reverts_the_latest_action() {
     let (mut branches, mut events) = branches_at(1_000);
     branches.act(&[CRASH], &mut events).expect("there is a leader");
     let crashed = recalled(&mut branches);
@@ -191,7 +191,7 @@ fn what_was_done_last_is_undone() {
 
 /// New branches replace branches without names, the oldest first.
 #[test]
-fn branches_are_bounded_and_names_protect() {
+fn the_limit_on_branches_spares_named_ones() {
     let (mut branches, mut events) = branches_at(0);
     assert!(branches.rename(BranchId(0), Some("kept".to_owned())));
     for _ in 0..2 * BRANCHES_MAX as u64 {
@@ -208,7 +208,7 @@ fn branches_are_bounded_and_names_protect() {
 
 /// After any sequence of moves, actions, undoing and switching, the setup and the journal reproduce the present branch.
 #[test]
-fn every_branch_is_what_its_journal_makes() {
+fn every_branch_equals_a_replay_of_its_journal() {
     for seed in 0..12 {
         let mut rng = Rng::new(seed);
         let (mut branches, mut events) = branches_at(0);

@@ -137,7 +137,7 @@ fn what_happens_to_a_log_is_reported_with_indexes_and_terms() {
 }
 
 #[test]
-fn an_applied_entry_has_its_command_and_what_it_came_to() {
+fn an_applied_entry_has_its_command_and_outcome() {
     let applied =
         |payload, outcome| on_node(EventKind::Apply { entry: entry(4, 6, payload), outcome, digest: 0xab });
     let of_set = |outcome| applied(Payload::Command(set(3).encode()), Some(outcome));
@@ -363,7 +363,7 @@ fn an_operation_begins_and_ends_with_the_same_names() {
 }
 
 #[test]
-fn what_no_node_did_has_no_node_in_front() {
+fn an_event_without_a_node_has_no_leading_node_field() {
     let violation = Violation {
         property: "election-safety",
         detail: "node-0 and node-1 lead term 5.".to_owned(),
