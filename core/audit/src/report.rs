@@ -30,13 +30,25 @@ pub struct Report {
 impl Report {
     /// Returns the result in one or two sentences. It never calls a program correct.
     pub fn verdict(&self) -> String {
+        match self.headline() {
+            (result, Some(advice)) => format!("{result}. {advice}"),
+            (result, None) => format!("{result}."),
+        }
+    }
+
+    /// Returns the parts of the verdict: a title without a full stop, and any sentence after it.
+    pub fn headline(&self) -> (String, Option<&'static str>) {
         match self.findings.len() {
-            0 if self.messages == 0 => "There was nothing to judge. The log has no message.".to_owned(),
-            0 => "The messages of this run show no broken rule. Another run may still break one.".to_owned(),
-            1 => "This run broke 1 rule.".to_owned(),
-            rules => {
-                format!("This run broke {rules} rules. Mend the first: the others often follow from it.")
-            }
+            0 if self.messages == 0 => ("There was nothing to judge".into(), Some("The log has no message.")),
+            0 => (
+                "The messages of this run show no broken rule".into(),
+                Some("Another run may still break one."),
+            ),
+            1 => ("This run broke 1 rule".into(), None),
+            rules => (
+                format!("This run broke {rules} rules"),
+                Some("Mend the first: the others often follow from it."),
+            ),
         }
     }
 }

@@ -64,20 +64,21 @@ impl<'a> EventViolations<'a> {
         indexes: impl IntoIterator<Item = Index>,
         nodes: impl IntoIterator<Item = NodeId>,
     ) {
+        let (indexes, nodes) = (indexes.into_iter().collect(), nodes.into_iter().collect());
+        self.add(
+            property,
+            Violation { property: property.name(), detail, indexes, nodes, expected: Vec::new() },
+        );
+    }
+
+    pub(super) fn add(&mut self, property: Property, mut violation: Violation) {
         let status = &mut self.reports.statuses[property as usize];
         status.violations += 1;
         status.first.get_or_insert(self.event_seq);
         if status.violations <= PropertyStatus::REPORTED_MAX {
-            let detail = match &self.reports.remark {
-                Some(remark) => format!("{detail} {remark}"),
-                None => detail,
-            };
-            let violation = Violation {
-                property: property.name(),
-                detail,
-                indexes: indexes.into_iter().collect(),
-                nodes: nodes.into_iter().collect(),
-            };
+            if let Some(remark) = &self.reports.remark {
+                violation.detail = format!("{} {remark}", violation.detail);
+            }
             self.reports.violations.push((self.event_seq, violation));
         }
     }

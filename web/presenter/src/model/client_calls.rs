@@ -1,6 +1,7 @@
 //! The operations of clients: when they start and end, their results, and whether these are linearizable.
 
 use std::collections::VecDeque;
+use std::sync::Arc;
 
 use mini_raft_core::check::Property;
 use mini_raft_core::kv::{ClientId, Op, Outcome};
@@ -55,6 +56,8 @@ pub struct Broken {
     pub event: u64,
     /// The explanation.
     pub why: String,
+    /// For a read, values that it could have returned.
+    pub expected: Vec<Option<Arc<str>>>,
 }
 
 impl Calls {
@@ -93,7 +96,11 @@ impl Calls {
             EventKind::Violation(found) if found.property == Property::Linearizability.name() => {
                 let ends = self.calls.iter_mut().rev().filter_map(|call| call.end.as_mut());
                 if let Some(end) = ends.into_iter().find(|end| Some(end.at.event) == event.cause) {
-                    end.broken = Some(Broken { event: event.seq, why: found.detail.clone() });
+                    end.broken = Some(Broken {
+                        event: event.seq,
+                        why: found.detail.clone(),
+                        expected: found.expected.clone(),
+                    });
                 }
             }
             _ => {}

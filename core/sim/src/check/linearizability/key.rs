@@ -25,8 +25,8 @@ const EVIDENCE_MAX: usize = 3;
 pub(super) enum Judgement {
     /// Some order explains all operations so far, or the search was already given up.
     Explained,
-    /// No order explains the operations. The text says why.
-    Impossible(String),
+    /// No order explains the operations. `expected` has values that a read could have returned.
+    Impossible { why: String, expected: Vec<Option<Arc<str>>> },
     /// The search is given up at this event, because there are too many possibilities.
     Undecided,
 }
@@ -219,7 +219,7 @@ impl KeyHistory {
             }
         }
         if self.possible.is_empty() {
-            return Judgement::Impossible(self.why(slot, end, &to_try));
+            return self.impossible(slot, end, &to_try);
         }
         Judgement::Explained
     }
@@ -326,31 +326,32 @@ impl KeyHistory {
 
     /// Returns the evidence: the outcome of the operation, the possible outcomes, and an order that explains all
     /// earlier operations.
-    fn why(&self, slot: usize, end: OperationEnd<'_>, tried: &[Linearization]) -> String {
-        let Some(PendingOperation { operation, .. }) = &self.under_way[slot] else { return String::new() };
-        let mut values: Vec<String> = Vec::new();
+    fn impossible(&self, slot: usize, end: OperationEnd<'_>, tried: &[Linearization]) -> Judgement {
+        let Some(PendingOperation { operation, .. }) = &self.under_way[slot] else {
+            return Judgement::Impossible { why: String::new(), expected: Vec::new() };
+        };
+        let mut held = Vec::new();
         for possibility in tried {
             let seen = possibility.seen.iter().filter(|(of, _)| *of == slot).map(|(_, seen)| seen);
             let is_read = matches!(operation.op, Op::Get { .. });
             for value in seen.filter(|_| is_read).chain([&possibility.value]) {
-                let value = shown(value);
-                if !values.contains(&value) {
-                    values.push(value);
+                if !held.contains(value) {
+                    held.push(value.clone());
                 }
             }
         }
-        values.truncate(EVIDENCE_MAX);
+        held.truncate(EVIDENCE_MAX);
         let came_to = match end {
             OperationEnd::Answered(outcome) => format!("came to {outcome}"),
             OperationEnd::Rejected | OperationEnd::Over => "was rejected".to_owned(),
         };
         let others = self.under_way.iter().flatten().count() - 1;
-        let values = values.join(" or ");
-        let mut why = match end {
+        let values = held.iter().map(shown).collect::<Vec<_>>().join(" or ");
+        let (mut why, expected) = match end {
             OperationEnd::Answered(Outcome::Value(_)) => {
-                format!("{operation} {came_to} and should have seen {values}")
+                (format!("{operation} {came_to} and should have seen {values}"), held)
             }
-            _ => format!("{operation} {came_to}, but the key held {values}"),
+            _ => (format!("{operation} {came_to}, but the key held {values}"), Vec::new()),
         };
         if others > 0 {
             why.push_str(", in whatever order the others under way took effect");
@@ -361,7 +362,7 @@ impl KeyHistory {
             why.push_str(&order.join(", "));
         }
         why.push('.');
-        why
+        Judgement::Impossible { why, expected }
     }
 }
 

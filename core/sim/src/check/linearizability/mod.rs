@@ -17,7 +17,7 @@ use mini_raft_protocol::{Index, NodeId};
 
 use super::property::Property;
 use super::report::EventViolations;
-use crate::cluster::event::{ClientError, Event, EventKind};
+use crate::cluster::event::{ClientError, Event, EventKind, Violation};
 use crate::kv::{ClientId, Op, Outcome};
 use crate::text::Quoted;
 
@@ -110,10 +110,12 @@ impl Histories {
         match judgement {
             Judgement::Explained => {}
             Judgement::Undecided => self.undecided += 1,
-            Judgement::Impossible(why) => {
-                let (nodes, indexes) = served_by.unzip();
+            Judgement::Impossible { why, expected } => {
+                let (nodes, indexes) = served_by.into_iter().unzip();
                 let detail = format!("Of {}: {why}", Quoted(key));
-                report.broken(Property::Linearizability, detail, indexes, nodes);
+                let property = Property::Linearizability;
+                report
+                    .add(property, Violation { property: property.name(), detail, indexes, nodes, expected });
             }
         }
     }

@@ -61,17 +61,9 @@ pub(super) fn call_label(call: &Call) -> String {
         }
         (op, _) => op_label(op),
     };
-    match end.broken.as_ref().and_then(|broken| should_have_seen(&broken.why)) {
-        Some(wanted) => format!("{label}, not {wanted}"),
-        None => label,
-    }
-}
-
-/// Returns the expected values from the sentence of the linearizability check about a read.
-fn should_have_seen(why: &str) -> Option<String> {
-    let (_, wanted) = why.split_once(" should have seen ")?;
-    let end = [". The order", ", in whatever"].into_iter().filter_map(|next| wanted.find(next)).min();
-    Some(wanted[..end.unwrap_or(wanted.len() - 1)].replace('"', ""))
+    let expected = end.broken.iter().flat_map(|broken| &broken.expected);
+    let expected: Vec<&str> = expected.map(|value| value.as_deref().unwrap_or("nothing")).collect();
+    if expected.is_empty() { label } else { format!("{label}, not {}", expected.join(" or ")) }
 }
 
 /// Describes a mark: what the node did, and when.

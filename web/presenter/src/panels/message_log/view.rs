@@ -50,17 +50,15 @@ pub struct LineView {
 pub fn report_view(session: &PageSession) -> Option<ReportView> {
     let log = session.message_log()?;
     let report = &log.report;
-    let verdict = report.verdict();
-    let (title, advice) = verdict.split_once(". ").unwrap_or((&verdict, ""));
+    let (title, advice) = report.headline();
     let example = (log.file.link == EXAMPLE_LOG).then(|| ABOUT_EXAMPLE.to_owned());
     let cut = (!log.is_whole()).then(|| {
         let lines = count(report.lines);
         format!("The log is too long for the page, which has read only its first {lines} lines. mini-raft audit judges all of it.")
     });
-    let advice = (!advice.is_empty()).then(|| advice.to_owned());
     Some(ReportView {
-        title: title.trim_end_matches('.').to_owned(),
-        notes: [cut, advice, example].into_iter().flatten().collect(),
+        title,
+        notes: [cut, advice.map(str::to_owned), example].into_iter().flatten().collect(),
         size: format!(
             "{} in {}",
             plural(report.messages, "message", "messages"),
