@@ -6,9 +6,8 @@ use std::io::{self, Read};
 use std::path::Path;
 
 use anyhow::{Context, bail};
-use mini_raft_cli::file_text::utf16_unit;
 use mini_raft_core::scenario::{self, Scenario, limits};
-use mini_raft_core::text::from_utf8;
+use mini_raft_core::text::{Utf16, from_utf8};
 
 /// The beginning of every trace.
 const TRACE: &[u8] = b"{\"t_us\":";
@@ -67,7 +66,7 @@ fn read_text(source: impl Read) -> anyhow::Result<String> {
     }
     match from_utf8(&bytes) {
         Ok(text) => Ok(text.to_owned()),
-        Err(cause) if utf16_unit(&bytes).is_some() => bail!(
+        Err(cause) if Utf16::detect(&bytes).is_some() => bail!(
             "{cause}\nWindows PowerShell writes UTF-16 with >; `… | Out-File -Encoding utf8 FILE` writes UTF-8"
         ),
         Err(cause) => bail!(cause),

@@ -72,6 +72,30 @@ pub fn from_utf8(bytes: &[u8]) -> Result<&str, String> {
     ))
 }
 
+/// The byte order of a text in UTF-16, which Windows PowerShell writes by default.
+#[doc(hidden)] // Only for the programs of this project, so not promised.
+#[derive(Clone, Copy, Debug)]
+pub struct Utf16(fn([u8; 2]) -> u16);
+
+impl Utf16 {
+    /// Recognises a byte-order mark, or a first character whose other byte is 0.
+    pub fn detect(bytes: &[u8]) -> Option<Utf16> {
+        match bytes {
+            [0xff, 0xfe, ..] | [1..=255, 0, ..] => Some(Utf16(u16::from_le_bytes)),
+            [0xfe, 0xff, ..] | [0, 1..=255, ..] => Some(Utf16(u16::from_be_bytes)),
+            _ => None,
+        }
+    }
+
+    /// Returns the text, with any byte-order mark, and the bytes of an incomplete last character.
+    pub fn decode(self, bytes: &[u8]) -> (String, &[u8]) {
+        let mut units: Vec<u16> = bytes.as_chunks().0.iter().copied().map(self.0).collect();
+        // The first half of a surrogate pair waits for the second.
+        units.pop_if(|unit| (0xd800..0xdc00).contains(unit));
+        (String::from_utf16_lossy(&units), &bytes[2 * units.len()..])
+    }
+}
+
 /// Names the first character of `rest` if it looks like a space or like nothing, but is no space for a parser. `rest`
 /// is a text from the place at which a parser has stopped. Text that was copied from a web page or a slide often has
 /// such characters.

@@ -4,7 +4,7 @@
 use std::borrow::Cow;
 
 use anyhow::anyhow;
-use mini_raft_sim::text::{false_space, from_utf8};
+use mini_raft_sim::text::{Utf16, false_space, from_utf8};
 use serde::de::DeserializeOwned;
 
 const BYTE_ORDER_MARK: char = '\u{feff}';
@@ -40,27 +40,12 @@ pub fn first_false_space(text: &str) -> Option<String> {
     text.char_indices().find_map(|(at, _)| false_space(&text[at..]))
 }
 
-/// How to read a pair of bytes, if the text begins like UTF-16: with a byte-order mark, or with an ASCII character,
-/// whose other byte is 0.
-pub fn utf16_unit(bytes: &[u8]) -> Option<fn([u8; 2]) -> u16> {
-    match bytes {
-        [0xff, 0xfe, ..] | [1..=255, 0, ..] => Some(u16::from_le_bytes),
-        [0xfe, 0xff, ..] | [0, 1..=255, ..] => Some(u16::from_be_bytes),
-        _ => None,
-    }
-}
-
 /// Random bytes may look like UTF-16. So this accepts only Latin-1 characters, for which one byte of each pair is 0.
 fn decode_utf16(bytes: &[u8]) -> Option<String> {
-    let unit = utf16_unit(bytes)?;
-    let (pairs, rest) = bytes.as_chunks::<2>();
-    if !rest.is_empty() {
-        return None;
-    }
-    let text: Vec<char> =
-        pairs.iter().map(|pair| char::from_u32(unit(*pair).into())).collect::<Option<_>>()?;
-    let text = text.strip_prefix(&[BYTE_ORDER_MARK]).unwrap_or(&text);
-    text.iter().all(|letter| ('\u{1}'..='\u{ff}').contains(letter)).then(|| text.iter().collect())
+    let (text, rest) = Utf16::detect(bytes)?.decode(bytes);
+    let text = text.strip_prefix(BYTE_ORDER_MARK).unwrap_or(&text);
+    let is_latin = text.chars().all(|letter| ('\u{1}'..='\u{ff}').contains(&letter));
+    (is_latin && rest.is_empty()).then(|| text.to_owned())
 }
 
 #[cfg(test)]

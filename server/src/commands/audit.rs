@@ -10,7 +10,7 @@ use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE, X_CONTENT_TYPE_OPTIONS};
 use axum::routing::get;
 use bytes::Bytes;
 use mini_raft_audit_cli::{AuditCommand, Viewer};
-use mini_raft_cli::file_text::utf16_unit;
+use mini_raft_core::text::Utf16;
 use serde_json::json;
 
 use crate::commands::lab;
@@ -65,12 +65,11 @@ fn response(log: &Path, mapping: Option<String>) -> anyhow::Result<Bytes> {
     let mut text = format!("{}\n", json!({ "name": name, "mapping": mapping }));
     let (mut file, mut bytes) = (File::open(log)?, Vec::new());
     file.by_ref().take(BYTES_MAX).read_to_end(&mut bytes)?;
-    match utf16_unit(&bytes) {
-        Some(unit) => {
+    match Utf16::detect(&bytes) {
+        Some(utf16) => {
             // A character takes two bytes here.
             file.take(BYTES_MAX).read_to_end(&mut bytes)?;
-            let units = bytes.as_chunks().0.iter().copied().map(unit);
-            text.extend(char::decode_utf16(units).map(|it| it.unwrap_or(char::REPLACEMENT_CHARACTER)));
+            text.push_str(&utf16.decode(&bytes).0);
         }
         None => text.push_str(&String::from_utf8_lossy(&bytes)),
     }

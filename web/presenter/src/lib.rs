@@ -40,6 +40,6 @@ pub mod shared {
     pub use mini_raft_core::kv::Op;
     pub use mini_raft_core::scenario::library;
     pub use mini_raft_core::scenario::link::text_to_link;
-    pub use mini_raft_core::text::from_utf8;
+    pub use mini_raft_core::text::{Utf16, from_utf8};
     pub use mini_raft_core::time::Micros;
 }

@@ -6,7 +6,7 @@ use js_sys::{Array, Uint8Array};
 use leptos::prelude::{document, window};
 use leptos::task::spawn_local;
 use mini_raft_presenter::model::message_log::is_message_log;
-use mini_raft_presenter::shared::from_utf8;
+use mini_raft_presenter::shared::{Utf16, from_utf8};
 use mini_raft_presenter::text::share::NOT_SAVED;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Blob, BlobPropertyBag, DragEvent, File, HtmlAnchorElement, HtmlInputElement, Url};
@@ -69,12 +69,11 @@ fn check_size(bytes: u64) -> Result<(), String> {
 
 fn text_of(bytes: &[u8]) -> Result<String, String> {
     // PowerShell writes the output of a program in UTF-16.
-    if let [0xff, 0xfe, units @ ..] = bytes {
-        let units = units.as_chunks().0.iter().map(|unit| u16::from_le_bytes(*unit));
-        let text: String =
-            char::decode_utf16(units).map(|it| it.unwrap_or(char::REPLACEMENT_CHARACTER)).collect();
-        if is_message_log(&text) {
-            return Ok(text);
+    if let Some(utf16) = Utf16::detect(bytes) {
+        let (text, _) = utf16.decode(bytes);
+        let text = text.trim_start_matches('\u{feff}');
+        if is_message_log(text) {
+            return Ok(text.to_owned());
         }
     }
     // A trace that was cut short may end in the middle of a character.

@@ -2,6 +2,8 @@
 
 use std::borrow::Cow;
 
+use mini_raft_sim::text::Utf16;
+
 /// The bytes after the last complete line.
 #[derive(Debug, Default)]
 pub(crate) struct Lines {
@@ -15,7 +17,7 @@ pub(crate) struct Lines {
 #[derive(Clone, Copy, Debug)]
 enum Encoding {
     Utf8,
-    Utf16(fn([u8; 2]) -> u16),
+    Utf16(Utf16),
 }
 
 impl Lines {
@@ -41,21 +43,16 @@ impl Lines {
             return Cow::Borrowed(chunk);
         }
         self.undecoded.extend_from_slice(chunk);
-        self.encoding = self.encoding.or(match self.undecoded[..] {
-            [0xff, 0xfe, ..] | [b'{', 0, ..] => Some(Encoding::Utf16(u16::from_le_bytes)),
-            [0xfe, 0xff, ..] | [0, b'{', ..] => Some(Encoding::Utf16(u16::from_be_bytes)),
-            [_, _, ..] => Some(Encoding::Utf8),
-            _ => None,
-        });
+        if self.encoding.is_none() && self.undecoded.len() >= 2 {
+            self.encoding = Some(Utf16::detect(&self.undecoded).map_or(Encoding::Utf8, Encoding::Utf16));
+        }
         Cow::Owned(match self.encoding {
             None => Vec::new(),
             Some(Encoding::Utf8) => std::mem::take(&mut self.undecoded),
-            Some(Encoding::Utf16(unit)) => {
-                let mut units: Vec<u16> = self.undecoded.as_chunks().0.iter().copied().map(unit).collect();
-                // The first half of a surrogate pair waits for the second.
-                units.pop_if(|unit| (0xd800..0xdc00).contains(unit));
-                self.undecoded.drain(..2 * units.len());
-                String::from_utf16_lossy(&units).into_bytes()
+            Some(Encoding::Utf16(utf16)) => {
+                let (text, rest) = utf16.decode(&self.undecoded);
+                self.undecoded = rest.to_vec();
+                text.into_bytes()
             }
         })
     }
