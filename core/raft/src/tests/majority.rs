@@ -116,3 +116,14 @@ fn member_change_is_judged_again_when_newcomers_have_caught_up() {
     assert_eq!((refusal(&cluster, 0), voters(&cluster, 0)), (missing(&[2]), vec![0, 1, 2]));
     assert_eq!(cluster.node(0).role(), RoleName::Leader);
 }
+
+#[test]
+fn a_voter_is_missing_after_exactly_one_election_timeout_of_silence() {
+    for (early_by, expected) in [(1, None), (0, missing(&[1, 2]))] {
+        let mut cluster = Cluster::new(3);
+        cluster.elect(0);
+        cluster.now += cluster.node(0).config().election_timeout_min - time::Micros(early_by);
+        ask(&mut cluster, 0, change(&[], &[2], &[]));
+        assert_eq!(refusal(&cluster, 0), expected);
+    }
+}
