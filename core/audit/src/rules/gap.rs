@@ -60,7 +60,12 @@ impl Gap {
     pub(super) fn reaches_back(self) -> bool {
         matches!(
             self,
-            Gap::LateStart | Gap::Membership | Gap::NoAnswerArrives | Gap::Guess | Gap::MisnumberedEntry
+            Gap::LateStart
+                | Gap::Membership
+                | Gap::NoAnswerArrives
+                | Gap::Guess
+                | Gap::MisnumberedEntry
+                | Gap::OwnNumbering
         )
     }
 
@@ -106,7 +111,8 @@ impl Gap {
                  no index of the log, list it under \"ignore\" in a mapping file."
             ),
             Gap::OwnNumbering => format!(
-                "Logs and commits from line {line} on: {name}, so its indexes do not mean what they do in Figure 2."
+                "Logs and commits: in line {line}, {name}. Either it numbers its entries in its own way, or that \
+                 request has a wrong index or term."
             ),
             Gap::VoteIndexes => format!(
                 "The logs of candidates and voters: RequestVote and AppendEntries count indexes differently (line \

@@ -155,6 +155,9 @@ impl Hints {
 
     pub(super) fn end(&mut self, at: At, out: &mut Verdicts) {
         (0..self.servers.len()).for_each(|node| self.stopped(node, at, out));
+        if !out.trusts_indexes() {
+            out.hints.retain(|hint| hint.rule != COMMIT_OVERDUE.0);
+        }
         if let Some(silence) = self.passing {
             silence.report(LATE_TIMEOUT, out);
         }
@@ -266,11 +269,7 @@ impl Hints {
     fn check_commit(&mut self, request: &Envelope, append: Append, out: &mut Verdicts) {
         let (node, at, followers_needed) = (request.src, request.at, self.servers.len() / 2);
         let Leadership { term, confirmed, late, announced, uncommitted } = &mut self.servers[node].leadership;
-        if append.term != *term
-            || request.details.lacks_commit
-            || out.has(Gap::Membership)
-            || !out.trusts_indexes()
-        {
+        if append.term != *term || request.details.lacks_commit || out.has(Gap::Membership) {
             return;
         }
         *announced = append.leader_commit.max(*announced);

@@ -38,9 +38,13 @@ pub(super) fn cite(
         |it: &Envelope| if it.src == node { Some(it.at) } else { it.delivered.filter(|_| it.dest == node) };
     let entered =
         messages.iter().filter(|it| it.message.term() >= Some(term)).filter_map(seen).map(|at| at.line).min();
+    let last_request = messages.iter().rfind(|it| it.src == node && it.reply_to.is_none())?;
 
     let (cause, what, (At { line, t_us }, request, answer)) = if is(&[ELECTION_MAJORITY]) {
-        let votes = late(entered?, term)
+        // A server that never asked for votes in this term keeps no count, so the vote must have come just before.
+        let since =
+            entered?.max(if last_request.message.term() < Some(term) { last_request.at.line } else { 0 });
+        let votes = late(since, term)
             .filter(|(.., it)| matches!(it.message, Message::RequestVoteReply { granted: true, .. }));
         (OLD_VOTE_COUNTED, "a vote".to_owned(), votes.max_by_key(|(at, ..)| at.line)?)
     } else if is(&[COMMIT_MAJORITY, COMMIT_ONLY_CURRENT_TERM]) {
@@ -49,19 +53,16 @@ pub(super) fn cite(
         let covers =
             |request| matches!(request, Message::AppendEntries(it) if Some(it.last.index) >= finding.index);
         // A shorter success fits only if this is the first request after it.
-        let last_request = messages.iter().rfind(|it| it.src == node && it.reply_to.is_none())?.at;
-        let fitting = successes.filter(|(at, request, _)| covers(*request) || at.line > last_request.line);
+        let fitting = successes.filter(|(at, request, _)| covers(*request) || at.line > last_request.at.line);
         (OLD_SUCCESS_COUNTED, "a success".to_owned(), fitting.max_by_key(|(at, ..)| at.line)?)
-    } else if is(&[ONE_VOTE_PER_TERM, VOTE_IS_DURABLE])
-        || is(&[TERM_NEVER_DECREASES, HIGHER_TERM_ADOPTED, STALE_TERM_REJECTED, TERM_IS_DURABLE])
-            && term < reached
+    } else if is(&[ONE_VOTE_PER_TERM])
+        || is(&[TERM_NEVER_DECREASES, HIGHER_TERM_ADOPTED, STALE_TERM_REJECTED]) && term < reached
     {
+        // Such programs step down for a term above that of the request, or show the very term of the answer.
+        let fits = |asked, its| its == Some(term) || asked < its && its < Some(term);
         let lower = late(finding.evidence.first()?.line, reached)
-            .filter(|(.., it)| it.message.term().is_some_and(|its| its <= term));
-        // Most such programs step down for a term above that of the request.
-        let best = lower.max_by_key(|(at, request, it)| {
-            (it.message.term() > request.term(), it.message.term(), Reverse(at.line))
-        })?;
+            .filter(|(_, request, it)| fits(request.term(), it.message.term()));
+        let best = lower.max_by_key(|(at, _, it)| (it.message.term(), Reverse(at.line)))?;
         (TERM_SET_BACK, format!("term {}", best.2.message.term()?), best)
     } else {
         return None;

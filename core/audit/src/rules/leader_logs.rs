@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 
 use super::catalog::{LEADER_APPEND_ONLY, LEADER_COMPLETENESS, LOG_MATCHING};
 use super::gap::Gap;
+use super::server_logs::ServerLogs;
 use super::verdicts::Verdicts;
 use super::{At, Envelope};
 use crate::message::{Message, Position};
@@ -174,7 +175,13 @@ impl LeaderLogs {
     }
 
     /// Notices a request that contradicts how the judge counts entries: on from `prev_log`, through all terms.
-    pub(super) fn check_numbering(&mut self, request: &Envelope, entries: &[Entry<'_>], out: &mut Verdicts) {
+    pub(super) fn check_numbering(
+        &mut self,
+        request: &Envelope,
+        entries: &[Entry<'_>],
+        servers: &ServerLogs,
+        out: &mut Verdicts,
+    ) {
         let (term, named) = match request.message {
             Message::AppendEntries(append) if !request.details.is_vague => (append.term, append.prev_log),
             Message::RequestVote(vote) if !out.has(Gap::VoteIndexes) => (vote.term, vote.last_log),
@@ -191,6 +198,9 @@ impl LeaderLogs {
         if let Some(start) = self.starts.get(&named.term)
             && start.term != named.term
             && named.index <= start.index
+            // No numbering explains an older entry after it, or a sender that has no entry of that term.
+            && entries.iter().all(|entry| entry.term >= named.term)
+            && servers.may_hold(request.src, Position { index: start.index + 1, ..named }, self)
             && (named.index <= self.origin().max(1) || self.leader(named.term) == Some(request.src))
         {
             let reason =

@@ -248,7 +248,7 @@ impl Judge {
     fn request(&mut self, request: &Envelope, decoded: &Decoded<'_>) {
         let (crash, out) = (self.processes[request.src].crash, &mut self.verdicts);
         self.leader_logs.learn_origin(request, out);
-        self.leader_logs.check_numbering(request, &decoded.entries, out);
+        self.leader_logs.check_numbering(request, &decoded.entries, &self.server_logs, out);
         self.elections.requested(request, crash, out);
         self.leader_logs.requested(request, &decoded.entries, out);
         if !request.ghost {

@@ -103,7 +103,7 @@ fn a_late_answer_is_cited_and_blamed_first_only_if_it_fits() {
     };
     for (request, fitting, other, deed, cause) in [
         (&old_vote, granted(1, true), granted(1, false), leads, "(1) The server counts a late answer"),
-        (&old_append, success(2, false), success(4, false), votes, "(1) A late answer sets currentTerm"),
+        (&old_append, success(2, false), success(1, false), votes, "(1) A late answer sets currentTerm"),
         (&old_vote, granted(2, false), granted(3, false), goes_back, "(1) A late answer sets currentTerm"),
         (&old_append, success(1, true), success(1, false), commits, "(1) A late answer from an earlier"),
     ] {

@@ -217,12 +217,24 @@ fn a_program_may_count_its_entries_anew_in_each_term() {
         let mut script = Script::new();
         script.elect("a", "b", 1, (0, 0));
         script.ask("a", "b", append(1, (0, 0), &[1, 1], 0), success(1, true));
-        script.ask("a", "b", append(1, (first, 1), &[1], 2), success(1, true));
         script.elect("b", "a", 2, (first + 1, 1));
         script.ask("b", "a", append(2, (first + 1, 1), &[2], 2), success(2, true));
         script.ask("b", "a", append(2, (first, 2), &[2], 3), success(2, true));
-        script.is_unchecked("its indexes do not mean");
+        script.is_unchecked("in its own way");
         let line = script.elect("c", "a", 2, (0, 0));
         script.breaks("one-vote-per-term", line);
     }
+}
+
+#[test]
+fn a_wrong_term_in_one_field_is_not_taken_for_a_numbering() {
+    let mut candidate = Script::replicated();
+    let line = candidate.elect("c", "b", 2, (0, 1));
+    candidate.breaks("log-up-to-date", line);
+
+    let mut leader = Script::replicated();
+    leader.elect("b", "c", 2, (2, 1));
+    leader.send("b", "c", append(2, (2, 1), &[2], 0));
+    let line = leader.send("b", "c", append(2, (1, 2), &[1, 2], 0));
+    leader.breaks("leader-append-only", line);
 }
