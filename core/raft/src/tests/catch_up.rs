@@ -88,3 +88,22 @@ fn member_change_in_the_log_is_not_given_up() {
     settle(&mut cluster, 0);
     assert_eq!(voters(&cluster, 0), [0, 1]);
 }
+
+#[test]
+fn a_newcomer_must_reach_its_goal_in_less_than_an_election_timeout() {
+    for (early_by, has_caught_up) in [(1, true), (0, false)] {
+        let mut cluster = Cluster::new(3);
+        cluster.add_stranger(3);
+        cluster.elect(0);
+        ask(&mut cluster, 0, change(&[], &[], &[3]));
+        settle(&mut cluster, 0);
+        ask(&mut cluster, 0, change(&[3], &[], &[]));
+        let delayed = cluster.take_messages_to(3);
+        cluster.now += cluster.node(0).config().election_timeout_min - Micros(early_by);
+        cluster.propose(0, "beyond the goal");
+        cluster.deliver_while(|message| message.to != NodeId(3));
+        delayed.into_iter().for_each(|message| cluster.step(3, Input::Message(message)));
+        cluster.deliver_while(|message| message.to != NodeId(3));
+        assert_eq!(voters(&cluster, 0).contains(&3), has_caught_up);
+    }
+}
