@@ -151,7 +151,7 @@ fn a_leader_is_no_member_at_the_moment_that_says_so() {
 
 /// The user can step through all key moments of the library, because the scenarios reach them unchanged.
 #[test]
-fn every_moment_of_the_library_is_come_to() {
+fn every_key_moment_of_the_library_can_be_reached() {
     let mut session = session();
     let mut count = 0;
     for position in 0..session.library.scenarios().len() {
