@@ -24,3 +24,13 @@ fn election_terms_may_be_large() {
     cluster.inject(1, 0, 1 << 40, heartbeat(EntryId::ZERO, 0));
     assert_eq!((cluster.node(0).current_term(), cluster.node(0).leader()), (Term(1 << 40), Some(NodeId(1))));
 }
+
+#[test]
+fn a_forged_term_raises_the_term_by_a_limited_jump_unless_it_asks_for_a_vote() {
+    let mut cluster = Cluster::new(3);
+    cluster.inject(1, 0, u64::MAX, request_vote(u64::MAX, EntryId::ZERO));
+    assert_eq!(cluster.node(0).current_term(), Term(0));
+    cluster.inject(1, 0, u64::MAX, heartbeat(EntryId::ZERO, 0));
+    assert_eq!(cluster.node(0).current_term(), Term((1 << 62) + (1 << 32)));
+    assert_eq!(cluster.node(0).leader(), None);
+}
