@@ -30,6 +30,7 @@ const PICTURES = [
 const LINKS = [
   { name: "lesson", fragment: "#lesson=3.4", ready: ".lesson-steps" },
   { name: "logs", fragment: "#logs=3/3,3,4/3,3,5", ready: "text=Play the history" },
+  { name: "lecture", fragment: "#s=paper_figure8_e&t=118000", ready: ".moves" },
   { name: "audit", fragment: "#messages=example", ready: "[data-rule]" },
 ];
 

@@ -36,7 +36,7 @@ for (const colorScheme of ["light", "dark"]) {
     await step(page, "back");
     await openTools(page);
     await assertAccessible(page, "the tools are open");
-    await useTool(page, "Force a split vote");
+    await useTool(page, "Avoid a split vote");
     await useTool(page, /^Branches/);
     await assertAccessible(page, "the branches are open");
     await page.getByRole("button", { name: /^Compare with/ }).first().click();

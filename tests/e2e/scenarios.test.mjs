@@ -37,7 +37,7 @@ pageTest("Every scenario is in the menu, and breaks no law unless it is meant to
 });
 
 pageTest("The page shows the description of a scenario", async ({ page }) => {
-  const scenario = (await scenarios()).find(({ file }) => file.includes("figure7"));
+  const scenario = (await scenarios()).find(({ file }) => file.includes("replicate_figure7"));
   await open(page, scenario);
   await page.getByText(scenario.about).first().waitFor();
 });

@@ -54,7 +54,7 @@ pageTest("From Learn, logs are typed, mended with clicks and keys, kept over a r
   await open();
   assert.equal(await field.inputValue(), "S1: 1 2\nS2: 1 3\nS3: 1 4 (down)\nS4: empty\nS5: empty\n");
   await dialog.getByRole("button", { name: "Play from here" }).click();
-  await viewIs(page, "laboratory");
+  await viewIs(page, "play");
   await becomes(page, "node-2", { role: "down" });
   await page.locator('[data-log="node-2:2"][data-term="4"]').waitFor();
 

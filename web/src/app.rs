@@ -12,6 +12,7 @@ use crate::browser::{self, Connection, ServingNode, use_connection};
 use crate::frame_loop;
 use crate::keyboard;
 use crate::panels::author::Author;
+use crate::panels::by_hand::{ByHandButton, MoveCaption, MoveNote, Moves};
 use crate::panels::caption::Caption;
 use crate::panels::checks::Checks;
 use crate::panels::compare::Compare;
@@ -96,6 +97,7 @@ fn Page(news: RwSignal<String>) -> impl IntoView {
     });
     open_files(is_known);
     let (shared, Preferences { view, embedded: is_embedded, .. }) = (use_shared(), use_preferences());
+    let has_moves = move || shared.is_by_hand.get();
     let panels = move || if shared.shows(Part::Laboratory) { "all" } else { "few" };
     let subject =
         move || (shared.are_logs_the_subject.get() && !shared.shows(Part::Laboratory)).then_some("logs");
@@ -108,7 +110,8 @@ fn Page(news: RwSignal<String>) -> impl IntoView {
                 <Run/>
                 <div class="foot">
                     <Playback/>
-                    <Timeline/>
+                    <Show when=move || has_moves() && !shared.shows(Part::Laboratory) fallback=Timeline><Moves/></Show>
+                    <Show when=move || view.get() == PageView::Play && !has_moves() && !is_embedded.get()><ByHandButton/></Show>
                     <Show when=move || is_embedded.get()><FullPage/></Show>
                     <Show when=move || view.get() == PageView::Play><LearnButton/></Show>
                 </div>
@@ -149,6 +152,8 @@ fn Run() -> impl IntoView {
     let has_case = use_run().steady_view(|session| session.counterexample().is_some());
     let words = move || match view.get() {
         _ if shared.shows_message_log() => Some(Line().into_any()),
+        PageView::Play if shared.is_by_hand.get() => Some(MoveCaption().into_any()),
+        PageView::Laboratory if shared.is_by_hand.get() => Some((Intro(), MoveNote()).into_any()),
         PageView::Play if !has_case.get() => Some(Caption().into_any()),
         PageView::Laboratory if !has_case.get() => Some(Intro().into_any()),
         _ => None,

@@ -286,7 +286,7 @@ impl FrameLoop {
         let late = self.announcements.len().saturating_sub(ANNOUNCEMENTS_MAX);
         let sentences = self.announcements.split_off(late);
         self.announcements.clear();
-        self.news.set(sentences.join(" "));
+        self.news.set(session.names().in_text(&sentences.join(" ")));
         false
     }
 }

@@ -10,6 +10,7 @@
 //! - [`authoring`]: makes a lesson of a run.
 //! - [`counterexample`]: for each rule of Raft, a run that goes wrong without it.
 //! - [`what_if`]: who could win an election, and which entries are safe.
+//! - [`moves`]: elects a leader or copies an entry, and lets nothing else happen.
 //! - [`typed_logs`]: reads logs as people write them, and finds out whether they can exist.
 //! - [`odds`]: how a run may go on from a moment, and how likely each outcome is.
 
@@ -23,6 +24,7 @@ pub mod decision;
 pub mod glossary;
 #[warn(missing_docs)]
 pub mod lesson;
+pub mod moves;
 #[warn(missing_docs)]
 pub mod odds;
 pub mod parts;

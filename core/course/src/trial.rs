@@ -1,23 +1,16 @@
-//! Tries out a future in a copy of a run: an election, or another leader.
+//! Tries out a future in a copy of a run.
 
+use mini_raft_protocol::EntryId;
 use mini_raft_protocol::time::Micros;
-use mini_raft_protocol::{EntryId, NodeId, RoleName};
 use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::command::MessageFilter;
-use mini_raft_sim::cluster::event::MessageKind;
-use mini_raft_sim::cluster::{Command, Event, Machine, NetworkPayload, Status, Target};
+use mini_raft_sim::cluster::{Command, Event, Flight, NetworkPayload, World};
 use mini_raft_sim::scenario::Step;
 
 use crate::what_if::logs::log_of;
 
 /// Maximum number of events in a run of a lesson. The page plays such a run at once, and the lesson may come from anybody.
 pub(crate) const EVENTS_MAX: usize = 300_000;
-/// Number of times that a node asks for votes. If its term is old, it loses the first time.
-const TRIES: u32 = 3;
-/// The time for one election.
-const ELECTION: Micros = Micros::from_millis(100);
-/// The time in which a new leader makes all logs like its own.
-const REPLICATION: Micros = Micros::from_millis(600);
 
 /// A possible future of a run, with the steps that were carried out in it, and its events.
 #[derive(Clone)]
@@ -72,50 +65,28 @@ impl Trial {
         false
     }
 
-    /// Lets a node ask for votes until it leads. Returns false if it loses this race, which proves nothing.
-    fn elects(&mut self, node: NodeId) -> bool {
-        (0..TRIES).any(|_| {
-            // A node that is down cannot.
-            let asks = self.try_command(Command::Timeout { node: Target::Node(node) });
-            self.advance(ELECTION);
-            let role = self.run.world().machine(node).and_then(Machine::node).map(|node| node.role());
-            asks && role == Some(RoleName::Leader)
-        })
-    }
-
-    /// Lets a node win an election with the votes of those nodes whose logs are no more up-to-date than its own. All
-    /// other nodes crash first, and restart afterwards. Returns false if the node does not win.
-    pub(crate) fn make_leader(&mut self, candidate: NodeId) -> bool {
-        let world = self.run.world();
-        let Some(last) = world.machine(candidate).map(|machine| log_of(machine).last()) else { return false };
-        let (voters, others): (Vec<&Machine>, Vec<&Machine>) =
-            world.machines().iter().partition(|machine| log_of(machine).last() <= last);
-        if voters.len() <= others.len() {
-            return false;
+    /// Plays until the goal is reached, or for this span. Of the messages, only some arrive. Returns whether it is reached.
+    pub(crate) fn play(
+        &mut self,
+        span: Micros,
+        arrives: &dyn Fn(&World, &NetworkPayload) -> bool,
+        is_reached: &dyn Fn(&World) -> bool,
+    ) -> bool {
+        let until = self.run.now() + span;
+        while !is_reached(self.run.world()) {
+            let (world, items) = (self.run.world(), self.run.items());
+            let under_way = world.flights().filter(|flight| !flight.waiting && flight.lost.is_none());
+            let commands = under_way.filter_map(|flight| match arrives(world, &flight.payload) {
+                true => flight.held().then(|| Command::Release(only(flight))),
+                false => Some(Command::Drop(only(flight))),
+            });
+            self.try_all(commands.collect());
+            // A command first completes the present moment, which may send further messages.
+            if self.run.items() == items && !self.step(until) {
+                break;
+            }
         }
-        let node = |machine: &Machine| Target::Node(machine.id());
-        let is_append = |payload: &NetworkPayload| payload.kind() == MessageKind::AppendEntries;
-        let under_way = world.flights().filter(|flight| is_append(&flight.payload)).count() as u32;
-        let kind = Some(MessageKind::AppendEntries);
-        let lost = MessageFilter { kind, from: None, to: None, count: under_way, id: None };
-        let mut commands: Vec<Command> = Vec::new();
-        let up = others.iter().filter(|machine| machine.status() != Status::Crashed);
-        commands.extend(up.map(|machine| Command::Crash { node: node(machine) }));
-        commands.extend((under_way > 0).then_some(Command::Drop(lost)));
-        commands.push(Command::Heal { link: None });
-        commands.extend(voters.iter().filter_map(|machine| match machine.status() {
-            Status::Running => None,
-            Status::Paused => Some(Command::Resume { node: node(machine) }),
-            Status::Crashed => Some(Command::Restart { node: node(machine) }),
-        }));
-        let others: Vec<Target> = others.into_iter().map(node).collect();
-        self.try_all(commands);
-        let leads = self.elects(candidate);
-        for node in others {
-            self.try_command(Command::Restart { node });
-        }
-        self.advance(REPLICATION);
-        leads
+        is_reached(self.run.world())
     }
 
     pub(crate) fn is_lost(&self, entry: EntryId) -> bool {
@@ -124,6 +95,11 @@ impl Trial {
             log.holds(entry) || log.snapshot_id().index >= entry.index
         })
     }
+}
+
+/// Returns the filter that selects this message alone.
+pub(crate) fn only(flight: &Flight) -> MessageFilter {
+    MessageFilter { kind: None, from: None, to: None, count: 1, id: Some(flight.id) }
 }
 
 #[cfg(test)]
@@ -135,7 +111,7 @@ mod tests {
     #[test]
     fn a_future_with_too_many_events_is_given_up() {
         let trial = Trial::new(Run::new(Setup::default(), Vec::new(), &mut Vec::new()));
-        assert!(trial.future(1_000, &|trial| trial.advance(ELECTION)).is_some());
+        assert!(trial.future(1_000, &|trial| trial.advance(Micros::from_millis(100))).is_some());
         let without_end = |trial: &mut Trial| {
             trial.advance(Micros::from_millis(600_000));
             assert!(trial.events.len() < 1_100);

@@ -22,7 +22,7 @@ const CLICK_FOCUSED: &str =
 
 /// Handles key presses for as long as the page is open.
 pub fn listen() {
-    let SharedViews { stage, is_asked, parts, .. } = use_shared();
+    let SharedViews { stage, is_asked, parts, began_by_hand, is_by_hand, .. } = use_shared();
     let dispatcher = use_dispatcher();
     let prefs = use_preferences();
     end_black_screen_by_pointer(prefs.blank);
@@ -43,7 +43,9 @@ pub fn listen() {
         let key = typed(&event);
         let closes_help = key == "?" && prefs.help_open.get_untracked();
         let is_off = is_sign(&key) && !prefs.letters.get_untracked();
-        let is_needed_by_target = is_needed_by_target(&event);
+        // After a move, the focus is in the logs or in the form, and the remote must work all the same.
+        let turns_move = began_by_hand.get_untracked() && key.starts_with("Page") && !event.ctrl_key();
+        let is_needed_by_target = !turns_move && is_needed_by_target(&event);
         if !is_needed_by_target && is_in_menu(&event) && (is_navigation_key(&key) || is_sign(&key)) {
             // In the closed menu of scenarios, each of these keys would load another scenario, and the run would be
             // lost.
@@ -59,7 +61,13 @@ pub fn listen() {
             event.prevent_default();
             return browser::focus(".node-menu button:not(:disabled)");
         }
-        let of_remote = prefs.projector.get_untracked().then(|| action_of_remote(&key)).flatten();
+        let shows_moves = is_by_hand.get_untracked() && prefs.view.get_untracked() == PageView::Play;
+        let of_remote = match key.as_str() {
+            // A single step would end the waiting, and only the laboratory is for that.
+            "ArrowRight" if shows_moves => action_of_remote("PageDown"),
+            "ArrowLeft" if shows_moves => action_of_remote("PageUp"),
+            _ => action_of_remote(&key).filter(|_| turns_move || prefs.projector.get_untracked()),
+        };
         let Some(msg) = of_remote.or_else(|| action_of_key(&key, nodes, focused)) else { return };
         let is_hidden = msg.needed_part().is_some_and(|part| !parts.get_untracked().has(part));
         if is_hidden && prefs.view.get_untracked() == PageView::Learn {

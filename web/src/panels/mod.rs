@@ -14,6 +14,7 @@
 #![allow(unreachable_pub, reason = "Leptos writes a public function beside each component")]
 
 pub mod author;
+pub mod by_hand;
 pub mod caption;
 pub mod checks;
 pub mod compare;

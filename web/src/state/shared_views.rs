@@ -2,11 +2,11 @@
 
 use leptos::prelude::*;
 use mini_raft_course::parts::{Part, Parts};
-use mini_raft_course::typed_logs::TypedNames;
 use mini_raft_presenter::model::{
     CausesView, Names, Overlays, Rectangle, StageView, WhatIfView, causes_view, what_if_view,
 };
 use mini_raft_presenter::msg::Selection;
+use mini_raft_presenter::panels::by_hand::view::{ByHandView, by_hand_view};
 use mini_raft_presenter::panels::logs::subject::{are_disks_the_subject, are_logs_the_subject};
 use mini_raft_presenter::panels::stage::scene::hides_data;
 use mini_raft_presenter::panels::timeline::view::{TimelineView, timeline};
@@ -26,6 +26,12 @@ pub struct SharedViews {
     pub stage_words: StoredValue<Vec<Rectangle>>,
     /// The names of the nodes.
     pub names: Memo<Names>,
+    /// Whether the run waits after each move.
+    pub is_by_hand: Memo<bool>,
+    /// Whether it did so at first.
+    pub began_by_hand: Memo<bool>,
+    /// Its moves.
+    pub by_hand: Memo<ByHandView>,
     /// The causes of the selected event; in a message log, the proof of the finding.
     pub causes: Signal<CausesView>,
     /// The "what if" overlays that the page shows: the chosen ones, where it has their switches and asks no question.
@@ -88,8 +94,6 @@ pub struct ScenarioView {
     pub names: Vec<String>,
     /// The description of the current scenario.
     pub about: String,
-    /// The names that its servers had in typed logs.
-    pub typed_names: TypedNames,
     /// The seed of the random numbers.
     pub seed: u64,
 }
@@ -103,10 +107,14 @@ impl SharedViews {
             _ => CausesView::default(),
         });
         let of_lesson = run.steady_view(|session| session.course.parts());
-        let names = run.steady_view(|session| Names::of(session.world()));
+        let names = run.steady_view(PageSession::names);
+        let is_by_hand = run.steady_view(|session| session.run().is_by_hand());
         let parts = Memo::new(move |_| match (of_lesson.get(), prefs.view.get()) {
             _ if names.read().are_of_log() => Parts::ALL.without(Parts::of(NOT_OF_LOG)),
             (Some(parts), _) => parts,
+            (None, PageView::Play) if is_by_hand.get() => {
+                Parts::of(PLAY).with(Part::Experiments).without(Parts::of(&[Part::Timers, Part::Reads]))
+            }
             (None, PageView::Play) if prefs.projector.get() => Parts::of(PLAY).with(Part::Experiments),
             (None, PageView::Play | PageView::Learn) => Parts::of(PLAY),
             (None, PageView::Laboratory) => Parts::ALL,
@@ -124,6 +132,9 @@ impl SharedViews {
             stage: run.view(Refresh::Event, PageSession::stage),
             stage_words: StoredValue::default(),
             names,
+            is_by_hand,
+            began_by_hand: run.steady_view(|session| session.run().began_by_hand),
+            by_hand: run.view(Refresh::Event, by_hand_view),
             causes: deduplicated(move || causes.get()),
             overlays,
             what_if: deduplicated(move || what_if.get()),
@@ -176,8 +187,7 @@ fn scenario_view(session: &PageSession) -> ScenarioView {
         .iter()
         .map(|scenario| scenario_name(&without_old_count(scenario, &scenario.name)))
         .collect();
-    let typed_names = TypedNames::of(&session.run().scenario);
-    ScenarioView { current, names, typed_names, about: session.run().description(), seed: session.run().seed }
+    ScenarioView { current, names, about: session.run().description(), seed: session.run().seed }
 }
 
 #[cfg(test)]

@@ -7,6 +7,18 @@ use mini_raft_course::glossary::{self, Definition};
 use mini_raft_presenter::text::literals;
 
 use super::term::term;
+use crate::state::SharedViews;
+
+/// Returns a text with the servers' typed names, if they have any. A reactive caller runs again when these change.
+pub fn named(text: &str) -> String {
+    let shared = text.contains("node-").then(use_context::<SharedViews>).flatten();
+    shared.map_or_else(|| text.to_owned(), |shared| shared.names.read().in_text(text))
+}
+
+/// Returns the name of a server, for a view or an attribute.
+pub fn node_name(node: u32) -> impl Fn() -> String + Copy + Send + Sync {
+    move || named(&format!("node-{node}"))
+}
 
 /// Shows a text, and marks its names, keys, values and code with `translate="no"`.
 pub fn sentence(text: impl AsRef<str>) -> AnyView {
@@ -52,7 +64,7 @@ fn is_code(term: &str) -> bool {
 }
 
 fn untranslated(words: String) -> AnyView {
-    view! { <span translate="no">{words}</span> }.into_any()
+    view! { <span translate="no">{move || named(&words)}</span> }.into_any()
 }
 
 fn marked(text: &str, marks: Vec<Mark>, literal: &dyn Fn(String) -> AnyView) -> AnyView {

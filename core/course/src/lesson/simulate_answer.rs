@@ -7,11 +7,12 @@ use mini_raft_sim::cluster::{Command, Machine, Target, World};
 use mini_raft_sim::scenario::Step;
 
 use super::{Lesson, Question};
+use crate::moves::election::elect;
 use crate::trial::Trial;
 use crate::what_if::logs::log_of;
 use crate::what_if::risk::{Risk, risk};
 use crate::what_if::safety::safe_up_to;
-use crate::what_if::witness::{change_leader, elect, lose};
+use crate::what_if::witness::{change_leader, lose};
 
 /// The number of entries that a student can mark: the last ones of a log.
 const ENTRIES_MAX: u64 = 6;

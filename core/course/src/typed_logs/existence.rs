@@ -4,7 +4,7 @@ use mini_raft_protocol::{Index, NodeId, Term};
 use mini_raft_sim::cluster::{Initial, InitialError};
 
 use super::search::{Failure, LostElection, Overwritten, search};
-use super::{History, LeaderConflict, SERVERS_MAX, TypedLogs, majority};
+use super::{CommandConflict, History, LeaderConflict, SERVERS_MAX, TypedLogs, majority};
 
 /// Whether logs can exist in a cluster whose members do not change, and that loses no disk.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -56,11 +56,24 @@ impl BrokenRule {
     /// Returns the other server, if the log is wrong only beside that server's log.
     pub fn beside(&self) -> Option<NodeId> {
         match self.error {
-            InitialError::LogMatching { nodes, .. } | InitialError::TermBeginsTwice { nodes, .. } => {
-                nodes.into_iter().find(|other| *other != self.node)
-            }
+            InitialError::LogMatching { nodes, .. }
+            | InitialError::TermBeginsTwice { nodes, .. }
+            | InitialError::TwoCommands { nodes, .. } => nodes.into_iter().find(|other| *other != self.node),
             _ => None,
         }
+    }
+}
+
+impl CommandConflict {
+    /// Returns the answer for logs with this conflict.
+    pub fn existence(&self) -> Existence {
+        let (nodes, entry) = (self.commands.each_ref().map(|(node, _)| *node), self.entry);
+        let rule = BrokenRule {
+            node: nodes[1],
+            index: Some(entry.index),
+            error: InitialError::TwoCommands { nodes, entry },
+        };
+        Existence::BreaksRules { broken: vec![rule], possible_others: Vec::new() }
     }
 }
 

@@ -3,7 +3,7 @@
 //! - [`TypedLogs::read`] reads them from a text, and [`TypedLogs::from_link`] from a link.
 //! - [`TypedLogs::existence`] finds out whether they can exist, and [`History::scenario`] plays how.
 //! - [`TypedLogs::outlook`] tells who could win an election, and which entries are safe.
-//! - [`TypedLogs::scenario`] begins a run with them.
+//! - [`TypedLogs::by_hand`] begins a run with them and their leaders, and [`TypedLogs::scenario`] that of their link.
 
 mod existence;
 mod history;
@@ -29,7 +29,7 @@ pub use self::history::{Election, History};
 pub use self::leaders::LeaderConflict;
 pub use self::names::TypedNames;
 pub use self::outlook::{Fate, Outlook, Threat};
-pub use self::read::{Ambiguity, Choice, ReadError, Reading, Skipped};
+pub use self::read::{Ambiguity, Choice, CommandConflict, ReadError, Reading, Skipped};
 pub use self::search::{LostElection, STEPS_MAX};
 
 /// The maximum number of servers.

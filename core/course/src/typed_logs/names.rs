@@ -5,6 +5,8 @@
 use mini_raft_protocol::NodeId;
 use mini_raft_sim::scenario::{Scenario, limits};
 
+use super::read::shortened;
+
 const OPENING: &str = "Your names: ";
 
 /// The typed name of each node, by id. A run that did not begin with typed logs has none.
@@ -15,8 +17,7 @@ impl TypedNames {
     /// Reads the names that [`TypedNames::after`] has written.
     pub fn of(scenario: &Scenario) -> TypedNames {
         let pairs = scenario.about.rsplit_once(OPENING).and_then(|(_, pairs)| pairs.strip_suffix('.'));
-        let name =
-            |(id, pair): (u32, &str)| pair.strip_prefix(&format!("{} = ", NodeId(id))).map(str::to_owned);
+        let name = |(id, pair): (u32, &str)| pair.strip_prefix(&format!("{} = ", NodeId(id))).map(shortened);
         TypedNames(
             pairs.and_then(|pairs| (0..).zip(pairs.split(", ")).map(name).collect()).unwrap_or_default(),
         )
@@ -24,7 +25,14 @@ impl TypedNames {
 
     /// Returns the typed name of a node, if it differs from its name in the run.
     pub fn get(&self, node: u32) -> Option<String> {
-        self.0.get(node as usize).filter(|name| **name != NodeId(node).to_string()).cloned()
+        let name = self.0.get(node as usize).filter(|name| **name != NodeId(node).to_string())?;
+        // The reader writes `Node 1` as `node-1`, which in the run is another server.
+        Some(name.replace("node-", "Node "))
+    }
+
+    /// Returns a description without the names at its end.
+    pub fn strip(about: &str) -> &str {
+        about.rsplit_once(OPENING).map_or(about, |(text, _)| text.trim_end())
     }
 
     /// Returns a description for a scenario: as much of this text as fits, and then the names.

@@ -1,87 +1,169 @@
-//! Turns a history into a scenario: it runs the simulator, and records the steps that keep the run on course.
+//! Turns a history into [moves](crate::moves): all of it, or as much as puts the typed leaders in office.
 //!
-//! A leader sends one entry at a time, and its link to a follower is cut when the follower has enough. Its first entry
-//! is the empty one of §8, and clients ask for the others. The paper's leader need not append anything. Ours achieves
-//! the same by crashing before a slow disk has stored its empty entry.
+//! A leader's first entry is the empty one of §8, and clients ask for the others. The paper's leader need not append
+//! anything. Ours achieves the same by crashing before a slow disk has stored its empty entry.
 
 use mini_raft_protocol::time::Micros;
-use mini_raft_protocol::{NodeId, RoleName};
-use mini_raft_sim::cluster::command::{LinkTargets, TimerMove};
-use mini_raft_sim::cluster::{Command, DiskSetup, Machine, NetworkSetup, NodeSetup, Setup, World};
-use mini_raft_sim::kv::{ClientId, Op};
-use mini_raft_sim::scenario::{KeyMoment, Scenario, Step, limits};
+use mini_raft_protocol::{Index, NodeId, Term};
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::{Command, Initial};
+use mini_raft_sim::scenario::{KeyMoment, Scenario, limits};
 
-use super::{Election, History, majority};
-use crate::what_if::logs::log_of;
+use super::{Election, Existence, History, TypedLogs};
+use crate::moves::election::leads;
+use crate::moves::{Move, Refusal, by_hand, timeouts};
+use crate::trial::Trial;
 
-const LATENCY: Micros = Micros::from_millis(10);
-const SYNC: Micros = Micros::from_millis(1);
 const SLOW_SYNC: Micros = Micros::from_millis(10_000);
-/// The time between two looks at the world. It is less than the latency, so a cut stops what was sent since the last one.
-const TICK: Micros = Micros::from_millis(5);
-/// The shortest election timeout. The script restarts the timers before it passes.
-const TIMEOUT: Micros = Micros::from_millis(2_000);
-/// The time for the last answers of a term to arrive.
-const REST: Micros = Micros::from_millis(30);
-/// A history that takes longer has left its course.
-const DURATION_MAX: Micros = Micros::from_millis(120_000);
+
+impl TypedLogs {
+    /// Returns a run by hand that begins with these logs. Their leaders are in office if the logs are known to
+    /// [exist](TypedLogs::existence) with them. `None` if they break a [plain rule](super::BrokenRule).
+    pub fn by_hand(&self) -> Option<Scenario> {
+        let of_followers = self.scenario()?;
+        let mut trial = match self.existence() {
+            Existence::Yes(history) if !self.leaders().is_empty() => history.with_leaders()?,
+            _ => self.begin(of_followers.setup.initial),
+        };
+        cause(&mut trial, of_followers.steps.into_iter().map(|crash| crash.command).collect())?;
+        let opening = KeyMoment { at: trial.run.now(), title: by_hand::OPENING.to_owned() };
+        let about = "The run waits after each move. No server begins in a lower term than the entries that are given.";
+        Some(self.scenario_of(trial, "By hand", about, vec![opening]))
+    }
+
+    fn begin(&self, initial: Initial) -> Trial {
+        Trial::new(Run::new(by_hand::setup(self.servers.len() as u32, initial), Vec::new(), &mut Vec::new()))
+    }
+
+    fn scenario_of(&self, trial: Trial, name: &str, about: &str, key_moments: Vec<KeyMoment>) -> Scenario {
+        Scenario {
+            name: name.to_owned(),
+            about: self.names().after(about),
+            setup: trial.run.world().setup().clone(),
+            steps: trial.steps,
+            until: trial.run.now().max(by_hand::LATENCY),
+            expect: Vec::new(),
+            key_moments,
+        }
+    }
+}
 
 impl History {
     /// Returns a scenario that begins with empty logs, pauses after each term, and ends with the typed logs. `None` if the
     /// simulator does not get there, which would be a mistake in this module.
     pub fn scenario(&self) -> Option<Scenario> {
-        let logs = self.logs.logs();
-        let setup = setup(logs.len() as u32);
-        let world = World::new(&setup, &mut Vec::new());
-        let mut script = Script { logs: &logs, world, steps: Vec::new(), timers_set_at: Micros::ZERO };
-        let mut key_moments = Vec::new();
+        let (mut trial, mut key_moments) = (self.logs.begin(Initial::default()), Vec::new());
         for election in &self.elections {
-            script.tick()?;
-            script.elect(election)?;
-            script.replicate(election)?;
-            key_moments.push(KeyMoment { at: script.world.now(), title: title(election) });
+            self.play(&mut trial, election)?;
+            key_moments.push(KeyMoment { at: trial.run.now(), title: title(election) });
         }
-        script.tick()?;
-        let until = script.world.now();
+        // The last key moment needs a time of its own.
+        trial.make(&Move::Faults(Vec::new())).ok()?;
         key_moments.truncate(limits::MOMENTS - 1);
-        key_moments.push(KeyMoment { at: until, title: "These are the logs that you typed".to_owned() });
-        let terms = |machine: &Machine| -> Vec<u64> {
-            let log = log_of(machine);
-            log.iter_from(log.first_index()).map(|entry| entry.term.0).collect()
+        key_moments
+            .push(KeyMoment { at: trial.run.now(), title: "These are the logs that you typed".to_owned() });
+        let about = "One way from empty logs to those that you typed. All messages are lost that would lead elsewhere.";
+        Some(self.logs.scenario_of(trial, "A history of typed logs", about, key_moments))
+    }
+
+    /// Plays the history from the election of the first typed leader on.
+    fn with_leaders(&self) -> Option<Trial> {
+        let servers = &self.logs.servers;
+        let typed = |it: &Election| {
+            Some(&servers[it.leader.0 as usize])
+                .filter(|server| server.leads() && server.term == Some(it.term.0))
         };
-        script.world.machines().iter().map(terms).eq(logs.iter().cloned()).then(|| Scenario {
-            name: "A history of typed logs".to_owned(),
-            about: self.logs.names().after(
-                "One way from empty logs to those that you typed. Cut links keep entries from the servers that must not \
-                 get them.",
-            ),
-            setup,
-            steps: script.steps,
-            until,
-            expect: Vec::new(),
-            key_moments,
-        })
+        let first = self.elections.iter().position(|it| typed(it).is_some())?;
+        let mut trial = self.logs.begin(self.disks_before(first));
+        for election in &self.elections[first..] {
+            let mut election = election.clone();
+            if election.appends == 0 && typed(&election).is_some_and(|leader| !leader.is_down) {
+                election.appends = 1;
+                election.lengths[election.leader.0 as usize] += 1;
+            }
+            self.play(&mut trial, &election)?;
+        }
+        for (node, server) in (0..).map(NodeId).zip(servers).filter(|(_, server)| !server.leads()) {
+            if leads(trial.run.world(), node) {
+                cause(&mut trial, reboot(node))?;
+            }
+            self.raise_term(&mut trial, node, Term(server.term.unwrap_or(0)))?;
+        }
+        Some(trial)
+    }
+
+    /// Returns the state before the election at this position.
+    fn disks_before(&self, position: usize) -> Initial {
+        let (mut logs, before) = (self.logs.logs(), self.elections[..position].last());
+        for (server, log) in logs.iter_mut().enumerate() {
+            log.truncate(before.map_or(0, |it| it.lengths[server]));
+        }
+        let (lowest, highest) = (before.map_or(0, |it| it.term.0), self.elections[position].term.0 - 1);
+        let mut initial = Initial::of_terms(&logs);
+        for (disk, server) in initial.disks.values_mut().zip(&self.logs.servers) {
+            disk.term = Term(server.term.unwrap_or(highest).clamp(lowest, highest));
+        }
+        initial
+    }
+
+    fn play(&self, trial: &mut Trial, election: &Election) -> Option<()> {
+        let &Election { term, leader, appends, ref lengths, ref receivers, .. } = election;
+        if leads(trial.run.world(), leader) {
+            cause(trial, reboot(leader))?;
+        }
+        if appends == 0 {
+            // The disk must be storing the vote of this very term when it becomes slow.
+            self.raise_term(trial, leader, Term(term.0 - 1))?;
+        }
+        let mut commands = timeouts(trial.run.world(), leader, term);
+        commands.extend((appends == 0).then(|| disk(leader, SLOW_SYNC)));
+        let is_asked = |voter: NodeId| self.logs.servers[voter.0 as usize].may_have_reached(term.0);
+        trial.win(leader, term, commands, &is_asked).ok()?;
+
+        // Each entry is copied before the next is asked for, so that one client is enough while they are committed.
+        let last = lengths[leader.0 as usize];
+        let first = last - appends.saturating_sub(1);
+        for index in first..=last {
+            if index > first {
+                trial.make(&Move::Append { leader, op: None }).ok()?;
+            }
+            let goal = |to: &NodeId| (*to, Index(lengths[to.0 as usize].min(index) as u64));
+            let copied = trial.copy(leader, &receivers.iter().map(goal).collect::<Vec<_>>());
+            matches!(copied, Ok(()) | Err(Refusal::NothingToCopy)).then_some(())?;
+        }
+        if appends == 0 {
+            cause(trial, reboot(leader))?;
+        }
+        Some(())
+    }
+
+    /// Lets a follower time out unheard until it is in this term, and makes it a follower again.
+    fn raise_term(&self, trial: &mut Trial, node: NodeId, term: Term) -> Option<()> {
+        let timeouts = timeouts(trial.run.world(), node, term);
+        // A single server wins each of these terms, so it has to lose each empty entry.
+        let is_alone = self.logs.servers.len() == 1;
+        for timeouts in timeouts.chunks(if is_alone { 1 } else { usize::MAX }) {
+            cause(trial, timeouts.iter().cloned().chain(is_alone.then(|| disk(node, SLOW_SYNC))).collect())?;
+            cause(trial, reboot(node))?;
+        }
+        Some(())
     }
 }
 
-/// Returns the settings: Raft as in the paper, with nothing left to chance.
-fn setup(nodes: u32) -> Setup {
-    Setup {
-        nodes,
-        config: NodeSetup {
-            election_timeout: (TIMEOUT, TIMEOUT + TIMEOUT),
-            // Heartbeats would only fill the cut links with lost messages.
-            heartbeat: Micros(TIMEOUT.0 / 2),
-            pre_vote: false,
-            check_quorum: false,
-            max_entries_per_append: 1,
-            max_inflight: 1,
-            ..NodeSetup::default()
-        },
-        network: NetworkSetup { latency: (LATENCY, LATENCY), ..NetworkSetup::default() },
-        disk: DiskSetup { sync: (SYNC, SYNC), keep: 0.0 },
-        ..Setup::default()
-    }
+fn disk(node: NodeId, sync: Micros) -> Command {
+    Command::Disk { node: node.into(), sync: Some((sync, sync)), fails: false }
+}
+
+fn cause(trial: &mut Trial, faults: Vec<Command>) -> Option<()> {
+    (faults.is_empty() || trial.make(&Move::Faults(faults)).is_ok()).then_some(())
+}
+
+fn reboot(node: NodeId) -> Vec<Command> {
+    vec![
+        Command::Crash { node: node.into() },
+        disk(node, by_hand::SYNC),
+        Command::Restart { node: node.into() },
+    ]
 }
 
 fn title(election: &Election) -> String {
@@ -90,138 +172,5 @@ fn title(election: &Election) -> String {
         0 => format!("Term {term}: {leader} won, copied old entries, and lost its own in a crash"),
         1 => format!("Term {term}: {leader} won, and appended 1 entry"),
         count => format!("Term {term}: {leader} won, and appended {count} entries"),
-    }
-}
-
-/// A run, and its steps so far. Each method returns `None` if the run has left its course.
-struct Script<'a> {
-    logs: &'a [Vec<u64>],
-    world: World,
-    steps: Vec<Step>,
-    timers_set_at: Micros,
-}
-
-impl Script<'_> {
-    fn elect(&mut self, election: &Election) -> Option<()> {
-        let leader = election.leader;
-        match self.world.leader() {
-            Some(old) if old == leader => self.reboot(leader)?,
-            // The old leader's other links stay cut until it has stepped down.
-            Some(old) if self.world.network().is_cut(old, leader) => {
-                let link = LinkTargets { from: old.into(), to: leader.into(), both: false };
-                self.command(Command::Heal { link: Some(link) })?;
-            }
-            _ => {}
-        }
-        // Each timeout begins a term, and ends the one before without a winner.
-        while self.world.machine(leader)?.node()?.current_term() < election.term {
-            self.command(Command::Timeout { node: leader.into() })?;
-        }
-        self.tick()?;
-        if election.appends == 0 {
-            self.set_sync(leader, SLOW_SYNC)?;
-        }
-        while self.world.machine(leader)?.node()?.role() != RoleName::Leader {
-            self.tick()?;
-        }
-        self.heal()
-    }
-
-    fn replicate(&mut self, election: &Election) -> Option<()> {
-        let Election { leader, lengths, .. } = election;
-        let logs = self.logs;
-        let goal = |server: usize| &logs[server][..lengths[server]];
-        let whole = goal(leader.0 as usize);
-        let is_committed = |index: usize| {
-            let holders = (0..logs.len()).filter(|server| goal(*server).starts_with(&whole[..index]));
-            holders.count() >= majority(logs.len())
-        };
-        let mut requested = self.length(*leader);
-        loop {
-            let mut is_done = true;
-            for (id, length) in (0..).zip(lengths) {
-                let (server, has_enough) = (NodeId(id), self.length(NodeId(id)) >= *length);
-                let would_get_more = election.appends == 0 || goal(id as usize) != whole;
-                if server != *leader
-                    && has_enough
-                    && would_get_more
-                    && !self.world.network().is_cut(*leader, server)
-                {
-                    self.command(Command::Cut { from: (*leader).into(), to: server.into(), both: false })?;
-                }
-                is_done &= has_enough;
-            }
-            if is_done {
-                break;
-            }
-            // A client waits until its entry is committed. Only entries that never are need further clients.
-            let is_first = requested + election.appends == whole.len() + 1;
-            if requested < whole.len()
-                && (self.idle_client().is_some() || is_first || !is_committed(requested))
-            {
-                requested += 1;
-                self.request(election, requested)?;
-            }
-            self.tick()?;
-        }
-        let end = self.world.now() + REST;
-        while self.world.now() < end {
-            self.tick()?;
-        }
-        if election.appends == 0 {
-            self.set_sync(*leader, SYNC)?;
-            self.reboot(*leader)?;
-        }
-        Some(())
-    }
-
-    fn request(&mut self, election: &Election, index: usize) -> Option<()> {
-        let new_client = || ClientId::new(&format!("c{}", self.world.clients().count() + 1));
-        let client = self.idle_client().unwrap_or_else(new_client);
-        let op = Op::Set { key: "x".into(), value: index.to_string().into() };
-        self.command(Command::Request { client, op, to: election.leader.into(), once: true })
-    }
-
-    fn idle_client(&self) -> Option<ClientId> {
-        self.world.clients().find(|client| client.operation().is_none()).map(|client| client.id().clone())
-    }
-
-    fn reboot(&mut self, leader: NodeId) -> Option<()> {
-        self.command(Command::Crash { node: leader.into() })?;
-        self.command(Command::Restart { node: leader.into() })?;
-        self.heal()
-    }
-
-    fn heal(&mut self) -> Option<()> {
-        let is_any_cut = self.world.network().links().any(|(_, _, link)| link.cut);
-        if is_any_cut { self.command(Command::Heal { link: None }) } else { Some(()) }
-    }
-
-    fn set_sync(&mut self, node: NodeId, sync: Micros) -> Option<()> {
-        self.command(Command::Disk { node: node.into(), sync: Some((sync, sync)), fails: false })
-    }
-
-    fn length(&self, node: NodeId) -> usize {
-        self.world.machine(node).map_or(0, |machine| log_of(machine).last().index.0 as usize)
-    }
-
-    fn command(&mut self, command: Command) -> Option<()> {
-        self.world.command(&command, &mut Vec::new()).ok()?;
-        self.steps.push(Step { at: self.world.now(), command });
-        Some(())
-    }
-
-    /// Advances the world. Like the steps of a scenario, the next commands come before all else at the new time.
-    fn tick(&mut self) -> Option<()> {
-        let next = self.world.now() + TICK;
-        while self.world.next_at().is_some_and(|at| at < next) {
-            self.world.step(&mut Vec::new());
-        }
-        self.world.advance_to(next);
-        if next + TICK >= self.timers_set_at + TIMEOUT && self.logs.len() > 1 {
-            self.timers_set_at = next;
-            self.command(Command::Timers { how: TimerMove::Spread })?;
-        }
-        (next < DURATION_MAX).then_some(())
     }
 }

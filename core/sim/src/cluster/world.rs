@@ -183,6 +183,12 @@ impl World {
         self.flights.get(&message)
     }
 
+    /// Whether a command still waits for messages that are not sent yet.
+    #[doc(hidden)] // For the page only; not promised.
+    pub fn awaits_messages(&self) -> bool {
+        !self.message_rules.is_empty()
+    }
+
     /// The links between servers.
     pub fn network(&self) -> &Network {
         &self.network

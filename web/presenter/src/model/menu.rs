@@ -36,7 +36,7 @@ pub struct MenuItem {
     pub applies: bool,
     /// Whether it makes sense now, and is allowed.
     pub enabled: bool,
-    /// Why the action is impossible in this kind of run. Empty if it is possible.
+    /// Why the action is impossible in this kind of run, or a warning if it is enabled all the same. Otherwise empty.
     pub why_not: String,
 }
 

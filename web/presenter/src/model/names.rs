@@ -1,32 +1,59 @@
-//! The names of the nodes on the screen. The servers of a message log keep the names that the log gives them.
+//! The names of the nodes on the screen. The servers of a message log and of typed logs keep their own.
 
 use std::sync::Arc;
 
 use mini_raft_core::raft::NodeId;
+use mini_raft_core::scenario::Scenario;
 use mini_raft_core::sim::{Endpoint, World};
+use mini_raft_course::typed_logs::TypedNames;
+
+use crate::text::literals;
 
 /// Maximum number of characters of a name. A node on the stage has no room for more.
 const LETTERS_MAX: usize = 8;
 
 /// The names of the nodes. By default, they are `node-0`, `node-1`, and so on.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Names(Option<Arc<[String]>>);
+pub struct Names {
+    of_log: Option<Arc<[String]>>,
+    typed: TypedNames,
+}
 
 impl Names {
     /// Returns the names of the nodes of this world.
     pub fn of(world: &World) -> Names {
-        Names(world.record().and_then(|record| record.names()).cloned())
+        Names { of_log: world.record().and_then(|record| record.names()).cloned(), ..Names::default() }
+    }
+
+    /// Adds the names that the servers of a scenario had in typed logs.
+    pub(crate) fn or_typed(self, scenario: &Scenario) -> Names {
+        Names { typed: TypedNames::of(scenario), ..self }
+    }
+
+    /// Returns a text with the typed names in place of `node-0` and the others. Keys and values stay as they are.
+    pub fn in_text(&self, text: &str) -> String {
+        let mut named = text.to_owned();
+        if self.typed != TypedNames::default() {
+            for range in literals(text).into_iter().rev() {
+                if let Some(name) =
+                    text[range.clone()].parse().ok().and_then(|NodeId(node)| self.typed.get(node))
+                {
+                    named.replace_range(range, &name);
+                }
+            }
+        }
+        named
     }
 
     /// Whether the names are those of a message log.
     pub fn are_of_log(&self) -> bool {
-        self.0.is_some()
+        self.of_log.is_some()
     }
 
     /// Returns the name of a node. Of a long name, this is the end, in which names usually differ.
     pub fn node(&self, node: u32) -> String {
-        let Some(name) = self.0.as_ref().and_then(|names| names.get(node as usize)) else {
-            return NodeId(node).to_string();
+        let Some(name) = self.of_log.as_ref().and_then(|names| names.get(node as usize)) else {
+            return self.typed.get(node).unwrap_or_else(|| NodeId(node).to_string());
         };
         match name.chars().count() {
             ..=LETTERS_MAX => name.clone(),
@@ -49,7 +76,10 @@ mod tests {
 
     #[test]
     fn a_server_of_a_log_keeps_its_name_or_the_end_of_it() {
-        let names = Names(Some(["ü1".to_owned(), "localhost:7002".to_owned()].into()));
+        let names = Names {
+            of_log: Some(["ü1".to_owned(), "localhost:7002".to_owned()].into()),
+            ..Names::default()
+        };
         assert_eq!([names.node(0), names.node(1)], ["ü1", "…st:7002"]);
         assert_eq!(Names::default().node(1), "node-1");
     }

@@ -48,13 +48,8 @@ pub enum ClusterMsg {
     HealAll,
     /// Moves the election timers apart.
     SpreadTimers,
-    /// Lets all election timers run out at the same moment.
-    AlignTimers,
-    /// Cuts all links of the leader, and lets the other nodes' election timers run out at the same moment.
-    SplitVote {
-        /// The leader.
-        without: u32,
-    },
+    /// Lets two nodes ask for votes at once, so that each gets half of them.
+    SplitVote,
     /// Drops a message.
     Drop(u64),
     /// Holds a message back.

@@ -2,6 +2,7 @@
 //! these messages, and need no knowledge of Raft for that.
 
 mod branch;
+mod by_hand;
 mod cluster;
 mod counterexample;
 mod course;
@@ -18,6 +19,7 @@ use mini_raft_core::scenario::Scenario;
 pub use mini_raft_course::syllabus::Unit;
 
 pub use self::branch::{BranchMsg, Comparison};
+pub use self::by_hand::ByHandMsg;
 pub use self::cluster::{ClusterMsg, MemberChange, NetworkUpdate};
 pub use self::counterexample::CounterexampleMsg;
 pub use self::course::CourseMsg;
@@ -40,6 +42,8 @@ pub enum Msg {
     Selection(SelectionMsg),
     /// Does something to the simulated or the live cluster.
     Cluster(ClusterMsg),
+    /// Begins or steers a run by hand.
+    ByHand(ByHandMsg),
     /// Changes branches, undoes or redoes.
     Branch(BranchMsg),
     /// Chooses the run on the screen.
@@ -87,7 +91,7 @@ pub enum Msg {
         /// The cause, and how to mend it.
         cause: String,
     },
-    /// Plays this scenario in the laboratory.
+    /// Plays this scenario in the laboratory, or in Play if it is a run by hand.
     OpenScenario(Box<Scenario>),
     /// Opens the link with this URL fragment. A fragment without a run has no effect.
     OpenLink(String),
@@ -110,6 +114,7 @@ impl Msg {
         match self {
             Msg::Playback(msg) => matches!(msg, PlaybackMsg::StepKeyMoment(_)),
             Msg::Branch(msg) => *msg == BranchMsg::Undo,
+            Msg::ByHand(msg) => *msg == ByHandMsg::Begin,
             Msg::Share(msg) => matches!(msg, ShareMsg::RunScript(_)),
             Msg::Live(msg) => matches!(msg, LiveMsg::Connect { .. }),
             Msg::Library(_)
@@ -151,6 +156,7 @@ wrap_in_msg!(
     Playback(PlaybackMsg),
     Selection(SelectionMsg),
     Cluster(ClusterMsg),
+    ByHand(ByHandMsg),
     Branch(BranchMsg),
     Library(LibraryMsg),
     View(ViewMsg),

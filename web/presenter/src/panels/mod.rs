@@ -1,6 +1,7 @@
 //! What each panel shows: its view model, its layout and its strings. The component that draws it is in the folder of
 //! the same name in `web/src/panels`.
 
+pub mod by_hand;
 pub mod caption;
 pub mod checks;
 pub mod compare;

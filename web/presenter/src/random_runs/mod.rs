@@ -167,7 +167,7 @@ impl RandomRun {
             14 => ClusterMsg::Heal { from: leader, to: other },
             15 => ClusterMsg::Partition((0..count / 2).map(|step| (node + step) % count).collect()),
             16..=18 => ClusterMsg::HealAll,
-            19 => ClusterMsg::SplitVote { without: leader },
+            19 => ClusterMsg::SplitVote,
             20 => ClusterMsg::TimeOut(node),
             21 => ClusterMsg::TransferTo(node),
             22 => ClusterMsg::Drop(world.flights().next().map_or(0, |flight| flight.id)),

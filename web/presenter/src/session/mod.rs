@@ -3,11 +3,12 @@
 //! Each field of [`PageSession`] is a part that owns its state. [`PageSession::update`] routes a message to its part,
 //! which moves the run through the [`Player`]. The session then passes the player's changes on to the other parts.
 //!
-//! What concerns several parts is here, in `cluster` (faults and requests), `open` (files and links), `bookmark`
-//! (reload and Back), `views` (Play, Learn and the laboratory) and `queries` (what panels ask).
+//! What concerns several parts is here, in `cluster` (faults and requests), `by_hand` (moves), `open` (files and links),
+//! `bookmark` (reload and Back), `views` (Play, Learn and the laboratory) and `queries` (what panels ask).
 
 mod bookmark;
 mod branches;
+mod by_hand;
 mod cluster;
 pub mod counterexample;
 mod course;
@@ -29,6 +30,8 @@ mod share;
 mod tests;
 mod view_options;
 mod views;
+
+use mini_raft_course::moves::by_hand::is_for_moves;
 
 pub use self::bookmark::{Bookmark, Subject};
 use self::branches::Branching;
@@ -91,6 +94,7 @@ pub struct PageSession {
     /// What the browser has to do.
     pub outbox: Outbox,
     branching: Branching,
+    refused_move: Option<String>,
     /// The view that the page shows while no lesson is open.
     chosen_view: PageView,
 }
@@ -115,6 +119,7 @@ impl PageSession {
             share: ShareView::default(),
             outbox: Outbox::default(),
             branching: Branching::default(),
+            refused_move: None,
             chosen_view: PageView::Laboratory,
         }
     }
@@ -133,7 +138,7 @@ impl PageSession {
         }
         if self.would_reveal_answer(&msg) {
             self.player.notices.refuse(text::lesson::ANSWER_FIRST);
-        } else if !self.steer_message_log(&msg) {
+        } else if !self.steer_message_log(&msg) && !self.steer_by_hand(&msg) {
             self.route(msg);
         }
         self.propagate();
@@ -148,6 +153,10 @@ impl PageSession {
         }
         let (demo_step, pace) = self.course.play_demo(&mut self.player).unzip();
         let pause = self.player.next_pause();
+        if let Some(end) = pause.filter(|_| is_for_moves(self.world())) {
+            self.player.play_moves(end, wall_ms);
+            return self.after_playing();
+        }
         self.live.keep_up(wall_ms, &mut self.player);
         self.after_playing();
         let now = self.run().now();
@@ -219,6 +228,7 @@ impl PageSession {
                 self.deselect_message_in_play();
             }
             Msg::Branch(msg) => self.branching.update(msg, player),
+            Msg::ByHand(msg) => self.update_by_hand(msg),
             Msg::Library(msg) => self.library.update(msg, player),
             Msg::View(msg) => self.view_options.update(msg),
             Msg::Course(msg) => self.course.update(msg, player, outbox),
@@ -286,6 +296,9 @@ impl PageSession {
         if changes.new_run || self.course.open().is_some() {
             // Otherwise, the result of the search would later replace the run or the lesson.
             self.counterexamples.stop_search(&mut self.outbox);
+        }
+        if changes.moved || changes.new_run {
+            self.refused_move = None;
         }
         if changes.moved {
             self.course.on_move(&mut self.player);

@@ -52,10 +52,10 @@ impl PageSession {
         }
     }
 
-    /// Plays a scenario in the laboratory.
+    /// Plays a scenario in the view that suits it.
     pub(super) fn open_scenario(&mut self, scenario: Scenario) {
         self.player.load(scenario, None);
-        self.switch_view(PageView::Laboratory);
+        self.switch_view(if self.run().began_by_hand { PageView::Play } else { PageView::Laboratory });
     }
 
     /// Opens the fragment of the page's URL, if it is a link to a run.
@@ -66,9 +66,12 @@ impl PageSession {
             Ok(link) => (link.opens_in(), link.lesson.is_some() || link.own.is_some()),
             Err(_) => (None, false),
         };
+        let is_plain =
+            parsed.as_ref().is_ok_and(|it| it.scenario.is_some() && it.view.is_none() && it.panels.is_none());
         let opened = self.try_link(parsed);
         match view {
             Some(view) if is_lesson => self.chosen_view = view,
+            Some(_) if is_plain && self.run().began_by_hand => self.switch_view(PageView::Play),
             Some(view) => self.switch_view(view),
             None => {}
         }
@@ -167,6 +170,10 @@ fn go_to_linked_moment(link: &Fragment<'_>, player: &mut Player) {
     player.set_playing(false);
     let reached = link.moment.is_none_or(|moment| player.simulate_to(moment));
     player.set_playing(link.plays);
+    if player.run.is_by_hand() {
+        // The list of moves shows where the run stands.
+        return;
+    }
     let scenario = &player.run.scenario;
     let mut lines = vec![text::share::link_stands(player.run.now(), scenario.steps.len(), link.plays)];
     if !reached {

@@ -6,7 +6,7 @@ use mini_raft_core::timeline::{BranchId, Timeline};
 use super::cluster::commands;
 use super::{ActiveRun, Case, PageSession};
 use crate::model::past_events::Past;
-use crate::model::{MenuView, RunSource, StageView, menu_view, stage_view};
+use crate::model::{MenuView, Names, RunSource, StageView, menu_view, stage_view};
 use crate::msg::Comparison;
 
 impl PageSession {
@@ -69,16 +69,34 @@ impl PageSession {
             self.selection.current(),
             self.source(),
         );
+        // Scripts find the servers of all other runs as `node-0, leader, term 3`.
+        if self.run().began_by_hand {
+            let names = self.names();
+            view.nodes.iter_mut().for_each(|node| node.names = names.clone());
+        }
         if let Some(log) = self.message_log() {
             view.nodes.iter_mut().for_each(|node| log.complete(node, self.run().now()));
         }
         view
     }
 
+    /// The names of the servers.
+    pub fn names(&self) -> Names {
+        Names::of(self.world()).or_typed(&self.run().scenario)
+    }
+
+    pub(super) fn menu_of(&self, node: u32) -> Option<MenuView> {
+        let mut menu = menu_view(&self.stage(), node)?;
+        if self.run().is_by_hand() {
+            self.keep_moves(&mut menu);
+        }
+        Some(menu)
+    }
+
     /// The menu of the selected node, while it is open.
     pub fn menu(&self) -> Option<MenuView> {
         let node = self.selection.node_with_menu().filter(|_| self.message_log().is_none())?;
-        let mut menu = menu_view(&self.stage(), node)?;
+        let mut menu = self.menu_of(node)?;
         for item in &mut menu.items {
             if let Some(why_not) = self.course.forbids(self.run(), &commands(&item.msg, self.world())) {
                 (item.enabled, item.why_not) = (false, why_not.to_owned());

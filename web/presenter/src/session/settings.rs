@@ -1,6 +1,7 @@
 //! The form with the settings of a run, and the scenario that it produces.
 
 use mini_raft_core::scenario::{Mistakes, Scenario, limits};
+use mini_raft_course::moves::by_hand;
 use mini_raft_course::typed_logs::TypedNames;
 
 use super::course::Course;
@@ -57,7 +58,8 @@ fn with_settings(scenario: &Scenario, typed: Vec<String>) -> Result<Scenario, Se
             if other.setup != scenario.setup {
                 // The expectations and key moments describe the run with the old settings.
                 other.expect.clear();
-                other.key_moments.clear();
+                // Without a rule, a run by hand stays one.
+                other.key_moments.truncate(usize::from(by_hand::start(&other).is_some()));
                 let about = format!("{}, with other settings than its own.", text::scenario(&other.name));
                 other.about = TypedNames::of(scenario).after(&about);
                 let name =

@@ -37,7 +37,7 @@ impl PageSession {
         let run = self.run();
         self.view() == PageView::Play
             && !run.is_recording()
-            && run.scenario.key_moments.is_empty()
+            && (run.scenario.key_moments.is_empty() || run.began_by_hand)
             && self.player.playback.has_own_speed(&run.scenario)
     }
 

@@ -220,6 +220,7 @@ pub fn command(done: &Command) -> String {
         Command::Hold(filter) => format!("{} held back", messages(filter)),
         Command::Release(filter) => format!("{} released", messages(filter)),
         Command::Duplicate(filter) => format!("{} sent twice", messages(filter)),
+        Command::Delay { filter, by } if by.0 == 0 => format!("{} let through", messages(filter)),
         Command::Delay { filter, by } => format!("{} delayed by {}", messages(filter), span(*by)),
     }
 }

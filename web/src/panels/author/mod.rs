@@ -11,7 +11,7 @@ use mini_raft_presenter::shared::text_to_link;
 
 use crate::browser;
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
-use crate::ui::{CopyField, Modal, sentence};
+use crate::ui::{CopyField, Modal, named, sentence};
 
 /// What the dialog is for.
 const ABOUT: &str = "What you have done by hand becomes the solution of a task. Fill in what your students read. They can open \
@@ -117,7 +117,7 @@ fn Form(suggestions: Suggestions) -> impl IntoView {
             })}
             <TextField name=label::ASK rows=2 form of={|form| &mut form.ask}/>
             <ChoiceField name=label::ANSWER choices=answers suggestions form of={|form| &mut form.answer}/>
-            <p class="author-key" role="status">{move || key.get()}</p>
+            <p class="author-key" role="status">{move || named(&key.read())}</p>
             <TextField name=label::BECAUSE rows=2 form of={|form| &mut form.because}/>
             {(!only_asks).then(|| view! {
                 <TextField name=label::SAY rows=2 form of={|form| &mut form.say}/>
@@ -162,7 +162,7 @@ fn ChoiceField(
         });
     };
     let choices = choices.into_iter().map(
-        |Suggestion { name, json, .. }| view! { <option selected=json == chosen value=json>{name}</option> },
+        |Suggestion { name, json, .. }| view! { <option selected=json == chosen value=json>{named(&name)}</option> },
     );
     view! {
         <label>

@@ -13,7 +13,7 @@ use web_sys::MouseEvent;
 use crate::browser;
 use crate::panels::playback::Steps;
 use crate::state::{Refresh, use_dispatcher, use_run};
-use crate::ui::{Entry, Term, dialog_while, explained, is_on_backdrop, sentence};
+use crate::ui::{Entry, Term, dialog_while, explained, is_on_backdrop, node_name, sentence};
 
 /// The labels of the current branch and of the other one.
 const SIDES: [&str; 2] = ["A", "B"];
@@ -138,9 +138,8 @@ fn logs(view: &CompareView) -> impl IntoView + use<> {
 
 /// Returns the row with a node's log in one of the two branches.
 fn log(view: &CompareView, pair: &NodePair, side: usize) -> impl IntoView + use<> {
-    let name = (side == 0).then(
-        || view! { <th translate="no" rowspan="2" scope="rowgroup">{format!("node-{}", pair.node)}</th> },
-    );
+    let name = (side == 0)
+        .then(|| view! { <th translate="no" rowspan="2" scope="rowgroup">{node_name(pair.node)}</th> });
     let cell = |index| {
         let log = pair.rows[side].as_ref();
         let entry = log.and_then(|log| Some((log, log.cells.iter().find(|cell| cell.index == index)?)));
@@ -166,10 +165,8 @@ fn log(view: &CompareView, pair: &NodePair, side: usize) -> impl IntoView + use<
 }
 
 fn keys(view: &CompareView) -> impl IntoView + use<> {
-    let nodes = view
-        .nodes
-        .iter()
-        .map(|pair| view! { <th translate="no" scope="col">{format!("node-{}", pair.node)}</th> });
+    let nodes =
+        view.nodes.iter().map(|pair| view! { <th translate="no" scope="col">{node_name(pair.node)}</th> });
     let more = (view.more_keys > 0).then(|| format!("… and {} more keys", view.more_keys));
     view! {
         <div class="compare-wide" tabindex="0" data-scrolls="">

@@ -12,7 +12,7 @@ use mini_raft_presenter::panels::dashboard::view::{
 use mini_raft_presenter::text::short_index;
 
 use crate::state::{Refresh, use_inspect, use_run};
-use crate::ui::{For, Term, explained};
+use crate::ui::{For, Term, explained, node_name};
 
 /// The panel.
 #[component]
@@ -91,7 +91,7 @@ fn Tile(name: &'static str, view: Signal<Overview>, of: fn(&Overview) -> usize) 
 #[component]
 fn Node(row: Signal<NodeRow>) -> impl IntoView {
     let inspect = use_inspect();
-    let name = move || format!("node-{}", row.read().node);
+    let name = move || node_name(row.read().node)();
     view! {
         <tr data-state=move || row.read().state data-hue=move || hue(row.read().term)>
             <th translate="no" scope="row">

@@ -5,7 +5,7 @@ use mini_raft_presenter::model::entry::{EntryView, Mark};
 use mini_raft_presenter::panels::decision::view::CaseView;
 use mini_raft_presenter::panels::decision::view::{CellView, ChoiceView, FollowerView, RowView};
 
-use crate::ui::{Entry, Term};
+use crate::ui::{Entry, Term, named};
 
 /// How the student marks entries.
 const HOW_TO_MARK: &str = "If you accept, mark the entries you remove.";
@@ -77,7 +77,7 @@ fn figure(case: CaseView, marks: Option<Marks>) -> AnyView {
     let follower = |FollowerView { name, match_index, is_sender }| {
         view! {
             <div class="decision-follower" role="img" aria-label=format!("{name}: match_index {match_index}") data-sender=is_sender>
-                <span translate="no">{name.clone()}</span>
+                <span translate="no">{named(name.as_str())}</span>
                 <i data-empty=match_index == 0 style:grid-column=format!("2 / span {}", match_index.max(1))>{match_index}</i>
             </div>
         }
@@ -121,7 +121,7 @@ fn row(RowView { name, label, cells }: RowView, marks: Option<Marks>) -> AnyView
     };
     view! {
         <div role=if marks.is_some() { "group" } else { "img" } aria-label=label>
-            <span translate=name.starts_with("node-").then_some("no")>{name.clone()}</span>
+            <span translate=name.starts_with("node-").then_some("no")>{named(name.as_str())}</span>
             {cells.into_iter().map(cell).collect_view()}
         </div>
     }

@@ -6,7 +6,7 @@ use mini_raft_presenter::text::breakpoints::{WHEN, label};
 
 use super::NodeOptions;
 use crate::state::use_dispatcher;
-use crate::ui::For;
+use crate::ui::{For, named};
 
 /// The list of break-points, which is closed at first.
 #[component]
@@ -47,7 +47,7 @@ fn Row(points: Signal<Vec<Breakpoint>>, point: Breakpoint) -> impl IntoView {
         <li>
             <label>
                 <input type="checkbox" prop:checked=is_on on:change=toggle/>
-                {name.clone()}
+                {named(&name)}
             </label>
             <button class="square" type="button" aria-label=format!("Remove: {name}") on:click=remove>"✕"</button>
         </li>

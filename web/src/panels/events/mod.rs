@@ -15,7 +15,7 @@ use mini_raft_presenter::text::moment;
 use self::breakpoints::Breakpoints;
 use self::steps::Steps;
 use crate::state::{Refresh, use_dispatcher, use_inspect, use_run, use_shared};
-use crate::ui::{For, explained, sentence};
+use crate::ui::{For, explained, node_name, sentence};
 
 /// The panel.
 #[component]
@@ -74,7 +74,7 @@ fn NodeOptions(all: &'static str, chosen: Signal<Option<u32>>) -> impl IntoView 
         <option value="all" prop:selected=move || chosen.get().is_none()>{all}</option>
         <For each=move || 0..stage.read().nodes.len() as u32 key=|node| *node let:node>
             <option translate="no" value=node prop:selected=move || chosen.get() == Some(node)>
-                {format!("node-{node}")}
+                {node_name(node)}
             </option>
         </For>
     }

@@ -8,7 +8,7 @@ use mini_raft_presenter::panels::handout::view::{BlockView, QuestionView, RowVie
 use super::decision::Figure;
 use super::diagram::PrintedDiagram;
 use crate::state::{Refresh, use_preferences, use_run, use_shared};
-use crate::ui::{Entry, EntryKey, Terms};
+use crate::ui::{Entry, EntryKey, Terms, named};
 
 /// The handout, which the browser prints in place of the page.
 #[component]
@@ -52,11 +52,12 @@ fn Sheets() -> impl IntoView {
 #[component]
 fn Question(question: QuestionView) -> impl IntoView {
     let QuestionView { ask, choices, are_logs, beside, case } = question;
-    let choice = |words: String| view! { <li>{if are_logs { log(&words) } else { words.into_any() }}</li> };
+    let choice =
+        |words: String| view! { <li>{if are_logs { log(&words) } else { named(&words).into_any() }}</li> };
     view! {
         <section class="handout-question">
-            {case.map(|(words, case)| view! { <p>{words}</p><Figure case/> })}
-            <p>{ask}</p>
+            {case.map(|(words, case)| view! { <p>{named(&words)}</p><Figure case/> })}
+            <p>{named(&ask)}</p>
             {beside.map(|terms| view! { <p>{log(&terms)}</p> })}
             <ul>{choices.into_iter().map(choice).collect_view()}</ul>
         </section>

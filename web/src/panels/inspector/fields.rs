@@ -7,7 +7,7 @@ use mini_raft_presenter::msg::{FieldName, Follow, NodeField, SelectionMsg};
 use mini_raft_presenter::panels::inspector::view::{FieldView, InspectorView, PeerRow};
 
 use crate::state::use_dispatcher;
-use crate::ui::{For, Term, explained, sentence};
+use crate::ui::{For, Term, explained, node_name, sentence};
 
 /// The fields of a section.
 #[component]
@@ -146,7 +146,7 @@ fn Peer(view: Signal<InspectorView>, leader: u32, node: u32, row: Signal<PeerRow
     };
     view! {
         <tr>
-            <th translate="no" scope="row">{format!("node-{node}")}</th>
+            <th translate="no" scope="row">{node_name(node)}</th>
             <td>{index(FieldName::NextIndex(node), |row| row.next_index)}</td>
             <td class="peers-match">
                 {index(FieldName::MatchIndex(node), |row| row.match_index)}

@@ -15,7 +15,7 @@ use mini_raft_presenter::session::PageSession;
 
 use self::fields::{Fields, Peers};
 use crate::state::{Refresh, use_dispatcher, use_inspect, use_run, use_shared};
-use crate::ui::{For, LinkSliders, explained, meanings, scroll_into_view, sentence};
+use crate::ui::{For, LinkSliders, explained, meanings, named, scroll_into_view, sentence};
 
 /// The panel.
 #[component]
@@ -182,7 +182,7 @@ fn Directions(view: Signal<InspectorView>) -> impl IntoView {
     let direction = move |(position, LinkSettings { from, to, .. }): (usize, LinkSettings)| {
         let is_cut =
             Signal::derive(move || view.read().directions.get(position).is_some_and(|link| link.cut));
-        let name = format!("node-{from} → node-{to}");
+        let name = named(&format!("node-{from} → node-{to}"));
         let words = sentence(&name);
         view! {
             <div role="group" aria-label=name>

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use mini_raft_presenter::session::named_node;
 
 use crate::state::use_shared;
-use crate::ui::explained_with;
+use crate::ui::{explained_with, named};
 
 /// Shows a text in which an empty line begins a paragraph, and `**` stands around bold words.
 pub(super) fn paragraphs(text: &str) -> AnyView {
@@ -24,7 +24,7 @@ pub(super) fn marked(text: &str) -> AnyView {
     explained_with(text, &|literal: String| match named_node(&literal) {
         Some(node) => {
             let is_subject = move || highlight.read().nodes.contains(&node);
-            view! { <mark translate="no" data-marked=is_subject>{literal}</mark> }.into_any()
+            view! { <mark translate="no" data-marked=is_subject>{named(&literal)}</mark> }.into_any()
         }
         None => view! { <span translate="no">{literal}</span> }.into_any(),
     })

@@ -8,7 +8,7 @@ use mini_raft_presenter::panels::logs::role::without_vote;
 use mini_raft_presenter::panels::logs::view::LogView;
 
 use crate::state::use_shared;
-use crate::ui::{Entry, For};
+use crate::ui::{Entry, For, named};
 
 /// The width of a mark.
 const MARK_PX: f64 = 3.0;
@@ -45,7 +45,6 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, columns: Columns) -> impl In
         <div class="logs-row" role="row" data-down=move || (!row.read().up).to_string()>
             <span translate="no" class="logs-name" role="rowheader" data-leader=is_leader>
                 {move || shared.names.read().node(node)}
-                <TypedName node/>
                 {move || without_vote.get().map(|word| view! { " " <small translate="yes">{word}</small> })}
             </span>
             <Show when=move || { snapshot.get() > 0 }><Snapshot last=snapshot columns/></Show>
@@ -58,15 +57,6 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, columns: Columns) -> impl In
             }}
             <Show when=move || progress.read().is_some()><Marks node progress columns/></Show>
         </div>
-    }
-}
-
-/// The name that a server had in typed logs.
-#[component]
-pub(super) fn TypedName(node: u32) -> impl IntoView {
-    let scenario = use_shared().scenario;
-    move || {
-        scenario.read().typed_names.get(node).map(|name| view! { " " <b class="logs-typed-name">{name}</b> })
     }
 }
 
@@ -126,7 +116,7 @@ fn Marks(node: u32, progress: Memo<Option<LogProgress>>, columns: Columns) -> im
                 class="logs-mark"
                 role="presentation"
                 data-mark=name
-                title=move || format!("{name}_index of node-{node}: {}", index())
+                title=move || named(&format!("{name}_index of node-{node}: {}", index()))
                 style:left=move || px(columns.start.get().left_px(index() + after) - before_px)
             ></i>
         }

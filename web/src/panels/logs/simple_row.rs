@@ -8,9 +8,10 @@ use mini_raft_presenter::panels::logs::notes::{Compared, LogNote};
 use mini_raft_presenter::panels::logs::role::{role_word, without_vote};
 use mini_raft_presenter::panels::logs::view::LogView;
 
-use super::row::{Cells, TypedName};
+use super::row::Cells;
+use crate::panels::by_hand::places;
 use crate::state::use_shared;
-use crate::ui::{Entry, sentence};
+use crate::ui::{Entry, node_name, sentence};
 
 #[component]
 pub(super) fn Row(view: Signal<LogView>, node: u32, selected: Memo<Option<(u32, u64)>>) -> impl IntoView {
@@ -52,6 +53,7 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, selected: Memo<Option<(u32, 
                 .then(|| mark("next", next_index, next_index, next_index)),
         )
     };
+    let column = move |index| (built.get().0..=built.get().1).contains(&index).then(|| line_before(index));
     let line_after = move || line_before(row.read().last.min(built.get().1) + 1).to_string();
     view! {
         <div
@@ -63,8 +65,7 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, selected: Memo<Option<(u32, 
         >
             <span class="replica-name" role="rowheader" data-leader=move || (role.get() == Some("leader")).to_string()>
                 <span translate="no" class:highlighted=move || shared.highlight.read().nodes.contains(&node)>
-                    {format!("node-{node}")}
-                    <TypedName node/>
+                    {node_name(node)}
                 </span>
                 " "
                 <small>{move || role.get()}</small>
@@ -78,6 +79,7 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, selected: Memo<Option<(u32, 
                 {move || (snapshot.get() > 0).then(|| format!("snapshot 1–{}", snapshot.get()))}
             </span>
             <Cells cells/>
+            {move || shared.is_by_hand.get().then(|| places(node, column))}
             <i class="replica-earlier" aria-hidden="true" hidden=move || row.read().last == 0></i>
             {move || progress.get().map(marks)}
             {move || after(note.get())}

@@ -6,7 +6,7 @@ use mini_raft_presenter::session::{NoticeView, Offer, Tone};
 
 use crate::browser;
 use crate::state::{Refresh, use_dispatcher, use_run};
-use crate::ui::sentence;
+use crate::ui::{named, sentence};
 
 /// Shows the current notice with a button that closes it. Shows nothing if there is no notice.
 #[component]
@@ -36,7 +36,7 @@ fn Card(view: NoticeView) -> impl IntoView {
             // The focused button disappears with the notice, so the focus has to move.
             browser::focus_once_drawn(".stage-svg");
         };
-        view! { <button type="button" on:click=take>{name}</button> }
+        view! { <button type="button" on:click=take>{named(&name)}</button> }
     };
     let offers = view.offers.into_iter().map(offer).collect::<Vec<_>>();
     view! {

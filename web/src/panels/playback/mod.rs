@@ -24,7 +24,9 @@ pub fn Playback() -> impl IntoView {
     let (prefs, shared) = (use_preferences(), use_shared());
     let clock = use_run().view(Refresh::Frame, clock_view);
     let has_all = move || shared.shows(Part::Laboratory);
-    let has_undo = move || (has_all() || prefs.projector.get()) && !shared.shows_message_log();
+    let has_undo = move || {
+        (has_all() || shared.began_by_hand.get() || prefs.projector.get()) && !shared.shows_message_log()
+    };
     view! {
         <div class="playback" role="group" aria-label="Playback">
             <Steps clock/>
@@ -90,7 +92,7 @@ fn Undo() -> impl IntoView {
     let undo = move |_| {
         dispatcher.send(BranchMsg::Undo);
         // The button loses the focus when nothing is left to undo.
-        browser::catch_focus(".time-track");
+        browser::catch_focus(".time-track, .moves button");
     };
     view! {
         <button type="button" title="Undo the last action (Ctrl Z)" disabled=move || !timeline.read().can_undo on:click=undo>

@@ -7,7 +7,7 @@ use mini_raft_presenter::msg::{ClusterMsg, SelectionMsg};
 
 use super::nodes::node_signal;
 use crate::state::{deduplicated, use_dispatcher, use_shared};
-use crate::ui::For;
+use crate::ui::{For, node_name};
 
 /// The badges of all nodes.
 #[component]
@@ -42,7 +42,7 @@ fn Power(stage: Signal<StageView>, view: Signal<NodeView>, node: u32) -> impl In
     let (dispatcher, shared) = (use_dispatcher(), use_shared());
     let is_off = Memo::new(move |_| view.read().state == NodeState::Down);
     let msg = move || if is_off.get() { ClusterMsg::Restart(node) } else { ClusterMsg::Crash(node) };
-    let name = move || format!("{} node-{node}", if is_off.get() { "Restart" } else { "Crash" });
+    let name = move || format!("{} {}", if is_off.get() { "Restart" } else { "Crash" }, node_name(node)());
     let press = move |_| {
         dispatcher.send(untrack(msg));
         dispatcher.send(SelectionMsg::CloseMenu);

@@ -11,7 +11,7 @@ use web_sys::{KeyboardEvent, MouseEvent};
 
 use crate::browser;
 use crate::state::{use_dispatcher, use_inspect, use_shared};
-use crate::ui::{For, Press, pressable, shows_focus};
+use crate::ui::{For, Press, named, pressable, shows_focus};
 
 /// The width of the area beside the line in which a click hits a lane, in CSS pixels.
 const HIT_WIDTH: f64 = 12.0;
@@ -119,7 +119,7 @@ fn Lane(
         (false, true) => "losing everything",
         (false, false) => "working",
     };
-    let label = move || format!("link from node-{from} to node-{to}, {}", state());
+    let label = move || named(&format!("link from node-{from} to node-{to}, {}", state()));
     let is_cause = move || shared.causes.read().links_used.contains(&(from, to)).then_some("true");
     let has_inspector = move || untrack(|| shared.shows(Part::Inspector));
     let toggle = move |press: Press| {

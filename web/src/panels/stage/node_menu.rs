@@ -11,7 +11,7 @@ use web_sys::KeyboardEvent;
 use super::nodes::{node_signal, state_word, term_words};
 use crate::browser;
 use crate::state::{deduplicated, use_dispatcher, use_shared};
-use crate::ui::{For, explained, focus_node};
+use crate::ui::{For, explained, focus_node, node_name};
 
 /// The menu of the selected node, while it is open. It takes the focus if `focus_menu` says that the menu was opened by
 /// keyboard.
@@ -112,7 +112,7 @@ fn Menu(
             style=("--columns", move || layout.get().map_or(1, |it| it.columns).to_string())
             on:keydown=on_key
         >
-            <h2><b translate="no">{format!("node-{node}")}</b> <span>{move || explained(state.get())}</span></h2>
+            <h2><b translate="no">{node_name(node)}</b> <span>{move || explained(state.get())}</span></h2>
             <div class="node-actions" node_ref=list>
                 <For each=move || shown.get() key=|item| (item.name, item.key) let:item>
                     <Item node menu item/>
@@ -135,6 +135,8 @@ fn is_common(item: &MenuItem, needed: Parts) -> bool {
 fn Item(node: u32, menu: Signal<MenuView>, item: MenuItem) -> impl IntoView {
     let (dispatcher, shared, part) = (use_dispatcher(), use_shared(), item.part());
     let plain_words = item.plain_words();
+    let words =
+        if item.enabled && !item.why_not.is_empty() { item.why_not.clone() } else { plain_words.to_owned() };
     let MenuItem { name, key, msg, why_not, .. } = item;
     let enabled = move || menu.read().items.iter().any(|item| item.name == name && item.enabled);
     let choose = move |_| {
@@ -147,7 +149,7 @@ fn Item(node: u32, menu: Signal<MenuView>, item: MenuItem) -> impl IntoView {
             type="button"
             class:highlighted=move || shared.highlights(part)
             aria-label=name
-            data-words=plain_words
+            data-words=words
             title=if why_not.is_empty() { plain_words.to_owned() } else { why_not }
             disabled=move || !enabled()
             on:click=choose

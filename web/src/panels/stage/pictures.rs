@@ -5,7 +5,7 @@ use mini_raft_presenter::panels::stage::figure::{Figure, Picture};
 use mini_raft_presenter::panels::stage::slide::slide_logs;
 
 use crate::state::{Refresh, use_run, use_shared};
-use crate::ui::For;
+use crate::ui::{For, named};
 
 /// A layer of pictures. A picture is replaced when it changes.
 #[component]
@@ -27,7 +27,7 @@ pub fn SlideLogs() -> impl IntoView {
 }
 
 fn picture(picture: Picture) -> impl IntoView {
-    let sentence = Some(picture.sentence).filter(|sentence| !sentence.is_empty());
+    let sentence = Some(named(&picture.sentence)).filter(|sentence| !sentence.is_empty());
     let role = sentence.as_ref().map(|_| "img");
     view! {
         <g
@@ -48,7 +48,7 @@ fn figure(figure: Figure) -> AnyView {
         Figure::Path(class, path) => view! { <path class=class d=path></path> }.into_any(),
         // A translation would not fit the box, and could change a value.
         Figure::Text { class, words, transform, size } => {
-            view! { <text translate="no" class=class transform=transform font-size=size>{words}</text> }
+            view! { <text translate="no" class=class transform=transform font-size=size>{named(&words)}</text> }
                 .into_any()
         }
     }

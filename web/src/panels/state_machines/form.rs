@@ -11,7 +11,7 @@ use mini_raft_presenter::shared::Op;
 use web_sys::SubmitEvent;
 
 use crate::state::{RequestFields, use_dispatcher, use_preferences, use_shared};
-use crate::ui::For;
+use crate::ui::{For, node_name};
 
 /// The operations, each with its act and its label.
 const OPERATIONS: [(&str, &str); 5] =
@@ -101,7 +101,7 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
                         <option value="leader">"the leader"</option>
                         <For each=move || nodes.get() key=|node| *node let:node>
                             <option translate="no" value=node selected=to.get_untracked() == node.to_string()>
-                                {format!("node-{node}")}
+                                {node_name(node)}
                             </option>
                         </For>
                     </select>

@@ -13,7 +13,7 @@ use mini_raft_presenter::text;
 
 pub use self::simple::{RequestForm, SimpleData};
 use crate::state::{Refresh, use_run};
-use crate::ui::{For, Term, sentence};
+use crate::ui::{For, Term, node_name, sentence};
 
 /// The panel.
 #[component]
@@ -71,7 +71,7 @@ fn Head(view: Signal<MachinesView>, node: u32) -> impl IntoView {
             data-behind=move || column.get().behind.to_string()
             data-down=move || (!column.get().up).to_string()
         >
-            <abbr title=format!("node-{node}")>{node}</abbr>
+            <abbr title=node_name(node)>{move || node_name(node)().replace("node-", "")}</abbr>
             <small>{move || column.get().up.then(|| text::short_index(column.get().applied))}</small>
         </th>
     }

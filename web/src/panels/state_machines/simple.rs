@@ -9,7 +9,7 @@ use mini_raft_presenter::panels::state_machines::view::{MachinesView, RequestSta
 use super::form::Form;
 use super::{Requests, Value};
 use crate::state::{Refresh, use_run, use_shared};
-use crate::ui::{For, sentence};
+use crate::ui::{For, node_name, sentence};
 
 /// The data of all servers: a row for each server, and a column for each key. The stage shows the key that matters, so
 /// beside the logs the table appears only while a server is selected. Screen readers and scripts can always read it.
@@ -38,7 +38,7 @@ pub fn SimpleData() -> impl IntoView {
             <tr>
                 <th scope="row" translate="no">
                     <span class:highlighted=move || shared.highlight.read().nodes.contains(&node)>
-                        {format!("node-{node}")}
+                        {node_name(node)}
                     </span>
                 </th>
                 {note}

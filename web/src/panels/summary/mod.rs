@@ -12,6 +12,7 @@ use super::settings::TimerSettings;
 use super::state_machines::SimpleData;
 use crate::browser;
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run, use_shared};
+use crate::ui::TypeLogsButton;
 
 /// The column. Parts that a lesson has not introduced are hidden, but keep their `data-` attributes for scripts.
 #[component]
@@ -33,6 +34,7 @@ pub fn Summary() -> impl IntoView {
 fn Headline() -> impl IntoView {
     let (dispatcher, scenario) = (use_dispatcher(), use_shared().scenario);
     let is_example = use_run().view(Refresh::Event, PageSession::shows_example);
+    let is_by_hand = use_shared().is_by_hand;
     let go_back = move |_| {
         dispatcher.send(LibraryMsg::LoadExample);
         // The focused button disappears.
@@ -43,9 +45,10 @@ fn Headline() -> impl IntoView {
         view! {
             <h2>{name}</h2>
             <p class="other-run">
-                "Raft keeps the same data on several servers, even when some of them fail. "
+                <Show when=move || !is_by_hand.get()>"Raft keeps the same data on several servers, even when some of them fail. "</Show>
                 <button class="link" type="button" on:click=go_back>"Back to the first example"</button>
             </p>
+            <Show when=move || is_by_hand.get()><TypeLogsButton class="other-logs"/></Show>
         }
     };
     view! {

@@ -8,7 +8,7 @@ use mini_raft_presenter::text::moment;
 
 use crate::browser;
 use crate::state::use_dispatcher;
-use crate::ui::{CloseButton, For};
+use crate::ui::{CloseButton, For, named};
 
 /// The selector of the open list. The list gets the focus when the row that had it is rendered again.
 const LIST: &str = "#branches:popover-open";
@@ -54,7 +54,7 @@ fn Row(view: Memo<TimelineView>, branch: BranchView) -> impl IntoView {
                 type="text"
                 maxlength="40"
                 aria-label=format!("Name of {name}")
-                placeholder=name.clone()
+                placeholder=named(&name)
                 prop:value=custom_name
                 on:change=rename
             />

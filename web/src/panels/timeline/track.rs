@@ -9,7 +9,7 @@ use web_sys::{KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 
 use super::{TimelineState, ZOOM};
 use crate::state::use_shared;
-use crate::ui::{For, Paths, handler_of, position_in_handler, watch_size, wheel_turn};
+use crate::ui::{For, Paths, handler_of, named, position_in_handler, watch_size, wheel_turn};
 
 /// Step of an arrow key, and of Page Up and Page Down, as a fraction of the span in view.
 const STEP: f64 = 0.005;
@@ -103,7 +103,7 @@ fn Drawing(state: TimelineState) -> impl IntoView {
             <g>
                 <For each=move || labels.get() key let:label>
                     <text data-about=label.about data-hue=label.hue x=format!("{:.1}", label.x) y=label.y>
-                        {label.text.clone()}
+                        {named(&label.text)}
                     </text>
                 </For>
             </g>

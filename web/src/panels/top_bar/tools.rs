@@ -48,7 +48,7 @@ pub(super) fn Tools() -> impl IntoView {
                 {dialog("Library, script and files", prefs.scenarios_open)}
                 {dialog("Lessons", prefs.course_open)}
                 <TypeLogsButton/>
-                {timers(ClusterMsg::AlignTimers, "Force a split vote", "Make the election timers run out together")}
+                {timers(ClusterMsg::SplitVote, "Force a split vote", "Let two servers ask for votes at once")}
                 {timers(ClusterMsg::SpreadTimers, "Avoid a split vote", "Move the election timers far apart")}
                 <Seed/>
             </section>

@@ -143,7 +143,7 @@ fn Existence(view: Memo<TypedView>, editor: Editor) -> impl IntoView {
                 <PlayButton start=Start::Logs editor/>
                 <Show when=move || !verdict.read().history.is_empty()><PlayButton start=Start::Empty editor/></Show>
                 {enlarge}
-                <span class="note">{move || view.read().first_node.clone()}</span>
+                <span class="note">{move || view.read().start.clone()}</span>
             </p>
         </section>
     }
@@ -200,7 +200,7 @@ fn Outlook(view: Memo<TypedView>) -> impl IntoView {
 fn Link(view: Memo<TypedView>) -> impl IntoView {
     let text = Signal::derive(move || format!("{}#logs={}", browser::address(), view.read().link));
     view! {
-        <details>
+        <details hidden=move || view.read().link.is_empty()>
             <summary>"A link to these logs"</summary>
             <CopyField name="Link to these logs" button="Copy link" rows=2 text/>
         </details>

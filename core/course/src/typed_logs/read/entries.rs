@@ -26,13 +26,22 @@ pub(super) fn with_entries(tokens: &[Token], notes: &mut Notes) -> Vec<Token> {
             .map(|(fields, length)| (letter_as_command(&rest[..length], notes).unwrap_or(fields), length));
         let entry = entry.or_else(|| unbracketed(&found, rest, notes));
         if let Some((kind, (fields, length))) = entry.and_then(|entry| Some((entry.0.kind()?, entry))) {
-            notes.skip(&fields.command);
+            notes.names_terms |= fields.term.is_some();
+            notes.skip_command(&rest[0], &fields.command);
             found.push(joined(kind, &rest[..length]));
             at += length;
-        } else if is_assignment(rest) && found.last().is_some_and(|last| !last.is("(")) {
-            notes.skip(&rest[..3]);
+        } else if is_assignment(rest)
+            && let Some(last) = found.last().filter(|last| !last.is("("))
+        {
+            notes.skip_command(last, &rest[..3]);
             at += 3;
         } else {
+            // As a remark, the command in `1 (x=3)` is skipped later.
+            if let [.., entry, _] = &found[..]
+                && is_assignment(rest)
+            {
+                notes.commands.note(entry, &rest[..3]);
+            }
             found.push(rest[0].clone());
             at += 1;
         }
@@ -45,7 +54,8 @@ pub(super) fn entry_in_cell(cell: &[Token], notes: &mut Notes) -> Option<Token> 
     let inner = if group_length(cell) == Some(cell.len()) { &cell[1..cell.len() - 1] } else { cell };
     let fields = letter_as_command(cell, notes).or_else(|| Fields::read(inner))?;
     let kind = fields.kind()?;
-    notes.skip(&fields.command);
+    notes.names_terms = true;
+    notes.skip_command(&cell[0], &fields.command);
     Some(joined(kind, cell))
 }
 

@@ -5,10 +5,12 @@
 //! other logs, it is reported as an [`Ambiguity`].
 //!
 //! A pass goes through [`split`](mod@split), [`table`], [`entries`], [`punctuation`], [`names`],
-//! [`statements`](mod@statements), [`facts`], [`servers`](mod@servers) and [`notation`].
+//! [`statements`](mod@statements), [`facts`], [`servers`](mod@servers), [`notation`] and [`counting`].
 
 mod cells;
 mod clauses;
+mod commands;
+mod counting;
 mod entries;
 mod facts;
 mod names;
@@ -26,6 +28,7 @@ mod words;
 
 use std::fmt;
 
+pub use self::commands::CommandConflict;
 use self::names::with_names;
 pub(super) use self::names::{is_systematic, name_of};
 use self::notes::Notes;
@@ -59,6 +62,8 @@ pub struct Reading {
     pub skipped: Vec<Skipped>,
     /// The other readings that fit.
     pub ambiguities: Vec<Ambiguity>,
+    /// An entry with two commands. The logs have only terms, so their own answers do not know of it.
+    pub conflict: Option<CommandConflict>,
 }
 
 /// Why a text cannot be read.
@@ -108,6 +113,7 @@ impl TypedLogs {
             ));
         }
 
+        let conflict = notes.commands.conflict(&mut notes.skipped);
         let skipped = numbered().flat_map(|(line, text)| notes.skipped_in(text, line)).collect();
         let ambiguity = |&(choice, taken): &(Choice, bool)| {
             let (other, _) = pass(&lines, &mut Notes { reversed: Some(choice), ..Notes::default() }).ok()?;
@@ -115,7 +121,7 @@ impl TypedLogs {
         };
         let ambiguities = notes.choices.iter().filter_map(ambiguity).collect();
         let index_is_first = notes.choices.iter().find(|it| it.0 == Choice::IndexIsFirst).map(|it| it.1);
-        Ok(Reading { logs, first_index, index_is_first, skipped, ambiguities })
+        Ok(Reading { logs, first_index, index_is_first, skipped, ambiguities, conflict })
     }
 }
 
@@ -137,8 +143,13 @@ fn pass(text: &[Vec<Token>], notes: &mut Notes) -> Result<(TypedLogs, Option<u64
             height = table.height;
             lines.extend(table.lines(notes)?);
         } else if line[0].kind.is_any(words::COMMAND)
-            && lines.last().is_some_and(|above| is_row_of_terms(above))
+            && let Some(above) = lines.last().filter(|above| is_row_of_terms(above))
         {
+            let entries: Vec<&Token> = above.iter().filter(|token| token.kind.is_number()).collect();
+            let commands: Vec<&[Token]> = line.chunk_by(|_, next| next.gap == Gap::None).skip(1).collect();
+            if commands.len() == entries.len() {
+                entries.iter().zip(commands).for_each(|(entry, command)| notes.commands.note(entry, command));
+            }
             notes.skip(line);
         } else {
             lines.push(line_without_header(line, notes)?);

@@ -1,10 +1,12 @@
 //! Turns entries into terms. All logs of a text share one notation, so one log may show what another means.
 
+use mini_raft_protocol::NodeId;
+
 use super::facts::checked_term;
 use super::notes::{Choice, Notes};
 use super::tokens::{Gap, Kind, Token};
 use super::{ReadError, WHOLE_LOGS, words};
-use crate::typed_logs::{ENTRIES_MAX, Server};
+use crate::typed_logs::{ENTRIES_MAX, Server, last};
 
 /// How a text writes its entries.
 #[derive(Default)]
@@ -77,6 +79,7 @@ impl Notation {
     /// Gives a server the log with these entries.
     pub(super) fn fill(
         &self,
+        id: NodeId,
         server: &mut Server,
         mut tokens: &[&Token],
         notes: &mut Notes,
@@ -139,6 +142,7 @@ impl Notation {
                     );
                 }
             }
+            notes.commands.place(token, id, last(log));
             if log.len() > ENTRIES_MAX {
                 return Err(token.error(format!("a log can have at most {ENTRIES_MAX} entries here")));
             }

@@ -1,5 +1,6 @@
 //! What the reader tells the user beside the logs: the parts that it has skipped, and where it had to choose.
 
+use super::commands::Commands;
 use super::tokens::Token;
 use crate::typed_logs::TypedLogs;
 
@@ -41,6 +42,10 @@ pub enum Choice {
     LetterIsCommand,
     /// Are the servers down that the text only counts?
     UnlistedAreDown,
+    /// Are the numbers in `[1][2][3]` indexes, and no terms?
+    NumbersAreIndexes,
+    /// Does a first column of 1, 2, 3 number the servers?
+    FirstColumnIsServers,
 }
 
 /// A second reading that fits a text, and gives other logs.
@@ -62,6 +67,9 @@ pub(super) struct Notes {
     /// The questions that have come up, each with its likely answer.
     pub(super) choices: Vec<(Choice, bool)>,
     pub(super) skipped: Vec<Token>,
+    pub(super) commands: Commands,
+    /// Whether an entry says which of its numbers is the term, or stands below its index.
+    pub(super) names_terms: bool,
 }
 
 impl Notes {
@@ -75,6 +83,11 @@ impl Notes {
 
     pub(super) fn skip(&mut self, tokens: &[Token]) {
         self.skipped.extend_from_slice(tokens);
+    }
+
+    pub(super) fn skip_command(&mut self, entry: &Token, command: &[Token]) {
+        self.commands.note(entry, command);
+        self.skip(command);
     }
 
     /// Quotes the skipped parts of a line. Those with only punctuation between them are one.

@@ -92,10 +92,14 @@ pub(super) fn entry(cell: &[Token], notes: &mut Notes) -> Result<Token, ReadErro
         cell.iter().skip(1).position(|it| it.is("(") || it.is(words::MARKS)).map_or(cell.len(), |at| at + 1),
     );
     if let [_, term @ Token { kind: Kind::Entry { .. }, .. }, _] = mark {
-        notes.skip(own);
+        notes.names_terms = true;
+        notes.skip_command(term, own);
         return Ok(term.clone());
     }
     notes.skip(mark);
+    if mark.iter().any(|it| it.is("=←")) {
+        notes.commands.note(&cell[0], mark);
+    }
     entry_in_cell(own, notes)
         .ok_or_else(|| cell[0].error("this cell is no entry. Write the number of its term"))
 }

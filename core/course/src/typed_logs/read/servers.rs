@@ -1,6 +1,9 @@
 //! Collects what the sentences of a text say about each server.
 
+use mini_raft_protocol::NodeId;
+
 use super::clauses::{ABOUT_WHOM, Clause, clauses, gives_only_size, stray_log};
+use super::counting::reread;
 use super::facts::{Facts, follows, leads_after, not_understood};
 use super::names::is_systematic;
 use super::notation::Notation;
@@ -335,8 +338,16 @@ impl<'t> Reader<'t> {
                 return Err(mention.error(WHOSE_LOG));
             }
             let mut server = server.clone();
-            notation.fill(&mut server, entries.as_deref().unwrap_or_default(), self.notes)?;
+            notation.fill(
+                NodeId(at as u32),
+                &mut server,
+                entries.as_deref().unwrap_or_default(),
+                self.notes,
+            )?;
             logs.servers.push(server);
+        }
+        if indexes.is_empty() {
+            reread(&mut logs.servers, &entries, self.notes);
         }
         let size = self.sizes.iter().map(|(size, _)| *size).fold(logs.servers.len(), usize::max);
         self.notes.skipped.extend(self.sizes.iter().filter(|it| it.0 != size).map(|it| it.1.clone()));

@@ -172,6 +172,11 @@ impl Table {
                 *only = Column::Logs;
             }
         }
+        for pair in self.rows.windows(2).filter(|pair| pair[1].get(names).is_some_and(|it| is_command(it))) {
+            for (entry, command) in pair[0].iter().zip(&pair[1]).filter(|(entry, _)| !entry.is_empty()) {
+                notes.commands.note(&entry[0], command);
+            }
+        }
         self.rows.iter().map(|row| self.line_of_server(row, names, notes)).collect()
     }
 
@@ -245,12 +250,19 @@ impl Table {
                 lines.extend((current == lines.len()).then_some(heading));
             }
             lines[current].push(row[columns[1]][0].with(Kind::Entry { term, index }));
+            if let Some((_, command)) = self.header.iter().zip(row).find(|(head, _)| is_command(head)) {
+                notes.commands.note(&row[columns[1]][0], command);
+            }
             (0..row.len())
                 .filter(|at| !columns.contains(at) && Some(*at) != names)
                 .for_each(|at| notes.skip(&row[at]));
         }
         Ok(lines)
     }
+}
+
+fn is_command(head: &[Token]) -> bool {
+    head.first().is_some_and(|word| word.kind.is_any(words::COMMAND))
 }
 
 /// `None` unless each cell is a head, and the indexes among them count up.

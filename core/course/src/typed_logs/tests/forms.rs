@@ -126,3 +126,41 @@ fn pasted_texts_give_their_logs_their_skipped_parts_and_their_other_readings() {
     let wrong: String = wrong.collect();
     assert!(wrong.is_empty(), "{wrong}");
 }
+
+#[test]
+fn two_commands_in_one_entry_are_found_in_each_notation() {
+    for form in [
+        "S1: 1:x=3 1:y=1\nS2: 1:x=3 1:@",
+        "S1: (1, x=3) (1, y←1)\nS2: (1, x=3) (1, @)",
+        "S1: 1 x=3 1 y=1\nS2: 1 x=3 1 @",
+        "S1: 1(x=3) 1(y=1)\nS2: 1(x=3) 1(@)",
+        "S1: (1,1,x=3) (2,1,SET y=1)\nS2: (1,1,x=3) (2,1,@)",
+        "S1: [{term: 1, cmd: a}, {term: 1, cmd: y=1, committed: true}]\nS2: [{term: 1, cmd: a}, {term: 1, cmd: @}]",
+        "Server | 1 | 2\nS1 | 1 x=3 | 1 y=1\nS2 | 1 x=3 | 1 @",
+        "Server,Index,Term,Command\nS1,1,1,x=3\nS1,2,1,y=1\nS2,1,1,x=3\nS2,2,1,@",
+        "S1:\nterm: 1 1\ncmd: x=3 y=1\nS2:\nterm: 1 1\ncmd: x=3 @",
+    ] {
+        let conflict = |command| TypedLogs::read(&form.replace('@', command)).expect(form).conflict;
+        assert_eq!(conflict("y=7").map(|it| (it.entry.term.0, it.entry.index.0)), Some((1, 2)), "{form}");
+        assert_eq!(conflict("y=1"), None, "{form}");
+    }
+    for text in ["S1: 1:k=old\nS2: 1:k=new", "S1: 1:k=b\nS2: 1:k=B"] {
+        assert!(TypedLogs::read(text).expect(text).conflict.is_some(), "{text}");
+    }
+    assert_eq!(TypedLogs::read("S1: 1:x=3 1:y=1\nS2: 1:x=3 2:y=7").map(|it| it.conflict), Ok(None));
+}
+
+#[test]
+fn numbers_that_count_up_get_both_readings() {
+    for (text, taken, offered) in [
+        ("S1: [1][2] (term 1)\nS2: [1] (term 1)", "1,1,term1/1,term1", "1,2,term1/1,term1"),
+        ("S1: [1:k=2] [2:m=5]\nS2: [1:k=2]", "1,2/1", "1,1/1"),
+        ("S1: 1 2 3 4\nS2: 1 2", "1,2,3,4/1,2", "1,1,1,1/1,1"),
+        ("1  1 3\n2  1\n3  1", "1,3/1/1", "1,1,3/2,1/3,1"),
+        ("1 1 3\n2 1", "1,1,3/2,1", "1,3/1"),
+    ] {
+        let Reading { logs, ambiguities, .. } = TypedLogs::read(text).expect(text);
+        assert_eq!(logs.to_link(), taken);
+        assert!(ambiguities.iter().any(|it| it.other.to_link() == offered), "{text}: {ambiguities:?}");
+    }
+}

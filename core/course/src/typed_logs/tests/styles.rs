@@ -105,9 +105,10 @@ fn an_unknown_word_or_sign_is_a_name_or_skipped_or_refused() {
         let (at, unknown) = (rng.below(signs.len() as u64) as usize, pick(&mut rng, &["zebra", "≠"]));
         signs.splice(at..at, format!(" {unknown} ").chars());
         let text: String = signs.into_iter().collect();
-        if let Ok(Reading { logs, skipped, .. }) = TypedLogs::read(&text) {
+        if let Ok(Reading { logs, skipped, conflict, .. }) = TypedLogs::read(&text) {
             assert!(
-                logs.to_string().contains(unknown) || skipped.iter().any(|part| part.text.contains(unknown)),
+                format!("{logs}{conflict:?}").contains(unknown)
+                    || skipped.iter().any(|part| part.text.contains(unknown)),
                 "{text}"
             );
         }

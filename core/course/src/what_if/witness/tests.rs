@@ -3,12 +3,14 @@
 use mini_raft_protocol::rng::Rng;
 use mini_raft_protocol::{Rule, Term};
 use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::command::NetworkChange;
 use mini_raft_sim::cluster::{Initial, Setup, Target};
 use mini_raft_sim::kv::{ClientId, Op};
 use mini_raft_sweep::short_or_full;
 
 use super::*;
 use crate::lesson::{Mark, Question, RightAnswer};
+use crate::moves::election::ask_without_obstacles;
 use crate::practice;
 use crate::what_if::reach::reaches_majority;
 use crate::what_if::risk::{Risk, risk};
@@ -147,8 +149,7 @@ fn exactly_the_nodes_that_could_win_can_be_elected() {
         let ends = |world: &World| world.machines().iter().map(|it| log_of(it).last()).collect::<Vec<_>>();
         while ends(future.run.world()) == ends(world) && future.step(world.now() + Micros::from_millis(600)) {
         }
-        for winner in others.iter().filter(|node| role(future.run.world(), **node) == Some(RoleName::Leader))
-        {
+        for winner in others.iter().filter(|node| leads(future.run.world(), **node)) {
             assert!(could_win(world, *winner), "{moment}: {winner} has won");
             random_winners += 1;
         }
@@ -207,10 +208,9 @@ fn the_runs_of_practice_agree_with_its_answers() {
             run.run_until(end, &mut Vec::new());
             let world = run.world();
             let (is_shown, is_right) = match (&lesson.prediction.answer, &answer, mark) {
-                (_, Some(RightAnswer::Nodes(right)), Mark::Node(node)) => (
-                    role(world, node) == Some(RoleName::Leader) && reaches_majority(world, node),
-                    right.contains(&node),
-                ),
+                (_, Some(RightAnswer::Nodes(right)), Mark::Node(node)) => {
+                    (leads(world, node) && reaches_majority(world, node), right.contains(&node))
+                }
                 (Question::CouldBeLost(_), Some(RightAnswer::Marks(right)), Mark::Entry(entry)) => {
                     (!world.machines().iter().any(|it| log_of(it).holds(entry)), right.contains(&mark))
                 }

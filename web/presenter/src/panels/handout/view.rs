@@ -3,7 +3,6 @@
 use mini_raft_core::lesson::Question;
 use mini_raft_course::attempt::Page;
 use mini_raft_course::parts::Part;
-use mini_raft_course::typed_logs::TypedNames;
 
 use crate::model::entry::EntryView;
 use crate::model::log::{LogRow, log_rows};
@@ -79,14 +78,11 @@ pub fn handout(session: &PageSession) -> HandoutView {
     let states: Vec<String> =
         session.stage().nodes.iter().map(|node| format!("{}, term {}", node.word(), node.term)).collect();
     let columns = if last <= COLUMNS_MAX { COLUMNS_MAX } else { COLUMNS };
-    let names = TypedNames::of(&session.run().scenario);
+    let names = session.names();
     let block = |first: u64| {
         let indexes: Vec<u64> = (first..=last.min(first + columns - 1)).collect();
         let row = |(row, state): (&LogRow, &String)| RowView {
-            name: match names.get(row.node) {
-                Some(typed) => format!("node-{} = {typed}", row.node),
-                None => format!("node-{}", row.node),
-            },
+            name: names.node(row.node),
             state: state.clone(),
             cells: indexes.iter().map(|index| cell(row, *index)).collect(),
         };

@@ -5,6 +5,7 @@ use super::view::LogView;
 use crate::model::log::LogRow;
 
 const NAME_EM: f64 = 5.4;
+const NAME_LETTERS: usize = 8;
 const SNAPSHOT_EM: f64 = 8.0;
 /// An entry that shows only its term, and what each letter of a label adds.
 const TERM_EM: f64 = 1.9;
@@ -45,7 +46,7 @@ pub fn fit(view: &LogView, width_px: f64, may_drop_labels: bool) -> Fit {
         if view.rows.iter().any(|row| (1..=first).contains(&row.snapshot)) { SNAPSHOT_EM } else { 0.0 };
     let vote = if view.notes.iter().any(|note| note.vote.is_some()) { VOTE_EM } else { 1.0 };
     let as_terms = NAME_EM
-        + view.typed_name_letters as f64 * LETTER_EM
+        + view.name_letters.saturating_sub(NAME_LETTERS) as f64 * LETTER_EM
         + snapshot
         + letters.len() as f64 * TERM_EM
         + vote;

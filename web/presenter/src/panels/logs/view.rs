@@ -7,13 +7,13 @@ use mini_raft_core::raft::{NodeId, Payload, RoleName};
 use mini_raft_core::sim::{Machine, World};
 use mini_raft_course::attempt::Page;
 use mini_raft_course::parts::Part;
-use mini_raft_course::typed_logs::TypedNames;
 use mini_raft_course::what_if::logs::log_of;
 
 use super::axis::{Axis, AxisStart, COLUMN_PX};
 use super::notes::{LogNote, log_notes, mark_skipped, remark, unsynced_vote};
 use crate::model::log::{LogProgress, LogRow, log_rows};
 use crate::msg::Selection;
+use crate::panels::by_hand::view::adapt_logs;
 use crate::session::PageSession;
 use crate::text;
 
@@ -40,8 +40,8 @@ pub struct LogView {
     pub remark: String,
     /// The nodes whose logs are greyer, because the card of a lesson is about others.
     pub receding: Vec<u32>,
-    /// In Play and Learn, the room that typed names take beside those of the nodes, in letters.
-    pub typed_name_letters: usize,
+    /// The length of the longest name of a server.
+    pub name_letters: usize,
     /// In a message log, at the moment of a finding: the index that it is about.
     pub at_issue: Option<u64>,
 }
@@ -73,13 +73,15 @@ pub fn simple_log_view(session: &PageSession, end: Option<u64>, columns: u64) ->
         to.saturating_sub(columns)..to
     };
     let mut view = logs_in(session.world(), session.selection.current(), window, text::labels::entry_words);
-    let names = TypedNames::of(&session.run().scenario);
-    let letters = view.rows.iter().filter_map(|row| names.get(row.node)).map(|name| name.chars().count() + 1);
-    view.typed_name_letters = letters.max().unwrap_or(0);
+    let names = session.names();
+    view.name_letters = view.rows.iter().map(|row| names.node(row.node).chars().count()).max().unwrap_or(0);
     // Logs are compared by their terms, which the first lesson has not introduced.
     if session.course.parts().is_none_or(|parts| parts.has(Part::Terms)) {
         view.notes =
             log_notes(session.world(), session.past(), session.run().present().checks(), view.built.0);
+    }
+    if session.run().is_by_hand() {
+        adapt_logs(&mut view, session.run());
     }
     for note in &mut view.notes {
         if session.has_open_question() && note.foretells {

@@ -181,6 +181,15 @@ pub const QUESTIONS: &[Topic] = &[
         ],
     },
     Topic {
+        question: "What happens in the figures of the paper?",
+        level: 2,
+        answers: &[
+            ("paper_figure7", "A new leader repairs six logs, one with each move."),
+            ("paper_figure8_d", "S5 comes back, and replaces an entry that three of five servers have."),
+            ("paper_figure8_e", "S1 commits an entry of its own term first, so S5 cannot win."),
+        ],
+    },
+    Topic {
         question: "How do logs that differ become one?",
         level: 2,
         answers: &[

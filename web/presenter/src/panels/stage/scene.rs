@@ -56,6 +56,8 @@ pub(super) struct Moment<'a> {
     subject: Option<Vec<String>>,
     is_described: bool,
     is_asked: bool,
+    /// When the present move of a run by hand began. What happened before it is no news.
+    pub(super) move_began_at: Option<Micros>,
 }
 
 /// Returns the scene of a page that shows these parts.
@@ -122,6 +124,13 @@ impl<'a> Moment<'a> {
             geometry: &session.player.stage.geometry,
             subject: subject(session),
             is_described: session.course.describes_present(session.run()),
+            move_began_at: session
+                .run()
+                .present()
+                .journal()
+                .last()
+                .map(|(at, _)| *at)
+                .filter(|_| session.run().is_by_hand()),
             is_asked: session.asks_question(),
         }
     }
@@ -148,7 +157,7 @@ impl<'a> Moment<'a> {
     /// Returns when this last span of time began. It is longer in a run whose messages take longer.
     pub(super) fn since(&self, span: Micros) -> Micros {
         let stretch = (self.world.setup().network.latency.1.0 / USUAL_LATENCY.0).clamp(1, 8);
-        self.world.now() - Micros(span.0 * stretch)
+        self.move_began_at.unwrap_or(self.world.now() - Micros(span.0 * stretch))
     }
 
     /// Returns the events of this last span of time, the latest first.

@@ -185,6 +185,10 @@ impl Tally {
             Subject::Votes if node.role() == RoleName::PreCandidate => "would you vote?".to_owned(),
             Subject::Votes if has_just_timed_out(moment, node) => "timer ran out".to_owned(),
             Subject::Votes | Subject::Elected => "votes".to_owned(),
+            // By hand, more logs may have the entry than have said so.
+            Subject::Open(id) | Subject::OldTerm(id) if moment.move_began_at.is_some() => {
+                format!("answers for entry {}", id.index)
+            }
             Subject::Open(id) | Subject::OldTerm(id) | Subject::Committed(id) => {
                 node.log().get(id.index).map(entry_name).unwrap_or_default()
             }

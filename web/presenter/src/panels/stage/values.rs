@@ -65,6 +65,10 @@ impl Agreement {
 /// Returns the key that all servers show: one on which they disagree, or the user's, or the one last asked for.
 pub(super) fn shown_key(moment: &Moment) -> Option<Arc<str>> {
     let world = moment.world;
+    // A lecture is about terms until somebody sends a value.
+    if moment.move_began_at.is_some() && world.clients().next().is_none() {
+        return None;
+    }
     let keys = || {
         world
             .machines()

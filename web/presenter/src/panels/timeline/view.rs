@@ -103,7 +103,7 @@ pub fn timeline(session: &PageSession) -> TimelineView {
     TimelineView {
         is_whole: (from_us, to_us) == (0, whole_us),
         branches: branch_views(branches),
-        names: Names::of(session.world()),
+        names: session.names(),
         can_undo: branches.can_undo() || session.player.previous_run_id().is_some(),
         can_redo: branches.can_redo(),
         gaps: session.live.gaps().iter().map(|(from, to)| (from.0, to.0)).collect(),

@@ -44,6 +44,8 @@ fn wording(choice: Choice, answer: bool) -> (&'static str, &'static str) {
         Choice::NumberApartIsEntry => ("A number set apart by brackets is", "an entry", "the current term"),
         Choice::HashIsComment => ("A line with a comment sign is", "a comment", "part of the logs"),
         Choice::LetterIsCommand => ("A part such as t=1 is", "a command", "the term"),
+        Choice::NumbersAreIndexes => ("The numbers are", "indexes in one term", "terms"),
+        Choice::FirstColumnIsServers => ("The first column is", "the numbers of the servers", "entries"),
         Choice::UnlistedAreDown => ("Servers without a log are", "empty and down", "empty and running"),
     };
     (subject, if answer { yes } else { no })

@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use mini_raft_core::raft::{EntryId, Index, NodeId, Term};
 use mini_raft_core::sim::InitialError;
 use mini_raft_course::typed_logs::{
-    BrokenRule, Election, Fate, LeaderConflict, LostElection, Outlook, STEPS_MAX, Server, Threat, TypedLogs,
+    BrokenRule, CommandConflict, Election, Existence, Fate, LeaderConflict, LostElection, Outlook, STEPS_MAX,
+    Server, Threat, TypedLogs,
 };
 use mini_raft_course::what_if::ballot::{Ballot, Eligibility};
 
@@ -129,8 +130,27 @@ impl<'a> Names<'a> {
             .then(|| format!("The {logs} of {} can exist in this cluster.", self.list(others)))
     }
 
-    pub(super) fn first_node(self) -> String {
-        format!("{} runs as node-0, and so on.", self.of(NodeId(0)))
+    pub(super) fn start(self, existence: &Existence) -> String {
+        let mut leaders = (0..).zip(&self.0.servers).filter(|(_, it)| it.leads() && !it.is_down);
+        let Existence::Yes(history) = existence else {
+            let why = "No election was found that fits the text, so all servers begin as followers.";
+            return leaders.next().map(|_| why.to_owned()).unwrap_or_default();
+        };
+        let empty_entry = |(id, server): (u32, &Server)| {
+            let won = history.elections.iter().rfind(|it| it.leader.0 == id).filter(|it| it.appends == 0)?;
+            Some(format!("In the run, {} begins term {} with an empty entry (§8).", server.name, won.term))
+        };
+        leaders.filter_map(empty_entry).collect::<Vec<_>>().join(" ")
+    }
+
+    pub(super) fn two_commands(self, conflict: &CommandConflict) -> String {
+        let [one, other] =
+            conflict.commands.each_ref().map(|(node, it)| format!("“{it}” in {}", self.of(*node)));
+        let EntryId { term, index } = conflict.entry;
+        format!(
+            "Entry {index} of term {term} has two commands: {one}, and {other}. A leader makes only one entry at an \
+             index (Log Matching)."
+        )
     }
 
     pub(super) fn broken_rule(self, rule: &BrokenRule) -> String {

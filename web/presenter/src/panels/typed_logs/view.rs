@@ -21,15 +21,15 @@ pub struct TypedView {
     pub rows: Vec<RowView>,
     /// Whether the logs can come about.
     pub verdict: VerdictView,
-    /// Which server is node-0 in a run.
-    pub first_node: String,
+    /// How a run from these logs differs from the text. Empty if it does not.
+    pub start: String,
     /// How an election is decided.
     pub election: String,
     /// Empty if the logs break a plain rule.
     pub candidates: Vec<CandidateView>,
     /// Which entries are safe.
     pub safety: String,
-    /// The value of `logs` in the link.
+    /// The value of `logs` in the link. Empty if no link can hold the logs.
     pub link: String,
 }
 
@@ -113,7 +113,11 @@ pub enum Start {
 pub fn typed_view(text: &str) -> Result<TypedView, String> {
     let reading = TypedLogs::read(text).map_err(|error| error.to_string())?;
     let logs = &reading.logs;
-    let (existence, outlook, names) = (logs.existence(), logs.outlook(), Names(logs));
+    let names = Names(logs);
+    let (existence, outlook) = match &reading.conflict {
+        Some(conflict) => (conflict.existence(), None),
+        None => (logs.existence(), logs.outlook()),
+    };
     let mut view = TypedView {
         note: strings::grid_note(reading.first_index),
         reading: notes(&reading),
@@ -122,9 +126,14 @@ pub fn typed_view(text: &str) -> Result<TypedView, String> {
         link: logs.to_link(),
         ..TypedView::default()
     };
+    if let Some(conflict) = &reading.conflict {
+        view.verdict.details = vec![names.two_commands(conflict)];
+        // A link has only the terms, so it would give another answer.
+        view.link.clear();
+    }
     if let Some(outlook) = outlook {
         view.election = strings::election(logs.servers.len());
-        view.first_node = names.first_node();
+        view.start = names.start(&existence);
         view.safety = names.safety(&outlook);
         let candidates = outlook.ballots.iter().map(|ballot| {
             let later = outlook.wins_once_back.iter().find(|(_, later)| later.node == ballot.node);
@@ -148,7 +157,7 @@ pub fn typed_view(text: &str) -> Result<TypedView, String> {
 pub fn scenario(text: &str, start: Start) -> Option<Scenario> {
     let logs = TypedLogs::read(text).ok()?.logs;
     match (start, logs.existence()) {
-        (Start::Logs, _) => logs.scenario(),
+        (Start::Logs, _) => logs.by_hand(),
         (Start::Empty, Existence::Yes(history)) => history.scenario(),
         (Start::Empty, _) => None,
     }
@@ -251,6 +260,17 @@ mod tests {
             assert!(line.contains(name) && !line.contains("node-"), "{line}");
         }
         assert!(view.verdict.details[5].contains("(a) and (g)") && view.candidates.is_empty());
+    }
+
+    #[test]
+    fn two_commands_in_one_entry_break_log_matching() {
+        let view = view("a: 2:k=1 2:m=4\nb: 2:k=1 2:m=5");
+        assert_eq!((view.verdict.name, view.rows[1].cells[1].fate), ("no", "wrong"));
+        assert!(
+            view.verdict.details[0]
+                .starts_with("Entry 2 of term 2 has two commands: “m=4” in (a), and “m=5” in (b).")
+        );
+        assert!(view.reading.is_empty() && view.candidates.is_empty());
     }
 
     #[test]

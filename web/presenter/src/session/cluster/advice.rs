@@ -5,7 +5,9 @@ use mini_raft_core::raft::{Fact, NodeId, RoleName, VoteRefusal};
 use mini_raft_core::run::Run;
 use mini_raft_core::sim::{Command, EventKind, Machine, Status, World};
 use mini_raft_core::time::Micros;
+use mini_raft_course::moves::split_vote;
 use mini_raft_course::what_if::ballot::ballot;
+use mini_raft_course::what_if::reach::reaches_majority;
 
 use crate::model::election::{best_ballot, can_elect};
 use crate::model::what_if::strings;
@@ -18,20 +20,18 @@ const SOON: Micros = Micros::from_millis(60);
 const MESSAGES: u64 = 4;
 
 const NOBODY_CAN_WIN: &str = "Nobody can win an election now: no node can get a majority of the votes.";
+const NO_PAIR: &str =
+    "The vote cannot be split now: no two nodes would each get half of the votes of one term.";
 
 /// Returns a notice if this action should start an election, but does not. `commands` carry out the action.
 pub(super) fn on(msg: &ClusterMsg, commands: &[Command], run: &Run) -> Option<NoticeView> {
-    let asked = match *msg {
-        ClusterMsg::TimeOut(node) => Some(NodeId(node)),
-        ClusterMsg::AlignTimers | ClusterMsg::SplitVote { .. } => None,
-        _ => return None,
-    };
+    let ClusterMsg::TimeOut(asked) = *msg else { return None };
     let (mut future, mut events) = (run.clone(), Vec::new());
     // An impossible action is refused elsewhere, with the reason.
     future.act(commands, &mut events).ok()?;
     let slowest = run.world().network().default_setup().latency.1;
     future.run_until(run.now() + SOON + Micros(MESSAGES * slowest.0), &mut events);
-    let is_meant = |node: Option<NodeId>| asked.is_none() || node == asked;
+    let is_meant = |node: Option<NodeId>| node == Some(NodeId(asked));
     let facts = || {
         events.iter().filter_map(|event| match &event.kind {
             EventKind::Fact(fact) => Some((event.node, fact)),
@@ -49,20 +49,32 @@ pub(super) fn on(msg: &ClusterMsg, commands: &[Command], run: &Run) -> Option<No
         }
         _ => None,
     });
+    Some(of_time_out(run.world(), run.world().machine(NodeId(asked))?, heard))
+}
+
+/// Returns when and by which commands the vote is split, or a notice that says why it cannot be.
+pub(super) fn split(run: &Run) -> Result<(Micros, Vec<Command>), NoticeView> {
     let world = run.world();
-    match (asked.and_then(|node| world.machine(node)), heard.or(world.leader())) {
-        (Some(machine), _) => Some(of_time_out(world, machine, heard)),
-        (None, _) if !can_elect(future.world()) => Some(of_lost_majority(future.world())),
-        (None, Some(leader)) if matches!(msg, ClusterMsg::AlignTimers) => {
-            let split = vec![Msg::Cluster(ClusterMsg::SplitVote { without: leader.0 })];
+    match world.leader().filter(|leader| reaches_majority(world, *leader)) {
+        _ if !can_elect(world) => Err(of_lost_majority(world)),
+        Some(leader) => {
             let why = format!(
                 "This starts no election: {leader} leads, and its heartbeats reset all election timers."
             );
-            let offer = format!("Cut {leader} off, then split the vote");
-            Some(NoticeView::short(Tone::Plain, why).offering(offer, split))
+            let msgs = vec![ClusterMsg::Isolate(leader.0).into(), ClusterMsg::SplitVote.into()];
+            Err(NoticeView::short(Tone::Plain, why)
+                .offering(format!("Cut {leader} off, then split the vote"), msgs))
         }
-        (None, _) => None,
+        None => split_vote(run).ok_or_else(|| NoticeView::short(Tone::Plain, NO_PAIR)),
     }
+}
+
+pub(super) fn of_wait(until: Micros) -> NoticeView {
+    let moment = crate::text::moment(until);
+    NoticeView::short(
+        Tone::Plain,
+        format!("The run has gone on to {moment}, when the nodes are ready to vote."),
+    )
 }
 
 /// Explains why a vote cannot be split if no node can win, and offers to bring back all nodes.
@@ -78,7 +90,7 @@ fn of_lost_majority(world: &World) -> NoticeView {
     if msgs.is_empty() || world.network().links().any(|(_, _, link)| link.loss >= 1.0) {
         return notice;
     }
-    msgs.push(ClusterMsg::AlignTimers);
+    msgs.push(ClusterMsg::SplitVote);
     let offer = "Bring all nodes back, then split the vote".to_owned();
     notice.offering(offer, msgs.into_iter().map(Msg::Cluster).collect())
 }
@@ -149,9 +161,10 @@ mod tests {
         assert_eq!(notice.title, "node-2 could win an election, but does not become a candidate this time.");
     }
 
-    fn candidates(session: &PageSession) -> usize {
-        let roles = session.world().machines().iter().filter_map(|machine| Some(machine.node()?.role()));
-        roles.filter(|role| *role == RoleName::Candidate).count()
+    /// Returns the number of votes that each candidate has.
+    fn votes(session: &PageSession) -> Vec<usize> {
+        let nodes = session.world().machines().iter().filter_map(Machine::node);
+        nodes.filter(|it| it.role() == RoleName::Candidate).map(|it| it.votes_granted().count()).collect()
     }
 
     #[test]
@@ -169,22 +182,33 @@ mod tests {
         }
     }
 
-    /// Depending on the next heartbeat, the timers run out together or not at all. In the second case, a notice says
-    /// why.
     #[test]
-    fn a_vote_is_split_or_a_notice_says_why_not() {
-        let mut vain = 0;
-        for frames in (0..60).step_by(5) {
+    fn two_candidates_get_two_votes_each_whenever_the_leader_is_gone() {
+        for frames in (0..mini_raft_sweep::short_or_full(100, 1_200)).step_by(13) {
             let (mut session, leader) = led(frames);
-            session.update(ClusterMsg::AlignTimers);
-            if !session.notice().title.is_empty() {
-                assert!(session.notice().title.starts_with(&format!("This starts no election: {leader} ")));
-                vain += 1;
+            let term = session.world().leading().expect("it leads").current_term();
+            session.update(ClusterMsg::SplitVote);
+            assert!(session.notice().title.starts_with(&format!("This starts no election: {leader} ")));
+            if frames % 2 == 0 {
                 take(&mut session, 0);
+            } else {
+                session.update(ClusterMsg::Crash(leader.0));
+                session.update(ClusterMsg::SplitVote);
             }
-            play_until(&mut session, "candidates", |session| candidates(session) > 0);
+            assert_ne!(session.notice().title, NO_PAIR, "after {frames} ms");
+            play_until(&mut session, "a tie", |session| votes(session) == [2, 2]);
+            play_until(&mut session, "a leader", |it| it.world().leader().is_some_and(|new| new != leader));
+            assert!(session.world().leading().is_some_and(|new| new.current_term() > term.next()));
         }
-        assert!(vain > 0, "a leader that is alive hinders nobody");
+    }
+
+    #[test]
+    fn the_fifth_node_does_not_decide_a_split_vote() {
+        let mut session = session();
+        session.update(ClusterMsg::SplitVote);
+        play_until(&mut session, "a tie", |session| votes(session) == [2, 2]);
+        play_until(&mut session, "a leader", |session| session.world().leader().is_some());
+        assert!(session.world().leading().is_some_and(|leader| leader.current_term().0 > 1));
     }
 
     /// Without a majority, no vote can be split. The notice says so, whether the leader still runs or not, and offers
@@ -196,7 +220,7 @@ mod tests {
             for position in 0..3 {
                 session.update(ClusterMsg::Crash((leader.0 + first_down + position) % 5));
             }
-            session.update(ClusterMsg::AlignTimers);
+            session.update(ClusterMsg::SplitVote);
             let notice = session.notice().clone();
             assert_eq!(notice.title, NOBODY_CAN_WIN);
             assert!(notice.lines[0].contains("it would get 2 of the 3 votes"), "{notice:?}");
@@ -213,7 +237,8 @@ mod tests {
         for position in [1, 2] {
             session.update(ClusterMsg::Crash((leader.0 + position) % 5));
         }
-        session.update(ClusterMsg::SplitVote { without: leader.0 });
+        session.update(ClusterMsg::SplitVote);
+        take(&mut session, 0);
         assert_eq!(session.notice().title, NOBODY_CAN_WIN);
         take(&mut session, 0);
         assert!(session.world().network().links().all(|(_, _, link)| !link.cut));

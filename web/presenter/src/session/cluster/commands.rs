@@ -35,12 +35,8 @@ pub(in crate::session) fn commands(msg: &ClusterMsg, world: &World) -> Vec<Comma
         ClusterMsg::HealBoth(a, b) => one(heal(target(a), target(b), true)),
         ClusterMsg::HealAll => one(Command::Heal { link: None }),
         ClusterMsg::SpreadTimers => one(Command::Timers { how: TimerMove::Spread }),
-        ClusterMsg::AlignTimers => one(Command::Timers { how: TimerMove::Align }),
-        ClusterMsg::SplitVote { without } => {
-            let mut commands = commands(&ClusterMsg::Isolate(without), world);
-            commands.push(Command::Timers { how: TimerMove::Align });
-            commands
-        }
+        // Its commands depend on the future of the run.
+        ClusterMsg::SplitVote => Vec::new(),
         ClusterMsg::Drop(id) => one(Command::Drop(exactly(id))),
         ClusterMsg::Hold(id) => one(Command::Hold(exactly(id))),
         ClusterMsg::Release(id) => one(Command::Release(exactly(id))),

@@ -8,7 +8,7 @@ pub(super) use self::commands::commands;
 use self::commands::{beyond_limits, refused_change};
 use super::selection::message_beside;
 use super::{NoticeView, PageSession, example};
-use crate::model::{menu_view, message_items, msg_of_key};
+use crate::model::{message_items, msg_of_key};
 use crate::msg::{ClusterMsg, Direction, Selection};
 
 impl PageSession {
@@ -28,15 +28,30 @@ impl PageSession {
         if self.run().is_recording() {
             return self.live.send(msg, &self.player.run, &mut self.outbox).map_err(str::to_owned);
         }
+        if self.run().is_by_hand() {
+            self.change_by_hand(msg);
+            return Ok(());
+        }
         let run = self.run();
-        let commands = commands(msg, run.world());
+        let (at, commands) = match (*msg == ClusterMsg::SplitVote).then(|| advice::split(run.present())) {
+            None => (None, commands(msg, run.world())),
+            Some(Ok((at, commands))) => (Some(at), commands),
+            Some(Err(why_not)) => {
+                self.player.notices.show_until_play(why_not);
+                return Ok(());
+            }
+        };
         let forbidden_in_run =
             || self.course.forbids(run, &commands).or_else(|| example::forbids(run, &commands));
         if let Some(why) = refused_change(&commands, run.world()).or_else(forbidden_in_run) {
             return Err(why.to_owned());
         }
-        let advice = advice::on(msg, &commands, run.present());
+        let advice = advice::on(msg, &commands, run.present())
+            .or(at.filter(|at| *at > run.now()).map(advice::of_wait));
         self.course.stop_demo();
+        if let Some(at) = at {
+            self.player.go_to(at);
+        }
         let began_branch = self.player.execute(&commands)?;
         if !self.shows_lesson() {
             example::yield_to_visitor(&mut self.player.run);
@@ -53,7 +68,7 @@ impl PageSession {
     pub(super) fn press_menu_key(&mut self, key: char, focused: Option<u32>) {
         let world = self.world();
         let items = match focused.map_or(self.selection.current(), Selection::Node) {
-            Selection::Node(node) => menu_view(&self.stage(), node).map(|menu| menu.items),
+            Selection::Node(node) => self.menu_of(node).map(|menu| menu.items),
             Selection::Message(id) => {
                 world.flight(id).map(|flight| message_items(world, flight, self.view_options.delay_ms))
             }

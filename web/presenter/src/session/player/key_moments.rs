@@ -16,8 +16,11 @@ pub(super) struct KeyMoments {
 }
 
 impl Player {
-    /// Returns the next key moment at which playback will pause.
+    /// Returns the next key moment at which playback will pause, or the end of the move in a run by hand.
     pub(in crate::session) fn next_pause(&self) -> Option<Micros> {
+        if self.run.is_by_hand() {
+            return Some(self.run.end_of_move());
+        }
         let (now, seen) = (self.run.now(), &self.key_moments.seen);
         // The comparison with the scenario is the expensive part, so only the next moment is compared.
         let moments = self.run.scenario.key_moments.iter().map(|moment| moment.at);
@@ -27,6 +30,11 @@ impl Player {
 
     /// If there is a key moment now, pauses and shows its title.
     pub(in crate::session) fn pause_at_key_moment(&mut self) {
+        if self.run.is_by_hand() {
+            // Its caption has the title.
+            self.revision += 1;
+            return self.set_playing(false);
+        }
         let Some(title) = present_title(&self.run) else { return };
         let now = self.run.now();
         self.key_moments.seen.push(now);

@@ -425,7 +425,8 @@ impl Player {
     /// Shows the result of a scenario once, when its end is reached.
     fn show_result(&mut self) {
         let until = self.run.scenario.until;
-        if self.is_result_shown || self.run.is_free_play() || self.run.now() < until {
+        if self.is_result_shown || self.run.is_free_play() || self.run.began_by_hand || self.run.now() < until
+        {
             return;
         }
         if self.run.is_recording() {

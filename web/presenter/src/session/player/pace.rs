@@ -6,7 +6,10 @@
 use mini_raft_core::kv::KvCommand;
 use mini_raft_core::raft::{Body, Entry, Payload, RoleName};
 use mini_raft_core::sim::{Client, Flight, NetworkPayload, World};
+use mini_raft_core::time::Micros;
+use mini_raft_course::moves::by_hand::LATENCY;
 
+use super::Player;
 use crate::model::election::{reaches_majority, voting_node};
 use crate::session::run::ActiveRun;
 use crate::text::YOU;
@@ -23,6 +26,32 @@ const LEADERLESS: f64 = 1.5;
 const IDLE: f64 = 2.0;
 /// A leader is at work, but a client has not found it yet.
 const SEARCHING: f64 = 4.0;
+
+/// A message of a move is under way. It is ten times as fast as usual.
+const MOVING: f64 = 0.08;
+/// Number of messages at the end of a move that have that pace. Earlier ones are up to as many times faster.
+const LAST_MESSAGES: f64 = 3.0;
+
+impl Player {
+    /// Plays a frame of a run that consists of moves, and pauses at `end`. Only messages that arrive take time.
+    pub(in crate::session) fn play_moves(&mut self, end: Micros, wall_ms: f64) {
+        while self.is_playing()
+            && self.run.now() < end
+            && self.run.world().flights().all(|it| it.lost.is_some())
+        {
+            self.play_to(self.run.present().next_at().map_or(end, |next| next.min(end)));
+        }
+        let messages = (end - self.run.now()).0 as f64 / LATENCY.0 as f64;
+        let pace = MOVING * (messages / LAST_MESSAGES).clamp(1.0, LAST_MESSAGES);
+        let target = end.min(self.run.now() + self.playback.frame_span(wall_ms * pace, None));
+        if self.is_playing() {
+            self.play_to(target);
+        }
+        if self.is_playing() && target == end {
+            self.pause_at_key_moment();
+        }
+    }
+}
 
 /// Returns the pace at the present moment.
 pub(in crate::session) fn pace(run: &ActiveRun) -> f64 {

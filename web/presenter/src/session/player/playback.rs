@@ -2,8 +2,9 @@
 
 use mini_raft_core::scenario::Scenario;
 use mini_raft_core::time::Micros;
+use mini_raft_course::moves::by_hand;
 
-use crate::model::{clamp_speed, speed_before, speed_between};
+use crate::model::{SPEED_DEFAULT, clamp_speed, speed_before, speed_between};
 use crate::session::example;
 use crate::session::run::ActiveRun;
 
@@ -115,6 +116,7 @@ impl Playback {
 fn own_speed(scenario: &Scenario) -> f64 {
     match example::is(scenario) {
         true => clamp_speed(example::speed(scenario)),
+        false if by_hand::has_settings(&scenario.setup) => SPEED_DEFAULT,
         false => speed_between(scenario.key_moments.iter().map(|moment| moment.at)),
     }
 }

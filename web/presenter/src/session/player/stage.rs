@@ -2,6 +2,7 @@
 
 use mini_raft_core::raft::NodeId;
 use mini_raft_core::sim::{Event, World};
+use mini_raft_course::moves::by_hand::is_for_moves;
 
 use super::fading_messages::FadingMessages;
 use crate::model::arrangement::Arrangement;
@@ -115,6 +116,11 @@ impl StageLayout {
     pub(super) fn place_messages(&mut self, world: &World) {
         self.placed.clear();
         place_flights(world, &self.geometry, &mut self.placed);
+        if is_for_moves(world) {
+            // All that does not belong to a move is lost, and would distract from it.
+            self.placed.retain(|it| world.flight(it.id).is_some_and(|flight| flight.lost.is_none()));
+            self.clear_fading();
+        }
         self.fading.place(world, &self.geometry, &mut self.placed);
     }
 

@@ -75,7 +75,7 @@ impl Player {
         if let Some(speed) = handover.speed {
             self.playback.set_speed(speed);
         }
-        self.set_playing(!handover.is_paused);
+        self.set_playing(!handover.is_paused && !self.run.is_by_hand());
         self.process_events();
         // What was lost before the run's first shown moment does not fall now.
         self.stage.clear_fading();

@@ -3,6 +3,7 @@
 mod as_scenario;
 mod branch_summary;
 mod history;
+mod moves;
 
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::Range;
@@ -38,6 +39,8 @@ pub struct ActiveRun {
     pub seed: u64,
     /// The message log that this run plays, if it plays one.
     pub(super) message_log: Option<Rc<MessageLog>>,
+    /// Whether the run opened as one by hand.
+    pub began_by_hand: bool,
     branches: Branches,
     history: EventHistory,
     /// Events that are not in the history yet. The buffer is reused, to avoid allocations.
@@ -58,6 +61,7 @@ impl ActiveRun {
             scenario,
             library_index: None,
             message_log: None,
+            began_by_hand: false,
             branches: Branches::new(timeline),
             history: EventHistory::default(),
             pending: events,
@@ -76,6 +80,9 @@ impl ActiveRun {
     ) -> ActiveRun {
         let mut events = Vec::new();
         let setup = Setup { seed, ..scenario.setup.clone() };
+        if let Some(run) = ActiveRun::by_hand(&scenario, setup.clone()) {
+            return ActiveRun { library_index, seed, ..run };
+        }
         let mut timeline = Timeline::new(setup, scenario.moments(), &mut events);
         let machines = timeline.present().world().machines();
         let first_timeout = machines

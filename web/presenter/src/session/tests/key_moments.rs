@@ -156,6 +156,10 @@ fn every_key_moment_of_the_library_can_be_reached() {
     let mut count = 0;
     for position in 0..session.library.scenarios().len() {
         session.update(LibraryMsg::Load(position));
+        // Such a run goes by moves, and its own test visits its key moments.
+        if session.run().is_by_hand() {
+            continue;
+        }
         let mut moments = session.library.scenarios()[position].key_moments.clone();
         moments.sort_by_key(|moment| moment.at);
         for moment in moments {

@@ -2,6 +2,7 @@
 
 mod bookmarks;
 mod breakpoints;
+mod by_hand;
 mod causes;
 mod counterexamples;
 mod course;

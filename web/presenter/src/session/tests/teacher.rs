@@ -152,7 +152,7 @@ fn typed_logs_keep_their_names_and_show_only_terms_in_a_run_a_file_and_a_lesson(
     for session in [teacher, student("", &saved), student("", &lesson)] {
         let row = &crate::panels::handout::view::handout(&session).blocks[0].rows[1];
         let given: Vec<_> = row.cells[..2].iter().flatten().map(|it| (it.term, &*it.label)).collect();
-        assert_eq!((&*row.name, given), ("node-1 = bob", vec![(1, ""), (2, "")]));
+        assert_eq!((&*row.name, given), ("bob", vec![(1, ""), (2, "")]));
     }
 }
 

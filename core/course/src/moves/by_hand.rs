@@ -1,0 +1,94 @@
+//! A run by hand: one that waits after each move.
+//!
+//! It is an ordinary scenario with the paper's Raft, in a network so fast that a move ends before any election timer
+//! runs out. Its first key moment says where the moves begin, so links and files need no new field.
+
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::command::NetworkChange;
+use mini_raft_sim::cluster::{Command, DiskSetup, Initial, NetworkSetup, NodeSetup, Setup, World};
+use mini_raft_sim::scenario::Scenario;
+
+/// The title of the key moment at which the moves begin. Links depend on it.
+pub const OPENING: &str = "By hand: nothing happens until you say so";
+/// The time from the end of a move to the commands of the next.
+pub const GAP: Micros = Micros(1);
+/// The time that each message takes. Moves end at its multiples.
+pub const LATENCY: Micros = Micros::from_millis(1);
+pub(crate) const SYNC: Micros = Micros(100);
+
+/// Returns the settings, which leave nothing to chance.
+pub(crate) fn setup(nodes: u32, initial: Initial) -> Setup {
+    Setup {
+        nodes,
+        initial,
+        config: config(),
+        network: network(),
+        disk: DiskSetup { sync: (SYNC, SYNC), keep: 0.0 },
+        ..Setup::default()
+    }
+}
+
+fn config() -> NodeSetup {
+    NodeSetup {
+        pre_vote: false,
+        check_quorum: false,
+        max_entries_per_append: 1,
+        max_inflight: 1,
+        ..NodeSetup::default()
+    }
+}
+
+fn network() -> NetworkSetup {
+    NetworkSetup { latency: (LATENCY, LATENCY), ..NetworkSetup::default() }
+}
+
+/// Returns the moment at which the moves of a scenario begin. `None` if it is no run by hand.
+pub fn start(scenario: &Scenario) -> Option<Micros> {
+    let first = scenario.key_moments.first().filter(|first| first.title == OPENING)?;
+    has_settings(&scenario.setup).then_some(first.at)
+}
+
+/// Whether these are the settings for moves, with any logs, seed and rules.
+pub fn has_settings(given: &Setup) -> bool {
+    let Setup { nodes, seed, initial, without, .. } = given.clone();
+    *given == Setup { seed, without, ..setup(nodes, initial) }
+}
+
+/// Whether a world has the settings for moves, which it loses by [`let_it_run`].
+pub fn is_for_moves(world: &World) -> bool {
+    world.setup().config == config() && *world.network().default_setup() == network()
+}
+
+/// Returns the command that ends the moves: messages take their usual time again.
+pub fn let_it_run() -> Command {
+    let change = NetworkChange { latency: Some(NetworkSetup::default().latency), ..NetworkChange::default() };
+    Command::Network { from: None, to: None, change }
+}
+
+/// Returns the moment at which the present move ends. Between two moves, that is the present.
+pub fn next_rest(run: &Run) -> Micros {
+    let mut future = run.clone();
+    for tick in ticks(run.now()) {
+        future.run_until(tick, &mut Vec::new());
+        if is_at_rest(future.world()) {
+            break;
+        }
+    }
+    future.now()
+}
+
+/// Returns the moments at which a move may end, from now until the shortest election timeout.
+pub(super) fn ticks(now: Micros) -> impl Iterator<Item = Micros> {
+    let all = (now.0.div_ceil(LATENCY.0)..).map(|tick| Micros(tick * LATENCY.0));
+    all.take_while(move |tick| *tick + GAP < now + config().election_timeout.0)
+}
+
+/// Whether nothing is under way or expected. Nobody waits for a disk that was made slow.
+pub(super) fn is_at_rest(world: &World) -> bool {
+    let mut syncs = world.machines().iter().filter_map(|machine| machine.disk().sync_done_at());
+    world.flights().next().is_none()
+        && !world.awaits_messages()
+        && syncs.all(|at| at > world.now() + LATENCY)
+        && world.next_at().is_none_or(|at| at > world.now() + GAP)
+}

@@ -1,0 +1,179 @@
+//! Turns moves, such as "S1 leads" or "it copies its entry to S2", into ordinary commands to the simulator.
+//!
+//! Nothing sets the state of a server. A move lets a timer run out or a client ask, and loses every message that does
+//! not belong to it. Runs [`by_hand`] and the histories of typed logs consist of such moves. The witnesses of *What if*
+//! filter messages in the same way, but begin in any run, so their `election` must also get past its timers.
+
+pub mod by_hand;
+pub(crate) mod election;
+mod rehearsal;
+mod split_vote;
+#[cfg(test)]
+mod tests;
+
+use mini_raft_protocol::{Body, EntryId, Index, Message, Node, NodeId, RoleName, Switchable, Term};
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::{Command, Machine, World};
+use mini_raft_sim::kv::{ClientId, Op};
+
+use self::election::{is_of_election, leads};
+pub use self::split_vote::split_vote;
+use crate::trial::Trial;
+use crate::what_if::ballot::{Ballot, ballot};
+use crate::what_if::logs::{log_of, running};
+use crate::what_if::reach::{are_connected, reaches};
+
+/// What a teacher does in a run by hand.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Move {
+    /// The server wins the next term that it can win. It appends the empty entry of §8, and no other log changes.
+    Elect(NodeId),
+    /// A client's request reaches the disk of a leader, and no other.
+    Append {
+        /// The leader.
+        leader: NodeId,
+        /// The request. `None` sets `x` to the index of the entry.
+        op: Option<Op>,
+    },
+    /// A log gets the entries of [its leader](leader_for), which commits what it may. If the server is in a later
+    /// term, it refuses them, and that leader steps down.
+    Copy {
+        /// The follower.
+        to: NodeId,
+        /// The last entry that it gets.
+        up_to: Index,
+    },
+    /// Crashes, restarts, cuts or repairs, of which no server hears.
+    Faults(Vec<Command>),
+}
+
+/// Why a move is impossible.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Refusal {
+    /// The server leads already.
+    Leads(NodeId),
+    /// The server would lose this election.
+    CannotWin(Ballot),
+    /// The server is no leader.
+    NotLeader(NodeId),
+    /// The server is down, or no leader is connected to it.
+    NotReached(NodeId),
+    /// The follower has the entry, or the leader does not.
+    NothingToCopy,
+    /// The simulator refuses a command, for this reason.
+    Impossible(String),
+    /// The move does not reach its goal before an election timer can run out.
+    TooLong,
+}
+
+impl Move {
+    /// Returns the commands of this move. All are to be given [`by_hand::GAP`] after the present of the run, which is
+    /// [at rest](by_hand::next_rest) and has no later steps.
+    ///
+    /// # Errors
+    /// Returns why the move is impossible.
+    pub fn commands(&self, run: &Run) -> Result<Vec<Command>, Refusal> {
+        let mut trial = Trial::new(run.clone());
+        trial.make(self)?;
+        Ok(trial.steps.into_iter().map(|step| step.command).collect())
+    }
+}
+
+/// Returns the leader from which a server takes entries: the latest other one that reaches it.
+///
+/// # Errors
+/// Returns why there is none.
+pub fn leader_for(world: &World, follower: NodeId) -> Result<&Node<Switchable>, Refusal> {
+    let leaders = running(world).filter(|it| it.role() == RoleName::Leader && it.id() != follower);
+    let leader = leaders.filter(|it| reaches(world, it.id(), follower)).max_by_key(|it| it.current_term());
+    leader.ok_or(Refusal::NotReached(follower))
+}
+
+impl Trial {
+    pub(crate) fn make(&mut self, wanted: &Move) -> Result<(), Refusal> {
+        let world = self.run.world();
+        match *wanted {
+            Move::Elect(node) if leads(world, node) => Err(Refusal::Leads(node)),
+            Move::Elect(node) => {
+                let ballot = ballot(world, world.machine(node).ok_or(Refusal::NotReached(node))?);
+                if !ballot.could_win {
+                    return Err(Refusal::CannotWin(ballot));
+                }
+                let connected = running(world).filter(|it| are_connected(world, node, it.id()));
+                let term = connected.map(Node::current_term).max().unwrap_or_default().next();
+                self.win(node, term, timeouts(world, node, term), &|_| true)
+            }
+            Move::Append { leader, .. } if !leads(world, leader) => Err(Refusal::NotLeader(leader)),
+            Move::Append { leader, ref op } => {
+                let index = last_index(world, leader).next();
+                let op = op.clone().unwrap_or(Op::Set { key: "x".into(), value: index.to_string().into() });
+                let request =
+                    Command::Request { client: idle_client(world), op, to: leader.into(), once: true };
+                self.perform(vec![request], &|_, _| false, &|world| last_index(world, leader) == index)
+            }
+            Move::Copy { to, up_to } => {
+                let leader = leader_for(world, to)?.id();
+                if term_of(world, to) <= term_of(world, leader) {
+                    return self.copy(leader, &[(to, up_to)]);
+                }
+                let arrives = |_: &World, it: &Message| {
+                    matches!(it.body, Body::AppendEntriesReply(_)) || (it.from, it.to) == (leader, to)
+                };
+                self.perform(Vec::new(), &arrives, &|world| !leads(world, leader))
+            }
+            Move::Faults(ref commands) => self.perform(commands.clone(), &|_, _| false, &|_| true),
+        }
+    }
+
+    /// Gives commands that make a node a candidate of this term, and lets it win. Only some voters hear of it.
+    pub(crate) fn win(
+        &mut self,
+        node: NodeId,
+        term: Term,
+        commands: Vec<Command>,
+        is_asked: &dyn Fn(NodeId) -> bool,
+    ) -> Result<(), Refusal> {
+        let arrives = |_: &World, it: &Message| {
+            is_of_election(it, node) && (it.to == node || (it.term == term && is_asked(it.to)))
+        };
+        self.perform(commands, &arrives, &|world| leads(world, node))
+    }
+
+    /// Lets a leader fill each of these logs up to its index. A message has one entry, so none goes too far.
+    pub(crate) fn copy(&mut self, leader: NodeId, goals: &[(NodeId, Index)]) -> Result<(), Refusal> {
+        let log = self.run.world().machine(leader).map(log_of).ok_or(Refusal::NotLeader(leader))?;
+        let goals: Vec<(NodeId, EntryId)> =
+            goals.iter().filter_map(|(to, index)| Some((*to, log.get(*index)?.id()))).collect();
+        let lacks = |world: &World, (to, entry): &(NodeId, EntryId)| {
+            world.machine(*to).is_some_and(|machine| !log_of(machine).holds(*entry))
+        };
+        let is_done = |world: &World| !goals.iter().any(|goal| lacks(world, goal));
+        if is_done(self.run.world()) {
+            return Err(Refusal::NothingToCopy);
+        }
+        let arrives = |world: &World, it: &Message| {
+            matches!(it.body, Body::AppendEntriesReply(_))
+                || (it.from == leader && goals.iter().any(|goal| goal.0 == it.to && lacks(world, goal)))
+        };
+        self.perform(Vec::new(), &arrives, &is_done)
+    }
+}
+
+/// Returns the timeouts that take a node to this term. Each begins a term, and ends the one before without a winner.
+pub(crate) fn timeouts(world: &World, node: NodeId, term: Term) -> Vec<Command> {
+    (term_of(world, node).0..term.0).map(|_| Command::Timeout { node: node.into() }).collect()
+}
+
+fn term_of(world: &World, node: NodeId) -> Term {
+    world.machine(node).and_then(Machine::node).map(Node::current_term).unwrap_or_default()
+}
+
+fn last_index(world: &World, node: NodeId) -> Index {
+    world.machine(node).map(|machine| log_of(machine).last().index).unwrap_or_default()
+}
+
+/// A client waits until its entry is committed, so the next entry may need a new one.
+fn idle_client(world: &World) -> ClientId {
+    let idle = world.clients().find(|client| client.operation().is_none());
+    idle.map_or_else(|| ClientId::new(&format!("c{}", world.clients().count() + 1)), |it| it.id().clone())
+}

@@ -1,0 +1,161 @@
+// Three lectures by hand on a projector. Each answers a question of the class, and its link is replayed elsewhere.
+
+import assert from "node:assert/strict";
+
+import { assertSafe, becomes, chooseScenario, frame, paused, switchView } from "./page-actions.mjs";
+import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
+
+const PROJECTOR = { fragment: "#projector", viewport: { width: 1280, height: 720 }, reducedMotion: "reduce" };
+
+const button = (page, name) => page.getByRole("button", { name, exact: true });
+const server = (page, name) => page.locator(`[data-node][aria-label^="${name},"]`);
+const says = (page, words) => page.locator(".caption").getByText(words).waitFor();
+
+/** Waits for these logs, written as their terms: "12/1/1". */
+function logsAre(page, expected) {
+  return eventually(page, `the logs ${expected}`, (expected) => {
+    const terms = (row) => [...row.querySelectorAll("[data-log]")].map((entry) => entry.dataset.term).join("");
+    return [...document.querySelectorAll(".replica-row")].map(terms).join("/") === expected;
+  }, expected);
+}
+
+/** A teacher who counts the clicks, and lets each move play to its end. */
+class Teacher {
+  clicks = 0;
+
+  constructor(page) {
+    this.page = page;
+  }
+
+  async press(...targets) {
+    for (const target of targets) {
+      await (typeof target === "string" ? button(this.page, target) : target).click();
+      this.clicks++;
+      await frame(this.page);
+      await paused(this.page);
+    }
+  }
+
+  elect(name) {
+    return this.press(server(this.page, name), "Make it the leader");
+  }
+
+  copy(index, ...names) {
+    return this.press(...names.map((name) => `Copy to ${name} up to entry ${index}`));
+  }
+}
+
+/** Opens the link of a lecture in another profile, and goes from its first logs to its last with Page Down. */
+async function replay(page, newProfile, first, last) {
+  const moves = await page.locator(".moves li").allTextContents();
+  await button(page, "Share and save").click();
+  const link = await eventually(page, "the link", () => document.querySelector("dialog[open] textarea")?.value.match(/#s=.*/)?.[0]);
+  const { page: other, openPage } = await newProfile();
+  await openPage(await link.jsonValue());
+  await button(other, "Start").click();
+  await logsAre(other, first);
+  for (const move of moves.slice(1)) {
+    await other.keyboard.press("PageDown");
+    await other.locator(".moves [aria-current]").getByText(move).waitFor();
+  }
+  await logsAre(other, last);
+  await assertSafe(other);
+}
+
+pageTest("Figure 8 takes 11 clicks to (c), and 23 through both ends", PROJECTOR, async ({ page, newProfile }) => {
+  const teacher = new Teacher(page);
+  await button(page, "Teach by hand").click();
+  await teacher.elect("S1");
+  await teacher.copy(2, "S2");
+  await teacher.press("Crash S1");
+  await teacher.elect("S5");
+  await teacher.press("Crash S5", "Restart S1");
+  await teacher.elect("S1");
+  await teacher.copy(2, "S3");
+  await logsAre(page, "124/12/12/1/13");
+  await says(page, "S5 could still replace it once it is back");
+  assert.equal(teacher.clicks, 11);
+  assert.deepEqual(await accessibilityFindings(page), []);
+
+  await teacher.press("Crash S1", "Restart S5");
+  await teacher.elect("S5");
+  await teacher.press("Restart S1");
+  await teacher.copy(2, "S1", "S2", "S3", "S4");
+  await logsAre(page, "13/13/13/13/135");
+  await teacher.press(button(page, "copy to S3").first());
+  await teacher.copy(3, "S2", "S3");
+  await says(page, "it is committed");
+  assert.equal(teacher.clicks, 23);
+
+  // What if S5 comes back now?
+  await teacher.press("Restart S5");
+  await teacher.elect("S5");
+  await says(page, "S1, S2 and S3 refuse");
+  await replay(page, newProfile, "1/1/1/1/1", "124/124/124/1/13");
+});
+
+pageTest("The repair of Figure 7 takes 8 clicks", PROJECTOR, async ({ page, newProfile }) => {
+  const teacher = new Teacher(page);
+  await chooseScenario(page, { label: "Figure 7, move by move" });
+  // What if (d) wins instead?
+  await teacher.elect("(d)");
+  await says(page, "(d) wins term 8");
+  const left = async (locator) => Math.round((await locator.boundingBox()).x);
+  assert.equal(await left(page.locator('[data-log="node-6:5"]')), await left(page.locator('[data-log="node-4:5"]')), "a place moves no entry");
+  await teacher.press("Undo");
+
+  teacher.clicks = 0;
+  await teacher.elect("leader");
+  await teacher.copy(11, "(f)", "(e)", "(d)", "(c)", "(b)", "(a)");
+  assert.equal(teacher.clicks, 8);
+  const given = "1114455666/111445566/1114/11144556666/111445566677/1114444/11122233333";
+  await replay(page, newProfile, given, Array(7).fill("11144556668").join("/"));
+});
+
+pageTest("An old leader in a minority loses its entry in 12 clicks", PROJECTOR, async ({ page, newProfile }) => {
+  const teacher = new Teacher(page);
+  await button(page, "Teach by hand").click();
+  await teacher.elect("S1");
+  await teacher.press(server(page, "S1"), "Isolate", "Send");
+  await teacher.elect("S3");
+  await teacher.copy(2, "S4", "S5");
+  // What if the old leader gets another request?
+  await teacher.press("Add an entry to S1");
+  await says(page, "Entry 4 of term 2 is on 1 of 5 servers");
+  await becomes(page, "node-0", { role: "leader", commit: "0" });
+  await teacher.press("Heal all");
+  await teacher.copy(2, "S1");
+  await becomes(page, "node-0", { role: "follower", term: "3" });
+  assert.equal(teacher.clicks, 12);
+  await replay(page, newProfile, "1/1/1/1/1", "13/1/13/13/13");
+});
+
+const PHONE = { firstVisit: true, viewport: { width: 390, height: 844 }, hasTouch: true, reducedMotion: "reduce" };
+
+pageTest("Keys and touch make the moves, and the run goes on when it is let", PHONE, async ({ page }) => {
+  await button(page, "Teach by hand").tap();
+  await server(page, "S2").press("l");
+  await button(page, "Add an entry to S2").press("Enter");
+  await button(page, "Copy to S1 up to entry 3").tap();
+  await logsAre(page, "122/122/1/1/1");
+  await page.getByRole("grid").press("PageUp");
+  await logsAre(page, "1/122/1/1/1");
+  await page.keyboard.press("PageDown");
+  await server(page, "S1").tap();
+  await button(page, "Make it the leader").tap();
+  await button(page, "Let it run").tap();
+  await logsAre(page, Array(5).fill("1223").join("/"));
+});
+
+pageTest("Typed names stand in every panel", { fragment: "#s=paper_figure8_e&t=150000" }, async ({ page }) => {
+  const linesWithIds = async () => (await page.locator(".page").innerText()).split("\n").filter((line) => /node-[0-4]/.test(line));
+  await server(page, "S1").click();
+  const found = await linesWithIds();
+  await switchView(page, "Laboratory");
+  for (const tab of await page.getByRole("tab").all()) {
+    await tab.click();
+    await frame(page);
+    found.push(...(await linesWithIds()));
+  }
+  assert.deepEqual(found, []);
+});

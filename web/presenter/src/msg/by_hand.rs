@@ -1,0 +1,16 @@
+//! Messages for a run by hand. Its elections, faults and requests come as a [`ClusterMsg`](super::ClusterMsg).
+
+use mini_raft_course::moves::Move;
+
+/// What a teacher does with a run that waits after each move.
+#[derive(Clone, Debug, PartialEq)]
+pub enum ByHandMsg {
+    /// Begins such a run with five equal logs.
+    Begin,
+    /// Makes a move.
+    Make(Move),
+    /// Goes to the moment after this many moves.
+    GoTo(usize),
+    /// Lets the ordinary simulation go on from here.
+    LetItRun,
+}

@@ -1,0 +1,151 @@
+//! A run by hand: makes the teacher's moves, and goes back and forth by them.
+
+use mini_raft_core::kv::Op;
+use mini_raft_core::raft::NodeId;
+use mini_raft_core::run::Run;
+use mini_raft_core::sim::{Command, World};
+use mini_raft_course::moves::Move;
+use mini_raft_course::moves::by_hand::{GAP, let_it_run};
+use mini_raft_course::typed_logs::TypedLogs;
+use mini_raft_course::what_if::ballot::ballot;
+
+use super::PageSession;
+use super::cluster::commands;
+use crate::model::MenuView;
+use crate::msg::{BranchMsg, ByHandMsg, ClusterMsg, Direction, Msg, PlaybackMsg, Selection};
+use crate::panels::by_hand::strings;
+
+/// The logs with which Figure 8 begins.
+const EQUAL_LOGS: &str = "1/1/1/1/1";
+
+impl PageSession {
+    pub(super) fn update_by_hand(&mut self, msg: ByHandMsg) {
+        match msg {
+            ByHandMsg::Begin => {
+                let scenario = TypedLogs::from_link(EQUAL_LOGS).ok().and_then(|logs| logs.by_hand());
+                self.open_scenario(scenario.expect("equal logs can exist"));
+            }
+            ByHandMsg::GoTo(count) => self.go_to_move(count),
+            _ if !self.run().is_by_hand() => {}
+            ByHandMsg::Make(wanted) => self.make_move(|run| wanted.commands(run).map_err(strings::refusal)),
+            ByHandMsg::LetItRun => self.make_move(|_| Ok(vec![let_it_run()])),
+        }
+    }
+
+    /// Handles a control of playback that goes by moves in such a run. Returns false for all other messages.
+    pub(super) fn steer_by_hand(&mut self, msg: &Msg) -> bool {
+        use PlaybackMsg::{Play, SkipAhead, StepKeyMoment, TogglePlay};
+        let run = self.run();
+        if !run.began_by_hand {
+            return false;
+        }
+        let (begun, is_by_hand) = (run.moves_begun(), run.is_by_hand());
+        let next = run.moves().get(begun).map(|steps| steps[0].0);
+        let waits = is_by_hand && run.now() >= run.end_of_move();
+        match (msg, next) {
+            (Msg::Playback(StepKeyMoment(Direction::Previous)), _) => {
+                self.go_to_move(begun.saturating_sub(1))
+            }
+            (Msg::Playback(StepKeyMoment(_)), None) if is_by_hand => self.go_to_move(begun),
+            (Msg::Playback(Play | TogglePlay), _) if !waits => return false,
+            (Msg::Playback(StepKeyMoment(_) | Play | TogglePlay), Some(at)) => {
+                self.player.go_to(at);
+                self.player.set_playing(true);
+            }
+            // One press too many on the space bar must not start the timers.
+            (Msg::Playback(TogglePlay), None) => {}
+            (Msg::Playback(msg @ (Play | SkipAhead)), _) if is_by_hand => {
+                self.update_by_hand(ByHandMsg::LetItRun);
+                return *msg != SkipAhead;
+            }
+            (Msg::Branch(step @ (BranchMsg::Undo | BranchMsg::Redo)), _) => {
+                self.branching.update(step.clone(), &mut self.player);
+                if self.run().is_by_hand() {
+                    self.go_to_move(self.run().moves_begun());
+                }
+            }
+            _ => return false,
+        }
+        true
+    }
+
+    /// Makes the move that an action on the stage or in the form stands for.
+    pub(super) fn change_by_hand(&mut self, msg: &ClusterMsg) {
+        self.make_move(|run| move_of(msg, run.world())?.commands(run).map_err(strings::refusal));
+    }
+
+    /// Leaves only moves in the menu of a server.
+    pub(super) fn keep_moves(&self, menu: &mut MenuView) {
+        let world = self.world();
+        menu.items.retain(|item| move_of(&item.msg, world).is_ok());
+        let Some(at) = menu.items.iter().position(|it| matches!(it.msg, ClusterMsg::TimeOut(_))) else {
+            return;
+        };
+        menu.items[..=at].rotate_right(1);
+        (menu.items[0].name, menu.items[0].key) = (strings::ELECT, 'L');
+        // The item stays enabled, because a click on it shows who refuses.
+        if world.machine(NodeId(menu.node)).is_some_and(|machine| !ballot(world, machine).could_win) {
+            strings::WOULD_LOSE.clone_into(&mut menu.items[0].why_not);
+        }
+    }
+
+    /// Why the last move was refused, until the run leaves that moment.
+    pub fn refused_move(&self) -> Option<&str> {
+        self.refused_move.as_deref()
+    }
+
+    /// Completes the present move, and plays a new one in place of those that followed.
+    fn make_move(&mut self, plan: impl FnOnce(&Run) -> Result<Vec<Command>, String>) {
+        self.player.set_playing(false);
+        self.player.go_to(self.run().end_of_move());
+        self.selection.select(Selection::Nothing, &mut self.player);
+        self.propagate();
+        let player = &mut self.player;
+        let (mut past, at) = (player.run.timeline().clone(), player.run.now() + GAP);
+        past.give_up_future();
+        let made = plan(past.present()).and_then(|commands| {
+            if player.run.later_steps().is_empty() {
+                player.go_to(at);
+                return player.execute(&commands).map(|_| ());
+            }
+            past.seek(at, &mut Vec::new());
+            player
+                .run
+                .edit(|branches, events| branches.act_in(past, branches.current().id, &commands, events))?;
+            player.enter_branch(at);
+            Ok(())
+        });
+        player.notices.dismiss();
+        player.set_playing(made.is_ok());
+        self.refused_move = made.err();
+    }
+
+    fn go_to_move(&mut self, count: usize) {
+        let run = self.run();
+        let start = run.moves().iter().take(count).next_back().map_or(run.earliest, |steps| steps[0].0);
+        self.player.set_playing(false);
+        self.player.notices.dismiss();
+        self.player.go_to(start);
+        if self.run().is_by_hand() {
+            self.player.go_to(self.run().end_of_move());
+        }
+    }
+}
+
+fn move_of(msg: &ClusterMsg, world: &World) -> Result<Move, &'static str> {
+    let is_fault = |command: &Command| {
+        use Command::{Crash, Cut, Heal, Partition, Restart};
+        matches!(command, Crash { .. } | Restart { .. } | Cut { .. } | Heal { .. } | Partition { .. })
+    };
+    match msg {
+        ClusterMsg::TimeOut(node) => Ok(Move::Elect(NodeId(*node))),
+        ClusterMsg::Request { op, to, .. } if !matches!(op, Op::Get { .. }) => {
+            let leader = to.map(NodeId).or(world.leader()).ok_or(strings::NO_LEADER)?;
+            Ok(Move::Append { leader, op: Some(op.clone()) })
+        }
+        _ => Some(commands(msg, world))
+            .filter(|all| !all.is_empty() && all.iter().all(is_fault))
+            .map(Move::Faults)
+            .ok_or(strings::NO_MOVE),
+    }
+}

@@ -1,0 +1,66 @@
+//! The moves of a run by hand. They are not stored: each is the commands of one moment in the journal.
+
+use mini_raft_core::scenario::Scenario;
+use mini_raft_core::sim::{Command, Event, Setup};
+use mini_raft_core::time::Micros;
+use mini_raft_core::timeline::Timeline;
+use mini_raft_course::moves::by_hand;
+
+use super::ActiveRun;
+
+/// A scenario with later steps opens as an ordinary run, because it would have to be played to its end first.
+const REPLAY_MAX: Micros = Micros::from_millis(300_000);
+
+/// The commands of one move, each with the same time.
+type MoveSteps = [(Micros, Command)];
+
+impl ActiveRun {
+    /// Opens a run by hand before its first move. The moves become the user's own, so that Undo takes one back, and a new
+    /// one replaces those after it. `None` for any other scenario.
+    pub(super) fn by_hand(scenario: &Scenario, setup: Setup) -> Option<ActiveRun> {
+        let (start, steps, mut events) = (by_hand::start(scenario)?, scenario.moments(), Vec::<Event>::new());
+        if steps.iter().map(|(at, _)| *at).fold(start, Ord::max) > REPLAY_MAX {
+            return None;
+        }
+        let (given, moves) = steps.split_at(steps.partition_point(|(at, _)| *at <= start));
+        let mut timeline = Timeline::new(setup, given.to_vec(), &mut events);
+        for steps in moves.chunk_by(|one, next| one.0 == next.0) {
+            timeline.seek(steps[0].0, &mut events);
+            let commands: Vec<Command> = steps.iter().map(|(_, command)| command.clone()).collect();
+            timeline.act(&commands, &mut events).ok()?;
+        }
+        timeline.seek(start, &mut events);
+        (timeline.journal() == steps).then(|| ActiveRun {
+            began_by_hand: true,
+            earliest: start,
+            ..ActiveRun::new(scenario.clone(), timeline, events)
+        })
+    }
+
+    /// Whether the run waits after each move: it began so, and nobody has let it run before the present moment.
+    pub fn is_by_hand(&self) -> bool {
+        self.began_by_hand && by_hand::is_for_moves(self.world())
+    }
+
+    /// The past and future moves. Letting it run is the last.
+    pub fn moves(&self) -> Vec<&MoveSteps> {
+        let journal = if self.began_by_hand { self.timeline().journal() } else { &[] };
+        let own = &journal[journal.partition_point(|(at, _)| *at <= self.earliest)..];
+        let end = own.iter().position(|(_, it)| *it == by_hand::let_it_run()).map_or(own.len(), |at| at + 1);
+        own[..end].chunk_by(|one, next| one.0 == next.0).collect()
+    }
+
+    /// The number of moves that have begun.
+    pub fn moves_begun(&self) -> usize {
+        let last = self.present().journal().last().map(|(at, _)| *at);
+        self.moves().partition_point(|steps| Some(steps[0].0) <= last)
+    }
+
+    /// The moment at which the present move ends, or has ended.
+    pub fn end_of_move(&self) -> Micros {
+        match self.moves().get(self.moves_begun()) {
+            Some(next) => next[0].0 - by_hand::GAP,
+            None => by_hand::next_rest(self.present()),
+        }
+    }
+}

@@ -1,0 +1,191 @@
+//! Tests of runs by hand: their moves, Undo, links and the figures of the library.
+
+use mini_raft_core::raft::{EntryId, Index};
+use mini_raft_core::sim::Machine;
+use mini_raft_course::moves::Move;
+use mini_raft_course::what_if::logs::log_of;
+use mini_raft_course::what_if::risk::{Risk, risk};
+
+use super::*;
+use crate::msg::{BranchMsg, ByHandMsg, ShareMsg};
+use crate::panels::by_hand::view::by_hand_view;
+use crate::panels::typed_logs::strings::EXAMPLES;
+use crate::panels::typed_logs::view::{Start, scenario, typed_view};
+
+/// Figure 8 up to (c).
+const TO_C: &str = "lead 1, copy 2 2, crash 1, lead 5, crash 5, restart 1, lead 1, copy 3 2";
+const AT_C: &str = "124/12/12/1/13";
+
+fn typed(text: &str) -> PageSession {
+    opened(Msg::OpenScenario(Box::new(scenario(text, Start::Logs).expect(text))))
+}
+
+fn opened(msg: impl Into<Msg>) -> PageSession {
+    let mut session = session();
+    session.update(msg);
+    session
+}
+
+/// Makes moves without waiting between them. Servers count from 1, as in the paper.
+fn make(session: &mut PageSession, moves: &str) {
+    for words in moves.split(", ") {
+        let words: Vec<&str> = words.split(' ').collect();
+        let number = |at: usize| words[at].parse::<u32>().expect("a number");
+        let node = number(1) - 1;
+        session.update(match words[0] {
+            "lead" => Msg::MenuKey { key: 'L', focused: Some(node) },
+            "crash" => ClusterMsg::Crash(node).into(),
+            "restart" => ClusterMsg::Restart(node).into(),
+            _ => ByHandMsg::Make(Move::Copy { to: NodeId(node), up_to: Index(number(2).into()) }).into(),
+        });
+    }
+    wait(session);
+}
+
+fn wait(session: &mut PageSession) {
+    play_until(session, "the end of the move", |session| !session.player.is_playing());
+}
+
+fn after(session: &mut PageSession, msg: impl Into<Msg>) -> String {
+    session.update(msg);
+    wait(session);
+    logs(session)
+}
+
+fn logs(session: &PageSession) -> String {
+    let log =
+        |it: &Machine| log_of(it).iter_from(Index(1)).map(|entry| entry.term.to_string()).collect::<String>();
+    session.world().machines().iter().map(log).collect::<Vec<_>>().join("/")
+}
+
+fn caption(session: &PageSession) -> String {
+    session.names().in_text(&by_hand_view(session).caption)
+}
+
+fn at_c() -> PageSession {
+    let mut session = opened(ByHandMsg::Begin);
+    make(&mut session, TO_C);
+    session
+}
+
+#[test]
+fn the_caption_says_who_threatens_an_entry_and_who_refuses_a_vote() {
+    let mut session = at_c();
+    assert_eq!(
+        caption(&session),
+        "Entry 2 of term 2 is on 3 of 5 servers, and S5 could still replace it once it is back."
+    );
+    make(&mut session, "lead 4");
+    assert!(caption(&session).ends_with("S1, S2 and S3 refuse: their logs are more up-to-date. S5 is down."));
+    assert_eq!((logs(&session).as_str(), session.run().moves().len()), (AT_C, 8));
+    make(&mut session, "copy 2 3, copy 3 3");
+    assert_eq!(caption(&session), "Entry 3 of term 4 is on 3 of 5 servers, and it is committed.");
+}
+
+#[test]
+fn undo_redo_and_a_reload_go_by_whole_moves() {
+    let mut session = at_c();
+    assert_eq!(after(&mut session, BranchMsg::Undo), "124/12/1/1/13");
+    assert_eq!(after(&mut session, BranchMsg::Undo), "12/12/1/1/13");
+    let mut reloaded = super::session();
+    assert!(Bookmark::of(&session).restore(&mut reloaded));
+    assert_eq!(after(&mut reloaded, BranchMsg::Redo), "124/12/1/1/13");
+    assert_eq!(after(&mut reloaded, BranchMsg::Redo), AT_C);
+    reloaded.update(ByHandMsg::LetItRun);
+    play_until(&mut reloaded, "equal logs", |it| logs(it) == "124/124/124/124/13");
+    assert_eq!(after(&mut reloaded, BranchMsg::Undo), AT_C);
+    assert!(by_hand_view(&reloaded).waits);
+}
+
+#[test]
+fn a_link_goes_by_moves_and_a_new_move_replaces_the_later_ones() {
+    let mut teacher = at_c();
+    teacher.update(ShareMsg::Refresh);
+    let mut student = opened(Msg::OpenLink(teacher.share.fragment.clone()));
+    assert_eq!((student.view(), by_hand_view(&student)), (PageView::Play, by_hand_view(&teacher)));
+    let [up, down] = [Direction::Previous, Direction::Next].map(PlaybackMsg::StepKeyMoment);
+    assert_eq!(after(&mut student, down.clone()), AT_C);
+    assert_eq!(after(&mut student, up), "124/12/1/1/13");
+    assert_eq!(after(&mut student, ByHandMsg::GoTo(0)), "1/1/1/1/1");
+    assert_eq!(after(&mut student, down.clone()), "12/1/1/1/1");
+    make(&mut student, "copy 4 2");
+    assert_eq!(after(&mut student, down.clone()), "12/1/1/12/1");
+    student.update(BranchMsg::Undo);
+    assert_eq!(after(&mut student, down), "12/12/1/1/1");
+}
+
+#[test]
+fn a_lesson_is_made_of_moves() {
+    let session = at_c();
+    let goal = lesson_suggestions(session.run()).goals.pop().expect("the moves achieve something").json;
+    let form = mini_raft_course::authoring::LessonForm::sample();
+    let form = mini_raft_course::authoring::LessonForm { goal, ..form };
+    assert_eq!(lesson_draft(session.run(), &form).1, [""; 0]);
+}
+
+#[test]
+fn the_same_moves_break_raft_without_the_rule_of_figure_8() {
+    let mut session = opened(ByHandMsg::Begin);
+    let settings = [session.settings.values.clone(), vec!["commit-only-current-term".to_owned()]].concat();
+    session.update(Msg::ApplySettings(settings));
+    make(&mut session, &format!("{TO_C}, copy 4 2, crash 1, restart 5, lead 5"));
+    assert!(!session.run().present().checks().violations().is_empty());
+}
+
+#[test]
+fn a_typed_leader_is_in_office_and_waits() {
+    let mut session = typed("S1: 1 3 (leader, term 3)\nS2: 1\nS3: 1 2 2");
+    assert_eq!((logs(&session).as_str(), session.player.is_playing()), ("13/1/122", false));
+    assert!(caption(&session).starts_with("S1 leads term 3."));
+    session.update(ByHandMsg::LetItRun);
+    play_until(&mut session, "equal logs", |it| logs(it) == "13/13/13");
+
+    let session = typed("12/12/12/1/1 (leader, term 3)");
+    assert_eq!((logs(&session).as_str(), session.world().leader()), ("12/12/12/1/13", Some(NodeId(4))));
+    assert!(matches!(risk(session.world(), NodeId(0), EntryId::new(2, 2)), Risk::Rival(_)));
+}
+
+#[test]
+fn nobody_wins_the_term_of_a_crashed_leader_again() {
+    let mut session = typed(EXAMPLES[0].1);
+    make(&mut session, "lead 2");
+    assert!(caption(&session).starts_with("(a) wins term 9"), "{}", caption(&session));
+}
+
+#[test]
+fn the_dialog_says_beforehand_how_the_run_differs_from_the_text() {
+    let note = |text| typed_view(text).expect(text).start;
+    assert!(note("1 (leader, term 2)/1/1").contains("S1 begins term 2 with an empty entry"));
+    assert!(note("2 (leader, term 2)/2 2/2").contains("all servers begin as followers"));
+    assert_eq!(note("1 2 (leader)/1/1"), "");
+}
+
+#[test]
+fn a_typed_name_is_never_taken_for_the_id_of_another_server() {
+    let names = typed("Node 1: 1\nNode 2: 1").names();
+    assert_eq!(
+        names.in_text(&names.in_text("node-0 asks node-1 for “node-0”")),
+        "Node 1 asks Node 2 for “node-0”"
+    );
+}
+
+#[test]
+fn the_figures_of_the_library_have_the_logs_of_the_paper() {
+    let figure_7 = "1114455666/111445566/1114/11144556666/111445566677/1114444/11122233333";
+    let to_c = ["1/1/1/1/1", "12/12/1/1/1", "12/12/1/1/13", AT_C];
+    for (stem, first, last) in [
+        ("paper_figure7", &[figure_7][..], ["11144556668"; 7].join("/").as_str()),
+        ("paper_figure8_d", &to_c, "13/13/13/13/135"),
+        ("paper_figure8_e", &to_c, "124/124/124/1/13"),
+    ] {
+        let mut session = opened(Msg::OpenLink(format!("#s={stem}")));
+        let mut seen = vec![logs(&session)];
+        for _ in 0..session.run().moves().len() {
+            let logs = after(&mut session, PlaybackMsg::StepKeyMoment(Direction::Next));
+            seen.extend(
+                session.run().scenario.key_moments.iter().any(|it| it.at == session.now()).then_some(logs),
+            );
+        }
+        assert_eq!(seen, [first, &[last]].concat());
+    }
+}

@@ -1,0 +1,110 @@
+//! A run by hand: the button that begins one, its caption, the list of its moves, and the places in its logs.
+
+use leptos::prelude::*;
+use mini_raft_course::moves::Move;
+use mini_raft_presenter::model::PageView;
+use mini_raft_presenter::msg::{ByHandMsg, Direction, Msg, PlaybackMsg};
+use mini_raft_presenter::panels::by_hand::view::Place;
+
+use crate::browser;
+use crate::state::{use_dispatcher, use_shared};
+use crate::ui::{For, named, scroll_into_view, sentence};
+
+#[component]
+pub fn ByHandButton() -> impl IntoView {
+    let dispatcher = use_dispatcher();
+    let begin = move |_| {
+        dispatcher.send(ByHandMsg::Begin);
+        browser::focus_once_drawn(".stage-svg");
+    };
+    let title = "For a lecture: you choose each leader and copy each entry, and the run waits";
+    view! { <button class="by-hand-open" type="button" title=title on:click=begin>"Teach by hand"</button> }
+}
+
+#[component]
+pub fn MoveCaption() -> impl IntoView {
+    let view = use_shared().by_hand;
+    let caption = Memo::new(move |_| view.read().caption.clone());
+    view! { <div class="caption"><p role="status">{move || sentence(caption.get())}</p></div> }
+}
+
+/// The caption in the laboratory, whose logs have no places.
+#[component]
+pub fn MoveNote() -> impl IntoView {
+    let (dispatcher, view) = (use_dispatcher(), use_shared().by_hand);
+    let to_play = move |_| {
+        dispatcher.send(Msg::SwitchView(PageView::Play));
+        browser::focus_once_drawn(".stage-svg");
+    };
+    view! {
+        <p class="move-note">
+            {move || sentence(&view.read().caption)}
+            " "
+            <button class="link" type="button" on:click=to_play>"Show the moves"</button>
+        </p>
+    }
+}
+
+/// The moves, in place of the timeline. A click goes to the end of one.
+#[component]
+pub fn Moves() -> impl IntoView {
+    let (dispatcher, view) = (use_dispatcher(), use_shared().by_hand);
+    let current = Memo::new(move |_| view.read().current);
+    let item = move |(position, name): (usize, String)| {
+        let button = NodeRef::<leptos::html::Button>::new();
+        Effect::new(move |_| {
+            button.get().filter(|_| current.get() == position).map(|it| scroll_into_view(it.into()))
+        });
+        view! {
+            <li>
+                <button
+                    type="button"
+                    node_ref=button
+                    aria-current=move || (current.get() == position).then_some("step")
+                    on:click=move |_| dispatcher.send(ByHandMsg::GoTo(position))
+                >
+                    {sentence(name)}
+                </button>
+            </li>
+        }
+    };
+    let next = move |_| {
+        dispatcher.send(PlaybackMsg::StepKeyMoment(Direction::Next));
+        browser::catch_focus(".stage-svg");
+    };
+    let let_it_run = move |_| {
+        dispatcher.send(ByHandMsg::LetItRun);
+        browser::focus_once_drawn(".stage-svg");
+    };
+    view! {
+        <div class="moves">
+            <ol aria-label="Moves">
+                <For each=move || view.get().moves.into_iter().enumerate() key=Clone::clone children=item/>
+            </ol>
+            <Show when=move || { current.get() + 1 < view.read().moves.len() }>
+                <button type="button" title="Play the next move (Page Down)" on:click=next>"Next"</button>
+            </Show>
+            <button class="primary" type="button" on:click=let_it_run>"Let it run"</button>
+        </div>
+    }
+}
+
+/// The places in the log of a server. `column` returns the column of the grid for an index that is drawn.
+pub fn places(node: u32, column: impl Fn(u64) -> Option<u64> + Copy + Send + Sync + 'static) -> AnyView {
+    let (dispatcher, view) = (use_dispatcher(), use_shared().by_hand);
+    let own =
+        move || view.get().places.into_iter().filter(move |it| it.node == node && column(it.index).is_some());
+    let button = move |Place { index, is_taken, makes, label, .. }| {
+        let words = if matches!(makes, Move::Append { .. }) { "add an entry" } else { "copy up to here" };
+        let make = move |_| {
+            dispatcher.send(ByHandMsg::Make(makes.clone()));
+            browser::catch_focus(".replica-scroll");
+        };
+        view! {
+            <span class="place" role="gridcell" data-taken=is_taken style:grid-column=move || column(index).map(|it| format!("{it} / span 1"))>
+                <button type="button" aria-label=move || named(&label) data-words=words on:click=make></button>
+            </span>
+        }
+    };
+    view! { <For each=own key=|it| (it.index, it.is_taken, it.label.clone()) children=button/> }.into_any()
+}
