@@ -21,7 +21,7 @@ pub struct Odds {
 /// A log entry that is not committed yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Awaited {
-    /// The index of the entry.
+    /// Where the entry is, or will be, in the log.
     pub index: Index,
     /// The entry's term; `None` for any entry that gets this index.
     pub term: Option<Term>,

@@ -31,7 +31,6 @@ pub enum Part {
     Transfer,
     /// Wiping a server's disk.
     Wipe,
-    /// Taking a snapshot.
     Snapshot,
     /// Adding and removing members.
     Members,
@@ -125,12 +124,10 @@ impl Part {
     }
 }
 
-/// A set of parts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Parts(u32);
 
 impl Parts {
-    /// All parts.
     pub const ALL: Parts = Parts(u32::MAX);
 
     /// Returns the set of these parts.

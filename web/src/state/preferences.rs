@@ -14,7 +14,6 @@ const FIRST_LOGS: &str = "S1: 3\nS2: 3 3 4\nS3: 3 3 5\n";
 pub struct Preferences {
     /// The view on the screen. It follows the session, and `Msg::SwitchView` changes it.
     pub view: RwSignal<PageView>,
-    /// The colour theme.
     pub theme: RwSignal<ColourTheme>,
     /// The name of the open panel of the laboratory; see `panels::sidebar`.
     pub tab: RwSignal<String>,
@@ -68,9 +67,7 @@ pub struct Preferences {
 pub struct RequestFields {
     /// The operation, as `do` of a step names it.
     pub operation: RwSignal<String>,
-    /// The key.
     pub key: RwSignal<String>,
-    /// The value.
     pub value: RwSignal<String>,
     /// The value that a compare-and-set expects.
     pub expected: RwSignal<String>,
@@ -94,9 +91,7 @@ pub enum ColourTheme {
     /// The theme of the operating system.
     #[default]
     Auto,
-    /// Light.
     Light,
-    /// Dark.
     Dark,
 }
 

@@ -15,7 +15,6 @@ use mini_raft_presenter::text::scenario_name;
 
 use super::{PageView, Preferences, Refresh, RunHandle, deduplicated};
 
-/// The shared views.
 #[derive(Clone, Copy)]
 pub struct SharedViews {
     /// The current scenario, and the names of all scenarios.
@@ -24,7 +23,6 @@ pub struct SharedViews {
     pub stage: Memo<StageView>,
     /// The areas of the stage that have words, for the animation.
     pub stage_words: StoredValue<Vec<Rectangle>>,
-    /// The names of the nodes.
     pub names: Memo<Names>,
     /// Whether the run waits after each move.
     pub is_by_hand: Memo<bool>,

@@ -9,13 +9,11 @@ use crate::browser;
 /// A text to be copied, and the button that does it.
 #[component]
 pub fn CopyField(
-    /// The name of the field.
     name: &'static str,
     /// The name of the button.
     button: &'static str,
     /// The height of the field, in lines.
     rows: u32,
-    /// The text.
     text: Signal<String>,
 ) -> impl IntoView {
     let field = NodeRef::<html::Textarea>::new();

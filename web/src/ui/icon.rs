@@ -5,9 +5,7 @@ use leptos::prelude::*;
 /// The icons of buttons, by what the buttons do or show.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Glyph {
-    /// Plays the run.
     Play,
-    /// Pauses the run.
     Pause,
     /// Moves to the next event.
     StepForward,
@@ -23,10 +21,7 @@ pub enum Glyph {
 
 /// An icon in the colour of the surrounding text. Screen readers ignore it, so its button needs a name.
 #[component]
-pub fn Icon(
-    /// The icon.
-    glyph: Glyph,
-) -> impl IntoView {
+pub fn Icon(glyph: Glyph) -> impl IntoView {
     let (fill, path) = match glyph {
         Glyph::Play => (true, "M5 3l9 5-9 5z"),
         Glyph::Pause => (true, "M4 3h3v10H4zM9 3h3v10H9z"),

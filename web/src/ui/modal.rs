@@ -31,11 +31,9 @@ pub fn is_on_backdrop(event: &MouseEvent) -> bool {
 pub fn Modal(
     /// The id of the dialog.
     name: &'static str,
-    /// The heading.
     title: &'static str,
     /// Whether the dialog is open.
     open: RwSignal<bool>,
-    /// The content.
     children: ChildrenFn,
 ) -> impl IntoView {
     let dialog = dialog_while(move || open.get());

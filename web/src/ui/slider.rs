@@ -53,13 +53,9 @@ impl SliderScale {
 /// A slider with its name, and its value as text.
 #[component]
 pub fn Slider(
-    /// The name.
     name: &'static str,
-    /// The scale.
     scale: SliderScale,
-    /// The current value.
-    #[prop(into)]
-    value: Signal<f64>,
+    #[prop(into)] value: Signal<f64>,
     /// Called with the new value after the user has moved the slider.
     on_change: impl Fn(f64) + 'static,
 ) -> impl IntoView {

@@ -6,11 +6,7 @@ use crate::state::use_preferences;
 
 /// The button that opens the dialog. It closes the dialog that it is in.
 #[component]
-pub fn TypeLogsButton(
-    /// The classes of the button.
-    #[prop(optional)]
-    class: &'static str,
-) -> impl IntoView {
+pub fn TypeLogsButton(#[prop(optional)] class: &'static str) -> impl IntoView {
     let prefs = use_preferences();
     let open = move |_| {
         prefs.course_open.set(false);

@@ -22,7 +22,6 @@ pub struct Demo {
 /// What a demonstration does next.
 #[derive(Clone, Debug, PartialEq)]
 pub enum DemoStep {
-    /// It gives this command.
     Execute(Command),
     /// It plays.
     Play {
@@ -31,7 +30,6 @@ pub enum DemoStep {
         /// The speed, in simulated seconds for each real second.
         speed: f64,
     },
-    /// It is over.
     End,
 }
 

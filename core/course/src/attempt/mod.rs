@@ -30,7 +30,6 @@ use crate::progress::LessonProgress;
 /// A lesson that a student has opened. The caller owns the run: it gets one from [`Attempt::begin_run`], and shows it to
 /// [`Attempt::judge`] whenever it has moved.
 pub struct Attempt {
-    /// The lesson.
     pub lesson: Lesson,
     /// Its pages, in their order.
     pub pages: Vec<Page>,
@@ -107,7 +106,6 @@ impl Attempt {
         self.steps.iter().position(|other| *other == step).unwrap_or(self.pages.len() - 1)
     }
 
-    /// The current page.
     pub fn page(&self) -> Page {
         self.pages[self.position()]
     }

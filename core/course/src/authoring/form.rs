@@ -8,13 +8,11 @@ use serde::{Deserialize, Serialize};
 pub struct LessonForm {
     /// Whether the lesson is only a question about the present moment. It then uses `ask`, `answer` and `because`.
     pub only_asks: bool,
-    /// The title.
     pub title: String,
     /// What the student knows at the end.
     pub idea: String,
     /// What to look at and to do.
     pub cards: String,
-    /// The question.
     pub ask: String,
     /// The kind of its answer, in the format of lessons. Empty: whether the task will succeed.
     pub answer: String,
@@ -26,29 +24,22 @@ pub struct LessonForm {
     pub say: String,
     /// Its condition, in the format of lessons.
     pub goal: String,
-    /// The hints.
     pub hints: String,
 }
 
 /// The labels of the fields of a [`LessonForm`].
 pub mod label {
-    /// The label of the title.
     pub const TITLE: &str = "Title";
-    /// The label of the cards.
     pub const CARDS: &str = "What to look at and to do, a line for each sentence";
-    /// The label of the question.
     pub const ASK: &str = "Question";
     /// The label of the kind of answer.
     pub const ANSWER: &str = "Its answer";
     /// The label of the reason.
     pub const BECAUSE: &str = "Why that is the answer (optional)";
-    /// The label of the task.
     pub const SAY: &str = "Task";
     /// The label of the task's condition.
     pub const GOAL: &str = "It is solved when";
-    /// The label of the hints.
     pub const HINTS: &str = "Up to three hints, a line for each";
-    /// The label of the idea.
     pub const IDEA: &str = "What your students know afterwards";
 }
 

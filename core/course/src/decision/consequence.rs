@@ -54,14 +54,12 @@ pub enum Harm {
     TwoLeaders {
         /// The first winner, and the second.
         leaders: [NodeId; 2],
-        /// The term.
         term: Term,
     },
     /// The server of the case and another one apply different entries at the same index.
     Differs {
         /// The entry that the server of the case applies.
         ours: Entry,
-        /// The other server.
         other: NodeId,
         /// The entry that it applies.
         theirs: Entry,

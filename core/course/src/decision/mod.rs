@@ -24,16 +24,16 @@ pub(crate) const INDEX_MAX: Index = Index(12);
 /// What a server does with a message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Decision {
-    /// It grants its vote.
+    /// It answers a RequestVote with yes.
     GrantVote,
-    /// It refuses its vote.
+    /// It answers a RequestVote with no.
     RefuseVote,
-    /// It accepts the entries.
+    /// It answers an AppendEntries with success.
     AcceptEntries {
         /// The indexes of its own entries that are gone afterwards, in ascending order.
         removed: Vec<Index>,
     },
-    /// It refuses the entries.
+    /// It answers an AppendEntries with failure, and leaves its log as it is.
     RefuseEntries,
     /// It leads, and has this commit index afterwards.
     CommitIndex(Index),
@@ -61,17 +61,12 @@ pub struct Case {
 /// What a server knows.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Server {
-    /// Its id.
     pub id: NodeId,
-    /// Its role.
     pub role: RoleName,
-    /// Its term.
     pub term: Term,
     /// Its vote in that term.
     pub voted_for: Option<NodeId>,
-    /// Its log.
     pub log: Vec<EntryId>,
-    /// Its commit index.
     pub commit_index: Index,
     /// The `match_index` of each follower, if it leads.
     pub matches: Vec<(NodeId, Index)>,
@@ -80,16 +75,13 @@ pub struct Server {
 /// The part of a message that the decision depends on.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Content {
-    /// A RequestVote.
     Vote {
         /// The candidate's last entry.
         last: EntryId,
     },
-    /// An AppendEntries.
     Entries {
         /// The entry before the new ones.
         previous: EntryId,
-        /// The new entries.
         entries: Vec<EntryId>,
         /// Whether none of them changes anything.
         are_noops: bool,
@@ -102,7 +94,6 @@ pub enum Content {
 }
 
 impl Server {
-    /// Its last entry.
     pub fn last(&self) -> EntryId {
         self.log.last().copied().unwrap_or_default()
     }

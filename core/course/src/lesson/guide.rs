@@ -29,14 +29,14 @@ pub struct Guide {
     pub hides: Parts,
 }
 
-/// A page of a card.
+/// One screen of a card: its text, and what the student sees and does there.
 #[derive(Clone, Debug, PartialEq)]
 pub struct CardPage {
     /// The position of its card in the lesson.
     pub card: usize,
     /// The position of its run in [`Guide::scenes`]; `None` for the run of the lesson.
     pub scene: Option<usize>,
-    /// The text.
+    /// What the student reads. An empty line begins a paragraph, and `**term**` is bold.
     pub say: String,
     /// The servers and clients that the text is about, if the author names them.
     pub about: Option<Vec<String>>,
@@ -59,7 +59,7 @@ pub struct Scene {
     pub start: StartingPoint,
     /// What the cards ask for.
     pub steps: Vec<Step>,
-    /// Its end.
+    /// The simulated time at which this run ends.
     pub until: Micros,
 }
 
@@ -77,7 +77,7 @@ pub struct Introduced {
 pub enum Select {
     /// The server that leads.
     Leader,
-    /// This server.
+    /// A fixed server, whatever its role is.
     Node(NodeId),
     /// The entry at this index in the log of this server.
     Entry(NodeId, Index),

@@ -3,7 +3,7 @@
 /// Logs to choose from. A log is the list of its entries' terms, from index 1 on; 0 stands for a missing entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Logs {
-    /// The logs.
+    /// The choices, in the order of the file.
     pub logs: Vec<Vec<u64>>,
     /// The log of another server in the same cluster.
     pub beside: Option<Vec<u64>>,

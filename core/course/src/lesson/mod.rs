@@ -36,10 +36,10 @@ use mini_raft_sim::scenario::{Check, EventLike, Mistakes, Scenario, Step};
 use mini_raft_sim::scenario_reader::Action;
 use mini_raft_sim::timeline::Timeline;
 
-/// A lesson.
+/// A run with cards that guide the student, a question about it, and tasks to solve alone.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Lesson {
-    /// Its title.
+    /// The heading that the student sees.
     pub title: String,
     /// What the student knows afterwards, in one sentence. It is shown at the end.
     pub idea: String,
@@ -65,7 +65,7 @@ pub struct Lesson {
 pub struct StartingPoint {
     /// The scenario, without what it would do after that moment.
     pub scenario: Scenario,
-    /// The moment.
+    /// The simulated time up to which the scenario is played before the student takes over.
     pub at: Micros,
 }
 
@@ -84,7 +84,7 @@ pub struct Prediction {
     /// The number of the card before which it is asked, from 1. The number after that of the last card means that it is
     /// asked at the end.
     pub before: usize,
-    /// The question.
+    /// The question in the words that the student reads.
     pub ask: String,
     /// What kind of answer it has.
     pub answer: Question,
@@ -101,7 +101,7 @@ pub enum Question {
     Choices(Vec<Choice>),
     /// The student gives a number: how many such events there are.
     Number {
-        /// Which events.
+        /// The pattern that an event must match to be counted.
         count: EventLike,
         /// Only events before the first one of this kind.
         before: Option<EventLike>,
@@ -122,7 +122,7 @@ pub enum Question {
     Logs(Logs),
     /// The student is a node, and decides what to do with the next RequestVote, AppendEntries or acknowledgement.
     Decides {
-        /// The node.
+        /// The node whose part the student plays.
         node: NodeId,
         /// The message is the first that arrives from this moment on. `None` for the first one of the lesson.
         from: Option<Micros>,
@@ -132,7 +132,7 @@ pub enum Question {
 /// One possible answer.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Choice {
-    /// The answer.
+    /// The words that the student reads for this choice.
     pub say: String,
     /// It is right if this is true at the end of the lesson's run.
     pub when: Check,
@@ -141,7 +141,7 @@ pub struct Choice {
 /// Questions between two lessons, each about a run of its own.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Sheet {
-    /// Its title.
+    /// The heading that the student sees.
     pub title: String,
     /// The number of the lesson after which it comes.
     pub after: usize,

@@ -15,13 +15,13 @@ use crate::parts::Parts;
 const SENTENCE: usize = 400;
 /// A title or a name, in characters.
 const LABEL: usize = 80;
-/// `choices`.
+/// The most `choices` of a question.
 const CHOICES: usize = 9;
 /// `tasks`, and the `wrong` attempts of each.
 const TASKS: usize = 5;
-/// `hints`.
+/// The most `hints` of a task.
 const HINTS: usize = 3;
-/// `questions` of a sheet.
+/// The most `questions` of a sheet.
 const QUESTIONS: usize = 20;
 /// The entries of a log in a question.
 const LOG: usize = 12;

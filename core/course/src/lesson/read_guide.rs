@@ -8,17 +8,17 @@ use super::read::{bounds, node, sentence, start};
 use crate::glossary;
 use crate::parts::{Part, Parts};
 
-/// `cards`.
+/// The most `cards` of a lesson.
 const CARDS: usize = 12;
-/// `then` of a card.
+/// The most pages in `then` of a card.
 const FURTHER_PAGES: usize = 9;
-/// `introduces` and `hides`.
+/// The most names in `introduces` or `hides`.
 const NAMES: usize = 32;
 /// One of these names, in bytes.
 const NAME_BYTES: usize = 64;
-/// `about`.
+/// The most names in `about`.
 const SUBJECTS: usize = 2;
-/// `button`, in bytes.
+/// The longest `button`, in bytes.
 const BUTTON_BYTES: usize = 120;
 
 /// Reads `cards` and `hides` of a lesson. The tasks are left empty.

@@ -22,7 +22,7 @@ use crate::what_if::witness::lose;
 pub enum RightAnswer {
     /// The position of the right choice.
     Choice(usize),
-    /// The number.
+    /// How many events matched the question's pattern.
     Number(u64),
     /// The nodes to mark, by id.
     Nodes(Vec<NodeId>),
@@ -30,7 +30,7 @@ pub enum RightAnswer {
     Entries(NodeId, Vec<EntryId>),
     /// The positions of all right choices.
     Choices(Vec<usize>),
-    /// The marks.
+    /// Everything that the student must mark.
     Marks(Vec<Mark>),
     /// What the node does with the message.
     Decision(Decision),

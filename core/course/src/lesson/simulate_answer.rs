@@ -25,9 +25,9 @@ const AFTER_CRASH: Micros = Micros::from_millis(200);
 /// Something that a student can mark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mark {
-    /// A node.
+    /// A whole node, such as one that could win an election.
     Node(NodeId),
-    /// An entry.
+    /// A log entry, such as one that could be lost.
     Entry(EntryId),
     /// The vote of a node for this candidate, in this term.
     Vote(NodeId, Term),

@@ -20,14 +20,12 @@ pub enum Existence {
     },
     /// They cannot, because they need the winner of this election.
     NoWinner {
-        /// The election.
         election: LostElection,
         /// The smallest larger cluster in which some servers can have these logs, if one was found.
         possible_among: Option<usize>,
     },
     /// They cannot, because too few servers have reached a term to have elected its leader.
     NoVoters {
-        /// The term.
         term: Term,
         /// The servers whose current term is lower.
         behind: Vec<NodeId>,

@@ -16,9 +16,7 @@ pub struct History {
 /// An election, and what its winner does.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Election {
-    /// The term.
     pub term: Term,
-    /// The winner.
     pub leader: NodeId,
     /// The other servers that vote for it.
     pub voters: Vec<NodeId>,

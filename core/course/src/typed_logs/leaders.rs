@@ -14,24 +14,16 @@ const TRIES_MAX: usize = 40;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum LeaderConflict {
     /// Two servers lead the same term (Election Safety).
-    SameTerm {
-        /// The servers.
-        leaders: [NodeId; 2],
-        /// Their term.
-        term: Term,
-    },
+    SameTerm { leaders: [NodeId; 2], term: Term },
     /// A leader lacks an entry of its own term (Leader Append-Only).
     LacksEntry {
-        /// The leader.
         leader: NodeId,
         /// A server that has the entry.
         holder: NodeId,
-        /// The entry.
         entry: EntryId,
     },
     /// No history elects these leaders.
     NotElected {
-        /// All leaders.
         leaders: Vec<NodeId>,
         /// An election that such a history would need, if one shows the cause.
         election: Option<LostElection>,

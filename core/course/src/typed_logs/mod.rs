@@ -36,13 +36,11 @@ pub use self::search::{LostElection, STEPS_MAX};
 pub const SERVERS_MAX: usize = limits::NODES as usize;
 /// The maximum number of entries in a log. With it, the requests of every history fit into a scenario.
 pub const ENTRIES_MAX: usize = 20;
-/// The highest term.
 pub const TERM_MAX: u64 = 99;
 
 /// The logs of all servers of a cluster. In a run, the first server is node-0.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct TypedLogs {
-    /// The servers.
     pub servers: Vec<Server>,
 }
 
@@ -55,7 +53,6 @@ pub struct Server {
     pub log: Vec<u64>,
     /// Its current term, if the text says.
     pub term: Option<u64>,
-    /// Whether it is down.
     pub is_down: bool,
     /// Whether the text says, other than by its name, that it is the leader of its current term.
     pub is_leader: bool,

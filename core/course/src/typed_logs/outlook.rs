@@ -37,7 +37,6 @@ pub enum Fate {
 /// An entry that can be lost although a majority has it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Threat {
-    /// The entry.
     pub entry: EntryId,
     /// The number of servers that have it.
     pub holders: usize,

@@ -17,7 +17,6 @@ use super::reach::{are_connected, works};
 /// The result of a node's candidacy, if it requested votes now and nothing else changed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Ballot {
-    /// The node.
     pub node: NodeId,
     /// Whether the node can stand for election.
     pub standing: Eligibility,
@@ -40,9 +39,7 @@ pub enum Eligibility {
     Stands,
     /// The node leads already.
     Leads,
-    /// The node is down.
     Down,
-    /// The node is paused.
     Paused,
     /// The node has no vote in any configuration that may be in force.
     NoVoter,
@@ -57,9 +54,7 @@ pub enum LikelyVote {
     Granted,
     /// The vote would be refused, for this reason.
     Refused(VoteRefusal),
-    /// The voter is down.
     Down,
-    /// The voter is paused.
     Paused,
     /// The link to the voter or from it is cut, or loses every message.
     Unreachable,

@@ -27,7 +27,6 @@ pub enum Risk {
 /// A node that lacks an entry and could still be elected, if all nodes ran and reached each other.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Rival {
-    /// The node.
     pub node: NodeId,
     /// Whether it is down at the moment.
     pub is_down: bool,

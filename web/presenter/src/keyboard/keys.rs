@@ -8,7 +8,6 @@ use crate::msg::{Direction, Follow, Msg, PlaybackMsg, Selection, SelectionMsg};
 /// Number of steps by which a key moves the speed slider.
 const STEPS_OF_A_KEY: i32 = 5;
 
-/// The action of a key.
 #[derive(Clone, Debug, PartialEq)]
 pub enum KeyAction {
     /// Sends a `Msg` to the session.

@@ -29,19 +29,16 @@ pub struct Call {
     pub client: u32,
     /// The requested operation.
     pub op: Op,
-    /// When it began.
     pub began: EventTime,
     /// How it ended; `None` while it is open.
     pub end: Option<CallEnd>,
     request: u64,
 }
 
-/// The end of an operation.
 #[derive(Clone, Debug, PartialEq)]
 pub struct CallEnd {
     /// When it ended.
     pub at: EventTime,
-    /// The result.
     pub result: Result<Outcome, ClientError>,
     /// The node that answered.
     pub served_by: Option<NodeId>,
@@ -54,7 +51,6 @@ pub struct CallEnd {
 pub struct Broken {
     /// The number of the event that reports it.
     pub event: u64,
-    /// The explanation.
     pub why: String,
     /// For a read, values that it could have returned.
     pub expected: Vec<Option<Arc<str>>>,

@@ -29,7 +29,6 @@ pub struct DiagramData {
     longest: Micros,
 }
 
-/// A line of the diagram.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Lifeline {
     /// The line of a node.
@@ -47,14 +46,10 @@ pub struct EventTime {
     pub event: u64,
 }
 
-/// A message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SentMessage {
-    /// Its id.
     pub id: u64,
-    /// Its sender.
     pub from: Lifeline,
-    /// Its receiver.
     pub to: Lifeline,
     /// The name of its kind in traces.
     pub kind: &'static str,
@@ -76,11 +71,8 @@ pub struct SentMessage {
 pub struct StateChange {
     /// When the state begins.
     pub since: EventTime,
-    /// The node.
     pub node: u32,
-    /// Its term.
     pub term: u64,
-    /// The state.
     pub state: NodeState,
 }
 
@@ -89,9 +81,7 @@ pub struct StateChange {
 pub struct DiagramMark {
     /// When it happened.
     pub at: EventTime,
-    /// The node.
     pub node: u32,
-    /// What happened.
     pub what: MarkKind,
 }
 
@@ -102,9 +92,7 @@ pub enum MarkKind {
     TimedOut,
     /// It committed entries as the leader.
     Committed,
-    /// It crashed.
     Crashed,
-    /// It started again.
     Restarted,
     /// It took or got a snapshot.
     Snapshot,
@@ -113,7 +101,6 @@ pub enum MarkKind {
 }
 
 impl EventTime {
-    /// The moment of an event.
     pub fn of(event: &Event) -> EventTime {
         EventTime { at_us: event.at.0, event: event.seq }
     }

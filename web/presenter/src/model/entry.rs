@@ -73,7 +73,6 @@ impl EntryView {
         }
     }
 
-    /// The attributes of its element.
     pub fn attributes(&self) -> Vec<Attribute> {
         let mut attributes = vec![
             ("data-hue", hue(self.term).map(|hue| hue.to_string())),

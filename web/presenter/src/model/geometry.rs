@@ -118,7 +118,6 @@ impl Geometry {
         (FONT_MIN / self.scale).clamp(TEXT_SIZE, 18.0)
     }
 
-    /// The centre of a node.
     pub fn node(&self, node: u32) -> Point {
         self.centres.get(node as usize).copied().unwrap_or_default()
     }

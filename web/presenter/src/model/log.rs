@@ -14,7 +14,6 @@ use super::stage::{MemberKind, member};
 /// The log of one node.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct LogRow {
-    /// The node.
     pub node: u32,
     /// Whether its process runs. The row of a crashed node shows the log on its disk.
     pub up: bool,
@@ -22,7 +21,6 @@ pub struct LogRow {
     pub member: MemberKind,
     /// The last index in its snapshot, or 0 if it has none.
     pub snapshot: u64,
-    /// Its last index.
     pub last: u64,
     /// The state of its entries.
     pub reach: LogIndexes,
@@ -83,7 +81,6 @@ pub struct LogProgress {
 /// One entry of one log. Its state is not here, since it follows from the row: [`LogIndexes::state_of`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct LogCell {
-    /// Its index.
     pub index: u64,
     /// The term of the leader that made it.
     pub term: u64,

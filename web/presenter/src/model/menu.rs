@@ -15,22 +15,17 @@ const SLOW_SYNC_MS: (f64, f64) = (50.0, 100.0);
 /// The menu of the selected node.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct MenuView {
-    /// The node.
     pub node: u32,
     /// Its name, role and term.
     pub title: String,
-    /// The items.
     pub items: Vec<MenuItem>,
 }
 
-/// An item of the menu.
 #[derive(Clone, Debug, PartialEq)]
 pub struct MenuItem {
-    /// Its name.
     pub name: &'static str,
     /// The letter key that performs the same action, while the menu's node or message is selected or has the focus.
     pub key: char,
-    /// The action.
     pub msg: ClusterMsg,
     /// Whether it makes sense now.
     pub applies: bool,

@@ -11,22 +11,18 @@ use crate::text::message_name;
 /// Maximum number of boxes in the picture of an AppendEntries. If it has more entries, it shows their number.
 const BOXES_MAX: usize = 4;
 
-/// The position of a message.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct PlacedFlight {
-    /// The message's id.
     pub id: u64,
     /// Its position on the stage.
     pub at: Point,
     /// Its direction, as a step of one pixel.
     pub heading: Point,
-    /// Its motion.
     pub motion: Motion,
     /// Where it ends, if its link is cut.
     pub cut: Option<Point>,
 }
 
-/// The motion of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Motion {
     /// It is on its way.
@@ -105,17 +101,9 @@ pub enum MessageShape {
     /// TimeoutNow: a flash.
     TimeoutNow,
     /// A client's message, or one about a read: a small pill; filled for a request.
-    Call {
-        /// Whether it is a request.
-        request: bool,
-    },
+    Call { request: bool },
     /// Any message with its words: a pill; filled for a request.
-    Pill {
-        /// The words.
-        words: String,
-        /// Whether it is a request.
-        request: bool,
-    },
+    Pill { words: String, request: bool },
 }
 
 /// Maximum number of messages that are drawn, the oldest ones first. More would be unreadable, and slow down the page.

@@ -55,11 +55,8 @@ pub struct LineSegment {
 /// A rectangle on the stage.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Rectangle {
-    /// Its centre.
     pub centre: Point,
-    /// Its width.
     pub width: f64,
-    /// Its height.
     pub height: f64,
 }
 
@@ -121,7 +118,6 @@ impl LineSegment {
         self.from.towards(self.to, part)
     }
 
-    /// Returns its length.
     pub fn length(&self) -> f64 {
         self.from.distance(self.to)
     }

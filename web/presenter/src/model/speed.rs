@@ -4,7 +4,6 @@ use mini_raft_core::time::Micros;
 
 /// The minimum speed, in simulated seconds for each real second.
 pub const SPEED_MIN: f64 = 1.0 / 500.0;
-/// The maximum speed.
 pub const SPEED_MAX: f64 = 10.0;
 /// The initial speed, at which a message takes about half a second, and an election about two seconds.
 pub const SPEED_DEFAULT: f64 = 1.0 / 50.0;

@@ -34,11 +34,9 @@ pub enum NodeState {
     Candidate,
     /// Replicates its log.
     Leader,
-    /// Crashed.
     Down,
     /// Only in recordings: has not reported its state yet.
     Unheard,
-    /// Is paused.
     Paused,
     /// Only in recordings: has sent no events for a while. It is paused, or cannot be reached.
     Silent,
@@ -51,7 +49,6 @@ pub struct NodeView {
     pub node: u32,
     /// The names of all nodes.
     pub names: Names,
-    /// Its state.
     pub state: NodeState,
     /// Its current term; of a crashed node, the term on its disk.
     pub term: u64,
@@ -63,7 +60,6 @@ pub struct NodeView {
     pub waits_for_disk: bool,
     /// Whether its election timer runs.
     pub has_timer: bool,
-    /// Whether it is selected.
     pub selected: bool,
     /// Its membership in the cluster, according to the leader.
     pub member: MemberKind,
@@ -106,15 +102,11 @@ impl MemberKind {
 /// One direction of a link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LaneView {
-    /// The sender.
     pub from: u32,
-    /// The receiver.
     pub to: u32,
-    /// Whether it is cut.
     pub cut: bool,
     /// Whether it delivers nothing: it is cut, or loses every message.
     pub is_broken: bool,
-    /// Whether it is selected.
     pub selected: bool,
 }
 
@@ -173,7 +165,6 @@ impl NodeView {
     }
 }
 
-/// Builds the view.
 pub fn stage_view(world: &World, geometry: Geometry, selection: Selection, source: RunSource) -> StageView {
     let lanes = lanes(world, selection);
     StageView {

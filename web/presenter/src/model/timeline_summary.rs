@@ -37,7 +37,6 @@ struct Bin {
 pub struct Leadership {
     /// The leader.
     pub node: u32,
-    /// Its term.
     pub term: u64,
     /// When it begins.
     pub from: Micros,
@@ -50,7 +49,6 @@ pub struct Leadership {
 /// Events of one kind that are so close together that the timeline shows a single mark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TimelineMark {
-    /// The kind.
     pub kind: TimelineMarkKind,
     /// When the first of them happened.
     pub at: Micros,
@@ -58,7 +56,6 @@ pub struct TimelineMark {
     pub node: Option<u32>,
 }
 
-/// A kind of mark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TimelineMarkKind {
     /// A candidate asked for votes.

@@ -13,7 +13,6 @@ pub enum BranchMsg {
     Rename {
         /// The number of the branch.
         branch: u32,
-        /// The new name.
         name: String,
     },
     /// Deletes the branch with this number.
@@ -29,7 +28,6 @@ pub enum BranchMsg {
 /// The other side of a comparison with the current branch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Comparison {
-    /// The other branch.
     pub branch: u32,
     /// Whether the page compares the ends of both branches, instead of their states at the current moment.
     pub at_ends: bool,

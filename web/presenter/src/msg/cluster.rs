@@ -28,16 +28,12 @@ pub enum ClusterMsg {
     Rejoin(u32),
     /// Cuts one direction of a link.
     Cut {
-        /// The sender.
         from: u32,
-        /// The receiver.
         to: u32,
     },
     /// Heals one direction of a link.
     Heal {
-        /// The sender.
         from: u32,
-        /// The receiver.
         to: u32,
     },
     /// Cuts both directions of the link between two nodes.
@@ -50,15 +46,12 @@ pub enum ClusterMsg {
     SpreadTimers,
     /// Lets two nodes ask for votes at once, so that each gets half of them.
     SplitVote,
-    /// Drops a message.
     Drop(u64),
     /// Holds a message back.
     Hold(u64),
     /// Delivers a message that was held back.
     Release(u64),
-    /// Duplicates a message.
     Duplicate(u64),
-    /// Delays a message.
     Delay {
         /// The id of the message.
         message: u64,
@@ -69,28 +62,22 @@ pub enum ClusterMsg {
     Partition(Vec<u32>),
     /// Sets the clock rate of a node. A rate of 1 is true time.
     Clock {
-        /// The node.
         node: u32,
-        /// The rate.
         rate: f64,
     },
     /// Sets how long the disk of a node takes for a sync, in milliseconds. `None` restores the setting of the run.
     Disk {
-        /// The node.
         node: u32,
         /// The minimum and the maximum.
         sync_ms: Option<(f64, f64)>,
     },
     /// Changes the membership of a node. If the node has the next free number, it is created first.
     Member {
-        /// The node.
         node: u32,
-        /// The change.
         change: MemberChange,
     },
     /// Sends a client request.
     Request {
-        /// The operation.
         op: Op,
         /// The first node that the client asks. `None` means the leader.
         to: Option<u32>,

@@ -5,14 +5,12 @@
 pub enum CounterexampleMsg {
     /// Shows the stored counterexample of these rules, or searches for one.
     Open {
-        /// The names of the rules.
         rules: Vec<String>,
         /// Whether somebody must be harmed in it.
         harm: bool,
     },
     /// Searches for another counterexample.
     Search,
-    /// Stops the search.
     StopSearch,
     /// Goes to the moment before the property breaks.
     GoBefore,

@@ -4,10 +4,7 @@
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum LibraryMsg {
     /// Starts the current scenario again with this seed.
-    Restart {
-        /// The new seed.
-        seed: u64,
-    },
+    Restart { seed: u64 },
     /// Loads the scenario at this position of the library. Position 0 is free play.
     Load(usize),
     /// Shows the scenario with which Play opens.

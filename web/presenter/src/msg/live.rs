@@ -19,7 +19,6 @@ pub enum LiveMsg {
 /// The result of a request to a node.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ClusterReply {
-    /// The number of the request.
     pub number: u32,
     /// The HTTP status, or 0 without an answer.
     pub status: u16,

@@ -9,7 +9,6 @@ pub enum MessageLogMsg {
     GoToLine(u64),
     /// Passes on what `mini-raft audit --open` serves under a key.
     Served {
-        /// The key.
         key: String,
         /// The response; `None` if the request has failed.
         response: Option<String>,

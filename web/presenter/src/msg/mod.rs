@@ -38,7 +38,6 @@ use crate::model::PageView;
 pub enum Msg {
     /// Plays, pauses, or moves in time.
     Playback(PlaybackMsg),
-    /// Changes the selection.
     Selection(SelectionMsg),
     /// Does something to the simulated or the live cluster.
     Cluster(ClusterMsg),
@@ -72,16 +71,13 @@ pub enum Msg {
     },
     /// Reports the size of the stage, in CSS pixels.
     StageSize {
-        /// The width.
         width: f64,
-        /// The height.
         height: f64,
     },
     /// Opens a file with a scenario, a trace, a recording or a message log.
     OpenFile {
         /// The file's name.
         name: String,
-        /// The content.
         text: String,
     },
     /// Says why a file cannot be read as text.
@@ -102,7 +98,6 @@ pub enum Msg {
     ApplySettings(Vec<String>),
     /// Shows this problem as a notice.
     Warn(&'static str),
-    /// Closes the notice.
     DismissNotice,
     /// Passes on a part of the worker's output.
     WorkerOutput(String),
@@ -171,8 +166,6 @@ wrap_in_msg!(
 /// The direction of a step through a list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Direction {
-    /// The next one.
     Next,
-    /// The previous one.
     Previous,
 }

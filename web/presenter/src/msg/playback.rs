@@ -5,9 +5,7 @@ use super::Direction;
 /// A message for the player.
 #[derive(Clone, Debug, PartialEq)]
 pub enum PlaybackMsg {
-    /// Starts the playback.
     Play,
-    /// Pauses the playback.
     Pause,
     /// Starts the playback if it is paused, and pauses it otherwise.
     TogglePlay,
@@ -39,7 +37,6 @@ pub enum PlaybackMsg {
 /// A condition that pauses the run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Breakpoint {
-    /// The condition.
     pub when: BreakCondition,
     /// The node that must meet the condition. `None` means any node.
     pub node: Option<u32>,

@@ -27,7 +27,6 @@ pub enum SelectionMsg {
 /// The object that the inspector shows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Selection {
-    /// Nothing.
     #[default]
     Nothing,
     /// A node, by its number.
@@ -35,21 +34,11 @@ pub enum Selection {
     /// A message in flight, by its id.
     Message(u64),
     /// One direction of a link.
-    Link {
-        /// The sender.
-        from: u32,
-        /// The receiver.
-        to: u32,
-    },
+    Link { from: u32, to: u32 },
     /// An event, by its number in the run.
     Event(u64),
     /// A log entry of a node.
-    Entry {
-        /// The node.
-        node: u32,
-        /// The index of the entry.
-        index: u64,
-    },
+    Entry { node: u32, index: u64 },
 }
 
 /// A move of the selection from one event to another.
@@ -68,28 +57,21 @@ pub enum Follow {
 /// A field of a node whose last change the user wants to see.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NodeField {
-    /// The node.
     pub node: u32,
-    /// The field.
     pub name: FieldName,
 }
 
 /// The fields whose last change can be shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FieldName {
-    /// `current_term`.
     CurrentTerm,
-    /// `voted_for`.
     VotedFor,
-    /// The log.
     Log,
     /// The end of the log on disk.
     Synced,
     /// The role.
     State,
-    /// `commit_index`.
     CommitIndex,
-    /// `last_applied`.
     LastApplied,
     /// The leader's `next_index` for this follower.
     NextIndex(u32),

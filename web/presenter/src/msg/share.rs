@@ -16,7 +16,6 @@ pub enum ShareMsg {
 pub enum FileFormat {
     /// A scenario, which the page and the command line can open.
     Scenario,
-    /// A Rust test.
     RustTest,
     /// A log for ShiViz, up to the current moment.
     ShiViz,

@@ -45,7 +45,6 @@ pub struct EventFilter {
     pub about: EventsAbout,
 }
 
-/// Subjects of events.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum EventsAbout {
     /// The most important events: elections, commits, faults, answers to clients, violations.
@@ -57,6 +56,5 @@ pub enum EventsAbout {
     Logs,
     /// Messages that are sent, delivered and dropped.
     Messages,
-    /// All events.
     All,
 }

@@ -38,7 +38,6 @@ const STILL_WRITING: &str = "app is still trying to change name, and could overw
 /// The real time in which a message arrives, in milliseconds.
 const FLIGHT_MS: f64 = 1_125.0;
 
-/// Returns the scenario.
 pub(super) fn scenario() -> Scenario {
     let setup = Scenario::from_json(SETUP).expect("the scenario of Play is valid");
     unabridged(setup, REQUESTS).expect("the client has so many requests")

@@ -18,11 +18,9 @@ pub struct Outbox {
 /// A file that is to be saved.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Download {
-    /// Its name.
     pub name: String,
     /// Its media type.
     pub kind: &'static str,
-    /// The content.
     pub text: String,
 }
 
@@ -31,20 +29,16 @@ pub struct Download {
 pub enum WorkerTask {
     /// Start to work on this request.
     Start(String),
-    /// Stop.
     Stop,
 }
 
-/// A request to a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ClusterRequest {
     /// The number, which the answer repeats.
     pub number: u32,
-    /// The HTTP method.
     pub method: &'static str,
     /// The path, relative to the page.
     pub path: String,
-    /// The body.
     pub body: String,
     /// The expected value of a compare-and-set. It is empty if the key must not exist. `None` for all other requests.
     pub expected: Option<String>,

@@ -9,7 +9,6 @@ use super::player::Player;
 use crate::text;
 use crate::text::settings::SETTINGS;
 
-/// The settings form.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SettingsView {
     /// The value of each setting, in the order of the form, and then the names of the rules that are left out.

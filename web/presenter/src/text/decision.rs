@@ -19,7 +19,6 @@ pub fn you(case: &Case) -> String {
     format!("**You are {}**, {} in term {}.{more}", server.id, role(server.role), server.term)
 }
 
-/// Describes the message.
 pub fn message(case: &Case) -> String {
     let Case { from, term, .. } = case;
     match &case.content {

@@ -4,7 +4,6 @@
 pub struct Setting {
     /// The path of its value in the JSON of a scenario.
     pub path: &'static str,
-    /// The label.
     pub name: &'static str,
     /// The allowed values, or the effect of a switch.
     pub limits: &'static str,

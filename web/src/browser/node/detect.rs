@@ -37,7 +37,6 @@ extern "C" {
 /// The node that serves the page.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ServingNode {
-    /// Its name.
     pub name: String,
     /// Whether the page can crash, pause and isolate nodes through it.
     pub chaos: bool,

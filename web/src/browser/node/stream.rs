@@ -19,7 +19,6 @@ const RETRY_MS: i32 = 500;
 /// because it processes them only when it draws.
 const BACKLOG_MAX: u32 = 1_000;
 
-/// The state of the stream.
 #[derive(Default)]
 pub(super) struct Stream {
     /// The latest source, which may be closed. `None` while the page does not watch the cluster.

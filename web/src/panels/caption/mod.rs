@@ -17,7 +17,6 @@ use crate::ui::{explained_with, named};
 /// How often the caption looks whether the user still reads about one of its terms, in milliseconds.
 const HELD_MS: f64 = 250.0;
 
-/// The panel.
 #[component]
 pub fn Caption() -> impl IntoView {
     let element = NodeRef::<html::P>::new();

@@ -125,7 +125,6 @@ fn Buttons(view: Signal<CounterexampleView>) -> impl IntoView {
     }
 }
 
-/// The progress of the search.
 #[component]
 fn Search(search: Signal<SearchView>) -> impl IntoView {
     let send = use_send();

@@ -14,7 +14,6 @@ use mini_raft_presenter::text::short_index;
 use crate::state::{Refresh, use_inspect, use_run};
 use crate::ui::{For, Term, explained, node_name};
 
-/// The panel.
 #[component]
 pub fn Dashboard() -> impl IntoView {
     let run = use_run();

@@ -17,7 +17,6 @@ pub fn Decide(
     case: CaseView,
     /// Gets the present answer in words.
     said: RwSignal<Vec<String>>,
-    /// The question.
     children: Children,
 ) -> impl IntoView {
     let (chosen, marked) = (RwSignal::new(None), RwSignal::new(Vec::new()));

@@ -20,7 +20,6 @@ use crate::ui::explained;
 /// The width and the height of the diagram on paper. `style/handout.css` has the same size, which fits A4 and Letter.
 const PAPER_PX: (f64, f64) = (680.0, 900.0);
 
-/// The panel.
 #[component]
 pub fn Diagram() -> impl IntoView {
     let causes = use_shared().causes;

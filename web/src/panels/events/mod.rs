@@ -17,7 +17,6 @@ use self::steps::Steps;
 use crate::state::{Refresh, use_dispatcher, use_inspect, use_run, use_shared};
 use crate::ui::{For, explained, node_name, sentence};
 
-/// The panel.
 #[component]
 pub fn Events() -> impl IntoView {
     let run = use_run();

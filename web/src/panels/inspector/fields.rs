@@ -9,7 +9,6 @@ use mini_raft_presenter::panels::inspector::view::{FieldView, InspectorView, Pee
 use crate::state::use_dispatcher;
 use crate::ui::{For, Term, explained, node_name, sentence};
 
-/// The fields of a section.
 #[component]
 pub(super) fn Fields(view: Signal<InspectorView>, section: &'static str) -> impl IntoView {
     let fields = Memo::new(move |_| {

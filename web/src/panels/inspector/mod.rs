@@ -17,7 +17,6 @@ use self::fields::{Fields, Peers};
 use crate::state::{Refresh, use_dispatcher, use_inspect, use_run, use_shared};
 use crate::ui::{For, LinkSliders, explained, meanings, named, scroll_into_view, sentence};
 
-/// The panel.
 #[component]
 pub fn Inspector() -> impl IntoView {
     let parts = use_shared().parts;

@@ -42,7 +42,6 @@ pub(super) fn Answer(answer: AnswerView) -> impl IntoView {
     }
 }
 
-/// The parts of a task.
 #[component]
 pub(super) fn Checklist(parts: Vec<PartView>) -> impl IntoView {
     let part = |PartView { name, state, note }| item(state, explained(name).into_any(), sentence(note));

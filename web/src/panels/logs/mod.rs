@@ -28,7 +28,6 @@ const WITH_LABEL_PX: u32 = 64;
 /// Logs that are the subject are shown whole up to this length, like a figure of the paper.
 const FIGURE_COLUMNS_MAX: u64 = 24;
 
-/// The panel.
 #[component]
 pub fn Logs() -> impl IntoView {
     view! { <LogStrip view=use_run().view(Refresh::Event, log_view)/> }
@@ -182,7 +181,6 @@ fn clicked_entry(event: &Event) -> Option<(u32, u64)> {
     entry_of(&cell.get_attribute("data-log")?)
 }
 
-/// The head of a column.
 #[component]
 fn Head(key: u64, columns: Columns) -> impl IntoView {
     let index = move || key.wrapping_add(columns.built.get().shift);

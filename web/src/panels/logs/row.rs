@@ -75,7 +75,6 @@ fn Snapshot(last: Memo<u64>, columns: Columns) -> impl IntoView {
     }
 }
 
-/// The entries of a row.
 #[component]
 pub(super) fn Cells(cells: Memo<Vec<LogCellView>>) -> impl IntoView {
     let names = use_shared().names;

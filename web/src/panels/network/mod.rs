@@ -15,7 +15,6 @@ use crate::browser;
 use crate::state::{Refresh, use_dispatcher, use_run};
 use crate::ui::{LinkSliders, Term, explained, sentence};
 
-/// The panel.
 #[component]
 pub fn Network() -> impl IntoView {
     let run = use_run();

@@ -14,7 +14,6 @@ use crate::browser;
 use crate::state::{Refresh, use_dispatcher, use_run};
 use crate::ui::{explained, scroll_into_view};
 
-/// The form.
 #[component]
 pub fn Settings() -> impl IntoView {
     let view = use_run().view(Refresh::Event, |session| session.settings.clone());

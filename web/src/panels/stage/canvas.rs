@@ -32,7 +32,6 @@ pub(super) struct Canvas {
     surface: Surface,
     /// The number of device pixels per CSS pixel.
     density: f64,
-    /// The scale of the messages.
     scale: f64,
     /// The colours of terms, indexed by hue. The last one is grey.
     colours: Vec<String>,
@@ -126,7 +125,6 @@ impl Canvas {
         context.set_global_alpha(1.0);
     }
 
-    /// Draws the rings of the timers.
     pub(super) fn draw_timers(&self, geometry: &Geometry, timers: impl Iterator<Item = TimerRing>) {
         let context = &self.surface.context;
         let radius = TIMER_RADIUS * geometry.scale * self.density;

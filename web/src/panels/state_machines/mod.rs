@@ -15,7 +15,6 @@ pub use self::simple::{RequestForm, SimpleData};
 use crate::state::{Refresh, use_run};
 use crate::ui::{For, Term, node_name, sentence};
 
-/// The panel.
 #[component]
 pub fn StateMachines() -> impl IntoView {
     view! {

@@ -25,7 +25,6 @@ const ZOOM: f64 = 1.5;
 /// name is on the bar.
 const EDGE_PX: f64 = 160.0;
 
-/// The timeline.
 #[component]
 pub fn Timeline() -> impl IntoView {
     let (state, shared) = (TimelineState::new(), use_shared());

@@ -18,7 +18,6 @@ use super::source::Source;
 use crate::state::{remember_view, use_dispatcher, use_preferences, use_shared};
 use crate::ui::{Glyph, Icon};
 
-/// The bar.
 #[component]
 pub fn TopBar() -> impl IntoView {
     let (prefs, shared) = (use_preferences(), use_shared());

@@ -56,10 +56,8 @@ impl Token {
     }
 }
 
-/// What a token is.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
-    /// The name of a server.
     Name(String),
     /// The mark of an item in a list, such as `(a)` or `1.`, with the name that it is if the list is one of logs.
     Item(String),
@@ -68,9 +66,15 @@ pub(super) enum Kind {
     /// Digits, which may be one term or several.
     Number(String),
     /// Exactly one entry, as in `T12`, `(12, x=3)` or `1:T12`.
-    Entry { term: u64, index: Option<u64> },
+    Entry {
+        term: u64,
+        index: Option<u64>,
+    },
     /// A term and an index, in either order. With a `list_sign`, such as `[` or `-`, they may also be two terms.
-    Pair { numbers: [u64; 2], list_sign: Option<char> },
+    Pair {
+        numbers: [u64; 2],
+        list_sign: Option<char>,
+    },
     /// A sign that has been given no meaning.
     Sign(char),
     /// Any other word.

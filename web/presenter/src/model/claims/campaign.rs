@@ -8,7 +8,6 @@ use crate::model::past_events::Past;
 /// The last election or pre-vote of a server, which it has not won.
 #[derive(Clone, Debug)]
 pub struct Campaign<'a> {
-    /// The server.
     pub node: NodeId,
     /// Whether it asked for pre-votes.
     pub pre_vote: bool,

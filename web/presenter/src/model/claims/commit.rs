@@ -10,7 +10,6 @@ use mini_raft_course::what_if::reach::works;
 /// The state of an entry in the whole cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Commit {
-    /// It is committed.
     Committed {
         /// The servers whose commit index has reached it.
         known_by: Vec<NodeId>,
@@ -27,12 +26,7 @@ pub enum Commit {
         outdated: Option<NodeId>,
     },
     /// The latest leader does not have it.
-    NotWithLeader {
-        /// The leader.
-        leader: NodeId,
-        /// Its term.
-        term: Term,
-    },
+    NotWithLeader { leader: NodeId, term: Term },
     /// The latest leader has it, and is paused.
     LeaderPaused(NodeId),
     /// The latest leader waits for a majority.
@@ -42,7 +36,6 @@ pub enum Commit {
 /// A leader's count of the servers that hold an entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Count {
-    /// The leader.
     pub leader: NodeId,
     /// The entry that it counts. For one of an earlier term, this is the first of its own term (§5.4.2).
     pub awaited: EntryId,
@@ -72,9 +65,7 @@ pub enum Confirmation {
 /// Why a leader does not count a voter as a holder.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum NotCounted {
-    /// The voter is down.
     Down,
-    /// It is paused.
     Paused,
     /// It has lost its disk, and counts towards no majority.
     LostDisk,

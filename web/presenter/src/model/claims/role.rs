@@ -30,7 +30,6 @@ pub struct Elected {
 /// The votes that a candidate or a pre-candidate has now.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Tally {
-    /// The server.
     pub node: NodeId,
     /// Whether it is a pre-candidate.
     pub pre_vote: bool,
@@ -62,7 +61,6 @@ pub enum Vote {
 /// Why a follower does not ask for votes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Following {
-    /// It is paused.
     Paused,
     /// It has lost its disk.
     LostDisk,
@@ -72,7 +70,6 @@ pub enum Following {
     NoLeader,
     /// It follows a leader.
     Leader {
-        /// The leader.
         leader: NodeId,
         /// Why no messages of that leader reach it; `None` if they do.
         silence: Option<Silence>,
@@ -84,7 +81,6 @@ pub enum Following {
 pub enum Silence {
     /// The leader has crashed.
     Down,
-    /// The leader is paused.
     Paused,
     /// That server is no leader any more.
     SteppedDown,

@@ -19,7 +19,6 @@ use super::diagram_data::EventTime;
 
 /// A log, as far as the page has read it.
 pub struct MessageLog {
-    /// The file.
     pub file: LogFile,
     /// The findings and hints.
     pub report: Report,
@@ -35,14 +34,11 @@ pub struct MessageLog {
     flights: Vec<usize>,
 }
 
-/// The file of a message log.
 #[derive(Clone)]
 pub struct LogFile {
-    /// Its name.
     pub name: String,
     /// The value of `messages` in the link that opens it. Empty if the user has chosen the file.
     pub link: String,
-    /// Its content.
     pub text: String,
 }
 

@@ -9,7 +9,6 @@ use super::{MessageLog, message_of};
 use crate::model::diagram_data::{EventTime, Lifeline, SentMessage};
 use crate::model::{CausesView, hue};
 
-/// The proof of a finding.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Proof {
     /// The lines, in the order of the finding's sentences.
@@ -22,7 +21,6 @@ pub struct Proof {
     pub causes: CausesView,
 }
 
-/// A line of a proof.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ProofStep {
     /// The number of its sentence, from 1.

@@ -16,7 +16,6 @@ use self::crash::crash_loss;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Overlays([bool; 3]);
 
-/// An overlay.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Overlay {
     /// Who could win an election.

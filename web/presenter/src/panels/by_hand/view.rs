@@ -30,7 +30,6 @@ pub struct ByHandView {
 pub struct Place {
     /// The server.
     pub node: u32,
-    /// The index.
     pub index: u64,
     /// Whether the log has another entry there, which the move would replace.
     pub is_taken: bool,

@@ -9,7 +9,6 @@ use crate::model::hue;
 /// The text of the caption, and the colours of the servers that it names.
 #[derive(Clone, Debug, PartialEq)]
 pub struct CaptionView {
-    /// The sentences.
     pub text: String,
     /// The name of each server in the text, and the hue of its present term. A crashed server has none.
     pub servers: Vec<(String, Option<u8>)>,

@@ -36,7 +36,6 @@ pub struct ChecksView {
     pub why_no_conflict: String,
 }
 
-/// The details of a violation.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct ViolationView {
     /// The number of the event that violated the property.

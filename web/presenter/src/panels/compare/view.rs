@@ -24,7 +24,6 @@ const RULES: [&str; 2] = ["Without the rule", "With the rule"];
 /// Two branches side by side.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct CompareView {
-    /// The other branch.
     pub branch: u32,
     /// Whether the view shows the end of each branch, instead of the current moment.
     pub at_ends: bool,
@@ -45,7 +44,6 @@ pub struct CompareView {
 /// The heading of one of the two branches.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct SideView {
-    /// The name of the branch.
     pub name: String,
     /// The moment that the view shows.
     pub at: String,
@@ -58,7 +56,6 @@ pub struct SideView {
 /// The logs of one node in the two branches.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct NodePair {
-    /// The node.
     pub node: u32,
     /// The log in the current branch and in the other one. `None` if the node does not exist there.
     pub rows: [Option<LogRow>; 2],
@@ -71,9 +68,7 @@ pub struct NodePair {
 /// The first difference between two logs.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Difference {
-    /// The node.
     pub node: u32,
-    /// The index.
     pub index: u64,
     /// Descriptions of the entries in the current branch and in the other one.
     pub entries: [String; 2],
@@ -82,7 +77,6 @@ pub struct Difference {
 /// The values of one key in the two branches.
 #[derive(Clone, Debug, PartialEq)]
 pub struct KeyPair {
-    /// The key.
     pub key: Arc<str>,
     /// The value on each node, in the current branch and in the other one. `None` if the node does not have the key.
     pub values: Vec<[Option<Arc<str>>; 2]>,

@@ -10,7 +10,6 @@ use crate::msg::{CounterexampleMsg, Msg, PlaybackMsg, SelectionMsg};
 use crate::session::{Case, PageSession};
 use crate::text;
 
-/// The card.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct CounterexampleView {
     /// The question that the run answers.
@@ -29,14 +28,11 @@ pub struct CounterexampleView {
     pub search: Option<SearchView>,
 }
 
-/// A part of the explanation.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ExplanationCardView {
     /// What it is about.
     pub title: &'static str,
-    /// The moment.
     pub at: String,
-    /// The sentences.
     pub lines: Vec<String>,
     /// The `Msg` that leads there.
     pub show_msg: Msg,

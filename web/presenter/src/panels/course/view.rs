@@ -7,7 +7,6 @@ use mini_raft_course::syllabus::{Syllabus, minutes};
 use crate::msg::Unit;
 use crate::session::PageSession;
 
-/// The list.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct CourseView {
     /// The lessons and the sheets of questions in their order.
@@ -29,7 +28,6 @@ pub struct CourseView {
 pub struct UnitView {
     /// Where it begins or goes on.
     pub unit: Unit,
-    /// Its title.
     pub title: String,
     /// Its question; after the lesson, what the student knows now.
     pub line: String,
@@ -46,7 +44,6 @@ pub struct UnitView {
 pub enum UnitState {
     /// Not begun.
     New,
-    /// Begun.
     Begun,
     /// All tasks are solved.
     Done,

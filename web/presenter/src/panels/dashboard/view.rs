@@ -18,7 +18,6 @@ pub struct Overview {
     pub health: HealthView,
     /// Running leaders. There can be two while a deposed leader has not heard of the new term.
     pub leaders: usize,
-    /// The number of followers.
     pub followers: usize,
     /// Running nodes without a vote: learners, nodes that are no members, and those that have lost their disks.
     pub without_vote: usize,
@@ -41,7 +40,6 @@ pub struct MetricsTable {
     pub rows: Vec<MetricRow>,
 }
 
-/// The health of a cluster.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum HealthView {
     /// The leader has working links to all voters.
@@ -80,7 +78,6 @@ impl HealthView {
 /// A row of the table of nodes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct NodeRow {
-    /// The node.
     pub node: u32,
     /// The state: `leader`, `follower`, `learner`, `no member`, `no vote`, `candidate`, `pre-candidate`, `paused` or
     /// `down`.
@@ -96,7 +93,6 @@ pub struct NodeRow {
 /// A metric of the last minute.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct MetricRow {
-    /// The name of the metric.
     pub name: &'static str,
     /// The value with its unit.
     pub value: String,

@@ -35,7 +35,6 @@ pub struct RowView {
 /// An entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CellView {
-    /// The index of the entry.
     pub index: u64,
     /// Its term; 0 if the message does not tell it.
     pub term: u64,
@@ -46,7 +45,6 @@ pub struct CellView {
 /// What a leader knows of a follower.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FollowerView {
-    /// The name of the follower.
     pub name: String,
     /// The last index that the follower has confirmed.
     pub match_index: u64,

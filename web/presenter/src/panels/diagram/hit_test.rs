@@ -20,7 +20,6 @@ pub struct Hit {
     pub text: String,
     /// Its line, if it is an arrow or a bar.
     pub line: Option<(Point, Point)>,
-    /// Its position.
     pub at: Point,
 }
 

@@ -22,9 +22,7 @@ const TICK_PX: f64 = 46.0;
 /// The sheet on which a view is drawn, with the positions of its lines and moments.
 #[derive(Clone, Debug, PartialEq)]
 pub struct DiagramLayout {
-    /// Its width.
     pub width: f64,
-    /// Its height.
     pub height: f64,
     lines: Vec<Lifeline>,
     from_us: u64,

@@ -24,7 +24,6 @@ const FLIGHTS_ON_A_SHEET: u64 = 60;
 /// Maximum number of sheets.
 const SHEETS_MAX: u64 = 4;
 
-/// The content of the diagram.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct DiagramView {
     /// The lines, from left to right, with their names.
@@ -33,13 +32,11 @@ pub struct DiagramView {
     pub from_us: u64,
     /// The last moment in view.
     pub to_us: u64,
-    /// The present.
     pub now_us: u64,
     /// Whether the present stays in view as time runs.
     pub follows: bool,
     /// The states of each node over time.
     pub bands: Vec<Band>,
-    /// The messages.
     pub arrows: Vec<Arrow>,
     /// The marks on the nodes' lines, such as crashes and commits.
     pub marks: Vec<DiagramMark>,
@@ -58,22 +55,17 @@ pub struct DiagramView {
 /// The part of a node's line in which the node has one state and one term.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Band {
-    /// The node.
     pub node: u32,
     /// Its start, in microseconds.
     pub from_us: u64,
-    /// Its end.
     pub to_us: u64,
     /// The node's term.
     pub term: u64,
-    /// The node's state.
     pub state: NodeState,
 }
 
-/// The arrow of a message.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Arrow {
-    /// The message.
     pub message: SentMessage,
     /// The moment at the tip of the arrow, in microseconds.
     pub(super) tip_us: u64,

@@ -40,7 +40,6 @@ pub struct StepLine {
     pub text: String,
 }
 
-/// Builds the view.
 pub fn steps(session: &PageSession) -> StepsView {
     let timeline = session.run().timeline();
     let journal = timeline.journal();

@@ -13,7 +13,6 @@ use crate::text;
 /// Maximum number of events in the list.
 const LINES_MAX: usize = 200;
 
-/// One event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct EventLine {
     /// Its number in the run.

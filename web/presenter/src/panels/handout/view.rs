@@ -38,7 +38,6 @@ pub struct HandoutView {
 /// A question, without its answer.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct QuestionView {
-    /// The question.
     pub ask: String,
     /// The possible answers; none if the answer is a number.
     pub choices: Vec<String>,
@@ -53,7 +52,6 @@ pub struct QuestionView {
 /// A range of indexes in all logs.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct BlockView {
-    /// The indexes.
     pub indexes: Vec<u64>,
     /// A row for each node.
     pub rows: Vec<RowView>,
@@ -62,7 +60,6 @@ pub struct BlockView {
 /// The entries of a node.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct RowView {
-    /// The name of the node.
     pub name: String,
     /// Its role and its term.
     pub state: String,

@@ -26,7 +26,6 @@ use crate::text;
 /// The title of the section that shows [`InspectorView::peers`].
 pub const LEADER_STATE: &str = "Leader state";
 
-/// The content of the inspector.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct InspectorView {
     /// The subject. If it changes, all elements are rendered again.
@@ -55,13 +54,10 @@ pub struct InspectorView {
     pub jump_count: u64,
 }
 
-/// The subject of the inspector.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Subject {
-    /// Nothing.
     #[default]
     Nothing,
-    /// The selected item.
     Selected(Selection),
     /// The leader, which is shown if nothing is selected.
     Leader(u32),
@@ -72,11 +68,9 @@ pub enum Subject {
 /// A question about the subject, with its answer.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Why {
-    /// The question.
     pub question: String,
     /// The answer, with the values behind it.
     pub answer: String,
-    /// The rule behind it.
     pub rule: Option<Clause>,
     /// The number of the event behind the answer, if there is one and it is still remembered.
     pub event: Option<u64>,
@@ -89,7 +83,6 @@ pub struct Section {
     pub title: &'static str,
     /// A short note, for example where the fields are kept: `on disk`.
     pub note: &'static str,
-    /// The fields.
     pub fields: Vec<FieldView>,
 }
 
@@ -100,7 +93,6 @@ pub struct FieldView {
     pub name: String,
     /// Whether the name is a key of the state machine instead.
     pub is_key: bool,
-    /// The value.
     pub value: String,
     /// The term whose colour the value has.
     pub term: Option<u64>,
@@ -111,7 +103,6 @@ pub struct FieldView {
 /// A leader's knowledge of one other node.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct PeerRow {
-    /// The node.
     pub node: u32,
     /// `next_index` of Figure 2.
     pub next_index: u64,
@@ -128,9 +119,7 @@ pub struct PeerRow {
 /// The settings of one direction of a link.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct LinkSettings {
-    /// The sender.
     pub from: u32,
-    /// The receiver.
     pub to: u32,
     /// Whether it drops everything.
     pub cut: bool,

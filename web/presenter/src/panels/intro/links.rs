@@ -4,7 +4,6 @@ use mini_raft_core::time::Micros;
 
 use crate::text::moments::typed;
 
-/// A part of a text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum TextPart {
     /// Text without moments.

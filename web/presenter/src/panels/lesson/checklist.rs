@@ -12,7 +12,6 @@ use serde_json::Value;
 use super::strings;
 use crate::text::{self, condition};
 
-/// A part of a task.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PartView {
     /// What it asks for.

@@ -15,14 +15,12 @@ use crate::session::{OpenLesson, PageSession, choices};
 use crate::text::lesson::log;
 use crate::text::{self, decision};
 
-/// The card.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct LessonView {
     /// The link to the current step.
     pub link: String,
     /// The position in the course and in the lesson, in words.
     pub step_label: String,
-    /// The title of the lesson.
     pub title: String,
     /// Whether the page shows another run than that of the lesson.
     pub shows_other_run: bool,
@@ -39,7 +37,6 @@ pub struct LessonView {
     pub say: String,
     /// What the judge says about the current page; empty if there is nothing to say.
     pub state: JudgementView,
-    /// The parts of the task.
     pub parts: Vec<PartView>,
     /// The question, until it is answered.
     pub question: Option<QuestionView>,
@@ -49,7 +46,6 @@ pub struct LessonView {
     pub rule: String,
     /// The latest hint; empty if there is none.
     pub hint: String,
-    /// The main button.
     pub button: ButtonView,
     /// Whether there is a page before this one.
     pub can_go_back: bool,
@@ -64,7 +60,6 @@ pub struct LessonView {
 /// A segment of the progress bar: a page, or a question of a sheet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StepView {
-    /// What it is.
     pub name: String,
     /// The value of `data-done`: `true` for a question that is answered or a task that is solved, `missed` for a wrong
     /// answer on a sheet, else `false`.
@@ -73,10 +68,8 @@ pub struct StepView {
     pub is_prediction: bool,
 }
 
-/// The main button.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ButtonView {
-    /// Its name.
     pub name: String,
     /// What it does.
     pub kind: ButtonKind,
@@ -85,13 +78,10 @@ pub struct ButtonView {
 /// What the main button does.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum ButtonKind {
-    /// It plays the run.
     Play,
-    /// It pauses the run.
     Pause,
     /// It does nothing while a step plays. The next page comes by itself, and a late click to pause would skip it.
     Wait,
-    /// It submits the answer.
     Answer,
     /// It opens the list of lessons, because nothing comes after this page.
     List,
@@ -109,7 +99,6 @@ pub struct JudgementView {
     pub words: String,
 }
 
-/// A question.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct QuestionView {
     /// Its link, so that a question with the same choices gets a form of its own.
@@ -135,7 +124,6 @@ pub struct AnswerView {
     pub verdict: String,
     /// The question, without the paragraphs that describe the moment at which it was asked.
     pub ask: String,
-    /// Its choices.
     pub choices: Vec<ChoiceView>,
     /// Whether the choices are logs.
     pub are_logs: bool,
@@ -150,7 +138,6 @@ pub struct AnswerView {
 /// A choice of an answered question.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ChoiceView {
-    /// Its words.
     pub name: String,
     /// The value of `data-sign`: `right`; `missed` if it is right, but not marked; `mistaken` if it is wrong, but
     /// chosen; else `wrong`.

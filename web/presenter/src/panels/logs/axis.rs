@@ -18,13 +18,11 @@ const TAIL_PX: f64 = 28.0;
 /// The columns of all logs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Axis {
-    /// The start of the columns.
     pub start: AxisStart,
     /// The last index of any log, or the one before the first column if all logs are empty.
     pub last: u64,
 }
 
-/// The start of the columns.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct AxisStart {
     /// The index of the first column: the first entry that is not yet in a snapshot on every node.

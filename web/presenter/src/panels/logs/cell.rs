@@ -14,13 +14,11 @@ pub struct LogCellView {
     pub key: u64,
     /// The node whose log has the entry.
     pub node: u32,
-    /// The entry.
     pub entry: LogCell,
     /// How far the entry has come.
     pub state: CellState,
     /// In a message log, this takes the place of the state.
     pub(super) proof: Option<CellProof>,
-    /// Its marks.
     pub picture: EntryView,
     /// Whether the user has selected the entry.
     pub is_selected: bool,
@@ -94,9 +92,7 @@ pub fn cell_id(node: u32, index: u64) -> String {
 /// The columns that have elements.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct BuiltColumns {
-    /// The first index.
     pub first: u64,
-    /// The last index.
     pub last: u64,
     /// The index of a cell minus its key. It wraps around.
     pub shift: u64,

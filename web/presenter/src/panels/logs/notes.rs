@@ -59,7 +59,6 @@ impl LogNote {
 pub struct Compared {
     /// Its columns.
     pub indexes: RangeInclusive<u64>,
-    /// Its picture.
     pub entry: EntryView,
     /// Whether it equals the log's own entry; `None` if the server has not compared them.
     pub agrees: Option<bool>,

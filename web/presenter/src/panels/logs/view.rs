@@ -24,7 +24,6 @@ const OVERSCAN: u64 = 4;
 /// The logs, side by side.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct LogView {
-    /// The columns.
     pub axis: Axis,
     /// The first and the last index of the columns that are built.
     pub built: (u64, u64),

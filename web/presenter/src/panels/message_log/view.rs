@@ -12,14 +12,11 @@ const JSON_BYTES_MAX: usize = 100_000;
 
 const ABOUT_EXAMPLE: &str = "Our simulator made this log, with a mistake on purpose. Drop your own log here: it stays on your computer.";
 
-/// The report of a log.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct ReportView {
-    /// The headline.
     pub title: String,
     /// What the reader must know about this log and its verdict, a paragraph each.
     pub notes: Vec<String>,
-    /// The size of the log.
     pub size: String,
     /// The broken rules.
     pub findings: Vec<Finding>,
@@ -29,7 +26,6 @@ pub struct ReportView {
     pub unchecked: Vec<String>,
 }
 
-/// A line of the file.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct LineView {
     /// The number of the line, from 1.

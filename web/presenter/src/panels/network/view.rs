@@ -15,7 +15,6 @@ pub struct NetworkView {
     pub special_links: u64,
     /// The number of link directions that are cut.
     pub cut_links: u64,
-    /// The number of nodes.
     pub nodes: u32,
 }
 

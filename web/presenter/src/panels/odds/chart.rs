@@ -8,7 +8,6 @@ const BARS_MAX: u64 = 50;
 /// A value measured in one future. Values are ordered by amount.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Measurement {
-    /// The amount.
     pub(super) amount: u64,
     /// The future's seed.
     pub seed: u64,
@@ -19,7 +18,6 @@ pub(super) struct Measurement {
 pub struct ChartView {
     /// The identifier: `leader`, `commit`, `availability` or `broken`.
     pub name: &'static str,
-    /// Its title.
     pub title: String,
     /// The description, in a sentence or two.
     pub summary: String,
@@ -35,11 +33,8 @@ pub struct ChartView {
 /// to 1.
 #[derive(Clone, Debug, PartialEq)]
 pub struct BarView {
-    /// The left edge.
     pub left: f64,
-    /// The width.
     pub width: f64,
-    /// The height.
     pub height: f64,
     /// The number of futures.
     pub count: u64,
@@ -52,7 +47,6 @@ pub struct BarView {
 /// A future that the user may want to open.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Pick {
-    /// The label of the button.
     pub label: String,
     /// The future's seed.
     pub seed: u64,

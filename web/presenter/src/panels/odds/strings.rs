@@ -50,7 +50,6 @@ pub(super) fn commits(values: &[Measurement], futures: &Futures, lost: usize) ->
     format!("{summary} In {} it is lost: another entry takes its place.", of(lost, all))
 }
 
-/// Describes the availability.
 pub(super) fn availability(values: &[Measurement], length: Micros) -> String {
     if values.iter().all(|value| value.amount == 100) {
         return "In every future a leader is at work all the time.".to_owned();

@@ -13,7 +13,6 @@ pub struct ClockView {
     pub can_step_back: bool,
 }
 
-/// The clock of this session.
 pub fn clock_view(session: &PageSession) -> ClockView {
     ClockView {
         time_us: session.world().now().0,

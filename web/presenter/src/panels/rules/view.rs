@@ -8,13 +8,10 @@ use crate::text::rules::question;
 /// The rules about one subject.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RuleGroupView {
-    /// The subject.
     pub title: &'static str,
-    /// The rules.
     pub items: Vec<RuleView>,
 }
 
-/// A rule.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RuleView {
     /// Its name in scenarios and links.

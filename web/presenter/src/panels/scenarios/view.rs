@@ -13,7 +13,6 @@ pub const OPENED: &str = "What you have opened";
 /// Scenarios that answer the same question.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ScenarioGroupView {
-    /// The question.
     pub question: &'static str,
     /// The previous knowledge that it requires, in words. Empty if that is unknown.
     pub level: &'static str,
@@ -21,7 +20,6 @@ pub struct ScenarioGroupView {
     pub cards: Vec<ScenarioCardView>,
 }
 
-/// A scenario of the library.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ScenarioCardView {
     /// Its place in the library.

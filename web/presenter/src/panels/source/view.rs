@@ -7,11 +7,9 @@ use crate::text::{live, message_log, record};
 /// The source of what the page shows, with its description.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SourceView {
-    /// The source.
     pub source: RunSource,
     /// The name of the source or its state, in a few words.
     pub words: &'static str,
-    /// The description.
     pub about: String,
     /// Whether the page has lost the connection to the watched cluster.
     pub is_lost: bool,

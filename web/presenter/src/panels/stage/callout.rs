@@ -13,7 +13,6 @@ const THRESHOLD_WIDTH: f64 = 8.0;
 /// Widths are multiples of this, so that a callout keeps its place when a word changes.
 const WIDTH_STEP: f64 = 12.0;
 
-/// The content of a callout.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Callout {
     /// Whom it is about.
@@ -30,10 +29,8 @@ pub struct Callout {
     pub rows: Vec<Row>,
 }
 
-/// A row of a callout.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Row {
-    /// The subject.
     Title(String),
     /// What has become of it.
     Status(String, Tone),

@@ -23,7 +23,6 @@ const SPEAKERS_MAX: usize = 3;
 /// A client on the stage.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ClientView {
-    /// Its name.
     pub name: String,
     /// The server for which it waits, or from which it has its answer.
     pub server: Option<NodeId>,

@@ -15,7 +15,6 @@ pub struct Picture {
     pub client: Option<String>,
     /// The hue of its term.
     pub hue: Option<u8>,
-    /// Its `transform`.
     pub transform: Option<String>,
     /// Its parts, the lowest first.
     pub figures: Vec<Figure>,
@@ -28,11 +27,9 @@ pub enum Figure {
     Path(&'static str, String),
     /// A centred line of text.
     Text {
-        /// Its class.
         class: &'static str,
         /// The words, which may come from a user.
         words: String,
-        /// Its `transform`.
         transform: String,
         /// The size of its font.
         size: String,
@@ -53,7 +50,6 @@ pub enum Tone {
 }
 
 impl Tone {
-    /// Its CSS class.
     pub fn class(self) -> &'static str {
         match self {
             Tone::Quiet => "tone-quiet",

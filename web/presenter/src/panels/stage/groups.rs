@@ -16,7 +16,6 @@ use crate::model::election::configuration_of;
 pub struct GroupView {
     /// Its kind, for `data-picture`.
     pub kind: &'static str,
-    /// The servers in it.
     pub servers: Vec<NodeId>,
     /// What it says.
     pub heading: (String, Tone),

@@ -22,7 +22,6 @@ const COLUMN_COST: f64 = 60.0;
 pub struct MenuLayout {
     /// Where the menu stands.
     pub area: Rectangle,
-    /// The number of its columns.
     pub columns: usize,
 }
 

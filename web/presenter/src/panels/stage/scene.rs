@@ -36,11 +36,8 @@ pub struct Scene {
     pub geometry: Geometry,
     /// The face of each server. Empty for a message log, which proves neither values nor what a server has counted.
     pub faces: Vec<Face>,
-    /// The callouts of servers.
     pub callouts: Vec<Callout>,
-    /// The clients.
     pub clients: Vec<ClientView>,
-    /// The groups of servers.
     pub groups: Vec<GroupView>,
     /// Whether the servers are on their way to other places.
     pub is_gliding: bool,

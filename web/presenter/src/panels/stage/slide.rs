@@ -19,7 +19,6 @@ const LEGEND_WIDTH: f64 = 340.0;
 const CELL: f64 = 46.0;
 const FONT: f64 = 16.0;
 
-/// The drawing of the logs.
 #[derive(Clone, Debug, PartialEq)]
 pub struct SlideLogs {
     /// Its width and its height.

@@ -7,7 +7,6 @@ use crate::model::{HUES, hue};
 /// The ring around a node, which shows its election timer.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct TimerRing {
-    /// The node.
     pub node: u32,
     /// The remaining fraction of the election timer: 1.0 if just set, 0.0 if it has run out or there is none.
     pub left: f64,

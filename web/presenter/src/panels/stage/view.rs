@@ -11,7 +11,6 @@ use crate::text::message_name;
 /// A message in flight.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct MessageView {
-    /// Its id.
     pub id: u64,
     /// The name of its kind.
     pub title: String,
@@ -27,7 +26,6 @@ pub struct MessageView {
     pub at: Point,
     /// The delay that the user can add, in milliseconds.
     pub delay_ms: u32,
-    /// The menu items.
     pub items: Vec<MenuItem>,
 }
 

@@ -40,7 +40,6 @@ impl MachinesView {
 /// The state machine of one node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct StateColumn {
-    /// The node.
     pub node: u32,
     /// Whether the node has a state machine. A crashed node has none.
     pub up: bool,
@@ -65,7 +64,6 @@ impl StateColumn {
 /// The values of one key on all nodes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct KeyRow {
-    /// The key.
     pub key: Arc<str>,
     /// The value on each node, in the order of [`MachinesView::nodes`].
     pub values: Vec<ValueView>,
@@ -83,7 +81,6 @@ pub struct ValueView {
 /// A request of the user, and its result.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RequestView {
-    /// The number of the request.
     pub request: u64,
     /// The operation in words.
     pub asked: String,
@@ -91,7 +88,6 @@ pub struct RequestView {
     pub outcome: String,
     /// The result without times and indexes. It is empty while the request waits.
     pub answer: String,
-    /// The state of the request.
     pub state: RequestState,
 }
 
@@ -103,7 +99,6 @@ impl RequestView {
     }
 }
 
-/// The states of a request.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum RequestState {
     /// The request has no answer yet.

@@ -42,7 +42,6 @@ pub struct Label {
     pub y: f64,
     /// The hue of the term, for the label of a leadership.
     pub hue: Option<u8>,
-    /// The text.
     pub text: String,
 }
 

@@ -18,7 +18,6 @@ const WHOLE_US_MIN: u64 = 2_000_000;
 /// Position of the present after the view has moved to show it, as a fraction of the span.
 const PRESENT_AT: f64 = 0.8;
 
-/// The content of the timeline.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct TimelineView {
     /// The first moment in view, in microseconds of simulated time.
@@ -29,17 +28,14 @@ pub struct TimelineView {
     pub is_whole: bool,
     /// The end of the known part of the present branch.
     pub end_us: u64,
-    /// The leaderships in view.
     pub(super) leaderships: Vec<LeadershipView>,
     /// The periods of a real cluster that the page missed, from start to end in microseconds.
     pub(super) gaps: Vec<(u64, u64)>,
-    /// The marks in view.
     pub(super) marks: Vec<TimelineMark>,
     /// Number of commits in each of [`COLUMNS`] equal intervals of the span in view.
     pub(super) commits: Vec<u32>,
     /// All branches, including the present one.
     pub branches: Vec<BranchView>,
-    /// The names of the nodes.
     pub names: Names,
     /// Whether there is something to undo.
     pub can_undo: bool,
@@ -52,7 +48,6 @@ pub struct TimelineView {
 pub(super) struct LeadershipView {
     /// The leader.
     pub node: u32,
-    /// The term.
     pub(super) term: u64,
     /// The start of the leadership, in microseconds.
     pub from_us: u64,
@@ -60,7 +55,6 @@ pub(super) struct LeadershipView {
     pub to_us: u64,
 }
 
-/// A branch.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct BranchView {
     /// Its number.

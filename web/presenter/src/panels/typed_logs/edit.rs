@@ -5,7 +5,6 @@ use mini_raft_course::typed_logs::{ENTRIES_MAX, SERVERS_MAX, Server, TERM_MAX, T
 /// Clicks raise a term at least this far before it begins again.
 const CLICKED_TERM_MAX: u64 = 9;
 
-/// A change of the logs.
 #[derive(Clone, Copy, Debug)]
 pub enum Edit {
     /// Adds empty servers or removes the last ones, until there are this many.
@@ -32,7 +31,6 @@ pub enum Change {
     Set {
         /// The position of the entry, from 0.
         column: usize,
-        /// The new term.
         term: u64,
     },
 }

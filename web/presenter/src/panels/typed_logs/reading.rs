@@ -5,7 +5,6 @@ use mini_raft_course::typed_logs::{Ambiguity, Choice, Reading, Skipped};
 /// A remark below the text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ReadingNote {
-    /// The remark.
     pub text: String,
     /// The other reading in words, and its logs as a text.
     pub offer: Option<(&'static str, String)>,

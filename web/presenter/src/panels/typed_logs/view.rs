@@ -36,9 +36,7 @@ pub struct TypedView {
 /// A server.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RowView {
-    /// The name of the server.
     pub name: String,
-    /// The entries of its log.
     pub cells: Vec<CellView>,
     /// Its role and current term in words, if the text has them.
     pub term: String,
@@ -90,7 +88,6 @@ pub struct VerdictView {
 /// Whether a server could win.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CandidateView {
-    /// The name of the candidate.
     pub name: String,
     /// Whether it could win an election.
     pub could_win: bool,

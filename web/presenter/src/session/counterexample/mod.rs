@@ -35,7 +35,6 @@ pub struct Counterexamples {
 
 /// A run that goes wrong because rules are left out.
 pub struct Case {
-    /// The rules.
     pub rules: Vec<Rule>,
     /// What it shows.
     pub aim: Aim,

@@ -13,7 +13,6 @@ use crate::text::{self, condition, lesson as texts};
 /// A possible answer, once the question is answered or skipped.
 #[derive(Clone, Debug, PartialEq)]
 pub struct CheckedChoice {
-    /// Its words.
     pub name: String,
     /// Whether it is the right answer, or a part of it.
     pub is_right: bool,

@@ -62,7 +62,6 @@ pub(super) struct LessonBookmark {
 }
 
 impl Course {
-    /// The open lesson.
     pub fn open(&self) -> Option<&OpenLesson> {
         self.open.as_ref().filter(|_| !self.is_left)
     }

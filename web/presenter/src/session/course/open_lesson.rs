@@ -21,7 +21,6 @@ use crate::text;
 /// Lessons are faster than scenarios by this factor, because the student waits for one thing at a time.
 const SPEED_FACTOR: f64 = 2.0;
 
-/// The open lesson.
 pub struct OpenLesson {
     /// Its position in the course.
     pub unit: Unit,

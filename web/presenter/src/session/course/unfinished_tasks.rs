@@ -21,7 +21,6 @@ struct SavedRun {
 }
 
 impl UnfinishedTasks {
-    /// Keeps the run of a task.
     pub(super) fn keep(&mut self, task: usize, run: &ActiveRun) {
         let (scenario, branches) = (run.scenario.to_json(), run.branches().save());
         self.0.insert(task, SavedRun { scenario, seed: run.seed, branches });

@@ -21,7 +21,6 @@ const ERROR_MARK: char = '!';
 /// The possible futures of a moment, as far as the worker has simulated them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Futures {
-    /// The moment.
     pub now: Micros,
     /// The length of each future.
     pub span: Micros,

@@ -18,7 +18,6 @@ pub struct Announcer {
 }
 
 impl Announcer {
-    /// Processes an event.
     pub(super) fn observe(&mut self, event: &Event) {
         match event.kind {
             EventKind::Fact(Fact::Committed { from, to, .. }) => {

@@ -35,7 +35,6 @@ struct CurrentNotice {
 }
 
 impl Notices {
-    /// The current notice.
     pub fn current(&self) -> &NoticeView {
         &self.notice.view
     }
@@ -130,11 +129,9 @@ impl Notices {
 /// A notice, which the user can close.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct NoticeView {
-    /// The tone.
     pub tone: Tone,
     /// The title. It is empty if there is no notice.
     pub title: String,
-    /// The details.
     pub lines: Vec<String>,
     /// The actions that the user can take.
     pub offers: Vec<Offer>,
@@ -143,7 +140,6 @@ pub struct NoticeView {
 /// An action that a notice offers, with one click.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Offer {
-    /// The label.
     pub name: String,
     /// The `Msg`s that carry out the action, in order.
     pub msgs: Vec<Msg>,

@@ -57,7 +57,6 @@ impl Playback {
         self.is_paused_for_message
     }
 
-    /// The speed.
     pub fn speed(&self) -> f64 {
         self.speed
     }

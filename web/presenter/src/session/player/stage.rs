@@ -14,7 +14,6 @@ const GLIDE_MS: f64 = 450.0;
 /// How the servers may get to other places now.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Movement {
-    /// They glide.
     Glide,
     /// They are there at once, because the user prefers reduced motion.
     Jump,

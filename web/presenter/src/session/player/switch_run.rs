@@ -28,7 +28,6 @@ pub(in crate::session) struct Handover {
     pub(in crate::session) resets_breakpoints: bool,
     /// Whether the run begins paused. What has happened in it so far then meets no break-point.
     pub(in crate::session) is_paused: bool,
-    /// The new speed.
     pub(in crate::session) speed: Option<f64>,
 }
 
@@ -96,7 +95,6 @@ impl Player {
         self.is_result_shown = self.run.now() >= self.run.scenario.until;
     }
 
-    /// Forgets the previous run.
     pub(in crate::session) fn forget_previous_run(&mut self) {
         self.previous = None;
     }

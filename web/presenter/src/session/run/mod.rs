@@ -131,7 +131,6 @@ impl ActiveRun {
         self.world().record().is_some()
     }
 
-    /// All branches.
     pub fn branches(&self) -> &Branches {
         &self.branches
     }
@@ -151,7 +150,6 @@ impl ActiveRun {
         self.present().world()
     }
 
-    /// The present moment.
     pub fn now(&self) -> Micros {
         self.present().now()
     }
