@@ -220,7 +220,7 @@ mod tests {
 
     /// Opening a future as a branch shows exactly what was counted.
     #[test]
-    fn a_branch_with_the_same_chance_is_the_same_future() {
+    fn a_branch_with_the_same_seed_has_the_same_future() {
         let scenario = builtin("fault_churn_unreliable").expect("it is in the library").scenario();
         let mut events = Vec::new();
         let mut timeline = Timeline::new(scenario.setup.clone(), scenario.moments(), &mut events);

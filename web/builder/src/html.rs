@@ -98,14 +98,14 @@ mod tests {
     }
 
     #[test]
-    fn what_is_replaced_by_nothing_leaves_no_blanks() {
+    fn an_empty_replacement_leaves_no_whitespace() {
         let links = tags(PAGE, "link");
         let changes = vec![(links[0].span.clone(), String::new()), (links[1].span.clone(), "<b>".to_owned())];
         assert_eq!(replace(PAGE, changes), "<head>\n  <b>\n  <links>\n</head>");
     }
 
     #[test]
-    fn comments_go() {
+    fn html_comments_are_removed() {
         assert_eq!(without_comments("a <!-- b -->\n  c<!--d-->"), "a c");
     }
 }

@@ -95,7 +95,7 @@ mod tests {
     use super::with_link;
 
     #[wasm_bindgen_test]
-    fn a_link_to_a_lesson_comes_and_goes_but_the_layout_stays() {
+    fn opening_or_leaving_a_lesson_keeps_the_layout_options_of_the_link() {
         for (present, link, expected) in [
             ("", "#lesson=2", Some("#lesson=2")),
             ("#s=default&t=5&embed=stage,logs&play", "#lesson=2", Some("#lesson=2&embed=stage,logs")),

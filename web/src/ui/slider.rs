@@ -91,7 +91,7 @@ mod tests {
     use super::*;
 
     #[wasm_bindgen_test]
-    fn a_position_is_found_again() {
+    fn a_slider_position_converts_to_a_value_and_back() {
         for scale in [SliderScale::LatencyMs, SliderScale::Share] {
             for position in [0.0, 1.0, 10.0, 17.0, 50.0, 99.0, 100.0] {
                 let found = scale.position_of(scale.value_at(position));

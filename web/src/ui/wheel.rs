@@ -61,7 +61,7 @@ mod tests {
     }
 
     #[wasm_bindgen_test]
-    fn a_turn_goes_one_way() {
+    fn the_wheel_pans_along_one_axis_at_a_time() {
         let to_the_side = turn_of((40.0, -3.0), false);
         assert_eq!((to_the_side.pan, to_the_side.zoom), ((40.0, 0.0), 1.0));
         assert_eq!(turn_of((3.0, -40.0), false).pan, (0.0, -40.0));

@@ -71,7 +71,7 @@ fn a_task_may_forbid_an_act() {
 /// The run begins at the moment at which the lesson begins, and the judges of the cards and of the tasks are not mixed
 /// up.
 #[test]
-fn a_lesson_begins_with_its_judges() {
+fn the_run_of_a_lesson_judges_its_cards_and_tasks() {
     let lesson = Lesson::from_json(RIGHT).expect("it is right");
     let mut events = Vec::new();
     let mut timeline = lesson.begin(&mut events);
@@ -111,7 +111,7 @@ fn about_losses(fields: &str) -> Lesson {
 }
 
 #[test]
-fn the_key_of_a_question_about_losses_is_never_a_guess() {
+fn the_right_answer_about_lost_entries_is_never_a_guess() {
     let logs =
         r#""initial": { "node-0": { "log": [1, 1] }, "node-1": { "log": [1] }, "node-2": { "log": [1] } }"#;
     let second = vec![Mark::Entry(mini_raft_protocol::EntryId::new(1, 2))];

@@ -116,7 +116,7 @@ mod tests {
     }
 
     #[test]
-    fn digits_select_the_nodes_there_are() {
+    fn digits_select_only_existing_nodes() {
         assert_eq!(
             action_of_key("4", 5, None),
             Some(KeyAction::Send(Msg::Selection(SelectionMsg::Select(Selection::Node(4)))))
@@ -125,7 +125,7 @@ mod tests {
     }
 
     #[test]
-    fn letters_are_those_of_the_menus() {
+    fn shortcuts_use_the_letters_that_the_menus_show() {
         let letter = |key| Some(KeyAction::Send(Msg::MenuKey { key, focused: Some(2) }));
         assert_eq!(action_of_key("c", 5, Some(2)), letter('C'));
         assert_eq!(action_of_key("C", 5, Some(2)), letter('C'));

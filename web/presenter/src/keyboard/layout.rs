@@ -45,7 +45,7 @@ mod tests {
     }
 
     #[test]
-    fn a_latin_key_means_what_it_writes_wherever_it_stands() {
+    fn a_latin_shortcut_depends_on_the_letter_and_not_on_the_position_of_its_key() {
         let keys = [
             ("a", "KeyQ"),
             ("é", "Digit2"),

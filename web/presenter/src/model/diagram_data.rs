@@ -336,7 +336,7 @@ mod tests {
 
     /// After going back, the state is the same as if the later events had never happened.
     #[test]
-    fn going_back_leaves_what_was_there_then() {
+    fn going_back_restores_the_earlier_state() {
         let sample = run_with_a_crash();
         let count = sample.events.len() as u64;
         for to in [count, count * 3 / 4, count / 2, count / 3, 7, 0] {
@@ -362,7 +362,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_that_goes_on_is_what_it_was_before_it_stood_still() {
+    fn a_resumed_node_has_the_role_that_it_had_before_the_pause() {
         let (mut sample, leader) = TestRun::with_leader();
         sample.command(Command::Pause { node: Target::Node(leader) });
         sample.command(Command::Resume { node: Target::Node(leader) });

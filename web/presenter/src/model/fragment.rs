@@ -210,7 +210,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_written_is_read() {
+    fn a_written_link_is_read_back_with_all_its_options() {
         let written = link("1.abc", Micros(2_500_000));
         assert_eq!(written, "#s=1.abc&t=2500000");
         let whole = format!("{written}&embed=stage,logs&play&projector");
@@ -314,7 +314,7 @@ mod tests {
     }
 
     #[test]
-    fn faults_are_named() {
+    fn an_error_names_the_wrong_part_of_a_link() {
         for (fragment, expected) in [
             ("#s=1.a&t=x", "t: expected whole microseconds, at most 3600000000"),
             ("#s=1.a&t=-1", "t: expected"),

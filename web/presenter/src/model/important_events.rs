@@ -216,7 +216,7 @@ mod tests {
     }
 
     #[test]
-    fn going_back_forgets_what_is_no_longer_past() {
+    fn going_back_forgets_later_events() {
         let mut important = ImportantEvents::default();
         important.observe(&event(3, 2, EventKind::Crash { lost: None }));
         important.observe(&event(8, 2, EventKind::Wipe));
@@ -227,7 +227,7 @@ mod tests {
 
     /// A node is down because it crashed, whatever its disk lost after that.
     #[test]
-    fn a_lost_disk_is_no_reason_to_be_down() {
+    fn a_wipe_does_not_replace_the_crash_as_the_reason_why_a_node_is_down() {
         let mut important = ImportantEvents::default();
         important.observe(&event(3, 2, EventKind::Crash { lost: None }));
         important.observe(&event(8, 2, EventKind::Wipe));

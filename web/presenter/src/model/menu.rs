@@ -191,7 +191,7 @@ mod tests {
     }
 
     #[test]
-    fn only_what_makes_sense_is_enabled() {
+    fn only_possible_actions_are_enabled() {
         let stage = stage(&[NodeState::Leader, NodeState::Follower, NodeState::Down, NodeState::Paused]);
         assert_eq!(
             enabled(&stage, 0),
@@ -253,7 +253,7 @@ mod tests {
     }
 
     #[test]
-    fn keys_do_what_the_items_do_and_nothing_that_makes_no_sense() {
+    fn shortcuts_act_like_the_enabled_menu_items() {
         let stage = stage(&[NodeState::Leader, NodeState::Down]);
         let leader = menu_view(&stage, 0).expect("node 0");
         assert_eq!(msg_of_key(&leader.items, 'C'), Some(ClusterMsg::Crash(0)));

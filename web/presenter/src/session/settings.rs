@@ -141,7 +141,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_typed_begins_another_run() {
+    fn typed_settings_begin_a_new_run() {
         let other = typed("nodes", "7").expect("seven are allowed");
         assert_eq!((other.setup.nodes, other.name.as_str(), other.expect.len()), (7, "mine, changed", 0));
     }
@@ -187,7 +187,7 @@ mod tests {
     }
 
     #[test]
-    fn what_the_steps_need_is_said_too() {
+    fn settings_that_make_a_step_invalid_are_refused() {
         let view = typed("nodes", "3").expect_err("a step crashes the fifth");
         assert!(view.error.contains("these settings: steps[0].node: "), "{}", view.error);
     }

@@ -67,7 +67,7 @@ mod tests {
     }
 
     #[test]
-    fn ordinary_words_are_not() {
+    fn ordinary_words_are_not_literals() {
         for sentence in ["", "A node-local pre-vote", "It resets, and is reset back to zero", "“open", "a = "]
         {
             assert_eq!(found(sentence), [""; 0], "{sentence}");

@@ -344,7 +344,7 @@ mod tests {
     }
 
     #[test]
-    fn stretches_of_the_log() {
+    fn ranges_of_entries_are_put_into_words() {
         assert_eq!(range(Index(9), Index(14)), "9 … 14");
         assert_eq!(range(Index(9), Index(9)), "9");
         assert_eq!(range(Index(9), Index(8)), "empty");

@@ -79,7 +79,7 @@ mod tests {
     }
 
     #[wasm_bindgen_test]
-    fn it_fails_only_if_the_value_differs() {
+    fn compare_and_set_fails_only_if_the_value_differs() {
         let refusal = r#"{"outcome":"not_applied"}"#;
         for (answers, status, text) in [
             (&[(200, "Oslo"), (200, "")][..], 200, ""),
@@ -92,7 +92,7 @@ mod tests {
     }
 
     #[wasm_bindgen_test]
-    fn it_tries_again_with_the_new_etag_if_another_client_writes_the_same_value() {
+    fn compare_and_set_retries_with_the_new_etag_if_another_client_writes_the_same_value() {
         let (result, steps) = play("Oslo", &[(200, "Oslo"), (412, ""), (200, "Oslo"), (200, "")]);
         let replace = |etag: &str| CasStep::Replace { etag: etag.to_owned() };
         assert_eq!(result, Some((200, String::new())));
@@ -100,7 +100,7 @@ mod tests {
     }
 
     #[wasm_bindgen_test]
-    fn it_gives_up_if_no_etag_ever_matches() {
+    fn compare_and_set_gives_up_if_no_etag_ever_matches() {
         let (result, steps) = play("Oslo", &[(200, "Oslo"), (412, "")].repeat(50));
         assert_eq!((result, steps.len()), (Some((412, String::new())), 20));
     }

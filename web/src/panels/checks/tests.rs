@@ -56,7 +56,7 @@ async fn the_badge_counts_violations_and_opens_the_list_at_the_first() {
 
 /// A property that was not judged, or not always, is not shown as if it held.
 #[wasm_bindgen_test]
-async fn what_was_not_decided_is_said() {
+async fn the_list_reports_undecided_checks() {
     let mut doubtful = checks(0);
     doubtful.undecided = 3;
     doubtful.properties[0].1 = None;

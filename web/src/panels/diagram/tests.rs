@@ -11,7 +11,7 @@ use super::Panel;
 use crate::test_support::{Mounted, attribute, settled};
 
 #[wasm_bindgen_test]
-async fn each_node_has_a_line_with_its_life_and_keys_go_through_time() {
+async fn each_node_has_a_lifeline_and_the_keyboard_moves_through_time() {
     let lines = [0, 1].map(|node| (Lifeline::Node(node), format!("node-{node}"))).to_vec();
     let band = Band { node: 1, from_us: 100_000, to_us: 180_000, term: 3, state: NodeState::Leader };
     let (from_us, to_us, now_us) = (100_000, 200_000, 180_000);

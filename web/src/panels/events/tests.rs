@@ -16,7 +16,7 @@ use crate::state::{tab, use_preferences};
 use crate::test_support::{Mounted, attribute, send, settled};
 
 #[wasm_bindgen_test]
-async fn an_event_of_the_list_is_gone_to_and_opens_in_the_inspector() {
+async fn choosing_an_event_jumps_to_it_and_opens_the_inspector() {
     let line = EventLine {
         event: 7,
         at_us: 243_000,

@@ -85,7 +85,7 @@ async fn a_field_that_changed_is_marked_and_another_subject_is_not() {
 }
 
 #[wasm_bindgen_test]
-async fn a_field_keeps_its_element_when_others_appear_even_of_its_name() {
+async fn a_field_keeps_its_element_even_if_another_with_the_same_name_appears() {
     let view = RwSignal::new(node(1, 13));
     let mounted = Mounted::new(move || view! { <Selected view/> });
     settled().await;

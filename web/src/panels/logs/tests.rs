@@ -77,7 +77,7 @@ async fn an_entry_of_another_term_takes_the_place_of_a_removed_one() {
 }
 
 #[wasm_bindgen_test]
-async fn whatever_comes_into_view_stands_in_order_and_shows_nothing_of_what_left() {
+async fn cells_that_come_into_view_are_in_order_and_show_no_stale_content() {
     let view = RwSignal::new(logs());
     let mounted = Mounted::new(move || view! { <LogStrip view/> });
     view.update(|view| view.selected = Some((0, 15)));
@@ -145,7 +145,7 @@ async fn a_click_and_arrow_keys_choose_an_entry() {
 }
 
 #[wasm_bindgen_test]
-async fn a_snapshot_stands_for_the_beginning() {
+async fn a_snapshot_replaces_the_first_entries() {
     let mut logs = logs();
     logs.axis.start = AxisStart { origin: 14, has_snapshot: true, column_px: COLUMN_PX };
     logs.rows[0].snapshot = 13;

@@ -33,7 +33,7 @@ async fn update(mounted: &Mounted, run: RunHandle) {
 }
 
 #[wasm_bindgen_test]
-async fn a_script_is_run_and_a_wrong_one_stays_with_what_is_wrong() {
+async fn a_valid_script_runs_and_an_invalid_one_stays_with_its_error() {
     let (mounted, run) = open().await;
     let field: HtmlTextAreaElement = mounted.find("#script").unchecked_into();
     assert!(field.value().contains("\"version\""), "{}", field.value());
@@ -66,7 +66,7 @@ async fn a_scenario_is_chosen_by_its_card() {
 }
 
 #[wasm_bindgen_test]
-async fn an_address_that_is_none_leads_nowhere() {
+async fn only_an_http_address_becomes_a_link() {
     let (mounted, _) = open().await;
     let (field, link): (HtmlInputElement, _) =
         (mounted.find("[inputmode=url]").unchecked_into(), mounted.find("a"));

@@ -161,7 +161,7 @@ fn a_high_term_does_not_help_an_old_log() {
 }
 
 #[test]
-fn a_no_names_the_election_and_a_cluster_that_is_large_enough() {
+fn impossible_logs_name_the_failed_election_and_a_cluster_that_is_large_enough() {
     let election = LostElection {
         term: Term(4),
         log: vec![1],
@@ -182,7 +182,7 @@ fn a_leader_may_copy_old_entries_and_append_nothing() {
 
 /// S7 holds `1 1 4` for a while. With it, S7 wins term 7 and copies `1 1`; term 8 overwrites it.
 #[test]
-fn logs_that_need_an_overwritten_entry_get_no_no() {
+fn logs_that_need_an_overwritten_entry_are_not_called_impossible() {
     assert_eq!(read("11/11/12/13/155/156/15").existence(), Existence::Undecided);
 }
 

@@ -24,7 +24,7 @@ fn assert_possible(logs: &[Vec<u64>], seed: u64) -> Option<History> {
 }
 
 #[test]
-fn no_state_of_the_simulator_gets_a_no() {
+fn no_state_of_the_simulator_is_called_impossible() {
     let (mut seen, mut undecided) = (BTreeSet::new(), 0);
     for seed in 0..runs(30) {
         let mut scenario = swarm::draw(seed);
@@ -74,7 +74,7 @@ fn pass_term(logs: &mut [Vec<u64>], term: u64, rng: &mut Rng) {
 }
 
 #[test]
-fn no_state_that_the_rules_allow_gets_a_no_and_each_history_ends_in_its_logs() {
+fn no_legal_state_is_called_impossible_and_each_history_ends_in_its_logs() {
     let (mut states, mut undecided, mut with_copying) = (0, 0, 0);
     for seed in 0..runs(300) {
         let mut rng = Rng::new(seed);
@@ -100,7 +100,7 @@ fn no_state_that_the_rules_allow_gets_a_no_and_each_history_ends_in_its_logs() {
 }
 
 #[test]
-fn no_leader_that_the_rules_allow_gets_a_no() {
+fn no_legal_leader_is_called_impossible() {
     let mut played = 0;
     for seed in 0..runs(100) {
         let mut rng = Rng::new(seed);
@@ -153,7 +153,7 @@ fn all_states(servers: usize, terms: u64, length_max: usize) -> BTreeSet<Vec<Vec
 }
 
 #[test]
-fn every_state_of_a_small_cluster_gets_a_yes() {
+fn every_state_of_a_small_cluster_is_found_possible() {
     for (servers, terms, length_max) in [(3, 5, 3), (4, 5, 2), (5, 5, 2)] {
         let states = all_states(servers, terms, length_max);
         assert!(states.len() > 500, "{}", states.len());

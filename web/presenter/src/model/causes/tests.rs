@@ -109,7 +109,7 @@ fn an_applied_entry_goes_back_to_a_client() {
 
 /// Each effect of an event has that event among its causes.
 #[test]
-fn what_an_event_led_to_names_it_as_its_cause() {
+fn each_effect_of_an_event_names_that_event_as_its_cause() {
     let (mut sample, _) = TestRun::with_leader();
     sample.set("city", "Oslo");
     sample.run_for(100);

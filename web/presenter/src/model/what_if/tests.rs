@@ -50,7 +50,7 @@ fn a_node_that_is_behind_could_not_win() {
 }
 
 #[test]
-fn who_is_down_paused_or_without_a_vote_could_not_win() {
+fn a_crashed_paused_or_non_voting_node_could_not_win() {
     let (mut sample, leader) = TestRun::with_leader();
     let [down, paused] = [1, 2].map(|step| other_than(leader, step));
     let learner = NodeId(5);
@@ -103,7 +103,7 @@ fn a_node_that_is_too_late_for_a_term_could_win_the_next() {
 /// In randomly damaged worlds that are then left alone, a leader is elected exactly if some node could win, and the
 /// first leader is such a node.
 #[test]
-fn who_could_win_is_who_wins() {
+fn the_predicted_winners_match_real_elections() {
     let (mut elected, mut hopeless) = (0, 0);
     for seed in 0..150 {
         let mut rng = Rng::new(seed);
@@ -165,7 +165,7 @@ fn who_could_win_is_who_wins() {
 
 /// After a crash, the term, the vote and the log are as predicted: exactly the predicted state is lost.
 #[test]
-fn a_crash_loses_what_was_foretold() {
+fn a_crash_loses_what_was_predicted() {
     let mut losses = 0;
     for seed in 0..60 {
         let mut events = Vec::new();

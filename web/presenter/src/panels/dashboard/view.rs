@@ -236,7 +236,7 @@ mod tests {
     use crate::model::test_run::TestRun;
 
     #[test]
-    fn health_is_what_the_leader_reaches() {
+    fn health_depends_on_the_nodes_that_the_leader_reaches() {
         let (mut sample, leader) = TestRun::with_leader();
         let health = |sample: &TestRun| overview(sample.world()).health;
         assert_eq!(health(&sample), HealthView::Healthy);
@@ -304,7 +304,7 @@ mod tests {
     }
 
     #[test]
-    fn nodes_are_counted_by_what_they_are() {
+    fn nodes_are_counted_by_their_state() {
         let (mut sample, leader) = TestRun::with_leader();
         sample.crash(NodeId((leader.0 + 1) % 5));
         let view = overview(sample.world());

@@ -123,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn one_goes_from_arrow_to_arrow_in_the_order_of_events() {
+    fn arrows_are_visited_in_the_order_of_events() {
         let (mut view, layout) = view();
         let last = neighbour(&view, false).expect("the last one");
         view.causes.event = Some(last.event);

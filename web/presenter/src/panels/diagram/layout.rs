@@ -118,7 +118,7 @@ mod tests {
     }
 
     #[test]
-    fn time_runs_downwards_and_back_again() {
+    fn a_time_converts_to_a_vertical_position_and_back() {
         let layout = layout();
         assert!(layout.y(1_100_000) < layout.y(1_200_000));
         assert!((layout.at_us(layout.y(1_234_567)) - 1_234_567.0).abs() < 0.01);

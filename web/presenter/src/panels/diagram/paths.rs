@@ -120,7 +120,7 @@ mod tests {
     use crate::msg::DiagramWindow;
 
     #[test]
-    fn what_looks_alike_is_one_path_and_every_arrow_is_in_one() {
+    fn arrows_of_one_style_share_a_path_and_none_is_missing() {
         let (mut sample, leader) = TestRun::with_leader();
         sample.set("city", "Oslo");
         sample.crash(leader);

@@ -278,7 +278,7 @@ mod tests {
     }
 
     #[test]
-    fn it_ends_a_little_after_the_present_while_it_follows() {
+    fn the_diagram_ends_just_after_the_present_while_it_follows_the_run() {
         let (sample, leader) = TestRun::with_leader();
         let now_us = sample.world().now().0;
         let view = view(&sample, DiagramWindow { end_us: None, span_us: 100_000 });
@@ -302,7 +302,7 @@ mod tests {
     }
 
     #[test]
-    fn a_life_is_cut_into_bands_where_it_changed() {
+    fn a_lifeline_begins_a_new_band_at_each_change() {
         let (mut sample, leader) = TestRun::with_leader();
         sample.crash(leader);
         sample.run_for(50);

@@ -340,7 +340,7 @@ mod tests {
     }
 
     #[test]
-    fn the_leader_knows_the_others_and_not_itself() {
+    fn the_leader_tracks_the_progress_of_every_log_but_its_own() {
         let (sample, leader) = TestRun::with_leader();
         let view = log_view_of(sample.world(), Selection::default(), None, 10);
         assert_eq!(view.leader, Some(leader.0));
@@ -400,7 +400,7 @@ mod tests {
     }
 
     #[test]
-    fn arrow_keys_move_within_what_is_there() {
+    fn arrow_keys_stay_within_the_logs() {
         assert_eq!(next_entry(&view(None), "ArrowLeft"), Some((1, 9)));
         assert_eq!(next_entry(&view(Some((1, 9))), "ArrowRight"), Some((1, 9)));
         assert_eq!(next_entry(&view(Some((1, 9))), "ArrowUp"), Some((0, 5)), "a shorter log ends earlier");

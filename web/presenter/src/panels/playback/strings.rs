@@ -27,7 +27,7 @@ mod tests {
     use crate::model::{SLIDER_STEPS, SPEED_DEFAULT, speed_at};
 
     #[test]
-    fn speeds_read_well() {
+    fn speeds_have_short_labels() {
         assert_eq!(speed_words(speed_at(0)), "1/500");
         assert_eq!(speed_words(SPEED_DEFAULT), "1/50");
         assert_eq!(speed_words(0.5), "1/2");
@@ -40,7 +40,7 @@ mod tests {
 
     /// A higher step of the slider never shows a lower speed, and no speed is shown as `1/1`.
     #[test]
-    fn speeds_read_in_their_order() {
+    fn speed_labels_rise_with_the_slider_and_stay_near_the_true_speed() {
         let value = |words: &str| match words.strip_prefix("1/") {
             Some(slower) => 1.0 / slower.parse::<f64>().expect("a number"),
             None => words.trim_end_matches('×').parse().expect("a number"),

@@ -96,7 +96,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_opened_from_outside_is_there_while_it_runs() {
+    fn an_imported_scenario_is_listed_while_it_runs() {
         let mut session = PageSession::new(1.0);
         session.update(ShareMsg::RunScript(
             r#"{"version":1,"name":"mine","about":"First. Second.","nodes":3,"until_ms":9}"#.to_owned(),

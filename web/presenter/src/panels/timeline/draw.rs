@@ -256,7 +256,7 @@ mod tests {
     }
 
     #[test]
-    fn nobody_leads_before_between_and_never_after_the_end() {
+    fn times_without_a_leader_are_drawn_as_gaps_up_to_the_end_of_the_run() {
         assert_eq!(d(&view(), "gap"), "M0.0 26.0H100.0M400.0 26.0H500.0");
         let bars = paths(&view(), 1_000.0).into_iter().filter(|path| path.look == "reign");
         assert_eq!(bars.map(|path| path.hue).collect::<Vec<_>>(), [Some(1), Some(7)]);

@@ -225,7 +225,7 @@ mod tests {
     }
 
     #[test]
-    fn it_tells_who_led_when_and_where_nobody_did() {
+    fn the_timeline_shows_each_leadership_and_the_gaps_between_them() {
         let (mut sample, leader) = TestRun::with_leader();
         let crashed_at = sample.world().now();
         sample.crash(leader);

@@ -97,7 +97,7 @@ mod tests {
     }
 
     #[test]
-    fn a_term_begins_again_after_the_highest() {
+    fn raising_the_highest_term_wraps_around() {
         let raise = Edit::Server(0, Change::Raise { column: 1 });
         assert_eq!(raise.applied_to("2 9").as_deref(), Some("S1: 2 2\n"));
         assert_eq!(raise.applied_to("2 9/2 12").as_deref(), Some("S1: 2 10\nS2: 2 12\n"));

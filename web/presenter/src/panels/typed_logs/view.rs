@@ -299,7 +299,7 @@ mod tests {
     }
 
     #[test]
-    fn the_examples_show_a_yes_and_a_no() {
+    fn the_examples_include_possible_and_impossible_logs() {
         assert_eq!(strings::EXAMPLES.map(|(_, text)| view(text).verdict.name), ["yes", "yes", "no"]);
     }
 }

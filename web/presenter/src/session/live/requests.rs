@@ -238,7 +238,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_key_is_a_part_of_an_address_whatever_is_in_it() {
+    fn any_key_is_escaped_for_a_url() {
         assert_eq!(encoded("a/b?c=ä.."), "a%2Fb%3Fc%3D%C3%A4..");
     }
 

@@ -68,7 +68,7 @@ mod tests {
     }
 
     #[test]
-    fn an_election_stops_it_where_the_leader_takes_office() {
+    fn an_election_breakpoint_stops_when_the_leader_takes_office() {
         let (sample, leader) = TestRun::with_leader();
         let found = stopping(&sample, BreakCondition::Leads, None);
         assert_eq!(found.iter().map(|event| event.node).collect::<Vec<_>>(), [Some(leader)]);
@@ -78,7 +78,7 @@ mod tests {
     }
 
     #[test]
-    fn a_message_stops_it_at_its_receiver_alone() {
+    fn a_message_breakpoint_stops_only_at_the_receiver() {
         let (mut sample, leader) = TestRun::with_leader();
         sample.run_for(200);
         let receiver = NodeId((leader.0 + 1) % 5);
@@ -91,7 +91,7 @@ mod tests {
     }
 
     #[test]
-    fn one_that_is_switched_off_stops_nothing() {
+    fn a_disabled_breakpoint_stops_nothing() {
         let (mut sample, _) = TestRun::with_leader();
         sample.set("city", "Oslo");
         sample.run_for(200);

@@ -107,7 +107,7 @@ mod tests {
 
     /// A vote is remembered however many heartbeats and writes come after it.
     #[test]
-    fn a_vote_is_remembered_when_the_latest_events_are_others() {
+    fn a_vote_is_remembered_after_it_has_left_the_recent_events() {
         let (mut sample, leader) = TestRun::with_leader();
         sample.run_for(10_000);
         let follower = other_than(leader, 1);

@@ -156,7 +156,7 @@ mod tests {
 
     /// The expected text is itself a test of this repository, so it compiles and passes.
     #[test]
-    fn an_exported_test_is_the_one_in_tests() {
+    fn an_exported_test_equals_the_stored_example() {
         let run = scenario(concat!(
             r###"{"version":1,"name":"A \"run\" with 2 crashes","about":"It holds \"# and \"## too.","nodes":3,"###,
             r#""seed":7,"steps":[{"at_ms":900,"do":"crash","node":"leader"},{"at_ms":1500,"do":"set","client":"you","#,
@@ -174,7 +174,7 @@ mod tests {
 
     /// Each host counts its own events without gaps, and knows only earlier events of the others.
     #[test]
-    fn the_vector_clocks_are_vector_clocks() {
+    fn exported_vector_clocks_are_consistent() {
         let run = scenario(concat!(
             r#"{"version":1,"nodes":3,"network":{"duplicate":0.2,"loss":0.1},"#,
             r#""clients":[{"id":"c \"1"},{"id":"c__1"}],"steps":[{"at_ms":900,"do":"crash","node":"leader"}],"until_ms":2000}"#,

@@ -17,7 +17,7 @@ fn on(when: BreakCondition, node: Option<u32>) -> Breakpoint {
 }
 
 #[test]
-fn it_stands_at_the_very_event_and_says_what_stopped_it() {
+fn the_run_stops_at_the_exact_event_and_names_the_breakpoint() {
     let session = stopped(&[on(BreakCondition::Leads, None)]);
     let leader = session.world().leader().expect("just elected");
     let last = session.past().events.back().expect("it happened");
@@ -29,7 +29,7 @@ fn it_stands_at_the_very_event_and_says_what_stopped_it() {
 }
 
 #[test]
-fn time_runs_on_from_there_to_the_next_one() {
+fn the_run_continues_from_one_breakpoint_to_the_next() {
     let mut session = stopped(&[on(BreakCondition::Receives("append-entries"), Some(2))]);
     let first = session.past().events.len();
     session.update(PlaybackMsg::Play);
@@ -54,7 +54,7 @@ fn a_command_at_a_breakpoint_begins_no_branch() {
 }
 
 #[test]
-fn a_broken_law_stops_no_run_where_that_is_switched_off() {
+fn a_violation_does_not_stop_the_run_if_its_breakpoint_is_off() {
     let mut session = before_a_violation();
     session.update(PlaybackMsg::SetBreakpoints(vec![Breakpoint {
         on: false,
@@ -67,7 +67,7 @@ fn a_broken_law_stops_no_run_where_that_is_switched_off() {
 }
 
 #[test]
-fn they_stay_with_the_run_and_another_one_begins_without() {
+fn breakpoints_survive_a_restart_but_not_a_change_of_scenario() {
     let mut session = stopped(&[on(BreakCondition::Leads, None)]);
     session.update(LibraryMsg::Restart { seed: 7 });
     assert_eq!(session.player.breakpoints.list, [on(BreakCondition::Leads, None)]);
@@ -102,7 +102,7 @@ fn a_jump_that_stops_just_before_the_end_keeps_the_result_for_later() {
 }
 
 #[test]
-fn it_stands_at_the_event_even_if_nothing_has_happened_since() {
+fn stopping_after_the_last_event_goes_back_to_its_time() {
     let mut session = stopped(&[on(BreakCondition::Leads, None)]);
     session.update(PlaybackMsg::SetBreakpoints(Vec::new()));
     session.update(PlaybackMsg::SkipAhead);

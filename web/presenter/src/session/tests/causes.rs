@@ -77,7 +77,7 @@ fn a_field_that_never_changed_says_so() {
 
 /// A lost message stays on the stage for a moment. Selecting it there selects the event that ended it.
 #[test]
-fn a_lost_message_leads_to_its_end() {
+fn selecting_a_lost_message_selects_the_event_that_dropped_it() {
     let (mut session, _) = playing_with_leader();
     while session.world().flights().next().is_none() {
         session.update(PlaybackMsg::StepForward);

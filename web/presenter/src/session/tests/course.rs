@@ -422,7 +422,7 @@ fn the_answers_of_a_teachers_lesson_are_about_what_happens_in_it() {
 
 /// A lesson judges its run itself, so a broken property stops no skip in it.
 #[test]
-fn a_skip_in_a_lesson_passes_a_broken_law() {
+fn a_skip_in_a_lesson_does_not_stop_at_a_violation() {
     let lessons = session().course.syllabus.lessons().to_vec();
     let lesson =
         lessons.iter().position(|(_, lesson)| lesson.title == "Break it").expect("it is in the course");

@@ -208,7 +208,7 @@ fn a_link_that_asks_for_too_much_opens_as_far_as_it_can() {
 
 /// A link covers an hour at most, but the run on the page may be longer.
 #[test]
-fn of_a_run_of_more_than_an_hour_the_first_hour_is_shared() {
+fn only_the_first_hour_of_a_longer_run_is_shared() {
     let mut session = session();
     session.update(LibraryMsg::Load(0));
     // An hour of a single node is simulated quickly.

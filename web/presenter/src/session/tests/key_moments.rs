@@ -21,7 +21,7 @@ fn stands(session: &mut PageSession) -> (Micros, String) {
 }
 
 #[test]
-fn time_stands_at_each_moment_once_and_goes_on_from_there() {
+fn playback_pauses_once_at_each_key_moment() {
     let mut session = opened();
     assert_eq!(stands(&mut session), (Micros::from_millis(400), "One leads".to_owned()));
     session.update(PlaybackMsg::Play);
@@ -37,7 +37,7 @@ fn time_stands_at_each_moment_once_and_goes_on_from_there() {
 
 /// Playback pauses exactly at the key moment, at any speed and with frames of any length.
 #[test]
-fn nobody_is_too_fast_for_a_moment() {
+fn playback_stops_at_a_key_moment_even_at_top_speed() {
     let mut session = opened();
     session.update(PlaybackMsg::SetSpeed(10.0));
     for _ in 0..1_000 {
@@ -47,7 +47,7 @@ fn nobody_is_too_fast_for_a_moment() {
 }
 
 #[test]
-fn what_was_said_of_the_scenario_is_not_said_of_another_run() {
+fn a_changed_run_drops_the_later_key_moments() {
     let mut session = opened();
     session.update(PlaybackMsg::RunTo { at_us: 500_000 });
     session.update(ClusterMsg::Crash(0));
@@ -85,7 +85,7 @@ fn a_jump_to_any_moment_shows_what_is_to_be_seen_there() {
 /// A presenter moves between the key moments with a key. After the last one, the key changes nothing. If there are
 /// none, it leads to the next event that changes the course of the run.
 #[test]
-fn one_steps_from_moment_to_moment() {
+fn the_user_can_step_between_key_moments() {
     let mut session = opened();
     let mut step = |direction| {
         session.update(PlaybackMsg::StepKeyMoment(direction));

@@ -38,7 +38,7 @@ fn a_cluster_is_awaited_until_its_first_events() {
 }
 
 #[test]
-fn one_follows_a_cluster_goes_back_in_it_and_returns_to_now() {
+fn the_user_can_follow_a_cluster_go_back_and_return_to_the_present() {
     let mut session = watched(false);
     assert_eq!((session.source(), leader(&session)), (RunSource::Live { chaos: false, now: true }, Some(2)));
     session.update(PlaybackMsg::Seek { at_us: 300_000 });

@@ -176,7 +176,7 @@ fn a_request_that_no_scenario_could_hold_is_refused() {
 }
 
 #[test]
-fn time_stands_while_a_message_is_looked_at() {
+fn time_stops_while_the_user_looks_at_a_message() {
     let (mut session, _) = led();
     let id = session.world().flights().next().expect("a leader sends at once").id;
     session.update(SelectionMsg::Select(Selection::Message(id)));

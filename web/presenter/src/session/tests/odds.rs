@@ -89,7 +89,7 @@ fn the_futures_of_a_past_moment_know_nothing_of_what_was_done_later() {
 
 /// A selected entry is examined only if it is not committed yet.
 #[test]
-fn the_selected_entry_is_waited_for() {
+fn the_odds_are_about_a_later_entry_if_the_selected_one_is_committed() {
     let mut session = after_a_crash();
     session.update(SelectionMsg::Select(Selection::Entry { node: 1, index: 1 }));
     ask(&mut session, 1);

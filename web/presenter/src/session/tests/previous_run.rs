@@ -12,7 +12,7 @@ fn is_down(session: &PageSession) -> bool {
 
 /// The second script has other steps than the first one, but no user has changed either run.
 #[test]
-fn a_script_after_another_one_changes_no_run() {
+fn a_second_script_offers_no_return_to_the_unchanged_first() {
     let mut session = session();
     for at in [1, 2] {
         session.update(ShareMsg::RunScript(format!(
@@ -23,7 +23,7 @@ fn a_script_after_another_one_changes_no_run() {
 }
 
 #[test]
-fn a_run_that_was_changed_is_returned_to_after_another_one() {
+fn the_user_can_return_to_a_changed_run_after_opening_another() {
     let (mut session, _) = led();
     session.update(LibraryMsg::Load(1));
     assert!(session.player.previous_run_id().is_none(), "nothing was done in it");

@@ -45,7 +45,7 @@ fn leader(session: &PageSession) -> Option<String> {
 }
 
 #[test]
-fn a_recording_is_gone_through_forth_and_back_and_cannot_be_changed() {
+fn a_recording_plays_in_both_directions_and_cannot_be_changed() {
     let mut session = open(recording());
     assert!(session.run().is_recording(), "{:?}", session.notice());
     assert_eq!(leader(&session).as_deref(), Some("node-1"));

@@ -44,7 +44,7 @@ fn student(storage: &str, file: &str) -> PageSession {
 }
 
 #[test]
-fn the_keys_agree_with_the_paper_at_any_moment_and_latency() {
+fn the_right_answers_agree_with_the_paper_at_any_moment_and_latency() {
     let cases = [
         (FIGURE_7, "could win", "node-0, node-1, node-3, node-4"),
         (FIGURE_7, "of node-3 that can", "entry 10 of term 6, entry 11 of term 6"),

@@ -75,7 +75,7 @@ fn assert_painted(session: &PageSession, when: &str) {
 
 /// A jump goes beyond the end of the known part, wherever the user is, and pauses there.
 #[test]
-fn one_goes_on_beyond_the_end_at_once() {
+fn skipping_ahead_extends_the_run_from_its_end() {
     let mut session = played(20_000);
     session.update(at(3_000));
     session.update(PlaybackMsg::Play);
@@ -88,7 +88,7 @@ fn one_goes_on_beyond_the_end_at_once() {
 
 /// After a long jump back, the session knows the same past events as after playing up to that moment.
 #[test]
-fn the_past_is_remembered_wherever_one_goes() {
+fn a_jump_gives_the_same_past_events_as_playing() {
     let mut session = played(60_000);
     assert!(session.run().event_count() > 10_000);
     for millis in [30_000, 5_000, 29_000, 59_000, 400, 30_100] {
@@ -162,7 +162,7 @@ fn what_was_done_is_undone_and_done_again() {
 
 /// After any moves and actions, the summary for the timeline matches the run.
 #[test]
-fn the_summary_is_true_wherever_one_goes_and_whatever_one_does() {
+fn the_summary_stays_true_after_jumps_and_commands() {
     for seed in 0..6 {
         let mut rng = mini_raft_core::rng::Rng::new(seed);
         let mut session = played(2_000);
@@ -185,7 +185,7 @@ fn the_summary_is_true_wherever_one_goes_and_whatever_one_does() {
 
 /// The user can step forward and back through the events of the filtered list.
 #[test]
-fn from_event_to_event_of_a_kind() {
+fn the_user_can_jump_between_events_of_one_kind() {
     let mut session = played(1_000);
     let node = Some((leader(&session) + 1) % 5);
     session.update(ViewMsg::FilterEvents(EventFilter { node, about: EventsAbout::Messages }));
@@ -237,7 +237,7 @@ fn a_failed_search_does_not_extend_the_run() {
 
 /// Important events are remembered even if they happened long ago, and the user can jump back to them.
 #[test]
-fn an_election_of_long_ago_is_found_and_what_led_to_it() {
+fn an_old_election_is_found_with_its_causes() {
     let mut session = played(60_000);
     session.update(ViewMsg::FilterEvents(EventFilter { node: None, about: EventsAbout::Elections }));
     session.update(SelectionMsg::StepEvent(Direction::Previous));
@@ -253,7 +253,7 @@ fn an_election_of_long_ago_is_found_and_what_led_to_it() {
 
 /// After the user has gone back, the effects of an event may be in the known future. The user can move on to them.
 #[test]
-fn an_effect_that_is_still_to_come_is_gone_to() {
+fn the_user_can_jump_to_a_future_effect() {
     let mut session = played(1_000);
     let elected = |event: &&Event| text::event(event).contains("becomes the leader");
     let Event { seq, at, .. } = *session.past().events.iter().find(elected).expect("an election");

@@ -207,7 +207,7 @@ fn a_link_shows_its_settings() {
 /// Links between real nodes have no sliders, because their settings are not known. They can be cut only in the present,
 /// and only if the nodes allow it.
 #[test]
-fn of_a_link_only_what_can_be_changed_is_offered() {
+fn a_link_offers_only_settings_that_can_be_changed() {
     let (sample, _) = TestRun::with_leader();
     let link = inspect(&sample, Selection::Link { from: 1, to: 3 }).link.expect("settings");
     assert_eq!(link::editable_settings(link, RunSource::Simulation), Some(link));
@@ -248,7 +248,7 @@ fn an_event_says_its_rule_its_cause_and_what_it_led_to() {
 }
 
 #[test]
-fn what_changes_on_a_node_can_be_asked() {
+fn the_changing_fields_of_a_node_link_to_their_last_change() {
     let (sample, leader) = TestRun::with_leader();
     let sections = inspect(&sample, Selection::Node(other_than(leader, 1).0)).sections;
     let fields = sections.iter().flat_map(|section| &section.fields);
@@ -344,7 +344,7 @@ fn what_if_is_asked_of_nodes_and_entries() {
 /// An entry is related to its proposal and its commit, a cut link to the command that cut it, and a lost message to
 /// both its sending and that command.
 #[test]
-fn what_is_selected_leads_to_the_events_that_made_it_so() {
+fn a_selection_links_to_the_events_that_caused_its_state() {
     let (mut sample, leader) = TestRun::with_entry();
     let entry = inspect(&sample, Selection::Entry { node: leader.0, index: 2 });
     let hows: Vec<&str> = entry.related.iter().map(|related| related.how).collect();
@@ -411,7 +411,7 @@ fn a_new_leader_with_older_entries_says_what_it_waits_for() {
 }
 
 #[test]
-fn an_answer_is_on_its_way_only_while_one_is() {
+fn an_answer_is_said_to_be_on_its_way_only_while_it_is_in_flight() {
     let (mut sample, leader) = TestRun::with_leader();
     sample.set("city", "Oslo");
     let text = |sample: &TestRun| {

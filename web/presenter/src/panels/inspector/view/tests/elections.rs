@@ -76,7 +76,7 @@ fn a_campaign_that_a_crash_ended_is_over() {
 }
 
 #[test]
-fn more_votes_than_needed_are_not_a_part_of_them() {
+fn an_answer_says_when_a_node_would_get_more_votes_than_it_needs() {
     let (sample, leader) = TestRun::with_leader();
     let answer = answer_to(&sample, other_than(leader, 1), "win an election now").answer;
     assert!(answer.contains("it would get 5 votes, more than the 3 that it needs"), "{answer}");
