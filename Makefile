@@ -39,9 +39,6 @@ WITHOUT_HASH := s/-[0-9a-f]\{1,16\}\([._]\)/\1/
 # The files of core that only its tests use. `make cov` ignores them.
 TEST_CODE := /tests/|/tests\.rs$$|/check/history\.rs$$|/scenario/strategies\.rs$$
 
-# These targets simulate so much that an optimised core saves time. They share one build.
-unit api-test e2e install-test update-test check-server planted cov tla bench-page: export CARGO_PROFILE_DEV_OPT_LEVEL ?= 1
-
 .PHONY: help
 help: ## List the targets
 	@echo "Usage: make TARGET"

@@ -60,8 +60,8 @@ cargo clean --quiet --manifest-path "$repository/Cargo.toml" --target-dir "$targ
 # With QUICK, the page's wasm file is that of `make serve`, which saves minutes.
 [ -z "${QUICK:-}" ] || export MINI_RAFT_PAGE_TARGET=$target
 # The programs simulate little here, so their core need not be optimised.
-export CARGO_TARGET_DIR=$target CARGO_PROFILE_DEV_OPT_LEVEL=0
-cargo install --debug --locked --git "file://$source" --root "$folder" mini-raft-server mini-raft-audit-cli
+CARGO_TARGET_DIR=$target cargo install --debug --locked --git "file://$source" --root "$folder" \
+    --config=profile.dev.package.mini-raft-{protocol,sim,course}.opt-level=0 mini-raft-server mini-raft-audit-cli
 try "$folder/bin/mini-raft"
 "$folder/bin/mini-raft" sim initial_election --messages messages.jsonl >/dev/null
 "$folder/bin/mini-raft-audit" messages.jsonl --open

@@ -105,7 +105,6 @@ jobs:
       - name: Test what needs no real node
         env:
           MINI_RAFT_FULL: "1"
-          CARGO_PROFILE_DEV_OPT_LEVEL: "1"
         run: |
           cargo test --locked --no-fail-fast --workspace --exclude mini-raft-web
           cargo test --locked --workspace --exclude mini-raft-web --test processes
