@@ -107,10 +107,10 @@ test-all: ## Test every part, and print how long each took: build, unit, api-tes
 .PHONY: unit
 unit: ## Run all Rust tests that need no browser: those of `cargo test`, of the TLA+ model, and of real processes
 	@scripts/setup.sh unit
-	cargo test --locked --no-fail-fast $(NATIVE)
 	@# Tests of real nodes wait much of the time, so more of them run at once than there are cores.
 	RUST_TEST_THREADS=$${RUST_TEST_THREADS:-$$(($$(getconf _NPROCESSORS_ONLN) + 3))} \
 		cargo test --locked $(NATIVE) --test processes
+	cargo test --locked --no-fail-fast $(NATIVE)
 	cargo test --locked --manifest-path web/builder/Cargo.toml --target-dir "$${CARGO_TARGET_DIR:-target}/tool"
 
 .PHONY: api-test

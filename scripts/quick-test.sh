@@ -20,7 +20,7 @@ MINI_RAFT_PAGE=${CARGO_TARGET_DIR:-target}/serve node --test --test-reporter=spe
     --test-reporter=tap --test-reporter-destination="$log" tests/e2e/essentials.test.mjs
 browser=$(passed)
 
-cargo test --locked "$@" -- --quiet | tee "$log"
+cargo test --locked "$@" --no-fail-fast -- --quiet | tee "$log"
 native=$(passed)
 
 cargo test --locked "$@" --test processes -- --exact "${real_nodes[@]}" | tee "$log"
@@ -33,5 +33,5 @@ fi
 cat <<END
 $((native + nodes + browser)) tests passed: $native of \`cargo test\`, $nodes with real nodes, and $browser in Chromium.
 Left to \`make test-all\`: the other tests of real processes and of the page, the HTTP API behind proxies,
-the TLA+ model, the components as wasm, and the page's builder.
+the TLA+ model, the components as wasm, the page's builder, Firefox and WebKit. MINI_RAFT_FULL=1 lengthens the sweeps.
 END
