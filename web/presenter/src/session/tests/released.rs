@@ -88,7 +88,11 @@ fn given_logs_open_from_a_link_and_from_a_file() {
 fn the_links_of_d3c178dd_open_a_run_a_task_and_logs_with_their_notes() {
     let opened = link("#s=1.plIR");
     let expected = Scenario::from_json(released!("d3c178dd/links-scenarios.jsonl")).expect("a scenario");
-    assert_eq!((&opened.run().scenario, opened.now()), (&expected, Micros(1_092_954)));
+    let scenario = &opened.run().scenario;
+    assert_eq!((&scenario.setup, opened.now()), (&expected.setup, Micros(1_092_954)));
+    // `app=1` stands for one more step: the first request of Play's own client.
+    assert_eq!(scenario.steps.len(), expected.steps.len() + 1);
+    assert!(expected.steps.iter().all(|step| scenario.steps.contains(step)));
 
     let opened = link("#lesson=8.5");
     assert_eq!(
