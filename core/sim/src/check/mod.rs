@@ -31,6 +31,7 @@ mod state;
 mod history;
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 pub use property::Property;
 pub use report::PropertyStatus;
@@ -131,6 +132,13 @@ impl Checks {
     /// Returns the reported violations, each with the number of the event that showed it.
     pub fn violations(&self) -> &[(u64, Violation)] {
         self.reports.violations()
+    }
+
+    /// If this event ended a read that is not linearizable, returns some values that the read could have returned.
+    /// `None` is a missing key.
+    #[doc(hidden)]
+    pub fn expected_values(&self, event_seq: u64) -> &[Option<Arc<str>>] {
+        self.reports.expected(event_seq)
     }
 
     /// Returns the names of the properties that were violated so far, each once, in alphabetical order.

@@ -1,5 +1,8 @@
 //! The violations that the checks have found.
 
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
 use mini_raft_protocol::{Index, NodeId};
 
 use super::property::Property;
@@ -32,11 +35,17 @@ pub(super) struct Reports {
     statuses: [PropertyStatus; Property::ALL.len()],
     /// Sentences that follow the evidence of each new violation.
     remark: Option<String>,
+    /// By the event that ended the read. This is no field of `Violation`, because released programs may construct one.
+    expected: BTreeMap<u64, Vec<Option<Arc<str>>>>,
 }
 
 impl Reports {
     pub(super) fn violations(&self) -> &[(u64, Violation)] {
         &self.violations
+    }
+
+    pub(super) fn expected(&self, event_seq: u64) -> &[Option<Arc<str>>] {
+        self.expected.get(&event_seq).map_or(&[], Vec::as_slice)
     }
 
     pub(super) fn status(&self, property: Property) -> PropertyStatus {
@@ -56,6 +65,13 @@ impl<'a> EventViolations<'a> {
         EventViolations { before: reports.violations.len(), reports, event_seq }
     }
 
+    /// Keeps the values that a read could have returned, if its violation was reported.
+    pub(super) fn note_expected(&mut self, values: Vec<Option<Arc<str>>>) {
+        if self.reports.violations.len() > self.before {
+            self.reports.expected.insert(self.event_seq, values);
+        }
+    }
+
     /// Records a violation. `detail` is a sentence with the evidence.
     pub(super) fn broken(
         &mut self,
@@ -64,21 +80,20 @@ impl<'a> EventViolations<'a> {
         indexes: impl IntoIterator<Item = Index>,
         nodes: impl IntoIterator<Item = NodeId>,
     ) {
-        let (indexes, nodes) = (indexes.into_iter().collect(), nodes.into_iter().collect());
-        self.add(
-            property,
-            Violation { property: property.name(), detail, indexes, nodes, expected: Vec::new() },
-        );
-    }
-
-    pub(super) fn add(&mut self, property: Property, mut violation: Violation) {
         let status = &mut self.reports.statuses[property as usize];
         status.violations += 1;
         status.first.get_or_insert(self.event_seq);
         if status.violations <= PropertyStatus::REPORTED_MAX {
-            if let Some(remark) = &self.reports.remark {
-                violation.detail = format!("{} {remark}", violation.detail);
-            }
+            let detail = match &self.reports.remark {
+                Some(remark) => format!("{detail} {remark}"),
+                None => detail,
+            };
+            let violation = Violation {
+                property: property.name(),
+                detail,
+                indexes: indexes.into_iter().collect(),
+                nodes: nodes.into_iter().collect(),
+            };
             self.reports.violations.push((self.event_seq, violation));
         }
     }

@@ -223,10 +223,6 @@ pub struct Violation {
     pub indexes: Vec<Index>,
     /// The nodes involved.
     pub nodes: Vec<NodeId>,
-    /// For a read that is not linearizable, up to three values that it could have returned; `None` is a missing key.
-    /// A trace has them only in `detail`.
-    #[serde(skip)]
-    pub expected: Vec<Option<Arc<str>>>,
 }
 
 /// How a node got a snapshot.

@@ -17,7 +17,7 @@ use mini_raft_protocol::{Index, NodeId};
 
 use super::property::Property;
 use super::report::EventViolations;
-use crate::cluster::event::{ClientError, Event, EventKind, Violation};
+use crate::cluster::event::{ClientError, Event, EventKind};
 use crate::kv::{ClientId, Op, Outcome};
 use crate::text::Quoted;
 
@@ -111,11 +111,10 @@ impl Histories {
             Judgement::Explained => {}
             Judgement::Undecided => self.undecided += 1,
             Judgement::Impossible { why, expected } => {
-                let (nodes, indexes) = served_by.into_iter().unzip();
+                let (nodes, indexes) = served_by.unzip();
                 let detail = format!("Of {}: {why}", Quoted(key));
-                let property = Property::Linearizability;
-                report
-                    .add(property, Violation { property: property.name(), detail, indexes, nodes, expected });
+                report.broken(Property::Linearizability, detail, indexes, nodes);
+                report.note_expected(expected);
             }
         }
     }

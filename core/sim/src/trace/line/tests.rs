@@ -369,7 +369,6 @@ fn an_event_without_a_node_has_no_leading_node_field() {
         detail: "node-0 and node-1 lead term 5.".to_owned(),
         indexes: vec![Index(3)],
         nodes: vec![NodeId(0), NodeId(1)],
-        expected: Vec::new(),
     };
     check([
         (

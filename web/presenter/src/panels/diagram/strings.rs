@@ -101,7 +101,7 @@ pub fn span_in_view(us: u64) -> String {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::play::play;
+    use mini_raft_core::run::Run;
     use mini_raft_core::scenario::builtin;
 
     use super::*;
@@ -111,8 +111,12 @@ mod tests {
     fn a_stale_read_says_what_it_should_have_seen() {
         let scenario = builtin("read_lease_beyond_drift_bound").expect("it is in the library").scenario();
         let mut calls = Calls::default();
-        play(&scenario, |event| calls.observe(event));
-        let stale = calls.between(0, u64::MAX).nth(2).expect("it was looked at");
-        assert_eq!(call_label(stale), "k: old, not new");
+        let mut events = Vec::new();
+        let mut run = Run::new(scenario.setup.clone(), scenario.moments(), &mut events);
+        run.run_until(scenario.until, &mut events);
+        events.iter().for_each(|event| calls.observe(event));
+        let mut stale = calls.between(0, u64::MAX).nth(2).expect("it was looked at").clone();
+        stale.add_expected(run.checks());
+        assert_eq!(call_label(&stale), "k: old, not new");
     }
 }

@@ -119,7 +119,7 @@ impl DiagramView {
 
 /// Builds the diagram of the session, with the causes of the selected event.
 pub fn diagram(session: &PageSession, causes: CausesView) -> DiagramView {
-    let mut view = with_names(session, session.view_options.diagram_window);
+    let mut view = labelled_diagram(session, session.view_options.diagram_window);
     if session.message_log().is_some() {
         // A log may begin in any term. Term 0 only stands for one that no message has shown yet.
         view.bands.retain(|band| (band.term, band.state) != (0, NodeState::Follower));
@@ -142,12 +142,13 @@ pub fn paper_windows(session: &PageSession) -> Vec<DiagramWindow> {
 /// Builds the part of the diagram that is on this sheet of paper.
 pub fn on_paper(session: &PageSession, position: usize) -> DiagramView {
     let window = paper_windows(session).get(position).copied().unwrap_or_default();
-    with_names(session, window)
+    labelled_diagram(session, window)
 }
 
-fn with_names(session: &PageSession, window: DiagramWindow) -> DiagramView {
+fn labelled_diagram(session: &PageSession, window: DiagramWindow) -> DiagramView {
     let (mut view, names) = (diagram_of(session.world(), session.past(), window), session.names());
     view.lines.iter_mut().for_each(|(_, name)| *name = names.in_text(name));
+    view.calls.iter_mut().for_each(|call| call.add_expected(session.run().present().checks()));
     view
 }
 
