@@ -27,6 +27,8 @@ pageTest("The run pauses at each key moment with an explanation, and jumps to a 
   await play(page);
   await pausedAt(page, 74_000);
 
+  // The explanation stands in the place of the scenario's description.
+  await page.getByRole("button", { name: "Dismiss" }).click();
   await page.getByRole("button", { name: "0.099 s" }).click();
   await pausedAt(page, 99_000);
   const clock = page.getByRole("textbox", { name: "Go to this time" });

@@ -191,7 +191,7 @@ pageTest("The library shows each scenario with a picture, and opens it", AFTER_E
   assert.equal(await cards.count(), await page.getByRole("combobox", { name: "Scenario" }).locator("option").count());
   assert.equal(await cards.locator("svg").count(), await cards.count());
   assert.deepEqual(await accessibilityFindings(page), []);
-  await cards.filter({ hasText: "Figure 7" }).click();
+  await cards.filter({ hasText: "Figure 7: six ways" }).click();
   await dialog.waitFor({ state: "hidden" });
   await eventually(page, "seven nodes", () => document.querySelectorAll("[data-node]").length === 7);
 });
