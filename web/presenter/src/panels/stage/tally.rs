@@ -4,7 +4,7 @@ use mini_raft_core::raft::{
     Entry, EntryId, Fact, Index, Node, NodeId, Payload, RoleName, RoleReason, Rule, Rules, Switchable,
     VoteRefusal,
 };
-use mini_raft_core::sim::EventKind;
+use mini_raft_core::sim::{EventKind, Machine};
 use mini_raft_course::parts::Part;
 
 use super::callout::Row;
@@ -128,7 +128,14 @@ fn of_entry(moment: &Moment, node: &Node<Switchable>) -> Option<Tally> {
     if !moment.explains(Part::Logs) && !node.configuration().is_joint() {
         return None;
     }
-    let open = || node.log().iter_from(node.commit_index().next()).map(Entry::id);
+    // A lecture begins with entries that every log has. They are not what the teacher copies.
+    let is_given = |entry: &EntryId| {
+        let has = |machine: &Machine| machine.disk().log().get(entry.index).map(Entry::id) == Some(*entry);
+        moment.move_began_at.is_some()
+            && entry.term < node.current_term()
+            && moment.world.machines().iter().all(has)
+    };
+    let open = || node.log().iter_from(node.commit_index().next()).map(Entry::id).skip_while(is_given);
     let old = open().take_while(|entry| entry.term < node.current_term()).last();
     let (subject, index) = match (old, open().next()) {
         (Some(old), _) if node.rules().keeps(Rule::CommitOnlyCurrentTerm) => {
