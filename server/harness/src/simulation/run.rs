@@ -288,10 +288,10 @@ mod tests {
     }
 
     /// In the first run, `status` probes a link while it reconnects. In the second, only the leader of a cluster calls
-    /// the recovered node at a member's address.
+    /// the recovered node at a member's address. In the third, one member accepts the move of a stray node.
     #[test]
     fn runs_with_rare_races_pass() {
-        for seed in [756, 1122] {
+        for seed in [756, 1122, 239] {
             assert_eq!(play(&SimulationPlan::draw(seed), &EventLog::default()).problems, [""; 0], "{seed}");
         }
     }

@@ -3,7 +3,7 @@
 //! A node needs the addresses before it can learn which entries of its log are committed, so it keeps them here too.
 //! Nothing is lost with the file: `--peers`, the log and the other nodes can replace it. Released versions ignore it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use mini_raft_protocol::NodeId;
 use serde::{Deserialize, Serialize};
@@ -29,6 +29,9 @@ pub struct KnownAddresses {
     pub listed: BTreeMap<NodeId, String>,
     /// The address that an operator has given this node, whatever the book says.
     pub advertised: Option<String>,
+    /// The peers whose address in the book this node has left on its own, and not because `--peers` replaced it.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub redirected: BTreeSet<NodeId>,
 }
 
 impl KnownAddresses {

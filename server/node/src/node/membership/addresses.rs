@@ -120,7 +120,13 @@ impl Addresses {
 
     /// Uses this address for a node until the book changes its address.
     pub(crate) fn redirect(&self, id: NodeId, authority: String) {
-        self.known.send_modify(|known| drop(known.local.insert(id, authority)));
+        self.known.send_modify(|known| {
+            let before = known.local.insert(id, authority);
+            let in_book = known.book.nodes.get(&id);
+            if in_book.is_some_and(|address| before.is_none_or(|it| it == address.authority)) {
+                known.redirected.insert(id);
+            }
+        });
     }
 
     /// Makes this the address of this node. It has to move unless the other nodes know it there.
@@ -137,12 +143,12 @@ impl Addresses {
 
     /// Where else a silent peer may be: it may have given up a move, or be back at its address in `--peers`.
     ///
-    /// There is no alternative to an address from `--peers`. This node may be a copy, and its original's peer may run at
-    /// the address that the operator has replaced.
+    /// There is no alternative to an address that the operator has set with `--peers`. This node may be a copy, and its
+    /// original's peer may run at the replaced address.
     pub(super) fn alternatives(&self, peer: NodeId) -> Vec<String> {
         let (used, known) = (self.authority_of(peer), self.known.borrow());
         let listed = known.listed.get(&peer);
-        if listed == used.as_ref() {
+        if listed == used.as_ref() && !known.redirected.contains(&peer) {
             return Vec::new();
         }
         let published = known.book.nodes.get(&peer).map(|it| &it.authority).or(listed);
@@ -174,6 +180,7 @@ fn with_flags(
     if !listed.is_empty() {
         if known.book.exists() {
             for (id, authority) in listed.iter().filter(|(id, it)| known.listed.get(id) != Some(it)) {
+                known.redirected.remove(id);
                 match *id == own {
                     true => known.advertised = Some(authority.clone()),
                     false => drop(known.local.insert(*id, authority.clone())),
@@ -203,6 +210,7 @@ fn with_flags(
 fn adopt(known: &mut KnownAddresses, book: &AddressBook) {
     let since = |book: &AddressBook, id| book.nodes.get(&id).map(|address| address.since);
     known.local.retain(|id, _| since(&known.book, *id) == since(book, *id));
+    known.redirected.retain(|id| known.local.contains_key(id));
     known.book = book.clone();
 }
 
@@ -314,5 +322,20 @@ mod tests {
             redirected.redirect(NodeId(1), "y".to_owned());
             assert_eq!(redirected.alternatives(NodeId(1)), ["b"]);
         }
+    }
+
+    #[test]
+    fn a_node_returns_to_the_book_after_a_failed_move_to_an_address_in_its_old_list() {
+        let mut known = started(KnownAddresses::default(), &["a", "b"], None);
+        adopt(&mut known, &book(2, &[("a", 1), ("b2", 2)]));
+        let addresses = Addresses::of(OWN, false, known);
+        addresses.redirect(NodeId(1), "b".to_owned());
+        assert_eq!(addresses.alternatives(NodeId(1)), ["b2"]);
+
+        let saved = addresses.known.borrow().clone();
+        let restarted = Addresses::of(OWN, false, started(saved.clone(), &["a", "b"], None));
+        assert_eq!(restarted.alternatives(NodeId(1)), ["b2"]);
+        let replaced = Addresses::of(OWN, false, started(saved, &["x", "y"], None));
+        assert_eq!(replaced.alternatives(NodeId(1)), [""; 0]);
     }
 }
