@@ -457,3 +457,51 @@ fn the_caption_says_how_many_servers_must_come_back() {
         assert!(page.text(&line).ends_with(advice), "{}", page.text(&line));
     }
 }
+
+/// The witness judges statements. This test has their words, in the story that every visitor sees.
+#[test]
+fn the_captions_tell_of_an_election_a_write_a_crash_and_a_restart() {
+    let mut page = Page::new(0.005);
+    let mut told = Vec::new();
+    let mut watch = |page: &mut Page| {
+        for _ in 0..FRAMES {
+            let line = page.frame();
+            told.push(page.text(&line));
+            if matches!(line.statement, Statement::State(State::Leading { .. })) {
+                break;
+            }
+        }
+    };
+    watch(&mut page);
+    let leader = page.session.world().leader().expect("the caption says so").0;
+    let actions: [Msg; 3] =
+        [set("city", "Oslo").into(), ClusterMsg::Crash(leader).into(), ClusterMsg::Restart(leader).into()];
+    for action in actions {
+        page.session.update(action);
+        watch(&mut page);
+    }
+    told.dedup();
+    let expected = [
+        "There is no leader, so each server waits for its timer: the ring around it.",
+        "node-1 times out and asks for votes: it has 0 and needs 3.",
+        "node-1 times out and asks for votes: it has 1 and needs 3.",
+        "node-1 times out and asks for votes: it has 2 and needs 3.",
+        "node-1 becomes the leader of term 1 with 3 votes, a majority.",
+        "node-1 is the leader, and its heartbeats restart the timers.",
+        "You send city = Oslo.",
+        "node-1 copies city = Oslo to the others, and waits for 3 of 5.",
+        "node-1 commits city = Oslo: a majority has it, so it is final.",
+        "node-1 is the leader, and its heartbeats restart the timers.",
+        "The leader, node-1, has crashed, so its heartbeats stop.",
+        "There is no leader, so each server waits for its timer: the ring around it.",
+        "node-3 times out and asks for votes: it has 0 and needs 3.",
+        "node-3 times out and asks for votes: it has 1 and needs 3.",
+        "node-3 times out and asks for votes: it has 2 and needs 3.",
+        "node-3 becomes the leader of term 2 with 3 votes, a majority.",
+        "node-3 is the leader, and 4 of 5 servers are running: still a majority.",
+        "node-1 restarts as a follower, with the log on its disk.",
+        "node-1 is behind, so node-3 sends what it lacks.",
+        "node-3 is the leader, and its heartbeats restart the timers.",
+    ];
+    assert_eq!(told, expected);
+}
