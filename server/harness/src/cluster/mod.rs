@@ -5,7 +5,7 @@
 //! `tls` has the certificates. Nothing of the cluster outlives the directory, and clusters in different directories do
 //! not know of each other.
 //!
-//! A process is identified by its pid and its start time ([`process`]), so that another program which got the same pid
+//! A process is identified by its pid and its start time, so that another program which got the same pid
 //! later is never signalled. Only one command at a time works in a directory; the others fail with a message.
 
 pub mod manifest;
