@@ -38,6 +38,9 @@ export async function predict(page, choice) {
 
 /** Opens the list of lessons, from the card or from the laboratory's menu. */
 export async function openCourse(page) {
+  // After a reload, the page must first start and open its link.
+  await page.locator(".page").waitFor();
+  await frame(page);
   const place = page.locator(".lesson-place");
   await ((await place.count()) ? place.click() : useTool(page, "Lessons"));
   await course(page).waitFor();

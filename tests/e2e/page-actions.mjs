@@ -182,6 +182,7 @@ export async function openTools(page) {
 export async function useTool(page, name) {
   const tools = await openTools(page);
   await tools.getByRole("button", { name, exact: true }).click();
+  await frame(page);
   if (await tools.isVisible()) await tools.getByRole("button", { name: "Close" }).click();
   await frame(page);
 }
