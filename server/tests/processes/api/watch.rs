@@ -106,7 +106,10 @@ fn a_stream_ends_when_its_node_hears_the_leader_but_gets_no_entries() {
     test.make_leader("node-1");
     let mut watcher = Listener::open(&test, "/v1/watch", "");
     test.ask("node-0", &ApiRequest::post("/v1/chaos/cut".to_owned(), &json!({})));
-    test.put_many("missed", 3);
+    // More than one message carries: a new leader repeats its first message until it gets an answer.
+    for key in ["a", "b", "c"] {
+        test.put(key, &"v".repeat(1 << 20));
+    }
     // The leader never learns what the node lacks.
     test.ask("node-0", &ApiRequest::post("/v1/chaos/cut".to_owned(), &json!({ "direction": "out" })));
     assert!(watcher.until_ended().is_some());
