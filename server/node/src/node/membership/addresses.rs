@@ -143,15 +143,14 @@ impl Addresses {
 
     /// Where else a silent peer may be: it may have given up a move, or be back at its address in `--peers`.
     ///
-    /// There is no alternative to an address that the operator has set with `--peers`. This node may be a copy, and its
-    /// original's peer may run at the replaced address.
+    /// An address that the operator has replaced with `--peers` is never among them. This node may be a copy, and its
+    /// original's peer may run there.
     pub(super) fn alternatives(&self, peer: NodeId) -> Vec<String> {
         let (used, known) = (self.authority_of(peer), self.known.borrow());
-        let listed = known.listed.get(&peer);
-        if listed == used.as_ref() && !known.redirected.contains(&peer) {
-            return Vec::new();
-        }
-        let published = known.book.nodes.get(&peer).map(|it| &it.authority).or(listed);
+        let (listed, in_book) =
+            (known.listed.get(&peer), known.book.nodes.get(&peer).map(|it| &it.authority));
+        let is_replaced = known.local.contains_key(&peer) && !known.redirected.contains(&peer);
+        let published = if is_replaced { listed.or(in_book) } else { in_book.or(listed) };
         let proposed = self.proposed.get(&peer).filter(|it| Some(*it) != published);
         published.into_iter().chain(proposed).filter(|it| Some(*it) != used.as_ref()).cloned().collect()
     }
@@ -318,6 +317,8 @@ mod tests {
         for known in [without_book, with_book] {
             let replaced = Addresses::of(OWN, false, started(known.clone(), &["x", "y"], None));
             assert_eq!(replaced.alternatives(NodeId(1)), [""; 0]);
+            replaced.redirect(NodeId(1), "z".to_owned());
+            assert_eq!(replaced.alternatives(NodeId(1)), ["y"]);
             let redirected = Addresses::of(OWN, false, known);
             redirected.redirect(NodeId(1), "y".to_owned());
             assert_eq!(redirected.alternatives(NodeId(1)), ["b"]);
