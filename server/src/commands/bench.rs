@@ -187,7 +187,8 @@ async fn one_client(
     let (mut latencies, mut failures) = (histogram()?, Failures::default());
     let value = Bytes::from(vec![b'x'; load.value_bytes as usize]);
     for turn in 0u64.. {
-        if tokio::time::Instant::now() >= until {
+        // A short run on a busy machine may be over before this client begins.
+        if turn > 0 && tokio::time::Instant::now() >= until {
             break;
         }
         let key = format!("bench-{}", (load.first + turn) % load.keys);

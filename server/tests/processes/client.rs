@@ -129,12 +129,13 @@ async fn a_request_without_idempotency_key_goes_only_to_a_responsive_node() {
 
 #[tokio::test]
 async fn when_all_refuse_for_the_whole_time_it_is_certain_that_nothing_was_done() {
-    let (node, of_node) = fake(vec![problem(503, "no_leader", "not_applied")]).await;
-    let failure = client(&[&node, &nobody()], 1_000)
-        .set("a", Bytes::new(), &WriteCondition::Always)
-        .await
-        .expect_err("there is no leader");
-    assert!(matches!(failure, CallFailure::Unavailable(_)), "{failure:?}");
+    // The time ends during a request for the status, so no write is under way.
+    let refusal = problem(503, "no_leader", "not_applied");
+    let (node, of_node) = fake(vec![refusal.clone(), refusal, Act::Hang]).await;
+    for url in [node, nobody()] {
+        let done = client(&[&url], 1_000).set("a", Bytes::new(), &WriteCondition::Always).await;
+        assert!(matches!(done, Err(CallFailure::Unavailable(_))), "{done:?}");
+    }
     assert!(of_node.asked().len() > 1);
 }
 

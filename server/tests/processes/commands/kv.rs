@@ -45,15 +45,16 @@ fn a_value_goes_in_from_the_command_line_or_from_standard_input() {
 
 #[test]
 fn the_exit_code_says_whether_anything_was_done() {
-    for (act, expected) in [
-        (problem(400, "bad_request", "not_applied"), 2),
-        (problem(503, "no_leader", "not_applied"), 3),
-        (problem(507, "disk_full", "not_applied"), 3),
-        (problem(504, "timeout", "unknown"), 4),
-        (Act::Hang, 4),
+    for (acts, timeout, expected) in [
+        (vec![problem(400, "bad_request", "not_applied")], "60s", 2),
+        // The time ends during a request for the status, so no write is under way.
+        (vec![problem(503, "no_leader", "not_applied"), Act::Hang], "1s", 3),
+        (vec![problem(507, "disk_full", "not_applied")], "60s", 3),
+        (vec![problem(504, "timeout", "unknown")], "1s", 4),
+        (vec![Act::Hang], "1s", 4),
     ] {
-        let (node, _) = fake(vec![act]).block_on();
-        let output = run_at(&node, &["set", "k", "v", "--timeout", "1s"], "");
+        let (node, _) = fake(acts).block_on();
+        let output = run_at(&node, &["set", "k", "v", "--timeout", timeout], "");
         assert_eq!(code(&output), expected, "{}", stderr(&output));
         assert!(stderr(&output).starts_with("error: ") && stdout(&output).is_empty());
     }

@@ -89,7 +89,8 @@ fn a_node_that_answers_at_the_given_url_is_shown_although_it_advertises_another(
 
 #[test]
 fn a_stranger_is_a_fault_only_at_a_given_url_or_in_the_place_of_a_member() {
-    let test = TestCluster::start(3, &[]);
+    let test = TestCluster::start(3, &[STEADY]);
+    test.make_leader("node-0");
     test.kill("node-2");
     let [first, second, reused] = ["node-0", "node-1", "node-2"].map(|id| test.url(id).to_string());
     test.spawn_with(

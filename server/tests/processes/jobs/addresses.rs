@@ -69,6 +69,7 @@ fn a_node_keeps_to_a_changed_peer_address_until_the_operator_corrects_it() {
         Remembered::read(&data).ok()?.addresses.local.into_values().find(|it| *it == mistyped)
     });
     site.nodes.kill(MACHINES[0]);
+    std::fs::remove_file(site.nodes.log_file(MACHINES[0])).expect("a log");
 
     site.start(MACHINES[1], &restart("node-1"));
     site.until(MACHINES[1], "its log", |status| status.loading.is_none());
