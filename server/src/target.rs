@@ -126,6 +126,13 @@ impl ClusterTarget {
         }
     }
 
+    /// The URLs of the directory's nodes whose ports another program uses now.
+    fn taken_urls(&self) -> Vec<NodeUrl> {
+        let manifest = self.url.is_empty().then(|| self.manifest().ok()).flatten();
+        let nodes = manifest.into_iter().flat_map(|it| it.nodes);
+        nodes.filter(ManifestNode::is_replaced).map(|it| it.url()).collect()
+    }
+
     /// The URLs in `--url`; none for a cluster in a directory.
     pub(crate) fn given_urls(&self) -> &[NodeUrl] {
         &self.url
@@ -139,7 +146,8 @@ impl ClusterTarget {
             let why = format!("no node of the {} runs: {start} starts it", self.name());
             return Err(CallFailure::Unavailable(why).into());
         }
-        Ok(ClusterClient::over(self.http()?, self.urls()?, timeout).reporting_waits(waits::note))
+        let client = ClusterClient::over(self.http()?, self.urls()?, timeout);
+        Ok(client.avoiding(self.taken_urls()).reporting_waits(waits::note))
     }
 
     /// All nodes: those in the directory, or those that a node at a given URL knows.
@@ -157,10 +165,7 @@ impl ClusterTarget {
 
     /// Like `view`, for nodes that were found before.
     pub(crate) async fn view_of(&self, http: &Http, nodes: &[ReportedPeer], within: Duration) -> ClusterView {
-        let local =
-            self.url.is_empty().then(|| self.manifest().ok()).flatten().into_iter().flat_map(|it| it.nodes);
-        let taken = local.filter(ManifestNode::is_replaced).map(|it| it.url()).collect();
-        ClusterView::avoiding(taken).with_cluster(http, nodes, &self.url, within).await
+        ClusterView::avoiding(self.taken_urls()).with_cluster(http, nodes, &self.url, within).await
     }
 
     /// The arguments with which another command works with this cluster; empty for the default one.
@@ -183,7 +188,7 @@ impl ClusterTarget {
         manifest.member(id)?.pid()
     }
 
-    /// The URL of the node with this name, unless another program runs there.
+    /// The URL of the node with this name, unless another node or program runs there.
     pub(crate) async fn url_of(&self, http: &Http, id: &str) -> anyhow::Result<NodeUrl> {
         let view = self.view(http).await?;
         let Some(NodeAnswer { node, status }) = view.node(id).cloned() else {
@@ -191,7 +196,7 @@ impl ClusterTarget {
             bail!("there is no node {id} in the {}, only {}", self.name(), known.join(", "));
         };
         match status {
-            Err(why) if view.has_stranger_at(&node.url) => Err(CallFailure::Unavailable(why).into()),
+            Err(why) if view.has_another_at(&node.url) => Err(CallFailure::Unavailable(why).into()),
             _ => Ok(node.url),
         }
     }

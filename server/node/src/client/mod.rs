@@ -45,6 +45,8 @@ pub use wait::SILENT_WAIT_MAX;
 pub struct ClusterClient {
     http: Http,
     nodes: Vec<NodeUrl>,
+    /// Addresses that the nodes may name, but at which another cluster runs.
+    taken: Vec<NodeUrl>,
     /// The index in `nodes` of the node to ask next: the leader, as far as this client knows.
     at: usize,
     timeout: Duration,
@@ -66,7 +68,12 @@ impl ClusterClient {
     /// If `nodes` is empty.
     pub fn over(http: Http, nodes: Vec<NodeUrl>, timeout: Duration) -> ClusterClient {
         assert!(!nodes.is_empty(), "a client has no node to ask");
-        ClusterClient { http, nodes, at: 0, timeout, report_wait: None }
+        ClusterClient { http, nodes, taken: Vec::new(), at: 0, timeout, report_wait: None }
+    }
+
+    /// Keeps the client away from these URLs, whoever names them.
+    pub fn avoiding(self, taken: Vec<NodeUrl>) -> ClusterClient {
+        ClusterClient { taken, ..self }
     }
 
     /// Makes a call that takes long pass to `report` what it waits for, every [`SILENT_WAIT_MAX`].

@@ -144,7 +144,9 @@ impl ClusterClient {
             let pause = match next {
                 AfterAttempt::Done(reply) => return Ok(reply),
                 AfterAttempt::Fail(failure) => return Err(failure),
-                AfterAttempt::Ask(leader) if attempts.redirects < REDIRECTS_MAX => {
+                AfterAttempt::Ask(leader)
+                    if attempts.redirects < REDIRECTS_MAX && !self.taken.contains(&leader) =>
+                {
                     self.prefer(&leader);
                     attempts.redirects += 1;
                     continue;
@@ -175,7 +177,8 @@ impl ClusterClient {
             let members = status.members();
             let peers =
                 status.peers.iter().filter(|it| members.is_empty() || members.contains(it.id.as_str()));
-            self.nodes.extend(peers.map(|it| it.url.clone()).filter(|url| url != node));
+            let urls = peers.map(|it| it.url.clone());
+            self.nodes.extend(urls.filter(|url| url != node && !self.taken.contains(url)));
         }
     }
 

@@ -399,3 +399,19 @@ fn commands_for_a_copied_directory_leave_the_original_alone() {
     assert_eq!(test.json(&["stop", "--dir", "copy"])["not_running"][0], "node-0");
     assert_eq!(test.get("city").as_deref(), Some("Oslo"));
 }
+
+#[test]
+fn a_write_does_not_follow_the_last_node_to_a_port_that_another_cluster_has_taken() {
+    let test = TestCluster::start(3, &[]);
+    test.make_leader("node-1");
+    test.kill_together(&["node-1", "node-2"]);
+    let taken = test.url("node-1");
+    test.spawn_with(
+        "node-1",
+        &["--data", "other", "--cluster", "other", "--peers", &format!("node-1={taken}")],
+    );
+    let at_other = |args: &[&str]| test.done(&[args, &["--url", taken.as_str(), "--timeout", "60"]].concat());
+    at_other(&["set", "city", "Oslo"]);
+    assert!(!test.run(&["set", "city", "Rome", "--timeout", "2"]).status.success());
+    assert_eq!(at_other(&["get", "city"]), "Oslo");
+}

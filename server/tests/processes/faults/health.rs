@@ -28,6 +28,8 @@ fn a_node_at_the_address_of_a_dead_one_does_not_pass_for_it() {
         &["--url", test.url("node-0").as_str()],
         &["node-2 unreachable", "node-1 answers in its place"],
     );
+    let output = test.run(&["snapshot", "node-2", "--url", test.url("node-0").as_str()]);
+    assert!(!output.status.success(), "the command has reached node-1: {output:?}");
     assert_eq!(test.json(&["status"])["healthy"], false);
 }
 

@@ -56,6 +56,11 @@ impl ClusterView {
         self.taken.contains(url) || self.strangers().any(|it| it.node.url == *url)
     }
 
+    /// Whether a stranger or another member runs at the URL of a node that has not answered.
+    pub fn has_another_at(&self, url: &NodeUrl) -> bool {
+        self.taken.contains(url) || self.others.iter().any(|it| it.node.url == *url && it.status.is_ok())
+    }
+
     fn answers_by_url(&self) -> impl Iterator<Item = (&NodeUrl, &NodeStatus)> {
         self.nodes.iter().chain(&self.others).filter_map(|it| Some((&it.node.url, it.status.as_ref().ok()?)))
     }
