@@ -173,8 +173,10 @@ fn try_to_start(args: &StartArgs) -> anyhow::Result<()> {
             "note: nodes that ran already keep their old flags: run `{stop}`, then start the cluster again\n"
         ))?;
     }
-    let lost_disk =
-        started.view.answers().filter(|status| status.forgetful && args.format == OutputFormat::Text);
+    let lost_disk = started
+        .view
+        .answers()
+        .filter(|status| status.has_lost_its_disk() && args.format == OutputFormat::Text);
     for id in lost_disk.map(|status| harmless(&status.id)) {
         let admit = format!("mini-raft members --add {id}{}", dir_argument(&args.dir));
         pipe::to_stderr(&format!(

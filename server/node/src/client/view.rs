@@ -335,6 +335,19 @@ mod tests {
     }
 
     #[test]
+    fn a_follower_beside_its_copy_is_a_second_cluster() {
+        let [original, copy] = [1, 2].map(|port| {
+            let mut answer = node("node-0", "follower", 9);
+            answer.node.url = NodeUrl::local(port);
+            let status = answer.status.as_mut().expect("a status");
+            (status.identity, status.peers) = (Some("same".to_owned()), vec![answer.node.clone()]);
+            answer
+        });
+        let view = ClusterView { others: vec![original.clone(), copy], ..ClusterView::from(vec![original]) };
+        assert_eq!(view.strangers().count(), 1);
+    }
+
+    #[test]
     fn a_stray_node_does_not_speak_for_the_cluster() {
         let mut stray = node("node-2", "leader", 1 << 40);
         let status = stray.status.as_mut().expect("a status");

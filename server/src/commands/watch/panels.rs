@@ -138,7 +138,7 @@ pub(super) fn nodes(frame: &mut Frame<'_>, area: Rect, board: &ScreenState) {
     let style_of = |node: &NodeAnswer| match &node.status {
         Err(_) => board.look.bad(),
         Ok(_) if is_outside(view.membership(&node.node.id)) => Style::new(),
-        Ok(_) if has_lost_disk(node) => board.look.warning(),
+        Ok(status) if status.has_lost_its_disk() => board.look.warning(),
         Ok(status) => match status.role.as_str() {
             "leader" => board.look.leader(),
             "candidate" | "pre-candidate" => board.look.warning(),
@@ -146,8 +146,7 @@ pub(super) fn nodes(frame: &mut Frame<'_>, area: Rect, board: &ScreenState) {
         },
     };
     let rows = view.nodes.iter().map(|node| {
-        let mut cells =
-            vec![harmless(&node.node.id), state(node, view.membership(&node.node.id), with_signs)];
+        let mut cells = vec![harmless(&node.node.id), state(node, view, with_signs)];
         match &node.status {
             Ok(status) => cells.extend(numbers(status, view.leader(), index_width)),
             Err(_) => cells.resize(names.len(), "-".to_owned()),
@@ -167,27 +166,26 @@ fn cell(column: usize, text: String) -> Cell<'static> {
     Cell::new(if column < 2 { line } else { line.right_aligned() })
 }
 
-/// Whether the node has lost its disk. Such a node does not vote until it is admitted anew.
-fn has_lost_disk(node: &NodeAnswer) -> bool {
-    node.status.as_ref().is_ok_and(|status| status.forgetful && !status.joining)
-}
-
 /// The state of a node. A node without a vote is named by its membership, not by its role: a removed node, for example,
 /// may not know that it was removed, and still stand for election.
-fn state(node: &NodeAnswer, membership: Option<Membership>, with_sign: bool) -> String {
+fn state(node: &NodeAnswer, view: &ClusterView, with_sign: bool) -> String {
     if let Ok(NodeStatus { loading: Some(loading), .. }) = &node.status {
         let name = format!("LOADING {} %", loading.percent());
         return if with_sign { format!("💾 {name}") } else { name };
     }
+    let membership = view.membership(&node.node.id);
     let (sign, name) = match node.status.as_ref().map(|status| status.role.as_str()) {
         Ok("follower") if membership == Some(Membership::Learner) => ("🎓", "LEARNER".to_owned()),
         Ok(_) if membership == Some(Membership::Removed) => ("🚪", "REMOVED".to_owned()),
         Ok(_) if membership == Some(Membership::NotAdded) => ("🚪", "NOT ADDED".to_owned()),
-        Ok(_) if has_lost_disk(node) => ("💾", "LOST DISK".to_owned()),
+        Ok(_) if node.status.as_ref().is_ok_and(NodeStatus::has_lost_its_disk) => {
+            ("💾", "LOST DISK".to_owned())
+        }
         Ok("leader") => ("👑", "LEADER".to_owned()),
         Ok("follower") => ("👤", "FOLLOWER".to_owned()),
         Ok(role @ ("candidate" | "pre-candidate")) => ("🙋", role.to_uppercase()),
         Ok(other) => ("👤", harmless(other).to_uppercase()),
+        Err(_) if view.has_stranger_at(&node.node.url) => ("❓", "STRANGER".to_owned()),
         Err(_) => ("💀", "UNREACHABLE".to_owned()),
     };
     if with_sign { format!("{sign} {name}") } else { name }

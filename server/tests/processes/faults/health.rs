@@ -100,6 +100,7 @@ fn a_stranger_is_a_fault_only_at_a_given_url_or_in_the_place_of_a_member() {
         &["--data", "other", "--cluster", "other", "--peers", &format!("node-2={reused}")],
     );
     until_status(&test, &["--url", &first], &[": degraded,", "node-2 stranger", "stop the wrong ones"]);
+    until("a stranger in `watch`", || stdout(&test.run(&["watch", "--once"])).contains("STRANGER"));
 
     test.done(&["members", "--remove", "node-2"]);
     until_status(&test, &["--url", &first], &[": healthy,", "node-2 stranger"]);

@@ -166,8 +166,13 @@ fn are_of_different_clusters(one: &NodeStatus, other: &NodeStatus) -> bool {
     }
     let are_two_leaders = one.is_leader() && other.is_leader() && one.leader_url != other.leader_url;
     if let (Some(first), Some(second)) = (&one.identity, &other.identity) {
-        // A copy of a directory has the identity of its original. But no cluster has a leader twice, or two in a term.
-        return first != second || are_two_leaders && (one.id == other.id || one.term == other.term);
+        // A copy of a directory has the identity of its original. But no cluster has a node twice, or two leaders in a
+        // term.
+        let own_url = |it: &NodeStatus| Some(it.peers.iter().find(|peer| peer.id == it.id)?.url.clone());
+        let runs_twice = one.id == other.id && own_url(one) != own_url(other);
+        return first != second
+            || runs_twice
+            || are_two_leaders && (one.id == other.id || one.term == other.term);
     }
     // Older versions have no identity. A deposed leader is still known to its successor, and has a lower term.
     let knows = |one: &NodeStatus, other: &NodeStatus| {
