@@ -29,6 +29,8 @@ pub(crate) enum Basis {
     Received,
     /// That no server lost its disk, or acted after its crash.
     Cluster,
+    /// The same, and that indexes mean what they do in Figure 2.
+    Indexes,
     /// All requests of clients.
     Clients,
 }
@@ -106,15 +108,15 @@ rules! {
     "A server has only entries that a leader sent to it, or that it created as the leader.",
     "A server that does not lead appends a command, or the request takes its index or term from the wrong place, such as currentTerm.";
 
-    LEADER_APPEND_ONLY, "leader-append-only", Cluster, "§5.3, Figure 3", 8, "stale-term-rejected",
+    LEADER_APPEND_ONLY, "leader-append-only", Indexes, "§5.3, Figure 3", 8, "stale-term-rejected",
     "A leader never overwrites or deletes its entries; it only appends.",
     "A deposed leader builds a request of its old term from its new log, or a request shares memory with the log. Check the term and copy the entries while you hold the lock.";
 
-    LOG_MATCHING, "log-matching", Cluster, "§5.3, Figure 3", 5, "conflict-removed",
+    LOG_MATCHING, "log-matching", Indexes, "§5.3, Figure 3", 5, "conflict-removed",
     "Two logs with an entry of the same index and term are the same up to that entry.",
     "A follower kept entries after a conflict, or stored entries at the wrong index, and leads now. Check prevLogTerm too, and the offset of the log after a snapshot.";
 
-    LEADER_COMPLETENESS, "leader-completeness", Cluster, "§5.4, Figure 3", 6, "log-up-to-date",
+    LEADER_COMPLETENESS, "leader-completeness", Indexes, "§5.4, Figure 3", 6, "log-up-to-date",
     "The leader of a term has all entries that were committed in earlier terms.",
     "A voter compared the logs wrongly, a follower lost entries that it had confirmed, or a leader committed too early.";
 
@@ -126,7 +128,7 @@ rules! {
     "A leader commits by counting replicas only if the entry is of its own term.",
     "The test log[N].term == currentTerm is missing, or looks at another entry than N.";
 
-    STATE_MACHINE_SAFETY, "state-machine-safety", Cluster, "§5.4.3, Figure 3", 2, "follower-commit-bounded-by-match",
+    STATE_MACHINE_SAFETY, "state-machine-safety", Indexes, "§5.4.3, Figure 3", 2, "follower-commit-bounded-by-match",
     "No two servers apply different commands at the same index.",
     "A server applies from the wrong place in its log, often after a snapshot or a restart, or applies an entry that is not committed.";
 

@@ -36,11 +36,11 @@ impl Gap {
             Gap::Membership | Gap::UnlinkedAnswer | Gap::NoAnswerArrives => matches!(basis, Votes | Replicas),
             Gap::HiddenLog | Gap::Contradiction => matches!(basis, Replicas | Confirmed | Received),
             Gap::MisnumberedEntry | Gap::OwnNumbering => {
-                matches!(basis, Replicas | Confirmed | Received | Cluster)
+                matches!(basis, Replicas | Confirmed | Received | Indexes)
             }
-            Gap::Ghost | Gap::Wipe => matches!(basis, Cluster | Clients),
+            Gap::Ghost | Gap::Wipe => matches!(basis, Cluster | Indexes | Clients),
             Gap::UnknownOperation => basis == Clients,
-            Gap::Guess => !matches!(basis, Cluster | Clients),
+            Gap::Guess => !matches!(basis, Cluster | Indexes | Clients),
             Gap::NoLastLog
             | Gap::NoCommitIndex
             | Gap::VagueVote

@@ -223,6 +223,8 @@ fn a_program_may_count_its_entries_anew_in_each_term() {
         script.is_unchecked("in its own way");
         let line = script.elect("c", "a", 2, (0, 0));
         script.breaks("one-vote-per-term", line);
+        script.send("c", "a", append(2, (0, 0), &[], 0));
+        assert!(script.report().findings.iter().any(|finding| finding.rule == "election-safety"));
     }
 }
 
