@@ -109,8 +109,8 @@ unit: ## Run all Rust tests that need no browser: those of `cargo test`, of the 
 	@scripts/setup.sh unit
 	@# Tests of real nodes wait much of the time, so more of them run at once than there are cores.
 	RUST_TEST_THREADS=$${RUST_TEST_THREADS:-$$(($$(getconf _NPROCESSORS_ONLN) + 3))} \
-		cargo test --locked $(NATIVE) --test processes
-	cargo test --locked --no-fail-fast $(NATIVE)
+		cargo test --locked $(NATIVE) --test processes || status=$$?; \
+		cargo test --locked --no-fail-fast $(NATIVE); exit $${status:-0}
 	cargo test --locked --manifest-path web/builder/Cargo.toml --target-dir "$${CARGO_TARGET_DIR:-target}/tool"
 
 .PHONY: api-test
