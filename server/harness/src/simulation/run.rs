@@ -291,7 +291,7 @@ mod tests {
     /// the recovered node at a member's address. In the third, one member accepts the move of a stray node.
     #[test]
     fn runs_with_rare_races_pass() {
-        for seed in [756, 1122, 239] {
+        for seed in short_or_full(vec![239], vec![239, 756, 1122]) {
             assert_eq!(play(&SimulationPlan::draw(seed), &EventLog::default()).problems, [""; 0], "{seed}");
         }
     }
