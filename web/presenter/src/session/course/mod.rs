@@ -199,6 +199,7 @@ impl Course {
                     if let Err(why) = player.execute(&[command]) {
                         player.notices.refuse(why);
                     }
+                    player.run.credit_steps_to_lesson();
                 }
                 DemoStep::End => {
                     open.demo = None;

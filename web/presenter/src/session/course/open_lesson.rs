@@ -304,6 +304,7 @@ impl OpenLesson {
             speed: None,
         };
         player.begin(ActiveRun::new(run.scenario, run.timeline, run.events), handover);
+        player.run.credit_steps_to_lesson();
         (self.run_id, self.demo) = (Some(player.run.id()), None);
     }
 

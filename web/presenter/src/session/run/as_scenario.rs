@@ -33,7 +33,16 @@ impl ActiveRun {
 
     /// Whether the user has changed this run, in any of its branches.
     pub(in crate::session) fn was_changed(&self) -> bool {
-        !is_untouched(&self.scenario, self.timeline()) || self.branches.others().next().is_some()
+        let has_own_steps = match self.lesson_steps {
+            Some(count) => self.timeline().journal().len() != count,
+            None => !is_untouched(&self.scenario, self.timeline()),
+        };
+        has_own_steps || self.branches.others().next().is_some()
+    }
+
+    /// Records that a lesson, and not the user, has made all steps so far.
+    pub(in crate::session) fn credit_steps_to_lesson(&mut self) {
+        self.lesson_steps = Some(self.timeline().journal().len());
     }
 
     /// Whether the present branch has the settings and all steps of the scenario, and no others.

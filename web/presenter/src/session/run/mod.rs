@@ -47,6 +47,8 @@ pub struct ActiveRun {
     pending: Vec<Event>,
     /// The earliest moment to which the user can go back.
     pub(super) earliest: Micros,
+    /// How many steps of the journal a lesson has made. `None` if no lesson began the run.
+    lesson_steps: Option<usize>,
 }
 
 impl ActiveRun {
@@ -66,6 +68,7 @@ impl ActiveRun {
             history: EventHistory::default(),
             pending: events,
             earliest,
+            lesson_steps: None,
         }
     }
 

@@ -3,7 +3,7 @@
 use mini_raft_core::sim::Status;
 
 use super::*;
-use crate::msg::{BranchMsg, ClusterMsg, LibraryMsg, PlaybackMsg, ShareMsg};
+use crate::msg::{BranchMsg, ClusterMsg, CourseMsg, LibraryMsg, PlaybackMsg, ShareMsg};
 use crate::text::branches::KEPT;
 
 fn is_down(session: &PageSession) -> bool {
@@ -44,4 +44,21 @@ fn the_user_can_return_to_a_changed_run_after_opening_another() {
     assert!(*session.run().timeline_summary() == leaderships && is_down(&session));
     session.update(PlaybackMsg::Play);
     play_until(&mut session, "it goes on", |session| session.now().0 > left_at.0.0 + 1_000_000);
+}
+
+#[test]
+fn the_run_of_a_lesson_is_kept_only_if_the_student_has_changed_it() {
+    let is_kept_after = |link: &str, act: fn(&mut PageSession)| {
+        let mut session = session();
+        session.update(Msg::OpenLink(link.to_owned()));
+        act(&mut session);
+        session.update(LibraryMsg::Load(1));
+        session.notice().title == KEPT
+    };
+    assert!(!is_kept_after("#lesson=5.3", |_| {}));
+    assert!(!is_kept_after("#lesson=5.1", |session| {
+        session.update(CourseMsg::Proceed);
+        play_until(session, "the step ends", |session| !session.player.is_playing());
+    }));
+    assert!(is_kept_after("#lesson=5.3", |session| session.update(ClusterMsg::Crash(1))));
 }
