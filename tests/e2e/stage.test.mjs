@@ -30,13 +30,13 @@ pageTest("A partition moves servers only if no line can part its groups, and not
   await frame(page);
   const before = await seats();
   for (const other of NODES.slice(1)) await toggle("node-0", other, true);
-  await page.getByRole("img", { name: "The group of node-0: 1 of 5: must wait." }).waitFor();
+  await page.getByRole("img", { name: "The group of node-0: 1 of 5: cannot decide." }).waitFor();
   for (const other of ["node-1", "node-3", "node-4"]) await toggle("node-2", other, true);
   await page.locator('[data-node="node-3"]').hover();
   await toggle("node-0", "node-2", false);
   assert.deepEqual(await seats(), before);
   await page.mouse.move(0, 0);
-  await page.getByRole("img", { name: "The group of node-0 and node-2: 2 of 5: must wait." }).waitFor();
+  await page.getByRole("img", { name: "The group of node-0 and node-2: 2 of 5: cannot decide." }).waitFor();
   assert.deepEqual(await seats(), [0, 2, 1, 3, 4].map((seat) => before[seat]));
 });
 

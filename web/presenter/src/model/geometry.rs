@@ -104,7 +104,10 @@ impl Geometry {
     /// Moves an area so that it is wholly on the stage.
     pub fn pushed_in(&self, area: Rectangle) -> Rectangle {
         let centre = Point { x: self.width / 2.0, y: self.height / 2.0 };
-        let centres = Rectangle { centre, width: self.width - area.width, height: self.height - area.height };
+        // The width of words is only an estimate, so the sides have a wider margin where there is room.
+        let margins = if self.is_narrow() { 0.0 } else { 3.0 * EDGE };
+        let centres =
+            Rectangle { centre, width: self.width - area.width - margins, height: self.height - area.height };
         Rectangle { centre: centres.grown(-EDGE / 2.0).nearest(area.centre), ..area }
     }
 

@@ -4,6 +4,7 @@ use mini_raft_core::kv::{KvCommand, Op, Outcome};
 use mini_raft_core::raft::{AppendOutcome, Body, Entry, Payload};
 use mini_raft_core::sim::NetworkPayload;
 use mini_raft_core::sim::event::ClientAnswer;
+use mini_raft_course::parts::{Part, Parts};
 
 /// Maximum number of characters of an operation or a value.
 const LETTERS_MAX: usize = 18;
@@ -57,12 +58,17 @@ pub fn entry_words(payload: &Payload) -> String {
     match payload {
         Payload::Noop => String::new(),
         Payload::Configuration(members) if members.is_joint() => "old + new members".to_owned(),
-        Payload::Configuration(_) => "the members".to_owned(),
+        Payload::Configuration(_) => "new members".to_owned(),
         Payload::Command(bytes) if super::are_addresses(bytes) => "the addresses".to_owned(),
         Payload::Command(bytes) => {
             KvCommand::decode(bytes).map_or("a change".to_owned(), |command| op_words(&command.op))
         }
     }
+}
+
+/// Returns the word for a committed entry. The first lesson, which has no terms yet, says "final".
+pub fn committed_word(parts: Parts) -> &'static str {
+    if parts.has(Part::Terms) { "committed" } else { "final" }
 }
 
 /// The label of a message whose only entry is a no-op.

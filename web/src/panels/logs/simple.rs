@@ -11,6 +11,7 @@ use mini_raft_presenter::msg::Selection;
 use mini_raft_presenter::panels::logs::cell::cell_id;
 use mini_raft_presenter::panels::logs::fit::fit;
 use mini_raft_presenter::panels::logs::view::{LogView, next_entry, simple_log_view};
+use mini_raft_presenter::text::labels::committed_word;
 use web_sys::{Element, Event, KeyboardEvent, MouseEvent, ScrollIntoViewOptions, ScrollLogicalPosition};
 
 use super::clicked_entry;
@@ -135,8 +136,7 @@ fn Key(view: Signal<LogView>) -> impl IntoView {
     let shared = use_shared();
     let hides_safety = move || !shared.overlays.get().shows(Overlay::Entries);
     let hides_terms = move || !shared.shows(Part::Terms);
-    // The first lesson, which has no terms yet, says "final". The later ones and the caption say "committed".
-    let word = move || if hides_terms() { "final" } else { "committed" };
+    let word = move || committed_word(shared.parts.get());
     // Given entries have no words either, and are no sign of a new leader.
     let has_given = move || view.read().rows.iter().any(|row| row.reach.only_terms > 0);
     let unless = move |has: fn(&LogRow) -> bool| move || !view.read().rows.iter().any(has);

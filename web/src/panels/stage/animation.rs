@@ -36,7 +36,7 @@ pub struct Animation {
     /// Hidden elements, for reuse.
     free: Vec<MessageElement>,
     frame: u64,
-    /// The areas that labels must not cover.
+    /// The areas with words, which nothing may cover.
     taken: StoredValue<Vec<Rectangle>>,
 }
 
@@ -84,7 +84,6 @@ impl Animation {
                 geometry,
                 timers(session.world()).filter(|it| geometry.shows(RouteEnd::Node(it.node))),
             );
-            self.taken.read_value().iter().for_each(|area| canvas.erase(area));
         }
         self.place(session.player.stage.placed(), geometry, moves, selected, |id| {
             session.player.stage.message_style(session.world(), id)
@@ -110,6 +109,7 @@ impl Animation {
         let with_words = self.shown.iter().filter_map(|shown| shown.style.as_ref()?.words.as_ref()).count();
         let mut labels = (with_words <= LABELS_MAX).then(|| Labels::new(geometry, self.taken.get_value()));
         let scale = geometry.text_scale();
+        let mut pills = Vec::new();
         for flight in flights {
             let Ok(slot) = self.find(flight.id) else { continue };
             let shown = &mut self.shown[slot];
@@ -133,8 +133,15 @@ impl Animation {
             let Some(sprite) = &shown.sprite else { continue };
             if has_label {
                 canvas.draw_trail(geometry, sprite, at, flight.heading, hue);
+                pills.push((sprite.clone(), at));
+            } else {
+                canvas.draw(sprite, at);
             }
-            canvas.draw(sprite, at);
+        }
+        // Timers, marks and trails pass behind all words.
+        if let Some(canvas) = &self.canvas {
+            self.taken.read_value().iter().for_each(|area| canvas.erase(area));
+            pills.iter().for_each(|(sprite, at)| canvas.draw(sprite, *at));
         }
     }
 

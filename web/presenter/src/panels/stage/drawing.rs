@@ -137,7 +137,7 @@ fn quiet(geometry: &Geometry, callout: &Callout, room: &mut Room) -> Picture {
             .collect();
         let mut narrow = Vec::new();
         for &(class, words) in &lines {
-            match words.rsplit_once(' ').filter(|_| text_width(words) > NARROW_WIDTH) {
+            match halves(words).filter(|_| text_width(words) > NARROW_WIDTH) {
                 Some((first, last)) => narrow.extend([(class, first), (class, last)]),
                 None => narrow.push((class, words)),
             }
@@ -146,6 +146,12 @@ fn quiet(geometry: &Geometry, callout: &Callout, room: &mut Room) -> Picture {
             [&lines[..], &narrow].iter().find_map(|lines| plate(geometry, &[callout.owner], lines, room));
     }
     Picture { kind: "quiet", sentence: callout.sentence(), ..picture.unwrap_or_default() }
+}
+
+/// Splits words at the space that is nearest to their middle.
+fn halves(words: &str) -> Option<(&str, &str)> {
+    let (at, _) = words.rmatch_indices(' ').min_by_key(|(at, _)| at.abs_diff(words.len() / 2))?;
+    Some((&words[..at], &words[at + 1..]))
 }
 
 /// Writes lines, each with its class, beside one of their owners if there is room.

@@ -36,15 +36,17 @@ pub(super) fn focus(moment: &Moment, scene: &mut Scene) {
     let requests = scene.clients.iter_mut().filter_map(|client| client.callout.as_mut());
     let mut callouts: Vec<&mut Callout> = scene.callouts.iter_mut().chain(requests).collect();
     let highest = callouts.iter().filter_map(|callout| rank(moment, callout)).max();
-    callouts.retain(|callout| rank(moment, callout) == highest);
+    // Beside a wrong answer, the named server shows its cause.
+    callouts.retain(|callout| rank(moment, callout) >= highest.min(Some(Rank::Named)));
+    let (wrong, others): (Vec<_>, Vec<_>) = callouts.into_iter().partition(|callout| callout.is_wrong);
     let shown = match highest {
         None => 0,
         // No two of many candidates matter more than the rest.
-        Some(Rank::Candidate) if callouts.len() > 2 => 0,
+        Some(Rank::Candidate) if others.len() > 2 => 0,
         Some(Rank::Other | Rank::Leader) => 1,
         Some(Rank::Candidate | Rank::Named | Rank::Wrong) => 2,
     };
-    callouts.into_iter().take(shown).for_each(|callout| callout.is_subject = true);
+    wrong.into_iter().chain(others).take(shown).for_each(|callout| callout.is_subject = true);
     for node in candidates(moment.world).filter(|node| node.role() == RoleName::Candidate) {
         if scene.callouts.iter().any(|it| it.owner == RouteEnd::Node(node.id().0) && !it.is_subject) {
             let votes = count_votes(moment.world, node).counted().len() as u64;

@@ -54,7 +54,7 @@ fn side(moment: &Moment, servers: &[NodeId]) -> GroupView {
         };
     match can_decide(world, servers) {
         true => view("group", share + "can decide", Tone::Good),
-        false => view("minority", share + "must wait", Tone::Notable),
+        false => view("minority", share + "cannot decide", Tone::Notable),
     }
 }
 

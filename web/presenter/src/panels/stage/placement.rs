@@ -8,15 +8,16 @@ use crate::model::{Geometry, LineSegment, Point, Rectangle, RouteEnd};
 
 /// The number of directions in which places are tried, and their distances from the owner, before scaling.
 const DIRECTIONS: u32 = 32;
-const GAPS: [f64; 8] = [1.0, 8.0, 18.0, 32.0, 56.0, 90.0, 130.0, 170.0];
+const GAPS: [f64; 9] = [1.0, 8.0, 18.0, 32.0, 44.0, 56.0, 90.0, 130.0, 170.0];
 /// The best distance from the owner, at which the tail can be seen.
 const TAIL: f64 = 14.0;
 /// The distance that is as bad as the next shorter form, as covering a link, and as covering or crossing a border.
 const FORM_COST: f64 = 220.0;
 const LINK_COST: f64 = 40.0;
 const BORDER_COST: f64 = 45.0;
-/// The same for each piece of a border that is hidden, and with it the crosses on the cut links.
-const PIECE_COST: f64 = 18.0;
+/// The same for hiding a cross on a border, where a click heals its link.
+const CROSS_COST: f64 = 150.0;
+const CROSS_RADIUS: f64 = 5.0;
 /// The same for taking the room that a client needs for its request, and for a place that needs the owner's name.
 const CLIENT_COST: f64 = 60.0;
 const NAME_COST: f64 = 60.0;
@@ -31,13 +32,24 @@ pub(super) struct Room<'a> {
     /// The areas that they avoid likewise.
     pub(super) reserved: Vec<Rectangle>,
     pub(super) taken: Vec<Rectangle>,
+    crosses: Vec<Point>,
 }
 
 impl Room<'_> {
     pub(super) fn new(geometry: &Geometry) -> Room<'_> {
         let pairs = (0..geometry.nodes).flat_map(|a| (0..a).map(move |b| (a, b)));
-        let links = pairs.map(|(a, b)| geometry.lane(RouteEnd::Node(a), RouteEnd::Node(b))).collect();
-        Room { geometry, links, reserved: Vec::new(), taken: Vec::from_iter(geometry.corner_button()) }
+        let links: Vec<_> = pairs.map(|(a, b)| geometry.lane(RouteEnd::Node(a), RouteEnd::Node(b))).collect();
+        let mut crosses = Vec::new();
+        for link in &links {
+            crosses.extend(geometry.borders.iter().find_map(|piece| Some(link.at(link.crossing(piece)?))));
+        }
+        Room {
+            geometry,
+            links,
+            reserved: Vec::new(),
+            taken: Vec::from_iter(geometry.corner_button()),
+            crosses,
+        }
     }
 
     /// Takes the best place for one of the forms of a callout. Where it could seem to be another's, it begins with `name`.
@@ -146,8 +158,7 @@ impl Room<'_> {
             }
             + LINK_COST * (links as f64).sqrt()
             + BORDER_COST * f64::from(self.border_conflicts(owner, area))
-            + PIECE_COST
-                * self.geometry.borders.iter().filter(|it| area.distance(it.at(0.5)) == 0.0).count() as f64
+            + CROSS_COST * self.crosses.iter().filter(|it| area.distance(**it) < CROSS_RADIUS).count() as f64
             + CLIENT_COST
                 * self.reserved.iter().filter(|it| it.centre != middle && it.overlaps(area)).count() as f64
     }

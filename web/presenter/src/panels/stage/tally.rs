@@ -12,7 +12,7 @@ use super::figure::{Tone, fitted};
 use super::scene::{A_WHILE, BRIEFLY, Moment, SUBJECT_WIDTH};
 use crate::model::claims::commit::{Confirmation, confirmation};
 use crate::model::claims::role::{Vote, count_votes};
-use crate::text::labels::entry_words;
+use crate::text::labels::{committed_word, entry_words};
 use crate::text::{names, plural};
 
 /// What a server counts.
@@ -213,19 +213,21 @@ impl Tally {
             rows.push(Row::Status("old term: not counted".to_owned(), Tone::Notable));
             rows.push(Row::Status(format!("its entry of term {}:", node.current_term().0), Tone::Quiet));
         }
-        let notes = [self.outcome(node.id()), self.obstacle(moment, node)];
+        let notes = [self.outcome(moment, node.id()), self.obstacle(moment, node)];
         rows.extend(self.counts.into_iter().map(Row::Count).chain(notes.into_iter().flatten()));
         rows
     }
 
-    fn outcome(&self, own: NodeId) -> Option<Row> {
+    fn outcome(&self, moment: &Moment, own: NodeId) -> Option<Row> {
         let is_writing = self
             .counts
             .iter()
             .any(|count| count.those(Answer::Yes).is_empty() && count.those(Answer::Open).contains(&own));
         Some(match (self.subject, &self.counts[..]) {
             (Subject::Elected, _) => Row::Status("enough: elected".to_owned(), Tone::Good),
-            (Subject::Committed(_), _) => Row::Status("enough: committed".to_owned(), Tone::Good),
+            (Subject::Committed(_), _) => {
+                Row::Status(format!("enough: {}", committed_word(moment.parts)), Tone::Good)
+            }
             (Subject::OldTerm(_), _) => return None,
             (_, [_]) if is_writing => Row::Detail("writing to its disk …".to_owned()),
             (Subject::Votes, [count]) => {

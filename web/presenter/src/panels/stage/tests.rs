@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use mini_raft_core::scenario::{Scenario, builtin};
+use mini_raft_course::attempt::Page;
 use mini_raft_course::parts::Parts;
 
 use super::drawing::drawing;
@@ -13,7 +14,7 @@ use super::slide::slide_logs;
 use super::tags::tags;
 use crate::model::arrangement::Arrangement;
 use crate::model::{Overlays, what_if_view};
-use crate::msg::{ClusterMsg, Msg, PlaybackMsg, Selection, SelectionMsg};
+use crate::msg::{ClusterMsg, CourseMsg, Msg, PlaybackMsg, Selection, SelectionMsg};
 use crate::random_runs::{PAPER, playing, scenario, set};
 use crate::session::{Movement, PageSession};
 
@@ -64,7 +65,7 @@ fn two_crowns_are_no_conflict_unless_a_minority_may_commit() {
         {"at_ms": 900, "do": "set", "client": "guest", "key": "city", "value": "Rome"}"#;
     assert_says(
         &story("", steps),
-        &["1 of 3: must wait", "2 of 3: can decide", "1 confirmed, needs 2; its term is over"],
+        &["1 of 3: cannot decide", "2 of 3: can decide", "1 confirmed, needs 2; its term is over"],
     );
     assert_says(
         &story(r#""commit-majority""#, steps),
@@ -139,6 +140,29 @@ fn a_change_of_members_counts_both_groups() {
 fn a_lease_on_a_slow_clock_outlasts_the_true_time() {
     let scenario = builtin("read_lease_beyond_drift_bound").expect("it is in the library").scenario();
     assert_says(&scenario, &["% left; by the true time: over", "old: out of date"]);
+}
+
+/// Returns what the boxes on the stage say at the answer of a lesson.
+fn boxes_at_answer(lesson: u32) -> String {
+    let mut session = PageSession::new(1.0);
+    session.update(Msg::OpenLink(format!("#lesson={lesson}")));
+    let pages = &session.course.open().expect("it is open").attempt.pages;
+    let answer = pages.iter().position(|page| *page == Page::Answer).expect("it has one");
+    session.update(CourseMsg::GoTo(answer));
+    let pictures = drawing(&scene(&session, session.course.parts().expect("it is open")), &[]).callouts;
+    pictures.into_iter().filter(|it| ["callout", "wrong"].contains(&it.kind)).map(|it| it.sentence).collect()
+}
+
+#[test]
+fn a_stale_answer_stands_beside_the_lease_that_caused_it() {
+    let words = boxes_at_answer(11);
+    assert!(words.contains("out of date") && words.contains("by its slow clock"), "{words}");
+}
+
+#[test]
+fn a_tally_says_final_until_the_course_says_committed() {
+    assert!(boxes_at_answer(0).contains("enough: final"));
+    assert!(boxes_at_answer(2).contains("enough: committed"));
 }
 
 #[test]
