@@ -96,7 +96,7 @@ fn line_before(index: u64, first: u64) -> u64 {
 /// The part of a note that stands after the log.
 fn after(note: LogNote) -> Option<AnyView> {
     let vote = note.vote.map(|(last, answer)| {
-        view! { <span class="replica-vote" aria-hidden="true">{compared(last)}<p>{sentence(answer)}</p></span> }
+        view! { <span class="replica-vote" aria-hidden="true">{compared(last)}<p>{answer}</p></span> }
     });
     (!note.sentence.is_empty()).then(|| {
         view! { {vote}<span class="for-screen-readers" role="gridcell">{sentence(note.sentence)}</span> }
@@ -104,7 +104,7 @@ fn after(note: LogNote) -> Option<AnyView> {
     })
 }
 
-/// The part of a note that stands below the log. It shares the height of the row, so that no other row moves.
+/// The part of a note that stands below the log. It lies in the gap before the next row, so that no other row moves.
 fn below(LogNote { name, below, .. }: LogNote, first: u64) -> AnyView {
     let place = |other: Compared| {
         let (from, to) = other.indexes.clone().into_inner();

@@ -11,7 +11,7 @@ const SNAPSHOT_EM: f64 = 8.0;
 const TERM_EM: f64 = 1.9;
 const LETTER_EM: f64 = 0.5;
 /// A candidate's entry and the answer to it.
-const VOTE_EM: f64 = 11.0;
+const VOTE_EM: f64 = 5.0;
 /// Longer labels are cut.
 const LETTERS_MAX: usize = 18;
 /// The smallest fonts for labels and for terms, and the font of logs that scroll.

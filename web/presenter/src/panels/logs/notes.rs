@@ -26,7 +26,7 @@ pub struct LogNote {
     /// The entries of that line.
     pub below: Vec<Compared>,
     /// The last entry of a candidate, which stands after the log, and the answer to that candidate.
-    pub vote: Option<(Compared, String)>,
+    pub vote: Option<(Compared, &'static str)>,
     /// What the server has done, in words that follow its name.
     pub words: String,
     /// All of this for a screen reader.
@@ -44,7 +44,7 @@ pub struct LogNote {
 impl LogNote {
     /// Whether the note has nothing to draw or to say.
     pub(super) fn is_blank(&self) -> bool {
-        self.words.is_empty() && self.vote.is_none() && self.wrong.is_none() && self.skipped.is_empty()
+        self.words.is_empty() && self.wrong.is_none() && self.skipped.is_empty()
     }
 
     /// Adds what the note says about one of the log's own entries.
@@ -103,24 +103,28 @@ pub(super) fn mark_skipped(notes: &mut [LogNote], rows: &[LogRow], world: &World
     }
 }
 
-/// Returns the words below the logs. They tell only the most important news, or both sides of a danger.
+/// Returns the words below the logs. They tell only the most important news, or both sides of a danger or an election.
 pub(super) fn remark(notes: &[LogNote], named: &[u32]) -> String {
     let told = || (0..).zip(notes).filter(|(_, note)| !note.words.is_empty());
-    let first = told().min_by_key(|(node, note)| (!named.contains(node), !note.is_bad, note.foretells));
+    let sentence = |(node, note): (u32, &LogNote)| {
+        let same = told().filter(|(other, it)| *other != node && it.words == note.words);
+        match &same.map(|(other, _)| NodeId(other)).collect::<Vec<_>>()[..] {
+            [] => format!("{} {}.", NodeId(node), note.words),
+            same => format!("{} {}; the same at {}.", NodeId(node), note.words, text::names(same)),
+        }
+    };
+    let first = told().min_by_key(|(node, note)| {
+        (note.vote.is_some(), !named.contains(node), !note.is_bad, note.foretells)
+    });
     let Some((node, first)) = first else { return String::new() };
-    let same: Vec<NodeId> = told()
-        .filter(|(other, note)| *other != node && note.words == first.words)
-        .map(|(other, _)| NodeId(other))
-        .collect();
-    let mut remark = format!("{} {}", NodeId(node), first.words);
-    if !same.is_empty() {
-        remark += &format!("; the same at {}", text::names(&same));
-    } else if let Some((other, note)) =
-        told().find(|(other, note)| *other != node && first.foretells && note.foretells)
-    {
-        remark += &format!("; {} {}", NodeId(other), note.words);
+    let other_side = told().find(|(_, note)| match first.vote {
+        Some(_) => note.is_bad != first.is_bad,
+        None => first.foretells && note.foretells && note.words != first.words,
+    });
+    match other_side {
+        Some(other) => format!("{} {}", sentence((node, first)), sentence(other)),
+        None => sentence((node, first)),
     }
-    remark + "."
 }
 
 /// Returns the note that the vote of a server is only in its memory, if it is.
@@ -200,13 +204,13 @@ fn note(node: NodeId, news: &LogNews, world: &World, past: Past) -> LogNote {
             // The sign stands between two terms. The words compare the lengths.
             let mut last = compared(theirs, Mark::Plain, Some(ours.term == theirs.term));
             last.entry.label = if theirs.index == Index::ZERO { "empty" } else { "" }.into();
-            let answer = format!("{vote} {candidate}, whose log is {}", rank(theirs, ours));
-            let sentence = format!(
-                "{node}: {answer}. That log ends with {}, its own with {}.",
+            (note.vote, note.is_bad) = (Some((last, if is_granted { "yes" } else { "no" })), !is_granted);
+            details = format!(
+                " That log ends with {}, its own with {}.",
                 text::log_end(theirs),
                 text::log_end(ours)
             );
-            return LogNote { vote: Some((last, answer)), sentence, is_bad: !is_granted, ..note };
+            format!("{vote} {candidate}, whose log is {}", rank(theirs, ours))
         }
         LogNews::Installed(last) => {
             note.is_bad = false;

@@ -133,6 +133,16 @@ fn a_refused_vote_is_shown_after_the_election_and_not_beside_the_possible_winner
 }
 
 #[test]
+fn each_voter_shows_its_answer_and_the_reason_is_told_once() {
+    let view = simple_log_view(&opened("#lesson=6.4"), None, 40);
+    assert_eq!(Vec::from_iter(view.notes.iter().filter_map(|note| Some(note.vote.as_ref()?.1))), ["no"; 5]);
+    assert_eq!(
+        view.remark,
+        "node-1 refuses node-6, whose log is older; the same at node-2, node-3, node-4 and node-5."
+    );
+}
+
+#[test]
 fn an_entry_that_the_leader_has_compacted_is_not_drawn_as_its_own() {
     assert_eq!(simple_log_view(&opened("#lesson=14.3"), None, 40).notes[4].sentence, "");
 }

@@ -37,7 +37,7 @@ pub struct LogView {
     pub notes: Vec<LogNote>,
     /// In Play and Learn, the sentence below the logs.
     pub remark: String,
-    /// The nodes whose logs are greyer, because the card of a lesson is about others.
+    /// The nodes whose logs are slimmer, because the card of a lesson is about others.
     pub receding: Vec<u32>,
     /// The length of the longest name of a server.
     pub name_letters: usize,
