@@ -10,7 +10,7 @@ use web_sys::KeyboardEvent;
 use super::inspector::title;
 use super::state_machines::{SimpleData, StateMachines};
 use crate::browser;
-use crate::state::{Refresh, tab, use_preferences, use_run};
+use crate::state::{Preferences, Refresh, tab, use_preferences, use_run};
 use crate::ui::{scroll_into_view, sentence};
 
 /// A panel that a tab opens.
@@ -35,7 +35,7 @@ const PANELS: &[Panel] = &[
 /// The tabs and the open panel.
 #[component]
 pub fn Sidebar() -> impl IntoView {
-    let open = use_preferences().tab;
+    let Preferences { tab: open, embedded: is_embedded, .. } = use_preferences();
     // An older version of the page may have stored the name of another panel.
     Effect::new(move |_| {
         if !PANELS.iter().any(|panel| panel.name == open.get()) {
@@ -64,7 +64,12 @@ pub fn Sidebar() -> impl IntoView {
                     }
                 })
                 .collect_view()}
-            <Show when=move || *open.read() != tab::STATE><SimpleData/></Show>
+            <Show when=move || *open.read() != tab::STATE>
+                // The text around an embedded page may refer to the data, so no tab hides it.
+                <Show when=move || is_embedded.get() fallback=SimpleData>
+                    <div class="panel embedded-data"><StateMachines/></div>
+                </Show>
+            </Show>
         </aside>
     }
 }
