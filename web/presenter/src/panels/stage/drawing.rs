@@ -107,14 +107,14 @@ fn outline(geometry: &Geometry, group: &GroupView) -> Option<Picture> {
 
 /// Returns the words of a group, beside a server that is in no other group if it has one.
 fn heading(scene: &Scene, group: &GroupView, room: &mut Room) -> Picture {
-    let (words, tone) = &group.heading;
-    let sentence = format!("The group of {}: {words}.", names(&group.servers));
+    let (lines, tone) = &group.heading;
+    let sentence = format!("The group of {}: {}.", names(&group.servers), lines.join(": "));
 
     let groups_of = |id| scene.groups.iter().filter(|it| it.servers.contains(id)).count();
     let fewest = group.servers.iter().map(groups_of).min();
     let own = group.servers.iter().filter(|id| Some(groups_of(id)) == fewest);
     let servers: Vec<RouteEnd> = own.map(|id| RouteEnd::Node(id.0)).collect();
-    let lines: Vec<_> = words.split(": ").map(|line| (tone.class(), line)).collect();
+    let lines: Vec<_> = lines.iter().map(|line| (tone.class(), line.as_str())).collect();
     // That a side of a partition is alone or has crashed can be seen without words.
     let picture = (*tone != Tone::Quiet || group.kind == "old")
         .then(|| plate(&scene.geometry, &servers, &lines, room))

@@ -6,6 +6,7 @@ use mini_raft_core::raft::{NodeId, RoleName};
 use super::callout::Callout;
 use super::figure::Tone;
 use super::scene::{Moment, Scene};
+use super::tags::TagText;
 use crate::model::RouteEnd;
 use crate::model::claims::role::count_votes;
 use crate::model::election::{candidates, reaches_majority};
@@ -52,7 +53,7 @@ pub(super) fn focus(moment: &Moment, scene: &mut Scene) {
             let votes = count_votes(moment.world, node).counted().len() as u64;
             scene.faces[node.id().0 as usize]
                 .tag
-                .get_or_insert((plural(votes, "vote", "votes"), Tone::Quiet));
+                .get_or_insert(TagText::new(plural(votes, "vote", "votes"), Tone::Quiet));
         }
     }
 }

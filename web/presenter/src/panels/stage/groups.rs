@@ -17,8 +17,8 @@ pub struct GroupView {
     /// Its kind, for `data-picture`.
     pub kind: &'static str,
     pub servers: Vec<NodeId>,
-    /// What it says.
-    pub heading: (String, Tone),
+    /// The lines of its heading. Each explains the one before.
+    pub heading: (Vec<String>, Tone),
 }
 
 /// Returns the groups. There are none while the servers sit in groups that no longer exist.
@@ -35,26 +35,24 @@ pub(super) fn groups(moment: &Moment) -> Vec<GroupView> {
 
 fn side(moment: &Moment, servers: &[NodeId]) -> GroupView {
     let world = moment.world;
-    let view = |kind, words, tone| GroupView { kind, servers: servers.to_vec(), heading: (words, tone) };
+    let view = |kind, lines, tone| GroupView { kind, servers: servers.to_vec(), heading: (lines, tone) };
     let machines = servers.iter().filter_map(|id| world.machine(*id));
     if machines.clone().all(|it| it.status() == Status::Crashed) {
-        return view("minority", "crashed".to_owned(), Tone::Quiet);
+        return view("minority", vec!["crashed".to_owned()], Tone::Quiet);
     }
     let newest = machines.max_by_key(|it| it.node().map(|node| node.log().last()));
     let Some(newest) = newest.filter(|_| moment.explains(Part::Roles)) else {
         let words = if servers.len() == 1 { "alone" } else { "together" };
-        return view("group", words.to_owned(), Tone::Quiet);
+        return view("group", vec![words.to_owned()], Tone::Quiet);
     };
     let configuration = configuration_of(world, newest);
     let voters = configuration.voters();
-    let share =
-        match voters.iter().filter(|id| servers.contains(id) && voting_node(world, **id).is_some()).count() {
-            count if count == 0 || configuration.is_joint() => String::new(),
-            count => format!("{count} of {}: ", voters.len()),
-        };
+    let count = voters.iter().filter(|id| servers.contains(id) && voting_node(world, **id).is_some()).count();
+    let share = (count > 0 && !configuration.is_joint()).then(|| format!("{count} of {}", voters.len()));
+    let lines = |verdict: &str| share.into_iter().chain([verdict.to_owned()]).collect();
     match can_decide(world, servers) {
-        true => view("group", share + "can decide", Tone::Good),
-        false => view("minority", share + "cannot decide", Tone::Notable),
+        true => view("group", lines("can decide"), Tone::Good),
+        false => view("minority", lines("cannot decide"), Tone::Notable),
     }
 }
 
@@ -72,9 +70,13 @@ fn can_decide(world: &World, servers: &[NodeId]) -> bool {
 fn members(moment: &Moment, age: &'static str, voters: &[NodeId]) -> GroupView {
     let is_over =
         age == "old" && moment.world.leading().is_some_and(|it| !it.quorum_configuration().is_joint());
-    let (state, tone) = if is_over { (": no longer needed", Tone::Quiet) } else { ("", Tone::Notable) };
+    let name = format!("{age} members");
+    let heading = match is_over {
+        true => (vec![name, "no longer needed".to_owned()], Tone::Quiet),
+        false => (vec![name], Tone::Notable),
+    };
     let servers = moment.world.machines().iter().map(Machine::id).filter(|id| voters.contains(id)).collect();
-    GroupView { kind: age, servers, heading: (format!("{age} members{state}"), tone) }
+    GroupView { kind: age, servers, heading }
 }
 
 /// Returns the old and the new voters, until the leader has committed the end of their change.

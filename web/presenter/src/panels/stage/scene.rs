@@ -14,6 +14,7 @@ use super::figure::Tone;
 use super::focus::{focus, subject};
 use super::groups::{GroupView, groups};
 use super::servers::{Face, describe};
+use super::tags::TagText;
 use super::values::{shown_key, value_view};
 use crate::model::Geometry;
 use crate::model::arrangement::Arrangement;
@@ -83,7 +84,7 @@ pub fn scene(session: &PageSession, parts: Parts) -> Scene {
     }
     for node in session.course.possible_winners(session.run()) {
         if let Some(face) = scene.faces.get_mut(node as usize) {
-            face.tag = Some(("could win".to_owned(), Tone::Good));
+            face.tag = Some(TagText::new("could win", Tone::Good));
         }
     }
     focus(&moment, &mut scene);

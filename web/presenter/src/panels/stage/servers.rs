@@ -7,7 +7,7 @@ use mini_raft_course::parts::Part;
 use super::callout::{Callout, Row};
 use super::figure::Tone;
 use super::scene::{A_WHILE, BRIEFLY, Moment};
-use super::tags::UNEQUAL;
+use super::tags::TagText;
 use super::tally::{Subject, tally};
 use super::values::{Agreement, LOOK_BACK, ValueView, command, value_view};
 use super::{lease, violations};
@@ -23,7 +23,7 @@ pub struct Face {
     /// Its value of the shown key.
     pub value: Option<ValueView>,
     /// A few words on its lower edge.
-    pub tag: Option<(String, Tone)>,
+    pub tag: Option<TagText>,
     /// Whether it leads a term that a later leader has ended.
     pub is_deposed: bool,
     /// Whether it is one side of a broken promise.
@@ -33,8 +33,8 @@ pub struct Face {
 impl Face {
     /// Returns the value and the tag as a sentence.
     pub fn sentence(&self) -> Option<String> {
-        let value = self.value.iter().map(|value| value.sentence.as_str());
-        let parts: Vec<&str> = value.chain(self.tag.iter().map(|tag| tag.0.as_str())).collect();
+        let value = self.value.iter().map(|value| value.sentence.clone());
+        let parts: Vec<String> = value.chain(self.tag.iter().map(TagText::written)).collect();
         (!parts.is_empty()).then(|| parts.join("; ") + ".")
     }
 }
@@ -73,9 +73,9 @@ pub(super) fn describe(moment: &Moment, machine: &Machine, key: Option<&str>) ->
     }
     rows.extend(lease.unwrap_or_default());
     let tag = match agreement {
-        Agreement::Disagrees(other) => Some((format!("{UNEQUAL}{other}"), Tone::Bad)),
-        _ if is_deposed => Some(("old leader".to_owned(), Tone::Notable)),
-        _ => tag(moment, machine, agreement).map(|(words, tone)| (words.to_owned(), tone)),
+        Agreement::Disagrees(other) => Some(TagText::unequal(other)),
+        _ if is_deposed => Some(TagText::new("old leader", Tone::Notable)),
+        _ => tag(moment, machine, agreement).map(|(words, tone)| TagText::new(words, tone)),
     };
     let callout = (!rows.is_empty()).then(|| Callout {
         owner: RouteEnd::Node(machine.id().0),

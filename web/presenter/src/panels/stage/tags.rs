@@ -1,5 +1,6 @@
 //! The few words on the edge of a server.
 
+use mini_raft_core::raft::NodeId;
 use mini_raft_course::parts::{Part, Parts};
 
 use super::figure::{Figure, Picture, Tone, text_width, transform};
@@ -9,8 +10,6 @@ use crate::model::what_if::{Chance, strings};
 use crate::model::{Geometry, NodeState, NodeView, Point, Rectangle, RouteEnd, WhatIfView};
 use crate::text::short_index;
 
-/// A tag that begins with this gets the sign as a shape, because some fonts put its stroke beside the bars.
-pub(super) const UNEQUAL: &str = "≠ ";
 const HEIGHT: f64 = 19.0;
 
 /// A tag. Screen readers get its words from the server's name and description.
@@ -18,8 +17,31 @@ const HEIGHT: f64 = 19.0;
 pub struct Tag {
     node: u32,
     is_above: bool,
-    pub(super) words: String,
+    pub(super) text: TagText,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct TagText {
+    /// Whether ≠ stands before the words. It is drawn as a shape, because some fonts put its stroke beside the bars.
+    is_unequal: bool,
+    words: String,
     tone: Tone,
+}
+
+impl TagText {
+    pub(super) fn new(words: impl Into<String>, tone: Tone) -> TagText {
+        TagText { is_unequal: false, words: words.into(), tone }
+    }
+
+    /// Says that a server's data contradicts that of another.
+    pub(super) fn unequal(other: NodeId) -> TagText {
+        TagText { is_unequal: true, words: other.to_string(), tone: Tone::Bad }
+    }
+
+    /// Returns the words with their sign.
+    pub(super) fn written(&self) -> String {
+        if self.is_unequal { format!("≠ {}", self.words) } else { self.words.clone() }
+    }
 }
 
 /// Returns the tags. Below a server: whether it could win, or its news, or its indexes. Above it: news that has no room
@@ -30,19 +52,20 @@ pub fn tags(scene: &Scene, nodes: &[NodeView], what_if: &WhatIfView, parts: Part
         let note = what_if.nodes.get(view.node as usize).cloned().unwrap_or_default();
         let tone =
             |chance| if matches!(chance, Chance::No | Chance::Leads) { Tone::Quiet } else { Tone::Notable };
-        let chance = note.chance.map(|chance| (strings::chance(chance).to_owned(), tone(chance)));
+        let chance = note.chance.map(|chance| TagText::new(strings::chance(chance), tone(chance)));
         let mut news = scene.faces.get(view.node as usize).and_then(|face| face.tag.clone());
-        let below = chance
-            .or_else(|| news.take())
-            .or_else(|| Some((indexes(view).filter(|_| parts.has(Part::Laboratory))?, Tone::Quiet)));
-        let loss = note.loss.map(|loss| (loss.words, if loss.any { Tone::Bad } else { Tone::Quiet }));
-        let clock = view.clock.as_ref().map(|rate| (format!("clock {rate}"), Tone::Quiet));
+        let below = chance.or_else(|| news.take()).or_else(|| {
+            Some(TagText::new(indexes(view).filter(|_| parts.has(Part::Laboratory))?, Tone::Quiet))
+        });
+        let loss =
+            note.loss.map(|loss| TagText::new(loss.words, if loss.any { Tone::Bad } else { Tone::Quiet }));
+        let clock = view.clock.as_ref().map(|rate| TagText::new(format!("clock {rate}"), Tone::Quiet));
         let above = [news, loss, clock]
             .into_iter()
             .flatten()
-            .reduce(|all, next| (format!("{}, {}", all.0, next.0), all.1));
+            .reduce(|all, next| TagText { words: format!("{}, {}", all.words, next.words), ..all });
         for (is_above, tag) in [(false, below), (true, above)] {
-            tags.extend(tag.map(|(words, tone)| Tag { node: view.node, is_above, words, tone }));
+            tags.extend(tag.map(|text| Tag { node: view.node, is_above, text }));
         }
     }
     tags
@@ -52,7 +75,7 @@ pub fn tags(scene: &Scene, nodes: &[NodeView], what_if: &WhatIfView, parts: Part
 pub(super) fn draw(tags: &[Tag], geometry: &Geometry, taken: &mut Vec<Rectangle>) -> Vec<Picture> {
     let (mut pictures, first) = (Vec::new(), taken.len());
     for gives_way in [false, true] {
-        for tag in tags.iter().filter(|tag| (tag.is_above && tag.tone == Tone::Quiet) == gives_way) {
+        for tag in tags.iter().filter(|tag| (tag.is_above && tag.text.tone == Tone::Quiet) == gives_way) {
             let (picture, area) = tag.draw(geometry);
             if !gives_way || !taken[first..].iter().any(|other| other.overlaps(&area)) {
                 pictures.push(picture);
@@ -84,15 +107,16 @@ impl Tag {
     fn draw(&self, geometry: &Geometry) -> (Picture, Rectangle) {
         let pill = Rectangle {
             centre: Point::default(),
-            width: TEXT_SIZE * text_width(&self.words) + 14.0,
+            width: TEXT_SIZE * text_width(&self.text.written()) + 14.0,
             height: HEIGHT,
         };
-        let mut figures = vec![Figure::rounded(self.tone.class(), pill, HEIGHT / 2.0)];
-        let rest = self.words.strip_prefix(UNEQUAL);
-        let baseline = Point { x: rest.map_or(0.0, |_| 8.0), y: 4.3 };
-        figures.push(Figure::text("", rest.unwrap_or(&self.words), baseline, TEXT_SIZE));
+        let mut figures = vec![Figure::rounded(self.text.tone.class(), pill, HEIGHT / 2.0)];
+        let baseline = Point { x: if self.text.is_unequal { 8.0 } else { 0.0 }, y: 4.3 };
+        figures.push(Figure::text("", &self.text.words, baseline, TEXT_SIZE));
         let sign = Point { x: pill.left() + 8.0, y: -2.0 };
-        figures.extend(rest.map(|_| Figure::Path("unequal", format!("M{sign}h10m0 4h-10m2.5 3.5l5 -11"))));
+        if self.text.is_unequal {
+            figures.push(Figure::Path("unequal", format!("M{sign}h10m0 4h-10m2.5 3.5l5 -11")));
+        }
 
         let unit = geometry.text_scale();
         let (width, height) = (pill.width * unit, HEIGHT * unit);

@@ -286,7 +286,7 @@ fn twelve_letters_are_whole_on_a_phone_and_a_value_never_reads_as_a_term_or_a_ro
 fn tag_words(session: &PageSession) -> Vec<String> {
     let what_if = what_if_view(session.world(), Overlays::default());
     let tags = tags(&scene(session, Parts::ALL), &session.stage().nodes, &what_if, Parts::ALL);
-    tags.into_iter().map(|tag| tag.words).collect()
+    tags.into_iter().map(|tag| tag.text.written()).collect()
 }
 
 #[test]
