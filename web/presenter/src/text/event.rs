@@ -6,6 +6,8 @@ use mini_raft_core::sim::command::{MessageFilter, TimerMove};
 use mini_raft_core::sim::event::{ClientError, SnapshotOrigin};
 use mini_raft_core::sim::{Command, DropReason, Endpoint, Event, EventKind, Target};
 
+use super::fact::fact;
+use super::sentence::{Sentence, detailed, plain};
 use super::{
     capital, entries, finding, is_you, log_end, message_name, op, payload_label, percent, property, span,
     target,
@@ -13,35 +15,50 @@ use super::{
 
 /// Describes an event in a sentence.
 pub fn event(event: &Event) -> String {
+    sentence(event).whole()
+}
+
+/// Describes an event without the values behind it, and without a full stop.
+pub(crate) fn brief_event(event: &Event) -> String {
+    sentence(event).brief
+}
+
+fn sentence(event: &Event) -> Sentence {
     let node = event.node.map_or_else(|| "The world".to_owned(), |node| node.to_string());
     match &event.kind {
-        EventKind::Fact(fact) => super::fact(event.node.unwrap_or(NodeId(0)), fact),
+        EventKind::Fact(reported) => fact(event.node.unwrap_or(NodeId(0)), reported),
         EventKind::Vote { candidate, term } => {
-            format!("{node} has its vote for {candidate} in term {term} on disk.")
+            plain(format!("{node} has its vote for {candidate} in term {term} on disk"))
         }
         EventKind::Append { entries: appended } => match &appended[..] {
-            [] => format!("{node} appends nothing."),
-            [one] => {
-                format!("{node} puts entry {} ({}) into its log.", one.index, payload_label(&one.payload))
+            [] => plain(format!("{node} appends nothing")),
+            [one] => plain(format!(
+                "{node} puts entry {} ({}) into its log",
+                one.index,
+                payload_label(&one.payload)
+            )),
+            [first, .., last] => {
+                plain(format!("{node} puts {} into its log", entries(first.index, last.index)))
             }
-            [first, .., last] => format!("{node} puts {} into its log.", entries(first.index, last.index)),
         },
-        EventKind::Truncate { from } => format!("{node} removes entry {from} and all after it."),
-        EventKind::Sync { last } => format!("{node} has its log on disk up to {}.", last.index),
-        EventKind::Commit { index } => format!("{node} knows that entries up to {index} are committed."),
-        EventKind::Apply { entry, outcome: None, .. } => {
-            format!("{node} applies entry {} ({}).", entry.index, payload_label(&entry.payload))
+        EventKind::Truncate { from } => plain(format!("{node} removes entry {from} and all after it")),
+        EventKind::Sync { last } => plain(format!("{node} has its log on disk up to {}", last.index)),
+        EventKind::Commit { index } => {
+            plain(format!("{node} knows that entries up to {index} are committed"))
         }
-        EventKind::Apply { entry, outcome: Some(came_to), .. } => format!(
-            "{node} applies entry {} ({}): {}.",
-            entry.index,
-            payload_label(&entry.payload),
-            outcome(came_to),
+        EventKind::Apply { entry, outcome: None, .. } => {
+            plain(format!("{node} applies entry {} ({})", entry.index, payload_label(&entry.payload)))
+        }
+        EventKind::Apply { entry, outcome: Some(came_to), .. } => detailed(
+            format!("{node} applies entry {} ({})", entry.index, payload_label(&entry.payload)),
+            format!("{}.", outcome(came_to)),
         ),
         EventKind::Snapshot { last_included, origin } => match origin {
-            SnapshotOrigin::Taken => format!("{node} takes a snapshot up to {}.", log_end(*last_included)),
+            SnapshotOrigin::Taken => {
+                plain(format!("{node} takes a snapshot up to {}", log_end(*last_included)))
+            }
             SnapshotOrigin::Installed => {
-                format!("{node} installs the leader's snapshot up to {}.", log_end(*last_included))
+                plain(format!("{node} installs the leader's snapshot up to {}", log_end(*last_included)))
             }
         },
         EventKind::Send { from, to, payload, .. } => {
@@ -49,74 +66,73 @@ pub fn event(event: &Event) -> String {
                 Endpoint::Client(client) => client_with_verb(client, "send", "sends"),
                 Endpoint::Node(node) => format!("{node} sends"),
             };
-            format!("{sends} {to} a message: {}.", message_name(payload))
+            detailed(format!("{sends} {to} a message"), format!("{}.", message_name(payload)))
         }
         EventKind::Deliver { from, to, payload, .. } => {
-            format!("{} reaches {to}: {}.", message_of(from), message_name(payload))
+            detailed(format!("{} reaches {to}", message_of(from)), format!("{}.", message_name(payload)))
         }
-        EventKind::Drop { from, to, payload, why, .. } => format!(
-            "{} does not reach {to}, {}: {}.",
-            message_of(from),
-            drop_reason(*why),
-            message_name(payload),
+        EventKind::Drop { from, to, payload, why, .. } => detailed(
+            format!("{} does not reach {to}, {}", message_of(from), drop_reason(*why)),
+            format!("{}.", message_name(payload)),
         ),
-        EventKind::Crash { lost: None } => format!("{node} crashes; all of its log was on disk."),
-        EventKind::Crash { lost: Some(first) } => {
-            format!("{node} crashes, and loses what was not on disk: its log from {first} on.")
-        }
+        EventKind::Crash { lost: None } => plain(format!("{node} crashes; all of its log was on disk")),
+        EventKind::Crash { lost: Some(first) } => detailed(
+            format!("{node} crashes, and loses what was not on disk"),
+            format!("its log from {first} on."),
+        ),
         EventKind::Restart { hard_state, last, snapshot_index } => {
             let snapshot = if *snapshot_index == Index::ZERO {
                 String::new()
             } else {
                 format!(", a snapshot up to {snapshot_index}")
             };
-            format!(
-                "{node} restarts with what its disk holds: term {}{snapshot}, a log up to {}.",
-                hard_state.current_term, last.index,
+            detailed(
+                format!("{node} restarts with what its disk holds"),
+                format!("term {}{snapshot}, a log up to {}.", hard_state.current_term, last.index),
             )
         }
-        EventKind::Sight { node: seen, .. } => format!(
-            "{node} is {} in term {}, with a log up to {}: it reports its state at first, and after a gap.",
-            super::role(seen.role),
-            seen.hard_state.current_term,
-            seen.last_log().index,
+        EventKind::Sight { node: seen, .. } => detailed(
+            format!(
+                "{node} is {} in term {}, with a log up to {}",
+                super::role(seen.role),
+                seen.hard_state.current_term,
+                seen.last_log().index
+            ),
+            "it reports its state at first, and after a gap.",
         ),
-        EventKind::Wipe => format!("{node} loses its disk."),
-        EventKind::Pause => format!("{node} is paused, and loses nothing."),
-        EventKind::Resume => format!("{node} goes on."),
-        EventKind::Fault(done) => capital(format!("{}.", command(done))),
+        EventKind::Wipe => plain(format!("{node} loses its disk")),
+        EventKind::Pause => plain(format!("{node} is paused, and loses nothing")),
+        EventKind::Resume => plain(format!("{node} goes on")),
+        EventKind::Fault(Command::Partition { groups }) => {
+            detailed("The network is split".to_owned(), format!("{}.", sides(groups)))
+        }
+        EventKind::Fault(done) => plain(capital(command(done))),
         EventKind::Invoke { client, op: asked, .. } => {
-            format!("{} to {}.", client_with_verb(client, "want", "wants"), op(asked))
+            plain(format!("{} to {}", client_with_verb(client, "want", "wants"), op(asked)))
         }
         EventKind::Return { client, op: asked, result, served_by, .. } => {
             let by =
                 served_by.map_or_else(String::new, |(node, index)| format!(", by {node} at index {index}"));
             match result {
-                Ok(came_to) => format!(
-                    "{} answered{by}: {}, {}.",
-                    client_with_verb(client, "are", "is"),
-                    op(asked),
-                    outcome(came_to)
+                Ok(came_to) => detailed(
+                    format!("{} answered{by}", client_with_verb(client, "are", "is")),
+                    format!("{}, {}.", op(asked), outcome(came_to)),
                 ),
-                Err(ClientError::Rejected) => {
-                    format!(
-                        "{} refused{by}: {}. It was not done.",
-                        client_with_verb(client, "are", "is"),
-                        op(asked)
-                    )
-                }
-                Err(ClientError::Unknown) => {
-                    format!(
-                        "{} up: {}. It may or may not have been done.",
-                        client_with_verb(client, "give", "gives"),
-                        op(asked)
-                    )
-                }
+                Err(ClientError::Rejected) => detailed(
+                    format!("{} refused{by}", client_with_verb(client, "are", "is")),
+                    format!("{}. It was not done.", op(asked)),
+                ),
+                Err(ClientError::Unknown) => detailed(
+                    format!("{} up", client_with_verb(client, "give", "gives")),
+                    format!("{}. It may or may not have been done.", op(asked)),
+                ),
             }
         }
-        EventKind::Skipped { step, why } => format!("Step {} of the scenario is skipped: {why}.", step + 1),
+        EventKind::Skipped { step, why } => {
+            detailed(format!("Step {} of the scenario is skipped", step + 1), format!("{why}."))
+        }
         EventKind::Violation(violation) => {
-            format!("{} is violated: {}", property(violation.property), finding(&violation.detail))
+            detailed(format!("{} is violated", property(violation.property)), finding(&violation.detail))
         }
     }
 }
@@ -167,10 +183,7 @@ pub fn command(done: &Command) -> String {
         Command::Heal { link: Some(link) } => {
             format!("the link {} works again", ends(target(link.from), target(link.to), link.both))
         }
-        Command::Partition { groups } => {
-            let groups: Vec<String> = groups.iter().map(|group| targets(group)).collect();
-            format!("the network is split: {}", groups.join(" | "))
-        }
+        Command::Partition { groups } => format!("the network is split: {}", sides(groups)),
         Command::Network { from, to, change } => {
             let position = match (from, to) {
                 (None, None) => "on all links".to_owned(),
@@ -223,6 +236,11 @@ pub fn command(done: &Command) -> String {
         Command::Delay { filter, by } if by.0 == 0 => format!("{} let through", messages(filter)),
         Command::Delay { filter, by } => format!("{} delayed by {}", messages(filter), span(*by)),
     }
+}
+
+fn sides(groups: &[Vec<Target>]) -> String {
+    let groups: Vec<String> = groups.iter().map(|group| targets(group)).collect();
+    groups.join(" | ")
 }
 
 fn targets(nodes: &[Target]) -> String {
@@ -287,11 +305,13 @@ pub(crate) fn drop_reason(why: DropReason) -> &'static str {
 
 #[cfg(test)]
 mod tests {
+    use mini_raft_core::kv::Op;
     use mini_raft_core::raft::{EntryId, RoleReason, Term};
     use mini_raft_core::sim::Target;
     use mini_raft_core::time::Micros;
 
     use super::*;
+    use crate::text::YOU;
 
     fn at_node(node: u32, kind: EventKind) -> Event {
         Event { seq: 0, at: Micros::ZERO, cause: None, node: Some(NodeId(node)), term: Term(3), kind }
@@ -301,6 +321,14 @@ mod tests {
     fn a_crash_says_what_was_lost() {
         let lost = at_node(2, EventKind::Crash { lost: Some(Index(9)) });
         assert_eq!(event(&lost), "node-2 crashes, and loses what was not on disk: its log from 9 on.");
+        assert_eq!(brief_event(&lost), "node-2 crashes, and loses what was not on disk");
+    }
+
+    #[test]
+    fn a_colon_in_a_key_does_not_end_a_request() {
+        let op = Op::Set { key: "user: 1".into(), value: "Ada".into() };
+        let kind = EventKind::Invoke { client: ClientId::new(YOU), request: 1, op };
+        assert_eq!(brief_event(&at_node(0, kind)), "You want to set user: 1 to “Ada”");
     }
 
     #[test]

@@ -2,16 +2,17 @@
 
 use mini_raft_core::raft::{Fact, NodeId, Refusal, RoleName, RoleReason, VoteRefusal};
 
+use super::sentence::{Sentence, detailed, plain};
 use super::{entries, log_end, names, plural, role};
 
 /// Describes a fact about `node` in a sentence.
-pub fn fact(node: NodeId, fact: &Fact) -> String {
+pub(super) fn fact(node: NodeId, fact: &Fact) -> Sentence {
     match fact {
         Fact::ElectionTimedOut { leader: Some(leader) } => {
-            format!("{node} has not heard from {leader} when its election timer runs out.")
+            plain(format!("{node} has not heard from {leader} when its election timer runs out"))
         }
         Fact::ElectionTimedOut { leader: None } => {
-            format!("{node} has heard from no leader when its election timer runs out.")
+            plain(format!("{node} has heard from no leader when its election timer runs out"))
         }
         Fact::RoleChanged { from, to, term, why } => {
             let change = match (from, to) {
@@ -19,173 +20,203 @@ pub fn fact(node: NodeId, fact: &Fact) -> String {
                 (from, to) if from == to => format!("moves to term {term} and stays {}", role(*to)),
                 (_, to) => format!("becomes {} in term {term}", role(*to)),
             };
-            format!("{node} {change}: {}.", reason(why))
+            detailed(format!("{node} {change}"), format!("{}.", reason(why)))
         }
         Fact::ElectionNotStarted { lost_disk } => {
             let why = if *lost_disk { "lost its disk" } else { "has no vote" };
-            format!("{node} starts no election: it {why}.")
+            detailed(format!("{node} starts no election"), format!("it {why}."))
         }
         Fact::VoteGranted { candidate, campaign_term, pre_vote, ours, theirs } => {
             let does = if *pre_vote { "would vote" } else { "votes" };
-            format!(
-                "{node} {does} for {candidate} in term {campaign_term}: its own log ends with {}, the candidate's with {}.",
-                log_end(*ours),
-                log_end(*theirs),
+            detailed(
+                format!("{node} {does} for {candidate} in term {campaign_term}"),
+                format!(
+                    "its own log ends with {}, the candidate's with {}.",
+                    log_end(*ours),
+                    log_end(*theirs)
+                ),
             )
         }
         Fact::VoteRefused { candidate, campaign_term, pre_vote, why } => {
             let does = if *pre_vote { "would not vote" } else { "does not vote" };
-            format!("{node} {does} for {candidate} in term {campaign_term}: {}.", refusal(why))
+            detailed(
+                format!("{node} {does} for {candidate} in term {campaign_term}"),
+                format!("{}.", refusal(why)),
+            )
         }
         Fact::VoteCounted { voter, pre_vote, votes, needed } => {
             let vote = if *pre_vote { "pre-vote" } else { "vote" };
-            format!("{node} counts the {vote} of {voter}: it has {votes}, and a majority is {needed}.")
+            detailed(
+                format!("{node} counts the {vote} of {voter}"),
+                format!("it has {votes}, and a majority is {needed}."),
+            )
         }
         Fact::VoteDenied { voter, pre_vote } => {
             let vote = if *pre_vote { "pre-vote" } else { "vote" };
-            format!("{node} does not get the {vote} of {voter}.")
+            plain(format!("{node} does not get the {vote} of {voter}"))
         }
-        Fact::StaleTermIgnored { from, message_term, current_term } => format!(
-            "{node} ignores a message of term {message_term} from {from}: it is in term {current_term} already."
+        Fact::StaleTermIgnored { from, message_term, current_term } => detailed(
+            format!("{node} ignores a message of term {message_term} from {from}"),
+            format!("it is in term {current_term} already."),
         ),
-        Fact::OldAnswerIgnored { from } => format!(
-            "{node} ignores an answer of {from}: it is from before {from} left the cluster, came back or lost its disk."
+        Fact::OldAnswerIgnored { from } => detailed(
+            format!("{node} ignores an answer of {from}"),
+            format!("it is from before {from} left the cluster, came back or lost its disk."),
         ),
-        Fact::DiskLossNoticed { follower, .. } => {
-            format!(
-                "{node} hears that {follower} has lost its disk, and no longer relies on what it acknowledged."
-            )
-        }
-        Fact::Proposed { first, count } => {
-            format!("{node}, as leader, appends {}.", entries(*first, first.plus(count.saturating_sub(1))))
-        }
+        Fact::DiskLossNoticed { follower, .. } => plain(format!(
+            "{node} hears that {follower} has lost its disk, and no longer relies on what it acknowledged"
+        )),
+        Fact::Proposed { first, count } => plain(format!(
+            "{node}, as leader, appends {}",
+            entries(*first, first.plus(count.saturating_sub(1)))
+        )),
         Fact::ProposalRefused { refusal } => {
             let why = match refusal {
                 Refusal::Transferring { .. } => "it is handing leadership over",
                 Refusal::TooMuchUncommitted => "too much waits to be committed",
                 _ => "it does not lead",
             };
-            format!("{node} does not take the command: {why}.")
+            detailed(format!("{node} does not take the command"), format!("{why}."))
         }
-        Fact::WindowFull { follower, messages, bytes } => format!(
-            "{node} sends {follower} no more for now: {}, with {bytes} bytes of commands, have no answer yet.",
-            plural(*messages, "message", "messages"),
+        Fact::WindowFull { follower, messages, bytes } => detailed(
+            format!("{node} sends {follower} no more for now"),
+            format!(
+                "{}, with {bytes} bytes of commands, have no answer yet.",
+                plural(*messages, "message", "messages")
+            ),
         ),
-        Fact::AppendAccepted { leader, prev_log, new_entries: 0, verified } => format!(
-            "{node} accepts a message of {leader}: the logs match at {}, and are the same up to {verified}.",
-            log_end(*prev_log),
+        Fact::AppendAccepted { leader, prev_log, new_entries: 0, verified } => detailed(
+            format!("{node} accepts a message of {leader}"),
+            format!("the logs match at {}, and are the same up to {verified}.", log_end(*prev_log)),
         ),
-        Fact::AppendAccepted { leader, prev_log, new_entries, verified } => format!(
-            "{node} accepts {} from {leader}: the logs match at {}, and are the same up to {verified}.",
-            plural(*new_entries, "new entry", "new entries"),
-            log_end(*prev_log),
+        Fact::AppendAccepted { leader, prev_log, new_entries, verified } => detailed(
+            format!("{node} accepts {} from {leader}", plural(*new_entries, "new entry", "new entries")),
+            format!("the logs match at {}, and are the same up to {verified}.", log_end(*prev_log)),
         ),
         Fact::AppendRefused { leader, prev_log, our_term, conflict_index } => {
             let here = match our_term {
                 Some(term) => format!("its entry {} is of term {term}", prev_log.index),
                 None => format!("it has no entry {}", prev_log.index),
             };
-            format!(
-                "{node} refuses entries from {leader}: they follow {}, but {here}. {leader} should try from {conflict_index}.",
-                log_end(*prev_log),
+            detailed(
+                format!("{node} refuses entries from {leader}"),
+                format!(
+                    "they follow {}, but {here}. {leader} should try from {conflict_index}.",
+                    log_end(*prev_log)
+                ),
             )
         }
-        Fact::ConflictRemoved { ours, theirs, last } => format!(
-            "{node} removes {}: entry {} is of term {} here, and of term {} on the leader.",
-            entries(ours.index, *last),
-            ours.index,
-            ours.term,
-            theirs.term,
+        Fact::ConflictRemoved { ours, theirs, last } => detailed(
+            format!("{node} removes {}", entries(ours.index, *last)),
+            format!(
+                "entry {} is of term {} here, and of term {} on the leader.",
+                ours.index, ours.term, theirs.term
+            ),
         ),
         Fact::MatchAdvanced { follower, from, to } => {
-            format!("{node} learns that {follower} holds its log up to {to} (before: {from}).")
+            plain(format!("{node} learns that {follower} holds its log up to {to} (before: {from})"))
         }
         Fact::NextIndexBacked { follower, from, to, conflict_term } => {
             let skip = conflict_term
                 .map_or_else(String::new, |term| format!(", skipping what {follower} has of term {term}"));
-            format!("{node} goes back from {from} to {to} to find where the log of {follower} matches{skip}.")
+            plain(format!(
+                "{node} goes back from {from} to {to} to find where the log of {follower} matches{skip}"
+            ))
         }
-        Fact::Committed { from, to, holders, needed } => format!(
-            "{node} commits {}: it is on disk at {}, and a majority is {needed}.",
-            entries(from.next(), *to),
-            names(holders),
+        Fact::Committed { from, to, holders, needed } => detailed(
+            format!("{node} commits {}", entries(from.next(), *to)),
+            format!("it is on disk at {}, and a majority is {needed}.", names(holders)),
         ),
-        Fact::OldTermNotCounted { entry, current_term } => format!(
-            "{node} does not commit {} by counting, though a majority holds it: its own term is {current_term}.",
-            log_end(*entry),
+        Fact::OldTermNotCounted { entry, current_term } => detailed(
+            format!("{node} does not commit {} by counting, though a majority holds it", log_end(*entry)),
+            format!("its own term is {current_term}."),
         ),
-        Fact::CommitLearnt { from, to, leader_commit, verified } => format!(
-            "{node} learns that {} {} committed: the leader's commit index is {leader_commit}, and the logs are the same up to {verified}.",
-            entries(from.next(), *to),
-            if to.0 > from.0 + 1 { "are" } else { "is" },
+        Fact::CommitLearnt { from, to, leader_commit, verified } => detailed(
+            format!(
+                "{node} learns that {} {} committed",
+                entries(from.next(), *to),
+                if to.0 > from.0 + 1 { "are" } else { "is" }
+            ),
+            format!(
+                "the leader's commit index is {leader_commit}, and the logs are the same up to {verified}."
+            ),
         ),
-        Fact::SnapshotSent { follower, next_index, last_included } => format!(
-            "{node} sends its snapshot to {follower}: it needs entry {next_index}, and the snapshot stands for all up to {}.",
-            last_included.index,
+        Fact::SnapshotSent { follower, next_index, last_included } => detailed(
+            format!("{node} sends its snapshot to {follower}"),
+            format!(
+                "it needs entry {next_index}, and the snapshot stands for all up to {}.",
+                last_included.index
+            ),
         ),
-        Fact::SnapshotPartReceived { last_included, received } => format!(
-            "{node} has the first {received} bytes of the snapshot up to {}, and waits for the rest.",
-            last_included.index,
-        ),
-        Fact::SnapshotInstalled { last_included, kept } => format!(
-            "{node} takes the leader's snapshot up to {} as its state, and keeps {} after it.",
+        Fact::SnapshotPartReceived { last_included, received } => plain(format!(
+            "{node} has the first {received} bytes of the snapshot up to {}, and waits for the rest",
+            last_included.index
+        )),
+        Fact::SnapshotInstalled { last_included, kept } => plain(format!(
+            "{node} takes the leader's snapshot up to {} as its state, and keeps {} after it",
             log_end(*last_included),
-            plural(*kept, "entry", "entries"),
-        ),
-        Fact::SnapshotIgnored { last_included, commit_index } => format!(
-            "{node} ignores a snapshot up to {}: it has committed {commit_index} already.",
-            last_included.index,
+            plural(*kept, "entry", "entries")
+        )),
+        Fact::SnapshotIgnored { last_included, commit_index } => detailed(
+            format!("{node} ignores a snapshot up to {}", last_included.index),
+            format!("it has committed {commit_index} already."),
         ),
         Fact::Compacted { last_included } => {
-            format!("{node} replaces its log up to {} by a snapshot.", last_included.index)
+            plain(format!("{node} replaces its log up to {} by a snapshot", last_included.index))
         }
-        Fact::ReadRefused { .. } => format!("{node} does not answer the read: it does not lead."),
-        Fact::ReadGivenUp { .. } => {
-            format!("{node} gives up a read: it asked the leader for an index to read at, and got none.")
+        Fact::ReadRefused { .. } => detailed(format!("{node} does not answer the read"), "it does not lead."),
+        Fact::ReadGivenUp { .. } => detailed(
+            format!("{node} gives up a read"),
+            "it asked the leader for an index to read at, and got none.",
+        ),
+        Fact::ReadWaitsForCommit { commit_index } => detailed(
+            format!("{node} lets a read wait"),
+            format!("it has committed nothing of its own term yet (its commit index is {commit_index})."),
+        ),
+        Fact::ReadIndexAsked { leader } => {
+            plain(format!("{node} asks {leader} from which index it may read"))
         }
-        Fact::ReadWaitsForCommit { commit_index } => format!(
-            "{node} lets a read wait: it has committed nothing of its own term yet (its commit index is {commit_index})."
+        Fact::ReadWaitsForApply { read_index, last_applied } => detailed(
+            format!("{node} lets a read wait"),
+            format!("it must first apply entry {read_index}, and has applied {last_applied}."),
         ),
-        Fact::ReadIndexAsked { leader } => format!("{node} asks {leader} from which index it may read."),
-        Fact::ReadWaitsForApply { read_index, last_applied } => format!(
-            "{node} lets a read wait: it must first apply entry {read_index}, and has applied {last_applied}."
+        Fact::ReadConfirmed { read_index, confirmed_by } => detailed(
+            format!("{node} answers a read from index {read_index}"),
+            format!("{} confirmed that it still leads.", names(confirmed_by)),
         ),
-        Fact::ReadConfirmed { read_index, confirmed_by } => format!(
-            "{node} answers a read from index {read_index}: {} confirmed that it still leads.",
-            names(confirmed_by),
+        Fact::ReadByLease { read_index, .. } => detailed(
+            format!("{node} answers a read at index {read_index} alone"),
+            "the lease that a majority gave it still runs.",
         ),
-        Fact::ReadByLease { read_index, .. } => {
+        Fact::ConfigurationInUse { index, configuration } if configuration.is_joint() => detailed(
+            format!("{node} uses the joint configuration of entry {index}"),
             format!(
-                "{node} answers a read at index {read_index} alone: the lease that a majority gave it still runs."
-            )
-        }
-        Fact::ConfigurationInUse { index, configuration } if configuration.is_joint() => format!(
-            "{node} uses the joint configuration of entry {index}: a decision needs a majority of {} and one of {}.",
-            names(configuration.outgoing()),
-            names(configuration.voters()),
-        ),
-        Fact::ConfigurationInUse { index, configuration } => {
-            format!(
-                "{node} uses the configuration of entry {index}, in which {} may vote.",
+                "a decision needs a majority of {} and one of {}.",
+                names(configuration.outgoing()),
                 names(configuration.voters())
-            )
-        }
-        Fact::CaughtUp { servers, up_to } => {
-            format!("{node} lets {} vote from now on: they have caught up, to entry {up_to}.", names(servers),)
-        }
+            ),
+        ),
+        Fact::ConfigurationInUse { index, configuration } => plain(format!(
+            "{node} uses the configuration of entry {index}, in which {} may vote",
+            names(configuration.voters())
+        )),
+        Fact::CaughtUp { servers, up_to } => detailed(
+            format!("{node} lets {} vote from now on", names(servers)),
+            format!("they have caught up, to entry {up_to}."),
+        ),
         Fact::AdmittedAnew { index, .. } => {
-            format!("{node} lost its disk; the configuration up to entry {index} trusts it again.")
+            plain(format!("{node} lost its disk; the configuration up to entry {index} trusts it again"))
         }
         Fact::ChangeRefused { refusal } => {
-            format!("{node} does not change the cluster: {refusal}.")
+            detailed(format!("{node} does not change the cluster"), format!("{refusal}."))
         }
-        Fact::Halted => format!("{node} stops: a write to its disk failed."),
-        Fact::TransferStarted { to } => format!("{node} begins to hand leadership over to {to}."),
+        Fact::Halted => detailed(format!("{node} stops"), "a write to its disk failed."),
+        Fact::TransferStarted { to } => plain(format!("{node} begins to hand leadership over to {to}")),
         Fact::TimeoutNowSent { to } => {
-            format!("{node} tells {to}, which has its whole log, to start an election at once.")
+            plain(format!("{node} tells {to}, which has its whole log, to start an election at once"))
         }
         Fact::TransferAborted { to, why } => {
-            format!("{node} does not hand leadership over to {to}: {why}.")
+            detailed(format!("{node} does not hand leadership over to {to}"), format!("{why}."))
         }
     }
 }
@@ -258,7 +289,7 @@ mod tests {
             },
         );
         assert_eq!(
-            fact,
+            fact.whole(),
             "node-2 does not vote for node-4 in term 6: its own log ends with entry 17 of term 5, \
              the candidate's with entry 19 of term 4, which is less up-to-date."
         );
@@ -276,6 +307,7 @@ mod tests {
                     why: RoleReason::HigherTerm { from: NodeId(3), term: Term(7), handed_to: None },
                 },
             )
+            .whole()
         };
         assert_eq!(
             higher(RoleName::Follower, RoleName::Follower),
@@ -299,7 +331,7 @@ mod tests {
             },
         );
         assert_eq!(
-            fact,
+            fact.whole(),
             "node-1 commits entry 14: it is on disk at node-1, node-2 and node-4, and a majority is 3."
         );
     }

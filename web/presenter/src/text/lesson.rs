@@ -19,6 +19,8 @@ pub fn answer(parts: &[String]) -> String {
 
 /// Returns the positions of the choices that an answer consists of, or `None` if it has other words. A choice may
 /// itself contain the separator.
+///
+/// The stored progress has an answer only in words, which keep their meaning when a lesson gets other choices.
 pub fn chosen(said: &str, choices: &[&str]) -> Option<Vec<usize>> {
     if let Some(only) = choices.iter().position(|choice| *choice == said) {
         return Some(vec![only]);

@@ -1,4 +1,7 @@
 //! Finds the parts of a sentence that mean the same in every language: names, keys, values and code.
+//!
+//! Teachers write lessons and descriptions as plain text, so only the spelling can mark these parts. The page's own
+//! sentences use the same spellings, and so need no second way to mark them.
 
 use std::ops::Range;
 

@@ -25,10 +25,10 @@ mod event;
 mod fact;
 mod literals;
 mod message;
+mod sentence;
 
-pub(crate) use event::drop_reason;
 pub use event::{LINKS_CHANGED, announcement, command, committed, event, outcome};
-pub use fact::fact;
+pub(crate) use event::{brief_event, drop_reason};
 pub(crate) use fact::refusal;
 pub use literals::literals;
 pub use message::{message, message_name};
@@ -184,6 +184,8 @@ pub fn property(name: &str) -> String {
 
 /// Makes the finding of a check readable. Traces write an entry as `3@2`, which becomes `entry 3 of term 2`. The client
 /// `you` is the user, so `you's` becomes `your`.
+///
+/// This works on the text because the released trace format has a finding only as a sentence.
 pub fn finding(detail: &str) -> String {
     let mut text = String::with_capacity(detail.len() + 32);
     for word in detail.split_inclusive(' ') {
@@ -205,8 +207,11 @@ pub fn finding(detail: &str) -> String {
 }
 
 /// Capitalizes the first letter of a sentence. The letter must be ASCII, as it is in all sentences of the page.
+/// The name of a server keeps its spelling, so that it stays one of the [`literals()`].
 pub fn capital(mut sentence: String) -> String {
-    if let Some(first) = sentence.get_mut(..1) {
+    if !sentence.starts_with("node-")
+        && let Some(first) = sentence.get_mut(..1)
+    {
         first.make_ascii_uppercase();
     }
     sentence
@@ -332,6 +337,12 @@ mod tests {
         assert_eq!(count(1_000_000), "1,000,000");
         assert_eq!(plural(1, "vote", "votes"), "1 vote");
         assert_eq!(plural(0, "vote", "votes"), "0 votes");
+    }
+
+    #[test]
+    fn a_sentence_begins_with_a_capital_unless_it_begins_with_a_server() {
+        assert_eq!(capital("nobody leads".to_owned()), "Nobody leads");
+        assert_eq!(capital("node-1 leads".to_owned()), "node-1 leads");
     }
 
     #[test]

@@ -112,7 +112,6 @@ pub(crate) fn refusal(refusal: Refusal) -> String {
         Refusal::NotLeader(node) => format!("Only a leader adds entries, and {node} is none."),
         Refusal::NotReached(node) => format!("No leader reaches {node}."),
         Refusal::NothingToCopy => "The leader has nothing new for that place.".to_owned(),
-        Refusal::Impossible(why) if why.starts_with("node-") => format!("{why}."),
         Refusal::Impossible(why) => format!("{}.", capital(why)),
         Refusal::TooLong => {
             "That does not succeed before a timer runs out. Take a smaller step, or let it run.".to_owned()

@@ -1,4 +1,6 @@
 //! Finds the moments in the description of a scenario, which become links.
+//!
+//! A description is plain text from a file or a link, which anybody may have written.
 
 use mini_raft_core::time::Micros;
 

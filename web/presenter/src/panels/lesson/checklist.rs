@@ -67,7 +67,6 @@ fn name(part: &Requirement<'_>) -> String {
     match part.check {
         Check::Not(banned) if part.is_ban() => format!("This must not happen: {}", condition::clause(banned)),
         _ if part.is_later => format!("Then {clause}{lasts}"),
-        _ if clause.starts_with("node-") => clause + lasts,
         _ => text::capital(clause) + lasts,
     }
 }

@@ -112,7 +112,7 @@ fn chain_view(past: Past, event: &Event) -> ChainView {
     let steps = (0..causes.len()).filter(is_shown).map(|position| RelatedView {
         event: causes[position].seq,
         how: CAUSE,
-        text: strings::brief(causes[position]),
+        text: text::brief_event(causes[position]),
     });
     ChainView {
         steps: steps.collect(),
