@@ -50,10 +50,8 @@ pub fn variable(key: &str) -> String {
 pub struct SettingsMistake {
     /// Where the wrong value comes from.
     pub origin: SettingOrigin,
-    /// What is wrong there.
-    pub what: String,
-    /// What to do about it.
-    pub mend: String,
+    /// What is wrong there, and what to do about it.
+    pub problem: String,
 }
 
 impl SettingsMistake {
@@ -69,7 +67,7 @@ impl SettingsMistake {
 
 impl fmt::Display for SettingsMistake {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: {}; {}", self.origin, self.what, self.mend)
+        write!(f, "{}: {}", self.origin, self.problem)
     }
 }
 
@@ -102,6 +100,6 @@ impl BadValue {
     }
 
     pub(super) fn at(self, origin: SettingOrigin) -> SettingsMistake {
-        SettingsMistake { origin, what: self.what, mend: self.mend }
+        SettingsMistake { origin, problem: format!("{}; {}", self.what, self.mend) }
     }
 }

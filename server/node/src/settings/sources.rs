@@ -66,10 +66,9 @@ fn from_file(
     };
     match decode(&bytes) {
         Ok(text) => from_toml(&text, path, keys, mistakes),
-        Err(cause) => {
+        Err(problem) => {
             let origin = SettingOrigin::File { path: path.to_owned(), line: None, key: String::new() };
-            let (what, mend) = cause.split_once("; ").unwrap_or((&cause, "save it as UTF-8"));
-            mistakes.push(BadValue::new(what, mend).at(origin));
+            mistakes.push(SettingsMistake { origin, problem });
             BTreeMap::new()
         }
     }

@@ -93,12 +93,12 @@ fn explain_certificate(error: &CertificateError, truster: Truster) -> (String, S
             "correct the clock of this machine, or of the one that made the certificate".to_owned(),
         ),
         CertificateError::NotValidForNameContext { expected, presented } => {
-            let (host, names) = (expected.to_str(), names_in_words(presented));
+            let host = expected.to_str();
             let kind = if host.parse::<std::net::IpAddr>().is_ok() { "IP" } else { "DNS" };
             (
-                match names.split(", ").any(|name| name == host) {
+                match presented.iter().any(|name| bare_name(name) == host) {
                     true => format!("has {host} as a DNS name, and not as an IP address"),
-                    false => format!("is not for {host}, but for {names}"),
+                    false => format!("is not for {host}, but for {}", names_in_words(presented)),
                 },
                 format!("use a name that it holds in the URL, or make one with subjectAltName={kind}:{host}"),
             )
@@ -132,15 +132,16 @@ fn explain_certificate(error: &CertificateError, truster: Truster) -> (String, S
     }
 }
 
-/// Lists the names of a certificate. The library writes them as in `DnsName("a")` and `IpAddress(::1)`.
+/// The library writes the names of a certificate as in `DnsName("a")` and `IpAddress(::1)`.
+fn bare_name(presented: &str) -> &str {
+    presented.split_once('(').map_or(presented, |(_, inner)| inner).trim_matches(['"', ')'])
+}
+
 fn names_in_words(presented: &[String]) -> String {
     const NAMES_MAX: usize = 10;
-    let bare = |name: &String| {
-        let inner = name.split_once('(').map_or(name.as_str(), |(_, inner)| inner);
-        // Anybody can have written them, and they go to a log or a terminal.
-        inner.trim_matches(['"', ')']).escape_debug().to_string()
-    };
-    let names: Vec<String> = presented.iter().take(NAMES_MAX).map(bare).collect();
+    // Anybody can have written them, and they go to a log or a terminal.
+    let escaped = |name: &String| bare_name(name).escape_debug().to_string();
+    let names: Vec<String> = presented.iter().take(NAMES_MAX).map(escaped).collect();
     match presented.len() {
         0 => "no name at all (its CN does not count)".to_owned(),
         1..=NAMES_MAX => names.join(", "),
