@@ -62,7 +62,6 @@ impl Mounted {
         self.all(selector).len()
     }
 
-    /// Returns the button with this name.
     pub(crate) fn button(&self, name: &str) -> HtmlElement {
         let named = |element: &HtmlElement| {
             element.get_attribute("aria-label").or_else(|| element.text_content()).as_deref().map(str::trim)

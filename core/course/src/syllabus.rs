@@ -96,7 +96,6 @@ impl Syllabus {
         self.practice_after(series, self.progress.series(series).0)
     }
 
-    /// The progress in the lesson with this name.
     pub fn progress_in(&self, name: &str) -> LessonProgress {
         self.progress.lessons.get(name).cloned().unwrap_or_default()
     }

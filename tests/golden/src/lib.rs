@@ -112,7 +112,6 @@ mod tests {
         assert!(complaint.contains("election safety: n0 and n1 lead in term 1"), "{complaint}");
     }
 
-    /// A script that leaves out a rule may violate properties.
     #[test]
     fn a_script_that_leaves_out_a_rule_may_violate_properties() {
         let script = "(cluster 3 without=vote-is-durable)\n(elect n0)\nlog n1 1\n---\n";

@@ -29,7 +29,6 @@ impl Dispatcher {
         self.wake.set_value(Box::new(wake));
     }
 
-    /// Sends a `Msg`.
     pub fn send(self, msg: impl Into<Msg>) {
         let msg = msg.into();
         self.queue.update_value(|queue| {

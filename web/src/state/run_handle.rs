@@ -24,7 +24,6 @@ pub struct RunHandle {
 }
 
 impl RunHandle {
-    /// Creates a handle to this session.
     pub fn new(session: PageSession) -> RunHandle {
         RunHandle {
             session: StoredValue::new_local(session),

@@ -86,7 +86,6 @@ pub fn is_press(event: &Event) -> bool {
     if event.type_() == "pointerup" { by_finger } else { !by_finger }
 }
 
-/// Returns the element that is the target of an event.
 pub fn target_of(event: &Event) -> Option<Element> {
     event.target()?.dyn_into().ok()
 }

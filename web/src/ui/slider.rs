@@ -18,7 +18,6 @@ const POSITIONS: u32 = 100;
 const LATENCY_MS_MAX: f64 = 500.0;
 
 impl SliderScale {
-    /// Returns the value at a position of the slider.
     pub fn value_at(self, position: f64) -> f64 {
         let share = (position / f64::from(POSITIONS)).clamp(0.0, 1.0);
         match self {
@@ -31,7 +30,6 @@ impl SliderScale {
         }
     }
 
-    /// Returns the slider's position for a value.
     pub fn position_of(self, value: f64) -> f64 {
         let share = match self {
             SliderScale::LatencyMs => (value / LATENCY_MS_MAX).max(0.0).sqrt(),

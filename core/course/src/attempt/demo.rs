@@ -23,7 +23,6 @@ pub struct Demo {
 #[derive(Clone, Debug, PartialEq)]
 pub enum DemoStep {
     Execute(Command),
-    /// It plays.
     Play {
         /// The moment up to which nothing changes for the demonstration.
         until: Micros,

@@ -15,7 +15,6 @@ fn lessons() -> Vec<(&'static str, Lesson)> {
     Syllabus::default().lessons().to_vec()
 }
 
-/// Returns the lesson with this number.
 fn lesson(number: usize) -> Lesson {
     lessons().swap_remove(number).1
 }

@@ -50,7 +50,6 @@ pub struct Case {
     pub from: NodeId,
     /// The term of the message.
     pub term: Term,
-    /// Its content.
     pub content: Content,
     /// What the server does.
     pub decision: Decision,

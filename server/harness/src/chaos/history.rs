@@ -20,11 +20,7 @@ pub enum HistoryEvent {
         op: Op,
     },
     /// The operation that began at this position of the history ends.
-    Ends {
-        /// The position.
-        begun: usize,
-        result: Result<Outcome, ClientError>,
-    },
+    Ends { begun: usize, result: Result<Outcome, ClientError> },
 }
 
 /// An operation with its beginning and its end, both as positions in the history of its key.

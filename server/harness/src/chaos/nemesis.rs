@@ -20,7 +20,6 @@ const ANSWER_TIMEOUT: Duration = Duration::from_secs(30);
 /// How often the node is asked meanwhile.
 const RETRY_INTERVAL: Duration = Duration::from_millis(50);
 
-/// The kinds of faults.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, clap::ValueEnum)]
 #[serde(rename_all = "snake_case")]
 pub enum ChaosFaultKind {

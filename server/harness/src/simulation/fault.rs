@@ -59,7 +59,6 @@ pub enum SimulatedFault {
     /// The process does not run for a while, and does not notice.
     Pause {
         node: usize,
-        /// How long.
         for_ms: u64,
     },
     /// All connections of this machine break, again and again.
@@ -69,13 +68,11 @@ pub enum SimulatedFault {
         is_half: bool,
         /// How long until the next time.
         pause_ms: u64,
-        /// How long.
         for_ms: u64,
     },
     /// Nothing gets from the first machine to the second of each pair.
     Cut {
         links: Vec<(usize, usize)>,
-        /// How long.
         for_ms: u64,
     },
     /// What this machine sends and receives is delayed.
@@ -83,7 +80,6 @@ pub enum SimulatedFault {
         node: usize,
         /// The greatest delay.
         delay_ms: u64,
-        /// How long.
         for_ms: u64,
     },
     /// An operation of the disk fails after `operations` more. The process ends, and starts again on a system that
@@ -97,13 +93,11 @@ pub enum SimulatedFault {
     },
     FullDisk {
         node: usize,
-        /// How long.
         for_ms: u64,
     },
     SlowDisk {
         node: usize,
         speed: DiskSpeed,
-        /// How long.
         for_ms: u64,
     },
     /// Other programs take most of the processor, so the node applies entries more slowly than they are committed.
@@ -111,7 +105,6 @@ pub enum SimulatedFault {
         node: usize,
         /// The greatest time that an entry takes.
         entry_ms: u64,
-        /// How long.
         for_ms: u64,
     },
     /// Whoever leads cannot finish the writes that it has begun, so it must not say that they had no effect.
@@ -120,7 +113,6 @@ pub enum SimulatedFault {
         cause: StallCause,
         /// When the leader is told to stop meanwhile, if at all.
         stop_after_ms: Option<u64>,
-        /// How long.
         for_ms: u64,
     },
     /// The clock of the node runs at another rate.
@@ -128,7 +120,6 @@ pub enum SimulatedFault {
         node: usize,
         /// Its rate, in thousandths.
         rate: u64,
-        /// How long.
         for_ms: u64,
     },
     /// The clock of the node jumps ahead, as after a virtual machine has moved. A monotonic clock never goes back.

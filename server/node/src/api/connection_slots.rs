@@ -27,7 +27,6 @@ enum SlotPurpose {
     Any,
     /// The requests of a peer.
     Peer,
-    /// One health check.
     HealthCheck,
 }
 

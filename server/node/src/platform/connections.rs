@@ -28,7 +28,6 @@ pub type Connecting = Pin<Box<dyn Future<Output = io::Result<Box<dyn Pipe>>> + S
 pub enum Socket {
     /// A connection of the operating system.
     Tcp(TcpStream),
-    /// A simulated one.
     Simulated(Box<dyn Pipe>),
     /// One of those, after a TLS handshake.
     Tls(Box<TlsStream<Socket>>),

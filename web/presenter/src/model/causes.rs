@@ -73,7 +73,6 @@ impl CausesView {
     }
 }
 
-/// Returns the chain of causes of an event.
 pub fn chain<'a>(past: Past<'a>, event: &'a Event) -> Chain<'a> {
     let mut events = vec![event];
     let mut last = event;

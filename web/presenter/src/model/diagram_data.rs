@@ -42,7 +42,7 @@ pub enum Lifeline {
 pub struct EventTime {
     /// The time, in microseconds of simulated time.
     pub at_us: u64,
-    /// The number.
+    /// The sequence number of the event.
     pub event: u64,
 }
 

@@ -67,10 +67,7 @@ pub struct MessageWords {
 #[derive(Clone, Debug, PartialEq)]
 pub enum MessageShape {
     /// RequestVote: a diamond; hollow for a PreVote.
-    VoteRequest {
-        /// Whether it is a PreVote.
-        pre_vote: bool,
-    },
+    VoteRequest { pre_vote: bool },
     /// The reply to either of them: a diamond with a tick or a cross.
     VoteReply {
         /// Whether it replies to a PreVote.

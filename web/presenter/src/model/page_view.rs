@@ -26,7 +26,6 @@ impl PageView {
         }
     }
 
-    /// Returns the view with this name.
     pub fn named(name: &str) -> Option<PageView> {
         PageView::ALL.into_iter().find(|view| view.name() == name)
     }

@@ -86,7 +86,6 @@ impl Rectangle {
         }
     }
 
-    /// Returns its point that is nearest to this one.
     pub(crate) fn nearest(&self, to: Point) -> Point {
         Point { x: to.x.max(self.left()).min(self.right()), y: to.y.max(self.top()).min(self.bottom()) }
     }
@@ -131,7 +130,6 @@ impl LineSegment {
         parts.iter().all(|part| (-1e-6..=1.0 + 1e-6).contains(part)).then_some(parts[0])
     }
 
-    /// Returns the distance to a point.
     pub(crate) fn distance(&self, to: Point) -> f64 {
         let (heading, way) = (self.heading(), to.moved(self.from, -1.0));
         self.from

@@ -45,9 +45,7 @@ pub enum NodeState {
 /// A node on the stage.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct NodeView {
-    /// Its number.
     pub node: u32,
-    /// The names of all nodes.
     pub names: Names,
     pub state: NodeState,
     /// Its current term; of a crashed node, the term on its disk.

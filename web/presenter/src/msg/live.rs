@@ -5,7 +5,7 @@
 pub enum LiveMsg {
     /// Watches the cluster of the node that serves the page.
     Connect {
-        /// The node.
+        /// The id of that node.
         by: String,
         /// Whether the page can crash, pause and isolate the nodes.
         chaos: bool,

@@ -7,7 +7,6 @@ pub struct Setting {
     pub name: &'static str,
     /// The allowed values, or the effect of a switch.
     pub limits: &'static str,
-    /// Whether the setting is a switch.
     pub is_switch: bool,
 }
 

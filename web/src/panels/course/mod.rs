@@ -15,7 +15,6 @@ use crate::ui::{Modal, SaveReminder, TypeLogsButton};
 const ABOUT: &str = "Each lesson takes a few minutes. You try something, predict what will happen, watch it, and then solve a \
                      task. The cluster itself decides whether you have solved it, so every way that leads there is right.";
 
-/// What practice is.
 const PRACTICE: &str = "Random runs that stop where it gets interesting. There is always another one.";
 
 /// What the other kind of practice is.

@@ -27,7 +27,6 @@ const REMARKS: &[&str] = &[
 /// Two servers have different commands in the same entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CommandConflict {
-    /// The entry.
     pub entry: EntryId,
     /// Each server, with its command.
     pub commands: [(NodeId, String); 2],

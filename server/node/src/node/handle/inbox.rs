@@ -9,7 +9,6 @@ use crate::feed::FrameId;
 use crate::storage::SnapshotDraft;
 use crate::store::{SavedState, Store};
 
-/// An input of the actor.
 #[derive(Debug)]
 pub(in crate::node) enum ActorInput {
     /// A message from a peer, and the frame that carried it. `permit` is the message's slot in the backlog.

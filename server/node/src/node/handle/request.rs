@@ -108,7 +108,6 @@ pub enum Query {
     Key(String),
     /// The keys with this prefix, in order.
     Prefix {
-        /// The prefix.
         prefix: String,
         /// Only keys after this one.
         after: Option<String>,

@@ -62,7 +62,6 @@ pub enum Vote {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Following {
     Paused,
-    /// It has lost its disk.
     LostDisk,
     /// It is no voter.
     NoVote,

@@ -89,7 +89,6 @@ impl MessageLog {
         self.events_until(at).last().map_or(1, |event| event.line)
     }
 
-    /// Returns the event of a line.
     pub fn event(&self, line: u64) -> Option<&Event> {
         Some(&self.history.events[self.position(line)?])
     }

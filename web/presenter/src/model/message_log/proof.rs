@@ -41,7 +41,6 @@ impl Proof {
 }
 
 impl MessageLog {
-    /// Returns the proof of a finding of this log.
     pub fn proof(&self, finding: &Finding) -> Proof {
         let mut proof = Proof::default();
         let mut messages = BTreeSet::new();

@@ -68,7 +68,6 @@ impl ChecksView {
     }
 }
 
-/// Returns the view of the session's checks.
 pub fn checks_view(session: &PageSession) -> ChecksView {
     let mut view = checks_view_of(session.run().present().checks());
     view.is_explained = session.counterexample().is_some() || session.shows_lesson();

@@ -59,7 +59,6 @@ impl UnitState {
         }
     }
 
-    /// Returns the state in words.
     pub fn words(self) -> &'static str {
         match self {
             UnitState::New => "",

@@ -82,7 +82,6 @@ impl Arrow {
 }
 
 impl DiagramView {
-    /// Returns the name of a line.
     pub fn name(&self, line: Lifeline) -> &str {
         self.lines.iter().find(|(other, _)| *other == line).map_or("", |(_, name)| name)
     }

@@ -283,7 +283,6 @@ fn pages(attempt: &Attempt) -> Vec<StepView> {
     attempt.pages.iter().enumerate().map(segment).collect()
 }
 
-/// Returns the state of a page.
 fn state(attempt: &Attempt, parts: &[PartView], session: &PageSession) -> JudgementView {
     let progress = &attempt.state.progress;
     let (name, words) = match (attempt.page(), attempt.standing(session.run().present())) {

@@ -18,7 +18,6 @@ pub struct NetworkView {
     pub nodes: u32,
 }
 
-/// Returns the view of a world's network.
 pub fn network_view(world: &World) -> NetworkView {
     let network = world.network();
     let default = network.default_setup();

@@ -24,7 +24,6 @@ pub struct RuleView {
     pub section: &'static str,
 }
 
-/// Returns all rules.
 pub fn groups() -> Vec<RuleGroupView> {
     let item = |rule: &Rule| RuleView {
         name: rule.name(),

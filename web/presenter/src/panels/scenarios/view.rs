@@ -16,7 +16,6 @@ pub struct ScenarioGroupView {
     pub question: &'static str,
     /// The previous knowledge that it requires, in words. Empty if that is unknown.
     pub level: &'static str,
-    /// The scenarios.
     pub cards: Vec<ScenarioCardView>,
 }
 

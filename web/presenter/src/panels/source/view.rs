@@ -17,7 +17,6 @@ pub struct SourceView {
     pub fallback_url: String,
 }
 
-/// Returns the view of the session's source.
 pub fn source_view(session: &PageSession) -> SourceView {
     let source = session.source();
     let is_lost = session.live.is_lost();

@@ -121,7 +121,6 @@ impl RequestState {
     }
 }
 
-/// Returns the view of the session.
 pub fn state_view(session: &PageSession) -> MachinesView {
     let world = session.world();
     let mut view = state_view_of(world);
@@ -133,7 +132,6 @@ pub fn state_view(session: &PageSession) -> MachinesView {
     view
 }
 
-/// Returns the view of a world's state machines.
 fn state_view_of(world: &World) -> MachinesView {
     let machines = world.machines();
     let applied = |machine: &Machine| machine.node().map_or(0, |node| node.last_applied().0);

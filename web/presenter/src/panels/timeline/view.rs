@@ -57,13 +57,11 @@ pub(super) struct LeadershipView {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct BranchView {
-    /// Its number.
     pub branch: u32,
     /// Its name, which is unique among the branches.
     pub name: String,
     /// The name that the user gave it, or an empty text.
     pub custom_name: String,
-    /// Whether it is the present one.
     pub is_present: bool,
     /// The moment at which it diverges from the present branch, in microseconds.
     pub from_us: u64,

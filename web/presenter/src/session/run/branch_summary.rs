@@ -15,7 +15,6 @@ const MILESTONES_MAX: usize = 4_000;
 pub(super) struct BranchSummary {
     /// The events that are kept one by one, including those after the present moment.
     pub(super) milestones: VecDeque<Event>,
-    /// The summary for the timeline.
     pub(super) timeline: TimelineSummary,
 }
 
