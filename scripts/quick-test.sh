@@ -9,7 +9,7 @@ trap 'rm "$log"' EXIT
 real_nodes=(
     commands::cluster::keys_are_written_read_compared_listed_and_deleted
     commands::cluster::starting_twice_starts_once_and_brings_back_what_was_killed
-    commands::cluster::the_demo_tells_a_true_story
+    commands::cluster::the_demo_runs_its_three_acts_and_reports_their_results
     released::a_cluster_of_a_released_version_serves_every_key
 )
 

@@ -135,7 +135,7 @@ mod tests {
     }
 
     #[test]
-    fn a_trace_on_a_terminal_says_the_same_and_steers_nothing() {
+    fn a_trace_on_a_terminal_keeps_its_meaning_and_has_no_control_characters() {
         let line = "{\"key\":\"a\u{202e}\u{9b}2J\"}\n";
         let mut shown = ForTerminal::new(Vec::new());
         // Each character of several bytes comes in pieces.

@@ -187,7 +187,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn one_is_not_many() {
+    fn only_a_count_of_one_takes_the_singular() {
         assert_eq!(counted(1, "entry", "entries"), "1 entry");
         assert_eq!(counted(0, "entry", "entries"), "0 entries");
         assert_eq!(counted(2_000, "entry", "entries"), "2,000 entries");
@@ -201,13 +201,13 @@ mod tests {
     }
 
     #[test]
-    fn a_long_text_hangs_below_its_beginning() {
+    fn a_wrapped_text_has_a_hanging_indent() {
         assert_eq!(hang("ok  ", 4, "one  two", 12), "ok  one  two\n");
         assert_eq!(hang("ok  ", 4, "one two three", 12), "ok  one two\n    three\n");
     }
 
     #[test]
-    fn digits_stand_in_threes() {
+    fn thousands_are_separated_by_commas() {
         assert_eq!(thousands(7), "7");
         assert_eq!(thousands(1_234), "1,234");
         assert_eq!(thousands(123_456_789), "123,456,789");
@@ -221,7 +221,7 @@ mod tests {
     }
 
     #[test]
-    fn what_would_steer_a_terminal_is_shown() {
+    fn control_characters_are_escaped() {
         assert_eq!(harmless("a\u{1b}[31mé\n\u{7f}\u{9b}"), "a\\u{1b}[31mé\\n\\u{7f}\\u{9b}");
         assert_eq!(harmless("user\u{202e}nimda\u{2066}\u{200f}"), "user\\u{202e}nimda\\u{2066}\\u{200f}");
         assert_eq!(harmless_lines("a\tb\nc\r\u{1b}"), "a\tb\nc\\r\\u{1b}");
@@ -233,7 +233,7 @@ mod tests {
     }
 
     #[test]
-    fn json_says_the_same_and_steers_nothing() {
+    fn escaped_json_keeps_its_meaning_and_has_no_control_characters() {
         let value = serde_json::json!({ "key": "a\u{9b}31m\u{202e}\u{1b}\n\"é" });
         for text in [json_text(&value), json_line(&value)] {
             assert!(!text.trim_end().contains(|char| steers(char) && char != '\n'), "{text:?}");

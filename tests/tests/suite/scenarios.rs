@@ -105,7 +105,7 @@ fn comes_true(stem: &str, json: &str) {
 
 /// Without the rule that a scenario is about, its run violates the property that the rule protects.
 #[test]
-fn without_its_rule_a_scenario_breaks_the_law_that_it_is_about() {
+fn without_its_rule_a_scenario_violates_the_expected_property() {
     for (stem, rule, property) in [
         ("commit_figure8_unreliable", Rule::CommitOnlyCurrentTerm, Property::LeaderCompleteness),
         ("client_linearizable_concurrent", Rule::ReadNeedsQuorum, Property::Linearizability),

@@ -14,7 +14,7 @@ const RULES_MAX: u64 = 8;
 const ITEMS_MAX: u64 = 30_000;
 
 #[test]
-fn a_run_without_rules_breaks_laws_and_does_not_panic() {
+fn a_run_without_rules_violates_properties_and_does_not_panic() {
     let seeds = short_or_full(60, 900);
     let mut broken = 0;
     for seed in 0..seeds {

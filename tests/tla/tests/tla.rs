@@ -280,7 +280,7 @@ fn a_changed_trace_is_rejected_where_it_was_changed() {
 
 /// The checker judges the whole library, except scenarios that lose a disk or leave out a rule.
 #[test]
-fn the_library_is_judged() {
+fn only_scenarios_that_lose_a_disk_or_a_rule_are_not_checked() {
     let stems: Vec<&str> = judged().map(|(stem, _)| stem).collect();
     let others: Vec<&str> =
         scenario::library().iter().map(|builtin| builtin.stem).filter(|stem| !stems.contains(stem)).collect();

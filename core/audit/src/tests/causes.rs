@@ -39,7 +39,7 @@ fn a_vote_is_not_blamed_once_the_voter_has_shown_that_it_lost_entries() {
 }
 
 #[test]
-fn a_conflict_that_was_kept_is_told_from_a_cut() {
+fn a_kept_conflict_is_distinguished_from_a_truncation() {
     let mut script = diverged();
     script.ask("b", "a", append(2, (2, 1), &[2], 0), success(2, true));
     let mut cut = script.clone();

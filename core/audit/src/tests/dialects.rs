@@ -136,7 +136,7 @@ fn what_the_judge_cannot_follow_is_listed_and_not_accused() {
 }
 
 #[test]
-fn commands_of_an_unknown_name_are_listed_but_no_ops_are_not() {
+fn an_unknown_command_field_is_reported_as_unchecked_but_a_no_op_is_not() {
     for (entry, is_listed) in
         [(json!({"term": 1, "payload": 7}), true), (json!({"term": 1, "command": null}), false)]
     {

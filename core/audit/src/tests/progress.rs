@@ -3,7 +3,7 @@
 use super::script::*;
 
 #[test]
-fn what_rests_on_time_is_only_a_hint() {
+fn a_suspicion_that_depends_on_timing_is_only_a_hint() {
     type StepInTerm = fn(&mut Script, i64);
     let steps: [(&str, StepInTerm); 3] = [
         ("silence", |script, _| _ = script.tell("a", "c", append(1, (2, 1), &[], 2))),

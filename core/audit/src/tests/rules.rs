@@ -270,7 +270,7 @@ fn different_commands_at_one_index_are_found() {
 }
 
 #[test]
-fn a_crashed_server_answers_for_nothing_but_its_messages_count() {
+fn a_ghost_sender_is_not_accused_but_its_messages_count() {
     let mut script = Script::new();
     script.elect("a", "b", 1, (0, 0));
     script.reboot("b");

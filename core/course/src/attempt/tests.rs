@@ -111,7 +111,7 @@ fn a_page_begins_anew_if_the_run_has_passed_what_it_is_about() {
 
 /// Links and stored progress count the cards, the question, the tasks and the idea, however many pages they have.
 #[test]
-fn further_pages_and_the_answer_are_no_steps() {
+fn further_pages_and_the_answer_do_not_count_as_steps() {
     for mut attempt in attempts() {
         let (cards, tasks) = (attempt.lesson.cards.len(), attempt.lesson.tasks.len());
         let question = attempt.lesson.prediction.before - 1;

@@ -50,7 +50,7 @@ mod tests {
     }
 
     #[test]
-    fn the_same_entry_has_the_same_past() {
+    fn logs_that_share_an_entry_must_agree_before_it() {
         let logs = vec![vec![1, 1, 2], vec![1, 2, 3], vec![2, 2, 2, 2], vec![1, 1, 3, 3]];
         let logs = Logs { logs, beside: Some(vec![1, 1, 3]) };
         assert_eq!([0, 1, 2, 3].map(|position| logs.can_exist(position)), [true, false, true, true]);

@@ -230,7 +230,7 @@ mod tests {
     }
 
     #[test]
-    fn a_change_that_comes_twice_never_or_altered_is_a_problem() {
+    fn a_repeated_missing_or_altered_change_is_reported() {
         let change = |index: u64, value: &str| {
             format!(
                 "id: {index}\nevent: change\ndata: {{\"index\":{index},\"key\":\"a\",\"value\":\"{value}\"}}"

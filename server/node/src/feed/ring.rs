@@ -166,7 +166,7 @@ mod tests {
     }
 
     #[test]
-    fn a_reader_knows_of_a_silence() {
+    fn a_reader_learns_of_lines_that_were_not_recorded() {
         let (feed, reader) = feed_of_three();
         feed.pause_recording(7);
         assert_eq!(numbers(&reader, 6, 9), Err(Missed { first: 7 }), "6 was left out");

@@ -139,7 +139,7 @@ mod tests {
     }
 
     #[test]
-    fn a_directory_that_is_removed_moved_or_replaced_is_missed() {
+    fn a_removed_moved_or_replaced_directory_is_detected() {
         let home = tempfile::tempdir().expect("a directory");
         let data = home.path().join("data");
         let begin = || {

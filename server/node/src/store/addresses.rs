@@ -67,7 +67,7 @@ mod tests {
     }
 
     #[test]
-    fn of_two_changes_to_one_book_only_the_first_counts() {
+    fn only_the_first_of_two_concurrent_address_changes_is_applied() {
         let mut store = Store::new();
         assert_eq!(store.apply(1, &book(1, "a").encode()).outcome, WriteResult::Replaced { mod_index: 1 });
         let late = store.apply(2, &book(1, "b").encode()).outcome;

@@ -67,7 +67,7 @@ mod tests {
 
         /// A counter is admitted once, and only while it is among the last ones, as with a set of all counters.
         #[test]
-        fn a_window_is_a_set_of_the_last_counters(
+        fn the_replay_window_admits_each_recent_counter_once(
             steps in proptest::collection::vec((0..4u8, 0..3 * WINDOW), 1..200)
         ) {
             let (mut window, mut all, mut at) = (Window::new(), BTreeSet::new(), 1u64);
@@ -88,7 +88,7 @@ mod tests {
     }
 
     #[test]
-    fn a_question_may_overtake_all_that_a_busy_peer_has_not_read() {
+    fn the_window_admits_many_frames_that_a_later_one_has_overtaken() {
         let mut window = Window::new();
         assert!(window.admit(50_000) && (1..50_000).all(|counter| window.admit(counter)));
     }

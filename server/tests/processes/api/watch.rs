@@ -79,7 +79,7 @@ fn every_stream_says_where_it_is_and_passes_proxies_at_once() {
 /// A watcher also passes changes of other keys. Otherwise its position would become so old that it would be
 /// told of missing changes.
 #[test]
-fn a_quiet_stream_moves_on_with_the_store() {
+fn a_stream_without_matching_changes_still_advances_its_position() {
     let test = TestCluster::start(1, &[]);
     let mut watcher = Listener::open(&test, "/v1/watch?prefix=a", "");
     let index = |heard: &Heard| heard.id.parse::<u64>().expect("an index");

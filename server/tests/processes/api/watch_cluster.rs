@@ -89,7 +89,7 @@ fn the_cluster_feed_shows_all_nodes_and_resumes_after_a_break() {
 
 /// All nodes require the token, also from the node that gathers their feeds.
 #[test]
-fn a_cluster_that_asks_for_a_token_is_seen_whole_by_way_of_one_node() {
+fn the_cluster_feed_needs_the_token_and_then_shows_all_nodes() {
     let test = TestCluster::with_token(3, &[]);
     let refused = FeedSubscription::open_cluster(&Http::new(), &test.url("node-0"), None).block_on();
     assert!(refused.is_err(), "it is seen without the token");
@@ -99,7 +99,7 @@ fn a_cluster_that_asks_for_a_token_is_seen_whole_by_way_of_one_node() {
 }
 
 #[test]
-fn a_node_asks_another_one_only_what_its_page_may_ask() {
+fn a_node_relays_only_the_requests_that_its_page_needs() {
     let test = TestCluster::start(3, &[STEADY, "--enable-chaos"]);
     let leader = test.leader().id;
     let by = &test.others(&leader)[0];

@@ -349,7 +349,7 @@ fn one_frame_of_the_dashboard_is_text() {
 }
 
 #[test]
-fn the_demo_tells_a_true_story() {
+fn the_demo_runs_its_three_acts_and_reports_their_results() {
     let output = run(&["demo", "--auto", "--format", "json"]);
     assert_eq!(code(&output), 0, "{}{}", stdout(&output), stderr(&output));
     let event_log: Value = serde_json::from_str(&stdout(&output)).expect("JSON");

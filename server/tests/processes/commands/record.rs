@@ -109,7 +109,7 @@ fn recording_a_stopped_cluster_fails() {
 }
 
 #[test]
-fn what_clients_write_names_no_node() {
+fn a_recording_does_not_take_keys_or_values_for_node_ids() {
     let test = TestCluster::start(1, &[]);
     let write = put_once("node-6", "node-7").with("idempotency-key", "node-8");
     assert!(test.ask("node-0", &write).status.is_success());

@@ -51,7 +51,7 @@ fn a_crowd_that_only_claims_to_be_peers_gets_no_slot_of_theirs() {
 /// A health check has its slot for one answer only. A client that keeps the connection open takes no slot from a peer,
 /// nor from the next health check.
 #[test]
-fn a_crowd_that_asks_for_health_on_open_connections_keeps_neither_out() {
+fn many_open_health_check_connections_block_neither_peers_nor_other_checks() {
     crowd_that_sends("GET /livez HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n");
 }
 

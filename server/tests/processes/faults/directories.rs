@@ -275,7 +275,7 @@ fn a_founder_ends_when_a_peer_turns_out_to_know_another_disk_of_it() {
 
 /// A new cluster begins with a majority of its nodes. The last node can join it like the others.
 #[test]
-fn a_new_cluster_begins_with_a_majority_and_is_certain_of_it_when_all_have_met() {
+fn a_majority_founds_a_cluster_and_the_last_node_joins_later() {
     let test = TestCluster::unstarted(3);
     let start = |id| test.spawn_with(id, &["--new-cluster"]);
     start("node-0");

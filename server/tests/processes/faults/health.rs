@@ -34,7 +34,7 @@ fn a_node_at_the_address_of_a_dead_one_does_not_pass_for_it() {
 }
 
 #[test]
-fn followers_must_reach_each_other_though_each_is_ready() {
+fn status_is_degraded_if_two_ready_followers_cannot_reach_each_other() {
     let test = TestCluster::start(3, &[STEADY, "--enable-chaos"]);
     test.make_leader("node-0");
     let link = json!({ "peers": ["node-2"], "direction": "out" });

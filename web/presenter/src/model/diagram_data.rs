@@ -305,7 +305,7 @@ mod tests {
     }
 
     #[test]
-    fn every_message_is_a_strand_and_ends_where_it_arrived_or_was_lost() {
+    fn every_message_ends_where_it_arrived_or_was_lost() {
         let sample = run_with_a_crash();
         let diagram_data = diagram_data(sample.events.iter().cloned());
         let (mut sent, mut ended, mut lost) = (0_usize, 0_usize, 0_usize);
@@ -372,7 +372,7 @@ mod tests {
     }
 
     #[test]
-    fn heartbeats_weigh_less_than_elections() {
+    fn heartbeats_are_minor_messages_and_vote_requests_are_not() {
         let (sample, _) = TestRun::with_leader();
         let diagram_data = diagram_data(sample.events.iter().cloned());
         let first = diagram_data.messages.front().expect("an election");

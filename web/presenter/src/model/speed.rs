@@ -84,7 +84,7 @@ mod tests {
     }
 
     #[test]
-    fn a_remembered_speed_from_outside_does_no_harm() {
+    fn an_invalid_stored_speed_is_brought_into_range() {
         assert_eq!(clamp_speed(f64::NAN), SPEED_DEFAULT);
         assert_eq!(clamp_speed(-3.0), SPEED_MIN);
         assert_eq!(clamp_speed(1e9), SPEED_MAX);

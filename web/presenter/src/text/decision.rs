@@ -255,7 +255,7 @@ mod tests {
 
     /// The clause without a fact is only for a leader whose next entry is on a minority.
     #[test]
-    fn the_clause_belongs_to_the_decision() {
+    fn each_decision_cites_its_own_rule_of_figure_2() {
         for number in 1..=60 {
             let case =
                 Syllabus::default().lesson(Unit::Decision(number)).and_then(|it| it.case()).expect("a case");

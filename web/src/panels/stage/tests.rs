@@ -229,7 +229,7 @@ async fn a_selected_message_is_read_and_dropped() {
 /// Messages get the attributes that scripts look for, move, and leave their elements to later messages. A user's words
 /// stay text.
 #[wasm_bindgen_test]
-async fn messages_are_placed_on_elements_that_are_used_again() {
+async fn the_animation_reuses_the_elements_of_messages() {
     let mounted = Mounted::new(|| view! { <svg><Messages/></svg> });
     let mut animation = Animation::default();
     let heading = Point { x: 1.0, y: 0.0 };

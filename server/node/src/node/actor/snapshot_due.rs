@@ -179,7 +179,7 @@ mod tests {
 
     /// The first snapshot frees the memory. The second one replaces the large file that is kept as the previous one.
     #[test]
-    fn deletes_bring_two_snapshots() {
+    fn large_deletes_make_two_snapshots_due() {
         let mut due = node_0(None, 300 * MIB);
         assert!(!due.is_due(100, 200 * MIB, false));
         for _ in 0..2 {

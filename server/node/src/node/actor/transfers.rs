@@ -149,7 +149,7 @@ mod tests {
     }
 
     #[test]
-    fn a_transfer_that_stays_or_gives_way_to_another_has_failed() {
+    fn a_transfer_fails_if_the_leader_abandons_it_or_begins_another() {
         assert!(has_failed(outcome(Some(ONE), leading(None))));
         assert!(has_failed(outcome(Some(ONE), leading(Some(TWO)))));
     }

@@ -170,7 +170,7 @@ mod tests {
 
     /// The leader has crashed with entries that two followers have committed, and that its own disk lacks.
     #[test]
-    fn a_leader_is_held_to_its_own_disk_and_not_to_its_commit_index() {
+    fn a_returning_leader_needs_only_its_synced_entries_not_all_committed_ones() {
         let peer_acks = PeerAcks::default();
         assert!(is_welcome(&peer_acks, 7, (7, 100)));
         let (prev_log, leader_commit) = (EntryId::new(7, 120), Index(120));
@@ -180,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn a_peer_that_lost_its_disk_is_held_to_what_others_know_of() {
+    fn after_a_lost_disk_the_new_disk_is_accepted_and_a_copy_of_the_old_one_is_refused() {
         let asks =
             RequestVote { campaign_term: Term(7), last_log: EntryId::ZERO, leadership_transfer: false };
         let peer_acks = after(&[acknowledged(6, 100), said(7, Body::RequestVote(asks))]);

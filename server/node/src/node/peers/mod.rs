@@ -454,7 +454,7 @@ mod tests {
 
     /// The usual connection never works in this test, as if it were full of entries.
     #[tokio::test]
-    async fn a_question_has_a_connection_of_its_own() {
+    async fn a_priority_message_has_its_own_connection() {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
         let body = Body::AppendEntries(AppendEntries {
             prev_log: EntryId::ZERO,

@@ -232,7 +232,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_that_starts_or_ends_refuses_nobody() {
+    fn refusals_of_a_starting_or_stopping_peer_are_not_logged() {
         let mut log = RefusalLog::default();
         assert_eq!(logged(&mut log, &[(0, "starting"), (9, "stopping"), (700, "")]), [false; 3]);
         assert!(!log.has_begun());

@@ -203,7 +203,7 @@ fn another_version_is_named_and_nothing_else_is_read() {
 
 /// A message that claims more entries than its bytes can hold takes no memory for them.
 #[test]
-fn a_claimed_count_is_not_believed() {
+fn a_false_count_of_entries_and_trailing_bytes_are_refused() {
     let mut bytes = vec![1, 0, 1, 3, 4, 2, 7];
     bytes.extend_from_slice(&[0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x01]);
     assert!(matches!(decode(&bytes), Err(BadMessage::Form(_))));

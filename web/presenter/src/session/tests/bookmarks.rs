@@ -153,7 +153,7 @@ fn a_run_that_is_too_long_to_play_again_keeps_its_later_steps() {
 }
 
 #[test]
-fn a_recording_is_asked_for_again() {
+fn after_a_reload_the_page_asks_to_open_the_recording_again() {
     let mut before = session();
     before.update(Msg::OpenFile { name: "night.jsonl".to_owned(), text: recording() });
     before.read_recording(|| false);

@@ -126,7 +126,7 @@ fn no_scripted_request_piles_up_while_there_is_no_majority() {
 }
 
 #[test]
-fn a_chosen_speed_is_even_and_a_reload_keeps_it_or_the_pace() {
+fn a_reload_keeps_the_automatic_pace_or_the_chosen_speed() {
     let reloaded = |session: &PageSession| {
         let (text, mut other) = (serde_json::to_string(&Bookmark::of(session)).expect("JSON"), after(0.0));
         assert!(serde_json::from_str::<Bookmark>(&text).expect("a bookmark").restore(&mut other));

@@ -140,7 +140,7 @@ fn each_scenario_has_its_own_speed() {
 /// The old members have to agree to a change before it takes effect. So the leader that removes itself stays a member
 /// for a while, and the title that says otherwise must come later.
 #[test]
-fn a_leader_is_no_member_at_the_moment_that_says_so() {
+fn the_key_moment_of_a_removed_leader_comes_after_its_removal() {
     let mut session = loaded(|scenario| scenario.name == "Remove the leader");
     session.update(PlaybackMsg::StepKeyMoment(Direction::Next));
     let leader = session.world().leader().expect("it still leads");

@@ -48,7 +48,7 @@ fn summarize(session: &PageSession) -> TimelineSummary {
 }
 
 #[test]
-fn only_a_move_to_a_distant_moment_is_a_leap() {
+fn only_a_move_to_a_distant_moment_counts_as_a_jump() {
     let mut session = played(30_000);
     let before = session.player.jump_count;
     session.update(at(25_000));

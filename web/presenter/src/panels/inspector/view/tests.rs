@@ -27,7 +27,7 @@ fn answer(view: &InspectorView) -> &str {
 }
 
 #[test]
-fn a_leader_is_shown_as_the_guide_draws_it() {
+fn a_leader_shows_its_state_in_the_sections_of_figure_2() {
     let (sample, leader) = TestRun::with_entry();
     let view = inspect(&sample, Selection::Node(leader.0));
     assert_eq!(title(sample.world(), Selection::Node(leader.0)), leader.to_string());
@@ -317,7 +317,7 @@ fn a_follower_says_why_it_does_not_lead() {
 
 /// Nodes and entries have questions about possible elections, crashes and losses.
 #[test]
-fn what_if_is_asked_of_nodes_and_entries() {
+fn nodes_and_entries_answer_what_if_questions() {
     let (mut sample, leader) = TestRun::with_leader();
     let answer_to = |sample: &TestRun, selection, question: &str| {
         let more = inspect(sample, selection).more;
