@@ -62,7 +62,8 @@ impl Drop for ProcessGroup {
     }
 }
 
-/// A descendant may leave the group, as daemons do. It still has the environment that it inherited.
+/// A descendant may leave the group, as daemons do. It still has the environment that it inherited. Only Linux
+/// lets us search for that, so elsewhere such a process outlives the command.
 #[cfg(target_os = "linux")]
 mod marked {
     use std::fs;
