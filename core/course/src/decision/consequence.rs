@@ -6,12 +6,13 @@
 use std::collections::BTreeMap;
 
 use mini_raft_protocol::time::Micros;
-use mini_raft_protocol::{Entry, Fact, Index, Node, NodeId, Payload, RoleName, Rule, Switchable, Term};
+use mini_raft_protocol::{Body, Entry, Fact, Index, Node, NodeId, Payload, RoleName, Rule, Switchable, Term};
 use mini_raft_sim::checked_run::Run;
-use mini_raft_sim::cluster::{Command, Event, EventKind, Machine, Target, World};
+use mini_raft_sim::cluster::{Command, Event, EventKind, Machine, NetworkPayload, Status, Target, World};
 use mini_raft_sim::scenario::{Scenario, Step};
 
 use super::{Case, Content, Decision};
+use crate::moves::election::{leads, round_trip};
 use crate::trial::Trial;
 use crate::what_if::logs::{log_of, running};
 
@@ -19,6 +20,8 @@ use crate::what_if::logs::{log_of, running};
 const REPLIES: Micros = Micros::from_millis(15);
 /// The time in which an election ends, and a leader makes the other logs like its own.
 const SETTLING: Micros = Micros::from_millis(400);
+/// The time in which a new leader repairs the logs of servers that have just restarted.
+const REPAIR: Micros = Micros::from_millis(600);
 /// How long the run goes on after the harm.
 const TAIL: Micros = Micros::from_millis(5);
 
@@ -171,9 +174,40 @@ fn find_harm(right: &Trial, wrong: &Trial, case: &Case, mistake: &Decision) -> O
     servers.flat_map(|id| [(id, Micros(1)), (id, REPLIES)]).find_map(|(next_leader, wait)| {
         harmful(&|trial: &mut Trial| {
             trial.advance(wait);
-            trial.make_leader(next_leader);
+            replace_leader(trial, next_leader);
         })
     })
+}
+
+/// Makes a node the leader while those with more up-to-date logs are down, if they are a minority.
+fn replace_leader(trial: &mut Trial, candidate: NodeId) {
+    let world = trial.run.world();
+    let Some(last) = world.machine(candidate).map(|machine| log_of(machine).last()) else { return };
+    let (voters, others): (Vec<&Machine>, Vec<&Machine>) =
+        world.machines().iter().partition(|machine| log_of(machine).last() <= last);
+    if voters.len() <= others.len() {
+        return;
+    }
+    let up = others.iter().filter(|machine| machine.status() != Status::Crashed);
+    let mut commands: Vec<Command> = up.map(|it| Command::Crash { node: it.id().into() }).collect();
+    commands.push(Command::Heal { link: None });
+    commands.extend(voters.iter().filter_map(|machine| match machine.status() {
+        Status::Running => None,
+        Status::Paused => Some(Command::Resume { node: machine.id().into() }),
+        Status::Crashed => Some(Command::Restart { node: machine.id().into() }),
+    }));
+    let restarts = others.iter().map(|it| Command::Restart { node: it.id().into() }).collect();
+    trial.try_all(commands);
+    // It may still lead an old term, until a heartbeat is refused.
+    let span = trial.run.world().setup().config.heartbeat + round_trip(trial.run.world());
+    let arrives = |_: &World, payload: &NetworkPayload| match payload {
+        NetworkPayload::Peer(it) => it.from == candidate || !matches!(it.body, Body::AppendEntries(_)),
+        _ => true,
+    };
+    trial.play(span, &arrives, &|world| !leads(world, candidate));
+    trial.make_leader(candidate, &|_| true);
+    trial.try_all(restarts);
+    trial.advance(REPAIR);
 }
 
 /// Lets an election end, and then lets the leader reach all servers.

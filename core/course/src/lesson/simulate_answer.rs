@@ -7,7 +7,6 @@ use mini_raft_sim::cluster::{Command, Machine, Target, World};
 use mini_raft_sim::scenario::Step;
 
 use super::{Lesson, Question};
-use crate::moves::election::elect;
 use crate::trial::Trial;
 use crate::what_if::logs::log_of;
 use crate::what_if::risk::{Risk, risk};
@@ -89,7 +88,9 @@ impl Lesson {
     pub fn demonstration(&self, mark: Mark) -> (Vec<Step>, Micros) {
         let mut trial = self.trial_as_supposed(self.at_start());
         match (&self.prediction.answer, mark) {
-            (Question::CouldWin(at), Mark::Node(node)) if *at == self.start.at => _ = elect(&mut trial, node),
+            (Question::CouldWin(at), Mark::Node(node)) if *at == self.start.at => {
+                trial.make_leader(node, &|_| true);
+            }
             (Question::CouldBeLost(node), Mark::Entry(entry)) => {
                 let can_be_lost = risk(trial.run.world(), *node, entry) != Risk::Safe;
                 let future = if can_be_lost { lose(&trial, entry) } else { change_leader(&trial) };

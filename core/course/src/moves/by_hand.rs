@@ -78,10 +78,15 @@ pub fn next_rest(run: &Run) -> Micros {
     future.now()
 }
 
-/// Returns the moments at which a move may end, from now until the shortest election timeout.
+/// Returns the time within which a move must end: the shortest election timeout.
+pub(super) fn span_max() -> Micros {
+    config().election_timeout.0
+}
+
+/// Returns the moments at which a move may end that begins now.
 pub(super) fn ticks(now: Micros) -> impl Iterator<Item = Micros> {
     let all = (now.0.div_ceil(LATENCY.0)..).map(|tick| Micros(tick * LATENCY.0));
-    all.take_while(move |tick| *tick + GAP < now + config().election_timeout.0)
+    all.take_while(move |tick| *tick + GAP < now + span_max())
 }
 
 /// Whether nothing is under way or expected. Nobody waits for a disk that was made slow.

@@ -1,8 +1,9 @@
 //! Turns moves, such as "S1 leads" or "it copies its entry to S2", into ordinary commands to the simulator.
 //!
 //! Nothing sets the state of a server. A move lets a timer run out or a client ask, and loses every message that does
-//! not belong to it. Runs [`by_hand`] and the histories of typed logs consist of such moves. The witnesses of *What if*
-//! filter messages in the same way, but begin in any run, so their `election` must also get past its timers.
+//! not belong to it. `Trial::make_leader` plays every election, and `Trial::replicate` every copy. The witnesses of
+//! *What if* call them in any run. Runs [`by_hand`] and the histories of typed logs call them in a `rehearsal`, which
+//! gives all commands of a move one time.
 
 pub mod by_hand;
 pub(crate) mod election;
@@ -11,12 +12,14 @@ mod split_vote;
 #[cfg(test)]
 mod tests;
 
-use mini_raft_protocol::{Body, EntryId, Index, Message, Node, NodeId, RoleName, Switchable, Term};
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Body, EntryId, Index, Node, NodeId, RoleName, Switchable, Term};
 use mini_raft_sim::checked_run::Run;
-use mini_raft_sim::cluster::{Command, Machine, World};
+use mini_raft_sim::cluster::{Command, Machine, NetworkPayload, World};
 use mini_raft_sim::kv::{ClientId, Op};
 
-use self::election::{is_of_election, leads};
+use self::by_hand::span_max;
+use self::election::leads;
 pub use self::split_vote::split_vote;
 use crate::trial::Trial;
 use crate::what_if::ballot::{Ballot, ballot};
@@ -101,7 +104,9 @@ impl Trial {
                 }
                 let connected = running(world).filter(|it| are_connected(world, node, it.id()));
                 let term = connected.map(Node::current_term).max().unwrap_or_default().next();
-                self.win(node, term, timeouts(world, node, term), &|_| true)
+                self.perform(timeouts(world, node, term), &|trial| {
+                    trial.make_leader(node, &|it| it.term == term)
+                })
             }
             Move::Append { leader, .. } if !leads(world, leader) => Err(Refusal::NotLeader(leader)),
             Move::Append { leader, ref op } => {
@@ -109,34 +114,21 @@ impl Trial {
                 let op = op.clone().unwrap_or(Op::Set { key: "x".into(), value: index.to_string().into() });
                 let request =
                     Command::Request { client: idle_client(world), op, to: leader.into(), once: true };
-                self.perform(vec![request], &|_, _| false, &|world| last_index(world, leader) == index)
+                let of_client = |_: &World, it: &NetworkPayload| !matches!(it, NetworkPayload::Peer(_));
+                let is_appended = |world: &World| last_index(world, leader) == index;
+                self.perform(vec![request], &|trial| trial.play(span_max(), &of_client, &is_appended))
             }
             Move::Copy { to, up_to } => {
                 let leader = leader_for(world, to)?.id();
                 if term_of(world, to) <= term_of(world, leader) {
                     return self.copy(leader, &[(to, up_to)]);
                 }
-                let arrives = |_: &World, it: &Message| {
-                    matches!(it.body, Body::AppendEntriesReply(_)) || (it.from, it.to) == (leader, to)
-                };
-                self.perform(Vec::new(), &arrives, &|world| !leads(world, leader))
+                self.perform(Vec::new(), &|trial| {
+                    trial.replicate(leader, span_max(), &|_, it| it == to, &|world| !leads(world, leader))
+                })
             }
-            Move::Faults(ref commands) => self.perform(commands.clone(), &|_, _| false, &|_| true),
+            Move::Faults(ref commands) => self.perform(commands.clone(), &|_| true),
         }
-    }
-
-    /// Gives commands that make a node a candidate of this term, and lets it win. Only some voters hear of it.
-    pub(crate) fn win(
-        &mut self,
-        node: NodeId,
-        term: Term,
-        commands: Vec<Command>,
-        is_asked: &dyn Fn(NodeId) -> bool,
-    ) -> Result<(), Refusal> {
-        let arrives = |_: &World, it: &Message| {
-            is_of_election(it, node) && (it.to == node || (it.term == term && is_asked(it.to)))
-        };
-        self.perform(commands, &arrives, &|world| leads(world, node))
     }
 
     /// Lets a leader fill each of these logs up to its index. A message has one entry, so none goes too far.
@@ -151,11 +143,30 @@ impl Trial {
         if is_done(self.run.world()) {
             return Err(Refusal::NothingToCopy);
         }
-        let arrives = |world: &World, it: &Message| {
-            matches!(it.body, Body::AppendEntriesReply(_))
-                || (it.from == leader && goals.iter().any(|goal| goal.0 == it.to && lacks(world, goal)))
+        let receives = |world: &World, to| goals.iter().any(|goal| goal.0 == to && lacks(world, goal));
+        self.perform(Vec::new(), &|trial| trial.replicate(leader, span_max(), &receives, &is_done))
+    }
+
+    /// Lets a leader send its log to some servers while all other messages are lost, until the goal is reached, the
+    /// leader steps down, or the span ends. Returns whether the goal is reached.
+    pub(crate) fn replicate(
+        &mut self,
+        leader: NodeId,
+        span: Micros,
+        receives: &dyn Fn(&World, NodeId) -> bool,
+        is_reached: &dyn Fn(&World) -> bool,
+    ) -> bool {
+        let term = term_of(self.run.world(), leader);
+        let arrives = |world: &World, payload: &NetworkPayload| match payload {
+            NetworkPayload::Peer(it) if it.to == leader => {
+                matches!(it.body, Body::AppendEntriesReply(_) | Body::InstallSnapshotReply(_))
+                    || (it.term == term && receives(world, it.from))
+            }
+            NetworkPayload::Peer(it) => it.from == leader && receives(world, it.to),
+            _ => false,
         };
-        self.perform(Vec::new(), &arrives, &is_done)
+        self.play(span, &arrives, &|world| is_reached(world) || !leads(world, leader));
+        is_reached(self.run.world())
     }
 }
 

@@ -6,43 +6,35 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use mini_raft_protocol::time::Micros;
-use mini_raft_protocol::{Message, NodeId};
+use mini_raft_protocol::{Body, NodeId};
 use mini_raft_sim::cluster::command::{MessageFilter, TimerMove};
 use mini_raft_sim::cluster::event::MessageKind;
 use mini_raft_sim::cluster::{Command, DropReason, Endpoint, Event, EventKind, NetworkPayload, World};
 
 use super::Refusal;
 use super::by_hand::{GAP, LATENCY, is_at_rest, next_rest, ticks};
+use super::election::leads;
 use crate::trial::Trial;
 
 /// Restarts the election timers, so that none runs out during the move. It is refused if no server has one.
 const RESTART_TIMERS: Command = Command::Timers { how: TimerMove::Spread };
 
 impl Trial {
-    /// Gives these commands, and plays until the goal is reached and the world is at rest. Of the messages between
-    /// servers, only some arrive. After a refusal, nothing has changed.
-    pub(super) fn perform(
+    /// Gives these commands, lets the same messages arrive as `play` does, and waits until the world is at rest. `play`
+    /// returns whether it has reached its goal. After a refusal, nothing has changed.
+    pub(crate) fn perform(
         &mut self,
         commands: Vec<Command>,
-        arrives: &dyn Fn(&World, &Message) -> bool,
-        is_reached: &dyn Fn(&World) -> bool,
+        play: &dyn Fn(&mut Trial) -> bool,
     ) -> Result<(), Refusal> {
         let mut rehearsal = Trial::new(self.run.clone());
         rehearsal.advance(GAP);
         rehearsal.run.act(&commands, &mut rehearsal.events).map_err(Refusal::Impossible)?;
         rehearsal.try_command(RESTART_TIMERS);
-        let arrives = |world: &World, payload: &NetworkPayload| match payload {
-            NetworkPayload::Peer(message) => arrives(world, message),
-            _ => true,
-        };
-        let has_ended = ticks(rehearsal.run.now()).any(|tick| {
-            rehearsal.play(tick - rehearsal.run.now(), &arrives, &|_| false);
-            // A message that is dropped in advance still flies a part of its way.
-            let is_flying = |it: &Event| matches!(it.kind, EventKind::Send { .. }) && it.at + LATENCY > tick;
-            let world = rehearsal.run.world();
-            is_reached(world) && is_at_rest(world) && !rehearsal.events.iter().any(is_flying)
-        });
-        if !has_ended {
+        let (mut ticks, given) = (ticks(rehearsal.run.now()), rehearsal.steps.len());
+        let has_ended = play(&mut rehearsal) && ticks.any(|tick| rehearsal.comes_to_rest_at(tick));
+        // Only losses can be ordered in advance, so an election gets no second try.
+        if !has_ended || rehearsal.steps[given..].iter().any(|it| !matches!(it.command, Command::Drop(_))) {
             return Err(Refusal::TooLong);
         }
 
@@ -56,6 +48,21 @@ impl Trial {
         self.try_command(RESTART_TIMERS);
         self.advance(next_rest(&self.run) - self.run.now());
         Ok(())
+    }
+
+    /// Plays the last answers of a move up to this moment. Returns false if more is under way, or the moment is past.
+    fn comes_to_rest_at(&mut self, tick: Micros) -> bool {
+        if tick < self.run.now() {
+            return false;
+        }
+        let arrives = |world: &World, payload: &NetworkPayload| match payload {
+            NetworkPayload::Peer(it) if matches!(it.body, Body::RequestVote(_)) => leads(world, it.from),
+            _ => payload.kind() != MessageKind::AppendEntries,
+        };
+        self.play(tick - self.run.now(), &arrives, &|_| false);
+        // A message that is dropped in advance still flies a part of its way.
+        let is_flying = |it: &Event| matches!(it.kind, EventKind::Send { .. }) && it.at + LATENCY > tick;
+        is_at_rest(self.run.world()) && !self.events.iter().any(is_flying)
     }
 }
 

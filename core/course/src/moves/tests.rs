@@ -70,7 +70,7 @@ fn is_true(refusal: &Refusal, wanted: &Move, before: &Trial) -> bool {
     let of = |node: &NodeId| &all[node.0 as usize];
     match (wanted, refusal) {
         (Move::Elect(node), Refusal::Leads(_)) => of(node).role == Some(RoleName::Leader),
-        (Move::Elect(node), Refusal::CannotWin(_)) => !election::elect(&mut before.clone(), *node),
+        (Move::Elect(node), Refusal::CannotWin(_)) => !before.clone().make_leader(*node, &|_| true),
         (Move::Append { leader, .. }, Refusal::NotLeader(_)) => of(leader).role != Some(RoleName::Leader),
         (Move::Copy { to, .. }, Refusal::NotReached(_)) => source(world, *to).is_none(),
         (Move::Copy { to, up_to }, Refusal::NothingToCopy) => source(world, *to).is_some_and(|at| {

@@ -4,7 +4,7 @@
 //! anything. Ours achieves the same by crashing before a slow disk has stored its empty entry.
 
 use mini_raft_protocol::time::Micros;
-use mini_raft_protocol::{Index, NodeId, Term};
+use mini_raft_protocol::{Index, Message, NodeId, Term};
 use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::{Command, Initial};
 use mini_raft_sim::scenario::{KeyMoment, Scenario, limits};
@@ -117,8 +117,9 @@ impl History {
         }
         let mut commands = timeouts(trial.run.world(), leader, term);
         commands.extend((appends == 0).then(|| disk(leader, SLOW_SYNC)));
-        let is_asked = |voter: NodeId| self.logs.servers[voter.0 as usize].may_have_reached(term.0);
-        trial.win(leader, term, commands, &is_asked).ok()?;
+        let is_heard =
+            |it: &Message| it.term == term && self.logs.servers[it.to.0 as usize].may_have_reached(term.0);
+        trial.perform(commands, &|trial| trial.make_leader(leader, &is_heard)).ok()?;
 
         // Each entry is copied before the next is asked for, so that one client is enough while they are committed.
         let last = lengths[leader.0 as usize];

@@ -2,11 +2,11 @@
 //! fails proves nothing.
 
 use mini_raft_protocol::time::Micros;
-use mini_raft_protocol::{Body, EntryId, Message, NodeId, RoleName};
-use mini_raft_sim::cluster::{Command, Machine, NetworkPayload, Status, World};
+use mini_raft_protocol::{EntryId, NodeId, RoleName};
+use mini_raft_sim::cluster::{Command, Machine, Status, World};
 
 use super::logs::{log_of, running};
-use crate::moves::election::{TRIES, could_win, elect, end_loss, leads, restart, round_trip, speed_up};
+use crate::moves::election::{TRIES, could_win, end_loss, restart, round_trip, speed_up};
 use crate::trial::Trial;
 
 /// Number of round trips in which a leader repairs all logs.
@@ -60,26 +60,16 @@ fn lead(start: &Trial, node: NodeId) -> Option<Trial> {
     let mut trial = could_win(start.run.world(), node).then(|| start.clone())?;
     // It may lead an old term, or be deposed before its entries arrive.
     for _ in 0..=TRIES {
-        if !elect(&mut trial, node) {
+        if !trial.make_leader(node, &|_| true) {
             return None;
         }
         let span = Micros(round_trip(trial.run.world()).0 * REPAIR_ROUND_TRIPS);
-        let term = trial.run.world().machine(node)?.node()?.current_term();
-        let arrives = |_: &World, payload: &NetworkPayload| {
-            let NetworkPayload::Peer(it) = payload else { return false };
-            it.from == node || (it.to == node && (it.term == term || is_reply(it)))
-        };
-        trial.play(span, &arrives, &|world| is_repaired(world) || !leads(world, node));
-        if is_repaired(trial.run.world()) {
+        if trial.replicate(node, span, &|_, _| true, &is_repaired) {
             break;
         }
         speed_up(&mut trial);
     }
     Some(trial)
-}
-
-fn is_reply(message: &Message) -> bool {
-    matches!(message.body, Body::AppendEntriesReply(_) | Body::InstallSnapshotReply(_))
 }
 
 /// Returns a future in which all links work, and all nodes but the spared ones have started anew.

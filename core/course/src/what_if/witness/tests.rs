@@ -10,7 +10,7 @@ use mini_raft_sweep::short_or_full;
 
 use super::*;
 use crate::lesson::{Mark, Question, RightAnswer};
-use crate::moves::election::ask_without_obstacles;
+use crate::moves::election::leads;
 use crate::practice;
 use crate::what_if::reach::reaches_majority;
 use crate::what_if::risk::{Risk, risk};
@@ -135,10 +135,10 @@ fn exactly_the_nodes_that_could_win_can_be_elected() {
         for node in &others {
             let mut trial = present.clone();
             // A no gets the same help as a yes, unless the restart of a leader would shorten its log.
-            let is_elected = elect(&mut trial, *node)
+            let is_elected = trial.make_leader(*node, &|_| true)
                 || (running(trial.run.world())
                     .all(|it| it.role() != RoleName::Leader || it.durable_index() == it.log().last().index)
-                    && ask_without_obstacles(&mut trial, *node));
+                    && trial.ask_without_obstacles(*node, &|_| true));
             assert_eq!(is_elected, could_win(world, *node), "{moment}, {node}");
             *(if is_elected { &mut yes } else { &mut no }) += 1;
         }
