@@ -9,7 +9,7 @@ use mini_raft_presenter::model::{NodeState, NodeView, RouteEnd, StageView, hue};
 use mini_raft_presenter::msg::Selection;
 use mini_raft_presenter::panels::stage::scene::Scene;
 use mini_raft_presenter::panels::stage::servers::Face;
-use mini_raft_presenter::panels::stage::values::{ValueView, WIDTH};
+use mini_raft_presenter::panels::stage::values::{ValueView, WIDTH, fitted_name};
 
 use crate::state::{deduplicated, use_dispatcher, use_shared};
 use crate::ui::{For, Press, pressable};
@@ -145,6 +145,7 @@ fn Words(view: Signal<NodeView>, face: Memo<Face>, node: u32) -> impl IntoView {
     let word = Memo::new(move |_| state_word(&view.read(), shared.parts.get()));
     let term = Memo::new(move |_| term_words(&view.read(), shared.parts.get()));
     let is_highlighted = move |part| move || shared.highlights(part);
+    let name = move || fitted_name(&shared.names.read().node(node));
     let is_role_inferred = Memo::new(move |_| view.read().is_role_inferred);
     let is_term_inferred = Memo::new(move |_| view.read().is_term_inferred);
     let slant = |is_inferred: Memo<bool>| move || is_inferred.get().then_some("italic");
@@ -174,7 +175,7 @@ fn Words(view: Signal<NodeView>, face: Memo<Face>, node: u32) -> impl IntoView {
             data-word=move || word.get()
             data-has-term=move || term.read().is_some().then_some("true")
         >
-            <text translate="no" class="node-name" y="-5">{move || shared.names.read().node(node)}</text>
+            <text translate="no" class="node-name" y="-5" textLength=move || name().1 lengthAdjust="spacingAndGlyphs">{move || name().0}</text>
             // A new value gets a new element, which starts its animation.
             <For each=move || face.get().value key=|value| (value.key.clone(), value.words.clone(), value.size, value.is_condensed) children=value/>
             <text class="node-word" class:highlighted=is_highlighted(Part::Roles) y="13" font-style=slant(is_role_inferred)>

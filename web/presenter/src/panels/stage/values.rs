@@ -1,18 +1,24 @@
-//! The value that stands in each server.
+//! The name and the value that stand in each server.
 
 use std::sync::Arc;
 
-use mini_raft_core::kv::KvCommand;
+use mini_raft_core::kv::{KvCommand, Op};
 use mini_raft_core::raft::{Entry, Index, NodeId, Payload};
 use mini_raft_core::sim::{Client, Machine};
 
 use super::figure::{fitted, text_width};
 use super::scene::Moment;
+use crate::model::log::has_only_term;
 use crate::text::is_you;
 
 /// The room for a value in a server, and the largest size of its font, in the units of the server's drawing.
 pub const WIDTH: f64 = 90.0;
 const SIZE_MAX: f64 = 23.0;
+/// The room for a name, which stands above the middle.
+const NAME_ROOM: f64 = 76.0;
+/// The widths from which a name is narrowed and shortened, in multiples of its font's size.
+const NAME_WIDTH: f64 = 5.2;
+const NAME_WIDTH_MAX: f64 = 7.5;
 /// A value of up to this many letters is always whole.
 const WHOLE_LETTERS: usize = 12;
 /// The first words of the other lines in a server.
@@ -65,17 +71,11 @@ impl Agreement {
 /// Returns the key that all servers show: one on which they disagree, or the user's, or the one last asked for.
 pub(super) fn shown_key(moment: &Moment) -> Option<Arc<str>> {
     let world = moment.world;
-    // A lecture is about terms until somebody sends a value.
-    if moment.move_began_at.is_some() && world.clients().next().is_none() {
-        return None;
-    }
     let keys = || {
-        world
-            .machines()
-            .iter()
-            .filter_map(Machine::kv)
-            .flat_map(|kv| kv.iter().take(LOOK_BACK))
-            .map(|it| it.0)
+        world.machines().iter().flat_map(|machine| {
+            let pairs = machine.kv().into_iter().flat_map(|kv| kv.iter().take(LOOK_BACK));
+            pairs.map(|it| it.0).filter(move |key| !is_invented(moment, machine, key))
+        })
     };
     if moment.is_broken()
         && let Some(key) =
@@ -101,6 +101,9 @@ pub(super) fn shown_key(moment: &Moment) -> Option<Arc<str>> {
 /// Returns a server's value of this key. A crashed server has none: it rebuilds its data from the log.
 pub(super) fn value_view(moment: &Moment, machine: &Machine, key: &str) -> Option<ValueView> {
     let (machines, applied) = (moment.world.machines(), machine.node()?.last_applied());
+    if is_invented(moment, machine, key) {
+        return None;
+    }
     let own = value(moment, machine, key);
     let newest = machines.iter().max_by_key(|it| it.node().map(|node| node.last_applied()))?;
     let agreement = match opponent(moment, machine, key) {
@@ -148,6 +151,11 @@ pub(super) fn value_view(moment: &Moment, machine: &Machine, key: &str) -> Optio
     })
 }
 
+/// Returns a name as it fits into a server, and the width to which its letters must be narrowed, if any.
+pub fn fitted_name(name: &str) -> (String, Option<f64>) {
+    (fitted(name, NAME_WIDTH_MAX), (text_width(name) > NAME_WIDTH).then_some(NAME_ROOM))
+}
+
 /// Returns the request in an entry.
 pub(super) fn command(entry: &Entry) -> Option<KvCommand> {
     let Payload::Command(bytes) = &entry.payload else { return None };
@@ -159,6 +167,15 @@ fn value(moment: &Moment, machine: &Machine, key: &str) -> Option<Option<Arc<str
     let value = machine.kv()?.get(key);
     let is_complete = moment.world.record().is_none() || machine.node()?.log().first_index() == Index(1);
     (value.is_some() || is_complete).then_some(value)
+}
+
+/// Whether a server's value comes from an entry that shows only its term, so that nobody could tell where it is from.
+fn is_invented(moment: &Moment, machine: &Machine, key: &str) -> bool {
+    let (world, own) = (moment.world, value(moment, machine, key).flatten());
+    let given = world.setup().initial.disks.values().map(|disk| disk.log.len()).max().unwrap_or(0);
+    let entries = (1..=given as u64).rev().filter_map(|index| machine.node()?.log().get(Index(index)));
+    let mut hidden = entries.filter(|entry| has_only_term(world, entry.id())).filter_map(command);
+    own.is_some_and(|value| hidden.any(|it| it.op == Op::Set { key: key.into(), value: value.clone() }))
 }
 
 fn differ(moment: &Moment, one: &Machine, other: &Machine, key: &str) -> bool {
