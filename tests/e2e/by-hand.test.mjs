@@ -147,6 +147,20 @@ pageTest("Keys and touch make the moves, and the run goes on when it is let", PH
   await logsAre(page, Array(5).fill("1223").join("/"));
 });
 
+pageTest("What if covers neither the logs nor the moves", { ...PROJECTOR, fragment: "#s=paper_figure8_e&t=118000&projector" }, async ({ page }) => {
+  await logsAre(page, "124/12/12/1/13");
+  await button(page, "What if …").click();
+  const [entry, menu, moves] = await Promise.all(['[data-log="node-4:2"]', ".what-if", ".moves"].map((it) => page.locator(it).boundingBox()));
+  assert.ok(entry.y + entry.height <= menu.y && menu.y + menu.height <= moves.y);
+});
+
+pageTest("A long typed name stays inside its server", { ...PROJECTOR, fragment: "#logs=Wolverhampton=1/b=1/c=1" }, async ({ page }) => {
+  await button(page, "Play from here").click();
+  await logsAre(page, "1/1/1");
+  const widths = await page.evaluate(() => [".node-name", ".node-body"].map((it) => document.querySelector(`.nodes ${it}`).getBBox().width));
+  assert.ok(widths[0] < widths[1], `${widths}`);
+});
+
 pageTest("Typed names stand in every panel", { fragment: "#s=paper_figure8_e&t=150000" }, async ({ page }) => {
   const linesWithIds = async () => (await page.locator(".page").innerText()).split("\n").filter((line) => /node-[0-4]/.test(line));
   await server(page, "S1").click();

@@ -80,6 +80,9 @@ const PLAY: &[Part] = &[
     Part::Checks,
 ];
 
+/// The parts that a run by hand lacks. No timer runs out in it, and a read would need heartbeats.
+const NOT_BY_HAND: &[Part] = &[Part::Timers, Part::Reads];
+
 /// The parts of the laboratory that a message log lacks: they change the run, or show what messages do not prove.
 const NOT_OF_LOG: &[Part] = &[Part::Timers, Part::Power, Part::Cuts, Part::Checks, Part::Experiments];
 
@@ -109,9 +112,12 @@ impl SharedViews {
         let is_by_hand = run.steady_view(|session| session.run().is_by_hand());
         let parts = Memo::new(move |_| match (of_lesson.get(), prefs.view.get()) {
             _ if names.read().are_of_log() => Parts::ALL.without(Parts::of(NOT_OF_LOG)),
+            (Some(parts), _) if is_by_hand.get() && !parts.has(Part::Laboratory) => {
+                parts.without(Parts::of(NOT_BY_HAND))
+            }
             (Some(parts), _) => parts,
             (None, PageView::Play) if is_by_hand.get() => {
-                Parts::of(PLAY).with(Part::Experiments).without(Parts::of(&[Part::Timers, Part::Reads]))
+                Parts::of(PLAY).with(Part::Experiments).without(Parts::of(NOT_BY_HAND))
             }
             (None, PageView::Play) if prefs.projector.get() => Parts::of(PLAY).with(Part::Experiments),
             (None, PageView::Play | PageView::Learn) => Parts::of(PLAY),

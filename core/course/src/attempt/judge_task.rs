@@ -17,6 +17,11 @@ impl Attempt {
         commands.iter().find_map(|command| self.lesson.tasks[task].forbids(command))
     }
 
+    /// Whether the lesson's run belongs to a task.
+    pub fn has_run_of_task(&self) -> bool {
+        matches!(self.state.run_of, RunOf::Task(_))
+    }
+
     /// The task to which the lesson's run belongs, if the student can still solve it there.
     pub fn unfinished_task(&self, run: &Run) -> Option<usize> {
         let RunOf::Task(task) = self.state.run_of else { return None };

@@ -19,6 +19,7 @@ pub use self::form::{LessonForm, Suggestion, Suggestions, label};
 use crate::decision::Case;
 use crate::decision::situation::Situation;
 use crate::lesson::{Lesson, Mark, Question, RightAnswer, StartingPoint};
+use crate::moves::by_hand::opening;
 use crate::typed_logs::TypedNames;
 use crate::what_if::repair::repair_all;
 
@@ -266,7 +267,7 @@ fn starting_point(original: &Scenario, timeline: &Timeline, steps: Vec<Step>, at
         steps,
         until: original.until.max(at),
         expect: Vec::new(),
-        key_moments: Vec::new(),
+        key_moments: opening(original),
         ..original.clone()
     };
     StartingPoint { scenario, at }

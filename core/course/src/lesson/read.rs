@@ -9,6 +9,7 @@ use super::guide::{CardPage, Guide, Introduced};
 use super::read_guide::{about, flag, guide, hidden, introduced};
 use super::{Card, Choice, Forbidden, Lesson, Logs, Prediction, Question, Sheet, StartingPoint, Task};
 use crate::attempt::checklist::requirements;
+use crate::moves::by_hand;
 use crate::parts::Parts;
 
 /// A sentence or two, in characters.
@@ -119,7 +120,7 @@ pub(super) fn start(object: &Object<'_>) -> Option<StartingPoint> {
     };
     let at = at?;
     scenario.steps.retain(|step| step.at <= at);
-    (scenario.expect, scenario.key_moments) = (Vec::new(), Vec::new());
+    (scenario.expect, scenario.key_moments) = (Vec::new(), by_hand::opening(&scenario));
     Some(StartingPoint { scenario, at })
 }
 

@@ -7,7 +7,7 @@ use mini_raft_protocol::time::Micros;
 use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::command::NetworkChange;
 use mini_raft_sim::cluster::{Command, DiskSetup, Initial, NetworkSetup, NodeSetup, Setup, World};
-use mini_raft_sim::scenario::Scenario;
+use mini_raft_sim::scenario::{KeyMoment, Scenario};
 
 /// The title of the key moment at which the moves begin. Links depend on it.
 pub const OPENING: &str = "By hand: nothing happens until you say so";
@@ -47,6 +47,11 @@ fn network() -> NetworkSetup {
 pub fn start(scenario: &Scenario) -> Option<Micros> {
     let first = scenario.key_moments.first().filter(|first| first.title == OPENING)?;
     has_settings(&scenario.setup).then_some(first.at)
+}
+
+/// Returns the key moments that hold whatever the steps are: the first of a run by hand, and none of any other.
+pub fn opening(scenario: &Scenario) -> Vec<KeyMoment> {
+    start(scenario).map(|_| scenario.key_moments[..1].to_vec()).unwrap_or_default()
 }
 
 /// Whether these are the settings for moves, with any logs, seed and rules.

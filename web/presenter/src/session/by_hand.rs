@@ -4,6 +4,7 @@ use mini_raft_core::kv::Op;
 use mini_raft_core::raft::NodeId;
 use mini_raft_core::run::Run;
 use mini_raft_core::sim::{Command, World};
+use mini_raft_course::attempt::Action;
 use mini_raft_course::moves::Move;
 use mini_raft_course::moves::by_hand::{GAP, let_it_run};
 use mini_raft_course::typed_logs::TypedLogs;
@@ -12,7 +13,7 @@ use mini_raft_course::what_if::ballot::ballot;
 use super::PageSession;
 use super::cluster::commands;
 use crate::model::MenuView;
-use crate::msg::{BranchMsg, ByHandMsg, ClusterMsg, Direction, Msg, PlaybackMsg, Selection};
+use crate::msg::{BranchMsg, ByHandMsg, ClusterMsg, CourseMsg, Direction, Msg, PlaybackMsg, Selection};
 use crate::panels::by_hand::strings;
 
 /// The logs with which Figure 8 begins.
@@ -36,13 +37,23 @@ impl PageSession {
     pub(super) fn steer_by_hand(&mut self, msg: &Msg) -> bool {
         use PlaybackMsg::{Play, SkipAhead, StepKeyMoment, TogglePlay};
         let run = self.run();
-        if !run.began_by_hand {
+        let lesson = self.course.lesson_of(run);
+        if !run.began_by_hand || lesson.is_some_and(|open| open.has_demo()) {
             return false;
         }
         let (begun, is_by_hand) = (run.moves_begun(), run.is_by_hand());
         let next = run.moves().get(begun).map(|steps| steps[0].0);
         let waits = is_by_hand && run.now() >= run.end_of_move();
+        let is_task_open = || lesson.is_some_and(|open| open.attempt.action(run.present()) == Action::Play);
         match (msg, next) {
+            // Beyond the first and the last move, a remote turns the pages of the lesson.
+            (Msg::Playback(StepKeyMoment(Direction::Previous)), _) if lesson.is_some() && begun == 0 => {
+                return false;
+            }
+            (Msg::Playback(StepKeyMoment(Direction::Next)), None) if lesson.is_some() => return false,
+            (Msg::Course(CourseMsg::Proceed), _) if waits && is_task_open() => {
+                self.update_by_hand(ByHandMsg::LetItRun)
+            }
             (Msg::Playback(StepKeyMoment(Direction::Previous)), _) => {
                 self.go_to_move(begun.saturating_sub(1))
             }
@@ -58,6 +69,7 @@ impl PageSession {
                 self.update_by_hand(ByHandMsg::LetItRun);
                 return *msg != SkipAhead;
             }
+            (Msg::Branch(BranchMsg::Undo), _) if self.refused_move.is_some() => self.go_to_move(begun),
             (Msg::Branch(step @ (BranchMsg::Undo | BranchMsg::Redo)), _) => {
                 self.branching.update(step.clone(), &mut self.player);
                 if self.run().is_by_hand() {
@@ -96,6 +108,8 @@ impl PageSession {
 
     /// Completes the present move, and plays a new one in place of those that followed.
     fn make_move(&mut self, plan: impl FnOnce(&Run) -> Result<Vec<Command>, String>) {
+        self.course.stop_demo();
+        self.player.notices.clear_refusal();
         self.player.set_playing(false);
         self.player.go_to(self.run().end_of_move());
         self.selection.select(Selection::Nothing, &mut self.player);
@@ -104,6 +118,10 @@ impl PageSession {
         let (mut past, at) = (player.run.timeline().clone(), player.run.now() + GAP);
         past.give_up_future();
         let made = plan(past.present()).and_then(|commands| {
+            // The other commands only keep messages and timers out of the move.
+            if let Some(why) = commands.get(..1).and_then(|first| self.course.forbids(&player.run, first)) {
+                return Err(why.to_owned());
+            }
             if player.run.later_steps().is_empty() {
                 player.go_to(at);
                 return player.execute(&commands).map(|_| ());
@@ -118,6 +136,10 @@ impl PageSession {
         player.notices.dismiss();
         player.set_playing(made.is_ok());
         self.refused_move = made.err();
+        // The card of a lesson takes the place of the caption.
+        if let Some(why) = self.refused_move.as_ref().filter(|_| self.shows_lesson()) {
+            self.player.notices.refuse(self.names().in_text(why));
+        }
     }
 
     fn go_to_move(&mut self, count: usize) {
@@ -125,6 +147,7 @@ impl PageSession {
         let start = run.moves().iter().take(count).next_back().map_or(run.earliest, |steps| steps[0].0);
         self.player.set_playing(false);
         self.player.notices.dismiss();
+        self.player.notices.clear_refusal();
         self.player.go_to(start);
         if self.run().is_by_hand() {
             self.player.go_to(self.run().end_of_move());

@@ -152,7 +152,8 @@ impl PageSession {
             return;
         }
         let (demo_step, pace) = self.course.play_demo(&mut self.player).unzip();
-        let pause = self.player.next_pause();
+        // A demonstration makes one move after the other.
+        let pause = self.player.next_pause().filter(|_| demo_step.is_none());
         if let Some(end) = pause.filter(|_| is_for_moves(self.world())) {
             self.player.play_moves(end, wall_ms);
             return self.after_playing();

@@ -58,7 +58,7 @@ fn with_settings(scenario: &Scenario, typed: Vec<String>) -> Result<Scenario, Se
                 // The expectations and key moments describe the run with the old settings.
                 other.expect.clear();
                 // Without a rule, a run by hand stays one.
-                other.key_moments.truncate(usize::from(by_hand::start(&other).is_some()));
+                other.key_moments = by_hand::opening(&other);
                 let about = format!("{}, with other settings than its own.", text::scenario(&other.name));
                 other.about = TypedNames::of(scenario).after(&about);
                 let name =

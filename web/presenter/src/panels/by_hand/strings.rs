@@ -11,11 +11,12 @@ use mini_raft_course::what_if::risk::{Risk, risk};
 use crate::text::{capital, listed, of_needed, plural};
 
 pub(crate) const ELECT: &str = "Make it the leader";
+pub(crate) const LET_IT_RUN: &str = "Let it run";
 pub(crate) const WOULD_LOSE: &str = "it would lose: see why";
 pub(crate) const NO_LEADER: &str = "Only a leader adds entries. Click a server, and make it the leader.";
 pub(crate) const NO_MOVE: &str = "That needs the timers and the heartbeats. Let it run first.";
 
-pub(super) fn name(first: &Command) -> String {
+pub(crate) fn name(first: &Command) -> String {
     match first {
         Command::Timeout { node } => format!("{node} leads"),
         Command::Request { to, .. } => format!("{to} adds"),

@@ -10,6 +10,7 @@ use mini_raft_course::syllabus::Syllabus;
 use super::checklist::{PartView, checklist};
 use super::strings;
 use crate::msg::{CourseMsg, Unit};
+use crate::panels::by_hand::strings::LET_IT_RUN;
 use crate::panels::decision::view::CaseView;
 use crate::session::{OpenLesson, PageSession, choices};
 use crate::text::lesson::log;
@@ -234,6 +235,7 @@ fn button(open: &OpenLesson, action: Action, session: &PageSession) -> ButtonVie
         }
         Action::Demonstrate if attempt.page() == Page::Question => (strings::SEE, ButtonKind::Play),
         Action::Demonstrate => (own.unwrap_or(strings::DEMONSTRATE), ButtonKind::Play),
+        Action::Play if session.run().is_by_hand() && !open.has_demo() => (LET_IT_RUN, ButtonKind::Play),
         Action::Play => (strings::PLAY, ButtonKind::Play),
         Action::Select(_) => (own.unwrap_or(strings::SHOW_WHY), ButtonKind::Other),
         Action::Answer if attempt.lesson.cards.is_empty() => (strings::ANSWER, ButtonKind::Answer),

@@ -4,12 +4,21 @@ use mini_raft_core::lesson::Lesson;
 use mini_raft_course::authoring::{LessonForm, Outline, Suggestions};
 
 use super::answers::in_words;
+use crate::panels::by_hand::strings;
 use crate::session::run::ActiveRun;
 use crate::text;
 
 /// Returns what this run offers for a lesson with a task.
 pub fn lesson_suggestions(run: &ActiveRun) -> Suggestions {
-    suggestions(run, &LessonForm::default())
+    let mut offered = suggestions(run, &LessonForm::default());
+    // The solution is the end of the journal. A move stands for all its steps.
+    let moves = run.moves();
+    let steps = run.timeline().journal().iter().rev().zip(offered.steps.drain(..).rev()).rev();
+    let words = steps.filter_map(|(step, words)| match moves.iter().find(|it| it[0].0 == step.0) {
+        Some(it) => std::ptr::eq(step, &it[0]).then(|| strings::name(&step.1)),
+        None => Some(words),
+    });
+    Suggestions { steps: words.collect(), ..offered }
 }
 
 /// Returns what the present moment offers for a lesson that only asks a question.

@@ -149,6 +149,10 @@ impl OpenLesson {
     /// If the current card or task has just come true while the student plays, stops at that moment and returns true.
     pub(super) fn pause_if_just_met(&mut self, player: &mut Player) -> bool {
         let is_just_met = std::mem::take(&mut self.is_just_met) && player.is_playing() && self.demo.is_none();
+        if player.run.is_by_hand() {
+            // The move pauses at its own end.
+            return false;
+        }
         let now = player.run.now();
         // Another step may have come true long ago.
         let Some(at) = self.attempt.met_at().filter(|at| is_just_met && now <= *at + SLICE) else {
@@ -303,7 +307,8 @@ impl OpenLesson {
             is_paused: true,
             speed: None,
         };
-        player.begin(ActiveRun::new(run.scenario, run.timeline, run.events), handover);
+        let run = ActiveRun::new(run.scenario, run.timeline, run.events);
+        player.begin(if self.attempt.has_run_of_task() { run.with_moves() } else { run }, handover);
         player.run.credit_steps_to_lesson();
         (self.run_id, self.demo) = (Some(player.run.id()), None);
     }

@@ -30,11 +30,15 @@ impl ActiveRun {
             timeline.act(&commands, &mut events).ok()?;
         }
         timeline.seek(start, &mut events);
-        (timeline.journal() == steps).then(|| ActiveRun {
-            began_by_hand: true,
-            earliest: start,
-            ..ActiveRun::new(scenario.clone(), timeline, events)
-        })
+        (timeline.journal() == steps).then(|| ActiveRun::new(scenario.clone(), timeline, events).with_moves())
+    }
+
+    /// Lets the moves begin at the present moment, if the scenario is one by hand and nobody has let it run.
+    pub(in crate::session) fn with_moves(mut self) -> ActiveRun {
+        if by_hand::start(&self.scenario).is_some() && by_hand::is_for_moves(self.world()) {
+            (self.began_by_hand, self.earliest) = (true, self.now());
+        }
+        self
     }
 
     /// Whether the run waits after each move: it began so, and nobody has let it run before the present moment.

@@ -2,13 +2,17 @@
 
 use mini_raft_core::raft::{EntryId, Index};
 use mini_raft_core::sim::Machine;
+use mini_raft_course::attempt::Page;
+use mini_raft_course::authoring::LessonForm;
 use mini_raft_course::moves::Move;
+use mini_raft_course::parts::Parts;
 use mini_raft_course::what_if::logs::log_of;
 use mini_raft_course::what_if::risk::{Risk, risk};
 
 use super::*;
-use crate::msg::{BranchMsg, ByHandMsg, ShareMsg};
+use crate::msg::{BranchMsg, ByHandMsg, CourseMsg, ShareMsg};
 use crate::panels::by_hand::view::by_hand_view;
+use crate::panels::stage::scene::scene;
 use crate::panels::typed_logs::strings::EXAMPLES;
 use crate::panels::typed_logs::view::{Start, scenario, typed_view};
 
@@ -114,13 +118,88 @@ fn a_link_goes_by_moves_and_a_new_move_replaces_the_later_ones() {
     assert_eq!(after(&mut student, down), "12/12/1/1/1");
 }
 
+/// The link of a lecture on an old leader in a minority. Teachers keep such links, so this one must never be renewed.
+const OLD_LEADER: &str = "\
+    #s=1.qLtBzSPOBQpCeSBoYQPfCgm-BQbigJwHFRjigJ0sIGNoYW5nZWQB-wQBFA4uIFlvdXIgAT4EczoD5QUQLTAgPSBTMSwFDQI\
+    xAQ0CMgcNAjIBDQIzBw0CMwENAjQHDQI0AQ0CNSH9BAI0AcUCgwH8BAPFBxn9BAcVKf4EAjEZ_QQCMVv8BAYxLDFf-wQKMSwwLjE\
+    V_QQZpAQOaW5pdGlhbAm1EwQtMAN7BG9nAXQCXQWuFAYiOjEBmgEFzQkxHgIyMx4CMzMeAjQlHgJ9H8YFCDAuMDABjQYtlwwEMCI\
+    P1hURLzGMEg3qEAI0Jz4n0xANLQIzDy1d0AxfRQHeEHtFAccWe0UCNEFFO8ECAjQPLReqEQOvCgWpEQZjaXQBtBUJrBEIT3NsbxO\
+    MAQGaAQZvbmMHqgwnXzuMAQI2O-cEAjIpL13nBBltM5oBAjkRawZlbGEBjQIpbBGyAwGuBBX3Aw3bFgJiBekIAjApZ0PSAQI3Jz4\
+    97AICMYMB0wEBhQUz0wEVaFvUARM_O9UBBDExES8ZzwUBugEd-BYBwgE_yQUVWz-KARGGBwOzFSseP00RxwZtrQMB3QEzrQMXaVu\
+    uAxVAJ9gBE_ERBjE2MTPuEQosIm1vbQvGEwmiDAosInRpdAOcIgfjEQHDEQXmFgJoA6gBBHMgA2MeIHlvdSBzYXkgc28ifV19";
+
 #[test]
-fn a_lesson_is_made_of_moves() {
-    let session = at_c();
-    let goal = lesson_suggestions(session.run()).goals.pop().expect("the moves achieve something").json;
-    let form = mini_raft_course::authoring::LessonForm::sample();
-    let form = mini_raft_course::authoring::LessonForm { goal, ..form };
-    assert_eq!(lesson_draft(session.run(), &form).1, [""; 0]);
+fn a_stored_link_keeps_its_moves_and_names() {
+    let mut session = opened(Msg::OpenLink(OLD_LEADER.to_owned()));
+    assert_eq!(
+        session.names().in_text(&by_hand_view(&session).moves.join(", ")),
+        "Start, S1 leads, cut, S1 adds, S3 leads, copy to S4, copy to S5, S1 adds, heal, copy to S1"
+    );
+    assert_eq!(after(&mut session, ByHandMsg::GoTo(8)), "1222/1/13/13/13");
+    assert_eq!(after(&mut session, PlaybackMsg::StepKeyMoment(Direction::Next)), "13/1/13/13/13");
+}
+
+#[test]
+fn undo_after_a_refusal_takes_back_only_the_refusal() {
+    let mut session = at_c();
+    let before = by_hand_view(&session);
+    make(&mut session, "lead 4");
+    session.update(BranchMsg::Undo);
+    assert_eq!(by_hand_view(&session), before);
+    assert_eq!(after(&mut session, BranchMsg::Undo), "124/12/1/1/13");
+}
+
+/// Opens the task of a teacher who has gone on from (c), and has made S5 the leader.
+fn at_task() -> PageSession {
+    let mut teacher = opened(Msg::OpenLink("#s=paper_figure8_e&t=118000".to_owned()));
+    make(&mut teacher, "crash 1, restart 5, lead 5");
+    let offered = lesson_suggestions(teacher.run());
+    assert_eq!(offered.steps, ["node-0 crashes", "node-4 restarts", "node-4 leads"]);
+    let goal = offered.goals.into_iter().find(|it| it.name == "node-4 leads").expect("a goal").json;
+    let (text, mistakes) = lesson_draft(teacher.run(), &LessonForm { goal, ..LessonForm::sample() });
+    assert_eq!(mistakes, [""; 0]);
+    let mut student = opened(Msg::OpenFile { name: "lesson.json".to_owned(), text });
+    let pages = &student.course.open().expect("a lesson").attempt.pages;
+    student.update(CourseMsg::GoTo(pages.iter().position(|it| *it == Page::Task(0)).expect("a task")));
+    student
+}
+
+fn is_solved(student: &PageSession) -> bool {
+    student.course.open().is_some_and(|open| open.progress().solved == [0])
+}
+
+#[test]
+fn a_student_solves_a_task_by_moves_if_the_teacher_did() {
+    let mut student = at_task();
+    make(&mut student, "lead 4");
+    assert!(student.player.notices.refusal().is_some_and(|why| why.contains("S1, S2 and S3 refuse")));
+    make(&mut student, "restart 5, copy 4 2");
+    let mut reloaded = session();
+    assert!(Bookmark::of(&student).restore(&mut reloaded));
+    assert_eq!(after(&mut reloaded, BranchMsg::Undo), AT_C);
+    assert!(!is_solved(&reloaded));
+    make(&mut reloaded, "lead 5");
+    assert!(is_solved(&reloaded) && by_hand_view(&reloaded).waits);
+    reloaded.update(PlaybackMsg::StepKeyMoment(Direction::Next));
+    assert_eq!(reloaded.page(), Some(Page::Idea));
+}
+
+#[test]
+fn a_task_of_moves_shows_its_solution_and_can_be_left_to_run() {
+    let mut student = at_task();
+    assert_eq!(after(&mut student, CourseMsg::Show), "124/12/12/1/135");
+    assert_eq!((student.run().moves().len(), is_solved(&student)), (3, false));
+    assert_eq!(after(&mut student, CourseMsg::StartOver), AT_C);
+    student.update(CourseMsg::Proceed);
+    play_until(&mut student, "equal logs", |it| logs(it) == "124/124/124/124/13");
+}
+
+#[test]
+fn the_moves_of_figure_8_give_the_steps_of_the_library() {
+    let mut session = at_c();
+    make(&mut session, "crash 1, restart 5, lead 5, copy 2 2, copy 3 2, copy 4 2, restart 1, copy 1 2");
+    let library = opened(Msg::OpenLink("#s=paper_figure8_d".to_owned()));
+    assert_eq!(session.run().moves(), library.run().moves());
 }
 
 #[test]
@@ -143,6 +222,20 @@ fn a_typed_leader_is_in_office_and_waits() {
     let session = typed("12/12/12/1/1 (leader, term 3)");
     assert_eq!((logs(&session).as_str(), session.world().leader()), ("12/12/12/1/13", Some(NodeId(4))));
     assert!(matches!(risk(session.world(), NodeId(0), EntryId::new(2, 2)), Risk::Rival(_)));
+}
+
+#[test]
+fn a_server_shows_only_a_value_that_an_entry_shows() {
+    let values = |session: &PageSession| -> Vec<String> {
+        scene(session, Parts::ALL).faces.into_iter().filter_map(|it| Some(it.value?.words)).collect()
+    };
+    let mut session = typed("1/1/1");
+    make(&mut session, "lead 1, copy 2 2");
+    after(&mut session, ByHandMsg::Make(Move::Append { leader: NodeId(0), op: None }));
+    assert_eq!(values(&session), ["–", "–"]);
+    make(&mut session, "copy 2 3");
+    assert_eq!(values(&session), ["3", "–"]);
+    assert_eq!(values(&opened(Msg::OpenLink("#logs=1/1/1&t=1000000".to_owned()))), [""; 0]);
 }
 
 #[test]
