@@ -57,6 +57,10 @@ pageTest("On a phone, a question about logs shows all of them", { viewport: PHON
   await areInSight(page, "[data-log]");
 });
 
+pageTest("On a phone, a question shows every entry that it offers as a choice", { viewport: PHONE, fragment: "#questions=1.4" }, async ({ page }) => {
+  await areInSight(page, '[data-log^="node-1:"]');
+});
+
 pageTest("On a phone, an answer leaves both sides of a broken promise in sight", { viewport: PHONE, fragment: "#lesson=15.3" }, async ({ page }) => {
   await page.locator(".lesson-steps").getByRole("button", { name: /Answer/ }).click();
   await areInSight(page, "[data-node][data-wrong]");

@@ -18,7 +18,7 @@ const LETTERS_MAX: usize = 18;
 const LABEL_PX_MIN: f64 = 11.5;
 const TERM_PX_MIN: f64 = 11.0;
 const SCROLLING_PX: f64 = 13.0;
-/// Maximum length of logs that always show their labels.
+/// Maximum length of logs that scroll rather than lose their labels.
 const SHORT_LOG: usize = 6;
 
 /// How the logs are drawn.
@@ -52,7 +52,7 @@ pub fn fit(view: &LogView, width_px: f64, may_drop_labels: bool) -> Fit {
         + vote;
     let with_labels = as_terms + letters.iter().sum::<usize>() as f64 * LETTER_EM;
     let (terms_px, labels_px) = (width_px / as_terms, width_px / with_labels);
-    if letters.len() <= SHORT_LOG {
+    if letters.len() <= SHORT_LOG && (labels_px >= LABEL_PX_MIN || !view.are_entries_choices) {
         Fit { font_px: labels_px.max(LABEL_PX_MIN), is_narrow: false }
     } else if may_drop_labels && labels_px < SCROLLING_PX && width_px / (as_terms - vote) >= TERM_PX_MIN {
         Fit { font_px: terms_px.max(TERM_PX_MIN), is_narrow: true }

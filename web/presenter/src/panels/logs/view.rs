@@ -39,6 +39,8 @@ pub struct LogView {
     pub remark: String,
     /// The nodes whose logs are slimmer, because the card of a lesson is about others.
     pub receding: Vec<u32>,
+    /// Whether a question offers entries by index and term, so that seeing all of them matters more than their labels.
+    pub are_entries_choices: bool,
     /// The length of the longest name of a server.
     pub name_letters: usize,
     /// In a message log, at the moment of a finding: the index that it is about.
@@ -91,6 +93,7 @@ pub fn simple_log_view(session: &PageSession, end: Option<u64>, columns: u64) ->
         view.built.1 = note.below.iter().map(|it| *it.indexes.end()).fold(view.built.1, u64::max);
     }
     let question = session.course.lesson_of(session.run()).map(|open| &open.attempt.lesson.prediction.answer);
+    view.are_entries_choices = matches!(question, Some(Question::CouldBeLost(_) | Question::Forgotten(_)));
     if let Some(Question::Forgotten(node)) = question
         && let Some(vote) = session.world().machine(*node).and_then(unsynced_vote)
         && let Some(note) = view.notes.get_mut(node.0 as usize)
