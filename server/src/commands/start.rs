@@ -176,7 +176,7 @@ fn try_to_start(args: &StartArgs) -> anyhow::Result<()> {
     let lost_disk = started
         .view
         .answers()
-        .filter(|status| status.has_lost_its_disk() && args.format == OutputFormat::Text);
+        .filter(|status| started.view.has_lost_its_disk(status) && args.format == OutputFormat::Text);
     for id in lost_disk.map(|status| harmless(&status.id)) {
         let admit = format!("mini-raft members --add {id}{}", dir_argument(&args.dir));
         pipe::to_stderr(&format!(

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use mini_raft_cli::duration;
 use mini_raft_node::client::view::{ClusterHealth, ClusterView, Membership, NodeAnswer};
-use mini_raft_node::client::{ApiRequest, NodeStatus, NodeUrl};
+use mini_raft_node::client::{ApiRequest, NodeUrl};
 use serde_json::{Value, json};
 
 use crate::access::Access;
@@ -149,7 +149,7 @@ fn node_as_json(node: &NodeAnswer, view: &ClusterView, target: &ClusterTarget) -
         "pid": target.pid(&node.node.id),
         "reachable": status.is_some(),
         "member": view.membership(&node.node.id).map(Membership::name),
-        "lost_disk": status.map(NodeStatus::has_lost_its_disk),
+        "lost_disk": status.map(|status| view.has_lost_its_disk(status)),
         "contradiction": status.map(|status| &status.contradiction),
         "disk_full": status.map(|status| status.disk_full),
         "role": status.map(|status| &status.role),

@@ -184,9 +184,4 @@ impl NodeStatus {
     pub fn is_leader(&self) -> bool {
         self.role == "leader"
     }
-
-    /// A node that joins has an empty disk too, but has lost nothing. It knows no voters until it is accepted.
-    pub fn has_lost_its_disk(&self) -> bool {
-        self.forgetful && !self.joining && !self.voters.is_empty()
-    }
 }

@@ -143,6 +143,13 @@ impl ClusterView {
         self
     }
 
+    /// A node that joins has an empty disk too, but has lost nothing. Until it is accepted, it is no member, and knows
+    /// no voters.
+    pub fn has_lost_its_disk(&self, status: &NodeStatus) -> bool {
+        let is_member = matches!(self.membership(&status.id), Some(Membership::Voter | Membership::Learner));
+        status.forgetful && !status.joining && (is_member || !status.voters.is_empty())
+    }
+
     /// The leader. If several nodes consider themselves the leader, it is the one with the highest term. The others
     /// have been deposed, and do not know it yet (§5.2: at most one leader per term).
     pub fn leader(&self) -> Option<&NodeStatus> {
@@ -345,6 +352,16 @@ mod tests {
         });
         let view = ClusterView { others: vec![original.clone(), copy], ..ClusterView::from(vec![original]) };
         assert_eq!(view.strangers().count(), 1);
+    }
+
+    #[test]
+    fn an_empty_node_that_knows_no_voters_has_lost_its_disk_only_if_it_is_a_member() {
+        let view = ClusterView::from(vec![node("node-0", "leader", 9)]);
+        for (id, is_lost) in [("node-1", true), ("node-2", false)] {
+            let status = node(id, "follower", 0).status.expect("a status");
+            let empty = NodeStatus { forgetful: true, voters: Vec::new(), ..status };
+            assert_eq!(view.has_lost_its_disk(&empty), is_lost, "{id}");
+        }
     }
 
     #[test]

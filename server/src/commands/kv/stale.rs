@@ -26,7 +26,7 @@ fn warning_about(served: &Served, status: Option<&NodeStatus>) -> Result<Option<
     if applied == Some(0) {
         let why = match status {
             Some(status) if status.last_index > 0 => unapplied(0, status),
-            Some(status) if status.has_lost_its_disk() => "it has lost its disk".to_owned(),
+            Some(status) if status.forgetful && !status.joining => "it has lost its disk".to_owned(),
             _ => "it has applied no entry yet".to_owned(),
         };
         return Err(CallFailure::Unavailable(format!(
@@ -40,7 +40,7 @@ fn warning_about(served: &Served, status: Option<&NodeStatus>) -> Result<Option<
         return Ok(None);
     } else if applied < status.last_index {
         unapplied(applied, status)
-    } else if status.has_lost_its_disk() {
+    } else if status.forgetful && !status.joining {
         format!("it has lost its disk, and has got the log back up to entry {applied}")
     } else if status.leader.is_none() {
         format!("it knows no leader, and other nodes may have entries after its last one, {applied}")
@@ -94,7 +94,7 @@ mod tests {
             |status: Option<&NodeStatus>, text: &str| warning(status).is_some_and(|it| it.contains(text));
         assert!(names(Some(&alone(5, 9)), "entries 6 to 9"));
         assert!(names(Some(&alone(5, 5)), "no leader"));
-        let lost = NodeStatus { forgetful: true, voters: vec!["node-1".to_owned()], ..alone(5, 5) };
+        let lost = NodeStatus { forgetful: true, ..alone(5, 5) };
         assert!(names(Some(&lost), "lost its disk"));
         assert!(!names(Some(&NodeStatus { joining: true, ..lost }), "lost its disk"));
         assert!(names(None, "did not report"));

@@ -112,7 +112,7 @@ fn row(node: &NodeAnswer, view: &ClusterView, target: &ClusterTarget) -> [String
     let role = if status.loading.is_some() { "loading".to_owned() } else { harmless(&status.role) };
     let member = match status {
         _ if status.joining => format!("{member}, joining"),
-        _ if status.has_lost_its_disk() => format!("{member}, lost its disk"),
+        _ if view.has_lost_its_disk(status) => format!("{member}, lost its disk"),
         _ => member,
     };
     [id, role, term, commit, applied, last, snapshot, pid, member, harmless(node.node.url.as_str())]
@@ -160,7 +160,7 @@ fn commands(view: &ClusterView, target: &ClusterTarget) -> Vec<(String, String)>
     // Without a leader, no node can be admitted.
     if view.has_ready_leader() {
         let lost: Vec<&str> =
-            view.answers().filter(|it| it.has_lost_its_disk()).map(|it| it.id.as_str()).collect();
+            view.answers().filter(|it| view.has_lost_its_disk(it)).map(|it| it.id.as_str()).collect();
         if !lost.is_empty() {
             let command =
                 format!("mini-raft members --add {}{}", harmless(&lost.join(",")), target.argument());

@@ -138,7 +138,7 @@ pub(super) fn nodes(frame: &mut Frame<'_>, area: Rect, board: &ScreenState) {
     let style_of = |node: &NodeAnswer| match &node.status {
         Err(_) => board.look.bad(),
         Ok(_) if is_outside(view.membership(&node.node.id)) => Style::new(),
-        Ok(status) if status.has_lost_its_disk() => board.look.warning(),
+        Ok(status) if view.has_lost_its_disk(status) => board.look.warning(),
         Ok(status) => match status.role.as_str() {
             "leader" => board.look.leader(),
             "candidate" | "pre-candidate" => board.look.warning(),
@@ -178,7 +178,7 @@ fn state(node: &NodeAnswer, view: &ClusterView, with_sign: bool) -> String {
         Ok("follower") if membership == Some(Membership::Learner) => ("🎓", "LEARNER".to_owned()),
         Ok(_) if membership == Some(Membership::Removed) => ("🚪", "REMOVED".to_owned()),
         Ok(_) if membership == Some(Membership::NotAdded) => ("🚪", "NOT ADDED".to_owned()),
-        Ok(_) if node.status.as_ref().is_ok_and(NodeStatus::has_lost_its_disk) => {
+        Ok(_) if node.status.as_ref().is_ok_and(|it| view.has_lost_its_disk(it)) => {
             ("💾", "LOST DISK".to_owned())
         }
         Ok("leader") => ("👑", "LEADER".to_owned()),

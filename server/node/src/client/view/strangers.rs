@@ -169,7 +169,8 @@ fn are_of_different_clusters(one: &NodeStatus, other: &NodeStatus) -> bool {
         // A copy of a directory has the identity of its original. But no cluster has a node twice, or two leaders in a
         // term.
         let own_url = |it: &NodeStatus| Some(it.peers.iter().find(|peer| peer.id == it.id)?.url.clone());
-        let runs_twice = one.id == other.id && own_url(one) != own_url(other);
+        let runs_twice =
+            one.id == other.id && own_url(one).zip(own_url(other)).is_some_and(|(here, there)| here != there);
         return first != second
             || runs_twice
             || are_two_leaders && (one.id == other.id || one.term == other.term);
