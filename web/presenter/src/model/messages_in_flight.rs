@@ -166,7 +166,8 @@ pub fn message_style(
         MessageShape::Call { request } => *request,
         _ => true,
     };
-    let words = || MessageWords { plain: plain_words(payload), paper: paper_words(payload), request };
+    let words =
+        || MessageWords { plain: plain_words(world, payload), paper: paper_words(world, payload), request };
     MessageStyle {
         kind: payload.kind().as_str(),
         label: format!("{} from {from} to {to}", message_name(payload)),
@@ -249,7 +250,7 @@ fn shown_term(message: &Message) -> u64 {
 #[cfg(test)]
 mod tests {
     use mini_raft_core::sim::command::MessageFilter;
-    use mini_raft_core::sim::{Command, Setup};
+    use mini_raft_core::sim::{Command, Initial, Setup};
 
     use super::*;
     use crate::model::test_run::TestRun;
@@ -322,6 +323,15 @@ mod tests {
         assert_eq!(said(&mut sample), [""; 0], "heartbeats and their answers stay small");
         sample.set("city", "Oslo");
         assert_eq!(said(&mut sample), ["city = Oslo", "got it"]);
+    }
+
+    #[test]
+    fn a_message_names_an_entry_by_its_index_if_only_its_term_was_given() {
+        let initial = Initial::of_terms(&[vec![1, 1], vec![1, 1], vec![1]]);
+        let mut sample = TestRun::new(Setup { nodes: 3, initial, ..Setup::default() });
+        sample.run_until(|world| world.leader().is_some());
+        let said = said(&mut sample);
+        assert!(said.contains(&"entry 2".to_owned()), "{said:?}");
     }
 
     #[test]

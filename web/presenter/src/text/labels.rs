@@ -2,15 +2,17 @@
 
 use mini_raft_core::kv::{KvCommand, Op, Outcome};
 use mini_raft_core::raft::{AppendOutcome, Body, Entry, Payload};
-use mini_raft_core::sim::NetworkPayload;
 use mini_raft_core::sim::event::ClientAnswer;
+use mini_raft_core::sim::{NetworkPayload, World};
 use mini_raft_course::parts::{Part, Parts};
+
+use crate::model::log::has_only_term;
 
 /// Maximum number of characters of an operation or a value.
 const LETTERS_MAX: usize = 18;
 
 /// Returns what a message says, for somebody who has not read the paper: `vote for me?`, `city = Oslo`, `got it`.
-pub fn plain_words(payload: &NetworkPayload) -> String {
+pub fn plain_words(world: &World, payload: &NetworkPayload) -> String {
     let body = match payload {
         NetworkPayload::Peer(message) => &message.body,
         NetworkPayload::Request { op, .. } => return shorten(op_words(op)),
@@ -22,7 +24,7 @@ pub fn plain_words(payload: &NetworkPayload) -> String {
         Body::RequestVoteReply(reply) if reply.vote_granted => "yes",
         Body::PreVoteReply(reply) if reply.vote_granted => "I would",
         Body::RequestVoteReply(_) | Body::PreVoteReply(_) => "no",
-        Body::AppendEntries(append) => return entries_words(&append.entries),
+        Body::AppendEntries(append) => return entries_words(world, &append.entries),
         Body::AppendEntriesReply(reply) if matches!(reply.outcome, AppendOutcome::Failure { .. }) => {
             "refused"
         }
@@ -37,8 +39,8 @@ pub fn plain_words(payload: &NetworkPayload) -> String {
 }
 
 /// Returns what a message says in the words of the paper: `RequestVote`, `AppendEntries (2)`, `success`.
-pub fn paper_words(payload: &NetworkPayload) -> String {
-    let NetworkPayload::Peer(message) = payload else { return plain_words(payload) };
+pub fn paper_words(world: &World, payload: &NetworkPayload) -> String {
+    let NetworkPayload::Peer(message) = payload else { return plain_words(world, payload) };
     match &message.body {
         Body::AppendEntries(append) => format!("AppendEntries ({})", append.entries.len()),
         Body::AppendEntriesReply(reply) => match reply.outcome {
@@ -75,12 +77,16 @@ pub fn committed_word(parts: Parts) -> &'static str {
 pub(super) const NOOP_WORDS: &str = "I am the leader";
 
 /// Names the first change among these entries, and counts the others. A no-op changes nothing.
-fn entries_words(entries: &[Entry]) -> String {
+fn entries_words(world: &World, entries: &[Entry]) -> String {
     if entries.len() > 1 && entries.iter().all(|entry| entry.payload == Payload::Noop) {
         return format!("{} entries", entries.len());
     }
     let mut changes = entries.iter().filter(|entry| entry.payload != Payload::Noop);
-    let first = changes.next().map_or(NOOP_WORDS.to_owned(), |entry| shorten(entry_words(&entry.payload)));
+    let first =
+        changes.next().map_or(NOOP_WORDS.to_owned(), |entry| match has_only_term(world, entry.id()) {
+            true => format!("entry {}", entry.index),
+            false => shorten(entry_words(&entry.payload)),
+        });
     match changes.count() {
         0 => first,
         more => format!("{first}, {more} more"),

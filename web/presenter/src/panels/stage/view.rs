@@ -36,7 +36,7 @@ pub fn message_view(world: &World, geometry: &Geometry, id: u64, delay_ms: u32) 
     Some(MessageView {
         id,
         title: message_name(&flight.payload),
-        words: plain_words(&flight.payload),
+        words: plain_words(world, &flight.payload),
         hue: hue_of(&flight.payload),
         from: flight.from.to_string(),
         to: flight.to.to_string(),
