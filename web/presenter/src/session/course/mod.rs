@@ -196,10 +196,13 @@ impl Course {
             match open.demo.as_mut()?.take_step(player.run.now()) {
                 DemoStep::Play { until, speed } => return Some((until, speed / open.usual_speed)),
                 DemoStep::Execute(command) => {
+                    let was_changed = player.run.was_changed();
                     if let Err(why) = player.execute(&[command]) {
                         player.notices.refuse(why);
                     }
-                    player.run.credit_steps_to_lesson();
+                    if !was_changed {
+                        player.run.credit_steps_to_lesson();
+                    }
                 }
                 DemoStep::End => {
                     open.demo = None;
