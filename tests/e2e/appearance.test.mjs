@@ -109,7 +109,7 @@ pageTest("With reduced motion, the page waits for Play, and runs no animations a
 });
 
 /**
- * Finds a flying message that is not close to a node. Returns the colours that the canvas shows there, and whether a
+ * Finds a flying message that is not close to a node or to words. Returns the colours that the canvas shows there, and whether a
  * click there would hit a message. Returns null if there is no such message, or if it has one of `oldColours`.
  */
 function drawnMessage(oldColours = []) {
@@ -118,7 +118,10 @@ function drawnMessage(oldColours = []) {
     return { x: x + width / 2, y: y + height / 2 };
   };
   const nodes = [...document.querySelectorAll("[data-node] .node-body")].map(middle);
-  const isClear = ({ x, y }) => nodes.every((node) => Math.hypot(node.x - x, node.y - y) > 80);
+  const words = [...document.querySelectorAll(".stage-svg [data-picture]:has(text)")].map((it) => it.getBoundingClientRect());
+  const isClear = ({ x, y }) =>
+    nodes.every((node) => Math.hypot(node.x - x, node.y - y) > 80) &&
+    words.every(({ left, right, top, bottom }) => Math.max(left - x, x - right, top - y, y - bottom) > 20);
   const message = [...document.querySelectorAll("[data-message][data-motion='flying'] .hit")].find((hit) => isClear(middle(hit)));
   if (!message) return null;
   const { x, y } = middle(message);

@@ -109,7 +109,7 @@ impl Animation {
         let with_words = self.shown.iter().filter_map(|shown| shown.style.as_ref()?.words.as_ref()).count();
         let mut labels = (with_words <= LABELS_MAX).then(|| Labels::new(geometry, self.taken.get_value()));
         let scale = geometry.text_scale();
-        let mut pills = Vec::new();
+        let mut on_top = Vec::new();
         for flight in flights {
             let Ok(slot) = self.find(flight.id) else { continue };
             let shown = &mut self.shown[slot];
@@ -133,15 +133,17 @@ impl Animation {
             let Some(sprite) = &shown.sprite else { continue };
             if has_label {
                 canvas.draw_trail(geometry, sprite, at, flight.heading, hue);
-                pills.push((sprite.clone(), at));
+            }
+            if has_label || is_selected || flight.motion == Motion::Held {
+                on_top.push((sprite.clone(), at));
             } else {
                 canvas.draw(sprite, at);
             }
         }
-        // Timers, marks and trails pass behind all words.
+        // Timers, marks and trails pass behind all words, unless the user has selected or held the message.
         if let Some(canvas) = &self.canvas {
             self.taken.read_value().iter().for_each(|area| canvas.erase(area));
-            pills.iter().for_each(|(sprite, at)| canvas.draw(sprite, *at));
+            on_top.iter().for_each(|(sprite, at)| canvas.draw(sprite, *at));
         }
     }
 
