@@ -44,7 +44,7 @@ pageTest("A student is a follower by keyboard, and sees what the wrong answer ca
   await page.keyboard.press("Enter");
   await card(page).locator('[data-sign="right"]').getByText("accept and remove nothing").waitFor();
   await says(page, "So you keep entries 5 to 6.");
-  await says(page, "the committed entry 6 (x = 4) is lost");
+  await says(page, "entry 6 is lost after a leader committed it");
   assert.deepEqual(await accessibilityFindings(page), []);
   assert.ok(await fits());
   const asked = await time(page);

@@ -219,11 +219,7 @@ pub fn consequence(case: &Case, consequence: &Consequence) -> String {
         }
         Some(Harm::Lost { winner, entry }) => {
             let verb = if crash.is_empty() { "wins" } else { "leads" };
-            format!(
-                "{winner} {verb}{crash}, and the committed entry {} ({}) is lost",
-                entry.index,
-                content(entry)
-            )
+            format!("{winner} {verb}{crash}, and entry {} is lost after a leader committed it", entry.index)
         }
         Some(Harm::TwoLeaders { leaders, term }) => format!("{} both win term {term}{crash}", names(leaders)),
         Some(Harm::Differs { ours, other, theirs }) => {

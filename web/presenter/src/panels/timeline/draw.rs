@@ -113,7 +113,9 @@ pub fn labels(view: &TimelineView, width: f64) -> Vec<Label> {
 
 /// Returns the labels of Play and Learn, which only say who leads.
 pub fn leader_labels(view: &TimelineView, width: f64) -> Vec<Label> {
-    leadership_labels(view, TimeAxis::new(view, width), |node, _| [format!("{node} leads"), node.to_owned()])
+    leadership_labels(view, TimeAxis::new(view, width), |node, _| {
+        [format!("{node} as leader"), node.to_owned()]
+    })
 }
 
 /// The kinds of marks, from the least to the most serious, each with its value of `data-mark` and its label.
@@ -267,7 +269,7 @@ mod tests {
     fn the_simple_bar_only_says_who_leads() {
         let texts =
             |width| leader_labels(&view(), width).into_iter().map(|label| label.text).collect::<Vec<_>>();
-        assert_eq!(texts(1_000.0), ["node-1 leads", "node-2 leads"]);
+        assert_eq!(texts(1_000.0), ["node-1 as leader", "node-2 as leader"]);
         assert_eq!(texts(200.0), ["node-1", "node-2"]);
         assert_eq!(texts(100.0), [""; 0]);
     }
