@@ -299,7 +299,7 @@ mod tests {
     }
 
     #[test]
-    fn a_change_that_leaves_nobody_or_changes_nothing_is_none() {
+    fn a_change_must_change_something_and_leave_a_voter() {
         let before = Configuration::of_size(2);
         let nobody = MembershipChange { remove: ids(&[0, 1]), ..MembershipChange::default() };
         let nothing = MembershipChange { add: ids(&[1]), remove: ids(&[7]), ..MembershipChange::default() };

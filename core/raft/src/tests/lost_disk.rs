@@ -178,7 +178,7 @@ fn persist_lost_disk_is_admitted_by_a_snapshot() {
 /// In a cluster of two, a server that lost its disk can acknowledge its own admission: without this acknowledgement,
 /// there is no majority.
 #[test]
-fn persist_lost_disk_is_admitted_as_one_of_two() {
+fn persist_lost_disk_can_rejoin_a_cluster_of_two() {
     let mut cluster = Cluster::new(2);
     cluster.elect(0);
     ask(&mut cluster, 0, change(&[], &[1], &[]));

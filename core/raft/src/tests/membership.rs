@@ -60,7 +60,7 @@ fn member_one_change_at_a_time_while_a_newcomer_catches_up() {
 
 /// Thesis 4.1: a new leader that completes its predecessor's change refuses another one until that is committed.
 #[test]
-fn member_one_change_at_a_time_while_a_former_leaders_is_completed() {
+fn member_one_change_at_a_time_while_a_new_leader_finishes_an_old_change() {
     let mut cluster = joint_on(&[3, 4]);
     cluster.crash(0);
     cluster.now += Micros::from_millis(500);

@@ -48,7 +48,7 @@ fn replicate_conflict_removed() {
 
 /// Messages to several followers share the same entries.
 #[test]
-fn replicate_shares_what_it_sends() {
+fn replicate_sends_one_copy_of_the_entries_to_all_followers() {
     let mut cluster = Cluster::new(3);
     cluster.elect(0);
     cluster.propose(0, "a");

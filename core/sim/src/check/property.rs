@@ -58,7 +58,7 @@ mod tests {
 
     /// The five properties of Figure 3 come first, in its order, and each property has a unique name.
     #[test]
-    fn the_laws_begin_with_those_of_figure_3() {
+    fn the_properties_of_figure_3_come_first() {
         let of_figure_3 =
             Property::ALL.iter().take_while(|property| property.section().ends_with("Figure 3")).count();
         assert_eq!(of_figure_3, 5);
