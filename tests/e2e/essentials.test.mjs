@@ -4,11 +4,12 @@ import assert from "node:assert/strict";
 
 import { pageTest } from "./harness.mjs";
 import { card, pageIs, press, proceed, says } from "./lesson-actions.mjs";
-import { NODES, assertSafe, becomes, choose, cutIs, holds, leader, nodes, pause, play, send } from "./page-actions.mjs";
+import { NODES, assertSafe, becomes, choose, cutIs, holds, leader, nodes, pause, play, send, speed } from "./page-actions.mjs";
 
-const VISITOR = { firstVisit: true, speed: 60, viewport: { width: 1366, height: 650 } };
+const VISITOR = { firstVisit: true, viewport: { width: 1366, height: 650 } };
 
 pageTest("Five servers elect a leader, and keep their values through a crash and a cut link", VISITOR, async ({ page }) => {
+  await speed(page, 60);
   const first = await leader(page);
   assert.equal((await nodes(page)).length, 5);
   await send(page, "Set", { key: "city", value: "Oslo" });
@@ -22,8 +23,8 @@ pageTest("Five servers elect a leader, and keep their values through a crash and
   await pause(page);
   await page.locator(`[data-link="${second.name}:${cutOff}"]`).dispatchEvent("click");
   await cutIs(page, cutOff, second.name, true);
-  await play(page);
   await send(page, "Set", { key: "city", value: "Rome" });
+  await play(page);
   await holds(page, "city", "Rome", others);
 
   await page.getByRole("button", { name: `Restart ${first.name}` }).click();
