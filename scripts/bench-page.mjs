@@ -21,6 +21,7 @@ import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
 
 import { launchBrowser } from "../tests/e2e/browser.mjs";
+import { waitAfterInput } from "../tests/e2e/input.mjs";
 import { frame, leader, passes, pause, play, speed, useTool } from "../tests/e2e/page-actions.mjs";
 import { DIST, serveSite } from "../tests/e2e/static-server.mjs";
 import { throughSlowNetwork } from "./slow-network.mjs";
@@ -320,6 +321,7 @@ async function laboratoryPage() {
   const origins = [{ origin: new URL(sites[turn].url).origin, localStorage: [{ name: "mini-raft.view", value: "laboratory" }] }];
   const context = await browser.newContext({ viewport: { width: 1440, height: 900 }, storageState: { origins } });
   context.setDefaultTimeout(600_000);
+  context.on("page", waitAfterInput);
   return context.newPage();
 }
 

@@ -10,6 +10,7 @@ import { fileURLToPath } from "node:url";
 
 import { gifOf, holdFrames, record } from "../tests/e2e/animation.mjs";
 import { launchBrowser } from "../tests/e2e/browser.mjs";
+import { waitAfterInput } from "../tests/e2e/input.mjs";
 import { choose, frame, nodes, send, speed, step, useTool } from "../tests/e2e/page-actions.mjs";
 import { serveSite } from "../tests/e2e/static-server.mjs";
 
@@ -44,6 +45,7 @@ try {
   for (const { name, prepare, ...options } of PICTURES) {
     const context = await browser.newContext({ reducedMotion: "reduce", ...options });
     const page = await context.newPage();
+    waitAfterInput(page);
     await page.goto(`${site.url}#view=laboratory`);
     await page.getByRole("button", { name: "Play", exact: true }).waitFor({ timeout: 60_000 });
     await page.locator(".notice").waitFor({ state: "detached" });

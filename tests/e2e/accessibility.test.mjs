@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { AFTER_COMMIT, FAST, becomes, choose, frame, leader, menu, openTools, send, step, stepUntil, useTool } from "./page-actions.mjs";
+import { AFTER_COMMIT, FAST, becomes, choose, leader, menu, openTools, send, step, stepUntil, useTool } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
@@ -17,7 +17,6 @@ for (const colorScheme of ["light", "dark"]) {
     await assertAccessible(page, "a leader is elected");
     for (const tab of ["Diagram", "Dashboard", "Network", "Events"]) {
       await page.getByRole("tab", { name: tab, exact: true }).click();
-      await frame(page);
       for (const closed of await page.locator('[role="tabpanel"]:not([hidden]) summary').all()) await closed.click();
       await assertAccessible(page, tab);
     }

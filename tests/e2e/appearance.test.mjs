@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { AFTER_ELECTION, FAST, NODES, becomes, choose, frame, holds, leader, openTools, pause, paused, play, send, step, stepUntil } from "./page-actions.mjs";
+import { AFTER_ELECTION, FAST, NODES, becomes, choose, holds, leader, openTools, pause, paused, play, send, step, stepUntil } from "./page-actions.mjs";
 import { eventually, pageTest } from "./harness.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
@@ -31,7 +31,6 @@ pageTest("A chosen theme is remembered", { colorScheme: "light" }, async ({ page
   const button = (await openTools(page)).getByRole("button", { name: /^Theme/ });
   for (let clicks = 0; clicks < 3 && !/dark/.test(await button.textContent()); clicks++) {
     await button.click();
-    await frame(page);
   }
   assert.ok((await lightness(page)) < 60);
   await openPage();
@@ -49,7 +48,6 @@ pageTest("On a phone the ring fills the width and nothing scrolls sideways", { .
   const tabs = page.getByRole("tab");
   for (let index = 0; index < (await tabs.count()); index++) {
     await tabs.nth(index).tap();
-    await frame(page);
     const { scrollWidth, clientWidth } = await page.evaluate(() => {
       scrollTo(1_000, 0);
       return { scrollWidth: document.documentElement.scrollWidth + scrollX, clientWidth: innerWidth };
@@ -156,7 +154,6 @@ pageTest("The top bar fits beside the buttons of a real node", { open: false }, 
   await page.getByRole("button", { name: "Watch the cluster" }).waitFor();
   for (const width of [1536, 1440, 1280]) {
     await page.setViewportSize({ width, height: 768 });
-    await frame(page);
     assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width);
   }
 });

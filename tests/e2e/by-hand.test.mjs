@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { assertSafe, becomes, chooseScenario, frame, paused, switchView } from "./page-actions.mjs";
+import { assertSafe, becomes, chooseScenario, paused, switchView } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 const PROJECTOR = { fragment: "#projector", viewport: { width: 1280, height: 720 }, reducedMotion: "reduce" };
@@ -31,7 +31,6 @@ class Teacher {
     for (const target of targets) {
       await (typeof target === "string" ? button(this.page, target) : target).click();
       this.clicks++;
-      await frame(this.page);
       await paused(this.page);
     }
   }
@@ -168,7 +167,6 @@ pageTest("Typed names stand in every panel", { fragment: "#s=paper_figure8_e&t=1
   await switchView(page, "Laboratory");
   for (const tab of await page.getByRole("tab").all()) {
     await tab.click();
-    await frame(page);
     found.push(...(await linesWithIds()));
   }
   assert.deepEqual(found, []);

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 
 import { accessibilityFindings, pageTest } from "./harness.mjs";
-import { frame, leader } from "./page-actions.mjs";
+import { leader } from "./page-actions.mjs";
 import { translatorOf } from "./translator.mjs";
 
 /** Play, paused while a leader has nothing to do. */
@@ -45,7 +45,6 @@ pageTest("On a phone, a tap explains a term within the window, and a tap elsewhe
   const tooltip = page.getByRole("tooltip");
   for (const id of ["leader", "timer"]) {
     await term(page, id).tap();
-    await frame(page);
     const { x, y, width, height } = await tooltip.boundingBox();
     assert.ok(x >= 0 && y >= 0 && x + width <= 320 && y + height <= 640, `the tooltip of ${id} is cut off`);
     await page.locator(".caption").tap({ position: { x: 2, y: 50 } });

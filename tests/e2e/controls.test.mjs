@@ -129,7 +129,6 @@ pageTest("A loop that a finger draws around a node isolates it", PHONE, async ({
   // Before a tap on "Partition the network", a finger scrolls the page and draws nothing.
   await swipe();
   await page.getByRole("button", { name: "Partition the network" }).tap();
-  await frame(page);
   assert.equal(await cuts(page), "");
   await page.evaluate(() => scrollTo(0, 0));
   await swipe();
@@ -145,7 +144,6 @@ pageTest("A node can join, become a learner and leave, and a node's clock and di
   const other = name === "node-1" ? "node-2" : "node-1";
   await showMore(page, other);
   await menu(page, other).getByRole("button", { name: "Fast clock" }).click();
-  await frame(page);
   await page.locator(`[data-node="${other}"]`).press("o");
   await frame(page);
   await showMore(page, other);
@@ -154,7 +152,6 @@ pageTest("A node can join, become a learner and leave, and a node's clock and di
   }
   // A letter closes the menu, like a click on its item.
   await page.keyboard.press("k");
-  await frame(page);
   await showMore(page, other);
   await menu(page, other).getByRole("button", { name: "Fast clock" }).waitFor();
   await page.keyboard.press("Escape");
@@ -173,7 +170,6 @@ pageTest("A node can join, become a learner and leave, and a node's clock and di
   await showMore(page, "node-5");
   await menu(page, "node-5").getByRole("button", { name: "Make a voter" }).waitFor();
   await menu(page, "node-5").getByRole("button", { name: "Remove" }).click();
-  await frame(page);
   await showMore(page, "node-5");
   await menu(page, "node-5").getByRole("button", { name: "Add as a voter" }).waitFor();
 });

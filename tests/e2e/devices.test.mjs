@@ -5,7 +5,7 @@ import { readFile } from "node:fs/promises";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
 
-import { AFTER_ELECTION, becomes, frame, leader, openTools, pause } from "./page-actions.mjs";
+import { AFTER_ELECTION, becomes, leader, openTools, pause } from "./page-actions.mjs";
 import { eventually, pageTest } from "./harness.mjs";
 import { DIST } from "./static-server.mjs";
 
@@ -43,7 +43,6 @@ pageTest("A trackpad zooms the timeline in small steps, and scrolls it", AFTER_E
   await page.mouse.move(x + (width * end) / whole, y + 20);
   const turn = async (right, down) => {
     await page.mouse.wheel(right, down);
-    await frame(page);
   };
   for (let times = 0; times < 20; times++) await turn(0, -4);
   const [from, to] = await span();

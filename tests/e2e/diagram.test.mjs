@@ -67,7 +67,6 @@ pageTest("A click on an arrow goes back to the moment when its message arrived",
   const [, seconds, thousandths] = (await page.locator(".diagram-status").textContent()).match(/arrived at (\d+)\.(\d+) s/);
   await page.mouse.down();
   await page.mouse.up();
-  await frame(page);
   assert.ok((await time(page)) < then + 20_000, "the click has not gone back");
   assert.equal(Math.floor((await time(page)) / 1000), Number(seconds + thousandths));
 });
@@ -95,7 +94,6 @@ pageTest("The causes of the selected event are highlighted in the diagram, the l
   // Goes back from the latest message until the causes of the selected event include the write.
   for (let presses = 0; presses < 200 && (await page.locator('.diagram-lit .diagram-calls [data-look="write"]').count()) === 0; presses++) {
     await page.keyboard.press("ArrowLeft");
-    await frame(page);
   }
   await eventually(page, "arrows of a majority", () => {
     const lit = [...document.querySelectorAll(".diagram-lit .diagram-arrows path")].map((path) => path.getAttribute("d")).join("");

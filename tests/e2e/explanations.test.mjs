@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { AFTER_COMMIT, AFTER_ELECTION, FAST, choose, frame, leader, pause, select, send, step, stepUntil } from "./page-actions.mjs";
+import { AFTER_COMMIT, AFTER_ELECTION, FAST, choose, leader, pause, select, send, step, stepUntil } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
@@ -30,7 +30,6 @@ async function event(page) {
 async function press(page, key) {
   const before = await event(page);
   await page.keyboard.press(key);
-  await frame(page);
   return { before, after: await event(page) };
 }
 
@@ -57,7 +56,6 @@ pageTest("Keys lead from a leader back to the timeout that started its election,
   assert.ok(way.length > 8, `only ${way.length} steps`);
   for (const expected of way.slice(0, -1).reverse()) {
     await page.keyboard.press("Backspace");
-    await frame(page);
     assert.equal(await event(page), expected);
   }
 });
@@ -172,7 +170,6 @@ pageTest("Keys switch on the overlays for safe entries and for entries that a cr
   assert.equal(await entry.getAttribute("data-safe"), "yes");
   await page.keyboard.press("f");
   await page.keyboard.press("x");
-  await frame(page);
   assert.equal(await page.locator("[data-safe]:not(i), [data-would-lose]").count(), 0);
 });
 

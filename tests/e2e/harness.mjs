@@ -9,7 +9,7 @@
 // an exception, fails to load a file, or sends a request to another host.
 //
 // A test runs once, so it must pass on a machine of any speed:
-// - The page acts on input in its next frame. Wait for the result, or for `frame`, before you read or press more.
+// - Input returns when the page has acted on it (`input.mjs`). After any other cause, wait for the result or for `frame`.
 // - A playing run goes on while the test is delayed. If the moment matters, open a link to it, such as `AFTER_ELECTION`.
 //   A paused run also takes much less processor time.
 // - Notices and lost messages disappear by themselves, but only while the run plays: see `paceFrames`.
@@ -42,14 +42,18 @@ import { createRequire } from "node:module";
 import { after, before, test } from "node:test";
 
 import { launchBrowser } from "./browser.mjs";
+import { waitAfterInput } from "./input.mjs";
 import { frame } from "./page-actions.mjs";
 import { serveSite } from "./static-server.mjs";
 import { TIMEOUT_MS } from "./wait.mjs";
 
 export { eventually, eventuallyAsync, focusReaches } from "./wait.mjs";
 
-/** Minimum time between frames. At the full frame rate, a playing page keeps a processor busy, mostly with drawing. */
-const FRAME_MS = 40;
+/**
+ * Minimum time between frames. At the full frame rate, a playing page keeps a processor busy, mostly with drawing.
+ * Other values, such as 0 and 120, reveal a test that depends on the speed of the machine.
+ */
+const FRAME_MS = Number(process.env.MINI_RAFT_FRAME_MS ?? 40);
 /** Ends a test whose loop waits for something that never happens. */
 const TEST_TIMEOUT_MS = 10 * TIMEOUT_MS;
 
@@ -97,6 +101,7 @@ export function pageTest(name, options, body) {
       const context = await browser.newContext({ viewport: { width: 1440, height: 900 }, ...contextOptions });
       contexts.push(context);
       context.setDefaultTimeout(TIMEOUT_MS);
+      context.on("page", waitAfterInput);
       watch(context, new URL(site.url).origin, complaints);
       await context.addInitScript(() => addEventListener("TrunkApplicationStarted", () => (window.started = true)));
       await context.addInitScript(paceFrames, FRAME_MS);

@@ -97,7 +97,6 @@ pageTest("Messages can be selected, held, duplicated and dropped by keyboard", A
   const messages = page.locator('[data-message]:not([data-motion="lost"])');
   while ((await messages.count()) < 3) {
     await page.keyboard.press("ArrowRight");
-    await frame(page);
   }
   await page.keyboard.press("m");
   const card = page.getByRole("region", { name: "Selected message" });
@@ -210,7 +209,6 @@ pageTest("Letters typed into a field are text, not commands", async ({ page }) =
   await page.locator(`[data-node="${name}"]`).click();
   await page.getByLabel("Key", { exact: true }).fill("");
   await page.getByLabel("Key", { exact: true }).pressSequentially("crash.");
-  await frame(page);
   await playing(page);
   assert.equal(await page.getByLabel("Key", { exact: true }).inputValue(), "crash.");
   assert.notEqual(await page.locator(`[data-node="${name}"]`).getAttribute("data-role"), "down");
@@ -226,7 +224,6 @@ pageTest("The scenario menu replaces the run only after it is opened and a scena
   await menu.focus();
   const before = await time(page);
   for (const key of ["ArrowDown", "ArrowRight", "PageDown", "End", "w"]) await page.keyboard.press(key);
-  await frame(page);
   assert.equal(await menu.inputValue(), "0");
   assert.ok((await time(page)) > before, "the keys that step do so from there");
   await page.keyboard.press("Space");

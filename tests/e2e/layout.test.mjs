@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 
 import { pageTest } from "./harness.mjs";
-import { frame, isInSight, select, send, switchView } from "./page-actions.mjs";
+import { isInSight, select, send, switchView } from "./page-actions.mjs";
 
 const LAPTOP = { width: 1366, height: 650 };
 const PHONE = { width: 390, height: 844 };
@@ -17,7 +17,6 @@ pageTest("The stage has the same box in every view and at every step of a lesson
   assert.ok(steps.length > 4);
   for (const step of steps) {
     await step.click();
-    await frame(page);
     assert.deepEqual(await box(), first, await step.getAttribute("title"));
   }
   for (const view of ["Play", "Laboratory"]) {
@@ -45,7 +44,6 @@ pageTest("The laboratory opens with at most 23 controls beside its tabs, and its
   assert.ok(controls.length <= 23, controls.join(", "));
   await page.getByRole("tab", { name: "Diagram" }).click();
   await page.getByRole("button", { name: "Make it large" }).click();
-  await frame(page);
   const { width, height } = await page.locator("[data-diagram]").boundingBox();
   assert.ok(width > 1300 && height > 430, `${width} × ${height}`);
 });

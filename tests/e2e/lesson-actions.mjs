@@ -10,7 +10,6 @@ export const course = (page) => page.getByRole("dialog", { name: "Learn Raft" })
 
 export async function press(page, name) {
   await card(page).getByRole("button", { name, exact: true }).click();
-  await frame(page);
 }
 
 /** Waits until the card says this. */
@@ -25,7 +24,6 @@ export const taskIsOpen = (page) => page.locator('.lesson-status[data-state="ope
 /** Presses the main button, and waits for as long as the run plays. */
 export async function proceed(page) {
   await page.locator(".lesson-next").click();
-  await frame(page);
   await paused(page);
   await frame(page);
 }

@@ -160,7 +160,6 @@ pageTest("Nothing of any card is cut off on a laptop or a projector", { fragment
   const cards = await page.evaluate(copyAllCards);
   assert.ok(cards.length > 200, `only ${cards.length} cards`);
   await page.setViewportSize({ width: 1366, height: 650 });
-  await frame(page);
   assert.deepEqual(await page.evaluate(cutOff, cards), []);
   await page.setViewportSize({ width: 1280, height: 720 });
   await page.keyboard.press("z");

@@ -52,7 +52,6 @@ pageTest("After a click on a button, the space bar pauses the run, and does not 
   await frame(page);
   const before = await time(page);
   await page.keyboard.press("Space");
-  await frame(page);
   await paused(page);
   assert.equal(await time(page), before);
 });

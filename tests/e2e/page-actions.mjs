@@ -54,14 +54,12 @@ export function becomes(page, name, attributes) {
 export async function choose(page, name, item) {
   await select(page, name);
   await menu(page, name).getByRole("button", { name: item, exact: true }).click();
-  await frame(page);
 }
 
 /** Opens a node's menu with the mouse, and shows all its items. */
 export async function showMore(page, name) {
   await select(page, name);
   await menu(page, name).getByRole("button", { name: "More" }).click();
-  await frame(page);
 }
 
 /** Selects a node with the mouse, which opens its menu. */
@@ -85,7 +83,6 @@ export async function viewIs(page, view) {
 /** Chooses a scenario by `{ label }` or `{ index }`, and waits until the page has opened it and set its speed. */
 export async function chooseScenario(page, option) {
   await page.getByRole("combobox", { name: "Scenario" }).selectOption(option);
-  await frame(page);
 }
 
 export function menu(page, name) {
@@ -129,13 +126,11 @@ export async function pause(page) {
 /** Presses Play. The run may have stopped again by itself when this returns, for example at a key moment. */
 export async function play(page) {
   await page.getByRole("button", { name: "Play", exact: true }).click();
-  await frame(page);
 }
 
 /** Makes one step, and waits until the page shows it. */
 export async function step(page, direction) {
   await page.getByRole("button", { name: `Step ${direction}` }).click();
-  await frame(page);
 }
 
 /**
@@ -182,7 +177,6 @@ export async function openTools(page) {
 export async function useTool(page, name) {
   const tools = await openTools(page);
   await tools.getByRole("button", { name, exact: true }).click();
-  await frame(page);
   if (await tools.isVisible()) await tools.getByRole("button", { name: "Close" }).click();
   await frame(page);
 }
@@ -203,7 +197,6 @@ export async function send(page, operation, { key, value, expected, ask }) {
   if (value !== undefined) await form.getByLabel("Value").fill(value);
   if (ask !== undefined) await form.getByLabel("Ask").selectOption(ask);
   await form.getByRole("button", { name: "Send" }).click();
-  await frame(page);
 }
 
 /** Waits until these nodes have this value for the key. With `null`, waits until they do not have the key. */
@@ -258,7 +251,6 @@ export async function clickLane(page, from, to) {
   const lane = page.locator(`[data-link="${from}:${to}"]`);
   // A message may cover the middle of the lane, so the event goes directly to the lane.
   await lane.dispatchEvent("click", { shiftKey: true });
-  await frame(page);
 }
 
 /** Waits until this direction of the link is cut, or with `cut` false, until it works. */

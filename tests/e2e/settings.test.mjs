@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { AFTER_ELECTION, becomes, choose, frame, leader, menu, paused, play, playing, send } from "./page-actions.mjs";
+import { AFTER_ELECTION, becomes, choose, leader, menu, paused, play, playing, send } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 pageTest("Projector mode hides the panels and keeps Undo and What if, until it is switched off", AFTER_ELECTION, async ({ page }) => {
@@ -34,7 +34,6 @@ pageTest("Shortcuts of a single character can be switched off", async ({ page, o
     await leader(page);
     await page.locator(`[data-node="${name}"]`).focus();
     for (const key of ["c", "1", "?", "."]) await page.keyboard.press(key);
-    await frame(page);
     await playing(page);
     assert.equal(await menu(page, "node-1").isVisible(), false);
     assert.equal(await page.getByRole("dialog", { name: "How to use" }).isVisible(), false);

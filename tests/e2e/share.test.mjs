@@ -87,7 +87,6 @@ pageTest("A link opens the same moment of the same run, paused", AFTER_COMMIT, a
     // A page in the background does not draw.
     await each.bringToFront();
     for (let step = 0; step < 5; step++) await each.keyboard.press("ArrowRight");
-    await frame(each);
   }
   assert.deepEqual(await nodes(other), await nodes(page));
   assert.deepEqual(await accessibilityFindings(other), []);

@@ -56,7 +56,6 @@ pageTest("In Play, the run goes on when the user acts while a message is selecte
   // The key does nothing while no message is in flight.
   while (!(await card.isVisible())) {
     await page.keyboard.press("m");
-    await frame(page);
   }
   await page.getByRole("button", { name: "Crash node-3" }).dispatchEvent("click");
   await card.waitFor({ state: "detached" });
@@ -75,7 +74,6 @@ pageTest("The menu of a server covers no server, in a large window or a small on
   };
   for (const [width, height] of [[1366, 650], [700, 450], [390, 844]]) {
     await page.setViewportSize({ width, height });
-    await frame(page);
     for (const name of NODES.slice(0, 3)) {
       await showMore(page, name);
       assert.deepEqual(await menu(page, name).evaluate(covered), [], `${name} at ${width}`);

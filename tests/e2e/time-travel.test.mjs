@@ -35,7 +35,6 @@ async function dragTo(page, us) {
   await page.mouse.down();
   await page.mouse.move(xOf(us), y + 30, { steps: 6 });
   await page.mouse.up();
-  await frame(page);
   return time(page);
 }
 
@@ -128,7 +127,6 @@ pageTest("The timeline is a slider for the keyboard, and the events panel steps 
   const { end } = await shown(page);
   const press = async (key) => {
     await track(page).press(key);
-    await frame(page);
     return time(page);
   };
   assert.equal(await press("Home"), 0);

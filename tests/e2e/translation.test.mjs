@@ -77,7 +77,6 @@ pageTest("Names, keys, values and code are not translated", AFTER_ELECTION, asyn
   const translated = [];
   for (const name of ["inspector", "state", "dashboard", "events", "network"]) {
     await page.locator(`#tab-${name}`).click();
-    await frame(page);
     translated.push(...(await translate()));
   }
   await go(page, "#lesson=2.1");

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { becomes, frame, paused, switchView, viewIs } from "./page-actions.mjs";
+import { becomes, paused, switchView, viewIs } from "./page-actions.mjs";
 import { accessibilityFindings, pageTest } from "./harness.mjs";
 
 const dialogOf = (page) => page.getByRole("dialog", { name: "Type logs" });
@@ -21,7 +21,6 @@ pageTest("A link opens logs with their answers, and their history ends in them",
   const end = page.locator(".notice").getByText("These are the logs that you typed");
   for (let moment = 0; moment < 4; moment++) {
     await page.keyboard.press("PageDown");
-    await frame(page);
   }
   await end.first().waitFor();
   await paused(page);
