@@ -93,7 +93,7 @@ fn Drawing(state: TimelineState) -> impl IntoView {
     let now = move || {
         let x = state.axis().x(now_us.get());
         match is_simple() {
-            true => format!("M{x:.1} 13V39"),
+            true => format!("M{x:.1} 15V37"),
             false => format!("M{x:.1} 2V46M{x:.1} 46m-5 0a5 5 0 1 0 10 0a5 5 0 1 0 -10 0"),
         }
     };

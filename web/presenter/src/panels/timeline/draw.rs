@@ -111,11 +111,23 @@ pub fn labels(view: &TimelineView, width: f64) -> Vec<Label> {
     labels
 }
 
-/// Returns the labels of Play and Learn, which only say who leads.
+/// Returns the labels of Play and Learn, which only say who leads. The latest change always has one, above the bars if
+/// it fits in none. Otherwise the leader before it would seem to lead still.
 pub fn leader_labels(view: &TimelineView, width: f64) -> Vec<Label> {
-    leadership_labels(view, TimeAxis::new(view, width), |node, _| {
-        [format!("{node} as leader"), node.to_owned()]
-    })
+    let axis = TimeAxis::new(view, width);
+    let mut labels = leadership_labels(view, axis, |node, _| [format!("{node} as leader"), node.to_owned()]);
+    let Some(last) = view.leaderships.last() else { return labels };
+    let has_ended = last.to_us < view.end_us.min(view.to_us) && view.gaps.is_empty();
+    let (at_us, hue, text) = if has_ended {
+        (last.to_us, None, "no leader".to_owned())
+    } else if labels.last().is_none_or(|label| label.x < axis.x(last.from_us)) {
+        (last.from_us, hue(last.term), view.names.node(last.node).to_string())
+    } else {
+        return labels;
+    };
+    let x = axis.x(at_us).min(width - text.len() as f64 * LETTER_PX).max(0.0);
+    labels.push(Label { about: "reign", x, y: LABELS_Y, hue, text });
+    labels
 }
 
 /// The kinds of marks, from the least to the most serious, each with its value of `data-mark` and its label.
@@ -271,7 +283,15 @@ mod tests {
             |width| leader_labels(&view(), width).into_iter().map(|label| label.text).collect::<Vec<_>>();
         assert_eq!(texts(1_000.0), ["node-1 as leader", "node-2 as leader"]);
         assert_eq!(texts(200.0), ["node-1", "node-2"]);
-        assert_eq!(texts(100.0), [""; 0]);
+        assert_eq!(texts(100.0), ["node-2"], "the latest leader always has its name");
+    }
+
+    #[test]
+    fn the_simple_bar_says_at_once_that_nobody_leads() {
+        let view = TimelineView { end_us: 8_000_001, ..view() };
+        let last = leader_labels(&view, 200.0).pop().expect("a label");
+        assert_eq!((last.text.as_str(), last.y), ("no leader", LABELS_Y));
+        assert!(last.x + 9.0 * LETTER_PX < 201.0, "{last:?}");
     }
 
     #[test]
