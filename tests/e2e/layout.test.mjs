@@ -62,7 +62,7 @@ pageTest("A repaired log is as high as it was, and a receding one keeps its colo
   const entry = (node) => page.locator(`[data-log="${node}:2"]`);
   const colours = (node) => entry(node).evaluate((it) => ["backgroundColor", "filter", "opacity"].map((name) => getComputedStyle(it)[name]));
   const { height } = await entry("node-0").boundingBox();
-  await page.locator(".lesson-steps button").nth(5).click();
+  await page.locator(".lesson-steps button").nth(4).click();
   await page.locator('[data-recedes] [data-log="node-4:2"]').waitFor();
   assert.deepEqual(await colours("node-4"), await colours("node-0"));
   await page.locator(".lesson-steps button").nth(6).click();

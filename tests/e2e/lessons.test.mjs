@@ -60,6 +60,10 @@ pageTest("A task offers the action that it needs, and ticks its parts", { fragme
   await card(page).getByRole("img", { name: "done" }).waitFor();
 });
 
+pageTest("The form of a task begins with the city that the task asks for", { fragment: "#lesson=13.5" }, async ({ page }) => {
+  await eventually(page, "the form has Rome", () => document.querySelector(".request-value input")?.value === "Rome");
+});
+
 pageTest("A task names what it forbids, and the menu gives the reason", { fragment: "#lesson=3.5" }, async ({ page }) => {
   await says(page, "Not allowed here: crash");
   await select(page, "node-0");

@@ -13,6 +13,7 @@ mod tests;
 
 use mini_raft_protocol::time::Micros;
 use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::Command;
 use mini_raft_sim::judge::Standing;
 use mini_raft_sim::scenario_reader;
 use serde::{Deserialize, Serialize};
@@ -210,6 +211,13 @@ impl Attempt {
     pub fn needed_actions(&self) -> Parts {
         let acts = self.script().steps.iter().map(|step| scenario_reader::Action::of(&step.command).as_str());
         acts.map(Part::of_act).fold(Parts::default(), Parts::with)
+    }
+
+    /// What the lesson does from the current page on: the rest of this page's run, and then the solutions of its tasks.
+    pub fn coming_commands(&self) -> impl Iterator<Item = &Command> {
+        let from = self.start_time();
+        let own = self.script().steps.iter().filter(move |step| step.at >= from);
+        own.chain(self.lesson.tasks.iter().flat_map(|task| &task.solution)).map(|step| &step.command)
     }
 
     fn selection(&self) -> Option<Select> {

@@ -10,7 +10,7 @@ use mini_raft_presenter::panels::state_machines::view::MachinesView;
 use mini_raft_presenter::shared::Op;
 use web_sys::SubmitEvent;
 
-use crate::state::{RequestFields, use_dispatcher, use_preferences, use_shared};
+use crate::state::{Refresh, RequestFields, use_dispatcher, use_preferences, use_run, use_shared};
 use crate::ui::{For, node_name};
 
 /// The operations, each with its act and its label.
@@ -30,6 +30,13 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
         let node = to.read().parse::<u32>();
         if node.is_ok_and(|node| !nodes.read().contains(&node)) {
             to.set("leader".to_owned());
+        }
+    });
+    let next_write = use_run().view(Refresh::Event, |session| session.course.next_write());
+    Effect::new(move |_| {
+        if let Some([next_key, next_value]) = next_write.get() {
+            key.set(next_key);
+            value.set(next_value);
         }
     });
     // A hidden form keeps Set, so that the list is never empty.

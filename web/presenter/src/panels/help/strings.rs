@@ -23,7 +23,7 @@ pub const BASIC_LEGEND: &[(&str, &str)] = &[
     ),
     ("Large word in a server", "its value; grey: the server is only behind; red: it disagrees"),
     ("Circles with a line", "the votes or confirmations that have arrived; up to the line is enough"),
-    ("Grey crown", "a leader that does not know yet that its term is over"),
+    ("Grey crown", "a leader that does not know yet that a later term has begun"),
     ("Grey; hatched", "a server that has crashed; one that is paused"),
     ("Red, dashed line", "a link that is cut: no message gets through"),
     ("Small dot and ring", "a heartbeat, with which the leader says that it is still there, and the answer"),

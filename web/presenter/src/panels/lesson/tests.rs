@@ -246,13 +246,19 @@ fn a_verdict_repeats_the_question_without_its_past_moment() {
 fn a_page_is_about_its_first_server_unless_it_names_its_subject() {
     for (link, subject) in [
         ("#lesson=8.1", &["node-0"][..]),
-        ("#lesson=3.4", &["node-0", "node-1"]),
+        ("#lesson=3.4", &[]),
+        ("#lesson=10.4", &["node-0"]),
         ("#lesson=12.3", &["guest"]),
+        ("#lesson=12.5", &[]),
     ] {
         let mut session = PageSession::new(1.0);
         session.update(Msg::OpenLink(link.to_owned()));
         assert_eq!(session.course.subject(session.run()).expect(link), subject);
     }
+    let mut session = PageSession::new(1.0);
+    session.update(Msg::OpenLink("#lesson=5".to_owned()));
+    session.update(CourseMsg::GoTo(2));
+    assert_eq!(session.course.subject(session.run()).expect("two servers"), ["node-0", "node-3"]);
 }
 
 #[test]

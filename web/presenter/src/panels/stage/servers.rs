@@ -67,7 +67,7 @@ pub(super) fn describe(moment: &Moment, machine: &Machine, key: Option<&str>) ->
             && moment.explains(Part::Roles)
             && moment.world.setup().without.is_empty()
         {
-            rows.push(Row::Status("its term is over".to_owned(), Tone::Notable));
+            rows.push(Row::Status("lost its majority".to_owned(), Tone::Notable));
             rows.push(Row::Detail("commits nothing new".to_owned()));
         }
     }

@@ -54,9 +54,12 @@ pub fn tags(scene: &Scene, nodes: &[NodeView], what_if: &WhatIfView, parts: Part
             |chance| if matches!(chance, Chance::No | Chance::Leads) { Tone::Quiet } else { Tone::Notable };
         let chance = note.chance.map(|chance| TagText::new(strings::chance(chance), tone(chance)));
         let mut news = scene.faces.get(view.node as usize).and_then(|face| face.tag.clone());
-        let below = chance.or_else(|| news.take()).or_else(|| {
-            Some(TagText::new(indexes(view).filter(|_| parts.has(Part::Laboratory))?, Tone::Quiet))
-        });
+        // A tag below would cover the timer that decides a split vote. A narrow stage has no other place.
+        let spares_timer = view.state == NodeState::Candidate && !scene.geometry.is_narrow();
+        let below =
+            chance.or_else(|| news.take_if(|news| !spares_timer || news.tone != Tone::Quiet)).or_else(|| {
+                Some(TagText::new(indexes(view).filter(|_| parts.has(Part::Laboratory))?, Tone::Quiet))
+            });
         let loss =
             note.loss.map(|loss| TagText::new(loss.words, if loss.any { Tone::Bad } else { Tone::Quiet }));
         let clock = view.clock.as_ref().map(|rate| TagText::new(format!("clock {rate}"), Tone::Quiet));

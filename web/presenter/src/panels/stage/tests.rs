@@ -65,7 +65,7 @@ fn two_crowns_are_no_conflict_unless_a_minority_may_commit() {
         {"at_ms": 900, "do": "set", "client": "guest", "key": "city", "value": "Rome"}"#;
     assert_says(
         &story("", steps),
-        &["1 of 3: cannot decide", "2 of 3: can decide", "1 confirmed, needs 2; its term is over"],
+        &["1 of 3: cannot decide", "2 of 3: can decide", "1 confirmed, needs 2; lost its majority"],
     );
     assert_says(
         &story(r#""commit-majority""#, steps),

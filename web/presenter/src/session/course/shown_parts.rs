@@ -1,6 +1,7 @@
 //! What the page shows and highlights during a lesson.
 
 use mini_raft_core::raft::NodeId;
+use mini_raft_core::sim::Command;
 use mini_raft_course::attempt::Page;
 use mini_raft_course::lesson::Question;
 use mini_raft_course::parts::{Part, Parts};
@@ -8,6 +9,7 @@ use mini_raft_course::parts::{Part, Parts};
 use super::{Course, OpenLesson};
 use crate::msg::Unit;
 use crate::session::run::ActiveRun;
+use crate::shared::Op;
 
 /// What the card of a lesson is about, and the page therefore highlights.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -34,6 +36,18 @@ impl Course {
         let may_send = open.unit == Unit::Own && matches!(page, Page::Card(_) | Page::Task(_));
         known.has(Part::Laboratory)
             || (known.has(Part::Requests) && (may_send || OF_FORM.iter().any(|part| used.has(*part))))
+    }
+
+    /// The key and the value that the lesson stores next, if its page has the form. The form begins with them.
+    pub fn next_write(&self) -> Option<[String; 2]> {
+        self.open().filter(|_| self.offers_form())?.attempt.coming_commands().find_map(
+            |command| match command {
+                Command::Request { op: Op::Set { key, value }, .. } => {
+                    Some([key.to_string(), value.to_string()])
+                }
+                _ => None,
+            },
+        )
     }
 
     /// The parts that the student has met so far, or all if the student wants that. `None` if no lesson is open.
@@ -99,7 +113,9 @@ fn about(open: &OpenLesson) -> Option<Vec<String>> {
         _ => attempt.card().and_then(|card| card.about.clone()),
     };
     let mut words = attempt.text().split(|sign: char| !sign.is_ascii_alphanumeric() && sign != '-');
-    named.or_else(|| Some(vec![words.find(|word| named_node(word).is_some())?.to_owned()]))
+    let named = named.or_else(|| Some(vec![words.find(|word| named_node(word).is_some())?.to_owned()]));
+    // What happened just before a task began is not its subject.
+    named.or_else(|| matches!(attempt.page(), Page::Task(_)).then(Vec::new))
 }
 
 /// Returns the number of the server, if this word is the name of one.

@@ -151,6 +151,25 @@ fn a_lesson_has_the_form_only_where_the_student_sends_something() {
 }
 
 #[test]
+fn the_form_begins_with_the_city_that_the_page_asks_for() {
+    for (lesson, page, city) in [
+        (0, Page::Card(0), None),
+        (0, Page::Card(9), Some("Paris")),
+        (0, Page::Task(0), Some("Paris")),
+        (2, Page::Task(0), Some("Rome")),
+        (3, Page::Card(1), Some("Rome")),
+        (9, Page::Task(0), Some("Bergen")),
+        (14, Page::Task(0), Some("Lima")),
+    ] {
+        let mut session = opened(lesson, 0);
+        let position = position_of(&session, page);
+        learn(&mut session, CourseMsg::GoTo(position));
+        let write = city.map(|city| ["city", city].map(str::to_owned));
+        assert_eq!(session.course.next_write(), write, "lesson {lesson}, {page:?}");
+    }
+}
+
+#[test]
 fn any_way_to_the_goal_solves_a_task_and_the_progress_is_kept() {
     let mut session = opened(1, 0);
     let task = position_of(&session, Page::Task(0));
