@@ -59,7 +59,7 @@ pub fn paper_words(world: &World, payload: &NetworkPayload) -> String {
 pub fn entry_words(payload: &Payload) -> String {
     match payload {
         Payload::Noop => String::new(),
-        Payload::Configuration(members) if members.is_joint() => "old + new members".to_owned(),
+        Payload::Configuration(members) if members.is_joint() => "old + new".to_owned(),
         Payload::Configuration(_) => "new members".to_owned(),
         Payload::Command(bytes) if super::are_addresses(bytes) => "the addresses".to_owned(),
         Payload::Command(bytes) => {

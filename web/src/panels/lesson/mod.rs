@@ -53,7 +53,7 @@ fn Card(view: Memo<LessonView>) -> impl IntoView {
         }
     };
     view! {
-        <section class="card lesson" aria-labelledby="lesson-title" data-page=move || view.read().kind data-figure=move || view.read().figure>
+        <section class="card lesson" aria-labelledby="lesson-title" data-page=move || view.read().kind data-figure=move || view.read().figure data-short=move || view.read().is_short()>
             <header>
                 <button
                     class="lesson-place link"

@@ -5,8 +5,8 @@
 use leptos::html;
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
-use mini_raft_presenter::model::Overlay;
 use mini_raft_presenter::model::log::LogRow;
+use mini_raft_presenter::model::{Overlay, hue};
 use mini_raft_presenter::msg::Selection;
 use mini_raft_presenter::panels::logs::cell::cell_id;
 use mini_raft_presenter::panels::logs::fit::fit;
@@ -139,12 +139,15 @@ fn Key(view: Signal<LogView>) -> impl IntoView {
     let word = move || committed_word(shared.parts.get());
     // Given entries have no words either, and are no sign of a new leader.
     let has_given = move || view.read().rows.iter().any(|row| row.reach.only_terms > 0);
+    // The samples have the colour of an entry, because grey is that of a snapshot.
+    let hue =
+        move || hue(view.read().rows.iter().find_map(|row| row.cells.first()).map_or(1, |cell| cell.term));
     let unless = move |has: fn(&LogRow) -> bool| move || !view.read().rows.iter().any(has);
     view! {
         <ul class="replica-key" aria-label="How an entry is drawn">
             <li data-unused=unless(|row| row.last > 0)>
-                <i class="entry" data-look="committed"></i><span>"known as "<Term id="commit">{word}</Term></span>
-                <i class="entry" data-look="open"></i>"not yet"
+                <i class="entry" data-hue=hue data-look="committed"></i><span>"known as "<Term id="commit">{word}</Term></span>
+                <i class="entry" data-hue=hue data-look="open"></i>"not yet"
             </li>
             <li hidden=hides_terms data-unused=unless(|row| !row.cells.is_empty())>"number ="<Term id="term"/></li>
             <li data-key="no-op" hidden=has_given data-unused=unless(|row| row.cells.iter().any(|cell| cell.label.is_empty()))>

@@ -95,8 +95,8 @@ fn line_before(index: u64, first: u64) -> u64 {
 
 /// The part of a note that stands after the log.
 fn after(note: LogNote) -> Option<AnyView> {
-    let vote = note.vote.map(|(last, answer)| {
-        view! { <span class="replica-vote" aria-hidden="true">{compared(last)}<p>{answer}</p></span> }
+    let vote = note.vote.map(|answer| {
+        view! { <span class="replica-vote" aria-hidden="true" data-refuses=note.is_bad>{answer}</span> }
     });
     (!note.sentence.is_empty()).then(|| {
         view! { {vote}<span class="for-screen-readers" role="gridcell">{sentence(note.sentence)}</span> }

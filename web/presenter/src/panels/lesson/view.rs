@@ -58,6 +58,16 @@ pub struct LessonView {
     pub shows_everything: Option<bool>,
 }
 
+impl LessonView {
+    /// Whether the words below the stage fit into three lines of large type.
+    pub fn is_short(&self) -> bool {
+        const LINE_LETTERS: usize = 68;
+        let verdict = self.answer.iter().map(|answer| answer.verdict.len() + answer.ask.len());
+        let paragraphs = self.say.lines().map(str::len).chain(verdict);
+        paragraphs.map(|letters| letters.div_ceil(LINE_LETTERS)).sum::<usize>() <= 3
+    }
+}
+
 /// A segment of the progress bar: a page, or a question of a sheet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StepView {

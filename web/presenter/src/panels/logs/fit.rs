@@ -7,10 +7,10 @@ use crate::model::log::LogRow;
 const NAME_EM: f64 = 5.4;
 const NAME_LETTERS: usize = 8;
 const SNAPSHOT_EM: f64 = 8.0;
-/// An entry that shows only its term, and what each letter of a label adds.
+/// An entry that shows only its term, and what each letter of a label adds. A wide letter counts twice.
 const TERM_EM: f64 = 1.9;
 const LETTER_EM: f64 = 0.5;
-/// A candidate's entry and the answer to it.
+/// The answer to a candidate.
 const VOTE_EM: f64 = 5.0;
 /// Longer labels are cut.
 const LETTERS_MAX: usize = 18;
@@ -39,7 +39,8 @@ pub fn fit(view: &LogView, width_px: f64, may_drop_labels: bool) -> Fit {
         view.notes.iter().flat_map(|note| &note.below).map(|it| (*it.indexes.start(), &it.entry.label));
     for (index, label) in own.chain(below) {
         if let Some(most) = index.checked_sub(first).and_then(|column| letters.get_mut(column as usize)) {
-            *most = label.chars().take(LETTERS_MAX).count().max(*most);
+            let wide = label.matches(['m', 'w']).count();
+            *most = (label.chars().count() + wide).min(LETTERS_MAX).max(*most);
         }
     }
     let snapshot =

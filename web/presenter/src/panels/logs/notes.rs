@@ -25,8 +25,8 @@ pub struct LogNote {
     pub name: String,
     /// The entries of that line.
     pub below: Vec<Compared>,
-    /// The last entry of a candidate, which stands after the log, and the answer to that candidate.
-    pub vote: Option<(Compared, &'static str)>,
+    /// The answer to a candidate, which stands after the log.
+    pub vote: Option<String>,
     /// What the server has done, in words that follow its name.
     pub words: String,
     /// All of this for a screen reader.
@@ -201,10 +201,14 @@ fn note(node: NodeId, news: &LogNews, world: &World, past: Past) -> LogNote {
                 (true, false) => "votes for",
                 (false, _) => "refuses",
             };
-            // The sign stands between two terms. The words compare the lengths.
-            let mut last = compared(theirs, Mark::Plain, Some(ours.term == theirs.term));
-            last.entry.label = if theirs.index == Index::ZERO { "empty" } else { "" }.into();
-            (note.vote, note.is_bad) = (Some((last, if is_granted { "yes" } else { "no" })), !is_granted);
+            let answer = if is_granted { "yes" } else { "no" };
+            note.is_bad = !is_granted;
+            note.vote = Some(match ours.term.cmp(&theirs.term) {
+                Ordering::Less => format!("{answer}: {} < {}", ours.term.0, theirs.term.0),
+                Ordering::Greater => format!("{answer}: {} > {}", ours.term.0, theirs.term.0),
+                // The words below the logs compare the lengths.
+                Ordering::Equal => answer.to_owned(),
+            });
             details = format!(
                 " That log ends with {}, its own with {}.",
                 text::log_end(theirs),

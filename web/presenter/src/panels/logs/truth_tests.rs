@@ -135,7 +135,10 @@ fn a_refused_vote_is_shown_after_the_election_and_not_beside_the_possible_winner
 #[test]
 fn each_voter_shows_its_answer_and_the_reason_is_told_once() {
     let view = simple_log_view(&opened("#lesson=6.4"), None, 40);
-    assert_eq!(Vec::from_iter(view.notes.iter().filter_map(|note| Some(note.vote.as_ref()?.1))), ["no"; 5]);
+    assert_eq!(
+        Vec::from_iter(view.notes.iter().filter_map(|note| note.vote.clone())),
+        [6, 4, 6, 7, 4].map(|term| format!("no: {term} > 3"))
+    );
     assert_eq!(
         view.remark,
         "node-1 refuses node-6, whose log is older; the same at node-2, node-3, node-4 and node-5."
