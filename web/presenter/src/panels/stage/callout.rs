@@ -1,6 +1,7 @@
 //! A callout: the box beside a server or a client, with words, tallies and bars.
 
-use super::figure::{Figure, Tone, text_width};
+use super::figure::{Figure, Tone, text_width, wrapped};
+use super::tags::TagText;
 use super::tally::{Answer, Count};
 use crate::model::geometry::TEXT_SIZE;
 use crate::model::{Point, Rectangle, RouteEnd};
@@ -12,6 +13,8 @@ const ANSWER_WIDTH: f64 = 20.0;
 const THRESHOLD_WIDTH: f64 = 8.0;
 /// Widths are multiples of this, so that a callout keeps its place when a word changes.
 const WIDTH_STEP: f64 = 12.0;
+/// The width of a line that fits into a corner of a phone's stage, in multiples of the font's size.
+const CORNER_WIDTH: f64 = 9.0;
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Callout {
@@ -54,34 +57,59 @@ impl Callout {
         format!("{}: {}.", self.name, self.rows.iter().map(words).collect::<Vec<_>>().join("; "))
     }
 
-    /// Returns its rows in ever shorter forms: all, without details, and only the tallies and bars or the first status.
-    pub(super) fn forms(&self) -> [Vec<&Row>; 3] {
-        let short: Vec<&Row> = self.rows.iter().filter(|row| !matches!(row, Row::Detail(_))).collect();
+    /// Returns its rows in ever shorter forms: all, without details, and the first with only the tallies and bars.
+    pub(super) fn forms(&self) -> [Vec<Row>; 3] {
+        let mut short = self.rows.clone();
+        short.retain(|row| !matches!(row, Row::Detail(_)));
         let mut least = short.clone();
-        match short[..] {
+        match &short[..] {
             // Answers that do not count mean nothing without their reason.
-            [_, answers @ Row::Count(count), reason @ Row::Status(..), ..]
-                if !count.those(Answer::Uncounted).is_empty() =>
-            {
-                least = vec![answers, reason];
+            [_, Row::Count(count), Row::Status(..), ..] if !count.those(Answer::Uncounted).is_empty() => {
+                least.truncate(3);
             }
-            _ => least.retain(|row| matches!(row, Row::Count(_) | Row::Bar(..))),
+            [_, Row::Count(_) | Row::Bar(..), ..] => least.retain(|row| !matches!(row, Row::Status(..))),
+            _ => least.truncate(2),
         }
-        if least.is_empty() {
-            least.extend(short.iter().find(|row| matches!(row, Row::Status(..))));
+        [self.rows.clone(), short, least]
+    }
+
+    /// Returns the result of a plain tally, which a tag can show in place of the callout.
+    pub(super) fn result(&self) -> Option<TagText> {
+        match &self.rows[..] {
+            [_, Row::Count(_), Row::Detail(words)] => Some(TagText::new(words, Tone::Quiet)),
+            [_, Row::Count(_), Row::Status(words, tone)] => Some(TagText::new(words, *tone)),
+            _ => None,
         }
-        [self.rows.iter().collect(), short, least]
     }
 }
 
+/// Returns these rows with each long line of words broken in two.
+pub(super) fn narrowed(rows: &[Row]) -> Vec<Row> {
+    let mut narrow = Vec::new();
+    for row in rows {
+        let (Row::Title(words) | Row::Status(words, _) | Row::Detail(words)) = row else {
+            narrow.push(row.clone());
+            continue;
+        };
+        for line in wrapped(words, CORNER_WIDTH) {
+            narrow.push(match row {
+                Row::Status(_, tone) => Row::Status(line.to_owned(), *tone),
+                Row::Title(_) => Row::Status(line.to_owned(), Tone::Notable),
+                _ => Row::Detail(line.to_owned()),
+            });
+        }
+    }
+    narrow
+}
+
 /// Returns the width and the height of a callout with these rows.
-pub(super) fn size(rows: &[&Row]) -> (f64, f64) {
-    let width = rows.iter().map(|row| row.width()).fold(0.0, f64::max) + 2.0 * PADDING;
-    ((width / WIDTH_STEP).ceil() * WIDTH_STEP, rows.iter().map(|row| row.height()).sum::<f64>() + PADDING)
+pub(super) fn size(rows: &[Row]) -> (f64, f64) {
+    let width = rows.iter().map(Row::width).fold(0.0, f64::max) + 2.0 * PADDING;
+    ((width / WIDTH_STEP).ceil() * WIDTH_STEP, rows.iter().map(Row::height).sum::<f64>() + PADDING)
 }
 
 /// Draws a callout around the origin, with a tail that ends at `tip`.
-pub(super) fn draw(rows: &[&Row], tip: Point) -> Vec<Figure> {
+pub(super) fn draw(rows: &[Row], tip: Point) -> Vec<Figure> {
     let (width, height) = size(rows);
     let area = Rectangle { centre: Point::default(), width, height };
     let root = area.grown(-9.0).nearest(tip);
@@ -116,7 +144,7 @@ impl Row {
             Row::Title(_) => 19.0,
             Row::Status(..) | Row::Detail(_) => 17.0,
             Row::Count(_) => 25.0,
-            Row::Bar(..) => 31.0,
+            Row::Bar(..) => 25.0,
         }
     }
 
@@ -128,12 +156,12 @@ impl Row {
             Row::Detail(words) => figures.push(Figure::text("aside", words, at(12.5), TEXT_SIZE)),
             Row::Count(count) => draw_count(count, Point { x: -self.width() / 2.0, ..at(12.5) }, figures),
             Row::Bar(words, left) => {
-                let track = Rectangle { centre: at(22.0), width, height: 10.0 };
+                let track = Rectangle { centre: at(20.0), width, height: 8.0 };
                 figures.push(Figure::text("aside", words, at(12.5), TEXT_SIZE));
                 figures.push(Figure::rounded("lease-track", track, 3.0));
                 let length = width * f64::from(*left) / 100.0;
                 let rest = Rectangle {
-                    centre: Point { x: (length - width) / 2.0, ..at(22.0) },
+                    centre: Point { x: (length - width) / 2.0, ..track.centre },
                     width: length,
                     ..track
                 };

@@ -2,7 +2,7 @@
 
 use super::callout::{self, Callout, Row};
 use super::clients::ClientView;
-use super::figure::{Figure, Picture, Tone, fitted, text_width, transform};
+use super::figure::{Figure, Picture, Tone, fitted, text_width, transform, wrapped};
 use super::groups::GroupView;
 use super::placement::Room;
 use super::scene::Scene;
@@ -34,7 +34,8 @@ pub struct Drawing {
 pub fn drawing(scene: &Scene, tags: &[Tag]) -> Drawing {
     let geometry = &scene.geometry;
     let mut room = Room::new(geometry);
-    let tags = tags::draw(tags, geometry, &mut room.taken);
+    room.leaders.extend((0..).zip(&scene.faces).filter(|(_, face)| face.is_leader).map(|(node, _)| node));
+    let mut tags = tags::draw(tags, geometry, &mut room.taken);
     let mut ground: Vec<Picture> = scene.groups.iter().filter_map(|it| outline(geometry, it)).collect();
     if !scene.groups.is_empty() && !geometry.borders.is_empty() {
         let path = geometry.borders.iter().map(|piece| line(piece.from, piece.to)).collect();
@@ -65,7 +66,9 @@ pub fn drawing(scene: &Scene, tags: &[Tag]) -> Drawing {
     // While the servers glide, the best places would change in every frame.
     if !scene.is_gliding {
         let all = scene.clients.iter().filter_map(|client| client.callout.as_ref()).chain(&scene.callouts);
-        callouts.extend(all.clone().filter(|it| it.is_subject).map(|it| boxed(geometry, it, &mut room)));
+        callouts.extend(
+            all.clone().filter(|it| it.is_subject).map(|it| boxed(geometry, it, &mut room, &mut tags)),
+        );
         room.reserved.clear();
         callouts.extend(all.filter(|it| !it.is_subject).map(|it| quiet(geometry, it, &mut room)));
         callouts.extend(scene.groups.iter().map(|group| heading(scene, group, &mut room)));
@@ -114,7 +117,10 @@ fn heading(scene: &Scene, group: &GroupView, room: &mut Room) -> Picture {
     let fewest = group.servers.iter().map(groups_of).min();
     let own = group.servers.iter().filter(|id| Some(groups_of(id)) == fewest);
     let servers: Vec<RouteEnd> = own.map(|id| RouteEnd::Node(id.0)).collect();
-    let lines: Vec<_> = lines.iter().map(|line| (tone.class(), line.as_str())).collect();
+    // On a phone, a wide heading of the old members would reach the line around the new ones.
+    let width = if scene.geometry.is_narrow() && group.kind == "old" { NARROW_WIDTH } else { f64::INFINITY };
+    let lines: Vec<_> =
+        lines.iter().flat_map(|line| wrapped(line, width)).map(|line| (tone.class(), line)).collect();
     // That a side of a partition is alone or has crashed can be seen without words.
     let picture = (*tone != Tone::Quiet || group.kind == "old")
         .then(|| plate(&scene.geometry, &servers, &lines, room))
@@ -135,37 +141,30 @@ fn quiet(geometry: &Geometry, callout: &Callout, room: &mut Room) -> Picture {
                 _ => None,
             })
             .collect();
-        let mut narrow = Vec::new();
-        for &(class, words) in &lines {
-            match halves(words).filter(|_| text_width(words) > NARROW_WIDTH) {
-                Some((first, last)) => narrow.extend([(class, first), (class, last)]),
-                None => narrow.push((class, words)),
-            }
-        }
-        picture =
-            [&lines[..], &narrow].iter().find_map(|lines| plate(geometry, &[callout.owner], lines, room));
+        picture = plate(geometry, &[callout.owner], &lines, room);
     }
     Picture { kind: "quiet", sentence: callout.sentence(), ..picture.unwrap_or_default() }
 }
 
-/// Splits words at the space that is nearest to their middle.
-fn halves(words: &str) -> Option<(&str, &str)> {
-    let (at, _) = words.rmatch_indices(' ').min_by_key(|(at, _)| at.abs_diff(words.len() / 2))?;
-    Some((&words[..at], &words[at + 1..]))
-}
-
-/// Writes lines, each with its class, beside one of their owners if there is room.
+/// Writes lines, each with its class, beside one of their owners if there is room. Long ones break if they must.
 fn plate(
     geometry: &Geometry,
     owners: &[RouteEnd],
     lines: &[(&'static str, &str)],
     room: &mut Room,
 ) -> Option<Picture> {
-    let width = lines.iter().map(|(_, words)| text_width(words)).fold(0.0, f64::max) * TEXT_SIZE;
-    let plate = Rectangle { centre: Point::default(), width, height: LINE_HEIGHT * lines.len() as f64 + 4.0 };
-    let area = room.take_beside(owners, (width, plate.height))?;
-    let mut figures =
-        vec![Figure::rounded("group-outline plate", Rectangle { width: width + 10.0, ..plate }, 8.0)];
+    let (lines, plate, area) = [f64::INFINITY, NARROW_WIDTH].into_iter().find_map(|width_max| {
+        let mut broken = Vec::new();
+        for &(class, words) in lines {
+            broken.extend(wrapped(words, width_max).into_iter().map(|line| (class, line)));
+        }
+        let width = broken.iter().map(|(_, words)| text_width(words)).fold(0.0, f64::max) * TEXT_SIZE;
+        let height = LINE_HEIGHT * broken.len() as f64 + 4.0;
+        let area = room.take_beside(owners, (width + 4.0, height))?;
+        // Its round ends may reach into the margins of the stage and of the servers.
+        Some((broken, Rectangle { centre: Point::default(), width: width + 10.0, height }, area))
+    })?;
+    let mut figures = vec![Figure::rounded("group-outline plate", plate, 8.0)];
     for (number, (class, words)) in (1..).zip(lines) {
         let baseline = Point { x: 0.0, y: plate.top() + LINE_HEIGHT * f64::from(number) - 1.0 };
         figures.push(Figure::text(class, words, baseline, TEXT_SIZE));
@@ -185,7 +184,8 @@ fn person(geometry: &Geometry, position: u32, client: &ClientView) -> Picture {
     }
 }
 
-fn boxed(geometry: &Geometry, callout: &Callout, room: &mut Room) -> Picture {
+/// Returns a callout that is the subject. A tally that finds no good place adds its result to `tags` instead.
+fn boxed(geometry: &Geometry, callout: &Callout, room: &mut Room, tags: &mut Vec<Picture>) -> Picture {
     let kind = if callout.is_wrong { "wrong" } else { "callout" };
     if geometry.is_narrow() {
         // A client's box would find room only among the servers.
@@ -195,8 +195,14 @@ fn boxed(geometry: &Geometry, callout: &Callout, room: &mut Room) -> Picture {
         }
     }
     let mut picture = Picture { kind, sentence: callout.sentence(), hue: callout.hue, ..Picture::default() };
-    let name = Row::Status(format!("{}:", callout.name), Tone::Notable);
-    if let Some((area, rows)) = room.take(callout.owner, &name, &callout.forms()) {
+    let place = room.find(callout.owner, &callout.name, &callout.forms());
+    if !place.as_ref().is_some_and(|(area, _)| room.suits(callout.owner, area))
+        && let (RouteEnd::Node(node), Some(result)) = (callout.owner, callout.result())
+        && let Some(tag) = tags::draw_below(node, result, geometry, &mut room.taken)
+    {
+        tags.push(tag);
+    } else if let Some((area, rows)) = place {
+        room.taken.push(area);
         let (owner, unit) = (geometry.position_of(callout.owner), geometry.text_scale());
         let tail = LineSegment { from: owner, to: area.grown(-9.0).nearest(owner) };
         let tip = match geometry.passes_node(&tail, callout.owner) {

@@ -88,6 +88,15 @@ pub(super) fn text_width(words: &str) -> f64 {
     words.chars().map(width).sum()
 }
 
+/// Returns words as one line, or as two of about equal length if they are wider than this multiple of the font's size.
+pub(super) fn wrapped(words: &str, width: f64) -> Vec<&str> {
+    let middle = words.rmatch_indices(' ').min_by_key(|(at, _)| at.abs_diff(words.len() / 2));
+    match middle.filter(|_| text_width(words) > width) {
+        Some((at, _)) => vec![&words[..at], &words[at + 1..]],
+        None => vec![words],
+    }
+}
+
 /// Shortens words to this width, in multiples of the font's size. Their end stays, because appending changes it.
 pub(super) fn fitted(words: &str, width: f64) -> String {
     if text_width(words) <= width {

@@ -27,7 +27,7 @@ pub(super) fn rows(moment: &Moment, machine: &Machine) -> Option<Vec<Row>> {
     };
     let mut rows = vec![Row::Title("lease to read".to_owned()), bar(clock, length, own_age)];
     if (true_age - own_age).abs() > 1.0 {
-        rows.push(bar("by the true time", length, true_age));
+        rows.push(bar("by true time", length, true_age));
     }
     let fast = moment
         .world

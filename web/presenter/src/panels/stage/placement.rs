@@ -3,17 +3,23 @@
 
 use std::f64::consts::TAU;
 
-use super::callout::{Row, size};
+use super::callout::{Row, narrowed, size};
+use super::figure::Tone;
 use crate::model::{Geometry, LineSegment, Point, Rectangle, RouteEnd};
 
 /// The number of directions in which places are tried, and their distances from the owner, before scaling.
 const DIRECTIONS: u32 = 32;
-const GAPS: [f64; 9] = [1.0, 8.0, 18.0, 32.0, 44.0, 56.0, 90.0, 130.0, 170.0];
+const GAPS: [f64; 9] = [1.0, 8.0, 18.0, 25.0, 32.0, 44.0, 56.0, 90.0, 150.0];
 /// The best distance from the owner, at which the tail can be seen.
 const TAIL: f64 = 14.0;
-/// The distance that is as bad as the next shorter form, as covering a link, and as covering or crossing a border.
-const FORM_COST: f64 = 220.0;
+/// From this distance on, a callout no longer seems to stand at its owner.
+const FAR: f64 = 70.0;
+/// The distance that is as bad as each form of a callout, and as breaking its lines.
+const FORM_COSTS: [f64; 3] = [0.0, 110.0, 400.0];
+const WRAP_COST: f64 = 45.0;
+/// The same for covering a link, for one on which the owner's messages travel, and for covering or crossing a border.
 const LINK_COST: f64 = 40.0;
+const OWN_LINK_COST: f64 = 40.0;
 const BORDER_COST: f64 = 45.0;
 /// The same for hiding a cross on a border, where a click heals its link.
 const CROSS_COST: f64 = 150.0;
@@ -21,7 +27,9 @@ const CROSS_RADIUS: f64 = 5.0;
 /// The same for taking the room that a client needs for its request, and for a place that needs the owner's name.
 const CLIENT_COST: f64 = 60.0;
 const NAME_COST: f64 = 60.0;
-/// The same for a place behind another server.
+/// The same for a place at the crown of another server, which looks like the callout's tail.
+const CROWN_COST: f64 = 150.0;
+/// The same for a place that is far away, or behind another server.
 const HIDDEN_COST: f64 = 500.0;
 
 /// The room on the stage.
@@ -32,6 +40,8 @@ pub(super) struct Room<'a> {
     /// The areas that they avoid likewise.
     pub(super) reserved: Vec<Rectangle>,
     pub(super) taken: Vec<Rectangle>,
+    /// The servers that wear a crown.
+    pub(super) leaders: Vec<u32>,
     crosses: Vec<Point>,
 }
 
@@ -48,34 +58,47 @@ impl Room<'_> {
             links,
             reserved: Vec::new(),
             taken: Vec::from_iter(geometry.corner_button()),
+            leaders: Vec::new(),
             crosses,
         }
     }
 
-    /// Takes the best place for one of the forms of a callout. Where it could seem to be another's, it begins with `name`.
-    pub(super) fn take<'a>(
-        &mut self,
+    /// Finds the best place for one of the forms of a callout. Where it could seem to be another's, it begins with `name`.
+    pub(super) fn find(
+        &self,
         owner: RouteEnd,
-        name: &'a Row,
-        forms: &[Vec<&'a Row>],
-    ) -> Option<(Rectangle, Vec<&'a Row>)> {
+        name: &str,
+        forms: &[Vec<Row>],
+    ) -> Option<(Rectangle, Vec<Row>)> {
         let (mut best, mut least) = (None, f64::INFINITY);
-        for (position, form) in forms.iter().enumerate() {
-            for (heading, loss) in [(None, 0.0), (Some(name), NAME_COST)] {
-                let loss = loss + FORM_COST * position as f64;
+        for (form, loss) in forms.iter().zip(FORM_COSTS) {
+            for (is_narrow, is_named) in [(false, false), (true, false), (false, true), (true, true)] {
+                let loss = loss + WRAP_COST * f64::from(is_narrow) + NAME_COST * f64::from(is_named);
                 if loss >= least {
                     break;
                 }
-                let rows: Vec<&Row> = heading.into_iter().chain(form.iter().copied()).collect();
+                let mut rows = if is_narrow { narrowed(form) } else { form.clone() };
+                match rows.first() {
+                    _ if !is_named => {}
+                    Some(Row::Title(title)) if !is_narrow => {
+                        rows[0] = Row::Status(format!("{name}: {title}"), Tone::Notable)
+                    }
+                    _ => rows.insert(0, Row::Status(format!("{name}:"), Tone::Notable)),
+                }
                 for area in self.around(owner, size(&rows), &GAPS) {
-                    let cost = loss + self.cost(owner, &area);
-                    if cost < least && (heading.is_some() || self.is_nearest(&[owner], &area)) {
+                    let cost = loss + self.cost(owner, &area) + self.callout_cost(owner, &area);
+                    if cost < least && (is_named || self.is_nearest(&[owner], &area)) {
                         (best, least) = (Some((area, rows.clone())), cost);
                     }
                 }
             }
         }
-        best.inspect(|(area, _)| self.taken.push(*area))
+        best
+    }
+
+    /// Whether a callout in this area stands at its owner, and hides no cross.
+    pub(super) fn suits(&self, owner: RouteEnd, area: &Rectangle) -> bool {
+        !self.is_remote(owner, area) && self.crosses_under(area) == 0
     }
 
     /// Takes the best place of this size close to any of these owners. For servers, it is on their side of all borders.
@@ -147,18 +170,38 @@ impl Room<'_> {
             + u8::from(pieces().any(|it| way.crossing(it).is_some()))
     }
 
+    fn crosses_under(&self, area: &Rectangle) -> usize {
+        self.crosses.iter().filter(|it| area.distance(**it) < CROSS_RADIUS).count()
+    }
+
+    /// Whether an area is far from its owner, or behind another server.
+    fn is_remote(&self, owner: RouteEnd, area: &Rectangle) -> bool {
+        let from = self.geometry.position_of(owner);
+        self.gap(owner, area) > FAR * self.geometry.text_scale()
+            || self.geometry.passes_node(&LineSegment { from, to: area.nearest(from) }, owner)
+    }
+
+    /// Returns what a place costs a callout, beyond what it costs any words.
+    fn callout_cost(&self, owner: RouteEnd, area: &Rectangle) -> f64 {
+        let geometry = self.geometry;
+        let cost = |other| {
+            let crown = geometry.node(other).moved(Point { x: 0.0, y: -1.0 }, geometry.node_reach());
+            let is_at_crown =
+                self.leaders.contains(&other) && area.distance(crown) < 1.5 * TAIL * geometry.text_scale();
+            CROWN_COST * f64::from(is_at_crown)
+                + OWN_LINK_COST * f64::from(area.is_crossed_by(&geometry.lane(owner, RouteEnd::Node(other))))
+        };
+        (0..geometry.nodes).filter(|node| RouteEnd::Node(*node) != owner).map(cost).sum()
+    }
+
     fn cost(&self, owner: RouteEnd, area: &Rectangle) -> f64 {
         let (middle, unit) = (self.geometry.position_of(owner), self.geometry.text_scale());
         let links = self.links.iter().filter(|link| area.is_crossed_by(link)).count();
         ((self.gap(owner, area) - TAIL * unit).abs() + 0.1 * area.centre.distance(middle)) / unit
-            + if self.geometry.passes_node(&LineSegment { from: middle, to: area.nearest(middle) }, owner) {
-                HIDDEN_COST
-            } else {
-                0.0
-            }
+            + HIDDEN_COST * f64::from(self.is_remote(owner, area))
             + LINK_COST * (links as f64).sqrt()
             + BORDER_COST * f64::from(self.border_conflicts(owner, area))
-            + CROSS_COST * self.crosses.iter().filter(|it| area.distance(**it) < CROSS_RADIUS).count() as f64
+            + CROSS_COST * self.crosses_under(area) as f64
             + CLIENT_COST
                 * self.reserved.iter().filter(|it| it.centre != middle && it.overlaps(area)).count() as f64
     }

@@ -24,6 +24,7 @@ pub struct Face {
     pub value: Option<ValueView>,
     /// A few words on its lower edge.
     pub tag: Option<TagText>,
+    pub is_leader: bool,
     /// Whether it leads a term that a later leader has ended.
     pub is_deposed: bool,
     /// Whether it is one side of a broken promise.
@@ -46,9 +47,10 @@ pub(super) fn describe(moment: &Moment, machine: &Machine, key: Option<&str>) ->
     let mut rows = violations::rows(moment, machine.id());
     let is_wrong = !rows.is_empty();
     let node = machine.node().filter(|_| moment.parts.has(Part::Roles));
-    let is_deposed = node.zip(moment.world.leading()).is_some_and(|(node, leader)| {
-        node.role() == RoleName::Leader && node.current_term() < leader.current_term()
-    });
+    let is_leader = node.is_some_and(|node| node.role() == RoleName::Leader);
+    let is_deposed = node
+        .zip(moment.world.leading())
+        .is_some_and(|(node, leader)| is_leader && node.current_term() < leader.current_term());
     let lease = lease::rows(moment, machine);
     if let Some(node) = node.filter(|_| !is_wrong) {
         let tally = tally(moment, node);
@@ -86,7 +88,7 @@ pub(super) fn describe(moment: &Moment, machine: &Machine, key: Option<&str>) ->
         rows,
     });
     let is_wrong = is_wrong || matches!(agreement, Agreement::Disagrees(_));
-    (Face { value, tag, is_deposed, is_wrong }, callout)
+    (Face { value, tag, is_leader, is_deposed, is_wrong }, callout)
 }
 
 fn tag(moment: &Moment, machine: &Machine, agreement: Agreement) -> Option<(&'static str, Tone)> {

@@ -89,6 +89,26 @@ pub(super) fn draw(tags: &[Tag], geometry: &Geometry, taken: &mut Vec<Rectangle>
     pictures
 }
 
+/// Draws one more tag below a server, unless other words are there.
+pub(super) fn draw_below(
+    node: u32,
+    text: TagText,
+    geometry: &Geometry,
+    taken: &mut Vec<Rectangle>,
+) -> Option<Picture> {
+    let (picture, area) = Tag { node, is_above: false, text }.draw(geometry);
+    let covers = |other| {
+        other != node
+            && (area.distance(geometry.node(other)) < geometry.node_reach()
+                || area.overlaps(&geometry.power_button(other)))
+    };
+    if (0..geometry.nodes).any(covers) || taken.iter().any(|other| other.overlaps(&area)) {
+        return None;
+    }
+    taken.push(area);
+    Some(picture)
+}
+
 /// Returns how much of its log the selected server has committed. A crashed one has lost its commit index.
 fn indexes(view: &NodeView) -> Option<String> {
     match view.state {

@@ -6,14 +6,16 @@ use mini_raft_core::scenario::{Scenario, builtin};
 use mini_raft_course::attempt::Page;
 use mini_raft_course::parts::Parts;
 
+use super::callout::Row;
 use super::drawing::drawing;
-use super::figure::{Picture, fitted, text_width};
+use super::figure::{Picture, fitted, text_width, transform};
+use super::placement::Room;
 use super::scene::{hides_data, scene};
 use super::servers::Face;
 use super::slide::slide_logs;
 use super::tags::tags;
 use crate::model::arrangement::Arrangement;
-use crate::model::{Overlays, what_if_view};
+use crate::model::{Overlays, Rectangle, WhatIfView, what_if_view};
 use crate::msg::{ClusterMsg, CourseMsg, Msg, PlaybackMsg, Selection, SelectionMsg};
 use crate::random_runs::{PAPER, playing, scenario, set};
 use crate::session::{Movement, PageSession};
@@ -139,7 +141,7 @@ fn a_change_of_members_counts_both_groups() {
 #[test]
 fn a_lease_on_a_slow_clock_outlasts_the_true_time() {
     let scenario = builtin("read_lease_beyond_drift_bound").expect("it is in the library").scenario();
-    assert_says(&scenario, &["% left; by the true time: over", "old: out of date"]);
+    assert_says(&scenario, &["% left; by true time: over", "old: out of date"]);
 }
 
 /// Returns what the boxes on the stage say at the answer of a lesson.
@@ -238,10 +240,13 @@ fn a_request_and_its_tally_find_room_at_every_size_and_cover_nothing() {
                 (scene(&session, Parts::ALL), format!("{apart} of {nodes} on {width} × {height}"));
             let (drawing, geometry) = (drawing(&scene, &[]), &scene.geometry);
             let shown = drawing.callouts.iter().filter(|picture| !picture.figures.is_empty()).count();
+            // A tally may have become a tag.
+            let needs_box = drawing.tags.is_empty();
             // On a phone, more than five servers leave no corner for a request that is not the subject.
             let has_corners = nodes <= 5 || width > 390.0;
             let is_left_out = |it: &Picture| {
-                (it.kind == "callout" || (it.kind == "quiet" && has_corners)) && it.figures.is_empty()
+                ((it.kind == "callout" && needs_box) || (it.kind == "quiet" && has_corners))
+                    && it.figures.is_empty()
             };
             left_out.extend(
                 drawing.callouts.iter().filter(|it| is_left_out(it)).map(|it| format!("{}: {case}", it.kind)),
@@ -260,6 +265,57 @@ fn a_request_and_its_tally_find_room_at_every_size_and_cover_nothing() {
         }
     }
     assert_eq!(left_out, [""; 0]);
+}
+
+#[test]
+fn every_callout_of_the_lessons_has_its_title_and_leaves_the_cut_in_sight() {
+    let (mut faults, mut boxes) = (Vec::new(), 0);
+    for lesson in 0..16 {
+        let mut session = PageSession::new(1.0);
+        session.update(Msg::OpenLink(format!("#lesson={lesson}")));
+        for page in 0..session.course.open().expect("it is open").attempt.pages.len() {
+            session.update(CourseMsg::GoTo(page));
+            session.arrange(0.0, &|| Movement::Jump);
+            for (width, height) in [(390.0, 310.0), (360.0, 310.0), (360.0, 341.0), (820.0, 442.0)] {
+                session.update(Msg::StageSize { width, height });
+                let parts = session.course.parts().expect("it is open");
+                let scene = scene(&session, parts);
+                let tags = tags(&scene, &session.stage().nodes, &WhatIfView::default(), parts);
+                let drawing = drawing(&scene, &tags);
+                for callout in scene.callouts.iter().filter(|it| it.is_subject) {
+                    let picture = drawing.callouts.iter().find(|it| it.sentence == callout.sentence());
+                    let picture = picture.expect("screen readers get it");
+                    let is_its_place = |area: &&Rectangle| {
+                        transform(area.centre, scene.geometry.text_scale()) == picture.transform
+                    };
+                    let is_fine = match (drawing.taken.iter().find(is_its_place), &callout.rows[0]) {
+                        (None, _) => drawing.tags.len() > tags.len(),
+                        (_, Row::Title(title))
+                            if !title
+                                .split(' ')
+                                .all(|word| format!("{:?}", picture.figures).contains(word)) =>
+                        {
+                            false
+                        }
+                        // The smallest phones have no free place for the largest callouts.
+                        (Some(area), _) => {
+                            width < 390.0 || Room::new(&scene.geometry).suits(callout.owner, area)
+                        }
+                    };
+                    boxes += 1;
+                    if !is_fine {
+                        faults.push(format!(
+                            "{lesson}-{} at {width}: {} {:?}",
+                            page + 1,
+                            picture.sentence,
+                            picture.transform
+                        ));
+                    }
+                }
+            }
+        }
+    }
+    assert!(boxes > 50 && faults.is_empty(), "{faults:#?}");
 }
 
 #[test]
