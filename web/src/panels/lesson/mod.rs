@@ -118,10 +118,13 @@ fn Current(view: Memo<LessonView>) -> impl IntoView {
     let has_details =
         move || question.read().is_some() || answer.read().is_some() || !parts.read().is_empty();
     let (words, scrolled) = (NodeRef::<html::Div>::new(), NodeRef::<html::Div>::new());
+    let needed = Memo::new(move |_| needed_part(&view.read()));
     // On a small screen the text scrolls. A page begins with its first line, and a hint is its last.
-    Effect::new(move |_| {
+    Effect::new(move |hint_before: Option<String>| {
         say.track();
-        let has_hint = !hint.read().is_empty();
+        let (hint, needed) = (hint.get(), needed.get());
+        let has_hint = !hint.is_empty();
+        let needed = if has_hint && hint_before.as_ref() != Some(&hint) { ".lesson-now" } else { needed };
         // The new lines are drawn in the next frame.
         request_animation_frame(move || {
             if let (Some(Some(words)), Some(Some(text))) =
@@ -129,8 +132,10 @@ fn Current(view: Memo<LessonView>) -> impl IntoView {
             {
                 words.set_scroll_top(0);
                 text.set_scroll_top(if has_hint { text.scroll_height() } else { 0 });
+                browser::scroll_lesson(needed);
             }
         });
+        hint
     });
     let line = |class: &'static str, words: String| {
         (!words.is_empty()).then(|| view! { <p class=class>{explained(words)}</p> })
@@ -157,6 +162,16 @@ fn Current(view: Memo<LessonView>) -> impl IntoView {
                 <Show when=move || view.read().offers_help><Help/></Show>
             </div>
         </div>
+    }
+}
+
+/// Returns the selector of what the student must see now, if the window is too low for everything.
+fn needed_part(view: &LessonView) -> &'static str {
+    let is_judged = matches!(view.state.name, "done" | "failed");
+    match view.button.kind {
+        ButtonKind::Wait | ButtonKind::Pause => ".summary",
+        _ if view.question.is_some() || is_judged => ".lesson-now",
+        _ => ".lesson-say",
     }
 }
 

@@ -12,7 +12,7 @@ use web_sys::SubmitEvent;
 
 use crate::browser;
 use crate::state::{Refresh, use_dispatcher, use_run};
-use crate::ui::{explained, scroll_into_view};
+use crate::ui::explained;
 
 #[component]
 pub fn Settings() -> impl IntoView {
@@ -24,7 +24,7 @@ pub fn Settings() -> impl IntoView {
 #[component]
 pub fn TimerSettings() -> impl IntoView {
     let view = use_run().view(Refresh::Event, |session| session.settings.clone());
-    view! { <div class="timer-settings highlighted" use:scroll_into_view><SettingsForm view only_timers=true/></div> }
+    view! { <div class="timer-settings highlighted"><SettingsForm view only_timers=true/></div> }
 }
 
 /// The form. Submitting it starts a new run. Until then, the current run does not change.
