@@ -22,7 +22,8 @@ function faults() {
     const [a, b] = pair.map((it) => it.getBoundingClientRect());
     return Math.min(a.right, b.right) - Math.max(a.left, b.left) > 1 && Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 1;
   };
-  const cut = [...document.querySelectorAll(".run, .beside, .summary, .lesson-say, .lesson-now")].filter((it) => it.scrollHeight > it.clientHeight + 4);
+  const isCut = (it) => getComputedStyle(it).overflowY !== "visible" && it.scrollHeight > it.clientHeight + 4;
+  const cut = [...document.querySelectorAll(".run, .beside, .summary, .lesson-say, .lesson-now")].filter(isCut);
   return [
     ...cut.map((it) => `${it.className} is cut`),
     ...parts.flatMap((one, at) => parts.slice(0, at).filter((it) => overlap(one, it)).map((it) => `${one.className} meets ${it.className}`)),
@@ -47,5 +48,7 @@ for (const viewport of sweep(SIZES, 2)) {
     await pageIs(page, "task");
     await page.getByRole("button", { name: "Hint", exact: true }).dispatchEvent("click");
     await areWhole(page, ".lesson-hint");
+    await page.locator('[data-node="node-2"]').tap();
+    await areWhole(page, ".node-menu");
   });
 }

@@ -132,16 +132,18 @@ fn heading(scene: &Scene, group: &GroupView, room: &mut Room) -> Picture {
 fn quiet(geometry: &Geometry, callout: &Callout, room: &mut Room) -> Picture {
     let mut picture = None;
     if let RouteEnd::Client(_) = callout.owner {
-        let lines: Vec<_> = callout
-            .rows
-            .iter()
-            .filter_map(|row| match row {
-                Row::Title(words) => Some(("aside", words.as_str())),
-                Row::Status(words, tone) => Some((tone.class(), words.as_str())),
-                _ => None,
-            })
-            .collect();
-        picture = plate(geometry, &[callout.owner], &lines, room);
+        // A long value gets shorter before the whole request is left out.
+        picture = [f64::INFINITY, 1.4 * NARROW_WIDTH].into_iter().find_map(|width| {
+            let [Row::Title(title), rest @ ..] = &callout.rows[..] else { return None };
+            let title = fitted(title, width);
+            let mut lines = vec![("aside", title.as_str())];
+            for row in rest {
+                if let Row::Status(words, tone) = row {
+                    lines.push((tone.class(), words));
+                }
+            }
+            plate(geometry, &[callout.owner], &lines, room)
+        });
     }
     Picture { kind: "quiet", sentence: callout.sentence(), ..picture.unwrap_or_default() }
 }

@@ -190,6 +190,15 @@ fn a_long_value_keeps_both_ends() {
 }
 
 #[test]
+fn a_client_shows_a_very_long_value_on_a_phone() {
+    let mut session = playing(&scenario(1, 5, PAPER), 1.0);
+    session.update(Msg::StageSize { width: 390.0, height: 310.0 });
+    session.update(set("city", &"W".repeat(40)));
+    let pictures = drawing(&scene(&session, Parts::ALL), &[]).callouts;
+    assert!(pictures.iter().any(|it| format!("{:?}", it.figures).contains("W…W")), "{pictures:?}");
+}
+
+#[test]
 fn servers_stay_under_the_pointer_and_glide_only_if_they_may() {
     let mut session = playing(&scenario(1, 5, PAPER), 1.0);
     let ring = session.player.stage.geometry.clone();
@@ -276,7 +285,7 @@ fn every_callout_of_the_lessons_has_its_title_and_leaves_the_cut_in_sight() {
         for page in 0..session.course.open().expect("it is open").attempt.pages.len() {
             session.update(CourseMsg::GoTo(page));
             session.arrange(0.0, &|| Movement::Jump);
-            for (width, height) in [(390.0, 310.0), (360.0, 310.0), (360.0, 341.0), (820.0, 442.0)] {
+            for (width, height) in [(390.0, 310.0), (360.0, 310.0), (360.0, 325.0), (820.0, 442.0)] {
                 session.update(Msg::StageSize { width, height });
                 let parts = session.course.parts().expect("it is open");
                 let scene = scene(&session, parts);
