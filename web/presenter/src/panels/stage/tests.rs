@@ -192,7 +192,7 @@ fn a_long_value_keeps_both_ends() {
 #[test]
 fn a_client_shows_a_very_long_value_on_a_phone() {
     let mut session = playing(&scenario(1, 5, PAPER), 1.0);
-    session.update(Msg::StageSize { width: 390.0, height: 310.0 });
+    session.update(Msg::StageSize { width: 360.0, height: 325.0 });
     session.update(set("city", &"W".repeat(40)));
     let pictures = drawing(&scene(&session, Parts::ALL), &[]).callouts;
     assert!(pictures.iter().any(|it| format!("{:?}", it.figures).contains("W…W")), "{pictures:?}");
