@@ -168,9 +168,12 @@ fn Current(view: Memo<LessonView>) -> impl IntoView {
 /// Returns the selector of what the student must see now, if the window is too low for everything.
 fn needed_part(view: &LessonView) -> &'static str {
     let is_judged = matches!(view.state.name, "done" | "failed");
+    let has_list = !view.parts.is_empty() || view.answer.as_ref().is_some_and(|it| !it.choices.is_empty());
     match view.button.kind {
         ButtonKind::Wait | ButtonKind::Pause => ".summary",
         _ if view.question.is_some() || is_judged => ".lesson-now",
+        // The first sign of a list shows that more follows.
+        _ if has_list => ".lesson-list i",
         _ => ".lesson-say",
     }
 }
