@@ -207,6 +207,7 @@ fn boxed(geometry: &Geometry, callout: &Callout, room: &mut Room, tags: &mut Vec
         room.taken.push(area);
         let (owner, unit) = (geometry.position_of(callout.owner), geometry.text_scale());
         let tail = LineSegment { from: owner, to: area.grown(-9.0).nearest(owner) };
+        room.links.push(tail);
         let tip = match geometry.passes_node(&tail, callout.owner) {
             true => area.centre,
             false => owner.moved(tail.heading(), geometry.reach(callout.owner)),

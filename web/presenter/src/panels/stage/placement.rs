@@ -12,6 +12,8 @@ const DIRECTIONS: u32 = 32;
 const GAPS: [f64; 9] = [1.0, 8.0, 18.0, 25.0, 32.0, 44.0, 56.0, 90.0, 150.0];
 /// The best distance from the owner, at which the tail can be seen.
 const TAIL: f64 = 14.0;
+/// The room that the labels of messages need beside a link. A phone cannot spare it.
+const LINK_MARGIN: f64 = 14.0;
 /// From this distance on, a callout no longer seems to stand at its owner.
 const FAR: f64 = 70.0;
 /// The distance that is as bad as each form of a callout, and as breaking its lines.
@@ -196,7 +198,8 @@ impl Room<'_> {
 
     fn cost(&self, owner: RouteEnd, area: &Rectangle) -> f64 {
         let (middle, unit) = (self.geometry.position_of(owner), self.geometry.text_scale());
-        let links = self.links.iter().filter(|link| area.is_crossed_by(link)).count();
+        let margin = if self.geometry.is_narrow() { 0.0 } else { LINK_MARGIN * unit };
+        let links = self.links.iter().filter(|link| area.grown(margin).is_crossed_by(link)).count();
         ((self.gap(owner, area) - TAIL * unit).abs() + 0.1 * area.centre.distance(middle)) / unit
             + HIDDEN_COST * f64::from(self.is_remote(owner, area))
             + LINK_COST * (links as f64).sqrt()
