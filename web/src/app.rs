@@ -40,7 +40,7 @@ use crate::panels::timeline::Timeline;
 use crate::panels::top_bar::TopBar;
 use crate::panels::typed_logs::TypedLogs;
 use crate::state::{
-    Dispatcher, Preferences, Refresh, RunHandle, SharedViews, keep_progress, set_root_attribute,
+    Dispatcher, Preferences, Refresh, RunHandle, SharedViews, effect, keep_progress, set_root_attribute,
     use_dispatcher, use_preferences, use_run, use_shared,
 };
 
@@ -180,7 +180,7 @@ fn Run() -> impl IntoView {
 /// Shows the view of the session. On a projector, Play takes the place of the laboratory.
 fn follow_view(run: RunHandle, prefs: Preferences) {
     let (of_session, shared) = (run.view(Refresh::Event, PageSession::view), use_shared());
-    Effect::new(move |_| {
+    effect(move || {
         let view = match of_session.get() {
             PageView::Laboratory if prefs.projector.get() && !shared.shows_message_log() => PageView::Play,
             view => view,

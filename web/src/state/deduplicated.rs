@@ -2,6 +2,8 @@
 
 use leptos::prelude::*;
 
+use super::effect;
+
 /// Returns a signal that follows a function, and wakes its readers only when the value changes.
 ///
 /// A memo is not enough where it has hundreds of readers: whenever a source changes, Leptos wakes each reader to ask the
@@ -11,7 +13,7 @@ where
     T: PartialEq + Send + Sync + 'static,
 {
     let value = RwSignal::new(untrack(&of));
-    Effect::new(move |_| {
+    effect(move || {
         let now = of();
         if *value.read_untracked() != now {
             value.set(now);

@@ -4,6 +4,7 @@
 
 mod deduplicated;
 pub mod dispatcher;
+mod effect;
 pub mod preferences;
 mod progress;
 mod run_handle;
@@ -12,6 +13,7 @@ mod shared_views;
 pub use deduplicated::deduplicated;
 pub(crate) use dispatcher::use_inspect;
 pub use dispatcher::{Dispatcher, use_dispatcher};
+pub use effect::effect;
 pub use mini_raft_presenter::model::PageView;
 pub use preferences::{
     ColourTheme, Preferences, RequestFields, is_small_window, remember_view, set_root_attribute, tab,

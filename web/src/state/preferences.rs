@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use mini_raft_course::authoring::LessonForm;
 use mini_raft_presenter::model::{Overlays, PageView, SPEED_DEFAULT, speed_at, step_of};
 
+use super::effect;
 use crate::browser::{self, Storage};
 
 /// The text with which the dialog for typed logs first opens.
@@ -184,33 +185,33 @@ impl Preferences {
 
     /// Stores every later change, and applies the view, the theme and the projector layout to the document.
     pub fn persist(self) {
-        Effect::new(move |_| set_root_attribute("data-view", Some(self.view.get().name())));
-        Effect::new(move |_| {
+        effect(move || set_root_attribute("data-view", Some(self.view.get().name())));
+        effect(move || {
             let theme = self.theme.get();
             store("theme", theme.name());
             set_root_attribute("data-theme", Some(theme.name()));
         });
-        Effect::new(move |_| {
+        effect(move || {
             set_root_attribute("data-projector", self.projector.get().then_some(""));
         });
-        Effect::new(move |_| store("tab", &self.tab.read()));
-        Effect::new(move |_| store("overlays", &self.overlays.get().letters()));
-        Effect::new(move |_| {
+        effect(move || store("tab", &self.tab.read()));
+        effect(move || store("overlays", &self.overlays.get().letters()));
+        effect(move || {
             let text = serde_json::to_string(&*self.author_form.read()).unwrap_or_default();
             self.author_form_at_risk.set(!browser::store_in_tab("author", &text));
         });
-        Effect::new(move |_| {
+        effect(move || {
             // If the storage is full, a reload loses these few lines.
             Storage::Tab.set("logs", &self.typed_logs.read());
         });
-        Effect::new(move |_| store("letters", if self.letters.get() { "on" } else { OFF }));
-        Effect::new(move |_| {
+        effect(move || store("letters", if self.letters.get() { "on" } else { OFF }));
+        effect(move || {
             let step = step_of(self.speed.get());
             if self.free_play.get_untracked() {
                 store("speed", &step.to_string());
             }
         });
-        Effect::new(move |_| set_root_attribute("data-blank", self.blank.get().then_some("")));
+        effect(move || set_root_attribute("data-blank", self.blank.get().then_some("")));
     }
 }
 

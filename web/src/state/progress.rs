@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
-use super::{Preferences, Refresh, RunHandle};
+use super::{Preferences, Refresh, RunHandle, effect};
 use crate::browser::{self, Storage};
 
 /// The name of the progress in the storage.
@@ -36,14 +36,14 @@ pub fn keep_progress(run: RunHandle, prefs: Preferences) {
     sync();
     browser::on_stored(NAME, sync);
     let unsynced = run.view(Refresh::Event, |session| session.course.unsynced());
-    Effect::new(move |_| {
+    effect(move || {
         if unsynced.with(Option::is_some) {
             sync();
         }
     });
 
     let has_results = run.view(Refresh::Event, |session| session.course.syllabus.progress.result_count() > 0);
-    Effect::new(move |_| {
+    effect(move || {
         let is_safe = is_stored.get() && is_persistent.get();
         prefs.progress_at_risk.set(has_results.get() && !is_safe);
     });

@@ -4,10 +4,12 @@ use leptos::html;
 use leptos::prelude::*;
 use web_sys::MouseEvent;
 
+use crate::state::effect;
+
 /// Returns the node of a dialog that opens and closes with `is_open`.
 pub fn dialog_while(is_open: impl Fn() -> bool + 'static) -> NodeRef<html::Dialog> {
     let dialog = NodeRef::<html::Dialog>::new();
-    Effect::new(move |_| {
+    effect(move || {
         let wanted = is_open();
         let Some(dialog) = dialog.get() else { return };
         if wanted && !dialog.open() {

@@ -7,7 +7,7 @@ use mini_raft_presenter::msg::{ByHandMsg, Direction, Msg, PlaybackMsg};
 use mini_raft_presenter::panels::by_hand::view::Place;
 
 use crate::browser;
-use crate::state::{use_dispatcher, use_shared};
+use crate::state::{effect, use_dispatcher, use_shared};
 use crate::ui::{For, named, scroll_into_view, sentence};
 
 #[component]
@@ -52,8 +52,10 @@ pub fn Moves() -> impl IntoView {
     let current = Memo::new(move |_| view.read().current);
     let item = move |(position, name): (usize, String)| {
         let button = NodeRef::<leptos::html::Button>::new();
-        Effect::new(move |_| {
-            button.get().filter(|_| current.get() == position).map(|it| scroll_into_view(it.into()))
+        effect(move || {
+            if let Some(button) = button.get().filter(|_| current.get() == position) {
+                scroll_into_view(button.into());
+            }
         });
         view! {
             <li>

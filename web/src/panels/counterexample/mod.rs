@@ -10,7 +10,7 @@ use mini_raft_presenter::panels::counterexample::view::{
 use mini_raft_presenter::text::count;
 
 use crate::browser;
-use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
+use crate::state::{Refresh, effect, use_dispatcher, use_preferences, use_run};
 use crate::ui::{explained, sentence};
 
 /// Shows the counterexample, if there is one. The page's address is then the link to it.
@@ -19,7 +19,7 @@ pub fn Counterexample() -> impl IntoView {
     let view = use_run().view(Refresh::Event, counterexample_view);
     let shown = Signal::derive(move || view.get().unwrap_or_default());
     let link = Memo::new(move |_| shown.read().link.clone());
-    Effect::new(move |_| {
+    effect(move || {
         let link = link.get();
         if !link.is_empty() {
             browser::show_link(&link);
@@ -44,7 +44,7 @@ fn Case(view: Signal<CounterexampleView>) -> impl IntoView {
     let is_broken =
         use_run().view(Refresh::Event, |session| session.counterexamples.is_broken(session.run()));
     // The last card says what has just broken, and there is often no room for all three.
-    Effect::new(move |_| {
+    effect(move || {
         let is_broken = is_broken.get();
         if let Some(text) = text.get() {
             text.set_scroll_top(if is_broken { text.scroll_height() } else { 0 });

@@ -19,7 +19,9 @@ use web_sys::{Event, KeyboardEvent};
 
 use self::row::{Columns, Row};
 pub use self::simple::SimpleLogs;
-use crate::state::{Dispatcher, Refresh, use_dispatcher, use_inspect, use_preferences, use_run, use_shared};
+use crate::state::{
+    Dispatcher, Refresh, effect, use_dispatcher, use_inspect, use_preferences, use_run, use_shared,
+};
 use crate::ui::{EntryKey, For, Term, target_of, watch_size};
 
 /// Minimum width of a column in which an entry shows its content. In a narrower one, it shows only its term.
@@ -249,7 +251,7 @@ impl LogScroll {
 
     /// Shows the entry that a finding is about, whenever the page goes to that finding.
     fn follow_finding(self, at_issue: Memo<Option<u64>>) {
-        Effect::new(move |_| {
+        effect(move || {
             let Some(index) = at_issue.get() else { return };
             self.follows.set(false);
             // The content must have its new width first.

@@ -11,7 +11,7 @@ use mini_raft_presenter::text::{plural, rules};
 use web_sys::SubmitEvent;
 
 use crate::browser;
-use crate::state::{Refresh, use_dispatcher, use_run};
+use crate::state::{Refresh, effect, use_dispatcher, use_run};
 use crate::ui::explained;
 
 #[component]
@@ -35,7 +35,7 @@ fn SettingsForm(
 ) -> impl IntoView {
     let dispatcher = use_dispatcher();
     let typed = RwSignal::new(view.read_untracked().values.clone());
-    Effect::new(move |_| {
+    effect(move || {
         let view = view.read();
         typed.set(view.values.clone());
         if view.field_errors.iter().any(|field_error| !field_error.is_empty()) {

@@ -10,7 +10,7 @@ use web_sys::KeyboardEvent;
 use super::inspector::title;
 use super::state_machines::{SimpleData, StateMachines};
 use crate::browser;
-use crate::state::{Preferences, Refresh, tab, use_preferences, use_run};
+use crate::state::{Preferences, Refresh, effect, tab, use_preferences, use_run};
 use crate::ui::{scroll_into_view, sentence};
 
 /// A panel that a tab opens.
@@ -37,7 +37,7 @@ const PANELS: &[Panel] = &[
 pub fn Sidebar() -> impl IntoView {
     let Preferences { tab: open, embedded: is_embedded, .. } = use_preferences();
     // An older version of the page may have stored the name of another panel.
-    Effect::new(move |_| {
+    effect(move || {
         if !PANELS.iter().any(|panel| panel.name == open.get()) {
             open.set(tab::INSPECTOR.to_owned());
         }
@@ -93,7 +93,7 @@ fn Tabs(open: RwSignal<String>) -> impl IntoView {
     };
     // On a narrow page, not all tabs fit. The open one stays visible, also after the page was loaded again.
     let row = NodeRef::<html::Div>::new();
-    Effect::new(move |_| {
+    effect(move || {
         let tab = document().get_element_by_id(&tab_id(&open.read()));
         if let (Some(row), Some(tab)) = (row.get(), tab) {
             let (room, position) = (row.get_bounding_client_rect(), tab.get_bounding_client_rect());

@@ -6,7 +6,7 @@ use leptos::task::spawn_local;
 use web_sys::SubmitEvent;
 
 use crate::browser::{self, SignInError, use_connection};
-use crate::state::use_preferences;
+use crate::state::{effect, use_preferences};
 use crate::ui::Modal;
 
 /// The dialog. It is open while `prefs.sign_in_open` is true: from when the node asks for a token until it accepts
@@ -15,7 +15,7 @@ use crate::ui::Modal;
 pub fn SignIn() -> impl IntoView {
     let open = use_preferences().sign_in_open;
     let is_locked = use_connection().is_locked;
-    Effect::new(move |_| open.set(is_locked.get()));
+    effect(move || open.set(is_locked.get()));
     view! { <Modal name="sign-in" title="Sign in to this cluster" open><TokenForm/></Modal> }
 }
 

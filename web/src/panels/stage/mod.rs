@@ -39,7 +39,7 @@ use self::node_menu::NodeMenu;
 use self::nodes::Nodes;
 use self::pictures::Pictures;
 pub use self::pictures::SlideLogs;
-use crate::state::{Refresh, deduplicated, use_dispatcher, use_run, use_shared};
+use crate::state::{Refresh, deduplicated, effect, use_dispatcher, use_run, use_shared};
 use crate::ui::{is_press, target_of, watch_size};
 
 /// The stage with its hints, menus and buttons.
@@ -66,7 +66,7 @@ pub fn Stage() -> impl IntoView {
     // Whether the menu takes the focus. It does so only if it was opened by keyboard.
     let focus_menu = RwSignal::new(false);
     let draws = RwSignal::new(false);
-    Effect::new(move |_| {
+    effect(move || {
         if draws.get() && !stage.read().source.forbids(&ClusterMsg::Partition(Vec::new())).is_empty() {
             draws.set(false);
         }
@@ -101,7 +101,7 @@ fn Drawing(
         tags(&scene.read(), &stage.read().nodes, &shared.what_if.read(), shared.parts.get())
     });
     let drawing = Memo::new(move |_| drawing(&scene.read(), &tags.read()));
-    Effect::new(move |_| {
+    effect(move || {
         shared.stage_words.set_value(drawing.read().taken.clone());
         // In a paused run, the labels of messages would otherwise stay where they are.
         dispatcher.wake();

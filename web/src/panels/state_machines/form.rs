@@ -10,7 +10,7 @@ use mini_raft_presenter::panels::state_machines::view::MachinesView;
 use mini_raft_presenter::shared::Op;
 use web_sys::SubmitEvent;
 
-use crate::state::{Refresh, RequestFields, use_dispatcher, use_preferences, use_run, use_shared};
+use crate::state::{Refresh, RequestFields, effect, use_dispatcher, use_preferences, use_run, use_shared};
 use crate::ui::{For, node_name};
 
 /// The operations, each with its act and its label.
@@ -25,7 +25,7 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
     let shared = use_shared();
     let has_options = move || shared.shows(Part::RequestOptions);
     let nodes = Memo::new(move |_| view.read().nodes.iter().map(|column| column.node).collect::<Vec<_>>());
-    Effect::new(move |_| {
+    effect(move || {
         // Another run may not have the selected node.
         let node = to.read().parse::<u32>();
         if node.is_ok_and(|node| !nodes.read().contains(&node)) {
@@ -33,7 +33,7 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
         }
     });
     let next_write = use_run().view(Refresh::Event, |session| session.course.next_write());
-    Effect::new(move |_| {
+    effect(move || {
         if let Some([next_key, next_value]) = next_write.get() {
             key.set(next_key);
             value.set(next_value);
@@ -42,7 +42,7 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
     // A hidden form keeps Set, so that the list is never empty.
     let is_offered = move |act: &str| act == "set" || shared.shows(Part::of_act(act));
     let offered = move || OPERATIONS.into_iter().filter(|(act, _)| is_offered(act)).collect::<Vec<_>>();
-    Effect::new(move |_| {
+    effect(move || {
         // An earlier lesson may not offer the selected operation.
         if !is_offered(&operation.get()) {
             operation.set("set".to_owned());

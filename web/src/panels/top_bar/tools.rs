@@ -7,7 +7,7 @@ use mini_raft_presenter::msg::{ClusterMsg, LibraryMsg};
 use web_sys::{MouseEvent, SubmitEvent};
 
 use crate::panels::timeline::TimeTools;
-use crate::state::{ColourTheme, use_dispatcher, use_preferences, use_shared};
+use crate::state::{ColourTheme, effect, use_dispatcher, use_preferences, use_shared};
 use crate::ui::{CloseButton, Glyph, Icon, TypeLogsButton, meanings, target_of};
 
 /// The error message for an invalid seed.
@@ -72,11 +72,11 @@ pub(super) fn Seed() -> impl IntoView {
     let typed = RwSignal::new(String::new());
     let is_wrong = RwSignal::new(false);
     let field = NodeRef::<html::Input>::new();
-    Effect::new(move |_| {
+    effect(move || {
         typed.set(scenario.read().seed.to_string());
         is_wrong.set(false);
     });
-    Effect::new(move |_| {
+    effect(move || {
         let Some(field) = field.get() else { return };
         // The browser shows the message next to the field, and screen readers read it.
         field.set_custom_validity(if is_wrong.get() { SEED_RULE } else { "" });

@@ -1,0 +1,11 @@
+//! The effects of the page.
+
+use leptos::prelude::Effect;
+
+/// Runs a function soon, and again whenever a signal that it reads changes.
+///
+/// The box gives all effects one type. Otherwise, the compiler would repeat the code that schedules them for each.
+pub fn effect(run: impl FnMut() + 'static) {
+    let run: Box<dyn FnMut()> = Box::new(run);
+    Effect::new(run);
+}
