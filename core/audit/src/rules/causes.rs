@@ -91,7 +91,7 @@ impl<'a> Past<'a> {
             past.add(request, None);
         }
         past.held.retain(|(_, entry)| logs.is_entry(*entry));
-        past.requests.sort_by_key(|request| request.delivered.line);
+        past.requests.sort_by_cached_key(|request| request.delivered.line);
         past
     }
 

@@ -70,7 +70,7 @@ pub(super) fn cite(
     let (name, sender, asked) = (&names[node], &names[answer.src], request.term()?);
     let text = format!("{name} got {what} from {sender}, in a late answer to its request of term {asked}");
     finding.evidence.push(Evidence { line, t_us, text });
-    finding.evidence.sort_by_key(|evidence| evidence.line);
+    finding.evidence.sort_by_cached_key(|evidence| evidence.line);
     finding.cause = two_causes(cause, &finding.cause);
     Some(())
 }

@@ -60,7 +60,7 @@ impl Verdicts {
         &mut self,
         rule: &Rule,
         at: At,
-        (node, index): Subject,
+        subject: Subject,
         diagnose: impl FnOnce(&[String]) -> Diagnosis,
     ) {
         if self.gaps.keys().any(|gap| gap.hides(rule.basis)) {
@@ -70,8 +70,12 @@ impl Verdicts {
             first.times += 1;
             return;
         }
-        let Diagnosis { mut proof, causes } = diagnose(&self.names);
-        proof.sort_by_key(|(at, _)| at.line);
+        self.add_finding(rule, at, subject, diagnose(&self.names));
+    }
+
+    fn add_finding(&mut self, rule: &Rule, at: At, (node, index): Subject, diagnosis: Diagnosis) {
+        let Diagnosis { mut proof, causes } = diagnosis;
+        proof.sort_by_cached_key(|(at, _)| at.line);
         self.findings.push(Finding {
             rule: rule.name,
             line: at.line,

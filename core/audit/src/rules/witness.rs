@@ -22,7 +22,7 @@ pub(super) fn find(requests: &[Request], last: usize) -> Option<BTreeSet<usize>>
         (0..requests.len()).filter(|id| requests[*id].operation.op.key() == key).collect();
     let mut answered: Vec<usize> =
         of_key.iter().copied().filter(|id| requests[*id].outcome().is_some()).collect();
-    answered.sort_by_key(|id| requests[*id].end_line());
+    answered.sort_by_cached_key(|id| requests[*id].end_line());
     let mut search = Search { requests, of_key, last, sources: BTreeMap::new() };
     let (mut chosen, mut cited) = (0..=CITED_MAX.ilog2()).find_map(|power| {
         let latest = &answered[answered.len().saturating_sub(1 << power)..];
@@ -62,7 +62,7 @@ impl Search<'_> {
         let events_of =
             |id: &usize| [Some(self.requests[*id].invoked(*id)), self.requests[*id].returned(*id)];
         let mut events: Vec<_> = cited.iter().flat_map(events_of).flatten().collect();
-        events.sort_by_key(|event| event.seq);
+        events.sort_by_cached_key(|event| event.seq);
         let mut checks = Checks::new(&Setup::default());
         events.iter().any(|event| !is_explained(&mut checks, event)).then_some(cited)
     }

@@ -49,7 +49,7 @@ impl TypedLogs {
             || (0..self.servers.len()).filter(|at| self.servers[*at].leads() && !self.servers[*at].is_down);
         for leader in running().filter(|at| self.servers[*at].term.is_none()) {
             let mut terms = logs.terms_for(leader);
-            terms.sort_unstable();
+            terms.sort();
             logs.servers[leader].term = terms.into_iter().rfind(|term| {
                 matches!(
                     logs.try_term(leader, *term, &mut tries),

@@ -121,7 +121,7 @@ fn running(field: &Field<'_>, bounds: &Bounds) -> Option<RunningAre> {
             _ => return field.wrong_type("a node by its id"),
         }
     }
-    nodes.sort_unstable();
+    nodes.sort();
     Some(RunningAre::These(nodes))
 }
 

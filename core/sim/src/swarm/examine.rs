@@ -106,7 +106,7 @@ fn find(
     });
     let (of_run, mut of_moments): (Vec<_>, Vec<_>) =
         expected.partition(|(_, check)| matches!(check, Check::Violations(_)));
-    of_moments.sort_by_key(|(at, _)| *at);
+    of_moments.sort_by_cached_key(|(at, _)| *at);
     let may_break = |property: &str| {
         scenario.expect.iter().flat_map(|expect| &expect.checks).any(|check| check.permits(property))
     };

@@ -251,7 +251,7 @@ pub(super) fn draw(setup: &Setup, plan: &FaultPlan, end: Micros, rng: &mut Rng) 
         Disks::ManyLost => rng.between(1, 5),
     };
     steps.retain(|(at, _)| *at < end);
-    steps.sort_by_key(|(at, _)| *at);
+    steps.sort_by_cached_key(|(at, _)| *at);
     for _ in 0..lost {
         let node = any_node(setup, rng);
         let at = rng.span(Micros::from_millis(1_000), Micros(end.0 - 1));
@@ -260,7 +260,7 @@ pub(super) fn draw(setup: &Setup, plan: &FaultPlan, end: Micros, rng: &mut Rng) 
         steps.splice(position..position, loss.map(|command| (at, command)));
         if plan.changes_members() {
             steps.extend(admission(node, at, rng).into_iter().filter(|(at, _)| *at < end));
-            steps.sort_by_key(|(at, _)| *at);
+            steps.sort_by_cached_key(|(at, _)| *at);
         }
     }
     steps

@@ -196,7 +196,7 @@ impl Minimizer {
                     if let Some(step) = scenario.steps.get_mut(position) {
                         step.at = round(step.at);
                     }
-                    scenario.steps.sort_by_key(|step| step.at);
+                    scenario.steps.sort_by_cached_key(|step| step.at);
                 });
             }
         }

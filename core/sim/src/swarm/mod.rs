@@ -81,7 +81,7 @@ pub fn draw(seed: u64) -> Scenario {
         let to = Target::Node(heir);
         moments.extend(HANDOVERS_AFTER.map(|after| (healed_at + after, Command::Transfer { to })));
     }
-    moments.sort_by_key(|(at, _)| *at);
+    moments.sort_by_cached_key(|(at, _)| *at);
     Scenario {
         name: format!("random scenario {seed}"),
         about: format!("Drawn from seed {seed}. Until {healed_at} this happens: {plan}."),

@@ -89,7 +89,7 @@ pub(in crate::session) fn scenario_of(scenario: &Scenario, timeline: &Timeline) 
 /// Returns whether the run matches the scenario exactly up to this moment.
 fn is_as_written(scenario: &Scenario, timeline: &Timeline, until: Micros) -> bool {
     let mut steps: Vec<&Step> = scenario.steps.iter().filter(|step| step.at <= until).collect();
-    steps.sort_by_key(|step| step.at);
+    steps.sort_by_cached_key(|step| step.at);
     let done = timeline.journal().iter().take_while(|(at, _)| *at <= until);
     timeline.present().world().setup() == &scenario.setup
         && steps.iter().map(|step| (step.at, &step.command)).eq(done.map(|(at, command)| (*at, command)))
