@@ -1,5 +1,6 @@
 //! The open lesson on the player: begins its runs, plays its demonstrations, and pauses when a page comes true.
 
+use mini_raft_core::judge::Standing;
 use mini_raft_core::lesson::guide::Select;
 use mini_raft_core::lesson::{Question, RightAnswer};
 use mini_raft_core::sim::{Setup, World};
@@ -52,6 +53,8 @@ pub struct OpenLesson {
     pub(super) unfinished: UnfinishedTasks,
     /// Whether the current card or task has only just come true, while the run plays.
     is_just_met: bool,
+    /// Whether the current task was out of reach when it was last judged.
+    is_lost: bool,
 }
 
 impl OpenLesson {
@@ -82,6 +85,7 @@ impl OpenLesson {
             selection: None,
             unfinished: UnfinishedTasks::default(),
             is_just_met: false,
+            is_lost: false,
         };
         open.check_answer();
         open
@@ -178,7 +182,19 @@ impl OpenLesson {
             player.revision += 1;
             self.is_just_met = self.attempt.met_at().is_some() && player.is_playing();
         }
+        self.pause_if_just_lost(player);
         has_changed
+    }
+
+    /// Stops where a task is lost, because only that moment shows why.
+    fn pause_if_just_lost(&mut self, player: &mut Player) {
+        let is_lost = self.owns(&player.run)
+            && matches!(self.attempt.page(), Page::Task(_))
+            && matches!(self.attempt.standing(player.run.present()), Some(Standing::Failed(_)));
+        let was_lost = std::mem::replace(&mut self.is_lost, is_lost);
+        if is_lost && !was_lost && self.demo.is_none() && !player.run.is_by_hand() {
+            player.set_playing(false);
+        }
     }
 
     pub(super) fn answer(&mut self, said: &[String]) {

@@ -104,3 +104,15 @@ fn the_idea_after_a_skipped_task_stands_beside_the_result_of_the_lesson() {
     go_to(&mut session, Page::Idea);
     assert!(session.world().leader().is_some());
 }
+
+#[test]
+fn a_lost_task_pauses_once_where_it_was_lost() {
+    let commits = |session: &PageSession| [0, 1].map(|node| session.stage().nodes[node].commit_index);
+    let mut session = at_task(8, 0);
+    session.update(ClusterMsg::HealBoth(0, 2));
+    session.update(PlaybackMsg::Play);
+    play_until(&mut session, "it pauses", |session| !session.player.is_playing());
+    assert_eq!(commits(&session), [1, 3], "node-1 was first");
+    session.update(PlaybackMsg::Play);
+    play_until(&mut session, "node-0 commits too", |session| commits(session)[0] == 2);
+}
