@@ -48,11 +48,15 @@ pub(super) fn is(scenario: &Scenario) -> bool {
     scenario.name == NAME
 }
 
-/// Returns the name or the description of a scenario, without the number of servers if the settings have changed that.
+/// Returns the name or the description of a run, without the number of servers if its settings or steps change that.
 /// Links keep the number, because the name identifies the scenario.
-pub fn without_old_count(scenario: &Scenario, words: &str) -> String {
+pub fn without_old_count(run: &ActiveRun, words: &str) -> String {
+    let has_other_count = || {
+        run.scenario.setup.nodes != 5
+            || run.timeline().journal().iter().any(|(_, command)| matches!(command, Command::Members { .. }))
+    };
     match words.strip_prefix("Five servers") {
-        Some(rest) if is(scenario) && scenario.setup.nodes != 5 => format!("Servers{rest}"),
+        Some(rest) if is(&run.scenario) && has_other_count() => format!("Servers{rest}"),
         _ => words.to_owned(),
     }
 }

@@ -181,7 +181,7 @@ fn go_to_linked_moment(link: &Fragment<'_>, player: &mut Player) {
     }
     let notice = NoticeView::new(
         Tone::Plain,
-        text::share::link_opened(&example::without_old_count(scenario, &scenario.name)),
+        text::share::link_opened(&example::without_old_count(&player.run, &scenario.name)),
         lines,
     );
     if link.plays {

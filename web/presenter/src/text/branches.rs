@@ -70,6 +70,7 @@ pub fn name(branch: &Branch) -> String {
 pub fn names(branches: &Branches) -> Vec<(BranchId, String)> {
     let mut all: Vec<&Branch> =
         branches.others().map(|(branch, _)| branch).chain([branches.current()]).collect();
+    // Sorts by a `u64` share their code in the page.
     all.sort_by_cached_key(|branch| u64::from(branch.id.0));
     let mut names: Vec<(BranchId, String)> = Vec::new();
     for branch in all {

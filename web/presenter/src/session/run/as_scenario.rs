@@ -12,7 +12,7 @@ impl ActiveRun {
     /// Returns the description of the scenario. It is empty if steps were left out, because it then no longer applies.
     pub fn description(&self) -> String {
         if has_all_steps(&self.scenario, self.timeline()) {
-            crate::session::without_old_count(&self.scenario, TypedNames::strip(&self.scenario.about))
+            crate::session::without_old_count(self, TypedNames::strip(&self.scenario.about))
         } else {
             String::new()
         }

@@ -5,7 +5,7 @@ use serde_json::json;
 
 use super::*;
 use crate::model::{PageView, SPEED_DEFAULT};
-use crate::msg::{BranchMsg, ShareMsg};
+use crate::msg::{BranchMsg, MemberChange, ShareMsg};
 use crate::random_runs::set;
 
 /// Returns Play after so many seconds.
@@ -180,9 +180,16 @@ fn a_link_that_counts_requests_keeps_its_meaning() {
 }
 
 #[test]
-fn nine_servers_are_not_called_five() {
+fn more_servers_are_not_called_five() {
+    let name =
+        |session: &PageSession| example::without_old_count(session.run(), &session.run().scenario.name);
+    let mut session = after(15.0);
+    assert_eq!(name(&session), "Five servers keep the same data");
+    session.update(ClusterMsg::Member { node: 5, change: MemberChange::Add });
+    assert_eq!(name(&session), "Servers keep the same data");
+
     let mut scenario = example::scenario();
-    assert_eq!(example::without_old_count(&scenario, &scenario.name), "Five servers keep the same data");
     scenario.setup.nodes = 9;
-    assert_eq!(example::without_old_count(&scenario, &scenario.name), "Servers keep the same data");
+    session.update(Msg::OpenFile { name: "nine.json".to_owned(), text: scenario.to_json() });
+    assert_eq!((session.stage().nodes.len(), &*name(&session)), (9, "Servers keep the same data"));
 }
