@@ -78,7 +78,7 @@ pub fn clause(case: &Case) -> String {
     // An append has the fact of its conflict before that of its acceptance, and the conflict says more.
     let (name, words) =
         case.facts.iter().find_map(|fact| of_fact(case, fact)).unwrap_or_else(|| too_few(case));
-    format!("**Figure 2, {name}.** {words}")
+    format!("**The paper’s Figure 2, {name}.** {words}")
 }
 
 fn of_fact(case: &Case, fact: &Fact) -> Option<(&'static str, String)> {

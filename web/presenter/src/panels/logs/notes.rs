@@ -198,23 +198,28 @@ fn note(node: NodeId, news: &LogNews, world: &World, past: Past) -> LogNote {
         LogNews::Voted { candidate, ours, theirs, is_granted, pre_vote, .. } => {
             let vote = match (is_granted, pre_vote) {
                 (true, true) => "would vote for",
-                (true, false) => "votes for",
-                (false, _) => "refuses",
+                (true, false) => "voted for",
+                (false, _) => "refused",
             };
             let answer = if is_granted { "yes" } else { "no" };
             note.is_bad = !is_granted;
-            note.vote = Some(match ours.term.cmp(&theirs.term) {
-                Ordering::Less => format!("{answer}: {} < {}", ours.term.0, theirs.term.0),
-                Ordering::Greater => format!("{answer}: {} > {}", ours.term.0, theirs.term.0),
-                // The words below the logs compare the lengths.
-                Ordering::Equal => answer.to_owned(),
+            let has_two_terms = ours.term != theirs.term && ours.index.min(theirs.index) > Index::ZERO;
+            note.vote = Some(match ours.index.cmp(&theirs.index) {
+                _ if has_two_terms => {
+                    let sign = if ours.term < theirs.term { '<' } else { '>' };
+                    format!("{answer}: {} {sign} {}", ours.term.0, theirs.term.0)
+                }
+                Ordering::Less => format!("{answer}: shorter"),
+                Ordering::Equal => format!("{answer}: same"),
+                Ordering::Greater => format!("{answer}: longer"),
             });
             details = format!(
                 " That log ends with {}, its own with {}.",
                 text::log_end(theirs),
                 text::log_end(ours)
             );
-            format!("{vote} {candidate}, whose log is {}", rank(theirs, ours))
+            // The winner's log has grown since.
+            format!("{vote} {candidate}, whose log was then {}", rank(theirs, ours))
         }
         LogNews::Installed(last) => {
             note.is_bad = false;

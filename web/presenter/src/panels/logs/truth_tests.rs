@@ -129,7 +129,7 @@ fn the_key_moments_of_the_lessons_are_in_the_logs() {
 fn a_refused_vote_is_shown_after_the_election_and_not_beside_the_possible_winners() {
     assert!(notes_at_answer(6).iter().all(|note| note.sentence.is_empty()));
     let note = &simple_log_view(&opened("#lesson=6.4"), None, 40).notes[2];
-    assert!(note.sentence.contains("refuses node-6, whose log is older"), "{note:?}");
+    assert!(note.sentence.contains("refused node-6, whose log was then older"), "{note:?}");
 }
 
 #[test]
@@ -141,7 +141,7 @@ fn each_voter_shows_its_answer_and_the_reason_is_told_once() {
     );
     assert_eq!(
         view.remark,
-        "node-1 refuses node-6, whose log is older; the same at node-2, node-3, node-4 and node-5."
+        "node-1 refused node-6, whose log was then older; the same at node-2, node-3, node-4 and node-5."
     );
 }
 

@@ -64,8 +64,8 @@ impl Callout {
         let mut least = short.clone();
         match &short[..] {
             // Answers that do not count mean nothing without their reason.
-            [_, Row::Count(count), Row::Status(..), ..] if !count.those(Answer::Uncounted).is_empty() => {
-                least.truncate(3);
+            [_, Row::Count(count), next, ..] if !count.those(Answer::Uncounted).is_empty() => {
+                least.truncate(if matches!(next, Row::Count(_)) { 4 } else { 3 });
             }
             [_, Row::Count(_) | Row::Bar(..), ..] => least.retain(|row| !matches!(row, Row::Status(..))),
             _ => least.truncate(2),

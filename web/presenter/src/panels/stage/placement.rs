@@ -177,7 +177,7 @@ impl Room<'_> {
     }
 
     /// Whether an area is far from its owner, or behind another server.
-    fn is_remote(&self, owner: RouteEnd, area: &Rectangle) -> bool {
+    pub(super) fn is_remote(&self, owner: RouteEnd, area: &Rectangle) -> bool {
         let from = self.geometry.position_of(owner);
         self.gap(owner, area) > FAR * self.geometry.text_scale()
             || self.geometry.passes_node(&LineSegment { from, to: area.nearest(from) }, owner)

@@ -181,6 +181,7 @@ fn counts(node: &Node<Switchable>, rule: Rule, answer: &dyn Fn(NodeId) -> Answer
 pub(super) fn entry_name(entry: &Entry) -> String {
     match &entry.payload {
         Payload::Noop => "its no-op".to_owned(),
+        Payload::Configuration(members) if members.is_joint() => "old + new members".to_owned(),
         payload => fitted(&entry_words(payload), SUBJECT_WIDTH),
     }
 }
@@ -213,12 +214,13 @@ impl Tally {
             rows.push(Row::Status("old term: not counted".to_owned(), Tone::Notable));
             rows.push(Row::Status(format!("its entry of term {}:", node.current_term().0), Tone::Quiet));
         }
-        let notes = [self.outcome(moment, node.id()), self.obstacle(moment, node)];
+        let notes = [self.outcome(moment, node), self.obstacle(moment, node)];
         rows.extend(self.counts.into_iter().map(Row::Count).chain(notes.into_iter().flatten()));
         rows
     }
 
-    fn outcome(&self, moment: &Moment, own: NodeId) -> Option<Row> {
+    fn outcome(&self, moment: &Moment, node: &Node<Switchable>) -> Option<Row> {
+        let own = node.id();
         let is_writing = self
             .counts
             .iter()
@@ -230,6 +232,9 @@ impl Tally {
             }
             (Subject::OldTerm(_), _) => return None,
             (_, [_]) if is_writing => Row::Detail("writing to its disk …".to_owned()),
+            (Subject::Votes, [count]) if node.role() == RoleName::PreCandidate => {
+                Row::Detail(format!("{} would, needs {}", count.those(Answer::Yes).len(), count.needed))
+            }
             (Subject::Votes, [count]) => {
                 let votes = plural(count.those(Answer::Yes).len() as u64, "vote", "votes");
                 Row::Detail(format!("{votes}, needs {}", count.needed))

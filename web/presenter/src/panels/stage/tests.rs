@@ -6,7 +6,7 @@ use mini_raft_core::scenario::{Scenario, builtin};
 use mini_raft_course::attempt::Page;
 use mini_raft_course::parts::Parts;
 
-use super::callout::Row;
+use super::callout::{Callout, Row};
 use super::drawing::drawing;
 use super::figure::{Picture, fitted, text_width, transform};
 use super::placement::Room;
@@ -225,6 +225,12 @@ fn a_server_that_only_hears_makes_no_partition() {
     assert_eq!(Arrangement::of(session.world()), Arrangement::Ring);
 }
 
+/// Whether one of these tags shows the result of a tally that has found no place.
+fn has_tag(callout: &Callout, tags: &[Picture]) -> bool {
+    matches!(callout.rows.last(), Some(Row::Detail(words) | Row::Status(words, _))
+        if tags.iter().any(|tag| format!("{:?}", tag.figures).contains(words)))
+}
+
 #[test]
 fn a_request_and_its_tally_find_room_at_every_size_and_cover_nothing() {
     let sizes = [
@@ -249,12 +255,16 @@ fn a_request_and_its_tally_find_room_at_every_size_and_cover_nothing() {
                 (scene(&session, Parts::ALL), format!("{apart} of {nodes} on {width} × {height}"));
             let (drawing, geometry) = (drawing(&scene, &[]), &scene.geometry);
             let shown = drawing.callouts.iter().filter(|picture| !picture.figures.is_empty()).count();
-            // A tally may have become a tag.
-            let needs_box = drawing.tags.is_empty();
+            let is_tag = |it: &Picture| {
+                scene
+                    .callouts
+                    .iter()
+                    .any(|callout| callout.sentence() == it.sentence && has_tag(callout, &drawing.tags))
+            };
             // On a phone, more than five servers leave no corner for a request that is not the subject.
             let has_corners = nodes <= 5 || width > 390.0;
             let is_left_out = |it: &Picture| {
-                ((it.kind == "callout" && needs_box) || (it.kind == "quiet" && has_corners))
+                ((it.kind == "callout" && !is_tag(it)) || (it.kind == "quiet" && has_corners))
                     && it.figures.is_empty()
             };
             left_out.extend(
@@ -298,7 +308,7 @@ fn every_callout_of_the_lessons_has_its_title_and_leaves_the_cut_in_sight() {
                         transform(area.centre, scene.geometry.text_scale()) == picture.transform
                     };
                     let is_fine = match (drawing.taken.iter().find(is_its_place), &callout.rows[0]) {
-                        (None, _) => drawing.tags.len() > tags.len(),
+                        (None, _) => has_tag(callout, &drawing.tags),
                         (_, Row::Title(title))
                             if !title
                                 .split(' ')
@@ -306,10 +316,11 @@ fn every_callout_of_the_lessons_has_its_title_and_leaves_the_cut_in_sight() {
                         {
                             false
                         }
-                        // The smallest phones have no free place for the largest callouts.
-                        (Some(area), _) => {
-                            width < 390.0 || Room::new(&scene.geometry).suits(callout.owner, area)
+                        // On the smallest phones, the largest callouts must cover some of the cut.
+                        (Some(area), _) if width < 390.0 => {
+                            !Room::new(&scene.geometry).is_remote(callout.owner, area)
                         }
+                        (Some(area), _) => Room::new(&scene.geometry).suits(callout.owner, area),
                     };
                     boxes += 1;
                     if !is_fine {

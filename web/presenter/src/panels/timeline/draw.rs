@@ -111,7 +111,7 @@ pub fn labels(view: &TimelineView, width: f64) -> Vec<Label> {
     labels
 }
 
-/// Returns the labels of Play and Learn, which only say who leads. The latest change always has one, above the bars if
+/// Returns the labels of Play and Learn, which only say who leads. The latest change has its label above the bars if
 /// it fits in none. Otherwise the leader before it would seem to lead still.
 pub fn leader_labels(view: &TimelineView, width: f64) -> Vec<Label> {
     let axis = TimeAxis::new(view, width);
@@ -119,14 +119,17 @@ pub fn leader_labels(view: &TimelineView, width: f64) -> Vec<Label> {
     let Some(last) = view.leaderships.last() else { return labels };
     let has_ended = last.to_us < view.end_us.min(view.to_us) && view.gaps.is_empty();
     let (at_us, hue, text) = if has_ended {
-        (last.to_us, None, "no leader".to_owned())
+        // A paused or superseded leader may still wear its crown.
+        (last.to_us, None, "no working leader".to_owned())
     } else if labels.last().is_none_or(|label| label.x < axis.x(last.from_us)) {
         (last.from_us, hue(last.term), view.names.node(last.node).to_string())
     } else {
         return labels;
     };
-    let x = axis.x(at_us).min(width - text.len() as f64 * LETTER_PX).max(0.0);
-    labels.push(Label { about: "reign", x, y: LABELS_Y, hue, text });
+    let x_max = width - text.chars().count() as f64 * LETTER_PX;
+    if x_max >= 0.0 {
+        labels.push(Label { about: "reign", x: axis.x(at_us).clamp(0.0, x_max), y: LABELS_Y, hue, text });
+    }
     labels
 }
 
@@ -290,8 +293,8 @@ mod tests {
     fn the_simple_bar_says_at_once_that_nobody_leads() {
         let view = TimelineView { end_us: 8_000_001, ..view() };
         let last = leader_labels(&view, 200.0).pop().expect("a label");
-        assert_eq!((last.text.as_str(), last.y), ("no leader", LABELS_Y));
-        assert!(last.x + 9.0 * LETTER_PX < 201.0, "{last:?}");
+        assert_eq!((last.text.as_str(), last.y), ("no working leader", LABELS_Y));
+        assert!(last.x + 17.0 * LETTER_PX < 201.0, "{last:?}");
     }
 
     #[test]
