@@ -179,7 +179,7 @@ mod tests {
         let futures = futures(&run(Some(Command::Crash { node: Target::Leader })), 60);
         let spans = |of: fn(&Future) -> Option<Micros>| -> Vec<Micros> {
             let mut spans: Vec<Micros> = futures.iter().filter_map(of).collect();
-            spans.sort();
+            spans.sort_unstable();
             spans.dedup();
             spans
         };

@@ -187,10 +187,8 @@ fn shown_overlays(chosen: Overlays, parts: Parts, is_asked: bool) -> Overlays {
 
 fn scenario_view(session: &PageSession) -> ScenarioView {
     let (scenarios, current) = session.library.menu(session.run());
-    let names = scenarios
-        .iter()
-        .map(|scenario| scenario_name(&without_old_count(scenario, &scenario.name)))
-        .collect();
+    let mut names: Vec<String> = scenarios.iter().map(|scenario| scenario_name(&scenario.name)).collect();
+    names[current] = without_old_count(session.run(), &names[current]);
     ScenarioView { current, names, about: session.run().description(), seed: session.run().seed }
 }
 

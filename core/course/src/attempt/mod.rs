@@ -213,11 +213,12 @@ impl Attempt {
         acts.map(Part::of_act).fold(Parts::default(), Parts::with)
     }
 
-    /// What the lesson does from the current page on: the rest of this page's run, and then the solutions of its tasks.
+    /// What the lesson does from the current page on: the rest of this page's run, and before the tasks their solutions.
     pub fn coming_commands(&self) -> impl Iterator<Item = &Command> {
         let from = self.start_time();
         let own = self.script().steps.iter().filter(move |step| step.at >= from);
-        own.chain(self.lesson.tasks.iter().flat_map(|task| &task.solution)).map(|step| &step.command)
+        let tasks = if matches!(self.page(), Page::Task(_)) { &[][..] } else { &self.lesson.tasks };
+        own.chain(tasks.iter().flat_map(|task| &task.solution)).map(|step| &step.command)
     }
 
     fn selection(&self) -> Option<Select> {

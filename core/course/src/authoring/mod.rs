@@ -65,6 +65,7 @@ impl Outline {
         // The question follows the last card, so its position is wrong only if a card is.
         let own = mistakes.iter().filter(|mistake| mistake.place != "prediction.before");
         let mut named: Vec<(usize, String)> = own.map(by_label).collect();
+        // Sorts by a `u64` share their code in the page.
         named.sort_by_cached_key(|(position, _)| *position as u64);
         (file, named.into_iter().map(|(_, words)| words).collect())
     }

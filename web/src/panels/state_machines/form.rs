@@ -35,6 +35,7 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
     let next_write = use_run().view(Refresh::Event, |session| session.course.next_write());
     effect(move || {
         if let Some([next_key, next_value]) = next_write.get() {
+            operation.set("set".to_owned());
             key.set(next_key);
             value.set(next_value);
         }
