@@ -1,9 +1,10 @@
-// A lesson on a phone: one column in which every part is whole. No run plays in these tests.
+// A lesson on a phone: one column in which every part is whole.
 
 import assert from "node:assert/strict";
 
 import { eventually, pageTest, sweep } from "./harness.mjs";
 import { pageIs, press } from "./lesson-actions.mjs";
+import { frame, paused, playing, speed } from "./page-actions.mjs";
 
 const SIZES = [{ width: 390, height: 750 }, { width: 667, height: 375 }, { width: 360, height: 640 }];
 
@@ -52,3 +53,17 @@ for (const viewport of sweep(SIZES, 2)) {
     await areWhole(page, ".node-menu");
   });
 }
+
+pageTest("A pause in a task leaves the stage where it is", { viewport: SIZES[2], reducedMotion: "reduce", fragment: "#lesson=8.5" }, async ({ page }) => {
+  await pageIs(page, "task");
+  // At the lowest speed, the task cannot end before the pause.
+  await speed(page, 0);
+  await page.locator(".lesson-next").click();
+  await playing(page);
+  await frame(page);
+  await page.evaluate(() => scrollTo(0, 10));
+  await page.locator(".lesson-next").dispatchEvent("click");
+  await paused(page);
+  await frame(page);
+  assert.equal(await page.evaluate(() => scrollY), 10);
+});

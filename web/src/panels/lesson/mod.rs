@@ -120,22 +120,26 @@ fn Current(view: Memo<LessonView>) -> impl IntoView {
     let (words, scrolled) = (NodeRef::<html::Div>::new(), NodeRef::<html::Div>::new());
     let needed = Memo::new(move |_| needed_part(&view.read()));
     // On a small screen the text scrolls. A page begins with its first line, and a hint is its last.
-    Effect::new(move |hint_before: Option<String>| {
-        say.track();
-        let (hint, needed) = (hint.get(), needed.get());
-        let has_hint = !hint.is_empty();
-        let needed = if has_hint && hint_before.as_ref() != Some(&hint) { ".lesson-now" } else { needed };
+    Effect::new(move |before: Option<(String, String)>| {
+        let (say, hint, needed) = (say.get(), hint.get(), needed.get());
+        let (say_before, hint_before) = before.unwrap_or_default();
+        let (has_hint, is_new) = (!hint.is_empty(), say != say_before || hint != hint_before);
+        let needed = if has_hint && hint != hint_before { ".lesson-now" } else { needed };
+        // A student pauses a task to act on the stage, which must then stay where it is.
+        let stays = !is_new && needed == LIST_START && !parts.read_untracked().is_empty();
         // The new lines are drawn in the next frame.
         request_animation_frame(move || {
-            if let (Some(Some(words)), Some(Some(text))) =
-                (words.try_get_untracked(), scrolled.try_get_untracked())
+            if let (true, Some(Some(words)), Some(Some(text))) =
+                (is_new, words.try_get_untracked(), scrolled.try_get_untracked())
             {
                 words.set_scroll_top(0);
                 text.set_scroll_top(if has_hint { text.scroll_height() } else { 0 });
+            }
+            if !stays {
                 browser::scroll_lesson(needed);
             }
         });
-        hint
+        (say, hint)
     });
     let line = |class: &'static str, words: String| {
         (!words.is_empty()).then(|| view! { <p class=class>{explained(words)}</p> })
@@ -165,6 +169,9 @@ fn Current(view: Memo<LessonView>) -> impl IntoView {
     }
 }
 
+/// The first sign of a list, which shows that more follows.
+const LIST_START: &str = ".lesson-list i";
+
 /// Returns the selector of what the student must see now, if the window is too low for everything.
 fn needed_part(view: &LessonView) -> &'static str {
     let is_judged = matches!(view.state.name, "done" | "failed");
@@ -172,8 +179,7 @@ fn needed_part(view: &LessonView) -> &'static str {
     match view.button.kind {
         ButtonKind::Wait | ButtonKind::Pause => ".summary",
         _ if view.question.is_some() || is_judged => ".lesson-now",
-        // The first sign of a list shows that more follows.
-        _ if has_list => ".lesson-list i",
+        _ if has_list => LIST_START,
         _ => ".lesson-say",
     }
 }
