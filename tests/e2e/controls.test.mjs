@@ -8,7 +8,6 @@ import {
   leader,
   menu,
   passes,
-  pause,
   paused,
   play,
   showMore,
@@ -111,9 +110,9 @@ pageTest("A line drawn across the stage partitions the cluster, until it is heal
   await eventually(page, "all links work", () => !document.querySelector("[data-link][data-cut='true']"));
 });
 
-pageTest("A loop that a finger draws around a node isolates it", PHONE, async ({ page, context }) => {
-  await pause(page);
-  // The click on Pause may have scrolled the page.
+pageTest("A loop that a finger draws around a node isolates it", { ...PHONE, ...AFTER_ELECTION }, async ({ page, context }) => {
+  await page.getByRole("button", { name: "Partition the network" }).tap();
+  // The tap may have scrolled the page.
   await page.evaluate(() => scrollTo(0, 0));
   const node = await page.locator("[data-node='node-2'] circle").first().boundingBox();
   const stage = await page.locator(".stage-svg").boundingBox();
@@ -126,16 +125,18 @@ pageTest("A loop that a finger draws around a node isolates it", PHONE, async ({
     for (const point of way.slice(1)) await touch("touchMove", [point]);
     await touch("touchEnd", []);
   };
-  // Before a tap on "Partition the network", a finger scrolls the page and draws nothing.
-  await swipe();
-  await page.getByRole("button", { name: "Partition the network" }).tap();
-  assert.equal(await cuts(page), "");
-  await page.evaluate(() => scrollTo(0, 0));
   await swipe();
   await eventually(page, "node-2 is alone", () => {
     return document.querySelectorAll("[data-link][data-cut='true']").length === 8;
   });
   assert.equal(await cuts(page), "0>2 1>2 2>0 2>1 2>3 2>4 3>2 4>2");
+
+  // Without that tap, a finger only scrolls. This comes last, because a page that still scrolls ignores the next tap.
+  await page.getByRole("button", { name: "Heal all" }).tap();
+  await page.evaluate(() => scrollTo(0, 0));
+  await swipe();
+  await frame(page);
+  assert.equal(await cuts(page), "");
 });
 
 pageTest("A node can join, become a learner and leave, and a node's clock and disk can be changed", async ({ page }) => {

@@ -41,13 +41,10 @@ pageTest("A trackpad zooms the timeline in small steps, and scrolls it", AFTER_E
   const { end } = await page.locator("[data-timeline]").evaluate(({ dataset }) => ({ end: Number(dataset.endUs) }));
   const [, whole] = await span();
   await page.mouse.move(x + (width * end) / whole, y + 20);
-  const turn = async (right, down) => {
-    await page.mouse.wheel(right, down);
-  };
-  for (let times = 0; times < 20; times++) await turn(0, -4);
+  for (let times = 0; times < 20; times++) await page.mouse.wheel(0, -4);
   const [from, to] = await span();
   assert.ok(to - from < 0.95 * whole && to - from > 0.7 * whole, `${whole} µs and then ${to - from}`);
-  await turn(-30, 2);
+  await page.mouse.wheel(-30, 2);
   const [earlier, until] = await span();
   assert.ok(earlier < from && until - earlier === to - from, `${from} to ${to}, and then ${earlier} to ${until}`);
 });

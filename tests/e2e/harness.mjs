@@ -9,7 +9,7 @@
 // an exception, fails to load a file, or sends a request to another host.
 //
 // A test runs once, so it must pass on a machine of any speed:
-// - Input returns when the page has acted on it (`input.mjs`). After any other cause, wait for the result or for `frame`.
+// - Clicks, taps and keys return when the page has acted (`input.mjs`). Otherwise wait for the result, or for `frame`.
 // - A playing run goes on while the test is delayed. If the moment matters, open a link to it, such as `AFTER_ELECTION`.
 //   A paused run also takes much less processor time.
 // - Notices and lost messages disappear by themselves, but only while the run plays: see `paceFrames`.
