@@ -1,7 +1,7 @@
 //! The horizontal layout of the log strip, in CSS pixels.
 
 /// Distance between the left edges of two columns, unless all columns must fit.
-pub const COLUMN_PX: u32 = 88;
+pub const COLUMN_PX: u32 = 104;
 /// Minimum distance between the left edges of two columns: a cell has space for its term.
 const COLUMN_PX_MIN: f64 = 28.0;
 /// The space between two cells.

@@ -39,7 +39,7 @@ pub fn fit(view: &LogView, width_px: f64, may_drop_labels: bool) -> Fit {
         view.notes.iter().flat_map(|note| &note.below).map(|it| (*it.indexes.start(), &it.entry.label));
     for (index, label) in own.chain(below) {
         if let Some(most) = index.checked_sub(first).and_then(|column| letters.get_mut(column as usize)) {
-            let wide = label.matches(['m', 'w']).count();
+            let wide = label.matches(['m', 'w', 'M', 'W']).count();
             *most = (label.chars().count() + wide).min(LETTERS_MAX).max(*most);
         }
     }
