@@ -110,32 +110,32 @@ pageTest("A line drawn across the stage partitions the cluster, until it is heal
   await eventually(page, "all links work", () => !document.querySelector("[data-link][data-cut='true']"));
 });
 
-pageTest("A loop that a finger draws around a node isolates it", { ...PHONE, ...AFTER_ELECTION }, async ({ page, context }) => {
-  await page.getByRole("button", { name: "Partition the network" }).tap();
-  // The tap may have scrolled the page.
+/** Moves a finger around node-2. Chromium takes that for a fling, and ignores a tap that follows it. */
+async function swipeAroundNode(page) {
   await page.evaluate(() => scrollTo(0, 0));
   const node = await page.locator("[data-node='node-2'] circle").first().boundingBox();
   const stage = await page.locator(".stage-svg").boundingBox();
-  const right = stage.x + stage.width - 3;
-  const way = [[node.x - 14, stage.y + stage.height - 3], [node.x - 14, node.y - 22], [right, node.y - 22], [right, stage.y + stage.height - 3]];
-  const client = await context.newCDPSession(page);
+  const [right, bottom] = [stage.x + stage.width - 3, stage.y + stage.height - 3];
+  const way = [[node.x - 14, bottom], [node.x - 14, node.y - 22], [right, node.y - 22], [right, bottom]];
+  const client = await page.context().newCDPSession(page);
   const touch = (type, points) => client.send("Input.dispatchTouchEvent", { type, touchPoints: points.map(([x, y]) => ({ x, y })) });
-  const swipe = async () => {
-    await touch("touchStart", [way[0]]);
-    for (const point of way.slice(1)) await touch("touchMove", [point]);
-    await touch("touchEnd", []);
-  };
-  await swipe();
+  await touch("touchStart", [way[0]]);
+  for (const point of way.slice(1)) await touch("touchMove", [point]);
+  await touch("touchEnd", []);
+  await frame(page);
+}
+
+pageTest("A loop that a finger draws around a node isolates it", { ...PHONE, ...AFTER_ELECTION }, async ({ page }) => {
+  await page.getByRole("button", { name: "Partition the network" }).tap();
+  await swipeAroundNode(page);
   await eventually(page, "node-2 is alone", () => {
     return document.querySelectorAll("[data-link][data-cut='true']").length === 8;
   });
   assert.equal(await cuts(page), "0>2 1>2 2>0 2>1 2>3 2>4 3>2 4>2");
+});
 
-  // Without that tap, a finger only scrolls. This comes last, because a page that still scrolls ignores the next tap.
-  await page.getByRole("button", { name: "Heal all" }).tap();
-  await page.evaluate(() => scrollTo(0, 0));
-  await swipe();
-  await frame(page);
+pageTest("A finger cuts nothing until drawing is switched on", { ...PHONE, ...AFTER_ELECTION }, async ({ page }) => {
+  await swipeAroundNode(page);
   assert.equal(await cuts(page), "");
 });
 

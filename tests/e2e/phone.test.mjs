@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 
 import { eventually, pageTest, sweep } from "./harness.mjs";
 import { pageIs, press } from "./lesson-actions.mjs";
-import { frame, paused, playing, speed } from "./page-actions.mjs";
+import { frame, paused, playing } from "./page-actions.mjs";
 
 const SIZES = [{ width: 390, height: 750 }, { width: 667, height: 375 }, { width: 360, height: 640 }];
 
@@ -54,10 +54,9 @@ for (const viewport of sweep(SIZES, 2)) {
   });
 }
 
-pageTest("A pause in a task leaves the stage where it is", { viewport: SIZES[2], reducedMotion: "reduce", fragment: "#lesson=8.5" }, async ({ page }) => {
+pageTest("A pause in a task leaves the stage where it is", { viewport: SIZES[2], reducedMotion: "reduce", fragment: "#lesson=3.8" }, async ({ page }) => {
+  // Waiting neither solves nor loses this task, so it plays until the pause.
   await pageIs(page, "task");
-  // At the lowest speed, the task cannot end before the pause.
-  await speed(page, 0);
   await page.locator(".lesson-next").click();
   await playing(page);
   await frame(page);
