@@ -310,6 +310,7 @@ fn state(attempt: &Attempt, parts: &[PartView], session: &PageSession) -> Judgem
         {
             ("done", strings::DONE)
         }
+        (Page::Task(_), Some(Standing::Failed(_))) => ("failed", strings::FAILED),
         (Page::Task(_), Some(Standing::Met(_))) if attempt.state.was_shown => ("done", strings::SHOWN),
         (Page::Task(_), _) if attempt.state.was_shown => ("open", strings::SHOWING),
         (Page::Task(_), Some(Standing::Met(_))) => ("done", strings::SOLVED),
@@ -322,7 +323,6 @@ fn state(attempt: &Attempt, parts: &[PartView], session: &PageSession) -> Judgem
                 }
             }
         }
-        (Page::Task(_), Some(Standing::Failed(_))) => ("failed", strings::FAILED),
         _ => ("", ""),
     };
     JudgementView { name, words: words.to_owned() }

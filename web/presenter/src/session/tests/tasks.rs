@@ -4,6 +4,7 @@ use super::bookmarks::reloaded;
 use super::*;
 use crate::model::PageView::{Laboratory, Learn, Play};
 use crate::msg::{CourseMsg, Unit};
+use crate::panels::lesson::view::lesson_view;
 
 fn go_to(session: &mut PageSession, wanted: Page) {
     let pages = &session.course.open().expect("a lesson is open").attempt.pages;
@@ -115,4 +116,16 @@ fn a_lost_task_pauses_once_where_it_was_lost() {
     assert_eq!(commits(&session), [1, 3], "node-1 was first");
     session.update(PlaybackMsg::Play);
     play_until(&mut session, "node-0 commits too", |session| commits(session)[0] == 2);
+}
+
+#[test]
+fn a_lost_task_says_so_although_it_was_solved_before() {
+    let state = |session: &PageSession| lesson_view(session).expect("a lesson is open").state.name;
+    let mut session = at_task(8, 0);
+    let solved = r#"{"mini_raft_progress":1,"lessons":{"08_last_word":{"solved":[0]}}}"#;
+    assert_eq!(session.course.merge_file(solved), Some(Ok(())));
+    assert_eq!(state(&session), "done");
+    session.update(PlaybackMsg::Play);
+    play_until(&mut session, "it pauses", |session| !session.player.is_playing());
+    assert_eq!(state(&session), "failed");
 }
