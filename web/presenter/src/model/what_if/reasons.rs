@@ -66,7 +66,7 @@ fn of_ballot(ballot: &Ballot) -> String {
     let cut_off = ballot.voters(LikelyVote::Unreachable).len();
     let mut text = format!("Only {}.", plural(granted.len() as u64, "vote", "votes"));
     if ahead > 0 {
-        text += &format!(" {} more up-to-date.", plural(ahead as u64, "log is", "logs are"));
+        text += &format!(" {} more up-to-date.", plural(ahead as u64, "voter is", "voters are"));
     }
     if cut_off > 0 {
         text += &format!(" {} cut off.", plural(cut_off as u64, "server is", "servers are"));
@@ -76,7 +76,7 @@ fn of_ballot(ballot: &Ballot) -> String {
 
 fn of_risk(world: &World, risk: &Risk) -> String {
     match risk {
-        Risk::Safe => "No server without it can win any more.".to_owned(),
+        Risk::Safe => "Every server that can still win has it.".to_owned(),
         Risk::Rival(rival) => match world.machine(rival.node).and_then(|it| win_once_back(world, it)) {
             Some((back, _)) => format!("{} lacks it, and could win {}.", rival.node, strings::once(back)),
             None => format!("{} lacks it, and could still be elected.", rival.node),

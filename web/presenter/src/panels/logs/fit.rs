@@ -11,7 +11,7 @@ const SNAPSHOT_EM: f64 = 8.0;
 const TERM_EM: f64 = 1.9;
 const LETTER_EM: f64 = 0.5;
 /// The answer to a candidate.
-const VOTE_EM: f64 = 5.0;
+const VOTE_EM: f64 = 6.0;
 /// Longer labels are cut.
 const LETTERS_MAX: usize = 18;
 /// The smallest fonts for labels and for terms, and the font of logs that scroll.

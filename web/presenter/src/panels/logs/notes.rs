@@ -173,7 +173,7 @@ fn note(node: NodeId, news: &LogNews, world: &World, past: Past) -> LogNote {
             format!("agrees with {leader} here, and accepts")
         }
         LogNews::Replaced { leader, matched, first, last, seq } => {
-            note.name = "before".to_owned();
+            note.name = "it had".to_owned();
             note.below
                 .extend((matched.index > Index::ZERO).then(|| compared(matched, Mark::Plain, Some(true))));
             let old = entries_before(seq, node, first.index, world, past);
@@ -209,9 +209,9 @@ fn note(node: NodeId, news: &LogNews, world: &World, past: Past) -> LogNote {
                     let sign = if ours.term < theirs.term { '<' } else { '>' };
                     format!("{answer}: {} {sign} {}", ours.term.0, theirs.term.0)
                 }
-                Ordering::Less => format!("{answer}: shorter"),
+                Ordering::Less => format!("{answer}: has less"),
                 Ordering::Equal => format!("{answer}: same"),
-                Ordering::Greater => format!("{answer}: longer"),
+                Ordering::Greater => format!("{answer}: has more"),
             });
             details = format!(
                 " That log ends with {}, its own with {}.",

@@ -62,9 +62,11 @@ impl Callout {
         let mut short = self.rows.clone();
         short.retain(|row| !matches!(row, Row::Detail(_)));
         let mut least = short.clone();
+        let has_uncounted =
+            |row: &Row| matches!(row, Row::Count(count) if !count.those(Answer::Uncounted).is_empty());
         match &short[..] {
             // Answers that do not count mean nothing without their reason.
-            [_, Row::Count(count), next, ..] if !count.those(Answer::Uncounted).is_empty() => {
+            [_, Row::Count(_), next, ..] if short.iter().any(has_uncounted) => {
                 least.truncate(if matches!(next, Row::Count(_)) { 4 } else { 3 });
             }
             [_, Row::Count(_) | Row::Bar(..), ..] => least.retain(|row| !matches!(row, Row::Status(..))),
