@@ -1,4 +1,4 @@
-// A lesson on a phone: one column in which every part is whole.
+// The page on a phone: one column in which every part is whole.
 
 import assert from "node:assert/strict";
 
@@ -65,4 +65,12 @@ pageTest("A pause in a task leaves the stage where it is", { viewport: SIZES[2],
   await paused(page);
   await frame(page);
   assert.equal(await page.evaluate(() => scrollY), 10);
+});
+
+pageTest("The first request in Play brings the logs into sight", { viewport: SIZES[0], firstVisit: true }, async ({ page }) => {
+  await page.getByRole("button", { name: "Send", exact: true }).click();
+  await eventually(page, "a majority of the logs is above the form", () => {
+    const third = document.querySelectorAll(".replica-row")[2].getBoundingClientRect();
+    return third.bottom <= document.querySelector(".requests").getBoundingClientRect().top;
+  });
 });
