@@ -54,8 +54,9 @@ for (const viewport of sweep(SIZES, 2)) {
   });
 }
 
-pageTest("A pause in a task leaves the stage where it is", { viewport: SIZES[2], reducedMotion: "reduce", fragment: "#lesson=3.8" }, async ({ page }) => {
+pageTest("A pause in a task leaves the stage where it is", { viewport: SIZES[2], reducedMotion: "reduce", fragment: "#lesson=3" }, async ({ page }) => {
   // Waiting neither solves nor loses this task, so it plays until the pause.
+  await page.locator(".lesson-steps button").nth(-2).dispatchEvent("click");
   await pageIs(page, "task");
   await page.locator(".lesson-next").click();
   await playing(page);
