@@ -42,7 +42,7 @@ pageTest("After a crash, the odds say how soon a leader is elected, and a future
     return document.querySelector('[data-node][data-role="leader"]') && document.querySelector("[data-clock]").dataset.timeUs;
   });
   const took = (await elected.jsonValue()) - began;
-  assert.ok(took > after * 0.9, `${took} µs, and ${after} were foretold`);
+  assert.ok(took > after * 0.9, `${took} µs, and ${after} were predicted`);
 });
 
 pageTest("The odds can be stopped, and computed again", AFTER_ELECTION, async ({ page }) => {

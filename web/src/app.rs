@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use mini_raft_course::parts::Part;
 use mini_raft_presenter::model::{PageView, fragment};
 use mini_raft_presenter::msg::Msg;
-use mini_raft_presenter::panels::lesson::view::figure;
+use mini_raft_presenter::panels::lesson::view::{QuestionFigure, figure};
 use mini_raft_presenter::session::PageSession;
 
 use crate::browser::{self, Connection, ServingNode, use_connection};
@@ -159,7 +159,7 @@ fn Run() -> impl IntoView {
         _ => None,
     };
     view! {
-        <div class="run" inert=move || figure.get() == Some("logs")>
+        <div class="run" inert=move || figure.get() == Some(QuestionFigure::Logs)>
             <Stage/>
             <div class="words">{words}</div>
             <div class="beside" inert=move || figure.get().is_some()>

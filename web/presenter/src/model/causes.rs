@@ -101,9 +101,9 @@ pub fn causes_view(past: Past, seq: u64) -> CausesView {
     let mut looked_at = 0;
     while let Some(event) = found.get(looked_at).copied() {
         looked_at += 1;
-        for ground in contributing_events(past, event) {
-            if found.len() < EVENTS_MAX && !found.iter().any(|other| other.seq == ground.seq) {
-                found.push(ground);
+        for cause in contributing_events(past, event) {
+            if found.len() < EVENTS_MAX && !found.iter().any(|other| other.seq == cause.seq) {
+                found.push(cause);
             }
         }
     }
@@ -180,8 +180,8 @@ pub fn cause_of<'a>(past: Past<'a>, event: &Event) -> Option<&'a Event> {
 /// Returns all direct causes of an event: first the main one, then any other answers that were counted, or the fault
 /// that stopped a message.
 pub fn contributing_events<'a>(past: Past<'a>, event: &Event) -> Vec<&'a Event> {
-    let mut grounds: Vec<&Event> = cause_of(past, event).into_iter().collect();
-    let before = |ground: &&Event| ground.seq < event.seq;
+    let mut contributors: Vec<&Event> = cause_of(past, event).into_iter().collect();
+    let before = |cause: &&Event| cause.seq < event.seq;
     let further: Vec<&Event> = match (&event.kind, event.node) {
         (EventKind::Fact(Fact::RoleChanged { why, .. }), Some(node)) => match why {
             RoleReason::PreVoteWon { .. } => votes(past, node, event.seq, true),
@@ -208,12 +208,12 @@ pub fn contributing_events<'a>(past: Past<'a>, event: &Event) -> Vec<&'a Event> 
         (EventKind::Drop { .. }, _) => cause_of_loss(past, event).into_iter().collect(),
         _ => Vec::new(),
     };
-    for ground in further {
-        if !grounds.iter().any(|other| other.seq == ground.seq) {
-            grounds.push(ground);
+    for cause in further {
+        if !contributors.iter().any(|other| other.seq == cause.seq) {
+            contributors.push(cause);
         }
     }
-    grounds
+    contributors
 }
 
 /// Returns the first events that this one led to, at most `most`.
@@ -236,7 +236,7 @@ pub fn effects<'a>(past: Past<'a>, event: &Event, most: usize) -> Vec<&'a Event>
         let is_counted = || {
             let counts =
                 matches!(later.kind, EventKind::Fact(Fact::RoleChanged { .. } | Fact::Committed { .. }));
-            counts && contributing_events(past, later).iter().any(|ground| ground.seq == event.seq)
+            counts && contributing_events(past, later).iter().any(|cause| cause.seq == event.seq)
         };
         is_brought || led.is_some_and(|led| led.seq == event.seq) || is_counted()
     };

@@ -137,16 +137,40 @@ impl Call {
         self.began.event == event || self.end.as_ref().is_some_and(is_of_end)
     }
 
-    /// Returns how the operation is shown: `read`, `write`, `rejected`, `unknown`, `open`, or `broken` if its result is
-    /// not linearizable.
-    pub fn look(&self) -> &'static str {
+    pub fn look(&self) -> CallLook {
         match &self.end {
-            None => "open",
-            Some(CallEnd { broken: Some(_), .. }) => "broken",
-            Some(CallEnd { result: Err(ClientError::Rejected), .. }) => "rejected",
-            Some(CallEnd { result: Err(ClientError::Unknown), .. }) => "unknown",
-            Some(_) if matches!(self.op, Op::Get { .. }) => "read",
-            Some(_) => "write",
+            None => CallLook::Open,
+            Some(CallEnd { broken: Some(_), .. }) => CallLook::Broken,
+            Some(CallEnd { result: Err(ClientError::Rejected), .. }) => CallLook::Rejected,
+            Some(CallEnd { result: Err(ClientError::Unknown), .. }) => CallLook::Unknown,
+            Some(_) if matches!(self.op, Op::Get { .. }) => CallLook::Read,
+            Some(_) => CallLook::Write,
+        }
+    }
+}
+
+/// How an operation is shown.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CallLook {
+    Open,
+    Read,
+    Write,
+    Rejected,
+    Unknown,
+    /// Its result is not linearizable.
+    Broken,
+}
+
+impl CallLook {
+    /// Returns the value of `data-look`.
+    pub fn name(self) -> &'static str {
+        match self {
+            CallLook::Open => "open",
+            CallLook::Read => "read",
+            CallLook::Write => "write",
+            CallLook::Rejected => "rejected",
+            CallLook::Unknown => "unknown",
+            CallLook::Broken => "broken",
         }
     }
 }
@@ -166,7 +190,7 @@ mod tests {
     }
 
     fn looks(calls: &Calls) -> Vec<&'static str> {
-        calls.between(0, u64::MAX).map(Call::look).collect()
+        calls.between(0, u64::MAX).map(|call| call.look().name()).collect()
     }
 
     #[test]

@@ -33,6 +33,7 @@ pub mod stage;
 pub mod term_colour;
 #[cfg(test)]
 pub(crate) mod test_run;
+pub mod text_width;
 pub mod timeline_summary;
 pub mod what_if;
 

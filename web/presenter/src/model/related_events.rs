@@ -37,7 +37,7 @@ pub fn related<'a>(world: &World, past: Past<'a>, selection: Selection) -> Vec<R
         }
         Selection::Event(seq) => {
             let Some(event) = past.event(seq) else { return Vec::new() };
-            let causes = contributing_events(past, event).into_iter().map(|ground| (CAUSE, ground));
+            let causes = contributing_events(past, event).into_iter().map(|cause| (CAUSE, cause));
             let led_to = effects(past, event, EFFECTS_MAX).into_iter().map(|effect| (EFFECT, effect));
             causes.chain(led_to).collect()
         }

@@ -1,5 +1,7 @@
 //! Switches, compares and changes branches, and undoes and redoes the user's commands.
 
+use std::ops::Range;
+
 use mini_raft_core::timeline::{BranchId, Place};
 
 use super::player::{NoticeView, Player, Tone};
@@ -18,11 +20,19 @@ pub(super) struct Branching {
     warned_of_later_steps: Option<BranchId>,
 }
 
+/// What has happened to the user's last commands.
+#[derive(Clone, Copy)]
+pub(super) enum Edit {
+    Undone,
+    Redone,
+}
+
 impl Branching {
-    pub(super) fn update(&mut self, msg: BranchMsg, player: &mut Player) {
+    /// Handles a message. Returns whether it has undone or redone commands of this run.
+    pub(super) fn update(&mut self, msg: BranchMsg, player: &mut Player) -> Option<Edit> {
         match msg {
-            BranchMsg::Undo => undo(player),
-            BranchMsg::Redo => redo(player),
+            BranchMsg::Undo => return undo(player),
+            BranchMsg::Redo => return redo(player),
             BranchMsg::Switch(id) => switch(BranchId(id), player),
             BranchMsg::Rename { branch, name } => {
                 let name: String = name.trim().chars().take(NAME_LETTERS_MAX).collect();
@@ -34,25 +44,23 @@ impl Branching {
             BranchMsg::LeaveOutRest => leave_out_rest(player),
             BranchMsg::Compare(comparison) => self.comparison = comparison,
         }
+        None
     }
 
     /// Returns a notice if the user's commands have begun a branch in a paused run. Once in each branch, the notice also
-    /// says that the later steps of the scenario will follow, and offers to leave them out.
+    /// says that the `later` steps of the journal will follow, and offers to leave them out.
     pub(super) fn notice_after_commands(
         &mut self,
         began_branch: bool,
+        later: Range<usize>,
         player: &Player,
     ) -> Option<NoticeView> {
         let (run, tells_of_branch) = (&player.run, began_branch && !player.is_playing());
         let title = if tells_of_branch { strings::BEGUN } else { strings::GOES_ON };
-        let later = &run.timeline().journal()[run.later_steps()];
+        let later = &run.timeline().journal()[later];
         let branch = run.branches().current().id;
         match later.first() {
-            // The later steps of Play's example are only its client's requests.
-            Some(first)
-                if !super::example::is(&run.scenario)
-                    && self.warned_of_later_steps.replace(branch) != Some(branch) =>
-            {
+            Some(first) if self.warned_of_later_steps.replace(branch) != Some(branch) => {
                 let notice =
                     NoticeView::new(Tone::Plain, title, vec![strings::steps_follow(later.len(), first)]);
                 let msgs = vec![BranchMsg::LeaveOutRest.into(), PlaybackMsg::Play.into()];
@@ -64,49 +72,35 @@ impl Branching {
 }
 
 /// Undoes the last commands, and moves to just before them.
-fn undo(player: &mut Player) {
+fn undo(player: &mut Player) -> Option<Edit> {
     player.notices.clear_refusal();
     player.set_playing(false);
-    let had_yielded = super::example::must_yield(&player.run);
     if player.run.edit(|branches, events| branches.undo(events)) {
-        if had_yielded {
-            super::example::resume(&mut player.run);
-        }
         player.enter_other_past(player.run.now());
         player.announcer.say(strings::UNDONE.to_owned());
         player.announce_moment();
-    } else if player.previous_run_id().is_some() {
+        return Some(Edit::Undone);
+    }
+    if player.previous_run_id().is_some() {
         // The last thing that the user did was to start this run.
         player.return_to_previous();
     } else {
         player.notices.refuse(strings::NOTHING_TO_UNDO);
     }
+    None
 }
 
-fn redo(player: &mut Player) {
+fn redo(player: &mut Player) -> Option<Edit> {
     player.notices.clear_refusal();
     player.set_playing(false);
-    if player.run.edit(|branches, events| branches.redo(events)) {
-        super::example::yield_to_visitor(&mut player.run);
-        player.enter_other_past(player.run.last_command_at());
-        if super::example::must_yield(&player.run) {
-            delete_twin(player);
-        }
-        player.announcer.say(strings::REDONE.to_owned());
-        player.announce_moment();
-    } else {
+    if !player.run.edit(|branches, events| branches.redo(events)) {
         player.notices.refuse(strings::NOTHING_TO_REDO);
+        return None;
     }
-}
-
-/// Deletes the branch that an undo has left behind, if the present one has become the same run.
-fn delete_twin(player: &mut Player) {
-    let journal = player.run.timeline().journal();
-    let twin =
-        player.run.branches().others().find(|(it, other)| it.name.is_none() && other.journal() == journal);
-    if let Some(id) = twin.map(|(branch, _)| branch.id) {
-        player.run.delete_branch(id);
-    }
+    player.enter_other_past(player.run.last_command_at());
+    player.announcer.say(strings::REDONE.to_owned());
+    player.announce_moment();
+    Some(Edit::Redone)
 }
 
 /// Switches to another branch, at the present moment, or at the end of that branch if it is earlier.

@@ -7,6 +7,8 @@ use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::{Branches, Timeline};
 use mini_raft_course::what_if::reach::reaches_majority;
 
+use super::branches::Edit;
+use super::player::Player;
 use super::run::ActiveRun;
 
 const NAME: &str = "Five servers keep the same data";
@@ -69,7 +71,7 @@ pub(super) fn speed(scenario: &Scenario) -> f64 {
 
 /// Whether the client must send nothing new. Once the visitor has sent a request, the data is theirs. Without a majority,
 /// the client's requests would pile up.
-pub(super) fn must_yield(run: &ActiveRun) -> bool {
+fn should_stop_client(run: &ActiveRun) -> bool {
     let is_visitors = |command: &Command| matches!(command, Command::Request { .. }) && !is_scripted(command);
     let world = run.world();
     is(&run.scenario)
@@ -77,17 +79,40 @@ pub(super) fn must_yield(run: &ActiveRun) -> bool {
             || !world.machines().iter().any(|machine| reaches_majority(world, machine.id())))
 }
 
-/// Drops the client's later requests if it must yield.
-pub(super) fn yield_to_visitor(run: &mut ActiveRun) {
-    if must_yield(run) {
+/// Drops the client's later requests if it should stop.
+pub(super) fn stop_client_if_needed(run: &mut ActiveRun) {
+    if should_stop_client(run) {
         run.edit(|branches, _| drop_later_requests(branches.timeline_mut()));
     }
 }
 
+/// Runs a change of the branches. If that undoes or redoes what stopped the client, the client resumes or stops again.
+pub(super) fn keep_client_in_step(player: &mut Player, change: impl FnOnce(&mut Player) -> Option<Edit>) {
+    let was_stopped = should_stop_client(&player.run);
+    match change(player) {
+        Some(Edit::Undone) if was_stopped => resume_client(&mut player.run),
+        Some(Edit::Redone) if should_stop_client(&player.run) => {
+            stop_client_if_needed(&mut player.run);
+            delete_twin(&mut player.run);
+        }
+        _ => return,
+    }
+    player.enter_branch(player.run.now());
+}
+
+/// Deletes the branch that an undo has left behind, if the present one has become the same run.
+fn delete_twin(run: &mut ActiveRun) {
+    let journal = run.timeline().journal();
+    let twin = run.branches().others().find(|(it, other)| it.name.is_none() && other.journal() == journal);
+    if let Some(id) = twin.map(|(branch, _)| branch.id) {
+        run.delete_branch(id);
+    }
+}
+
 /// Gives the client its later requests back, if what has just been undone was what stopped it.
-pub(super) fn resume(run: &mut ActiveRun) {
+fn resume_client(run: &mut ActiveRun) {
     // A branch with a known future has all the requests that belong to that future.
-    if must_yield(run) || !run.timeline().is_at_end() {
+    if should_stop_client(run) || !run.timeline().is_at_end() {
         return;
     }
     let kept = run.timeline().journal().iter().filter(|(_, command)| is_scripted(command)).count();

@@ -228,7 +228,9 @@ impl PageSession {
                 self.change_cluster(&msg);
                 self.deselect_message_in_play();
             }
-            Msg::Branch(msg) => self.branching.update(msg, player),
+            Msg::Branch(msg) => {
+                example::keep_client_in_step(player, |player| self.branching.update(msg, player))
+            }
             Msg::ByHand(msg) => self.update_by_hand(msg),
             Msg::Library(msg) => self.library.update(msg, player),
             Msg::View(msg) => self.view_options.update(msg),

@@ -53,7 +53,7 @@ fn FieldRow(view: Signal<InspectorView>, name: String, field: Signal<FieldView>)
     };
     view! {
         <dt translate=field.read_untracked().is_key.then_some("no")>{name}</dt>
-        <dd data-hue=move || field.read().term.and_then(hue) data-changed=move || watched.read().mark>
+        <dd data-hue=move || field.read().term.and_then(hue) data-changed=move || watched.read().mark()>
             {value}
         </dd>
     }
@@ -75,9 +75,16 @@ fn FieldButton(field: NodeField, children: Children) -> impl IntoView {
 #[derive(Clone, PartialEq)]
 struct MarkedValue<T> {
     value: T,
-    /// The attribute `data-changed`. It alternates with each change, so that the animation starts again.
-    mark: Option<&'static str>,
+    /// How often it has changed since the last jump in time.
+    changes: u64,
     jump_count: u64,
+}
+
+impl<T> MarkedValue<T> {
+    /// Returns the value of `data-changed`. It alternates with each change, so that the animation starts again.
+    fn mark(&self) -> Option<&'static str> {
+        (self.changes > 0).then_some(if self.changes % 2 == 1 { "odd" } else { "even" })
+    }
 }
 
 /// Follows a value. A jump in time is no change: it would mark almost every field.
@@ -90,13 +97,9 @@ where
 {
     Memo::new(move |before: Option<&MarkedValue<T>>| {
         let (value, jump_count) = (value(), view.read().jump_count);
-        let mark =
-            before.filter(|before| before.jump_count == jump_count).and_then(|before| match before.mark {
-                mark if before.value == value => mark,
-                Some("odd") => Some("even"),
-                _ => Some("odd"),
-            });
-        MarkedValue { value, mark, jump_count }
+        let before = before.filter(|before| before.jump_count == jump_count);
+        let changes = before.map_or(0, |before| before.changes + u64::from(before.value != value));
+        MarkedValue { value, changes, jump_count }
     })
 }
 
@@ -132,7 +135,7 @@ fn Peer(view: Signal<InspectorView>, leader: u32, node: u32, row: Signal<PeerRow
     let index = |name, of: fn(&PeerRow) -> u64| {
         let index = watch(view, move || of(&row.read()));
         view! {
-            <FieldButton field=NodeField { node: leader, name } attr:data-changed=move || index.read().mark>
+            <FieldButton field=NodeField { node: leader, name } attr:data-changed=move || index.read().mark()>
                 {move || index.read().value}
             </FieldButton>
         }

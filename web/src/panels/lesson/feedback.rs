@@ -2,8 +2,8 @@
 
 use leptos::prelude::*;
 use mini_raft_presenter::msg::CourseMsg;
-use mini_raft_presenter::panels::lesson::checklist::PartView;
-use mini_raft_presenter::panels::lesson::view::{AnswerView, ChoiceView};
+use mini_raft_presenter::panels::lesson::checklist::{PartView, TaskState};
+use mini_raft_presenter::panels::lesson::view::{AnswerView, ChoiceSign, ChoiceView};
 
 use super::text::paragraphs;
 use super::use_send;
@@ -31,7 +31,11 @@ pub(super) fn Answer(answer: AnswerView) -> impl IntoView {
         let remark = (!choice.remark.is_empty()).then(|| view! { <em>{choice.remark}</em> });
         let other_run = choice.other_run.map(|link| view! { <a href=link>"Show such a run"</a> });
         let note = view! { {remark} " " {paragraphs(&choice.why)} " " {choice.show.map(show)} {other_run} };
-        item(choice.sign, name, note.into_any())
+        let spoken = match choice.sign {
+            ChoiceSign::Right | ChoiceSign::Missed => "right",
+            ChoiceSign::Wrong | ChoiceSign::Mistaken => "wrong",
+        };
+        item(choice.sign.name(), spoken, name, note.into_any())
     };
     view! {
         {case.map(|case| view! { <Figure case/> })}
@@ -44,7 +48,14 @@ pub(super) fn Answer(answer: AnswerView) -> impl IntoView {
 
 #[component]
 pub(super) fn Checklist(parts: Vec<PartView>) -> impl IntoView {
-    let part = |PartView { name, state, note }| item(state, explained(name).into_any(), sentence(note));
+    let part = |PartView { name, state, note }| {
+        let spoken = match state {
+            TaskState::Open => "to do",
+            TaskState::Done => "done",
+            TaskState::Failed => "failed",
+        };
+        item(state.name(), spoken, explained(name).into_any(), sentence(note))
+    };
     (!parts.is_empty()).then(|| {
         view! { <ol class="lesson-list" aria-label="The parts of the task">{parts.into_iter().map(part).collect_view()}</ol> }
     })
@@ -55,13 +66,7 @@ fn show(msg: CourseMsg) -> impl IntoView {
     view! { <button class="link" type="button" on:click=move |_| send(msg.clone())>"Show it"</button> }
 }
 
-fn item(sign: &'static str, name: AnyView, note: AnyView) -> AnyView {
-    let spoken = match sign {
-        "missed" => "right",
-        "mistaken" => "wrong",
-        "open" => "to do",
-        word => word,
-    };
+fn item(sign: &'static str, spoken: &'static str, name: AnyView, note: AnyView) -> AnyView {
     view! { <li data-sign=sign><i role="img" aria-label=spoken></i><b>{name}</b> " " <div>{note}</div></li> }
         .into_any()
 }

@@ -7,8 +7,9 @@ mod text;
 use leptos::html;
 use leptos::prelude::*;
 use mini_raft_presenter::msg::{CourseMsg, Direction, Msg};
+use mini_raft_presenter::panels::lesson::checklist::TaskState;
 use mini_raft_presenter::panels::lesson::view::{
-    ButtonKind, JudgementView, LessonView, StepView, lesson_view,
+    ButtonKind, JudgementView, LessonView, QuestionFigure, StepView, lesson_view,
 };
 use web_sys::MouseEvent;
 
@@ -53,7 +54,7 @@ fn Card(view: Memo<LessonView>) -> impl IntoView {
         }
     };
     view! {
-        <section class="card lesson" aria-labelledby="lesson-title" data-page=move || view.read().kind data-figure=move || view.read().figure data-short=move || view.read().is_short()>
+        <section class="card lesson" aria-labelledby="lesson-title" data-page=move || view.read().kind data-figure=move || view.read().figure.map(QuestionFigure::name) data-short=move || view.read().is_short()>
             <header>
                 <button
                     class="lesson-place link"
@@ -145,7 +146,8 @@ fn Current(view: Memo<LessonView>) -> impl IntoView {
         (!words.is_empty()).then(|| view! { <p class=class>{explained(words)}</p> })
     };
     let judgement = move || {
-        let JudgementView { name, words } = state.get();
+        let JudgementView { state, words } = state.get();
+        let name = state.map_or("", TaskState::name);
         (!words.is_empty()).then(|| view! { <p class="lesson-state" data-state=name>{sentence(words)}</p> })
     };
     // A screen reader announces only changes inside an element that already exists.
@@ -161,7 +163,7 @@ fn Current(view: Memo<LessonView>) -> impl IntoView {
             {move || line("lesson-rule", rule.get())}
             <div aria-live="polite">{move || line("lesson-hint", hint.get())}</div>
             <Show when=move || ends_lesson.get()><SaveReminder/></Show>
-            <div class="lesson-status" data-state=move || state.read().name>
+            <div class="lesson-status" data-state=move || state.read().state.map_or("", TaskState::name)>
                 <div role="status">{judgement}</div>
                 <Show when=move || view.read().offers_help><Help/></Show>
             </div>
@@ -174,7 +176,7 @@ const LIST_START: &str = ".lesson-list i";
 
 /// Returns the selector of what the student must see now, if the window is too low for everything.
 fn needed_part(view: &LessonView) -> &'static str {
-    let is_judged = matches!(view.state.name, "done" | "failed");
+    let is_judged = matches!(view.state.state, Some(TaskState::Done | TaskState::Failed));
     let has_list = !view.parts.is_empty() || view.answer.as_ref().is_some_and(|it| !it.choices.is_empty());
     match view.button.kind {
         ButtonKind::Wait | ButtonKind::Pause => ".summary",

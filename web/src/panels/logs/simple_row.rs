@@ -5,7 +5,7 @@ use mini_raft_course::parts::Part;
 use mini_raft_presenter::model::log::LogProgress;
 use mini_raft_presenter::panels::logs::cell::cell_views;
 use mini_raft_presenter::panels::logs::notes::{Compared, LogNote};
-use mini_raft_presenter::panels::logs::role::{role_word, without_vote};
+use mini_raft_presenter::panels::logs::role::{is_latest_leader, role_word, without_vote};
 use mini_raft_presenter::panels::logs::view::LogView;
 
 use super::row::Cells;
@@ -31,6 +31,7 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, selected: Memo<Option<(u32, 
     let role = Memo::new(move |_| {
         without_vote(&row.read()).or_else(|| role_word(node, &shared.stage.read(), shared.parts.get()))
     });
+    let leads = move || shared.shows(Part::Roles) && is_latest_leader(node, &shared.stage.read());
     let progress = Memo::new(move |_| row.read().progress.filter(|_| shared.shows(Part::ReplicationMarks)));
     let mark = move |name: &'static str, index: u64, from: u64, to: u64| {
         view! {
@@ -63,7 +64,7 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, selected: Memo<Option<(u32, 
             data-recedes=move || view.read().receding.contains(&node)
             style=("--end", line_after)
         >
-            <span class="replica-name" role="rowheader" data-leader=move || (role.get() == Some("leader")).to_string()>
+            <span class="replica-name" role="rowheader" data-leader=move || leads().to_string()>
                 <span translate="no" class:highlighted=move || shared.highlight.read().nodes.contains(&node)>
                     {node_name(node)}
                 </span>

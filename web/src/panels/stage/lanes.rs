@@ -16,6 +16,25 @@ use crate::ui::{For, Press, named, pressable, shows_focus};
 /// The width of the area beside the line in which a click hits a lane, in CSS pixels.
 const HIT_WIDTH: f64 = 12.0;
 
+/// How many directions of a link are cut.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Cuts {
+    None,
+    One,
+    Both,
+}
+
+impl Cuts {
+    /// Returns the value of `data-cuts`.
+    fn name(self) -> &'static str {
+        match self {
+            Cuts::None => "none",
+            Cuts::One => "one",
+            Cuts::Both => "both",
+        }
+    }
+}
+
 /// All links. Together they are one stop for the Tab key, and the arrow keys move between them.
 #[component]
 pub(super) fn Lanes(view: Signal<LinksView>) -> impl IntoView {
@@ -67,16 +86,16 @@ pub(super) fn Lanes(view: Signal<LinksView>) -> impl IntoView {
 fn Link(view: Signal<LinksView>, focused: RwSignal<(u32, u32)>, a: u32, b: u32) -> impl IntoView {
     let is_cut = move |from, to| find(&view.read(), from, to).is_some_and(|lane| lane.cut);
     let cuts = Memo::new(move |_| match (is_cut(a, b), is_cut(b, a)) {
-        (false, false) => "none",
-        (true, true) => "both",
-        _ => "one",
+        (false, false) => Cuts::None,
+        (true, true) => Cuts::Both,
+        _ => Cuts::One,
     });
     let is_idle = move || view.read().down.iter().any(|node| [a, b].contains(node)).then_some("true");
     let display =
         move || [a, b].iter().any(|end| !view.read().geometry.shows(RouteEnd::Node(*end))).then_some("none");
     let is_apart = move || view.read().geometry.are_apart(a, b).then_some("true");
     view! {
-        <g class="link-line" display=display data-apart=is_apart data-cuts=move || cuts.get() data-idle=is_idle>
+        <g class="link-line" display=display data-apart=is_apart data-cuts=move || cuts.get().name() data-idle=is_idle>
             <Lane view focused cuts from=a to=b/>
             <Lane view focused cuts from=b to=a/>
         </g>
@@ -88,7 +107,7 @@ fn Link(view: Signal<LinksView>, focused: RwSignal<(u32, u32)>, a: u32, b: u32) 
 fn Lane(
     view: Signal<LinksView>,
     focused: RwSignal<(u32, u32)>,
-    cuts: Memo<&'static str>,
+    cuts: Memo<Cuts>,
     from: u32,
     to: u32,
 ) -> impl IntoView {
@@ -111,7 +130,7 @@ fn Lane(
         move || format!("translate({:.1} 0) rotate({:.2})", way.read().from.distance(cut()), -angle());
     // Each lane draws half of a single line. An arrow goes all the way.
     let line = move || match cuts.get() {
-        "one" => format!("M4 0H{:.1}", length() - 12.0),
+        Cuts::One => format!("M4 0H{:.1}", length() - 12.0),
         _ => format!("M{:.1} 0H0", length() / 2.0),
     };
     let state = move || match (is_cut(), is_broken()) {
@@ -126,7 +145,7 @@ fn Lane(
         dispatcher.send(match (press.with_shift, untrack(is_cut)) {
             (true, true) => ClusterMsg::Heal { from, to },
             (true, false) => ClusterMsg::Cut { from, to },
-            (false, _) if cuts.get_untracked() == "none" => ClusterMsg::CutBoth(from, to),
+            (false, _) if cuts.get_untracked() == Cuts::None => ClusterMsg::CutBoth(from, to),
             (false, _) => ClusterMsg::HealBoth(from, to),
         });
         dispatcher.select(if has_inspector() { Selection::Link { from, to } } else { Selection::Nothing });

@@ -151,7 +151,7 @@ fn Drawing(
                     <rect class="hatch-line" width={2.5} height="7"></rect>
                 </pattern>
             </defs>
-            <Pictures pictures=Signal::derive(move || drawing.read().ground.clone())/>
+            <Pictures pictures=Signal::derive(move || drawing.read().background.clone())/>
             <Lanes view=links/>
             <Pictures pictures=Signal::derive(move || drawing.read().callouts.clone())/>
             // Messages are below the nodes, so that a click on a node never hits a message that passes over it.

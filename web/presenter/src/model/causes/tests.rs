@@ -52,8 +52,8 @@ fn a_majority_rests_on_each_of_its_answers() {
     let won =
         find(&sample, |kind| matches!(kind, EventKind::Fact(Fact::RoleChanged { to: RoleName::Leader, .. })));
     let counted = |event: &&&Event| matches!(event.kind, EventKind::Fact(Fact::VoteCounted { .. }));
-    let grounds = contributing_events(sample.past(), won);
-    assert_eq!(grounds.iter().filter(counted).count(), 3, "three votes: {grounds:?}");
+    let contributors = contributing_events(sample.past(), won);
+    assert_eq!(contributors.iter().filter(counted).count(), 3, "three votes: {contributors:?}");
     let view = causes_view(sample.past(), won.seq);
     assert!(view.spans.len() >= 3 && view.spans.contains_key(&leader.0), "{view:?}");
     let voters: Vec<u32> =
@@ -151,7 +151,7 @@ fn a_message_to_a_crashed_node_blames_the_crash() {
     sample.run_for(200);
     let lost = find(&sample, |kind| matches!(kind, EventKind::Drop { why: DropReason::Down, .. }));
     let crash = find(&sample, |kind| matches!(kind, EventKind::Crash { .. }));
-    assert!(contributing_events(sample.past(), lost).iter().any(|ground| ground.seq == crash.seq));
+    assert!(contributing_events(sample.past(), lost).iter().any(|cause| cause.seq == crash.seq));
 }
 
 #[test]

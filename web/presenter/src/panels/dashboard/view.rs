@@ -7,7 +7,7 @@ use mini_raft_core::time::Micros;
 
 use crate::model::election::{SlowNetwork, can_elect, reaches, slow_network, voting_node};
 use crate::model::fraction;
-use crate::model::stage::{NodeState, node_view};
+use crate::model::stage::{MemberKind, NodeState, NodeView, node_view};
 use crate::session::PageSession;
 use crate::text;
 
@@ -188,22 +188,28 @@ fn spark(values: impl Iterator<Item = f64>) -> String {
 
 /// Returns the state of the world's cluster.
 pub fn overview(world: &World) -> Overview {
-    let nodes: Vec<NodeRow> = world.machines().iter().map(|machine| node_row(world, machine)).collect();
-    let in_state = |states: &[&str]| nodes.iter().filter(|row| states.contains(&row.state)).count();
-    Overview {
+    let views: Vec<NodeView> = world.machines().iter().map(|it| node_view(world, it, false)).collect();
+    let mut overview = Overview {
         health: health(world),
-        leaders: in_state(&["leader"]),
-        followers: in_state(&["follower"]),
-        without_vote: in_state(&["learner", "no member", "no vote"]),
-        candidates: in_state(&["candidate", "pre-candidate"]),
-        unreachable: in_state(&["paused", "down"]),
-        term: nodes.iter().map(|row| row.term).max().unwrap_or(0),
-        nodes,
+        term: views.iter().map(|view| view.term).max().unwrap_or(0),
+        nodes: views.iter().map(node_row).collect(),
+        ..Overview::default()
+    };
+    for view in &views {
+        *match view.state {
+            NodeState::Leader => &mut overview.leaders,
+            NodeState::Follower if view.member == MemberKind::Voter => &mut overview.followers,
+            NodeState::Follower => &mut overview.without_vote,
+            NodeState::Candidate | NodeState::PreCandidate => &mut overview.candidates,
+            NodeState::Down | NodeState::Unheard | NodeState::Paused | NodeState::Silent => {
+                &mut overview.unreachable
+            }
+        } += 1;
     }
+    overview
 }
 
-fn node_row(world: &World, machine: &Machine) -> NodeRow {
-    let view = node_view(world, machine, false);
+fn node_row(view: &NodeView) -> NodeRow {
     let state = match view.state {
         NodeState::Follower => view.member.follower(),
         state => state.name(),

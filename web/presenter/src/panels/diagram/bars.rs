@@ -7,15 +7,17 @@ use super::strings;
 use super::view::DiagramView;
 use crate::model::PathView;
 use crate::model::Point;
-use crate::model::client_calls::Call;
+use crate::model::client_calls::{Call, CallLook};
 use crate::model::diagram_data::Lifeline;
+use crate::model::text_width::text_width;
 
 /// Half the width of a bar.
 pub(super) const HALF_PX: f64 = 7.5;
 /// Minimum length of a bar. A shorter one would be invisible.
 const LENGTH_PX_MIN: f64 = 3.0;
-/// Width of a letter in a label.
-const LETTER_PX: f64 = 6.0;
+/// The size of the font of a label, and its distance from the start or the side of its bar.
+const FONT_PX: f64 = 10.0;
+const GAP_PX: f64 = 6.0;
 
 /// Returns all bars. Bars that look alike form one path.
 pub fn bars(view: &DiagramView, layout: &DiagramLayout) -> Vec<PathView> {
@@ -26,7 +28,7 @@ pub fn bars(view: &DiagramView, layout: &DiagramLayout) -> Vec<PathView> {
         // The bar of an unfinished operation is open at the bottom.
         let close = if call.end.is_some() { "Z" } else { "" };
         let (top, bottom) = (from.y, to.y);
-        *add_to(&mut paths, call.look(), None) +=
+        *add_to(&mut paths, call.look().name(), None) +=
             &format!("M{left:.1} {bottom:.1}V{top:.1}H{right:.1}V{bottom:.1}{close}");
     }
     paths
@@ -38,14 +40,13 @@ pub fn labels(view: &DiagramView, layout: &DiagramLayout) -> Vec<(&'static str, 
     let label = |call: &Call| {
         let (from, to) = ends(call, view, layout);
         let text = strings::call_label(call);
-        if call.look() == "broken" {
-            let transform =
-                format!("translate({:.1} {:.1})", from.x - HALF_PX - LETTER_PX, from.middle(to).y);
-            return (to.y > layout.top()).then_some(("broken", transform, text));
+        if call.look() == CallLook::Broken {
+            let transform = format!("translate({:.1} {:.1})", from.x - HALF_PX - GAP_PX, from.middle(to).y);
+            return (to.y > layout.top()).then_some((call.look().name(), transform, text));
         }
-        let is_long_enough = (text.chars().count() as f64 + 1.5) * LETTER_PX <= to.y - from.y;
-        let transform = || format!("translate({:.1} {:.1})rotate(90)", from.x, from.y + LETTER_PX);
-        is_long_enough.then(|| (call.look(), transform(), text))
+        let is_long_enough = text_width(&text) * FONT_PX + 1.5 * GAP_PX <= to.y - from.y;
+        let transform = || format!("translate({:.1} {:.1})rotate(90)", from.x, from.y + GAP_PX);
+        is_long_enough.then(|| (call.look().name(), transform(), text))
     };
     view.calls.iter().filter_map(label).collect()
 }

@@ -2,6 +2,7 @@
 
 use super::view::DiagramView;
 use crate::model::diagram_data::Lifeline;
+use crate::model::text_width::text_width;
 use crate::model::{Point, first_round};
 
 /// Height of the names of the lines at the top.
@@ -12,8 +13,8 @@ const TIMES_PX: f64 = 58.0;
 const EDGE_PX: f64 = 10.0;
 /// Width of a line's name.
 const NAME_PX: f64 = 56.0;
-/// Width of a letter beside a band.
-const LETTER_PX: f64 = 6.4;
+/// The size of the font beside a band.
+const FONT_PX: f64 = 11.5;
 /// Width of a band with the space around it.
 const BAND_ROOM_PX: f64 = 18.0;
 /// Minimum distance between two ticks of the time axis.
@@ -57,12 +58,11 @@ impl DiagramLayout {
         self.width - TIMES_PX - EDGE_PX < NAME_PX * self.lines.len() as f64
     }
 
-    /// Returns whether this number of letters fits between the band of a line and the next line, or the edge of the
-    /// sheet.
-    pub fn has_room(&self, line: Lifeline, letters: usize) -> bool {
+    /// Returns whether these words fit between the band of a line and the next line, or the edge of the sheet.
+    pub fn has_room(&self, line: Lifeline, words: &str) -> bool {
         let next = self.lines.iter().skip_while(|other| **other != line).nth(1);
         let end = next.map_or(self.width, |next| self.x(*next));
-        self.x(line) + letters as f64 * LETTER_PX + BAND_ROOM_PX <= end
+        self.x(line) + text_width(words) * FONT_PX + BAND_ROOM_PX <= end
     }
 
     /// Returns the vertical position of a moment.
@@ -135,9 +135,9 @@ mod tests {
     fn words_reach_no_further_than_the_next_line() {
         let layout = layout();
         for (line, end) in [(LINES[0], layout.x(LINES[1])), (LINES[2], 360.0)] {
-            let most = (0..100).rev().find(|letters| layout.has_room(line, *letters)).unwrap();
-            let room = end - layout.x(line) - most as f64 * LETTER_PX;
-            assert!((BAND_ROOM_PX..BAND_ROOM_PX + LETTER_PX).contains(&room), "{room} px are left");
+            let most = (0..100).rev().find(|letters| layout.has_room(line, &"字".repeat(*letters))).unwrap();
+            let room = end - layout.x(line) - most as f64 * FONT_PX;
+            assert!((BAND_ROOM_PX..BAND_ROOM_PX + FONT_PX).contains(&room), "{room} px are left");
         }
     }
 

@@ -16,10 +16,28 @@ use crate::text::{self, condition};
 pub struct PartView {
     /// What it asks for.
     pub name: String,
-    /// The value of `data-sign`: `done`, `open` or `failed`.
-    pub state: &'static str,
+    pub state: TaskState,
     /// How things stand, or what is missing. It may be empty.
     pub note: String,
+}
+
+/// How far a task, or a part of it, has come.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum TaskState {
+    Open,
+    Done,
+    Failed,
+}
+
+impl TaskState {
+    /// Returns the value of `data-sign` and `data-state`.
+    pub fn name(self) -> &'static str {
+        match self {
+            TaskState::Open => "open",
+            TaskState::Done => "done",
+            TaskState::Failed => "failed",
+        }
+    }
 }
 
 /// Returns the parts of the current task. What it forbids is listed only once it has happened.
@@ -34,26 +52,26 @@ pub(super) fn checklist(attempt: &Attempt, run: &Run, is_playing: bool) -> Vec<P
         let start = end;
         end = (start + 1..parts.len()).find(|at| name_at(*at) != Some(&None)).unwrap_or(parts.len());
         let row = &parts[start..end];
-        let is_next = rows.iter().all(|row| row.state == "done");
+        let is_next = rows.iter().all(|row| row.state == TaskState::Done);
         let (state, note) = match row.iter().map(|(_, status)| *status).find(|status| status.is_failed()) {
-            Some(Status::OutOfReach(obstacle)) => ("failed", Some(strings::obstacle(obstacle))),
-            Some(_) => ("failed", None),
+            Some(Status::OutOfReach(obstacle)) => (TaskState::Failed, Some(strings::obstacle(obstacle))),
+            Some(_) => (TaskState::Failed, None),
             None if row.iter().all(|(part, _)| part.is_ban()) => continue,
             None if row.iter().all(|(_, status)| *status == Status::Done) => {
                 // Whoever has stopped too many servers must not be told that this part is done.
                 if first.is_guard && parts[end..].iter().any(awaits_answer) && is_stuck(run.world()) {
-                    ("open", Some(strings::NO_MAJORITY.to_owned()))
+                    (TaskState::Open, Some(strings::NO_MAJORITY.to_owned()))
                 } else {
-                    ("done", None)
+                    (TaskState::Done, None)
                 }
             }
-            None if is_lost => ("open", None),
+            None if is_lost => (TaskState::Open, None),
             None if is_next => {
                 // Looking ahead is too slow for every frame.
                 let is_waiting_enough = || !is_playing && attempt.is_waiting_enough(run, start..end);
-                ("open", mistake(row, run).or_else(|| missing(row, run, is_waiting_enough)))
+                (TaskState::Open, mistake(row, run).or_else(|| missing(row, run, is_waiting_enough)))
             }
-            None => ("open", mistake(row, run)),
+            None => (TaskState::Open, mistake(row, run)),
         };
         let name = name_at(start).cloned().flatten().unwrap_or_else(|| name(first));
         rows.push(PartView { name, state, note: note.unwrap_or_default() });

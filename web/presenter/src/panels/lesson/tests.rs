@@ -8,6 +8,7 @@ use mini_raft_course::attempt::{Attempt, Page};
 use mini_raft_course::syllabus::Syllabus;
 use serde_json::{Value, json};
 
+use super::checklist::TaskState;
 use super::view::*;
 use crate::msg::{CourseMsg, Msg, Unit};
 use crate::panels::stage::scene::scene;
@@ -82,10 +83,10 @@ fn parts_after(lesson: Lesson, steps: &[Value], until_ms: u64) -> Vec<String> {
     }
     run.run_until(Micros::from_millis(until_ms), &mut Vec::new());
     let parts = super::checklist::checklist(&attempt, &run, false);
-    assert_eq!(attempt.needs_new_run(&run), parts.iter().any(|part| part.state == "failed"));
+    assert_eq!(attempt.needs_new_run(&run), parts.iter().any(|part| part.state == TaskState::Failed));
     parts
         .iter()
-        .map(|part| format!("{}: {}. {}", part.state, part.name, part.note).trim().to_owned())
+        .map(|part| format!("{}: {}. {}", part.state.name(), part.name, part.note).trim().to_owned())
         .collect()
 }
 
@@ -188,11 +189,11 @@ fn no_solution_is_told_that_it_has_failed_or_came_too_early() {
         while run.judges()[0].met_at().is_none() {
             let parts = super::checklist::checklist(&attempt, &run, false);
             assert!(
-                run.now() < task.until && parts.iter().any(|part| part.state == "open"),
+                run.now() < task.until && parts.iter().any(|part| part.state == TaskState::Open),
                 "{stem}: {parts:?}"
             );
             assert!(
-                parts.iter().all(|it| it.state != "failed" && !it.note.contains("early")),
+                parts.iter().all(|it| it.state != TaskState::Failed && !it.note.contains("early")),
                 "{stem}: {parts:?}"
             );
             run.run_until(run.now() + Micros::from_millis(1), &mut Vec::new());
@@ -225,7 +226,7 @@ fn the_advice_to_play_on_never_loses_a_task() {
                 {
                     run.run_until(run.now() + Micros::from_millis(50), &mut Vec::new());
                     parts = super::checklist::checklist(&attempt, &run, false);
-                    let is_lost = parts.iter().any(|part| part.state == "failed");
+                    let is_lost = parts.iter().any(|part| part.state == TaskState::Failed);
                     assert!(!is_lost && run.now() < task.until, "{stem}: {parts:?}");
                     followed += 1;
                 }
@@ -295,7 +296,7 @@ fn an_answer_keeps_its_choices_with_a_mark_and_a_reason_at_each() {
     ] {
         let answer = lesson_view(&answered(link, said)).and_then(|view| view.answer).expect(link);
         assert_eq!(
-            answer.choices.iter().map(|choice| choice.sign).collect::<Vec<_>>().join(" "),
+            answer.choices.iter().map(|choice| choice.sign.name()).collect::<Vec<_>>().join(" "),
             signs,
             "{link}"
         );

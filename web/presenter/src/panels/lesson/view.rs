@@ -7,8 +7,9 @@ use mini_raft_course::parts::Part;
 use mini_raft_course::progress::LessonProgress;
 use mini_raft_course::syllabus::Syllabus;
 
-use super::checklist::{PartView, checklist};
+use super::checklist::{PartView, TaskState, checklist};
 use super::strings;
+use crate::model::text_width::text_width;
 use crate::msg::{CourseMsg, Unit};
 use crate::panels::by_hand::strings::LET_IT_RUN;
 use crate::panels::decision::view::CaseView;
@@ -31,9 +32,8 @@ pub struct LessonView {
     pub at: usize,
     /// The value of `data-page`: the kind of the current page.
     pub kind: &'static str,
-    /// The value of `data-figure`, if the question brings logs of its own, which then get the room of the run's: `case`
-    /// or `logs`.
-    pub figure: Option<&'static str>,
+    /// The logs that the question brings, which then get the room of the run's.
+    pub figure: Option<QuestionFigure>,
     /// The text of the current page.
     pub say: String,
     /// What the judge says about the current page; empty if there is nothing to say.
@@ -61,10 +61,10 @@ pub struct LessonView {
 impl LessonView {
     /// Whether the words below the stage fit into three lines of large type.
     pub fn is_short(&self) -> bool {
-        const LINE_LETTERS: usize = 68;
-        let verdict = self.answer.iter().map(|answer| answer.verdict.len() + answer.ask.len());
-        let paragraphs = self.say.lines().map(str::len).chain(verdict);
-        paragraphs.map(|letters| letters.div_ceil(LINE_LETTERS)).sum::<usize>() <= 3
+        const LINE_EM: f64 = 37.0;
+        let verdict = self.answer.iter().map(|answer| text_width(&answer.verdict) + text_width(&answer.ask));
+        let paragraphs = self.say.lines().map(text_width).chain(verdict);
+        paragraphs.map(|width| (width / LINE_EM).ceil()).sum::<f64>() <= 3.0
     }
 }
 
@@ -104,8 +104,8 @@ pub enum ButtonKind {
 /// What the judge says.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct JudgementView {
-    /// The value of `data-state`: `done`, `open`, `failed`, or empty.
-    pub name: &'static str,
+    /// `None` if the page asks for nothing that the run must do.
+    pub state: Option<TaskState>,
     /// The state in words.
     pub words: String,
 }
@@ -150,9 +150,7 @@ pub struct AnswerView {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ChoiceView {
     pub name: String,
-    /// The value of `data-sign`: `right`; `missed` if it is right, but not marked; `mistaken` if it is wrong, but
-    /// chosen; else `wrong`.
-    pub sign: &'static str,
+    pub sign: ChoiceSign,
     /// What the student did with it, if that is worth saying.
     pub remark: &'static str,
     /// Why it is right or wrong.
@@ -163,12 +161,56 @@ pub struct ChoiceView {
     pub other_run: Option<String>,
 }
 
+/// Whether a choice is right, and whether the student saw that.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ChoiceSign {
+    Right,
+    /// Right, but not marked.
+    Missed,
+    Wrong,
+    /// Wrong, but chosen.
+    Mistaken,
+}
+
+impl ChoiceSign {
+    /// Returns the value of `data-sign`.
+    pub fn name(self) -> &'static str {
+        match self {
+            ChoiceSign::Right => "right",
+            ChoiceSign::Missed => "missed",
+            ChoiceSign::Wrong => "wrong",
+            ChoiceSign::Mistaken => "mistaken",
+        }
+    }
+}
+
+/// Logs that belong to a question.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum QuestionFigure {
+    /// Those of a server that decides, and of the sender of a message.
+    Case,
+    /// Those among which the student chooses.
+    Logs,
+}
+
+impl QuestionFigure {
+    /// Returns the value of `data-figure`.
+    pub fn name(self) -> &'static str {
+        match self {
+            QuestionFigure::Case => "case",
+            QuestionFigure::Logs => "logs",
+        }
+    }
+}
+
 /// Returns [`LessonView::figure`].
-pub fn figure(session: &PageSession) -> Option<&'static str> {
+pub fn figure(session: &PageSession) -> Option<QuestionFigure> {
     let attempt = &session.course.open()?.attempt;
     match (attempt.page(), &attempt.lesson.prediction.answer) {
-        (Page::Question | Page::Answer, Question::Logs(_)) if session.shows_lesson() => Some("logs"),
-        _ => session.course.pair(session.run()).map(|_| "case"),
+        (Page::Question | Page::Answer, Question::Logs(_)) if session.shows_lesson() => {
+            Some(QuestionFigure::Logs)
+        }
+        _ => session.course.pair(session.run()).map(|_| QuestionFigure::Case),
     }
 }
 
@@ -297,10 +339,10 @@ fn pages(attempt: &Attempt) -> Vec<StepView> {
 
 fn state(attempt: &Attempt, parts: &[PartView], session: &PageSession) -> JudgementView {
     let progress = &attempt.state.progress;
-    let (name, words) = match (attempt.page(), attempt.standing(session.run().present())) {
+    let (state, words) = match (attempt.page(), attempt.standing(session.run().present())) {
         (Page::Question, _) => {
             let words = progress.said.as_deref().map(strings::said).unwrap_or_default();
-            return JudgementView { name: "", words };
+            return JudgementView { state: None, words };
         }
         // The student has done by hand what the button would do.
         (Page::Card(page), Some(Standing::Met(_)))
@@ -308,24 +350,29 @@ fn state(attempt: &Attempt, parts: &[PartView], session: &PageSession) -> Judgem
                 && attempt.lesson.guide.cards[page].select.is_none()
                 && !session.player.is_playing() =>
         {
-            ("done", strings::DONE)
+            (TaskState::Done, strings::DONE)
         }
-        (Page::Task(_), Some(Standing::Failed(_))) => ("failed", strings::FAILED),
-        (Page::Task(_), Some(Standing::Met(_))) if attempt.state.was_shown => ("done", strings::SHOWN),
-        (Page::Task(_), _) if attempt.state.was_shown => ("open", strings::SHOWING),
-        (Page::Task(_), Some(Standing::Met(_))) => ("done", strings::SOLVED),
-        (Page::Task(task), _) if progress.solved.contains(&task) => ("done", strings::SOLVED_BEFORE),
+        (Page::Task(_), Some(Standing::Failed(_))) => (TaskState::Failed, strings::FAILED),
+        (Page::Task(_), Some(Standing::Met(_))) if attempt.state.was_shown => {
+            (TaskState::Done, strings::SHOWN)
+        }
+        (Page::Task(_), _) if attempt.state.was_shown => (TaskState::Open, strings::SHOWING),
+        (Page::Task(_), Some(Standing::Met(_))) => (TaskState::Done, strings::SOLVED),
+        (Page::Task(task), _) if progress.solved.contains(&task) => (TaskState::Done, strings::SOLVED_BEFORE),
         (Page::Task(_), Some(Standing::Open(_))) => {
-            match parts.iter().filter(|part| part.state == "done").count() {
-                0 => ("open", ""),
+            match parts.iter().filter(|part| part.state == TaskState::Done).count() {
+                0 => (TaskState::Open, ""),
                 done => {
-                    return JudgementView { name: "open", words: format!("{done} of {} done.", parts.len()) };
+                    return JudgementView {
+                        state: Some(TaskState::Open),
+                        words: format!("{done} of {} done.", parts.len()),
+                    };
                 }
             }
         }
-        _ => ("", ""),
+        _ => return JudgementView::default(),
     };
-    JudgementView { name, words: words.to_owned() }
+    JudgementView { state: Some(state), words: words.to_owned() }
 }
 
 fn question(open: &OpenLesson, session: &PageSession) -> QuestionView {
@@ -370,11 +417,11 @@ fn answer(open: &OpenLesson, session: &PageSession) -> AnswerView {
 fn choice(open: &OpenLesson, position: usize) -> ChoiceView {
     let choice = &open.choices[position];
     let (sign, remark) = match (choice.is_right, choice.is_chosen) {
-        (true, Some(true)) => ("right", strings::CHOSEN),
-        (true, Some(false)) if allows_many(open) => ("missed", strings::LEFT_OUT),
-        (true, _) => ("right", ""),
-        (false, Some(true)) => ("mistaken", strings::CHOSEN),
-        (false, _) => ("wrong", ""),
+        (true, Some(true)) => (ChoiceSign::Right, strings::CHOSEN),
+        (true, Some(false)) if allows_many(open) => (ChoiceSign::Missed, strings::LEFT_OUT),
+        (true, _) => (ChoiceSign::Right, ""),
+        (false, Some(true)) => (ChoiceSign::Mistaken, strings::CHOSEN),
+        (false, _) => (ChoiceSign::Wrong, ""),
     };
     let show = (!choice.steps.is_empty()).then_some(CourseMsg::ShowMark(position));
     let view = ChoiceView {

@@ -3,17 +3,20 @@
 
 use super::view::LogView;
 use crate::model::log::LogRow;
+use crate::model::text_width::text_width;
 
 const NAME_EM: f64 = 5.4;
-const NAME_LETTERS: usize = 8;
+/// The widest name for which that has room.
+const NAME_TEXT_EM: f64 = 4.4;
 const SNAPSHOT_EM: f64 = 8.0;
-/// An entry that shows only its term, and what each letter of a label adds. A wide letter counts twice.
+/// An entry that shows only its term.
 const TERM_EM: f64 = 1.9;
-const LETTER_EM: f64 = 0.5;
+/// The part of its estimated width that a label adds. The rest fits into the room that a term leaves.
+const LABEL_SHARE: f64 = 0.9;
 /// The answer to a candidate.
 const VOTE_EM: f64 = 6.0;
 /// Longer labels are cut.
-const LETTERS_MAX: usize = 18;
+const LABEL_EM_MAX: f64 = 9.0;
 /// The smallest fonts for labels and for terms, and the font of logs that scroll.
 const LABEL_PX_MIN: f64 = 11.5;
 const TERM_PX_MIN: f64 = 11.0;
@@ -33,27 +36,26 @@ pub struct Fit {
 /// Returns the largest picture that shows all columns. Logs that are too long for that scroll.
 pub fn fit(view: &LogView, width_px: f64, may_drop_labels: bool) -> Fit {
     let (first, last) = view.built;
-    let mut letters = vec![0; (last + 1).saturating_sub(first) as usize];
+    let mut labels_em = vec![0.0; (last + 1).saturating_sub(first) as usize];
     let own = view.rows.iter().flat_map(LogRow::labels);
     let below =
         view.notes.iter().flat_map(|note| &note.below).map(|it| (*it.indexes.start(), &it.entry.label));
     for (index, label) in own.chain(below) {
-        if let Some(most) = index.checked_sub(first).and_then(|column| letters.get_mut(column as usize)) {
-            let wide = label.matches(['m', 'w', 'M', 'W']).count();
-            *most = (label.chars().count() + wide).min(LETTERS_MAX).max(*most);
+        if let Some(most) = index.checked_sub(first).and_then(|column| labels_em.get_mut(column as usize)) {
+            *most = (LABEL_SHARE * text_width(label)).min(LABEL_EM_MAX).max(*most);
         }
     }
     let snapshot =
         if view.rows.iter().any(|row| (1..=first).contains(&row.snapshot)) { SNAPSHOT_EM } else { 0.0 };
     let vote = if view.notes.iter().any(|note| note.vote.is_some()) { VOTE_EM } else { 1.0 };
     let as_terms = NAME_EM
-        + view.name_letters.saturating_sub(NAME_LETTERS) as f64 * LETTER_EM
+        + (text_width(&view.widest_name) - NAME_TEXT_EM).max(0.0)
         + snapshot
-        + letters.len() as f64 * TERM_EM
+        + labels_em.len() as f64 * TERM_EM
         + vote;
-    let with_labels = as_terms + letters.iter().sum::<usize>() as f64 * LETTER_EM;
+    let with_labels = as_terms + labels_em.iter().sum::<f64>();
     let (terms_px, labels_px) = (width_px / as_terms, width_px / with_labels);
-    if letters.len() <= SHORT_LOG && (labels_px >= LABEL_PX_MIN || !view.are_entries_choices) {
+    if labels_em.len() <= SHORT_LOG && (labels_px >= LABEL_PX_MIN || !view.are_entries_choices) {
         Fit { font_px: labels_px.max(LABEL_PX_MIN), is_narrow: false }
     } else if may_drop_labels && labels_px < SCROLLING_PX && width_px / (as_terms - vote) >= TERM_PX_MIN {
         Fit { font_px: terms_px.max(TERM_PX_MIN), is_narrow: true }

@@ -1,6 +1,7 @@
 //! What has lately happened to each log: what its server has compared, and what came of that.
 
 use mini_raft_core::check::Checks;
+use mini_raft_core::check::Property;
 use mini_raft_core::raft::{Entry, EntryId, Fact, Index, NodeId, RoleName, Term, VoteRefusal};
 use mini_raft_core::sim::event::Violation;
 use mini_raft_core::sim::{Event, EventKind, Machine, World};
@@ -192,11 +193,11 @@ fn is_current(news: &LogNews, machine: &Machine, world: &World) -> bool {
 fn contradiction(violation: &Violation, world: &World, past: Past) -> Option<(NodeId, LogNews)> {
     let index = *violation.indexes.first()?;
     let mut logs = violation.nodes.iter().filter_map(|node| Some((*node, log_of(world.machine(*node)?))));
-    match violation.property {
-        "log-matching" => {
+    match Property::ALL.iter().find(|it| it.name() == violation.property)? {
+        Property::LogMatching => {
             logs.find_map(|(node, log)| Some((node, LogNews::Mismatched(log.get(index)?.id()))))
         }
-        "leader-completeness" | "state-machine-safety" => {
+        Property::LeaderCompleteness | Property::StateMachineSafety => {
             let applied = past.entry_events().find_map(|event| match &event.kind {
                 EventKind::Apply { entry, .. } if entry.index == index => Some((entry.term, event.node)),
                 _ => None,

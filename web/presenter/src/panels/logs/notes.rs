@@ -34,7 +34,7 @@ pub struct LogNote {
     /// Whether something was refused, removed or lost.
     pub is_bad: bool,
     /// Whether it says what will happen, and so may give the answer to a question away.
-    pub foretells: bool,
+    pub is_spoiler: bool,
     /// The index of the log's own entry that is part of a broken promise.
     pub wrong: Option<u64>,
     /// The indexes of the repeated requests that the server has skipped.
@@ -114,12 +114,12 @@ pub(super) fn remark(notes: &[LogNote], named: &[u32]) -> String {
         }
     };
     let first = told().min_by_key(|(node, note)| {
-        (note.vote.is_some(), !named.contains(node), !note.is_bad, note.foretells)
+        (note.vote.is_some(), !named.contains(node), !note.is_bad, note.is_spoiler)
     });
     let Some((node, first)) = first else { return String::new() };
     let other_side = told().find(|(_, note)| match first.vote {
         Some(_) => note.is_bad != first.is_bad,
-        None => first.foretells && note.foretells && note.words != first.words,
+        None => first.is_spoiler && note.is_spoiler && note.words != first.words,
     });
     match other_side {
         Some(other) => format!("{} {}", sentence((node, first)), sentence(other)),
@@ -151,7 +151,7 @@ fn note(node: NodeId, news: &LogNews, world: &World, past: Past) -> LogNote {
         entry: EntryView { label: label(id, world, past).into(), ..EntryView::new(id.term.0, mark) },
         agrees,
     };
-    let mut note = LogNote { is_bad: true, foretells: *news == LogNews::LostDisk, ..LogNote::default() };
+    let mut note = LogNote { is_bad: true, is_spoiler: *news == LogNews::LostDisk, ..LogNote::default() };
     let name = |id: EntryId| {
         Some(label(id, world, past))
             .filter(|it| !it.is_empty())
@@ -245,7 +245,7 @@ fn note(node: NodeId, news: &LogNews, world: &World, past: Past) -> LogNote {
             )
         }
         LogNews::Uncounted { entry, copies } => {
-            note.foretells = true;
+            note.is_spoiler = true;
             format!(
                 "cannot commit {} yet: it is in {copies} logs, but from the old term {}",
                 name(entry),
@@ -253,7 +253,7 @@ fn note(node: NodeId, news: &LogNews, world: &World, past: Past) -> LogNote {
             )
         }
         LogNews::Rival(entry) => {
-            note.foretells = true;
+            note.is_spoiler = true;
             let later = world.machine(node).and_then(|machine| win_once_back(world, machine));
             let when = later.map(|(back, _)| format!(" {},", once(back))).unwrap_or_default();
             format!("could win{when} and erase {}", name(entry))

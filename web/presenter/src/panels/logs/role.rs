@@ -14,11 +14,16 @@ pub fn without_vote(row: &LogRow) -> Option<&'static str> {
 /// Returns the role of a server, in words that a student of these parts knows. A follower needs none.
 pub fn role_word(node: u32, stage: &StageView, parts: Parts) -> Option<&'static str> {
     let own = stage.nodes.iter().find(|it| it.node == node).filter(|_| parts.has(Part::Roles))?;
-    let has_successor = stage.nodes.iter().any(|it| it.state == NodeState::Leader && it.term > own.term);
     match own.state {
         NodeState::Follower => None,
-        NodeState::Leader if has_successor => Some("old leader"),
+        NodeState::Leader if !is_latest_leader(node, stage) => Some("old leader"),
         NodeState::PreCandidate if !parts.has(Part::PreCandidates) => Some("candidate"),
         _ => Some(own.word()),
     }
+}
+
+/// Whether a server leads, and no other leads a later term.
+pub fn is_latest_leader(node: u32, stage: &StageView) -> bool {
+    let leaders = || stage.nodes.iter().filter(|it| it.state == NodeState::Leader);
+    leaders().any(|own| own.node == node && leaders().all(|other| other.term <= own.term))
 }

@@ -1,5 +1,6 @@
 //! What a run or its question is about.
 
+use mini_raft_core::check::Property;
 use mini_raft_core::lesson::Question;
 use mini_raft_core::raft::Rule;
 use mini_raft_core::scenario::Check;
@@ -66,9 +67,9 @@ fn asks_about_logs(check: &Check) -> bool {
 fn is_about_logs(event: &Event) -> bool {
     match &event.kind {
         EventKind::Snapshot { .. } => true,
-        EventKind::Violation(violation) => {
-            ["leader-completeness", "log-matching"].contains(&violation.property)
-        }
+        EventKind::Violation(violation) => [Property::LeaderCompleteness, Property::LogMatching]
+            .map(Property::name)
+            .contains(&violation.property),
         _ => false,
     }
 }

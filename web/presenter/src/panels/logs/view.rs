@@ -12,6 +12,7 @@ use mini_raft_course::what_if::logs::log_of;
 use super::axis::{Axis, AxisStart, COLUMN_PX};
 use super::notes::{LogNote, log_notes, mark_skipped, remark, unsynced_vote};
 use crate::model::log::{LogProgress, LogRow, log_rows};
+use crate::model::text_width::text_width;
 use crate::msg::Selection;
 use crate::panels::by_hand::view::adapt_logs;
 use crate::session::PageSession;
@@ -41,8 +42,8 @@ pub struct LogView {
     pub receding: Vec<u32>,
     /// Whether a question offers entries by index and term, so that seeing all of them matters more than their labels.
     pub are_entries_choices: bool,
-    /// The length of the longest name of a server.
-    pub name_letters: usize,
+    /// The name that needs the most room.
+    pub widest_name: String,
     /// In a message log, at the moment of a finding: the index that it is about.
     pub at_issue: Option<u64>,
 }
@@ -75,7 +76,8 @@ pub fn simple_log_view(session: &PageSession, end: Option<u64>, columns: u64) ->
     };
     let mut view = logs_in(session.world(), session.selection.current(), window, text::labels::entry_words);
     let names = session.names();
-    view.name_letters = view.rows.iter().map(|row| names.node(row.node).chars().count()).max().unwrap_or(0);
+    let all_names = view.rows.iter().map(|row| names.node(row.node));
+    view.widest_name = all_names.max_by(|a, b| text_width(a).total_cmp(&text_width(b))).unwrap_or_default();
     // Logs are compared by their terms, which the first lesson has not introduced.
     if session.course.parts().is_none_or(|parts| parts.has(Part::Terms)) {
         view.notes =
@@ -85,7 +87,7 @@ pub fn simple_log_view(session: &PageSession, end: Option<u64>, columns: u64) ->
         adapt_logs(&mut view, session.run());
     }
     for note in &mut view.notes {
-        if session.has_open_question() && note.foretells {
+        if session.has_open_question() && note.is_spoiler {
             *note = LogNote::default();
         }
         note.below.retain(|it| *it.indexes.end() <= end.unwrap_or(view.axis.last + columns));

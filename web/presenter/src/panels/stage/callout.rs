@@ -1,9 +1,10 @@
 //! A callout: the box beside a server or a client, with words, tallies and bars.
 
-use super::figure::{Figure, Tone, text_width, wrapped};
+use super::figure::{Figure, Tone};
 use super::tags::TagText;
 use super::tally::{Answer, Count};
 use crate::model::geometry::TEXT_SIZE;
+use crate::model::text_width::{text_width, wrapped};
 use crate::model::{Point, Rectangle, RouteEnd};
 
 /// The sizes of a callout's parts, before it is scaled.

@@ -8,10 +8,11 @@ use mini_raft_core::sim::{Client, Event, EventKind, NetworkPayload, Status};
 use mini_raft_core::time::Micros;
 
 use super::callout::{Callout, Row};
-use super::figure::{Tone, fitted};
+use super::figure::Tone;
 use super::scene::{Moment, SUBJECT_WIDTH};
 use super::values::command;
 use crate::model::RouteEnd;
+use crate::model::text_width::fitted;
 use crate::text::is_you;
 use crate::text::labels::op_words;
 

@@ -2,12 +2,13 @@
 
 use super::callout::{self, Callout, Row};
 use super::clients::ClientView;
-use super::figure::{Figure, Picture, Tone, fitted, text_width, transform, wrapped};
-use super::groups::GroupView;
+use super::figure::{Figure, Picture, Tone, transform};
+use super::groups::{GroupKind, GroupView};
 use super::placement::Room;
 use super::scene::Scene;
 use super::tags::{self, Tag};
 use crate::model::geometry::{TEXT_SIZE, line};
+use crate::model::text_width::{fitted, text_width, wrapped};
 use crate::model::{Geometry, LineSegment, Point, Rectangle, RouteEnd};
 use crate::text::names;
 
@@ -21,7 +22,7 @@ const NARROW_WIDTH: f64 = 7.0;
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Drawing {
     /// Those below the links.
-    pub ground: Vec<Picture>,
+    pub background: Vec<Picture>,
     /// Those above the links.
     pub callouts: Vec<Picture>,
     /// Those above the servers.
@@ -36,10 +37,10 @@ pub fn drawing(scene: &Scene, tags: &[Tag]) -> Drawing {
     let mut room = Room::new(geometry);
     room.leaders.extend((0..).zip(&scene.faces).filter(|(_, face)| face.is_leader).map(|(node, _)| node));
     let mut tags = tags::draw(tags, geometry, &mut room.taken);
-    let mut ground: Vec<Picture> = scene.groups.iter().filter_map(|it| outline(geometry, it)).collect();
+    let mut background: Vec<Picture> = scene.groups.iter().filter_map(|it| outline(geometry, it)).collect();
     if !scene.groups.is_empty() && !geometry.borders.is_empty() {
         let path = geometry.borders.iter().map(|piece| line(piece.from, piece.to)).collect();
-        ground.push(Picture {
+        background.push(Picture {
             kind: "crack",
             figures: vec![Figure::Path("crack", path)],
             ..Picture::default()
@@ -49,12 +50,12 @@ pub fn drawing(scene: &Scene, tags: &[Tag]) -> Drawing {
         let area = geometry.client_area(geometry.client(position));
         room.taken.push(area);
         room.reserved.push(area.grown(area.height));
-        ground.push(person(geometry, position, client));
+        background.push(person(geometry, position, client));
         let Some(server) = client.server.map(|id| RouteEnd::Node(id.0)) else { continue };
         let way = geometry.lane(RouteEnd::Client(position), server);
         if !geometry.passes_node(&way, server) {
             let figures = vec![Figure::Path("client-line", line(way.from, way.to))];
-            ground.push(Picture {
+            background.push(Picture {
                 kind: if client.is_wrong() { "wrong" } else { "way" },
                 figures,
                 ..Picture::default()
@@ -73,15 +74,15 @@ pub fn drawing(scene: &Scene, tags: &[Tag]) -> Drawing {
         callouts.extend(all.filter(|it| !it.is_subject).map(|it| quiet(geometry, it, &mut room)));
         callouts.extend(scene.groups.iter().map(|group| heading(scene, group, &mut room)));
     }
-    Drawing { ground, callouts, tags, taken: room.taken }
+    Drawing { background, callouts, tags, taken: room.taken }
 }
 
 /// Returns the line around the old or the new members. It bends inwards where it passes a server that is none of them.
 fn outline(geometry: &Geometry, group: &GroupView) -> Option<Picture> {
     let radius = match group.kind {
-        "old" => geometry.node_reach() - 2.0,
-        "new" => geometry.node_reach() + 4.0,
-        _ => return None,
+        GroupKind::OldMembers => geometry.node_reach() - 2.0,
+        GroupKind::NewMembers => geometry.node_reach() + 4.0,
+        GroupKind::Side | GroupKind::Minority => return None,
     };
     let mut edges = Vec::new();
     for (one, next) in group.servers.iter().zip(group.servers.iter().cycle().skip(1)) {
@@ -105,7 +106,7 @@ fn outline(geometry: &Geometry, group: &GroupView) -> Option<Picture> {
             format!("M{}{start}", String::from_iter(edges.into_iter().map(|it| it.1))),
         ),
     };
-    Some(Picture { kind: group.kind, figures: vec![figure], ..Picture::default() })
+    Some(Picture { kind: group.kind.name(), figures: vec![figure], ..Picture::default() })
 }
 
 /// Returns the words of a group, beside a server that is in no other group if it has one.
@@ -117,15 +118,15 @@ fn heading(scene: &Scene, group: &GroupView, room: &mut Room) -> Picture {
     let fewest = group.servers.iter().map(groups_of).min();
     let own = group.servers.iter().filter(|id| Some(groups_of(id)) == fewest);
     let servers: Vec<RouteEnd> = own.map(|id| RouteEnd::Node(id.0)).collect();
+    let is_old = group.kind == GroupKind::OldMembers;
     // On a phone, a wide heading of the old members would reach the line around the new ones.
-    let width = if scene.geometry.is_narrow() && group.kind == "old" { NARROW_WIDTH } else { f64::INFINITY };
+    let width = if scene.geometry.is_narrow() && is_old { NARROW_WIDTH } else { f64::INFINITY };
     let lines: Vec<_> =
         lines.iter().flat_map(|line| wrapped(line, width)).map(|line| (tone.class(), line)).collect();
     // That a side of a partition is alone or has crashed can be seen without words.
-    let picture = (*tone != Tone::Quiet || group.kind == "old")
-        .then(|| plate(&scene.geometry, &servers, &lines, room))
-        .flatten();
-    Picture { kind: group.kind, sentence, ..picture.unwrap_or_default() }
+    let picture =
+        (*tone != Tone::Quiet || is_old).then(|| label(&scene.geometry, &servers, &lines, room)).flatten();
+    Picture { kind: group.kind.name(), sentence, ..picture.unwrap_or_default() }
 }
 
 /// Returns a callout that is not the subject: small words beside a client, and only a sentence for a server.
@@ -142,20 +143,20 @@ fn quiet(geometry: &Geometry, callout: &Callout, room: &mut Room) -> Picture {
                     lines.push((tone.class(), words));
                 }
             }
-            plate(geometry, &[callout.owner], &lines, room)
+            label(geometry, &[callout.owner], &lines, room)
         });
     }
     Picture { kind: "quiet", sentence: callout.sentence(), ..picture.unwrap_or_default() }
 }
 
 /// Writes lines, each with its class, beside one of their owners if there is room. Long ones break if they must.
-fn plate(
+fn label(
     geometry: &Geometry,
     owners: &[RouteEnd],
     lines: &[(&'static str, &str)],
     room: &mut Room,
 ) -> Option<Picture> {
-    let (lines, plate, area) = [f64::INFINITY, NARROW_WIDTH].into_iter().find_map(|width_max| {
+    let (lines, frame, area) = [f64::INFINITY, NARROW_WIDTH].into_iter().find_map(|width_max| {
         let mut broken = Vec::new();
         for &(class, words) in lines {
             broken.extend(wrapped(words, width_max).into_iter().map(|line| (class, line)));
@@ -166,9 +167,9 @@ fn plate(
         // Its round ends may reach into the margins of the stage and of the servers.
         Some((broken, Rectangle { centre: Point::default(), width: width + 10.0, height }, area))
     })?;
-    let mut figures = vec![Figure::rounded("group-outline plate", plate, 8.0)];
+    let mut figures = vec![Figure::rounded("group-outline label-box", frame, 8.0)];
     for (number, (class, words)) in (1..).zip(lines) {
-        let baseline = Point { x: 0.0, y: plate.top() + LINE_HEIGHT * f64::from(number) - 1.0 };
+        let baseline = Point { x: 0.0, y: frame.top() + LINE_HEIGHT * f64::from(number) - 1.0 };
         figures.push(Figure::text(class, words, baseline, TEXT_SIZE));
     }
     Some(Picture { transform: transform(area.centre, geometry.text_scale()), figures, ..Picture::default() })

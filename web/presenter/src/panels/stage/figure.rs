@@ -75,35 +75,3 @@ impl Figure {
 pub(super) fn transform(at: Point, zoom: f64) -> Option<String> {
     Some(format!("translate({at}) scale({zoom:.2})"))
 }
-
-/// Estimates the width of bold words, in multiples of the font's size.
-pub(super) fn text_width(words: &str) -> f64 {
-    let width = |letter| match letter {
-        ' ' | 'i' | 'j' | 'l' | 'I' | '.' | ',' | ':' | ';' => 0.33,
-        'f' | 'r' | 't' | '-' | '“' | '”' => 0.45,
-        'm' | 'w' | 'M' | 'W' | '@' | '\u{1100}'.. => 1.0,
-        'A'..='Z' => 0.75,
-        _ => 0.65,
-    };
-    words.chars().map(width).sum()
-}
-
-/// Returns words as one line, or as two of about equal length if they are wider than this multiple of the font's size.
-pub(super) fn wrapped(words: &str, width: f64) -> Vec<&str> {
-    let middle = words.rmatch_indices(' ').min_by_key(|(at, _)| at.abs_diff(words.len() / 2));
-    match middle.filter(|_| text_width(words) > width) {
-        Some((at, _)) => vec![&words[..at], &words[at + 1..]],
-        None => vec![words],
-    }
-}
-
-/// Shortens words to this width, in multiples of the font's size. Their end stays, because appending changes it.
-pub(super) fn fitted(words: &str, width: f64) -> String {
-    if text_width(words) <= width {
-        return words.to_owned();
-    }
-    let cuts = || words.char_indices().map(|(at, _)| at);
-    let head = cuts().map(|at| &words[..at]).take_while(|head| text_width(head) <= 0.6 * (width - 1.0));
-    let tail = cuts().rev().map(|at| &words[at..]).take_while(|tail| text_width(tail) <= 0.4 * (width - 1.0));
-    format!("{}…{}", head.last().unwrap_or_default(), tail.last().unwrap_or_default())
-}

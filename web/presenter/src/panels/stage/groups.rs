@@ -14,11 +14,33 @@ use crate::model::election::configuration_of;
 /// A group with its heading.
 #[derive(Clone, Debug, PartialEq)]
 pub struct GroupView {
-    /// Its kind, for `data-picture`.
-    pub kind: &'static str,
+    pub kind: GroupKind,
     pub servers: Vec<NodeId>,
     /// The lines of its heading. Each explains the one before.
     pub heading: (Vec<String>, Tone),
+}
+
+/// What the servers of a group have in common.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum GroupKind {
+    /// A side of a partition.
+    Side,
+    /// A side that is shown as unable to decide.
+    Minority,
+    OldMembers,
+    NewMembers,
+}
+
+impl GroupKind {
+    /// Returns the value of `data-picture`.
+    pub fn name(self) -> &'static str {
+        match self {
+            GroupKind::Side => "group",
+            GroupKind::Minority => "minority",
+            GroupKind::OldMembers => "old",
+            GroupKind::NewMembers => "new",
+        }
+    }
 }
 
 /// Returns the groups. There are none while the servers sit in groups that no longer exist.
@@ -27,7 +49,10 @@ pub(super) fn groups(moment: &Moment) -> Vec<GroupView> {
         (shown, _) if *shown != Arrangement::of(moment.world) => Vec::new(),
         (Arrangement::Partition(groups), _) => groups.iter().map(|group| side(moment, group)).collect(),
         (_, Some(joint)) => {
-            vec![members(moment, "old", joint.outgoing()), members(moment, "new", joint.voters())]
+            vec![
+                members(moment, GroupKind::OldMembers, joint.outgoing()),
+                members(moment, GroupKind::NewMembers, joint.voters()),
+            ]
         }
         (_, None) => Vec::new(),
     }
@@ -38,12 +63,12 @@ fn side(moment: &Moment, servers: &[NodeId]) -> GroupView {
     let view = |kind, lines, tone| GroupView { kind, servers: servers.to_vec(), heading: (lines, tone) };
     let machines = servers.iter().filter_map(|id| world.machine(*id));
     if machines.clone().all(|it| it.status() == Status::Crashed) {
-        return view("minority", vec!["crashed".to_owned()], Tone::Quiet);
+        return view(GroupKind::Minority, vec!["crashed".to_owned()], Tone::Quiet);
     }
     let newest = machines.max_by_key(|it| it.node().map(|node| node.log().last()));
     let Some(newest) = newest.filter(|_| moment.explains(Part::Roles)) else {
         let words = if servers.len() == 1 { "alone" } else { "together" };
-        return view("group", vec![words.to_owned()], Tone::Quiet);
+        return view(GroupKind::Side, vec![words.to_owned()], Tone::Quiet);
     };
     let configuration = configuration_of(world, newest);
     let voters = configuration.voters();
@@ -51,8 +76,8 @@ fn side(moment: &Moment, servers: &[NodeId]) -> GroupView {
     let share = (count > 0 && !configuration.is_joint()).then(|| format!("{count} of {}", voters.len()));
     let lines = |verdict: &str| share.into_iter().chain([verdict.to_owned()]).collect();
     match can_decide(world, servers) {
-        true => view("group", lines("can decide"), Tone::Good),
-        false => view("minority", lines("cannot decide"), Tone::Notable),
+        true => view(GroupKind::Side, lines("can decide"), Tone::Good),
+        false => view(GroupKind::Minority, lines("cannot decide"), Tone::Notable),
     }
 }
 
@@ -67,16 +92,16 @@ fn can_decide(world: &World, servers: &[NodeId]) -> bool {
     })
 }
 
-fn members(moment: &Moment, age: &'static str, voters: &[NodeId]) -> GroupView {
-    let is_over =
-        age == "old" && moment.world.leading().is_some_and(|it| !it.quorum_configuration().is_joint());
-    let name = format!("{age} members");
+fn members(moment: &Moment, kind: GroupKind, voters: &[NodeId]) -> GroupView {
+    let is_old = kind == GroupKind::OldMembers;
+    let is_over = is_old && moment.world.leading().is_some_and(|it| !it.quorum_configuration().is_joint());
+    let name = if is_old { "old members" } else { "new members" }.to_owned();
     let heading = match is_over {
         true => (vec![name, "no longer needed".to_owned()], Tone::Quiet),
         false => (vec![name], Tone::Notable),
     };
     let servers = moment.world.machines().iter().map(Machine::id).filter(|id| voters.contains(id)).collect();
-    GroupView { kind: age, servers, heading }
+    GroupView { kind, servers, heading }
 }
 
 /// Returns the old and the new voters, until the leader has committed the end of their change.

@@ -2,6 +2,7 @@
 
 use std::f64::consts::SQRT_2;
 
+use crate::model::text_width::text_width;
 use crate::model::{MessageShape, Point};
 
 const TICK: &str = r#"<path class="mark" d="M-3.6 0.2l2.6 2.8 4.8 -5.8"/>"#;
@@ -11,8 +12,8 @@ const LOSS: &str = r#"<path class="loss" d="M-6 -6L6 6M6 -6L-6 6"/>"#;
 pub const PILL_HEIGHT: f64 = 24.0;
 /// The room on both sides of a pill's words.
 pub const PILL_PADDING: f64 = 8.0;
-/// The average width of a letter on a pill.
-const LETTER_WIDTH: f64 = 6.9;
+/// The size of the font on a pill.
+const PILL_FONT: f64 = 12.5;
 
 /// Returns the markup of a message. It contains no text from users: the caller sets the words of a pill.
 pub fn draw(shape: &MessageShape) -> String {
@@ -23,10 +24,9 @@ pub fn draw(shape: &MessageShape) -> String {
     format!(r#"<title></title>{}{}<g class="figure">{body}</g>{LOSS}"#, area(target), area("hold"))
 }
 
-/// Returns the width of a pill with these words. Letters beyond the European alphabets are about twice as wide.
+/// Returns the width of a pill with these words.
 pub fn pill_width(words: &str) -> f64 {
-    let letters: f64 = words.chars().map(|letter| if letter < '\u{1100}' { 1.0 } else { 2.0 }).sum();
-    (LETTER_WIDTH * letters + 2.0 * PILL_PADDING + 4.0).round()
+    (PILL_FONT * text_width(words) + 2.0 * PILL_PADDING + 4.0).round()
 }
 
 /// Returns how far a shape extends from its centre to both sides.

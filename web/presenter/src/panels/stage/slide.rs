@@ -4,8 +4,9 @@ use mini_raft_core::raft::{Entry, Index, Payload};
 use mini_raft_core::sim::World;
 use mini_raft_course::what_if::logs::log_of;
 
-use super::figure::{Figure, Picture, fitted, text_width};
+use super::figure::{Figure, Picture};
 use crate::model::log::has_only_term;
+use crate::model::text_width::{fitted, text_width};
 use crate::model::{Names, Point, Rectangle, hue};
 use crate::text::labels::entry_words;
 use crate::text::short_index;

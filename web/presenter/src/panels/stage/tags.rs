@@ -3,9 +3,10 @@
 use mini_raft_core::raft::NodeId;
 use mini_raft_course::parts::{Part, Parts};
 
-use super::figure::{Figure, Picture, Tone, text_width, transform};
+use super::figure::{Figure, Picture, Tone, transform};
 use super::scene::Scene;
 use crate::model::geometry::TEXT_SIZE;
+use crate::model::text_width::text_width;
 use crate::model::what_if::{Chance, strings};
 use crate::model::{Geometry, NodeState, NodeView, Point, Rectangle, RouteEnd, WhatIfView};
 use crate::text::short_index;

@@ -8,10 +8,11 @@ use mini_raft_core::sim::{EventKind, Machine};
 use mini_raft_course::parts::Part;
 
 use super::callout::Row;
-use super::figure::{Tone, fitted};
+use super::figure::Tone;
 use super::scene::{A_WHILE, BRIEFLY, Moment, SUBJECT_WIDTH};
 use crate::model::claims::commit::{Confirmation, confirmation};
 use crate::model::claims::role::{Vote, count_votes};
+use crate::model::text_width::fitted;
 use crate::text::labels::{committed_word, entry_words};
 use crate::text::{names, plural};
 

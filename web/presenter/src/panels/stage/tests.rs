@@ -8,13 +8,14 @@ use mini_raft_course::parts::Parts;
 
 use super::callout::{Callout, Row};
 use super::drawing::drawing;
-use super::figure::{Picture, fitted, text_width, transform};
+use super::figure::{Picture, transform};
 use super::placement::Room;
 use super::scene::{hides_data, scene};
 use super::servers::Face;
 use super::slide::slide_logs;
 use super::tags::tags;
 use crate::model::arrangement::Arrangement;
+use crate::model::text_width::{fitted, text_width};
 use crate::model::{Overlays, Rectangle, WhatIfView, what_if_view};
 use crate::msg::{ClusterMsg, CourseMsg, Msg, PlaybackMsg, Selection, SelectionMsg};
 use crate::random_runs::{PAPER, playing, scenario, set};
@@ -32,7 +33,7 @@ fn assert_says(scenario: &Scenario, expected: &[&str]) {
         run_to(&mut session, ms);
         let scene = scene(&session, Parts::ALL);
         let drawing = drawing(&scene, &[]);
-        said.extend(drawing.ground.into_iter().chain(drawing.callouts).map(|picture| picture.sentence));
+        said.extend(drawing.background.into_iter().chain(drawing.callouts).map(|picture| picture.sentence));
         said.extend(scene.faces.iter().filter_map(Face::sentence));
     }
     for words in expected {

@@ -8,10 +8,12 @@ use mini_raft_core::sim::EventKind;
 use mini_raft_core::sim::event::SnapshotOrigin;
 use mini_raft_course::parts::Parts;
 
-use super::figure::{Tone, fitted};
+use super::figure::Tone;
+use super::groups::GroupKind;
 use super::scene::{Moment, scene};
 use super::tally::{Answer, Count, Subject, Tally, tally};
 use super::values::{Agreement, shown_key};
+use crate::model::text_width::fitted;
 use crate::random_runs::witness::Witness;
 use crate::random_runs::{FRAMES, RandomRun, Verdicts, seeds};
 use crate::session::Movement;
@@ -116,7 +118,9 @@ fn judge_scene(run: &RandomRun, data: &Data, verdicts: &mut Verdicts) {
     let (scene, witness) = (scene(&run.session, Parts::ALL), &run.witness);
     assert!(!scene.faces.iter().any(|face| face.is_wrong), "these runs break no promise");
     assert!(scene.callouts.iter().filter(|callout| callout.is_subject).count() <= 2);
-    for group in scene.groups.iter().filter(|group| matches!(group.kind, "group" | "minority")) {
+    for group in
+        scene.groups.iter().filter(|group| matches!(group.kind, GroupKind::Side | GroupKind::Minority))
+    {
         let (inside, tone) = (&group.servers, group.heading.1);
         let is_closed =
             witness.ids().all(|to| inside.contains(&to) || inside.iter().all(|id| !witness.works(*id, to)));

@@ -6,9 +6,9 @@ use mini_raft_core::kv::{KvCommand, Op};
 use mini_raft_core::raft::{Entry, Index, NodeId, Payload};
 use mini_raft_core::sim::{Client, Machine};
 
-use super::figure::{fitted, text_width};
 use super::scene::Moment;
 use crate::model::log::has_only_term;
+use crate::model::text_width::{fitted, text_width};
 use crate::text::is_you;
 
 /// The room for a value in a server, and the largest size of its font, in the units of the server's drawing.

@@ -2,6 +2,7 @@
 
 use super::view::{LeadershipView, TimelineView};
 use crate::model::PathView;
+use crate::model::text_width::text_width;
 use crate::model::timeline_summary::{TimelineMark, TimelineMarkKind};
 use crate::model::{HUES, hue};
 
@@ -16,8 +17,8 @@ const TIMES_Y: f64 = 58.0;
 const CORNER_PX: f64 = 4.0;
 /// Height of the column with the most commits.
 const COMMITS_PX: f64 = 8.0;
-/// Maximum width of a letter in a label.
-const LETTER_PX: f64 = 6.6;
+/// The size of the font of the labels.
+const FONT_PX: f64 = 11.0;
 /// Minimum distance between two labels.
 const LABEL_GAP_PX: f64 = 8.0;
 /// Minimum distance between two times on the axis.
@@ -100,7 +101,7 @@ pub fn labels(view: &TimelineView, width: f64) -> Vec<Label> {
                 None => word.to_owned(),
             };
             let x = axis.x(mark.at.0);
-            let (from, to) = (x, x + text.len() as f64 * LETTER_PX + LABEL_GAP_PX);
+            let (from, to) = (x, x + text_width(&text) * FONT_PX + LABEL_GAP_PX);
             if to - LABEL_GAP_PX <= width && taken.iter().all(|(left, right)| to <= *left || from >= *right) {
                 taken.push((from, to));
                 labels.push(Label { about: "mark", x, y: LABELS_Y, hue: None, text });
@@ -126,7 +127,7 @@ pub fn leader_labels(view: &TimelineView, width: f64) -> Vec<Label> {
     } else {
         return labels;
     };
-    let x_max = width - text.chars().count() as f64 * LETTER_PX;
+    let x_max = width - text_width(&text) * FONT_PX;
     if x_max >= 0.0 {
         labels.push(Label { about: "reign", x: axis.x(at_us).clamp(0.0, x_max), y: LABELS_Y, hue, text });
     }
@@ -198,7 +199,7 @@ fn leadership_labels(view: &TimelineView, axis: TimeAxis, words: fn(&str, u64) -
     let label = |leadership: &LeadershipView| {
         let x = axis.x(leadership.from_us) + 7.0;
         let room = axis.x(leadership.to_us) - x - 4.0;
-        let fits = |words: &String| words.len() as f64 * LETTER_PX <= room;
+        let fits = |words: &String| text_width(words) * FONT_PX <= room;
         let text = words(&view.names.node(leadership.node), leadership.term).into_iter().find(fits)?;
         Some(Label { about: "reign", x, y: LEADERSHIP_LABEL_Y, hue: hue(leadership.term), text })
     };
@@ -212,7 +213,7 @@ fn times(view: &TimelineView, axis: TimeAxis) -> impl Iterator<Item = Label> {
     let first = view.from_us.div_ceil(step);
     (first..=view.to_us / step).map(move |position| position * step).filter_map(move |at_us| {
         let text = time_words(at_us, step);
-        let half = text.len() as f64 * LETTER_PX / 2.0;
+        let half = text_width(&text) * FONT_PX / 2.0;
         let x = axis.x(at_us).max(half);
         (x + half <= axis.width).then_some(Label { about: "time", x, y: TIMES_Y, hue: None, text })
     })
@@ -294,7 +295,7 @@ mod tests {
         let view = TimelineView { end_us: 8_000_001, ..view() };
         let last = leader_labels(&view, 200.0).pop().expect("a label");
         assert_eq!((last.text.as_str(), last.y), ("no working leader", LABELS_Y));
-        assert!(last.x + 17.0 * LETTER_PX < 201.0, "{last:?}");
+        assert!(last.x + text_width(&last.text) * FONT_PX < 201.0, "{last:?}");
     }
 
     #[test]

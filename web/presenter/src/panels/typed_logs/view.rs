@@ -49,8 +49,10 @@ pub struct RowView {
 pub struct CellView {
     /// 0 for a missing entry.
     pub term: u64,
-    /// What can become of it: `safe`, `open`, `without-winner`, `wrong` or `unknown`.
-    pub fate: &'static str,
+    /// What can become of it. `None` if the logs break a plain rule.
+    pub fate: Option<Fate>,
+    /// Whether it breaks a rule.
+    pub is_wrong: bool,
     /// Its accessible name.
     pub label: String,
 }
@@ -58,11 +60,11 @@ pub struct CellView {
 impl CellView {
     /// Returns its picture.
     pub fn entry(&self) -> EntryView {
-        let mark = if self.fate == "without-winner" { Mark::Removed } else { Mark::Plain };
+        let mark = if self.fate == Some(Fate::WithoutWinner) { Mark::Removed } else { Mark::Plain };
         EntryView {
             label: if self.term == 0 { "·" } else { "" }.into(),
-            is_safe: ["safe", "open"].contains(&self.fate).then_some(self.fate == "safe"),
-            is_wrong: self.fate == "wrong",
+            is_safe: self.fate.filter(|fate| *fate != Fate::WithoutWinner).map(|fate| fate == Fate::Safe),
+            is_wrong: self.is_wrong,
             ..EntryView::new(self.term, mark)
         }
     }
@@ -168,14 +170,16 @@ fn rows(logs: &TypedLogs, existence: &Existence, outlook: Option<&Outlook>) -> V
         _ => false,
     };
     let cell = |server: usize, column: usize, term: u64| {
-        let (fate, words) = match outlook.map(|outlook| outlook.fates[server][column]) {
-            Some(Fate::Safe) => ("safe", ", safe"),
-            Some(Fate::Open) => ("open", ", not safe yet"),
-            Some(Fate::WithoutWinner) => ("without-winner", ", no possible winner has it"),
-            None if is_wrong(server, column as u64 + 1) => ("wrong", ", breaks a rule"),
-            None => ("unknown", ""),
+        let fate = outlook.map(|outlook| outlook.fates[server][column]);
+        let is_wrong = fate.is_none() && is_wrong(server, column as u64 + 1);
+        let words = match fate {
+            Some(Fate::Safe) => ", safe",
+            Some(Fate::Open) => ", not safe yet",
+            Some(Fate::WithoutWinner) => ", no possible winner has it",
+            None if is_wrong => ", breaks a rule",
+            None => "",
         };
-        CellView { term, fate, label: format!("entry {}, term {term}{words}", column + 1) }
+        CellView { term, fate, is_wrong, label: format!("entry {}, term {term}{words}", column + 1) }
     };
     let rows = logs.servers.iter().enumerate().map(|(position, server)| RowView {
         name: server.name.clone(),
@@ -250,7 +254,7 @@ mod tests {
     #[test]
     fn each_broken_rule_is_named_and_marked() {
         let view = view("a: 1 1 3\nb: 1 2 3\nc: 2 1\nd: 1 _ 1\ne: 1 3\nf: 1 1 3 (term 2)\ng: 1");
-        let wrong = |row: &RowView| row.cells.iter().position(|cell| cell.fate == "wrong");
+        let wrong = |row: &RowView| row.cells.iter().position(|cell| cell.is_wrong);
         let marks: Vec<_> = view.rows.iter().map(wrong).collect();
         assert_eq!(marks, [None, Some(2), Some(1), Some(1), Some(1), None, None]);
         for (line, name) in view.verdict.details.iter().zip(["(b)", "(c)", "(d)", "(e)", "(f)"]) {
@@ -262,7 +266,7 @@ mod tests {
     #[test]
     fn two_commands_in_one_entry_break_log_matching() {
         let view = view("a: 2:k=1 2:m=4\nb: 2:k=1 2:m=5");
-        assert_eq!((view.verdict.name, view.rows[1].cells[1].fate), ("no", "wrong"));
+        assert_eq!((view.verdict.name, view.rows[1].cells[1].is_wrong), ("no", true));
         assert!(
             view.verdict.details[0]
                 .starts_with("Entry 2 of term 2 has two commands: “m=4” in (a), and “m=5” in (b).")

@@ -54,10 +54,12 @@ impl PageSession {
         }
         let began_branch = self.player.execute(&commands)?;
         if !self.shows_lesson() {
-            example::yield_to_visitor(&mut self.player.run);
+            example::stop_client_if_needed(&mut self.player.run);
         }
         self.after_playing();
-        let news = self.branching.notice_after_commands(began_branch, &self.player);
+        // The later steps of Play's example are only its client's requests.
+        let later = if self.shows_example() { 0..0 } else { self.run().later_steps() };
+        let news = self.branching.notice_after_commands(began_branch, later, &self.player);
         if let Some(notice) = advice.into_iter().chain(news).reduce(NoticeView::and) {
             self.player.notices.show_until_play(notice);
         }

@@ -120,7 +120,9 @@ fn a_lost_task_pauses_once_where_it_was_lost() {
 
 #[test]
 fn a_lost_task_says_so_although_it_was_solved_before() {
-    let state = |session: &PageSession| lesson_view(session).expect("a lesson is open").state.name;
+    let state = |session: &PageSession| {
+        lesson_view(session).expect("a lesson is open").state.state.map_or("", |it| it.name())
+    };
     let mut session = at_task(8, 0);
     let solved = r#"{"mini_raft_progress":1,"lessons":{"08_last_word":{"solved":[0]}}}"#;
     assert_eq!(session.course.merge_file(solved), Some(Ok(())));

@@ -1,0 +1,68 @@
+//! Estimates how wide a text is, for layouts that are computed without a browser. Widths are in multiples of the font's
+//! size, and are those of bold letters, so that they are seldom too small.
+
+use unicode_width::UnicodeWidthChar;
+
+/// Estimates the width of a line in any script.
+pub fn text_width(words: &str) -> f64 {
+    words.chars().map(letter_width).sum()
+}
+
+/// Returns words as one line, or as two of about equal length if they are wider than `width`.
+pub fn wrapped(words: &str, width: f64) -> Vec<&str> {
+    // Chinese and Japanese have no spaces. A line may begin with any of their letters, but not with punctuation.
+    let is_break = |letter: char| letter == ' ' || (is_wide(letter) && letter.is_alphabetic());
+    let breaks = words.rmatch_indices(is_break).map(|(at, _)| at).filter(|at| *at > 0);
+    match breaks.min_by_key(|at| at.abs_diff(words.len() / 2)).filter(|_| text_width(words) > width) {
+        Some(at) => vec![words[..at].trim_end(), words[at..].trim_start()],
+        None => vec![words],
+    }
+}
+
+/// Shortens words to this width. Their end stays, because appending changes it.
+pub fn fitted(words: &str, width: f64) -> String {
+    if text_width(words) <= width {
+        return words.to_owned();
+    }
+    let cuts = || words.char_indices().map(|(at, _)| at);
+    let head = cuts().map(|at| &words[..at]).take_while(|head| text_width(head) <= 0.6 * (width - 1.0));
+    let tail = cuts().rev().map(|at| &words[at..]).take_while(|tail| text_width(tail) <= 0.4 * (width - 1.0));
+    format!("{}…{}", head.last().unwrap_or_default(), tail.last().unwrap_or_default())
+}
+
+fn letter_width(letter: char) -> f64 {
+    match letter {
+        ' ' | 'i' | 'j' | 'l' | 'I' | '.' | ',' | ':' | ';' => 0.33,
+        'f' | 'r' | 't' | '-' | '“' | '”' => 0.45,
+        // The range has dashes, arrows and signs such as ✓.
+        'm' | 'w' | 'M' | 'W' | '@' | '\u{2010}'..='\u{2bff}' => 1.0,
+        _ if is_wide(letter) => 1.0,
+        _ if letter.width() == Some(0) => 0.0,
+        _ if letter.is_uppercase() => 0.75,
+        _ => 0.65,
+    }
+}
+
+fn is_wide(letter: char) -> bool {
+    letter.width() > Some(1)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_letter_has_the_width_of_its_script_and_an_accent_has_none() {
+        assert_eq!(text_width("领导者"), 3.0);
+        assert_eq!(text_width("Узел"), text_width("Node"));
+        assert_eq!(text_width("Vie\u{323}\u{302}t"), text_width("Việt"));
+    }
+
+    #[test]
+    fn a_line_without_spaces_breaks_between_letters_and_not_before_punctuation() {
+        assert_eq!(wrapped("no longer needed", 7.0), ["no longer", "needed"]);
+        assert_eq!(wrapped("旧的成员，不再需要", 7.0), ["旧的成员，", "不再需要"]);
+        assert_eq!(wrapped("旧的成员", 7.0), ["旧的成员"]);
+        assert_eq!(wrapped("AppendEntries", 2.0), ["AppendEntries"]);
+    }
+}
