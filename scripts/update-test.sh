@@ -5,7 +5,7 @@
 #   scripts/update-test.sh PROGRAM    use this build of one of them
 set -euo pipefail
 
-releases=(09daaf4 f528bdad d3c178dd)
+releases=(09daaf4 f528bdad d3c178dd 8e0058bf)
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 
 fail() {
