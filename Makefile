@@ -2,7 +2,7 @@
 #
 # Each target first installs the tools that it needs and that are missing, with scripts/setup.sh.
 
-SHELL := /bin/bash
+SHELL := bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 MAKEFLAGS += --no-print-directory
@@ -29,7 +29,8 @@ CORE := -p mini-raft-protocol -p mini-raft-map -p mini-raft-sim -p mini-raft-cou
 # RUSTFLAGS replaces the flag in .cargo/config.toml, so commands that compile the page get it back.
 WASM_ENV := env $${RUSTFLAGS+"RUSTFLAGS=$$RUSTFLAGS --cfg erase_components"}
 # The scripts look for Cargo's output in CARGO_TARGET_DIR, so the variable follows Cargo's setting build.target-dir.
-TARGET_DIR := $(shell RUSTUP_AUTO_INSTALL=0 cargo metadata --no-deps --format-version 1 2>/dev/null | \
+# Set-up deals with a missing Rust, so errors are hidden. But rustup before 1.28 installs it here, and reports that.
+TARGET_DIR := $(shell RUSTUP_AUTO_INSTALL=0 cargo metadata --no-deps --format-version 1 2> >(grep '^info:' >&2) | \
 	sed -n 's/.*"target_directory":"\([^"]*\)".*/\1/p')
 ifneq ($(or $(TARGET_DIR),$(CURDIR)/target),$(CURDIR)/target)
 export CARGO_TARGET_DIR := $(TARGET_DIR)
@@ -95,9 +96,8 @@ trunk: ## Build the page with trunk in target/trunk-release, and check that it h
 
 .PHONY: test
 test: ## Test quickly whether the project works: unit tests, golden scripts, a few real nodes, and the page in Chromium
-	@scripts/setup.sh rust chromium e2e
-	@$(MAKE) local-page
-	@$(RUN) scripts/quick-test.sh $(PACKAGES)
+	@scripts/setup.sh rust
+	@scripts/quick-test.sh $(PACKAGES)
 
 .PHONY: test-all
 test-all: ## Test every part, and print how long each took: build, unit, api-test, wasm-test, e2e (BUILT=1: keep the page in dist/)
@@ -125,8 +125,9 @@ trunk-test: ## Test `trunk serve`: open its page in headless Chromium, and see i
 	NO_COLOR=1 $(WASM_ENV) $(RUN) node --test --test-timeout=1800000 tests/e2e/trunk-serve.mjs
 
 .PHONY: setup-test
-setup-test: ## Test that set-up downloads tools, and compiles those that it cannot download
+setup-test: ## Test that set-up downloads tools and compiles those that it cannot download, and what `make test` does if some are missing
 	scripts/setup-test.sh
+	scripts/missing-tools-test.sh
 
 .PHONY: install-test
 install-test: ## Test `cargo install --git` of both programs, and a packed program from an empty folder

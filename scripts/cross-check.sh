@@ -6,7 +6,7 @@ set -euo pipefail
 
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 [ $# -gt 0 ] || set -- aarch64-apple-darwin x86_64-pc-windows-gnu
-rustup --quiet target add "$@"
+rustup target add "$@"
 
 # Two build scripts compile C, and this machine has no compiler for the targets. Cargo skips that of ring, if its
 # configuration has an entry for ring's native library. That of alloca, which tests use, gets this machine's compiler.

@@ -1,10 +1,16 @@
 #!/usr/bin/env bash
-# Runs the tests of `make test`, and counts them. The page must be in target/serve. Arguments select packages.
+# Runs the tests of `make test`, and counts them. Arguments select packages.
+#
+# The Rust tests run even if those of the page fail, or lack a browser or Node.js. The script succeeds only if all tests
+# have run and passed.
 set -euo pipefail
 
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 log=$(mktemp)
-trap 'rm "$log"' EXIT
+setup_errors=$(mktemp)
+trap 'rm "$log" "$setup_errors"' EXIT
+# Node.js reports Ctrl-C as a failed test, after which the script would go on.
+trap 'exit 130' INT
 
 real_nodes=(
     commands::cluster::keys_are_written_read_compared_listed_and_deleted
@@ -15,20 +21,45 @@ real_nodes=(
 
 passed() { awk '/^test result:/ { sum += $4 } /^# pass / { sum += $3 } END { print sum + 0 }' "$log"; }
 
-# The page is built already, so its tests give the first answer.
-MINI_RAFT_PAGE=${CARGO_TARGET_DIR:-target}/serve node --test --test-reporter=spec --test-reporter-destination=stdout \
-    --test-reporter=tap --test-reporter-destination="$log" tests/e2e/essentials.test.mjs
+failed=
+note_failure() { failed="${failed:+$failed, }$1"; }
+
+test_page() {
+    make local-page || return
+    MINI_RAFT_PAGE=${CARGO_TARGET_DIR:-target}/serve scripts/with-tools.sh node --test \
+        --test-reporter=spec --test-reporter-destination=stdout \
+        --test-reporter=tap --test-reporter-destination="$log" tests/e2e/essentials.test.mjs
+}
+
+# Set-up stops at the first missing tool, so each part has its own call. What is missing is reported at the end, where
+# the output of the tests cannot bury it.
+can_test_page=1
+for part in chromium e2e; do scripts/setup.sh "$part" 2>>"$setup_errors" || can_test_page=; done
+
+# After `make serve`, the page is built already, so its tests give the first answer.
+if [ -n "$can_test_page" ]; then
+    cat "$setup_errors" >&2
+    test_page || note_failure "the page"
+fi
 browser=$(passed)
 
-cargo test --locked "$@" --no-fail-fast -- --quiet | tee "$log"
+cargo test --locked "$@" --no-fail-fast -- --quiet | tee "$log" || note_failure "\`cargo test\`"
 native=$(passed)
 
-cargo test --locked "$@" --test processes -- --exact "${real_nodes[@]}" | tee "$log"
-nodes=$(passed)
-if [ "$nodes" -ne "${#real_nodes[@]}" ]; then
-    echo "$0 names a test of real nodes that does not exist" >&2
-    exit 1
+if ! cargo test --locked "$@" --test processes -- --exact "${real_nodes[@]}" | tee "$log"; then
+    note_failure "real nodes"
+elif [ "$(passed)" -ne "${#real_nodes[@]}" ]; then
+    note_failure "$0 names a test of real nodes that does not exist"
 fi
+nodes=$(passed)
+
+if [ -n "$failed" ]; then echo "FAILED: $failed. See above." >&2; fi
+if [ -z "$can_test_page" ]; then
+    [ -n "$failed" ] || echo "The Rust tests passed: $native of \`cargo test\`, and $nodes with real nodes."
+    echo "INCOMPLETE: the tests of the page in Chromium did not run. Mend this, and run \`make test\` again:" >&2
+    sed 's/^setup: //; s/^/  /' "$setup_errors" >&2
+fi
+if [ -n "$failed" ] || [ -z "$can_test_page" ]; then exit 1; fi
 
 cat <<END
 $((native + nodes + browser)) tests passed: $native of \`cargo test\`, $nodes with real nodes, and $browser in Chromium.

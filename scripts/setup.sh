@@ -11,13 +11,15 @@
 # micromamba is installed, trunk comes from conda-forge.
 #
 # System packages (a C compiler, Node.js, Chromium) are installed with apt-get, if that needs no password. Otherwise,
-# the script prints the command that installs them, and the parts that need them fail.
+# the script prints the command that installs them on this system, and the parts that need them fail.
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 # shellcheck source=scripts/env.sh
 source "$root/scripts/env.sh"
 cd "$root"
+# Otherwise, rustup would install a missing toolchain during a check whose output is hidden.
+export RUSTUP_AUTO_INSTALL=0
 
 say() { printf 'setup: %s\n' "$*"; }
 fail() {
@@ -62,7 +64,7 @@ need_rust() {
     has cargo || fail "cargo is missing; install Rust with rustup: see https://rustup.rs"
     has cc || need_system_packages "a C compiler, with which Rust links" 20 gcc libc6-dev
     has_wasm_target && return
-    channel=$(sed -n 's/^channel = "\(.*\)"/\1/p' rust-toolchain.toml)
+    channel=${RUSTUP_TOOLCHAIN:-$(sed -n 's/^channel = "\(.*\)"/\1/p' rust-toolchain.toml)}
     has rustup || fail "this Rust has no standard library for wasm32-unknown-unknown, and there is no rustup to add it" \
         "install it with your system's package manager, or Rust with rustup: see https://rustup.rs"
     if cargo --version >/dev/null 2>&1; then
@@ -76,10 +78,11 @@ need_rust() {
     has_wasm_target || fail "the standard library for wasm32-unknown-unknown is still missing"
 }
 
-# Asks the compiler instead of rustup, because another tool may have installed Rust.
+# Asks the compiler instead of rustup, because another tool may have installed Rust. Before 1.28, rustup ignores
+# RUSTUP_AUTO_INSTALL and installs a missing toolchain here, so its reports stay visible.
 has_wasm_target() {
     local libraries
-    libraries=$(rustc --print target-libdir --target wasm32-unknown-unknown 2>/dev/null) || return 1
+    libraries=$(rustc --print target-libdir --target wasm32-unknown-unknown 2> >(grep '^info:' >&2)) || return 1
     compgen -G "$libraries/libstd-*.rlib" >/dev/null
 }
 
@@ -351,22 +354,50 @@ want_other_browsers() {
 
 need_system_packages() {
     local what=$1
-    if ! has apt-get; then
-        fail "missing: $what" "install it with your system's package manager (on Debian: $(apt_get_install "${@:3}"))," \
-            "and run this again"
-    elif ! is_root_without_password; then
-        fail "missing: $what" "run this, then try again: sudo $(apt_get_install "${@:3}")"
-    fi
+    can_install_system_packages || fail "missing: $what" "$(how_to_install "${@:3}")"
     install_system_packages "$@" || fail "apt-get could not install $what" "install it in another way, and run this again"
 }
 
 # Installs optional system packages. If that is not possible, the script only prints a message.
 want_system_packages() {
     local what=$1
-    if ! has apt-get || ! is_root_without_password; then
-        say "not installed: $what; to have it, run: sudo $(apt_get_install "${@:3}")"
-    else
+    if can_install_system_packages; then
         install_system_packages "$@" || say "apt-get could not install $what"
+    else
+        say "not installed: $what; $(how_to_install "${@:3}")"
+    fi
+}
+
+# Prints how to get these packages of Debian on this system. It knows the names of those that `make test` needs.
+how_to_install() {
+    local manager command
+    if [ "$(uname -s)" = Darwin ]; then manager=brew; else manager=$(first_of apt-get dnf pacman zypper apk); fi
+    case ${manager##*/}:$1 in
+        apt-get:*) command="apt-get install $*" ;;
+        brew:chromium) command="brew install --cask google-chrome" ;;
+        brew:nodejs) command="brew install node" ;;
+        dnf:gcc | dnf:chromium) command="dnf install $1" ;;
+        dnf:nodejs) command="dnf install nodejs npm" ;;
+        pacman:gcc | pacman:chromium) command="pacman -S $1" ;;
+        pacman:nodejs) command="pacman -S nodejs npm" ;;
+        zypper:gcc | zypper:chromium) command="zypper install $1" ;;
+        zypper:nodejs) command="zypper install nodejs-default npm-default" ;;
+        apk:gcc) command="apk add build-base" ;;
+        apk:chromium) command="apk add chromium" ;;
+        apk:nodejs) command="apk add nodejs npm" ;;
+        *)
+            echo "install it with your system's package manager (Debian calls it: $*)"
+            return
+            ;;
+    esac
+    if [ "$manager" = brew ] && ! has brew; then
+        echo "to get it, install Homebrew (https://brew.sh), and run: $command"
+    elif [ "$manager" = brew ] || is_root; then
+        echo "to get it, run: $command"
+    elif has sudo; then
+        echo "to get it, run: sudo $command"
+    else
+        echo "to get it, run as root: $command"
     fi
 }
 
@@ -374,7 +405,8 @@ install_system_packages() {
     local what=$1 seconds=$2 install
     shift 2
     say "installing $what with apt-get (about $seconds seconds): $*"
-    read -ra install <<<"$(apt_get_install "$@")"
+    # It waits for other installations, such as the updates of a new system.
+    install=(apt-get install -o DPkg::Lock::Timeout=300 -y --no-install-recommends "$@")
     # If the installation fails, the list of packages may be outdated, so the script updates it and tries again.
     as_root env DEBIAN_FRONTEND=noninteractive "${install[@]}" >/dev/null 2>&1 || {
         as_root apt-get update -qq
@@ -384,16 +416,12 @@ install_system_packages() {
     hash -r
 }
 
-# Prints the command that installs these packages. It waits for other installations, such as the updates of a new
-# system.
-apt_get_install() { echo "apt-get install -o DPkg::Lock::Timeout=300 -y --no-install-recommends $*"; }
+can_install_system_packages() { has apt-get && { is_root || sudo -n true 2>/dev/null; }; }
 
-is_root_without_password() {
-    [ "$(id -u)" -eq 0 ] || sudo -n true 2>/dev/null
-}
+is_root() { [ "$(id -u)" -eq 0 ]; }
 
 as_root() {
-    if [ "$(id -u)" -eq 0 ]; then "$@"; else sudo -n "$@"; fi
+    if is_root; then "$@"; else sudo -n "$@"; fi
 }
 
 main "$@"
