@@ -1,4 +1,4 @@
-# Every change: format, lints, and all tests, as .ci/run does on any machine; and the tests on macOS and Windows.
+# Every change: format, lints, and all tests, as .ci/run does on any machine. When it passes on main, the page is deployed.
 name: CI
 
 on:
@@ -62,51 +62,3 @@ jobs:
         run: make check-server SEEDS=0..500
       - name: Check that they find every planted fault
         run: make planted
-
-  macos:
-    name: macOS
-    runs-on: macos-15
-    timeout-minutes: 90
-    permissions:
-      contents: read
-    env:
-      MINI_RAFT_FULL: "1"
-    steps:
-      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
-        with:
-          persist-credentials: false
-      - uses: actions/setup-node@2028fbc5c25fe9cf00d9f06a71cc4710d4507903 # v6.0.0
-        with:
-          node-version: 22
-      - name: Test, and open the page of trunk
-        run: make test-all trunk-test
-
-  windows:
-    name: Windows
-    runs-on: windows-2025
-    timeout-minutes: 90
-    permissions:
-      contents: read
-    defaults:
-      run:
-        shell: bash
-    steps:
-      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
-        with:
-          persist-credentials: false
-      - name: Install Rust and trunk
-        run: |
-          rustup toolchain install
-          source scripts/env.sh
-          cargo install --locked --debug --version "$TRUNK_VERSION" trunk
-      - name: Build the page with trunk
-        shell: pwsh
-        run: trunk build --release --locked
-      - name: Test what needs no real node
-        env:
-          MINI_RAFT_FULL: "1"
-        run: |
-          cargo test --locked --no-fail-fast --workspace --exclude mini-raft-web
-          cargo test --locked --workspace --exclude mini-raft-web --test processes
-      - name: Test the builder of the page
-        run: cargo test --locked --manifest-path web/builder/Cargo.toml

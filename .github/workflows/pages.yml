@@ -1,5 +1,6 @@
-# Deploys the page to GitHub Pages, when the newest commit of main has passed CI.
-# Enable Pages first: in the repository's Settings, under Pages, choose the source "GitHub Actions".
+# Deploys the page to GitHub Pages, when the newest commit of main has passed CI, which runs on Linux only.
+# In a fork, enable the workflows first, on the tab Actions.
+# Enable Pages, too: in the repository's Settings, under Pages, choose the source "GitHub Actions".
 name: Pages
 
 # To deploy again, run CI by hand.
@@ -22,6 +23,7 @@ jobs:
     timeout-minutes: 30
     permissions:
       contents: read
+      pages: read
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
@@ -31,8 +33,18 @@ jobs:
         with:
           node-version: 22
           package-manager-cache: false
+      # The preview of a link needs the full address of its picture. Only this step gets the token.
+      - id: site
+        name: Look up the address of the site (this fails until Pages is enabled)
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          url=$(gh api "repos/$GITHUB_REPOSITORY/pages" --jq .html_url)
+          echo "url=$url" >>"$GITHUB_OUTPUT"
       # What is deployed is built from nothing but the sources and the locked packages: no cache here.
       - name: Build
+        env:
+          MINI_RAFT_PAGE_URL: ${{ steps.site.outputs.url }}
         run: make build
       - uses: actions/upload-pages-artifact@fc324d3547104276b827a68afc52ff2a11cc49c9 # v5.0.0
         with:
