@@ -30,6 +30,8 @@ name: mini-raft
 
 x-node: &node
   image: mini-raft
+  # node-0 builds the image for all nodes. No registry has it.
+  pull_policy: never
   restart: unless-stopped
   read_only: true
   cap_drop: [ALL]
