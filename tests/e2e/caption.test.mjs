@@ -20,7 +20,7 @@ pageTest("The caption answers an action and its undoing, translated too, and kee
   await page.getByRole("button", { name: `Crash ${name}` }).click();
   await says(page, `The leader, ${name}, has crashed`);
   assert.equal((await page.locator(".caption").boundingBox()).height, height);
-  await page.keyboard.press("Control+z");
+  await page.keyboard.press("ControlOrMeta+z");
   await says(page, `${name} is the leader`);
 });
 

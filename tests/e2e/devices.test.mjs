@@ -82,7 +82,7 @@ pageTest("The link can be copied on a page without HTTPS", { open: false }, asyn
   await page.keyboard.press("Escape");
   const seed = (await openTools(page)).getByRole("textbox", { name: "Seed" });
   await seed.fill("");
-  await seed.press("Control+v");
+  await seed.press("ControlOrMeta+v");
   assert.equal(await seed.inputValue(), link);
 });
 

@@ -80,9 +80,9 @@ pageTest("A crash can be undone and redone", async ({ page }) => {
   await becomes(page, name, { role: "down" });
   assert.equal(await branchBars(page).count(), 0, "nothing is left of it");
 
-  await page.locator("body").press("Control+z");
+  await page.locator("body").press("ControlOrMeta+z");
   await becomes(page, name, { role: "leader" });
-  await page.locator("body").press("Control+Shift+Z");
+  await page.locator("body").press("ControlOrMeta+Shift+Z");
   await becomes(page, name, { role: "down" });
 });
 
