@@ -53,7 +53,7 @@ find_browsers() {
     WEBKIT=
     # Many desktops have the browser without its driver. It also needs a screen, for which the tests start Xvfb.
     if [ -n "$(first_of WebKitWebDriver)" ] && [ -n "$(first_of Xvfb)" ]; then
-        WEBKIT=$(compgen -G "/usr/lib/*/webkit*gtk-*/MiniBrowser" | head -n 1 || true)
+        WEBKIT=$(first_of /usr/lib/*/webkit*gtk-*/MiniBrowser)
     fi
     export CHROMIUM CHROMIUM_SHELL CHROMEDRIVER FIREFOX WEBKIT
 }

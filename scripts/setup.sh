@@ -27,6 +27,8 @@ fail() {
     exit 1
 }
 has() { command -v "$1" >/dev/null 2>&1; }
+# Takes the expansion of a pattern. `compgen -G` is missing from a bash that was built without readline.
+any_exists() { [ -e "$1" ]; }
 
 main() {
     local part
@@ -83,7 +85,7 @@ need_rust() {
 has_wasm_target() {
     local libraries
     libraries=$(rustc --print target-libdir --target wasm32-unknown-unknown 2> >(grep '^info:' >&2)) || return 1
-    compgen -G "$libraries/libstd-*.rlib" >/dev/null
+    any_exists "$libraries"/libstd-*.rlib
 }
 
 # Installs llvm-profdata and llvm-cov, which read coverage data. Their version must be that of the compiler's LLVM.
@@ -97,7 +99,7 @@ need_llvm_tools() {
 }
 
 has_llvm_tools() {
-    compgen -G "$(rustc --print sysroot)/lib/rustlib/*/bin/llvm-profdata" >/dev/null
+    any_exists "$(rustc --print sysroot)"/lib/rustlib/*/bin/llvm-profdata
 }
 
 need_llvm_cov() {
