@@ -2,6 +2,7 @@
 //! and health checks.
 
 use std::convert::Infallible;
+use std::io;
 use std::time::Duration;
 
 use hyper::Request;
@@ -19,7 +20,7 @@ use super::idle_timeout::{HeadersTimer, IDLE_TIMEOUT, SharedReadState};
 use super::lingering_close::LingeringClose;
 use super::open_files::ConnectionLimits;
 use super::write_timeout::WriteTimeout;
-use crate::platform::{Listener, os};
+use crate::platform::{Listener, Socket, os};
 
 /// Maximum size of a request's headers, in bytes.
 pub(super) const HEADER_BYTES_MAX: usize = 16 << 10;
@@ -53,11 +54,6 @@ impl HttpServer {
 /// Serves all endpoints on this listener until [`HttpServer::stop`], within these limits.
 pub(crate) fn serve(listener: Listener, app: App, limits: ConnectionLimits) -> HttpServer {
     if let Listener::Tcp(listener) = &listener
-        && let Err(error) = os::detect_dead_clients(listener, TCP_USER_TIMEOUT, KEEPALIVE_INTERVAL)
-    {
-        tracing::warn!(%error, "connections of clients whose machine is gone may stay open for long");
-    }
-    if let Listener::Tcp(listener) = &listener
         && let Err(error) = os::limit_unsent_bytes(listener, UNSENT_BYTES_MAX)
     {
         tracing::warn!(%error, "clients that read slowly may take much memory of the system");
@@ -86,7 +82,7 @@ async fn accept(
         let stream = tokio::select! {
             biased;
             () = async { drop(stopped.wait_for(|stopped| *stopped).await) } => break,
-            accepted = listener.accept() => match accepted {
+            accepted = next_connection(&mut listener) => match accepted {
                 Ok(stream) => stream,
                 Err(error) => {
                     // Most likely too many files are open: wait until other connections have closed.
@@ -125,6 +121,20 @@ async fn accept(
     let _ = tokio::time::timeout(SHUTDOWN_TIMEOUT, graceful.shutdown()).await;
 }
 
+/// Accepts a connection that breaks when its client's machine is gone.
+///
+/// Each connection gets the options itself: on macOS, it would not inherit the idle time from the listener.
+async fn next_connection(listener: &mut Listener) -> io::Result<Socket> {
+    let socket = listener.accept().await?;
+    if let Socket::Tcp(stream) = &socket
+        && let Err(error) = os::detect_dead_client(stream, TCP_USER_TIMEOUT, KEEPALIVE_INTERVAL)
+    {
+        // No warning, because any client can cause this: macOS refuses options for a connection that was reset.
+        tracing::debug!(%error, "a connection may stay open for long if its client's machine is gone");
+    }
+    Ok(socket)
+}
+
 #[cfg(all(test, unix))]
 mod tests {
     use rustix::net::sockopt;
@@ -137,13 +147,14 @@ mod tests {
     #[tokio::test]
     async fn the_system_gives_up_a_client_whose_machine_is_gone() {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
-        os::detect_dead_clients(&listener, TCP_USER_TIMEOUT, KEEPALIVE_INTERVAL).expect("a socket");
         let address = listener.local_addr().expect("an address");
-        let (client, accepted) = tokio::join!(TcpStream::connect(address), listener.accept());
-        let (_client, (accepted, _)) = (client.expect("a connection"), accepted.expect("a connection"));
+        let _client = TcpStream::connect(address).await.expect("a connection");
+        let accepted = next_connection(&mut Listener::Tcp(listener)).await;
+        let Ok(Socket::Tcp(accepted)) = accepted else { panic!("no TCP connection: {accepted:?}") };
         #[cfg(target_os = "linux")]
         assert_eq!(sockopt::tcp_user_timeout(&accepted), Ok(30_000));
         assert_eq!(sockopt::socket_keepalive(&accepted), Ok(true));
         assert_eq!(sockopt::tcp_keepidle(&accepted), Ok(KEEPALIVE_INTERVAL));
+        assert_eq!(sockopt::tcp_keepintvl(&accepted), Ok(KEEPALIVE_INTERVAL));
     }
 }

@@ -146,16 +146,16 @@ pub(crate) fn limit_silence(stream: &TcpStream, silence_max: Duration) -> io::Re
     set_user_timeout(stream, silence_max)
 }
 
-/// Like [`limit_silence`] for all connections of this listener, which also probe an idle client at this interval.
-pub(crate) fn detect_dead_clients(
-    listener: &TcpListener,
+/// Like [`limit_silence`], and also probes an idle client at this interval.
+pub(crate) fn detect_dead_client(
+    stream: &TcpStream,
     silence_max: Duration,
     probe_interval: Duration,
 ) -> io::Result<()> {
-    set_user_timeout(listener, silence_max)?;
-    sockopt::set_tcp_keepidle(listener, probe_interval)?;
-    sockopt::set_tcp_keepintvl(listener, probe_interval)?;
-    Ok(sockopt::set_socket_keepalive(listener, true)?)
+    set_user_timeout(stream, silence_max)?;
+    sockopt::set_tcp_keepidle(stream, probe_interval)?;
+    sockopt::set_tcp_keepintvl(stream, probe_interval)?;
+    Ok(sockopt::set_socket_keepalive(stream, true)?)
 }
 
 /// Limits how many bytes wait to be sent on each connection of this listener. Those on their way do not count, so a
@@ -172,13 +172,13 @@ pub(crate) fn limit_unsent_bytes(_listener: &TcpListener, _bytes_max: u32) -> io
 }
 
 #[cfg(target_os = "linux")]
-fn set_user_timeout(socket: impl std::os::fd::AsFd, timeout: Duration) -> io::Result<()> {
-    Ok(sockopt::set_tcp_user_timeout(socket, timeout.as_millis().try_into().unwrap_or(u32::MAX))?)
+fn set_user_timeout(stream: &TcpStream, timeout: Duration) -> io::Result<()> {
+    Ok(sockopt::set_tcp_user_timeout(stream, timeout.as_millis().try_into().unwrap_or(u32::MAX))?)
 }
 
 /// Only Linux has this option. Other systems give up a connection after their own, longer time.
 #[cfg(not(target_os = "linux"))]
-fn set_user_timeout(_socket: impl std::os::fd::AsFd, _timeout: Duration) -> io::Result<()> {
+fn set_user_timeout(_stream: &TcpStream, _timeout: Duration) -> io::Result<()> {
     Ok(())
 }
 

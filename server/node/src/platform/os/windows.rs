@@ -86,11 +86,7 @@ pub(crate) fn limit_unsent_bytes(_listener: &TcpListener, _bytes_max: u32) -> io
     Ok(())
 }
 
-pub(crate) fn detect_dead_clients(
-    _: &TcpListener,
-    _silence_max: Duration,
-    _probe: Duration,
-) -> io::Result<()> {
+pub(crate) fn detect_dead_client(_: &TcpStream, _silence_max: Duration, _probe: Duration) -> io::Result<()> {
     Ok(())
 }
 
