@@ -129,6 +129,46 @@ pageTest("An old leader in a minority loses its entry in 12 clicks", PROJECTOR, 
   await replay(page, newProfile, "1/1/1/1/1", "13/1/13/13/13");
 });
 
+/** Returns the texts and the names of elements in which a server has its id, and not the name that the teacher knows. */
+function idsOnPage(page) {
+  return page.evaluate(() => {
+    const texts = [...document.querySelectorAll("body *:not(script, style, textarea)")].flatMap((element) => [
+      ...["aria-label", "aria-description", "aria-valuetext", "title", "placeholder"].map((name) => element.getAttribute(name)),
+      ...[...element.childNodes].filter((child) => child.nodeType === Node.TEXT_NODE).map((child) => child.data),
+    ]);
+    return [...new Set(texts.filter((text) => /node-[0-4]/.test(text)))];
+  });
+}
+
+pageTest("Every part of the page calls a server by its typed name", { firstVisit: true, reducedMotion: "reduce" }, async ({ page }) => {
+  const teacher = new Teacher(page);
+  const found = new Set();
+  const look = async () => (await idsOnPage(page)).forEach((text) => found.add(text));
+  await button(page, "Teach by hand").click();
+  await teacher.elect("S1");
+  await teacher.copy(2, "S2");
+  await teacher.press("Crash S5");
+  await look();
+  await button(page, "Let it run").click();
+  await page.locator('[data-message][data-from="node-2"][data-to="node-0"]').first().waitFor({ state: "attached" });
+  await look();
+  await page.keyboard.press("m");
+  await page.locator(".message-card").getByText(/^S\d → S\d$/).waitFor();
+  await look();
+  await switchView(page, "Laboratory");
+  await look();
+  for (const item of [server(page, "S1"), server(page, "S5"), page.locator('[data-log="node-0:2"]')]) {
+    await page.keyboard.press("Escape");
+    await item.click();
+    await look();
+  }
+  for (const tab of await page.getByRole("tab").all()) {
+    await tab.click();
+    await look();
+  }
+  assert.deepEqual([...found], []);
+});
+
 const PHONE = { firstVisit: true, viewport: { width: 390, height: 844 }, hasTouch: true, reducedMotion: "reduce" };
 
 pageTest("Keys and touch make the moves, and the run goes on when it is let", PHONE, async ({ page }) => {

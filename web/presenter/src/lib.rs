@@ -1,8 +1,8 @@
 //! Everything that the page shows and does, as plain values: no Leptos and no browser, so its tests run natively.
 //!
-//! A [`msg::Msg`] changes the [`session::PageSession`]. The [`model`] and the [`panels`] derive view models from that,
-//! with the sentences of [`text`], and the components of `mini-raft-web` draw them. Only that crate uses this one, so
-//! nothing here is a stable interface.
+//! A [`msg::Msg`] changes the [`session::PageSession`]. The [`account`] says what has happened in its run, the [`model`]
+//! and the [`panels`] make view models of that, with the sentences of [`text`], and the components of `mini-raft-web`
+//! draw them. Only that crate uses this one, so nothing here is a stable interface.
 //!
 //! # What the page remembers of a run
 //! | Method of [`session::ActiveRun`] | Content | Also after the moment on the screen? |
@@ -23,6 +23,7 @@
 //! - The page of a node plays `/v1/cluster/events` with a delay of a tenth of a second. If it falls three seconds behind, it
 //!   skips the missed events, and the timeline shows a gap. If it does not read for a second, the node ends the stream.
 
+pub mod account;
 pub mod keyboard;
 pub mod model;
 pub mod msg;

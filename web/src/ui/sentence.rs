@@ -9,7 +9,7 @@ use mini_raft_presenter::text::literals;
 use super::term::term;
 use crate::state::SharedViews;
 
-/// Returns a text with the servers' typed names, if they have any. A reactive caller runs again when these change.
+/// Returns a sentence with the servers' names in place of their ids. A reactive caller runs again when these change.
 pub fn named(text: &str) -> String {
     let shared = text.contains("node-").then(use_context::<SharedViews>).flatten();
     shared.map_or_else(|| text.to_owned(), |shared| shared.names.read().in_text(text))
@@ -17,7 +17,8 @@ pub fn named(text: &str) -> String {
 
 /// Returns the name of a server, for a view or an attribute.
 pub fn node_name(node: u32) -> impl Fn() -> String + Copy + Send + Sync {
-    move || named(&format!("node-{node}"))
+    let shared = use_context::<SharedViews>();
+    move || shared.map(|shared| shared.names.get()).unwrap_or_default().node(node)
 }
 
 /// Shows a text, and marks its names, keys, values and code with `translate="no"`.

@@ -19,8 +19,8 @@ const REQUESTS_MAX: usize = 40;
 const MILESTONES_MAX: usize = 400;
 /// Maximum number of other changes that the inspector shows.
 const CHANGES_MAX: usize = 1_000;
-/// Maximum number of votes.
-const VOTES_MAX: usize = 200;
+/// Maximum number of votes that were given or counted.
+const VOTES_MAX: usize = 400;
 
 /// The important events of a run. They stay when heartbeats have displaced them from the latest events. Each list is in
 /// the order of the run.
@@ -85,8 +85,16 @@ impl ImportantEvents {
     /// its votes, then its role changes. Each group begins with the latest. Heartbeats are no changes, and displace
     /// none.
     pub fn changes(&self, node: NodeId) -> impl Iterator<Item = &Event> {
-        let lists = [&self.changes, &self.votes, &self.state_changes].map(|list| list.iter().rev());
-        lists.into_iter().flatten().filter(move |event| event.node == Some(node))
+        self.changes.iter().rev().filter(move |event| event.node == Some(node)).chain(self.elections(node))
+    }
+
+    /// Returns the votes that a node gave and counted, and then its role changes. Each group begins with the latest.
+    pub fn elections(&self, node: NodeId) -> impl Iterator<Item = &Event> {
+        self.votes
+            .iter()
+            .rev()
+            .chain(self.state_changes.iter().rev())
+            .filter(move |event| event.node == Some(node))
     }
 
     /// The changes of the logs and commit indexes of all nodes, in order.
@@ -160,7 +168,12 @@ fn is_state_change(kind: &EventKind) -> bool {
 }
 
 fn is_vote(kind: &EventKind) -> bool {
-    matches!(kind, EventKind::Fact(Fact::VoteGranted { pre_vote: false, .. }))
+    matches!(
+        kind,
+        EventKind::Fact(
+            Fact::VoteGranted { pre_vote: false, .. } | Fact::VoteCounted { pre_vote: false, .. }
+        )
+    )
 }
 
 /// Returns whether the event changes a field that the inspector shows, other than the vote and the role.

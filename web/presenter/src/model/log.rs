@@ -103,7 +103,7 @@ pub enum CellState {
 }
 
 impl CellState {
-    /// The name in `data-state`, and what a screen reader says.
+    /// The name in `data-state`.
     pub fn name(self) -> &'static str {
         match self {
             CellState::Unsynced => "unsynced",
@@ -115,6 +115,19 @@ impl CellState {
 }
 
 impl LogRow {
+    /// Returns the picture of the entry at this index, if it is in view. The screen and the exports all draw this.
+    pub fn picture_at(&self, index: u64) -> Option<EntryView> {
+        self.cells.binary_search_by_key(&index, |cell| cell.index).ok().map(|position| self.picture(position))
+    }
+
+    /// Returns the picture of the cell at this position.
+    pub fn picture(&self, position: usize) -> EntryView {
+        let cell = &self.cells[position];
+        let Some(proof) = self.proofs.get(position) else { return self.reach.draw(cell) };
+        let mark = if *proof == CellProof::Known { Mark::Plain } else { Mark::Implied };
+        EntryView { label: cell.label.clone(), ..EntryView::new(cell.term, mark) }
+    }
+
     /// Returns the labels that are drawn, each with its index.
     pub fn labels(&self) -> impl Iterator<Item = (u64, &Arc<str>)> {
         self.cells

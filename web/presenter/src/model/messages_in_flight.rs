@@ -38,9 +38,9 @@ pub enum Motion {
 pub struct MessageStyle {
     /// The kind, as in the trace.
     pub kind: &'static str,
-    /// The sender's name.
+    /// The sender, for scripts.
     pub from: String,
-    /// The receiver's name.
+    /// The receiver, for scripts.
     pub to: String,
     /// Its small mark, which is shown where there is no room for words.
     pub shape: MessageShape,
@@ -152,12 +152,12 @@ pub(crate) fn ends(
 /// Returns the appearance of a message.
 pub fn message_style(
     world: &World,
+    names: &Names,
     from: &Endpoint,
     to: &Endpoint,
     payload: &NetworkPayload,
 ) -> MessageStyle {
-    let names = Names::of(world);
-    let (from, to) = (names.endpoint(from), names.endpoint(to));
+    let ids = Names::for_scripts(world);
     let shape = shape(world, payload);
     let request = match &shape {
         MessageShape::VoteReply { .. } | MessageShape::AppendReply { .. } | MessageShape::SnapshotReply => {
@@ -166,15 +166,18 @@ pub fn message_style(
         MessageShape::Call { request } => *request,
         _ => true,
     };
-    let words =
-        || MessageWords { plain: plain_words(world, payload), paper: paper_words(world, payload), request };
+    let words = || MessageWords {
+        plain: plain_words(world, names, payload),
+        paper: paper_words(world, names, payload),
+        request,
+    };
     MessageStyle {
         kind: payload.kind().as_str(),
-        label: format!("{} from {from} to {to}", message_name(payload)),
+        label: format!("{} from {} to {}", message_name(payload), names.endpoint(from), names.endpoint(to)),
         words: (!shape.is_heartbeat()).then(words),
         hue: hue_of(payload),
-        from,
-        to,
+        from: ids.endpoint(from),
+        to: ids.endpoint(to),
         shape,
     }
 }
@@ -228,7 +231,7 @@ fn shape(world: &World, payload: &NetworkPayload) -> MessageShape {
 
 /// Whether this reply confirms more entries than its leader knows of. A reply does not say which request it answers.
 fn is_news(world: &World, reply: &Message, match_index: Index) -> bool {
-    if Names::of(world).are_of_log() {
+    if Names::for_scripts(world).are_of_log() {
         // What the leader knows is unknown there. Only the reply to a request with entries has an index.
         return match_index > Index::ZERO;
     }
@@ -304,7 +307,8 @@ mod tests {
         for _ in 0..200 {
             let world = sample.world();
             for flight in world.flights().filter(|flight| hue_of(&flight.payload).is_some()) {
-                let words = message_style(world, &flight.from, &flight.to, &flight.payload).words;
+                let words =
+                    message_style(world, &Names::default(), &flight.from, &flight.to, &flight.payload).words;
                 said.extend(words.map(|words| words.plain));
             }
             sample.run_for(1);
@@ -339,7 +343,8 @@ mod tests {
         let mut sample = TestRun::new(Setup::default());
         sample.run_until(|world| world.flights().next().is_some());
         let flight = sample.world().flights().next().expect("one is under way");
-        let face = message_style(sample.world(), &flight.from, &flight.to, &flight.payload);
+        let face =
+            message_style(sample.world(), &Names::default(), &flight.from, &flight.to, &flight.payload);
         assert_eq!((face.shape, face.hue), (MessageShape::VoteRequest { pre_vote: true }, hue(1)));
     }
 }

@@ -8,10 +8,8 @@ use mini_raft_core::sim::{Machine, World};
 
 pub mod arrangement;
 pub mod causes;
-pub mod claims;
 pub mod client_calls;
 pub mod diagram_data;
-pub mod election;
 pub mod entry;
 pub mod event_filter;
 pub mod fragment;

@@ -1,4 +1,7 @@
 //! The names of the nodes on the screen. The servers of a message log and of typed logs keep their own.
+//!
+//! Everywhere else, a server is its id, and [`Names::node`] alone makes a name of it. A sentence spells an id as
+//! `node-0`, as lessons and the checks do, until [`Names::in_text`] puts the name there.
 
 use std::sync::Arc;
 
@@ -20,25 +23,24 @@ pub struct Names {
 }
 
 impl Names {
-    /// Returns the names of the nodes of this world.
-    pub fn of(world: &World) -> Names {
+    /// Returns the names of the nodes in a run of this scenario.
+    pub(crate) fn of(world: &World, scenario: &Scenario) -> Names {
+        Names { typed: TypedNames::of(scenario), ..Names::for_scripts(world) }
+    }
+
+    /// Returns the names by which scripts find the nodes. Typed names do not change these.
+    pub(crate) fn for_scripts(world: &World) -> Names {
         Names { of_log: world.record().and_then(|record| record.names()).cloned(), ..Names::default() }
     }
 
-    /// Adds the names that the servers of a scenario had in typed logs.
-    pub(crate) fn or_typed(self, scenario: &Scenario) -> Names {
-        Names { typed: TypedNames::of(scenario), ..self }
-    }
-
-    /// Returns a text with the typed names in place of `node-0` and the others. Keys and values stay as they are.
+    /// Returns a sentence with the names in place of the ids. Keys and values stay as they are. The sentences about a
+    /// message log have its names already, and those may be spelled like ids.
     pub fn in_text(&self, text: &str) -> String {
         let mut named = text.to_owned();
         if self.typed != TypedNames::default() {
             for range in literals(text).into_iter().rev() {
-                if let Some(name) =
-                    text[range.clone()].parse().ok().and_then(|NodeId(node)| self.typed.get(node))
-                {
-                    named.replace_range(range, &name);
+                if let Ok(NodeId(node)) = text[range.clone()].parse() {
+                    named.replace_range(range, &self.node(node));
                 }
             }
         }

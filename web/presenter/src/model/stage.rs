@@ -7,6 +7,7 @@ use mini_raft_course::what_if::reach;
 use super::geometry::Geometry;
 use super::names::Names;
 use super::run_source::RunSource;
+use crate::account::role::is_deposed;
 use crate::msg::Selection;
 
 /// The content of the stage, without the moving messages.
@@ -54,6 +55,8 @@ pub struct NodeView {
     pub commit_index: u64,
     /// The last index of its log; of a crashed node, of the log on its disk.
     pub last_index: u64,
+    /// Whether it leads a term that a later leader has ended.
+    pub is_deposed: bool,
     /// Whether it waits for a write to its disk.
     pub waits_for_disk: bool,
     /// Whether its election timer runs.
@@ -217,7 +220,7 @@ pub(crate) fn member(world: &World, id: NodeId) -> MemberKind {
 /// nodes.
 pub(crate) fn node_view(world: &World, machine: &Machine, is_record: bool) -> NodeView {
     let number = machine.id().0;
-    let (member, names) = (member(world, machine.id()), Names::of(world));
+    let (member, names) = (member(world, machine.id()), Names::for_scripts(world));
     let Some(node) = machine.node() else {
         let disk = machine.disk();
         return NodeView {
@@ -241,6 +244,7 @@ pub(crate) fn node_view(world: &World, machine: &Machine, is_record: bool) -> No
         term: node.current_term().0,
         commit_index: node.commit_index().0,
         last_index: node.log().last().index.0,
+        is_deposed: is_deposed(world, node),
         waits_for_disk: node.waits_for_disk(),
         has_timer: node.election_timer().is_some(),
         member,

@@ -10,6 +10,7 @@ use mini_raft_core::time::Micros;
 
 use super::important_events::ImportantEvents;
 use super::past_events::Past;
+use crate::account::Account;
 use crate::text::YOU;
 
 /// A run and all its events.
@@ -54,6 +55,10 @@ impl TestRun {
 
     pub(crate) fn past(&self) -> Past<'_> {
         Past { events: &self.events, important: &self.important }
+    }
+
+    pub(crate) fn account(&self) -> Account<'_> {
+        Account::new(&self.run, self.past(), None)
     }
 
     pub(crate) fn run_for(&mut self, millis: u64) {

@@ -5,6 +5,7 @@ use mini_raft_core::timeline::{BranchId, Timeline};
 
 use super::cluster::commands;
 use super::{ActiveRun, Case, PageSession};
+use crate::account::Account;
 use crate::model::past_events::Past;
 use crate::model::{MenuView, Names, RunSource, StageView, menu_view, stage_view};
 use crate::msg::Comparison;
@@ -23,6 +24,13 @@ impl PageSession {
     /// The remembered events up to the present moment.
     pub fn past(&self) -> Past<'_> {
         self.run().past()
+    }
+
+    /// The account of the present moment.
+    pub fn account(&self) -> Account<'_> {
+        let run = self.run().present();
+        let move_began_at = run.journal().last().map(|(at, _)| *at).filter(|_| self.run().is_by_hand());
+        Account::new(run, self.past(), move_began_at)
     }
 
     /// Whether the session shows a simulation, a recording, a message log or a live cluster.
@@ -82,7 +90,7 @@ impl PageSession {
 
     /// The names of the servers.
     pub fn names(&self) -> Names {
-        Names::of(self.world()).or_typed(&self.run().scenario)
+        self.run().names()
     }
 
     pub(super) fn menu_of(&self, node: u32) -> Option<MenuView> {

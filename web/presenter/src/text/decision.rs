@@ -1,10 +1,11 @@
 //! Texts of *Be the server*: a case, its answers, the clause of Figure 2 that decides it, and what a mistake causes.
 
-use mini_raft_core::raft::{Entry, EntryId, Fact, Index, NodeId, Payload, VoteRefusal};
+use mini_raft_core::raft::{Entry, Fact, Index, Payload, VoteRefusal};
 use mini_raft_course::decision::{Case, Consequence, Content, Decision, Harm};
 
 use super::labels::{NOOP_WORDS, entry_words};
-use super::{entries, log_end, names, plural, role};
+use super::vote::rule_for_you;
+use super::{entries, log_end, names, role};
 
 /// Describes the server, as far as the decision depends on it.
 pub fn you(case: &Case) -> String {
@@ -92,10 +93,10 @@ fn of_fact(case: &Case, fact: &Fact) -> Option<(&'static str, String)> {
                 Some(_) => format!("{from} has your vote of term {term} already, and may ask again."),
                 None => format!("Your vote of term {term} is free."),
             };
-            ("RequestVote 2", format!("{vote} {}", logs(*from, *ours, *theirs)))
+            ("RequestVote 2", format!("{vote} {}", rule_for_you(*from, *ours, *theirs)))
         }
         Fact::VoteRefused { why: VoteRefusal::LogNotUpToDate { ours, theirs }, .. } => {
-            ("RequestVote 2", logs(*from, *ours, *theirs))
+            ("RequestVote 2", rule_for_you(*from, *ours, *theirs))
         }
         Fact::VoteRefused { why: VoteRefusal::AlreadyVoted { voted_for }, .. } => {
             let rival = if *voted_for == server.id { "yourself".to_owned() } else { voted_for.to_string() };
@@ -175,26 +176,6 @@ fn too_few(case: &Case) -> (&'static str, String) {
     ("Leaders", format!("Commit only what is on a majority. {why}. Your commit index stays {index}."))
 }
 
-/// The rule about up-to-date logs, with the ends of the two logs.
-fn logs(candidate: NodeId, ours: EntryId, theirs: EntryId) -> String {
-    let rule = "Vote only for a log that is at least as up-to-date as yours.";
-    let length = plural(theirs.index.0, "entry", "entries");
-    match (ours, theirs) {
-        (EntryId::ZERO, _) => format!("{rule} Yours is empty, so every log is."),
-        (_, EntryId::ZERO) => format!("{rule} That of {candidate} is empty, and yours is not."),
-        _ if ours.term == theirs.term => {
-            format!(
-                "{rule} Both end in term {}, so the length decides: {candidate} has {length}, and you have {}.",
-                ours.term, ours.index
-            )
-        }
-        _ => format!(
-            "{rule} The last terms decide, not the lengths: that of {candidate} is {}, and yours is {}.",
-            theirs.term, ours.term
-        ),
-    }
-}
-
 /// Says how many copies of an entry the leader knows of. The stage may show more, whose acknowledgements have not arrived.
 fn copies(case: &Case, index: Index) -> String {
     match case.matches().iter().filter(|(_, matched)| *matched >= index).count() {
@@ -237,6 +218,7 @@ pub fn consequence(case: &Case, consequence: &Consequence) -> String {
 
 #[cfg(test)]
 mod tests {
+    use mini_raft_core::raft::{EntryId, NodeId};
     use mini_raft_course::syllabus::{Syllabus, Unit};
 
     use super::*;
@@ -289,7 +271,7 @@ mod tests {
     fn an_empty_log_has_no_last_term() {
         let (empty, other) = (EntryId::ZERO, EntryId::new(2, 3));
         for (ours, theirs) in [(empty, empty), (empty, other), (other, empty)] {
-            let words = logs(NodeId(1), ours, theirs);
+            let words = rule_for_you(NodeId(1), ours, theirs);
             assert!(words.contains("empty") && !words.contains('0'), "{words}");
         }
     }

@@ -137,25 +137,16 @@ fn sentence(event: &Event) -> Sentence {
     }
 }
 
-/// Returns what screen readers announce at once: elections, crashes, faults and violations. `None` for other events.
-pub fn announcement(happened: &Event) -> Option<String> {
-    match &happened.kind {
-        EventKind::Fact(Fact::RoleChanged { to, term, .. }) => {
-            let node = happened.node?;
-            match to {
-                RoleName::Leader => Some(format!("{node} leads term {term}.")),
-                RoleName::Candidate => Some(format!("{node} is a candidate in term {term}.")),
-                RoleName::Follower | RoleName::PreCandidate => None,
-            }
+/// Describes an event that a screen reader announces at once. An election is told without its values.
+pub fn announcement(happened: &Event) -> String {
+    match (&happened.kind, happened.node) {
+        (EventKind::Fact(Fact::RoleChanged { to: RoleName::Leader, term, .. }), Some(node)) => {
+            format!("{node} leads term {term}.")
         }
-        EventKind::Crash { .. }
-        | EventKind::Restart { .. }
-        | EventKind::Wipe
-        | EventKind::Pause
-        | EventKind::Resume
-        | EventKind::Fault(_)
-        | EventKind::Violation(_) => Some(event(happened)),
-        _ => None,
+        (EventKind::Fact(Fact::RoleChanged { to: RoleName::Candidate, term, .. }), Some(node)) => {
+            format!("{node} is a candidate in term {term}.")
+        }
+        _ => event(happened),
     }
 }
 
@@ -311,6 +302,7 @@ mod tests {
     use mini_raft_core::time::Micros;
 
     use super::*;
+    use crate::account::news::is_announced;
     use crate::text::YOU;
 
     fn at_node(node: u32, kind: EventKind) -> Event {
@@ -342,7 +334,8 @@ mod tests {
                 why: RoleReason::ElectionWon { votes: 3, needed: 3 },
             }),
         );
-        assert_eq!(announcement(&elected).as_deref(), Some("node-1 leads term 3."));
+        assert_eq!(announcement(&elected), "node-1 leads term 3.");
+        assert!(is_announced(&elected));
         let at_leader = at_node(
             1,
             EventKind::Fact(Fact::Committed {
@@ -352,9 +345,9 @@ mod tests {
                 needed: 3,
             }),
         );
-        assert_eq!(announcement(&at_leader), None);
+        assert!(!is_announced(&at_leader));
         assert_eq!(committed(Index(5), Index(6)), "Entries 5 to 6 are committed.");
-        assert_eq!(announcement(&at_node(1, EventKind::Sync { last: EntryId::new(3, 6) })), None);
+        assert!(!is_announced(&at_node(1, EventKind::Sync { last: EntryId::new(3, 6) })));
     }
 
     #[test]

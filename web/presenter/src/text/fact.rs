@@ -1,9 +1,9 @@
 //! Descriptions of facts: the Raft rule that a node applied, and the values that the rule depended on.
 
-use mini_raft_core::raft::{Fact, NodeId, Refusal, RoleName, RoleReason, VoteRefusal};
+use mini_raft_core::raft::{Fact, NodeId, Refusal, RoleName, RoleReason};
 
 use super::sentence::{Sentence, detailed, plain};
-use super::{entries, log_end, names, plural, role};
+use super::{entries, log_end, names, plural, role, vote};
 
 /// Describes a fact about `node` in a sentence.
 pub(super) fn fact(node: NodeId, fact: &Fact) -> Sentence {
@@ -38,11 +38,7 @@ pub(super) fn fact(node: NodeId, fact: &Fact) -> Sentence {
             )
         }
         Fact::VoteRefused { candidate, campaign_term, pre_vote, why } => {
-            let does = if *pre_vote { "would not vote" } else { "does not vote" };
-            detailed(
-                format!("{node} {does} for {candidate} in term {campaign_term}"),
-                format!("{}.", refusal(why)),
-            )
+            vote::event(node, *candidate, *campaign_term, *pre_vote, why)
         }
         Fact::VoteCounted { voter, pre_vote, votes, needed } => {
             let vote = if *pre_vote { "pre-vote" } else { "vote" };
@@ -254,26 +250,9 @@ fn reason(why: &RoleReason) -> String {
     }
 }
 
-pub(crate) fn refusal(why: &VoteRefusal) -> String {
-    match why {
-        VoteRefusal::StaleTerm { current_term } => format!("it is in term {current_term} already"),
-        VoteRefusal::AlreadyVoted { voted_for } => format!("it gave its vote of this term to {voted_for}"),
-        VoteRefusal::LogNotUpToDate { ours, theirs } => format!(
-            "its own log ends with {}, the candidate's with {}, which is less up-to-date",
-            log_end(*ours),
-            log_end(*theirs),
-        ),
-        VoteRefusal::LeaseKept { .. } => {
-            "it promised a leader to ignore candidates for now, and the leader may rely on that".to_owned()
-        }
-        VoteRefusal::LostDisk => "it lost its disk and may have voted for somebody else".to_owned(),
-        VoteRefusal::LeaderAlive { leader } => format!("it heard from the leader, {leader}, just now"),
-    }
-}
-
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::raft::{EntryId, Index, Term};
+    use mini_raft_core::raft::{EntryId, Index, Term, VoteRefusal};
 
     use super::*;
 
@@ -290,8 +269,8 @@ mod tests {
         );
         assert_eq!(
             fact.whole(),
-            "node-2 does not vote for node-4 in term 6: its own log ends with entry 17 of term 5, \
-             the candidate's with entry 19 of term 4, which is less up-to-date."
+            "node-2 does not vote for node-4 in term 6: its log is more up-to-date (it ends with entry 17 of term 5, \
+             the candidate's with entry 19 of term 4)."
         );
     }
 

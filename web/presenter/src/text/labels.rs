@@ -6,17 +6,18 @@ use mini_raft_core::sim::event::ClientAnswer;
 use mini_raft_core::sim::{NetworkPayload, World};
 use mini_raft_course::parts::{Part, Parts};
 
+use crate::model::Names;
 use crate::model::log::has_only_term;
 
 /// Maximum number of characters of an operation or a value.
 const LETTERS_MAX: usize = 18;
 
 /// Returns what a message says, for somebody who has not read the paper: `vote for me?`, `city = Oslo`, `got it`.
-pub fn plain_words(world: &World, payload: &NetworkPayload) -> String {
+pub fn plain_words(world: &World, names: &Names, payload: &NetworkPayload) -> String {
     let body = match payload {
         NetworkPayload::Peer(message) => &message.body,
         NetworkPayload::Request { op, .. } => return shorten(op_words(op)),
-        NetworkPayload::Reply { answer, .. } => return answer_words(answer),
+        NetworkPayload::Reply { answer, .. } => return answer_words(answer, names),
     };
     let words = match body {
         Body::RequestVote(_) => "vote for me?",
@@ -39,8 +40,8 @@ pub fn plain_words(world: &World, payload: &NetworkPayload) -> String {
 }
 
 /// Returns what a message says in the words of the paper: `RequestVote`, `AppendEntries (2)`, `success`.
-pub fn paper_words(world: &World, payload: &NetworkPayload) -> String {
-    let NetworkPayload::Peer(message) = payload else { return plain_words(world, payload) };
+pub fn paper_words(world: &World, names: &Names, payload: &NetworkPayload) -> String {
+    let NetworkPayload::Peer(message) = payload else { return plain_words(world, names, payload) };
     match &message.body {
         Body::AppendEntries(append) => format!("AppendEntries ({})", append.entries.len()),
         Body::AppendEntriesReply(reply) => match reply.outcome {
@@ -104,7 +105,7 @@ pub fn op_words(op: &Op) -> String {
     }
 }
 
-fn answer_words(answer: &ClientAnswer) -> String {
+fn answer_words(answer: &ClientAnswer, names: &Names) -> String {
     match answer {
         ClientAnswer::Done { outcome, .. } => match outcome {
             Outcome::Value(Some(value)) => shorten(format!("= {value}")),
@@ -115,7 +116,7 @@ fn answer_words(answer: &ClientAnswer) -> String {
             Outcome::TooLong => "too long".to_owned(),
             Outcome::Done | Outcome::Swapped(true) | Outcome::Stale => "done".to_owned(),
         },
-        ClientAnswer::NotLeader { leader: Some(leader) } => format!("ask {leader}"),
+        ClientAnswer::NotLeader { leader: Some(leader) } => format!("ask {}", names.node(leader.0)),
         ClientAnswer::NotLeader { leader: None } => "no leader".to_owned(),
         ClientAnswer::Unknown => "unknown".to_owned(),
     }

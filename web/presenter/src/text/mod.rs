@@ -1,6 +1,6 @@
-//! Sentences that several parts of the page show: descriptions of events and messages, notices about opened files and
-//! links, and reasons for refusals. The sentences of a single panel are in its folder, and a short one
-//! with a single use stands where it is used.
+//! Sentences that several parts of the page show: the values of the [`account`](crate::account), events and messages,
+//! notices about opened files and links, and reasons for refusals. A file has the tags and the sentences of one subject.
+//! The sentences of a single panel are in its folder, and a short one with a single use stands where it is used.
 //!
 //! The terms are those of the Raft paper. A sentence names its subject and the values behind it. The rule behind it
 //! comes from [`Fact::clause`](mini_raft_core::raft::Fact::clause). This module only words things: it makes no
@@ -10,6 +10,7 @@ pub mod branches;
 pub mod breakpoints;
 pub mod condition;
 pub mod decision;
+pub mod entry;
 pub mod labels;
 pub mod lesson;
 pub mod live;
@@ -17,9 +18,13 @@ pub mod message_log;
 pub mod moments;
 pub mod record;
 pub mod rules;
+pub mod server;
 pub mod settings;
 pub mod share;
+pub mod statement;
 pub mod steps;
+pub mod tally;
+pub mod vote;
 
 mod event;
 mod fact;
@@ -29,7 +34,6 @@ mod sentence;
 
 pub use event::{LINKS_CHANGED, announcement, command, committed, event, outcome};
 pub(crate) use event::{brief_event, drop_reason};
-pub(crate) use fact::refusal;
 pub use literals::literals;
 pub use message::{message, message_name};
 

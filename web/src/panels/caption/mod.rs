@@ -1,7 +1,7 @@
 //! The caption under the stage: one true statement at a time about what happens, why, and what the cluster waits for.
 //!
-//! `states` and `news` read statements from the run, the `narrator` chooses one, and `strings` words it. The caption is
-//! no live region, because screen readers already hear the same events from the session's announcer. They hear
+//! The account of the run has the statements, the `narrator` chooses one, and `text::statement` words it. The caption
+//! is no live region, because screen readers already hear the same events from the session's announcer. They hear
 //! from the caption only that the cluster is stuck, which is no event.
 
 use gloo_timers::callback::Timeout;

@@ -38,8 +38,7 @@ fn BadgeAndList(#[prop(into)] view: Signal<ChecksView>) -> impl IntoView {
         (false, true) => format!("{} of safety hold", words()),
         (false, false) => format!("Safety is broken: {}", words()),
     };
-    let why =
-        Memo::new(move |_| if is_simple() { view.read().why_no_conflict.clone() } else { String::new() });
+    let why = Memo::new(move |_| if is_simple() { view.read().why_harmless.clone() } else { String::new() });
     let list = NodeRef::<html::Div>::new();
     let open = use_preferences().tab;
     // The first violation opens the list, so that the user does not have to look for it. The list stays closed if the

@@ -24,7 +24,7 @@ fn checks(violations: u64) -> ChecksView {
         ],
         undecided: 0,
         is_explained: false,
-        why_no_conflict: String::new(),
+        why_harmless: String::new(),
         details: if violations == 0 { Vec::new() } else { vec![detail] },
     }
 }

@@ -119,7 +119,7 @@ fn row(RowView { name, label, cells }: RowView, marks: Option<Marks>) -> AnyView
         .into_any()
     };
     view! {
-        <div role=if marks.is_some() { "group" } else { "img" } aria-label=label>
+        <div role=if marks.is_some() { "group" } else { "img" } aria-label=named(&label)>
             <span translate=name.starts_with("node-").then_some("no")>{named(name.as_str())}</span>
             {cells.into_iter().map(cell).collect_view()}
         </div>

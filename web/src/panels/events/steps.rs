@@ -10,7 +10,7 @@ use mini_raft_presenter::text::{moment, plural};
 
 use crate::browser;
 use crate::state::{Refresh, use_dispatcher, use_run, use_shared};
-use crate::ui::{For, sentence};
+use crate::ui::{For, named, sentence};
 
 /// The list of steps, which is closed at first. Only a simulation has one.
 #[component]
@@ -53,7 +53,7 @@ fn Step(view: Memo<StepsView>, step: StepLine) -> impl IntoView {
     };
     let is_past = move || (position < view.read().past).to_string();
     let is_unknown = move || position >= view.read().known;
-    let name = format!("Leave out: {text}");
+    let name = named(&format!("Leave out: {text}"));
     view! {
         <li data-past=is_past>
             <button

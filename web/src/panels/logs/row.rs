@@ -77,13 +77,16 @@ fn Snapshot(last: Memo<u64>, columns: Columns) -> impl IntoView {
 
 #[component]
 pub(super) fn Cells(cells: Memo<Vec<LogCellView>>) -> impl IntoView {
-    let names = use_shared().names;
+    let shared = use_shared();
     let keys = move || cells.read().iter().map(|cell| cell.key).collect::<Vec<_>>();
     let entry = move |key: u64| {
         // A cell has no view once its entry has left the strip.
         let cell = Memo::new(move |_| cells.read().iter().find(|cell| cell.key == key).cloned());
         let view = Memo::new(move |_| {
-            cell.read().as_ref().map(|cell| cell.in_grid(&names.read())).unwrap_or_default()
+            cell.read()
+                .as_ref()
+                .map(|cell| cell.in_grid(&shared.names.read(), shared.parts.get()))
+                .unwrap_or_default()
         });
         view! { <Entry view/> }
     };

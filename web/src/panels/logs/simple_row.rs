@@ -39,7 +39,7 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, selected: Memo<Option<(u32, 
                 class=format!("replica-{name}")
                 role="presentation"
                 data-mark=name
-                title=format!("{name}_index of node-{node}: {index}")
+                title=format!("{name}_index of {}: {index}", node_name(node)())
                 style:grid-column=format!("{} / {}", line_before(from), line_before(to + 1))
             ></i>
         }

@@ -45,13 +45,18 @@ async fn strip_of(logs: LogView) -> (RwSignal<LogView>, Mounted) {
 #[wasm_bindgen_test]
 async fn a_cell_tells_its_term_and_how_far_it_has_come() {
     let (view, mounted) = strip_of(logs()).await;
-    for (index, state) in [(14, "applied"), (15, "committed"), (16, "appended"), (17, "unsynced")] {
+    for (index, state, spoken) in [
+        (14, "applied", "known as committed"),
+        (15, "committed", "not yet known as committed"),
+        (16, "appended", "not yet known as committed"),
+        (17, "unsynced", "not yet known as committed, not on disk yet"),
+    ] {
         let cell = mounted.find(&format!("[data-log='node-0:{index}']"));
         assert_eq!(attribute(&cell, "data-state"), state);
         assert_eq!(attribute(&cell, "data-term"), "3");
         assert_eq!(
             attribute(&cell, "aria-label"),
-            format!("entry {index} of node-0, term 3, n={index}, {state}")
+            format!("entry {index} of node-0, term 3, n={index}, {spoken}")
         );
     }
 
@@ -93,18 +98,18 @@ async fn cells_that_come_into_view_are_in_order_and_show_no_stale_content() {
         let left = logs().axis.start.left_px(*range.start());
         assert_eq!(attribute(&mounted.find(".logs-row .logs-cells"), "style"), format!("left: {left}px;"));
         for (cell, index) in shown.iter().zip(range.clone()) {
-            let state = match index {
-                ..=16 => "applied",
-                17..=41 => "committed",
-                42 => "appended",
-                _ => "unsynced",
+            let (state, spoken) = match index {
+                ..=16 => ("applied", "known as committed"),
+                17..=41 => ("committed", "not yet known as committed"),
+                42 => ("appended", "not yet known as committed"),
+                _ => ("unsynced", "not yet known as committed, not on disk yet"),
             };
             for (name, value) in [
                 ("data-log", format!("node-0:{index}")),
                 ("title", format!("n={index}")),
                 ("data-state", state.to_owned()),
                 ("data-selected", (index == 15).to_string()),
-                ("aria-label", format!("entry {index} of node-0, term 3, n={index}, {state}")),
+                ("aria-label", format!("entry {index} of node-0, term 3, n={index}, {spoken}")),
             ] {
                 assert_eq!(attribute(cell, name), value, "{name} in {range:?}");
             }

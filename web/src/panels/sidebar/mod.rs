@@ -11,7 +11,7 @@ use super::inspector::title;
 use super::state_machines::{SimpleData, StateMachines};
 use crate::browser;
 use crate::state::{Preferences, Refresh, effect, tab, use_preferences, use_run};
-use crate::ui::{scroll_into_view, sentence};
+use crate::ui::{named, scroll_into_view, sentence};
 
 /// A panel that a tab opens.
 struct Panel {
@@ -134,7 +134,7 @@ fn Tab(panel: &'static Panel, open: RwSignal<String>) -> impl IntoView {
             aria-controls=panel_id(panel.name)
             aria-selected=move || is_open().to_string()
             tabindex=move || if is_open() { "0" } else { "-1" }
-            title=move || is_inspector.then(label)
+            title=move || is_inspector.then(|| named(&label()))
             on:click=choose
         >
             {move || sentence(label())}

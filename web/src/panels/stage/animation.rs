@@ -86,7 +86,7 @@ impl Animation {
             );
         }
         self.place(session.player.stage.placed(), geometry, moves, selected, |id| {
-            session.player.stage.message_style(session.world(), id)
+            session.player.stage.message_style(session.run(), id)
         });
     }
 

@@ -40,7 +40,7 @@ use self::nodes::Nodes;
 use self::pictures::Pictures;
 pub use self::pictures::SlideLogs;
 use crate::state::{Refresh, deduplicated, effect, use_dispatcher, use_run, use_shared};
-use crate::ui::{is_press, target_of, watch_size};
+use crate::ui::{is_press, named, target_of, watch_size};
 
 /// The stage with its hints, menus and buttons.
 #[component]
@@ -58,9 +58,7 @@ pub fn Stage() -> impl IntoView {
         run.view(Refresh::Event, |session| session.player.notices.refusal().unwrap_or_default().to_owned());
     let menu = run.view(Refresh::Event, PageSession::menu);
     let message = run.view(Refresh::Event, |session| match session.selection.current() {
-        Selection::Message(id) if session.message_log().is_none() => {
-            message_view(session.world(), &session.player.stage.geometry, id, session.view_options.delay_ms)
-        }
+        Selection::Message(id) if session.message_log().is_none() => message_view(session, id),
         _ => None,
     });
     // Whether the menu takes the focus. It does so only if it was opened by keyboard.
@@ -78,7 +76,7 @@ pub fn Stage() -> impl IntoView {
                 <Drawing stage scene focus_menu draws/>
                 <canvas class="animation" id=CANVAS data-hue="0" aria-hidden="true"></canvas>
                 <Badges stage/>
-                <p class="refusal" role="status">{move || refusal.get()}</p>
+                <p class="refusal" role="status">{move || named(&refusal.read())}</p>
                 <NodeMenu menu=menu.into() stage focus_menu/>
                 <MessageCard message=message.into() stage/>
             </div>

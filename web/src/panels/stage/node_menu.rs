@@ -11,7 +11,7 @@ use web_sys::KeyboardEvent;
 use super::nodes::{node_signal, state_word, term_words};
 use crate::browser;
 use crate::state::{deduplicated, use_dispatcher, use_shared};
-use crate::ui::{For, explained, focus_node, node_name};
+use crate::ui::{For, explained, focus_node, named, node_name};
 
 /// The menu of the selected node, while it is open. It takes the focus if `focus_menu` says that the menu was opened by
 /// keyboard.
@@ -150,7 +150,7 @@ fn Item(node: u32, menu: Signal<MenuView>, item: MenuItem) -> impl IntoView {
             class:highlighted=move || shared.highlights(part)
             aria-label=name
             data-words=words
-            title=if why_not.is_empty() { plain_words.to_owned() } else { why_not }
+            title=if why_not.is_empty() { plain_words.to_owned() } else { named(&why_not) }
             disabled=move || !enabled()
             on:click=choose
         >

@@ -17,8 +17,7 @@ pub(super) fn Pictures(pictures: Signal<Vec<Picture>>) -> impl IntoView {
 #[component]
 pub fn SlideLogs() -> impl IntoView {
     let what_if = use_shared().what_if;
-    let logs =
-        use_run().view(Refresh::Event, move |session| slide_logs(session.world(), &what_if.read().safe));
+    let logs = use_run().view(Refresh::Event, move |session| slide_logs(session, &what_if.read().safe));
     view! {
         <svg class="slide-logs" width=move || logs.read().size.0 height=move || logs.read().size.1>
             <Pictures pictures=Signal::derive(move || logs.get().pictures)/>
@@ -48,7 +47,7 @@ fn figure(figure: Figure) -> AnyView {
         Figure::Path(class, path) => view! { <path class=class d=path></path> }.into_any(),
         // A translation would not fit the box, and could change a value.
         Figure::Text { class, words, transform, size } => {
-            view! { <text translate="no" class=class transform=transform font-size=size>{named(&words)}</text> }
+            view! { <text translate="no" class=class transform=transform font-size=size>{words}</text> }
                 .into_any()
         }
     }

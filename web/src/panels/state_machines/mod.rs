@@ -13,7 +13,7 @@ use mini_raft_presenter::text;
 
 pub use self::simple::{RequestForm, SimpleData};
 use crate::state::{Refresh, use_run};
-use crate::ui::{For, Term, node_name, sentence};
+use crate::ui::{For, Term, named, node_name, sentence};
 
 #[component]
 pub fn StateMachines() -> impl IntoView {
@@ -66,7 +66,7 @@ fn Head(view: Signal<MachinesView>, node: u32) -> impl IntoView {
     view! {
         <th
             scope="col"
-            title=move || column.get().about()
+            title=move || named(&column.get().about())
             data-behind=move || column.get().behind.to_string()
             data-down=move || (!column.get().up).to_string()
         >

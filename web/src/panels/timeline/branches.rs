@@ -53,7 +53,7 @@ fn Row(view: Memo<TimelineView>, branch: BranchView) -> impl IntoView {
             <input
                 type="text"
                 maxlength="40"
-                aria-label=format!("Name of {name}")
+                aria-label=named(&format!("Name of {name}"))
                 placeholder=named(&name)
                 prop:value=custom_name
                 on:change=rename
@@ -89,14 +89,14 @@ fn BranchButtons(branch: u32, name: String) -> impl IntoView {
         <span class="branches-actions">
             <button
                 type="button"
-                aria-label=format!("Go there: {name}")
+                aria-label=named(&format!("Go there: {name}"))
                 on:click=move |_| send(Msg::Branch(BranchMsg::Switch(branch)))
             >
                 "Go there"
             </button>
             <button
                 type="button"
-                aria-label=format!("Compare with {name}")
+                aria-label=named(&format!("Compare with {name}"))
                 on:click=move |_| send(Msg::Branch(BranchMsg::Compare(Some(compare))))
             >
                 "Compare"

@@ -17,7 +17,7 @@ use self::branches::Branches;
 pub use self::tools::TimeTools;
 use self::track::Track;
 use crate::state::{Dispatcher, Refresh, use_dispatcher, use_run, use_shared};
-use crate::ui::{For, sentence};
+use crate::ui::{For, named, sentence};
 
 /// Factor by which a button or a key zooms.
 const ZOOM: f64 = 1.5;
@@ -114,8 +114,8 @@ fn Bar(state: TimelineState, branch: BranchView) -> impl IntoView {
             data-branch=name.clone()
             data-from-us=from_us
             data-to-us=to_us
-            aria-label=title.clone()
-            title=title
+            aria-label=named(&title)
+            title=named(&title)
             data-at-edge=is_at_edge
             style:left=move || format!("{:.1}px", ends.get()[0])
             style=("--length", length)

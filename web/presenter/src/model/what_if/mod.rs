@@ -1,7 +1,6 @@
 //! The overlays of *What if …*: which nodes could win an election now, which entries are safe whatever fails, and what
 //! each node would lose in a crash. All are pure functions of the present state of a world.
 
-pub mod crash;
 pub mod reasons;
 pub mod strings;
 
@@ -10,7 +9,7 @@ use mini_raft_course::what_if::ballot::{Eligibility, ballot};
 use mini_raft_course::what_if::repair::{Back, win_once_back};
 use mini_raft_course::what_if::safety::safe_up_to;
 
-use self::crash::crash_loss;
+use crate::account::crash::crash_loss;
 
 /// The choice of the overlays that are shown.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

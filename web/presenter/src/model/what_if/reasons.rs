@@ -1,15 +1,14 @@
 //! Why each choice of a computed question is right or wrong, in a sentence.
 
 use mini_raft_core::lesson::{Lesson, Mark, Question, RightAnswer};
-use mini_raft_core::raft::VoteRefusal;
-use mini_raft_core::sim::World;
 use mini_raft_course::attempt::Attempt;
-use mini_raft_course::what_if::ballot::{Ballot, LikelyVote, ballot};
-use mini_raft_course::what_if::repair::win_once_back;
-use mini_raft_course::what_if::risk::{Risk, risk};
+use mini_raft_course::what_if::ballot::{Ballot, ballot};
 
 use super::strings;
-use crate::text::{TWO_MAJORITIES, plural};
+use crate::account::commit::fate;
+use crate::account::votes::would_miss;
+use crate::text::entry::risk_briefly;
+use crate::text::{TWO_MAJORITIES, plural, vote};
 
 /// Returns everything that a student can mark, each with its reason. This plays the lesson's run.
 pub fn reasons(lesson: &Lesson) -> Vec<(Mark, String)> {
@@ -29,9 +28,9 @@ pub fn reasons(lesson: &Lesson) -> Vec<(Mark, String)> {
     let reason = |mark| match (question, mark) {
         (Question::CouldWin(_), Mark::Node(node)) => {
             let Some(machine) = world.machine(node) else { return String::new() };
-            of_ballot(&ballot(world, machine)) + &strings::once_back(world, machine)
+            of_ballot(&ballot(world, machine)) + strings::once_back(world, machine)
         }
-        (Question::CouldBeLost(node), Mark::Entry(entry)) => of_risk(world, &risk(world, *node, entry)),
+        (Question::CouldBeLost(node), Mark::Entry(entry)) => risk_briefly(&fate(world, *node, entry)),
         (Question::Removed(node), _) if is_right(mark) => {
             format!("{node} removes it to match a leader's log.")
         }
@@ -61,28 +60,6 @@ fn of_ballot(ballot: &Ballot) -> String {
     if granted.len() >= ballot.needed {
         return format!("{votes}.{TWO_MAJORITIES}");
     }
-    // A card has room for counts, but not for the names in each of nine reasons.
-    let ahead = ballot.refused().filter(|(_, why)| matches!(why, VoteRefusal::LogNotUpToDate { .. })).count();
-    let cut_off = ballot.voters(LikelyVote::Unreachable).len();
-    let mut text = format!("Only {}.", plural(granted.len() as u64, "vote", "votes"));
-    if ahead > 0 {
-        text += &format!(" {} more up-to-date.", plural(ahead as u64, "voter is", "voters are"));
-    }
-    if cut_off > 0 {
-        text += &format!(" {} cut off.", plural(cut_off as u64, "server is", "servers are"));
-    }
-    text
-}
-
-fn of_risk(world: &World, risk: &Risk) -> String {
-    match risk {
-        Risk::Safe => "Every server that can still win has it.".to_owned(),
-        Risk::Rival(rival) => match world.machine(rival.node).and_then(|it| win_once_back(world, it)) {
-            Some((back, _)) => format!("{} lacks it, and could win {}.", rival.node, strings::once(back)),
-            None => format!("{} lacks it, and could still be elected.", rival.node),
-        },
-        // A lesson asks about such an entry only if a run shows its loss.
-        Risk::Undecided => "A server without it can still be elected, and replace it.".to_owned(),
-        _ => strings::risk(risk),
-    }
+    let only = format!("Only {}.", plural(granted.len() as u64, "vote", "votes"));
+    [vec![only], vote::missing_briefly(&would_miss(ballot))].concat().join(" ")
 }

@@ -1,14 +1,14 @@
-//! The texts of *What if …*: who could win an election, which entries are safe, what a crash would lose.
+//! The texts of *What if …*: who could win an election, and what a crash would lose.
 
 use mini_raft_core::raft::{Node, NodeId, Switchable};
 use mini_raft_core::sim::{Machine, World};
-use mini_raft_course::what_if::ballot::{Ballot, Eligibility, LikelyVote};
+use mini_raft_course::what_if::ballot::{Ballot, Eligibility};
 use mini_raft_course::what_if::repair::{Back, win_once_back};
-use mini_raft_course::what_if::risk::{Risk, Rival};
 
-use super::crash::CrashLoss;
 use super::{Chance, Overlay};
-use crate::text::{TWO_MAJORITIES, entries, names, of_needed, refusal, subject};
+use crate::account::crash::CrashLoss;
+use crate::account::votes::would_miss;
+use crate::text::{TWO_MAJORITIES, entries, names, of_needed, vote};
 
 /// Returns the name of an overlay, for its switch.
 pub fn overlay(overlay: Overlay) -> &'static str {
@@ -89,45 +89,29 @@ pub fn ballot(ballot: &Ballot) -> String {
         text += TWO_MAJORITIES;
     }
     for (voter, why) in ballot.refused() {
-        text += &format!(" {voter} would refuse: {}.", refusal(&why));
+        text += &format!(" {}", vote::would_refuse(voter, &why));
     }
     if let Some((term, refused)) = &ballot.first_try {
-        text += &format!(" But not at its first try, in term {term}:");
-        for (position, (voter, why)) in refused.iter().enumerate() {
-            text += &format!(
-                "{} {voter} would refuse, since {}",
-                if position == 0 { "" } else { ";" },
-                refusal(why)
-            );
-        }
-        text += ". In a new term, it would win.";
+        let refusals = Vec::from_iter(refused.iter().map(|(voter, why)| vote::would_refuse(*voter, why)));
+        text += &format!(
+            " But not at its first try, in term {term}. {} In a new term, it would win.",
+            refusals.join(" ")
+        );
     }
-    let groups = [
-        (LikelyVote::Down, "is down", "are down"),
-        (LikelyVote::Paused, "is paused", "are paused"),
-        (LikelyVote::Unreachable, "is cut off from it", "are cut off from it"),
-    ];
-    for (vote, one, many) in groups {
-        let nodes = ballot.voters(vote);
-        if !nodes.is_empty() {
-            text += &format!(" {}.", subject(&nodes, one, many));
-        }
+    let mut absent = would_miss(ballot);
+    absent.retain(|why, _| !why.is_refusal());
+    for sentence in vote::missing(&absent) {
+        text += &format!(" {sentence}");
     }
     text
 }
 
 /// Returns the sentence to add if a node could not win now, but could once it is back.
-pub fn once_back(world: &World, machine: &Machine) -> String {
-    win_once_back(world, machine)
-        .map(|(back, _)| format!(" It could win {}.", once(back)))
-        .unwrap_or_default()
-}
-
-/// Says when a node could win.
-pub fn once(back: Back) -> &'static str {
-    match back {
-        Back::Itself => "once it is back",
-        Back::All => "once all are back",
+pub fn once_back(world: &World, machine: &Machine) -> &'static str {
+    match win_once_back(world, machine) {
+        Some((Back::Itself, _)) => " It could win once it is back.",
+        Some((Back::All, _)) => " It could win once all are back.",
+        None => "",
     }
 }
 
@@ -153,50 +137,10 @@ pub fn crash_loss(loss: &CrashLoss) -> String {
     text + "No other server relies on this: messages that depend on a write wait until it is on disk."
 }
 
-/// Answers whether an entry can still be lost.
-pub fn risk(risk: &Risk) -> String {
-    let answer = match risk {
-        Risk::Safe => {
-            "No, whatever crashes, as long as no disk is lost: every majority has a server with this entry, which \
-             votes for no log without it. So whoever is elected has it."
-        }
-        Risk::NotGuaranteed => {
-            "By the rules of Raft, no. But this run leaves out a rule, has lost a disk, or began in a state that \
-             cannot exist. So nothing is certain."
-        }
-        Risk::Hidden => {
-            "An entry is already committed at this index, but the recording does not show which one."
-        }
-        Risk::Rival(rival) => return lost_to(rival),
-        Risk::Undecided => {
-            "Perhaps. The page cannot decide it while the servers disagree on the members, after the loss of a disk, \
-             or in a run that breaks a rule."
-        }
-        Risk::Unproven => {
-            "Yes: a node without it may yet be elected, since too few disks hold it, or a log without it is as \
-             up-to-date as theirs."
-        }
-    };
-    answer.to_owned()
-}
-
-/// Explains which node could remove an entry, and why.
-fn lost_to(rival: &Rival) -> String {
-    let Rival { node, is_down, voters } = rival;
-    let (is_down, once) = if *is_down { (", which is down,", "once it is back, ") } else { ("", "") };
-    let votes = match voters.len() {
-        0 => "its own vote is enough".to_owned(),
-        _ => format!("{} would vote for it", names(voters)),
-    };
-    format!(
-        "Yes: {node}{is_down} does not have it, and could be elected {once}because {votes}. As the leader, it would \
-         replace this entry with its own."
-    )
-}
-
 #[cfg(test)]
 mod tests {
     use mini_raft_core::raft::{EntryId, Index, Term, VoteRefusal};
+    use mini_raft_course::what_if::ballot::LikelyVote;
 
     use super::*;
 
@@ -219,8 +163,8 @@ mod tests {
         });
         assert_eq!(
             answer,
-            "No: it would get 1 of the 3 votes that it needs (node-1). node-0 would refuse: its own log ends with entry \
-             9 of term 2, the candidate's with entry 7 of term 2, which is less up-to-date. node-2 is down. node-3 and \
+            "No: it would get 1 of the 3 votes that it needs (node-1). node-0 would refuse: its log is more up-to-date \
+             (it ends with entry 9 of term 2, the candidate's with entry 7 of term 2). node-2 is down. node-3 and \
              node-4 are cut off from it."
         );
     }

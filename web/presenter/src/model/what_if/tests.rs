@@ -9,8 +9,8 @@ use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::Timeline;
 use mini_raft_course::what_if::ballot::{Ballot, LikelyVote};
 
-use super::crash::CrashLoss;
 use super::*;
+use crate::account::crash::CrashLoss;
 use crate::model::test_run::{TestRun, other_than};
 
 fn ballot_of(world: &World, node: NodeId) -> Ballot {

@@ -1,14 +1,14 @@
 //! The texts of a run by hand. A move is known by its first command.
 
-use mini_raft_core::raft::{NodeId, RoleName};
+use mini_raft_core::raft::RoleName;
 use mini_raft_core::sim::command::MessageFilter;
 use mini_raft_core::sim::{Command, Machine, Target, World};
 use mini_raft_course::moves::Refusal;
-use mini_raft_course::what_if::ballot::{Ballot, LikelyVote, ballot};
-use mini_raft_course::what_if::logs::{is_committed, log_of};
-use mini_raft_course::what_if::risk::{Risk, risk};
+use mini_raft_course::what_if::ballot::ballot;
+use mini_raft_course::what_if::logs::log_of;
 
-use crate::text::{capital, listed, of_needed, plural};
+use crate::account::commit::fate;
+use crate::text::{capital, entry, listed, tally};
 
 pub(crate) const ELECT: &str = "Make it the leader";
 pub(crate) const LET_IT_RUN: &str = "Let it run";
@@ -71,36 +71,20 @@ pub(super) fn result(first: &Command, world: &World) -> String {
         ) if world.machine(*from).and_then(Machine::node).is_some_and(|it| it.role() != RoleName::Leader) => {
             format!("{} is in a later term, and refuses. So {from} steps down.", machine.id())
         }
-        (Command::Request { .. } | Command::Delay { .. }, Some(machine)) => last_entry(world, machine),
+        (Command::Request { .. } | Command::Delay { .. }, Some(machine)) => {
+            entry::fate(&fate(world, machine.id(), log_of(machine).last()), world.machines().len())
+        }
         _ if world.leader().is_some() => under_way(first),
         _ => {
-            let winners = world.machines().iter().filter(|it| ballot(world, it).could_win).map(Machine::id);
-            let winners = Some(all(&winners.collect::<Vec<_>>())).filter(|names| !names.is_empty());
-            format!(
-                "{} {} could win an election now.",
-                under_way(first),
-                winners.as_deref().unwrap_or("Nobody")
-            )
+            let winners = world.machines().iter().filter(|it| ballot(world, it).could_win);
+            let winners =
+                Some(listed(winners.map(|it| it.id().to_string()).collect())).filter(|it| !it.is_empty());
+            match winners {
+                Some(winners) => format!("{} {winners} could win an election now.", under_way(first)),
+                None => format!("{} Nobody could win an election now.", under_way(first)),
+            }
         }
     }
-}
-
-fn last_entry(world: &World, machine: &Machine) -> String {
-    let (entry, servers) = (log_of(machine).last(), world.machines());
-    let holders = servers.iter().filter(|it| log_of(it).holds(entry)).count();
-    let fate = match risk(world, machine.id(), entry) {
-        Risk::Rival(rival) => {
-            format!(
-                "{} could still replace it{}",
-                rival.node,
-                if rival.is_down { " once it is back" } else { "" }
-            )
-        }
-        _ if is_committed(world, entry) => "it is committed".to_owned(),
-        _ => "no leader of this run has committed it".to_owned(),
-    };
-    let servers = plural(servers.len() as u64, "server", "servers");
-    format!("Entry {} of term {} is on {holders} of {servers}, and {fate}.", entry.index, entry.term)
 }
 
 pub(crate) fn refusal(refusal: Refusal) -> String {
@@ -109,7 +93,7 @@ pub(crate) fn refusal(refusal: Refusal) -> String {
         Refusal::CannotWin(ballot) if ballot.votes.is_empty() => {
             format!("{} is down. Restart it first.", ballot.node)
         }
-        Refusal::CannotWin(ballot) => lost_election(&ballot),
+        Refusal::CannotWin(ballot) => tally::ballot(&ballot),
         Refusal::NotLeader(node) => format!("Only a leader adds entries, and {node} is none."),
         Refusal::NotReached(node) => format!("No leader reaches {node}."),
         Refusal::NothingToCopy => "The leader has nothing new for that place.".to_owned(),
@@ -118,28 +102,4 @@ pub(crate) fn refusal(refusal: Refusal) -> String {
             "That does not succeed before a timer runs out. Take a smaller step, or let it run.".to_owned()
         }
     }
-}
-
-/// By hand, no disk is lost and no vote withheld, so only its log makes a server refuse.
-fn lost_election(ballot: &Ballot) -> String {
-    let mut text =
-        format!("{} would get {}.", ballot.node, of_needed(ballot.granted().len(), ballot.needed, "votes"));
-    for (nodes, one, many) in [
-        (
-            ballot.refused().map(|(voter, _)| voter).collect(),
-            "refuses: its log is more up-to-date",
-            "refuse: their logs are more up-to-date",
-        ),
-        (ballot.voters(LikelyVote::Down), "is down", "are down"),
-        (ballot.voters(LikelyVote::Unreachable), "is cut off from it", "are cut off from it"),
-    ] {
-        if !nodes.is_empty() {
-            text += &format!(" {} {}.", all(&nodes), if nodes.len() == 1 { one } else { many });
-        }
-    }
-    text
-}
-
-fn all(nodes: &[NodeId]) -> String {
-    listed(nodes.iter().map(NodeId::to_string).collect())
 }

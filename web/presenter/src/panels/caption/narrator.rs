@@ -3,28 +3,24 @@
 //! The caption is about the present. A statement stays until it has been read, unless it ends or something else happens
 //! before that. Then the most important of the latest news follows, and the rest is skipped.
 
-use mini_raft_core::raft::{Fact, RoleName};
-use mini_raft_core::sim::{Event, EventKind};
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::BranchId;
 
-use super::news::{news, recent_events};
-use super::statement::{Importance, News, State, Statement};
-use super::states::states;
-use super::strings::{announcement, wording};
+use super::statement::Statement;
+use crate::account::election::slow_network;
+use crate::account::news::{Importance, News};
+use crate::account::states::State;
 use crate::model::RunSource;
-use crate::model::election::slow_network;
 use crate::session::PageSession;
+use crate::text::statement::obstacle;
 
 /// The time to notice a new sentence, and to read each of its characters, in real milliseconds.
 const NOTICE_MS: f64 = 500.0;
 const CHARACTER_MS: f64 = 38.0;
 /// The time after which a statement gives way to something new, even if it has not been read to its end.
 const GLANCE_MS: f64 = 1_200.0;
-/// The greatest age of news while the run plays, in real milliseconds.
-const NEWS_AGE_MS_MAX: f64 = 3_000.0;
-/// The greatest age of news at a moment to which the user has jumped.
-const MOMENT: Micros = Micros::from_millis(20);
+/// How long news may wait for its turn to be read, in real milliseconds.
+const WAIT_MS_MAX: f64 = 3_000.0;
 
 /// What the caption shows.
 #[derive(Clone, Debug, PartialEq)]
@@ -83,7 +79,7 @@ impl Position {
 impl Narrator {
     /// Returns the line to show at this real time. While it `is_held`, it changes only to stay true.
     pub fn update(&mut self, session: &PageSession, now_ms: f64, is_held: bool) -> Line {
-        let states = states(session.world(), session.past());
+        let states = session.account().states();
         self.obstacle = match &states[0] {
             state if state.is_deadlock() || matches!(state, State::TooSlow(_)) => Some(state.clone()),
             // Leaders come and go while messages are too slow, and the obstacle is not new each time.
@@ -121,7 +117,7 @@ impl Narrator {
 
     /// Returns what stops the cluster, for screen readers. Empty if nothing does.
     pub fn announcement(&self) -> &'static str {
-        self.obstacle.as_ref().map_or("", announcement)
+        self.obstacle.as_ref().map_or("", obstacle)
     }
 
     /// Returns the real time after which the line may change although nothing happens in the run.
@@ -139,7 +135,7 @@ impl Narrator {
     }
 
     fn show(&mut self, statement: Statement, news_from: u64, session: &PageSession, now_ms: f64) -> Line {
-        let length = wording(&statement, session.world()).chars().count();
+        let length = statement.sentence(session.world()).chars().count();
         self.read_at_ms = now_ms + NOTICE_MS + CHARACTER_MS * length as f64;
         self.glanced_at_ms = now_ms + GLANCE_MS;
         match &statement {
@@ -157,11 +153,8 @@ impl Narrator {
 
     /// Returns the next statement while the run plays, and the number of the first event that is still news after it.
     fn next(&self, session: &PageSession, states: &[State]) -> (Statement, u64) {
-        let (world, past) = (session.world(), session.past());
-        let age_max = Micros::from_millis_f64(NEWS_AGE_MS_MAX * session.player.playback.speed());
-        let events =
-            recent_events(past, &|event| event.seq >= self.news_from && event.at + age_max >= world.now());
-        let all = events.into_iter().rev().filter_map(|event| Some((news(event, world, past)?, event.seq)));
+        let (world, wait) = (session.world(), WAIT_MS_MAX * session.player.playback.speed());
+        let all = session.account().news_from(self.news_from, world.now() - Micros::from_millis_f64(wait));
         // Of equally important news, this takes the latest.
         let best =
             all.filter(|(news, _)| is_worth_telling(news, states)).max_by_key(|(news, _)| news.importance());
@@ -178,13 +171,7 @@ impl Narrator {
 
 /// Returns the statement about the present moment, for somebody who has not seen what led to it.
 fn at_this_moment(session: &PageSession, states: &[State]) -> Statement {
-    let (world, past) = (session.world(), session.past());
-    let events = recent_events(past, &|event| event.at + MOMENT >= world.now());
-    let latest = events
-        .into_iter()
-        .take_while(|event| !begins_election(event))
-        .find_map(|event| news(event, world, past));
-    match latest.filter(|news| is_worth_telling(news, states)) {
+    match session.account().latest_news().filter(|news| is_worth_telling(news, states)) {
         Some(news) => Statement::News(news),
         None => Statement::State(states[0].clone()),
     }
@@ -201,12 +188,8 @@ fn has_acted(session: &PageSession, since: Position) -> bool {
     let run = session.run().present();
     if matches!(session.source(), RunSource::Live { .. }) {
         // A real cluster has no scenario, and reports what was done to it.
-        let (world, past) = (session.world(), session.past());
-        let events = recent_events(past, &|event| event.seq >= since.events);
-        return events
-            .iter()
-            .filter_map(|event| news(event, world, past))
-            .any(|it| it.importance() == Importance::Action);
+        let mut news = session.account().news_from(since.events, Micros::ZERO);
+        return news.any(|(news, _)| news.importance() == Importance::Action);
     }
     run.journal().len() > since.commands && run.last_deed().is_some_and(|deed| deed.place >= since.commands)
 }
@@ -214,11 +197,4 @@ fn has_acted(session: &PageSession, since: Position) -> bool {
 /// In a deadlock, the deadlock is the answer to most actions, and the rest no longer matters.
 fn is_worth_telling(news: &News, states: &[State]) -> bool {
     !states[0].is_deadlock() || matches!(news, News::Violation | News::Requested { .. } | News::Wiped { .. })
-}
-
-fn begins_election(event: &Event) -> bool {
-    matches!(
-        event.kind,
-        EventKind::Fact(Fact::RoleChanged { to: RoleName::Candidate | RoleName::PreCandidate, .. })
-    )
 }

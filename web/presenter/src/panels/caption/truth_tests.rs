@@ -4,9 +4,11 @@ use mini_raft_core::raft::{Configuration, Fact, NodeId, Payload, RoleName, RoleR
 use mini_raft_core::sim::{Command, Endpoint, Event, EventKind, Status, Target};
 
 use super::narrator::{Line, Narrator};
-use super::statement::{News, Quorum, State, Statement};
-use super::states::{op_of, states};
-use super::strings::wording;
+use super::statement::Statement;
+use crate::account::data::op_of;
+use crate::account::news::News;
+use crate::account::states::State;
+use crate::account::tally::Quorum;
 use crate::model::PageView;
 use crate::msg::{ClusterMsg, LibraryMsg, Msg, PlaybackMsg};
 use crate::random_runs::witness::{Server, Witness, is_majority};
@@ -61,7 +63,7 @@ impl Page {
     }
 
     fn text(&self, line: &Line) -> String {
-        wording(&line.statement, self.session.world())
+        line.statement.sentence(self.session.world())
     }
 }
 
@@ -85,7 +87,7 @@ impl Witness {
         match *state {
             State::TooFewRunning { running, voters, has_lost_disks, missing } => {
                 let could_return = |it: &Server| {
-                    !it.is_wiped && if missing == Status::Paused { it.is_paused } else { it.is_down }
+                    !it.is_wiped && if missing == Some(Status::Paused) { it.is_paused } else { it.is_down }
                 };
                 let has_counts = |ids: &[NodeId]| {
                     (running, has_lost_disks)
@@ -285,13 +287,13 @@ fn every_statement_is_reached_and_is_true_and_fits() {
         for frame in 0..FRAMES {
             run.frame();
             let line = narrator.update(&run.session, frame as f64 * FRAME_MS, false);
-            for state in states(run.session.world(), run.session.past()) {
+            for state in run.session.account().states() {
                 verdicts.judge(&run, "State", &state, run.witness.confirms_state(&state));
             }
             if last.as_ref() == Some(&line) && matches!(line.statement, Statement::News(_)) {
                 continue;
             }
-            let fits = || wording(&line.statement, run.session.world()).chars().count() <= LENGTH_MAX;
+            let fits = || line.statement.sentence(run.session.world()).chars().count() <= LENGTH_MAX;
             match &line.statement {
                 Statement::News(news) => {
                     verdicts.judge(&run, "News", news, run.witness.confirms_news(news) && fits())

@@ -3,7 +3,6 @@
 use mini_raft_core::sim::{Machine, World};
 
 use super::narrator::Line;
-use super::strings::wording;
 use crate::model::hue;
 
 /// The text of the caption, and the colours of the servers that it names.
@@ -18,7 +17,7 @@ pub struct CaptionView {
 
 /// Returns the caption that shows this line.
 pub fn caption_view(line: &Line, announcement: &'static str, world: &World) -> CaptionView {
-    let text = wording(&line.statement, world);
+    let text = line.statement.sentence(world);
     let server = |machine: &Machine| {
         (machine.id().to_string(), machine.node().and_then(|node| hue(node.current_term().0)))
     };

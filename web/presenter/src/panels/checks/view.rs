@@ -2,7 +2,7 @@
 
 use mini_raft_core::check::{Checks, Property};
 
-use super::no_conflict::why_no_conflict;
+use crate::account::difference::difference;
 use crate::session::PageSession;
 use crate::text;
 
@@ -32,8 +32,8 @@ pub struct ChecksView {
     pub details: Vec<ViolationView>,
     /// Whether another part of the page explains the violation.
     pub is_explained: bool,
-    /// Why two leaders or different logs are no conflict. Empty if there are none, and in a lesson, which may ask for it.
-    pub why_no_conflict: String,
+    /// Why two leaders or different logs do no harm. Empty if there are none, and in a lesson, which may ask for it.
+    pub why_harmless: String,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -49,13 +49,13 @@ pub struct ViolationView {
 }
 
 impl ChecksView {
-    /// Returns the result in plain words. It names the broken law that is easiest to see.
+    /// Returns the result in plain words. It names the broken promise that is easiest to see.
     pub fn verdict(&self) -> &'static str {
         let is_broken = |property| self.properties.contains(&(property, Some(false)));
         match VERDICTS.into_iter().find(|(property, _)| is_broken(*property)) {
             Some((_, verdict)) => verdict,
-            None if self.violations > 0 => "A law of Raft is broken",
-            None => "No conflict",
+            None if self.violations > 0 => "A promise is broken",
+            None => "Promises kept",
         }
     }
 
@@ -72,7 +72,7 @@ pub fn checks_view(session: &PageSession) -> ChecksView {
     let mut view = checks_view_of(session.run().present().checks());
     view.is_explained = session.counterexample().is_some() || session.shows_lesson();
     if view.violations == 0 && !view.is_explained {
-        view.why_no_conflict = why_no_conflict(session.world()).unwrap_or_default();
+        view.why_harmless = difference(session.world()).map(text::entry::difference).unwrap_or_default();
     }
     for detail in &mut view.details {
         detail.at_us = session.past().important.event(detail.event).map(|event| event.at.0);
@@ -89,7 +89,7 @@ fn checks_view_of(checks: &Checks) -> ChecksView {
         properties: Property::ALL.iter().map(|property| (*property, holds(property))).collect(),
         undecided: checks.undecided(),
         is_explained: false,
-        why_no_conflict: String::new(),
+        why_harmless: String::new(),
         details: checks
             .violations()
             .iter()
@@ -134,7 +134,7 @@ mod tests {
         checks.observe(&elected(1, 2));
         let broken = checks_view_of(&checks);
         assert!(broken.violations >= 1);
-        assert_eq!([holds.verdict(), broken.verdict()], ["No conflict", "Two leaders in one term"]);
+        assert_eq!([holds.verdict(), broken.verdict()], ["Promises kept", "Two leaders in one term"]);
         assert_eq!(broken.properties[0], (Property::ElectionSafety, Some(false)));
         assert_eq!((broken.details[0].property.as_str(), broken.details[0].event), ("Election safety", 1));
     }

@@ -5,7 +5,7 @@ use mini_raft_core::raft::{NodeId, RoleName};
 use mini_raft_core::sim::{Machine, World};
 use mini_raft_core::time::Micros;
 
-use crate::model::election::{SlowNetwork, can_elect, reaches, slow_network, voting_node};
+use crate::account::election::{SlowNetwork, can_elect, reaches, slow_network, voting_node};
 use crate::model::fraction;
 use crate::model::stage::{MemberKind, NodeState, NodeView, node_view};
 use crate::session::PageSession;

@@ -146,7 +146,11 @@ pub fn on_paper(session: &PageSession, position: usize) -> DiagramView {
 
 fn labelled_diagram(session: &PageSession, window: DiagramWindow) -> DiagramView {
     let (mut view, names) = (diagram_of(session.world(), session.past(), window), session.names());
-    view.lines.iter_mut().for_each(|(_, name)| *name = names.in_text(name));
+    for (line, name) in &mut view.lines {
+        if let Lifeline::Node(node) = line {
+            *name = names.node(*node);
+        }
+    }
     view.calls.iter_mut().for_each(|call| call.add_expected(session.run().present().checks()));
     view
 }
@@ -176,7 +180,7 @@ pub(super) fn diagram_of(world: &World, past: Past, window: DiagramWindow) -> Di
 }
 
 fn lines(world: &World, diagram_data: &DiagramData) -> Vec<(Lifeline, String)> {
-    let names = Names::of(world);
+    let names = Names::for_scripts(world);
     let nodes = (0..world.machines().len() as u32).map(|node| (Lifeline::Node(node), names.node(node)));
     let known = diagram_data.calls().clients();
     let clients = world.clients().enumerate().map(|(position, client)| {

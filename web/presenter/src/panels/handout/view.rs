@@ -132,7 +132,7 @@ fn cell(row: &LogRow, index: u64) -> Option<EntryView> {
     if index <= row.snapshot {
         return Some(EntryView { label: "in a snapshot".into(), ..EntryView::default() });
     }
-    row.cells.iter().find(|cell| cell.index == index).map(|cell| row.reach.draw(cell))
+    row.picture_at(index)
 }
 
 #[cfg(test)]

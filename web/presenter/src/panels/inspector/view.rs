@@ -16,7 +16,7 @@ use mini_raft_core::raft::{Clause, Index, NodeId, Term};
 use mini_raft_core::sim::{Event, World};
 use mini_raft_course::parts::{Part, Parts};
 
-use crate::model::claims::leaderless::outlook;
+use crate::account::Account;
 use crate::model::past_events::Past;
 use crate::model::related_events::{CAUSE, related};
 use crate::msg::{FieldName, NodeField, Selection};
@@ -162,7 +162,8 @@ impl InspectorView {
     }
 
     /// Keeps only the main explanation of what the student has selected, or the directions of a link.
-    fn for_lesson(self, world: &World, past: Past, parts: Parts) -> InspectorView {
+    fn for_lesson(self, account: Account, parts: Parts) -> InspectorView {
+        let world = account.world;
         let in_plain_words = match self.subject {
             Subject::Nothing | Subject::Leader(_) => {
                 let heading = "Click a server to see why it has its role.".to_owned();
@@ -180,7 +181,7 @@ impl InspectorView {
                 answer: why.question,
                 ..why
             }),
-            _ => self.node().and_then(|id| plain::why_in_role(world, past, NodeId(id))),
+            _ => self.node().and_then(|id| plain::why_in_role(account, NodeId(id))),
         };
         let why = in_plain_words.or(self.why).map(|why| Why { rule: None, event: None, ..why });
         InspectorView {
@@ -243,24 +244,38 @@ pub fn inspector_view(session: &PageSession, parts: Parts) -> InspectorView {
         return InspectorView::default();
     }
     let view = session.selection.with_known_events(&session.player, |past| {
-        let view = inspector_view_of(session.world(), past, selection);
-        if parts.has(Part::Laboratory) { view } else { view.for_lesson(session.world(), past, parts) }
+        inspector_view_for(session.account(), past, selection, parts)
     });
     let link = view.link.and_then(|link| link::editable_settings(link, session.source()));
     let view = InspectorView { link, jump_count: session.player.jump_count, ..view };
     if session.has_open_question() { view.without_reasons() } else { view }
 }
 
-/// Builds the inspector of an item in a world. If nothing is selected, this is the leader.
-pub fn inspector_view_of(world: &World, past: Past, selection: Selection) -> InspectorView {
+/// Builds the inspector of an item, for a page that shows these parts.
+pub(crate) fn inspector_view_for(
+    account: Account,
+    past: Past,
+    selection: Selection,
+    parts: Parts,
+) -> InspectorView {
+    let view = inspector_view_of(account, past, selection);
+    if parts.has(Part::Laboratory) { view } else { view.for_lesson(account, parts) }
+}
+
+/// Builds the inspector of an item. If nothing is selected, this is the leader. `past` has the events that it links to.
+pub fn inspector_view_of(account: Account, past: Past, selection: Selection) -> InspectorView {
+    let world = account.world;
     let view = match selection {
         Selection::Nothing => {
             let leader = world.leader().and_then(|leader| {
-                Some(InspectorView { subject: Subject::Leader(leader.0), ..node::view(world, past, leader)? })
+                Some(InspectorView {
+                    subject: Subject::Leader(leader.0),
+                    ..node::view(account, past, leader)?
+                })
             });
-            return leader.unwrap_or_else(|| leaderless::view(&outlook(world, past)));
+            return leader.unwrap_or_else(|| leaderless::view(&account.outlook()));
         }
-        Selection::Node(id) => node::view(world, past, NodeId(id)),
+        Selection::Node(id) => node::view(account, past, NodeId(id)),
         Selection::Message(id) => message::view(world, past, id),
         Selection::Link { from, to } => link::view(world, NodeId(from), NodeId(to)),
         Selection::Event(seq) => event::view(past, seq),

@@ -1,8 +1,12 @@
 //! The view model of a cell in the log strip, and the keys by which cells keep their elements.
 
+use mini_raft_course::parts::Parts;
+
 use crate::model::Names;
-use crate::model::entry::{EntryView, Mark};
+use crate::model::entry::EntryView;
 use crate::model::log::{CellProof, CellState, LogCell, LogRow};
+use crate::text::entry;
+use crate::text::labels::committed_word;
 
 /// What an entry without a label says about itself.
 const EMPTY: &str = "an empty entry, with which a new leader begins";
@@ -26,22 +30,17 @@ pub struct LogCellView {
 
 impl LogCellView {
     /// Returns the entry with the attributes of a cell in a grid.
-    pub fn in_grid(&self, names: &Names) -> EntryView {
+    pub fn in_grid(&self, names: &Names, parts: Parts) -> EntryView {
         let (node, LogCell { index, term, label }) = (self.node, &self.entry);
         let state = self.proof.map_or(self.state.name(), CellProof::name);
-        let safety = match self.picture.is_safe {
-            None => "",
-            Some(true) => ", safe",
-            Some(false) => ", could be lost",
-        };
-        let skipped = if self.picture.is_skipped { ", skipped as a repeat" } else { "" };
         let label = if label.is_empty() { EMPTY } else { &**label };
+        let server = names.node(node);
+        // `state` is what the whole cluster knows. The picture, and so its words, say what this server knows.
+        let drawn =
+            if self.proof.is_some() { state } else { &entry::state(&self.picture, committed_word(parts)) };
         let name = match self.proof {
-            Some(CellProof::Unknown) => format!("entry {index} of {}, {state}", names.node(node)),
-            _ => format!(
-                "entry {index} of {}, term {term}, {label}, {state}{safety}{skipped}",
-                names.node(node)
-            ),
+            Some(CellProof::Unknown) => format!("entry {index} of {server}, {drawn}"),
+            _ => format!("entry {index} of {server}, term {term}, {label}, {drawn}"),
         };
         let hooks = vec![
             ("role", Some("gridcell".to_owned())),
@@ -72,13 +71,7 @@ pub fn cell_views(
         entry: entry.clone(),
         state: row.reach.state_of(entry.index),
         proof: row.proofs.get(position).copied(),
-        picture: match row.proofs.get(position) {
-            Some(proof) => {
-                let mark = if *proof == CellProof::Known { Mark::Plain } else { Mark::Implied };
-                EntryView { label: entry.label.clone(), ..EntryView::new(entry.term, mark) }
-            }
-            None => EntryView { is_safe: safe.map(|up_to| entry.index <= up_to), ..row.reach.draw(entry) },
-        },
+        picture: EntryView { is_safe: safe.map(|up_to| entry.index <= up_to), ..row.picture(position) },
         is_selected: selected == Some((row.node, entry.index)),
     };
     row.cells.iter().enumerate().map(cell).collect()

@@ -3,7 +3,6 @@
 pub mod axis;
 pub mod cell;
 pub mod fit;
-mod news;
 pub mod notes;
 pub mod role;
 pub mod subject;

@@ -1,33 +1,33 @@
 //! The news of a log as a picture: the entries with which it was compared, joined to its own by = or ≠, and a few words.
 
-use std::cmp::Ordering;
 use std::ops::RangeInclusive;
 
-use mini_raft_core::check::Checks;
-use mini_raft_core::raft::{EntryId, Index, NodeId};
-use mini_raft_core::sim::{EventKind, Machine, World};
+use mini_raft_core::raft::{Entry, EntryId, Index, NodeId};
+use mini_raft_core::sim::World;
 use mini_raft_course::what_if::logs::log_of;
-use mini_raft_course::what_if::repair::win_once_back;
 
 use super::cell::LogCellView;
-use super::news::{LogNews, entries_before, log_news};
+use crate::account::Account;
+use crate::account::data::{Repeat, repeat};
+use crate::account::logs::LogNews;
+use crate::account::votes::NoVote;
 use crate::model::entry::{EntryView, Mark};
 use crate::model::log::{LogCell, LogRow, has_only_term};
-use crate::model::past_events::Past;
-use crate::model::what_if::strings::once;
-use crate::panels::stage::servers::has_skipped;
-use crate::text::{self, labels::entry_words};
+use crate::text::labels::entry_words;
+use crate::text::{self, vote};
 
 /// What is drawn at one log, besides its entries.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct LogNote {
+    /// What it shows.
+    pub news: Option<LogNews>,
     /// The name of the line below the log: whose entries it has.
     pub name: String,
     /// The entries of that line.
     pub below: Vec<Compared>,
     /// The answer to a candidate, which stands after the log.
-    pub vote: Option<String>,
-    /// What the server has done, in words that follow its name.
+    pub vote: Option<&'static str>,
+    /// What the server has done, in a sentence.
     pub words: String,
     /// All of this for a screen reader.
     pub sentence: String,
@@ -65,10 +65,10 @@ pub struct Compared {
 }
 
 /// Returns the note of each server, for logs whose first column has this index.
-pub fn log_notes(world: &World, past: Past, checks: &Checks, first: u64) -> Vec<LogNote> {
-    let (news, mut notes) = (log_news(world, past, checks), Vec::<LogNote>::new());
-    for (machine, own) in world.machines().iter().zip(&news) {
-        let mut note = own.as_ref().map(|own| note(machine.id(), own, world, past)).unwrap_or_default();
+pub fn log_notes(account: Account, first: u64) -> Vec<LogNote> {
+    let (news, mut notes) = (account.log_news(), Vec::<LogNote>::new());
+    for (machine, own) in account.world.machines().iter().zip(&news) {
+        let mut note = own.as_ref().map(|own| note(account, machine.id(), own)).unwrap_or_default();
         // Snapshots have a column before the first.
         note.below.retain(|it| *it.indexes.end() >= first || matches!(own, Some(LogNews::Skipped(_))));
         note.wrong = news.iter().flatten().find_map(|any| match any {
@@ -96,7 +96,10 @@ pub(super) fn mark_skipped(notes: &mut [LogNote], rows: &[LogRow], world: &World
         for (position, LogCell { index, label, .. }) in row.cells.iter().enumerate() {
             // Comparing labels is cheaper than decoding requests.
             let looks_repeated = || row.cells[..position].iter().any(|earlier| earlier.label == *label);
-            if !label.is_empty() && looks_repeated() && has_skipped(machine, Index(*index)) {
+            if !label.is_empty()
+                && looks_repeated()
+                && repeat(machine, Index(*index)) == Some(Repeat::Skipped)
+            {
                 note.skipped.push(*index);
             }
         }
@@ -106,11 +109,14 @@ pub(super) fn mark_skipped(notes: &mut [LogNote], rows: &[LogRow], world: &World
 /// Returns the words below the logs. They tell only the most important news, or both sides of a danger or an election.
 pub(super) fn remark(notes: &[LogNote], named: &[u32]) -> String {
     let told = || (0..).zip(notes).filter(|(_, note)| !note.words.is_empty());
+    let is_like = |one: &LogNote, other: &LogNote| {
+        one.news.iter().zip(&other.news).any(|(one, other)| one.is_like(other))
+    };
     let sentence = |(node, note): (u32, &LogNote)| {
-        let same = told().filter(|(other, it)| *other != node && it.words == note.words);
+        let same = told().filter(|(other, it)| *other != node && is_like(it, note));
         match &same.map(|(other, _)| NodeId(other)).collect::<Vec<_>>()[..] {
-            [] => format!("{} {}.", NodeId(node), note.words),
-            same => format!("{} {}; the same at {}.", NodeId(node), note.words, text::names(same)),
+            [] => note.words.clone(),
+            same => format!("{} The same at {}.", note.words, text::names(same)),
         }
     };
     let first = told().min_by_key(|(node, note)| {
@@ -119,7 +125,7 @@ pub(super) fn remark(notes: &[LogNote], named: &[u32]) -> String {
     let Some((node, first)) = first else { return String::new() };
     let other_side = told().find(|(_, note)| match first.vote {
         Some(_) => note.is_bad != first.is_bad,
-        None => first.is_spoiler && note.is_spoiler && note.words != first.words,
+        None => first.is_spoiler && note.is_spoiler && !is_like(note, first),
     });
     match other_side {
         Some(other) => format!("{} {}", sentence((node, first)), sentence(other)),
@@ -127,177 +133,73 @@ pub(super) fn remark(notes: &[LogNote], named: &[u32]) -> String {
     }
 }
 
-/// Returns the note that the vote of a server is only in its memory, if it is.
-pub(super) fn unsynced_vote(machine: &Machine) -> Option<LogNote> {
-    let (node, on_disk) = (machine.node()?, machine.disk().hard_state());
-    let vote = node
-        .voted_for()
-        .filter(|vote| (Some(*vote), node.current_term()) != (on_disk.voted_for, on_disk.current_term))?;
-    let words = format!("votes for {vote}, but that is not on disk yet");
-    Some(LogNote {
-        sentence: format!("{}: {words}.", machine.id()),
-        words,
-        is_bad: true,
-        ..LogNote::default()
-    })
-}
-
 /// Maximum number of removed entries that are drawn.
 const REMOVED_MAX: usize = 12;
 
-fn note(node: NodeId, news: &LogNews, world: &World, past: Past) -> LogNote {
-    let compared = |id: EntryId, mark, agrees| Compared {
-        indexes: id.index.0..=id.index.0,
-        entry: EntryView { label: label(id, world, past).into(), ..EntryView::new(id.term.0, mark) },
-        agrees,
+/// Returns the note that shows the news of a server's log.
+pub(super) fn note(account: Account, node: NodeId, news: &LogNews) -> LogNote {
+    let label = |entry: Option<&Entry>| {
+        let entry = entry.filter(|entry| !has_only_term(account.world, entry.id()));
+        entry.map(|entry| entry_words(&entry.payload)).unwrap_or_default()
     };
-    let mut note = LogNote { is_bad: true, is_spoiler: *news == LogNews::LostDisk, ..LogNote::default() };
     let name = |id: EntryId| {
-        Some(label(id, world, past))
+        Some(label(account.entry(id)))
             .filter(|it| !it.is_empty())
             .unwrap_or_else(|| format!("entry {}", id.index))
     };
-    let mut details = String::new();
-    note.words = match *news {
+    let compared = |id: EntryId, mark, agrees| Compared {
+        indexes: id.index.0..=id.index.0,
+        entry: EntryView { label: label(account.entry(id)).into(), ..EntryView::new(id.term.0, mark) },
+        agrees: Some(agrees),
+    };
+    let words = text::entry::news(node, news, &name);
+    let sentence =
+        text::entry::news_details(news).map_or_else(|| words.clone(), |details| format!("{words} {details}"));
+    let mut note = LogNote { news: Some(news.clone()), words, sentence, is_bad: true, ..LogNote::default() };
+    match *news {
         LogNews::Refused { leader, ref tries } => {
             note.name = format!("{leader} has");
-            note.below = tries.iter().map(|id| compared(*id, Mark::Plain, Some(false))).collect();
-            details =
-                format!(" It lacks {}.", text::listed(tries.iter().map(|id| text::log_end(*id)).collect()));
-            format!("lacks this entry of {leader}, and refuses")
+            note.below = tries.iter().map(|id| compared(*id, Mark::Plain, false)).collect();
         }
         LogNews::Matched { leader, at } => {
             (note.name, note.is_bad) = (format!("{leader} has"), false);
-            note.below.push(compared(at, Mark::Plain, Some(true)));
-            details = format!(" Both have {}.", text::log_end(at));
-            format!("agrees with {leader} here, and accepts")
+            note.below.push(compared(at, Mark::Plain, true));
         }
-        LogNews::Replaced { leader, matched, first, last, seq } => {
+        LogNews::Replaced { matched, first, last, seq, .. } => {
             note.name = "it had".to_owned();
-            note.below
-                .extend((matched.index > Index::ZERO).then(|| compared(matched, Mark::Plain, Some(true))));
-            let old = entries_before(seq, node, first.index, world, past);
+            note.below.extend((matched.index > Index::ZERO).then(|| compared(matched, Mark::Plain, true)));
+            let before = account.entries_before(seq, node, first.index);
             for index in (first.index.0..=last.0).take(REMOVED_MAX) {
-                let is_first = index == first.index.0;
-                let mut entry = EntryView::new(if is_first { first.term.0 } else { 0 }, Mark::Removed);
-                if let Some(old) = old.iter().find(|old| old.index.0 == index) {
-                    entry.term = old.term.0;
-                    if !has_only_term(world, old.id()) {
-                        entry.label = entry_words(&old.payload).into();
-                    }
-                }
+                let (old, is_first) =
+                    (before.iter().find(|old| old.index.0 == index), index == first.index.0);
+                let term = old.map_or(if is_first { first.term.0 } else { 0 }, |old| old.term.0);
+                let entry = EntryView { label: label(old).into(), ..EntryView::new(term, Mark::Removed) };
                 note.below.push(Compared {
                     indexes: index..=index,
                     entry,
                     agrees: is_first.then_some(false),
                 });
             }
-            details = format!(" It has removed {}.", text::entries(first.index, last));
-            format!("took the entries of {leader} instead")
         }
-        LogNews::Voted { candidate, ours, theirs, is_granted, pre_vote, .. } => {
-            let vote = match (is_granted, pre_vote) {
-                (true, true) => "would vote for",
-                (true, false) => "voted for",
-                (false, _) => "refused",
-            };
-            let answer = if is_granted { "yes" } else { "no" };
-            note.is_bad = !is_granted;
-            let has_two_terms = ours.term != theirs.term && ours.index.min(theirs.index) > Index::ZERO;
-            note.vote = Some(match ours.index.cmp(&theirs.index) {
-                _ if has_two_terms => {
-                    let sign = if ours.term < theirs.term { '<' } else { '>' };
-                    format!("{answer}: {} {sign} {}", ours.term.0, theirs.term.0)
-                }
-                Ordering::Less => format!("{answer}: has less"),
-                Ordering::Equal => format!("{answer}: same"),
-                Ordering::Greater => format!("{answer}: has more"),
-            });
-            details = format!(
-                " That log ends with {}, its own with {}.",
-                text::log_end(theirs),
-                text::log_end(ours)
-            );
-            // The winner's log has grown since.
-            format!("{vote} {candidate}, whose log was then {}", rank(theirs, ours))
-        }
-        LogNews::Installed(last) => {
-            note.is_bad = false;
-            format!("caught up with the leader’s snapshot 1–{last}")
-        }
+        LogNews::Voted { is_granted: true, .. } => (note.vote, note.is_bad) = (Some(vote::GRANTED), false),
+        LogNews::Voted { .. } => note.vote = vote::tag(NoVote::MoreUpToDate),
         LogNews::Skipped(last) => {
             (note.name, note.is_bad) = ("came late".to_owned(), false);
             let entry = EntryView {
                 label: format!("snapshot 1–{last}").into(),
                 is_skipped: true,
-                ..EntryView::new(0, Mark::Plain)
+                ..EntryView::default()
             };
             note.below.push(Compared { indexes: 1..=last.0, entry, agrees: None });
-            "skips this snapshot: it brings nothing new".to_owned()
         }
-        LogNews::CommittedLate { index, successor } => {
-            note.is_bad = false;
-            let entry = world.machine(node).and_then(|machine| log_of(machine).get(index));
-            let words = entry.map(|entry| entry_words(&entry.payload)).filter(|words| !words.is_empty());
-            format!(
-                "committed {}, after {successor} was elected",
-                words.unwrap_or_else(|| format!("entry {index}"))
-            )
-        }
-        LogNews::Uncounted { entry, copies } => {
-            note.is_spoiler = true;
-            format!(
-                "cannot commit {} yet: it is in {copies} logs, but from the old term {}",
-                name(entry),
-                entry.term.0
-            )
-        }
-        LogNews::Rival(entry) => {
-            note.is_spoiler = true;
-            let later = world.machine(node).and_then(|machine| win_once_back(world, machine));
-            let when = later.map(|(back, _)| format!(" {},", once(back))).unwrap_or_default();
-            format!("could win{when} and erase {}", name(entry))
-        }
-        LogNews::LostDisk => "lost its disk: its copies do not count".to_owned(),
-        LogNews::Lacks { entry, by } => {
+        LogNews::Lacks { entry, .. } => {
             note.name = "promised".to_owned();
-            let mut promised = compared(entry, Mark::Committed, Some(false));
-            promised.entry.is_wrong = true;
-            note.below.push(promised);
-            details = format!(" That is {}.", text::log_end(entry));
-            format!(
-                "lacks the entry that {} committed",
-                by.map_or("a leader".to_owned(), |by| by.to_string())
-            )
+            note.below.push(compared(entry, Mark::Committed, false));
+            note.below[0].entry.is_wrong = true;
         }
-        LogNews::Mismatched(entry) => {
-            format!("shares entry {} with a log that differs up to there", entry.index)
-        }
-    };
-    note.sentence = format!("{node}: {}.{details}", note.words);
-    note
-}
-
-/// Says how the end of a candidate's log compares with that of the voter (§5.4.1).
-fn rank(theirs: EntryId, ours: EntryId) -> &'static str {
-    match (theirs.term.cmp(&ours.term), theirs.index.cmp(&ours.index)) {
-        (Ordering::Less, _) => "older",
-        (Ordering::Greater, _) => "newer",
-        (_, Ordering::Less) => "shorter",
-        (_, Ordering::Greater) => "longer",
-        _ => "the same",
+        LogNews::Installed(_) | LogNews::CommittedLate { .. } => note.is_bad = false,
+        LogNews::Uncounted { .. } | LogNews::Rival { .. } | LogNews::LostDisk => note.is_spoiler = true,
+        LogNews::UnsyncedVote(_) | LogNews::Mismatched(_) => {}
     }
-}
-
-/// Returns the content of an entry that some log has, or that some server has applied.
-fn label(id: EntryId, world: &World, past: Past) -> String {
-    let held = world.machines().iter().filter_map(|machine| log_of(machine).get(id.index));
-    let applied = past.entry_events().filter_map(|event| match &event.kind {
-        EventKind::Apply { entry, .. } => Some(entry),
-        _ => None,
-    });
-    held.chain(applied)
-        .find(|entry| entry.id() == id && !has_only_term(world, id))
-        .map(|entry| entry_words(&entry.payload))
-        .unwrap_or_default()
+    note
 }

@@ -5,6 +5,7 @@ use mini_raft_course::parts::{Part, Parts};
 use crate::model::StageView;
 use crate::model::log::LogRow;
 use crate::model::stage::{MemberKind, NodeState};
+use crate::text::server::OLD_LEADER;
 
 /// Returns why a running node has no vote. It is then part of no majority, however long its log is.
 pub fn without_vote(row: &LogRow) -> Option<&'static str> {
@@ -16,7 +17,7 @@ pub fn role_word(node: u32, stage: &StageView, parts: Parts) -> Option<&'static 
     let own = stage.nodes.iter().find(|it| it.node == node).filter(|_| parts.has(Part::Roles))?;
     match own.state {
         NodeState::Follower => None,
-        NodeState::Leader if !is_latest_leader(node, stage) => Some("old leader"),
+        NodeState::Leader if own.is_deposed => Some(OLD_LEADER),
         NodeState::PreCandidate if !parts.has(Part::PreCandidates) => Some("candidate"),
         _ => Some(own.word()),
     }
@@ -24,6 +25,5 @@ pub fn role_word(node: u32, stage: &StageView, parts: Parts) -> Option<&'static 
 
 /// Whether a server leads, and no other leads a later term.
 pub fn is_latest_leader(node: u32, stage: &StageView) -> bool {
-    let leaders = || stage.nodes.iter().filter(|it| it.state == NodeState::Leader);
-    leaders().any(|own| own.node == node && leaders().all(|other| other.term <= own.term))
+    stage.nodes.iter().any(|it| it.node == node && it.state == NodeState::Leader && !it.is_deposed)
 }

@@ -4,10 +4,10 @@ use mini_raft_core::raft::{EntryId, NodeId};
 use mini_raft_core::sim::EventKind;
 use mini_raft_course::attempt::{Page, pages};
 
-use super::news::{LogNews, log_news};
 use super::notes::{LogNote, remark};
 use super::subject::{are_disks_the_subject, are_logs_the_subject};
 use super::view::simple_log_view;
+use crate::account::logs::LogNews;
 use crate::model::entry::Mark;
 use crate::msg::{CourseMsg, Msg};
 use crate::random_runs::witness::Witness;
@@ -37,7 +37,7 @@ fn each_mark_in_the_logs_is_true() {
 fn judge(run: &RandomRun, verdicts: &mut Verdicts) {
     let (session, witness) = (&run.session, &run.witness);
     let view = simple_log_view(session, None, 8);
-    let news = log_news(session.world(), session.past(), session.run().present().checks());
+    let news = session.account().log_news();
     for ((row, note), news) in view.rows.iter().zip(&view.notes).zip(&news) {
         let (node, server) = (NodeId(row.node), witness.server(NodeId(row.node)));
         for cell in &row.cells {
@@ -86,11 +86,12 @@ fn has_happened(news: &LogNews, note: &LogNote, node: NodeId, witness: &Witness)
             |kind| matches!(kind, EventKind::Snapshot { last_included, .. } if last_included.index == last),
         ),
         LogNews::Skipped(last) => last <= server.commit,
-        LogNews::CommittedLate { index, successor } => {
-            index <= server.commit && witness.server(successor).term > server.term
+        LogNews::CommittedLate { entry, successor } => {
+            entry.index <= server.commit && witness.server(successor).term > server.term
         }
         LogNews::Uncounted { entry, .. } => server.commit < entry.index && entry.term < server.term,
-        LogNews::Rival(entry) => server.last.term > entry.term,
+        LogNews::Rival { entry, .. } => server.last.term > entry.term && !witness.holds(server.last, entry),
+        LogNews::UnsyncedVote(candidate) => server.vote_on_disk != Some((candidate, server.term)),
         LogNews::LostDisk => server.was_ever_wiped,
         // These runs keep all rules.
         LogNews::Lacks { .. } | LogNews::Mismatched(_) => false,
@@ -129,19 +130,16 @@ fn the_key_moments_of_the_lessons_are_in_the_logs() {
 fn a_refused_vote_is_shown_after_the_election_and_not_beside_the_possible_winners() {
     assert!(notes_at_answer(6).iter().all(|note| note.sentence.is_empty()));
     let note = &simple_log_view(&opened("#lesson=6.4"), None, 40).notes[2];
-    assert!(note.sentence.contains("refused node-6, whose log was then older"), "{note:?}");
+    assert!(note.sentence.contains("refused node-6: its own log was more up-to-date"), "{note:?}");
 }
 
 #[test]
 fn each_voter_shows_its_answer_and_the_reason_is_told_once() {
     let view = simple_log_view(&opened("#lesson=6.4"), None, 40);
-    assert_eq!(
-        Vec::from_iter(view.notes.iter().filter_map(|note| note.vote.clone())),
-        [6, 4, 6, 7, 4].map(|term| format!("no: {term} > 3"))
-    );
+    assert_eq!(Vec::from_iter(view.notes.iter().filter_map(|note| note.vote)), ["no: more up-to-date"; 5]);
     assert_eq!(
         view.remark,
-        "node-1 refused node-6, whose log was then older; the same at node-2, node-3, node-4 and node-5."
+        "node-1 refused node-6: its own log was more up-to-date. The same at node-2, node-3, node-4 and node-5."
     );
 }
 
@@ -166,7 +164,7 @@ fn a_skipped_repeat_gets_a_word() {
 #[test]
 fn an_old_entry_on_a_majority_shows_its_rival_but_not_before_the_question() {
     let words = |link| simple_log_view(&opened(link), None, 40).notes[4].words.clone();
-    assert!(words("#lesson=7.4").ends_with("and erase city = Oslo"));
+    assert!(words("#lesson=7.4").contains("could still replace city = Oslo"));
     assert_eq!(words("#lesson=7.1"), "");
 }
 
@@ -189,7 +187,7 @@ fn equal_repairs_are_drawn_at_each_log_and_told_once() {
     assert_eq!(view.notes.iter().filter(has_removed).count(), 4);
     assert_eq!(
         view.remark,
-        "node-3 took the entries of node-0 instead; the same at node-4, node-5 and node-6."
+        "node-3 took the entries of node-0 instead. The same at node-4, node-5 and node-6."
     );
 }
 

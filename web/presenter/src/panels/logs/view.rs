@@ -10,7 +10,9 @@ use mini_raft_course::parts::Part;
 use mini_raft_course::what_if::logs::log_of;
 
 use super::axis::{Axis, AxisStart, COLUMN_PX};
-use super::notes::{LogNote, log_notes, mark_skipped, remark, unsynced_vote};
+use super::notes::{LogNote, log_notes, mark_skipped, note, remark};
+use crate::account::crash::crash_loss;
+use crate::account::logs::LogNews;
 use crate::model::log::{LogProgress, LogRow, log_rows};
 use crate::model::text_width::text_width;
 use crate::msg::Selection;
@@ -51,7 +53,18 @@ pub struct LogView {
 /// Builds the log strip of the session.
 pub fn log_view(session: &PageSession) -> LogView {
     let (first, columns) = session.view_options.log_window;
-    let view = log_view_of(session.world(), session.selection.current(), first, columns);
+    logs_of(session, first, columns, text::payload_label)
+}
+
+/// Builds the logs of a run or a message log: `columns` columns from `first` on, or the last ones.
+pub(crate) fn logs_of(
+    session: &PageSession,
+    first: Option<u64>,
+    columns: u64,
+    label: fn(&Payload) -> String,
+) -> LogView {
+    let view =
+        logs_in(session.world(), session.selection.current(), |last| window(first, columns, last), label);
     let Some(log) = session.message_log() else { return view };
 
     // The world of a message log has no entries.
@@ -80,8 +93,7 @@ pub fn simple_log_view(session: &PageSession, end: Option<u64>, columns: u64) ->
     view.widest_name = all_names.max_by(|a, b| text_width(a).total_cmp(&text_width(b))).unwrap_or_default();
     // Logs are compared by their terms, which the first lesson has not introduced.
     if session.course.parts().is_none_or(|parts| parts.has(Part::Terms)) {
-        view.notes =
-            log_notes(session.world(), session.past(), session.run().present().checks(), view.built.0);
+        view.notes = log_notes(session.account(), view.built.0);
     }
     if session.run().is_by_hand() {
         adapt_logs(&mut view, session.run());
@@ -97,10 +109,11 @@ pub fn simple_log_view(session: &PageSession, end: Option<u64>, columns: u64) ->
     let question = session.course.lesson_of(session.run()).map(|open| &open.attempt.lesson.prediction.answer);
     view.are_entries_choices = matches!(question, Some(Question::CouldBeLost(_) | Question::Forgotten(_)));
     if let Some(Question::Forgotten(node)) = question
-        && let Some(vote) = session.world().machine(*node).and_then(unsynced_vote)
-        && let Some(note) = view.notes.get_mut(node.0 as usize)
+        && let Some((candidate, _)) =
+            session.world().machine(*node).and_then(|machine| crash_loss(machine).vote)
+        && let Some(own) = view.notes.get_mut(node.0 as usize)
     {
-        *note = vote;
+        *own = note(session.account(), *node, &LogNews::UnsyncedVote(candidate));
     }
     mark_skipped(&mut view.notes, &view.rows, session.world());
     let named = session.course.highlight(session.run()).nodes;
@@ -117,11 +130,6 @@ pub fn simple_log_view(session: &PageSession, end: Option<u64>, columns: u64) ->
         view.receding = view.rows.iter().map(|row| row.node).filter(is_quiet).collect();
     }
     view
-}
-
-/// Builds the log strip of a world: `columns` columns from `first` on, or the last ones.
-fn log_view_of(world: &World, selection: Selection, first: Option<u64>, columns: u64) -> LogView {
-    logs_in(world, selection, |last| window(first, columns, last), text::payload_label)
 }
 
 /// Returns the indexes that the strip builds, if the longest log ends at `last`.
@@ -220,6 +228,10 @@ mod tests {
     use super::*;
     use crate::model::log::CellState;
     use crate::model::test_run::TestRun;
+
+    fn log_view_of(world: &World, selection: Selection, first: Option<u64>, columns: u64) -> LogView {
+        logs_in(world, selection, |last| window(first, columns, last), text::payload_label)
+    }
 
     fn states(row: &LogRow) -> Vec<CellState> {
         row.cells.iter().map(|cell| row.reach.state_of(cell.index)).collect()

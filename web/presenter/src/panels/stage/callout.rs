@@ -2,10 +2,11 @@
 
 use super::figure::{Figure, Tone};
 use super::tags::TagText;
-use super::tally::{Answer, Count};
+use crate::account::tally::{Answer, Count, Voters};
 use crate::model::geometry::TEXT_SIZE;
 use crate::model::text_width::{text_width, wrapped};
 use crate::model::{Point, Rectangle, RouteEnd};
+use crate::text;
 
 /// The sizes of a callout's parts, before it is scaled.
 const PADDING: f64 = 7.0;
@@ -51,7 +52,7 @@ impl Callout {
     pub fn sentence(&self) -> String {
         let words = |row: &Row| match row {
             Row::Title(words) | Row::Status(words, _) | Row::Detail(words) => words.clone(),
-            Row::Count(count) => count.spoken(),
+            Row::Count(count) => text::tally::spoken(count),
             Row::Bar(words, 0) => words.clone(),
             Row::Bar(words, left) => format!("{words}: {left} % left"),
         };
@@ -175,13 +176,14 @@ impl Row {
 }
 
 fn label_width(count: &Count) -> f64 {
-    count.label.len() as f64 * 6.0 + if count.label.is_empty() { 0.0 } else { 9.0 }
+    let label = text::tally::voters(count.of);
+    if label.is_empty() { 0.0 } else { label.len() as f64 * 6.0 + 9.0 }
 }
 
 fn draw_count(count: &Count, mut at: Point, figures: &mut Vec<Figure>) {
-    if !count.label.is_empty() {
+    if count.of != Voters::All {
         let middle = Point { x: at.x + label_width(count) / 2.0 - 2.0, y: at.y + 4.0 };
-        figures.push(Figure::text("aside", &count.label, middle, TEXT_SIZE));
+        figures.push(Figure::text("aside", text::tally::voters(count.of), middle, TEXT_SIZE));
     }
     at.x += label_width(count);
     for (number, (_, answer)) in (1..).zip(&count.answers) {

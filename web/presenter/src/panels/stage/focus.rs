@@ -7,9 +7,8 @@ use super::callout::Callout;
 use super::figure::Tone;
 use super::scene::{Moment, Scene};
 use super::tags::TagText;
+use crate::account::election::{candidates, reaches_majority};
 use crate::model::RouteEnd;
-use crate::model::claims::role::count_votes;
-use crate::model::election::{candidates, reaches_majority};
 use crate::msg::Selection;
 use crate::session::PageSession;
 use crate::text::plural;
@@ -48,9 +47,9 @@ pub(super) fn focus(moment: &Moment, scene: &mut Scene) {
         Some(Rank::Candidate | Rank::Named | Rank::Wrong) => 2,
     };
     wrong.into_iter().chain(others).take(shown).for_each(|callout| callout.is_subject = true);
-    for node in candidates(moment.world).filter(|node| node.role() == RoleName::Candidate) {
+    for node in candidates(moment.account.world).filter(|node| node.role() == RoleName::Candidate) {
         if scene.callouts.iter().any(|it| it.owner == RouteEnd::Node(node.id().0) && !it.is_subject) {
-            let votes = count_votes(moment.world, node).counted().len() as u64;
+            let votes = moment.account.votes(node).counted().len() as u64;
             scene.faces[node.id().0 as usize]
                 .tag
                 .get_or_insert(TagText::new(plural(votes, "vote", "votes"), Tone::Quiet));
@@ -61,16 +60,19 @@ pub(super) fn focus(moment: &Moment, scene: &mut Scene) {
 fn rank(moment: &Moment, callout: &Callout) -> Option<Rank> {
     Some(match callout.owner {
         _ if callout.is_wrong => Rank::Wrong,
-        _ if moment.is_about(&callout.name) => Rank::Named,
+        RouteEnd::Node(node) if moment.is_about(&NodeId(node).to_string()) => Rank::Named,
+        RouteEnd::Client(_) if moment.is_about(&callout.name) => Rank::Named,
         _ if moment.shows_only_subject() => return None,
         RouteEnd::Client(_) => return None,
         RouteEnd::Node(node)
-            if moment.world.leader() == Some(NodeId(node))
-                && reaches_majority(moment.world, NodeId(node)) =>
+            if moment.account.world.leader() == Some(NodeId(node))
+                && reaches_majority(moment.account.world, NodeId(node)) =>
         {
             Rank::Leader
         }
-        RouteEnd::Node(node) if candidates(moment.world).any(|it| it.id().0 == node) => Rank::Candidate,
+        RouteEnd::Node(node) if candidates(moment.account.world).any(|it| it.id().0 == node) => {
+            Rank::Candidate
+        }
         RouteEnd::Node(_) => Rank::Other,
     })
 }

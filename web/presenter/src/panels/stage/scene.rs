@@ -1,11 +1,6 @@
-//! What the stage says about the present moment. It follows from the world and its latest events alone, so it is the
-//! same after a jump in time. [`drawing`](super::drawing) gives it its places.
+//! What the stage says about the present moment: the parts of the account that it has chosen.
+//! [`drawing`](super::drawing) gives them their places.
 
-use mini_raft_core::check::{Checks, Property};
-use mini_raft_core::raft::{Fact, Node, NodeId, Switchable};
-use mini_raft_core::sim::event::Violation;
-use mini_raft_core::sim::{Event, EventKind, World};
-use mini_raft_core::time::Micros;
 use mini_raft_course::parts::{Part, Parts};
 
 use super::callout::Callout;
@@ -16,17 +11,11 @@ use super::groups::{GroupView, groups};
 use super::servers::{Face, describe};
 use super::tags::TagText;
 use super::values::{shown_key, value_view};
-use crate::model::Geometry;
+use crate::account::{Account, BRIEFLY};
 use crate::model::arrangement::Arrangement;
-use crate::model::past_events::Past;
+use crate::model::{Geometry, Names};
 use crate::session::PageSession;
 
-/// How long the stage shows an everyday result: a little longer than its news usually takes to spread.
-pub(super) const BRIEFLY: Micros = Micros::from_millis(70);
-/// How long it shows something unusual.
-pub(super) const A_WHILE: Micros = Micros::from_millis(400);
-/// The latency up to which these two apply.
-const USUAL_LATENCY: Micros = Micros::from_millis(20);
 /// Maximum width of a request or an entry in a callout, in multiples of the font's size.
 pub(super) const SUBJECT_WIDTH: f64 = 13.0;
 
@@ -46,16 +35,13 @@ pub struct Scene {
 
 /// The present moment of a run, and how much of it the page shows.
 pub(super) struct Moment<'a> {
-    pub(super) world: &'a World,
-    pub(super) past: Past<'a>,
-    pub(super) checks: &'a Checks,
+    pub(super) account: Account<'a>,
+    pub(super) names: Names,
     pub(super) parts: Parts,
     pub(super) geometry: &'a Geometry,
     subject: Option<Vec<String>>,
     is_described: bool,
     is_asked: bool,
-    /// When the present move of a run by hand began. What happened before it is no news.
-    pub(super) move_began_at: Option<Micros>,
 }
 
 /// Returns the scene of a page that shows these parts.
@@ -71,8 +57,8 @@ pub fn scene(session: &PageSession, parts: Parts) -> Scene {
     };
     if session.message_log().is_none() {
         let key = shown_key(&moment).filter(|_| parts.has(Part::Data));
-        for machine in moment.world.machines() {
-            let (mut face, callout) = describe(&moment, machine, key.as_deref());
+        for (machine, news) in moment.account.world.machines().iter().zip(moment.account.log_events()) {
+            let (mut face, callout) = describe(&moment, machine, news, key.as_deref());
             face.is_wrong |= face.is_deposed
                 && scene.clients.iter().any(|it| it.is_wrong() && it.server == Some(machine.id()));
             scene.faces.push(face);
@@ -103,7 +89,7 @@ pub fn tick(session: &PageSession) -> u64 {
 pub fn hides_data(session: &PageSession) -> bool {
     let moment = Moment::of(session, Parts::ALL);
     let Some(shown) = shown_key(&moment) else { return false };
-    moment.world.machines().iter().any(|machine| {
+    moment.account.world.machines().iter().any(|machine| {
         let mut pairs = machine.kv().into_iter().flat_map(|kv| kv.iter());
         pairs.any(|(key, value)| {
             *key != shown || value_view(&moment, machine, key).is_some_and(|it| it.words != **value)
@@ -113,22 +99,13 @@ pub fn hides_data(session: &PageSession) -> bool {
 
 impl<'a> Moment<'a> {
     pub(super) fn of(session: &'a PageSession, parts: Parts) -> Moment<'a> {
-        let (world, checks) = (session.world(), session.run().present().checks());
         Moment {
-            world,
-            past: session.past(),
-            checks,
+            account: session.account(),
+            names: session.names(),
             parts,
             geometry: &session.player.stage.geometry,
             subject: subject(session),
             is_described: session.course.describes_present(session.run()),
-            move_began_at: session
-                .run()
-                .present()
-                .journal()
-                .last()
-                .map(|(at, _)| *at)
-                .filter(|_| session.run().is_by_hand()),
             is_asked: session.asks_question(),
         }
     }
@@ -146,39 +123,5 @@ impl<'a> Moment<'a> {
     /// Whether a lesson describes this moment and names its subject, so that nothing else may stand out.
     pub(super) fn shows_only_subject(&self) -> bool {
         self.is_described && self.subject.is_some()
-    }
-
-    pub(super) fn node(&self, id: NodeId) -> Option<&'a Node<Switchable>> {
-        self.world.machine(id)?.node()
-    }
-
-    /// Returns when this last span of time began. It is longer in a run whose messages take longer.
-    pub(super) fn since(&self, span: Micros) -> Micros {
-        let stretch = (self.world.setup().network.latency.1.0 / USUAL_LATENCY.0).clamp(1, 8);
-        self.move_began_at.unwrap_or(self.world.now() - Micros(span.0 * stretch))
-    }
-
-    /// Returns the events of this last span of time, the latest first.
-    pub(super) fn recent(&self, span: Micros) -> impl Iterator<Item = &'a Event> {
-        let since = self.since(span);
-        self.past.events.iter().rev().take_while(move |event| event.at >= since)
-    }
-
-    /// Returns a server's facts of this last span of time, the latest first.
-    pub(super) fn facts(&self, id: NodeId, span: Micros) -> impl Iterator<Item = &'a Fact> {
-        self.recent(span).filter_map(move |event| match &event.kind {
-            EventKind::Fact(fact) if event.node == Some(id) => Some(fact),
-            _ => None,
-        })
-    }
-
-    /// Whether any promise has been broken.
-    pub(super) fn is_broken(&self) -> bool {
-        !self.checks.violations().is_empty()
-    }
-
-    /// Returns the violations of a property, each with the number of the event that showed it.
-    pub(super) fn violations(&self, property: Property) -> impl Iterator<Item = &'a (u64, Violation)> {
-        self.checks.violations().iter().filter(move |(_, violation)| violation.property == property.name())
     }
 }

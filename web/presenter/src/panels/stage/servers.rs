@@ -1,21 +1,23 @@
 //! What the stage says of a server: its value, the tag at its edge, and its callout.
 
-use mini_raft_core::raft::{Entry, Fact, Index, Node, NodeId, RoleName, RoleReason, Rule, Rules, Switchable};
-use mini_raft_core::sim::{EventKind, Machine};
+use mini_raft_core::raft::{EntryId, Node, Payload, RoleName, Switchable};
+use mini_raft_core::sim::Machine;
 use mini_raft_course::parts::Part;
 
 use super::callout::{Callout, Row};
 use super::figure::Tone;
-use super::scene::{A_WHILE, BRIEFLY, Moment};
+use super::scene::Moment;
 use super::tags::TagText;
-use super::tally::{Subject, tally};
-use super::values::{Agreement, LOOK_BACK, ValueView, command, value_view};
-use super::{lease, violations};
-use crate::model::election::has_lost_disk;
+use super::tally::{self, entry_name, tally};
+use super::values::{ValueView, value_view};
+use crate::account::data::{Agreement, Repeat};
+use crate::account::election::has_lost_disk;
+use crate::account::logs::LogNews;
+use crate::account::role::{is_deposed, is_leaving};
+use crate::account::tally::Subject;
+use crate::account::violations::Offence;
 use crate::model::{RouteEnd, hue};
-
-/// The tag of a server that has not applied a request for a second time.
-const SKIPPED: (&str, Tone) = ("repeat skipped", Tone::Quiet);
+use crate::text;
 
 /// What stands in a server and on its edge, besides its name, role and term.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -40,131 +42,123 @@ impl Face {
     }
 }
 
-/// Returns the face of a server that shows this key, and its callout if it has something to say.
-pub(super) fn describe(moment: &Moment, machine: &Machine, key: Option<&str>) -> (Face, Option<Callout>) {
+/// Returns the face of a server that shows this key, and its callout if it has one. `news` is that of its log.
+pub(super) fn describe(
+    moment: &Moment,
+    machine: &Machine,
+    news: Option<LogNews>,
+    key: Option<&str>,
+) -> (Face, Option<Callout>) {
     let value = key.and_then(|key| value_view(moment, machine, key));
     let agreement = value.as_ref().map_or(Agreement::Current, |value| value.agreement);
-    let mut rows = violations::rows(moment, machine.id());
-    let is_wrong = !rows.is_empty();
+    let offence = moment.account.offence(machine.id()).filter(|_| moment.explains(Part::Checks));
     let node = machine.node().filter(|_| moment.parts.has(Part::Roles));
-    let is_leader = node.is_some_and(|node| node.role() == RoleName::Leader);
-    let is_deposed = node
-        .zip(moment.world.leading())
-        .is_some_and(|(node, leader)| is_leader && node.current_term() < leader.current_term());
-    let lease = lease::rows(moment, machine);
-    if let Some(node) = node.filter(|_| !is_wrong) {
-        let tally = tally(moment, node);
-        // An old leader may still commit an entry that its successor has too.
-        let is_handed_on = |entry| moment.world.leading().is_some_and(|leader| leader.log().holds(entry));
-        let has_other_news = lease.is_some()
-            || tally.as_ref().is_some_and(|tally| match tally.subject {
-                Subject::Open(entry) | Subject::OldTerm(entry) => is_handed_on(entry),
-                _ => true,
-            });
-        rows.extend(tally.map(|tally| tally.rows(moment, node)).unwrap_or_default());
-        rows.extend(step_down(moment, node).or_else(|| late_snapshot(moment, node)).into_iter().flatten());
-        // A majority is in a later term, and refuses whatever this leader adds from now on.
-        if is_deposed
-            && !has_other_news
-            && moment.explains(Part::Roles)
-            && moment.world.setup().without.is_empty()
-        {
-            rows.push(Row::Status("lost its majority".to_owned(), Tone::Notable));
-            rows.push(Row::Detail("commits nothing new".to_owned()));
-        }
-    }
+    let is_deposed = node.is_some_and(|node| is_deposed(moment.account.world, node));
+    let lease = lease_rows(moment, machine);
+    let mut rows = match (offence, node) {
+        (Some(offence), _) => offence_rows(moment, offence),
+        (None, Some(node)) => role_rows(moment, node, news.as_ref(), is_deposed && lease.is_none()),
+        (None, None) => Vec::new(),
+    };
     rows.extend(lease.unwrap_or_default());
     let tag = match agreement {
-        Agreement::Disagrees(other) => Some(TagText::unequal(other)),
-        _ if is_deposed => Some(TagText::new("old leader", Tone::Notable)),
-        _ => tag(moment, machine, agreement).map(|(words, tone)| TagText::new(words, tone)),
+        Agreement::Disagrees(other) => Some(TagText::unequal(moment.names.node(other.0))),
+        _ if is_deposed => Some(TagText::new(text::server::OLD_LEADER, Tone::Notable)),
+        _ => tag(moment, machine, news, agreement).map(|(words, tone)| TagText::new(words, tone)),
     };
     let callout = (!rows.is_empty()).then(|| Callout {
         owner: RouteEnd::Node(machine.id().0),
-        name: machine.id().to_string(),
+        name: moment.names.node(machine.id().0),
         hue: machine.node().and_then(|node| hue(node.current_term().0)),
-        is_wrong,
+        is_wrong: offence.is_some(),
         is_subject: false,
         rows,
     });
-    let is_wrong = is_wrong || matches!(agreement, Agreement::Disagrees(_));
+    let is_leader = node.is_some_and(|node| node.role() == RoleName::Leader);
+    let is_wrong = offence.is_some() || matches!(agreement, Agreement::Disagrees(_));
     (Face { value, tag, is_leader, is_deposed, is_wrong }, callout)
 }
 
-fn tag(moment: &Moment, machine: &Machine, agreement: Agreement) -> Option<(&'static str, Tone)> {
-    if has_lost_disk(moment.world, machine) {
-        return Some(("lost its disk", Tone::Notable));
+/// Returns the few words on the edge of a server. The first that applies is shown.
+fn tag(
+    moment: &Moment,
+    machine: &Machine,
+    news: Option<LogNews>,
+    agreement: Agreement,
+) -> Option<(&'static str, Tone)> {
+    let (world, shows_logs) = (moment.account.world, moment.parts.has(Part::Logs));
+    if has_lost_disk(world, machine) {
+        Some(("lost its disk", Tone::Notable))
+    } else if is_leaving(world, machine.id()) {
+        Some(("leaving", Tone::Notable))
+    } else if shows_logs && let Some(repeat) = moment.account.latest_repeat(machine) {
+        Some((text::server::repeat(repeat), if repeat == Repeat::Skipped { Tone::Quiet } else { Tone::Bad }))
+    } else if shows_logs && matches!(news, Some(LogNews::Installed(_))) {
+        Some(("got a snapshot", Tone::Quiet))
+    } else if agreement == Agreement::Behind && moment.is_about(&machine.id().to_string()) {
+        Some(("behind", Tone::Quiet))
+    } else {
+        None
     }
-    if moment.world.leading().is_some_and(|leader| is_leaving(leader, machine.id())) {
-        return Some(("leaving", Tone::Notable));
-    }
-    let is_behind = agreement == Agreement::Behind && moment.is_about(&machine.id().to_string());
-    news(moment, machine).or(is_behind.then_some(("behind", Tone::Quiet)))
 }
 
-/// Whether the change of members that this leader has begun removes a voter, which may be the leader itself.
-fn is_leaving(leader: &Node<Switchable>, id: NodeId) -> bool {
-    let members = leader.configuration();
-    (members.outgoing().contains(&id) || id == leader.id())
-        && !members.voters().contains(&id)
-        && !members.learners().contains(&id)
-}
-
-/// Says what was unusual about the last thing that reached a server's data or log.
-fn news(moment: &Moment, machine: &Machine) -> Option<(&'static str, Tone)> {
-    let node = machine.node().filter(|_| moment.parts.has(Part::Logs))?;
-    for event in moment.recent(A_WHILE).filter(|event| event.node == Some(node.id())) {
-        match &event.kind {
-            EventKind::Fact(Fact::SnapshotInstalled { .. }) => return Some(("got a snapshot", Tone::Quiet)),
-            EventKind::Apply { entry, outcome: Some(_), .. } => return repetition(machine, entry),
-            EventKind::Restart { .. } => break,
-            _ => {}
+/// Returns what a server counts, and what has just become of its crown or of a snapshot.
+fn role_rows(moment: &Moment, node: &Node<Switchable>, news: Option<&LogNews>, is_deposed: bool) -> Vec<Row> {
+    let (world, tally) = (moment.account.world, tally(moment, node));
+    // An old leader may still commit an entry that its successor has too.
+    let may_commit = tally.as_ref().is_some_and(|tally| match tally.subject {
+        Subject::Open(entry) | Subject::OldTerm(entry) => {
+            world.leading().is_some_and(|it| it.log().holds(entry))
         }
+        _ => true,
+    });
+    let mut rows = tally.map(|tally| tally::rows(moment, node, tally)).unwrap_or_default();
+    let mut add =
+        |what: &str, why| rows.extend([Row::Status(what.to_owned(), Tone::Notable), Row::Detail(why)]);
+    if let Some(why) =
+        moment.account.step_down(node.id()).and_then(|it| text::server::step_down(&it, &moment.names))
+    {
+        add("gave up its crown", why);
+    } else if let Some(LogNews::Skipped(last)) = news {
+        add("late snapshot skipped", format!("already has entries 1–{last}"));
     }
-    None
-}
-
-/// Whether a server has come to this entry, and skipped it as a repeated request.
-pub(crate) fn has_skipped(machine: &Machine, index: Index) -> bool {
-    let node = machine.node().filter(|node| index <= node.last_applied());
-    node.and_then(|node| repetition(machine, node.log().get(index)?)) == Some(SKIPPED)
-}
-
-/// Says what became of an applied entry, if an earlier one has the same request.
-fn repetition(machine: &Machine, entry: &Entry) -> Option<(&'static str, Tone)> {
-    let (node, own) = (machine.node()?, command(entry)?);
-    let earlier = (1..entry.index.0).rev().take(LOOK_BACK).filter_map(|index| node.log().get(Index(index)));
-    let before = earlier.filter_map(command).find(|other| other.client == own.client)?;
-    // A request that found no session had no effect, and comes again with another stamp.
-    if (before.request, before.stamp.map(|it| it.since)) != (own.request, own.stamp.map(|it| it.since)) {
-        return None;
+    // A majority is in a later term, and refuses whatever this leader adds from now on.
+    if is_deposed && !may_commit && moment.explains(Part::Roles) && world.setup().without.is_empty() {
+        add("lost its majority", "commits nothing new".to_owned());
     }
-    if !node.rules().keeps(Rule::RequestAppliedOnce) {
-        return Some(("applied twice", Tone::Bad));
-    }
-    machine.kv()?.session(&own.client).map(|_| SKIPPED)
+    rows
 }
 
-/// Says that a server has just ignored a snapshot.
-fn late_snapshot(moment: &Moment, node: &Node<Switchable>) -> Option<[Row; 2]> {
-    let why = moment.facts(node.id(), A_WHILE).find_map(|fact| match fact {
-        Fact::SnapshotIgnored { last_included, .. } => {
-            Some(format!("already has entries 1–{}", last_included.index))
-        }
-        _ => None,
-    })?;
-    Some([Row::Status("late snapshot skipped".to_owned(), Tone::Notable), Row::Detail(why)])
-}
-
-/// Says why a server has just lost its crown.
-fn step_down(moment: &Moment, node: &Node<Switchable>) -> Option<[Row; 2]> {
-    let change = moment.facts(node.id(), BRIEFLY).find(|fact| matches!(fact, Fact::RoleChanged { .. }))?;
-    let Fact::RoleChanged { from: RoleName::Leader, why, .. } = change else { return None };
-    let why = match why {
-        RoleReason::HigherTerm { from, term, .. } => format!("{from} has term {}", term.0),
-        RoleReason::QuorumLost { .. } => "it hears no majority".to_owned(),
-        RoleReason::Removed { .. } => "its removal is committed".to_owned(),
-        _ => return None,
+fn offence_rows(moment: &Moment, offence: Offence) -> Vec<Row> {
+    let bad = |words: &str| Row::Status(words.to_owned(), Tone::Bad);
+    let title = |id: EntryId| {
+        let entry = moment.account.entry(id).filter(|entry| entry.payload != Payload::Noop);
+        Row::Title(entry.map_or_else(|| format!("entry {}", id.index), entry_name))
     };
-    Some([Row::Status("gave up its crown".to_owned(), Tone::Notable), Row::Detail(why)])
+    match offence {
+        Offence::SharesTerm { term, rival } => {
+            vec![bad(&format!("leads term {term}")), bad(&format!("so does {}", moment.names.node(rival.0)))]
+        }
+        Offence::Lacks(entry) => vec![title(entry), bad("missing in this leader")],
+        Offence::Committed(entry) => vec![title(entry), bad("was committed here")],
+        Offence::Broke(property) => vec![bad(text::server::offence(property))],
+    }
+}
+
+/// Returns a leader's lease as bars that run out: by its own clock, and by any clock that differs.
+fn lease_rows(moment: &Moment, machine: &Machine) -> Option<Vec<Row>> {
+    let lease = moment.account.lease(machine).filter(|_| moment.parts.has(Part::Reads))?;
+    let bar = |clock: &str, left: f64| match (100.0 * left).ceil() as u8 {
+        0 => Row::Bar(format!("{clock}: over"), 0),
+        left => Row::Bar(clock.to_owned(), left),
+    };
+    let clock = match machine.clock_rate() {
+        ..1.0 => "by its slow clock",
+        1.0 => "by its clock",
+        _ => "by its fast clock",
+    };
+    let mut rows = vec![Row::Title("lease to read".to_owned()), bar(clock, lease.by_own_clock)];
+    rows.extend(lease.by_true_time.map(|left| bar("by true time", left)));
+    rows.extend(lease.fastest_wait.map(|left| bar("a fast server’s wait", left)));
+    Some(rows)
 }

@@ -1,13 +1,11 @@
 //! The logs as they stand beside the stage in a saved picture. Those on the page are HTML, which a picture cannot hold.
 
-use mini_raft_core::raft::{Entry, Index, Payload};
-use mini_raft_core::sim::World;
-use mini_raft_course::what_if::logs::log_of;
-
 use super::figure::{Figure, Picture};
-use crate::model::log::has_only_term;
+use crate::model::entry::EntryView;
 use crate::model::text_width::{fitted, text_width};
-use crate::model::{Names, Point, Rectangle, hue};
+use crate::model::{Point, Rectangle, hue};
+use crate::panels::logs::view::{LogView, logs_of};
+use crate::session::PageSession;
 use crate::text::labels::entry_words;
 use crate::text::short_index;
 
@@ -29,38 +27,39 @@ pub struct SlideLogs {
 }
 
 /// Draws the logs. `safe` has the last safe index of each, if *What if* asks for that.
-pub fn slide_logs(world: &World, safe: &[u64]) -> SlideLogs {
-    let (machines, names) = (world.machines(), Names::of(world));
-    let last = machines.iter().map(|it| log_of(it).last().index.0).max().unwrap_or(0);
-    let label = |entry: &Entry| match last > LABELLED_MAX
-        || entry.payload == Payload::Noop
-        || has_only_term(world, entry.id())
-    {
-        true => entry.term.to_string(),
-        false => fitted(&entry_words(&entry.payload), 13.0),
+pub fn slide_logs(session: &PageSession, safe: &[u64]) -> SlideLogs {
+    let LogView { rows: logs, built: (first, last), .. } = logs_of(session, None, COLUMNS_MAX, entry_words);
+    let names = session.names();
+    let label = |entry: &EntryView| match last > LABELLED_MAX || entry.label.is_empty() {
+        true => entry.term_text(),
+        false => fitted(&entry.label, 13.0),
     };
     let middle = |row: usize| CELL * (row as f64 + 1.5);
     let text =
         |class, words: &str, x, y: f64| Figure::text(class, words, Point { x, y: y + 0.35 * FONT }, FONT);
     let name = |row| text("subject", &names.node(row as u32), NAME_WIDTH / 2.0, middle(row));
     let (mut words, mut pictures, mut left) =
-        (Vec::from_iter((0..machines.len()).map(name)), Vec::new(), NAME_WIDTH);
-    for index in (last.saturating_sub(COLUMNS_MAX) + 1..=last).map(Index) {
-        let labels =
-            machines.iter().filter_map(|it| log_of(it).get(index)).map(label).chain([short_index(index.0)]);
+        (Vec::from_iter((0..logs.len()).map(name)), Vec::new(), NAME_WIDTH);
+    for index in first..=last {
+        let labels = logs
+            .iter()
+            .filter_map(|log| log.picture_at(index))
+            .map(|it| label(&it))
+            .chain([short_index(index)]);
         let width = labels.map(|it| FONT * text_width(&it) + 34.0).fold(CELL, f64::max);
         let x = left + width / 2.0;
-        words.push(text("aside", &short_index(index.0), x, 0.7 * CELL));
-        for (row, machine) in machines.iter().enumerate() {
-            let (log, y) = (log_of(machine), middle(row));
-            let Some(entry) = log.get(index) else {
-                let is_far_behind = index.0 + COLUMNS_MAX == last + 1 && log.last().index > Index::ZERO;
-                words.extend((is_far_behind || index < log.first_index()).then(|| text("aside", "…", x, y)));
+        words.push(text("aside", &short_index(index), x, 0.7 * CELL));
+        for (row, log) in logs.iter().enumerate() {
+            let y = middle(row);
+            let Some(entry) = log.picture_at(index) else {
+                let is_far_behind = index == first && log.last > 0;
+                words.extend((is_far_behind || index <= log.snapshot).then(|| text("aside", "…", x, y)));
                 continue;
             };
             let area = Rectangle { centre: Point { x, y }, width: width - 5.0, height: CELL - 10.0 };
-            let mut figures = vec![Figure::rounded("slide-entry", area, 6.0)];
-            figures.extend(safe.get(row).map(|safe| match index.0 <= *safe {
+            let class = if entry.is_unsynced { "slide-entry slide-unsynced" } else { "slide-entry" };
+            let mut figures = vec![Figure::rounded(class, area, 6.0)];
+            figures.extend(safe.get(row).map(|safe| match index <= *safe {
                 true => Figure::rounded(
                     "subject",
                     Rectangle { centre: Point { x, y: area.bottom() }, height: 5.0, ..area },
@@ -68,20 +67,20 @@ pub fn slide_logs(world: &World, safe: &[u64]) -> SlideLogs {
                 ),
                 false => Figure::rounded("slide-unsafe", area, 6.0),
             }));
-            let (content, term) = (label(entry), entry.term.to_string());
+            let (content, term) = (label(&entry), entry.term_text());
             let corner = Point { x: area.left() + 9.0, y: area.top() + 12.0 };
             figures.push(text("slide-label", &content, x, y));
             figures.extend((content != term).then(|| Figure::text("slide-label", &term, corner, 11.0)));
-            let kind = if machine.node().is_some_and(|it| index <= it.commit_index()) {
-                "committed"
-            } else {
-                "open"
-            };
-            pictures.push(Picture { kind, hue: hue(entry.term.0), figures, ..Picture::default() });
+            pictures.push(Picture {
+                kind: entry.mark.name(),
+                hue: hue(entry.term),
+                figures,
+                ..Picture::default()
+            });
         }
         left += width;
     }
-    let (width, bottom) = (left.max(LEGEND_WIDTH) + FONT, middle(machines.len()));
+    let (width, bottom) = (left.max(LEGEND_WIDTH) + FONT, middle(logs.len()));
     let legend = |line, y| Figure::text("aside", line, Point { x: width / 2.0, y }, 13.0);
     words.push(legend("number: term · filled: known as committed", bottom));
     words.extend((!safe.is_empty()).then(|| legend("bar: safe · hatched: could be lost", bottom + 18.0)));

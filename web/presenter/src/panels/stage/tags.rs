@@ -1,6 +1,5 @@
 //! The few words on the edge of a server.
 
-use mini_raft_core::raft::NodeId;
 use mini_raft_course::parts::{Part, Parts};
 
 use super::figure::{Figure, Picture, Tone, transform};
@@ -34,9 +33,9 @@ impl TagText {
         TagText { is_unequal: false, words: words.into(), tone }
     }
 
-    /// Says that a server's data contradicts that of another.
-    pub(super) fn unequal(other: NodeId) -> TagText {
-        TagText { is_unequal: true, words: other.to_string(), tone: Tone::Bad }
+    /// Says that a server's data contradicts that of the one with this name.
+    pub(super) fn unequal(other: String) -> TagText {
+        TagText { is_unequal: true, words: other, tone: Tone::Bad }
     }
 
     /// Returns the words with their sign.

@@ -394,7 +394,7 @@ fn a_saved_picture_has_every_entry_and_hatches_those_that_could_be_lost() {
     let cut = r#"{"at_ms": 301, "do": "partition", "groups": [["node-0"], ["node-1", "node-2"]]}"#;
     let mut session = playing(&story("", cut), 1.0);
     run_to(&mut session, 350);
-    let logs = slide_logs(session.world(), &what_if_view(session.world(), Overlays::of_letters("F")).safe);
+    let logs = slide_logs(&session, &what_if_view(session.world(), Overlays::of_letters("F")).safe);
     let marks =
         logs.pictures.iter().map(|it| (it.kind, format!("{:?}", it.figures).contains("slide-unsafe")));
     let committed = ("committed", false);

@@ -11,8 +11,10 @@ use mini_raft_course::parts::Parts;
 use super::figure::Tone;
 use super::groups::GroupKind;
 use super::scene::{Moment, scene};
-use super::tally::{Answer, Count, Subject, Tally, tally};
-use super::values::{Agreement, shown_key};
+use super::tally::tally;
+use super::values::shown_key;
+use crate::account::data::Agreement;
+use crate::account::tally::{Answer, Count, Subject, Tally};
 use crate::model::text_width::fitted;
 use crate::random_runs::witness::Witness;
 use crate::random_runs::{FRAMES, RandomRun, Verdicts, seeds};
@@ -55,7 +57,7 @@ fn judge_tallies(run: &RandomRun, verdicts: &mut Verdicts) {
     let (moment, witness) = (Moment::of(&run.session, Parts::ALL), &run.witness);
     for id in witness.ids() {
         let server = witness.server(id);
-        let Some(tally) = moment.node(id).and_then(|node| tally(&moment, node)) else {
+        let Some(tally) = moment.account.node(id).and_then(|node| tally(&moment, node)) else {
             let is_idle =
                 server.role.is_none_or(|role| role == RoleName::Leader && server.commit == server.last.index);
             verdicts.judge(run, "Tally", &None::<Tally>, is_idle);
@@ -126,6 +128,7 @@ fn judge_scene(run: &RandomRun, data: &Data, verdicts: &mut Verdicts) {
             witness.ids().all(|to| inside.contains(&to) || inside.iter().all(|id| !witness.works(*id, to)));
         let is_right = match tone {
             Tone::Good => inside.iter().any(|id| witness.has_majority(*id)),
+            _ if group.kind == GroupKind::Side => inside.iter().any(|id| witness.is(*id, RoleName::Leader)),
             _ => !inside.iter().any(|id| witness.leads(*id)),
         };
         verdicts.judge(run, "Group", &tone, is_closed && is_right);

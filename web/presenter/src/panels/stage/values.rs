@@ -2,12 +2,11 @@
 
 use std::sync::Arc;
 
-use mini_raft_core::kv::{KvCommand, Op};
-use mini_raft_core::raft::{Entry, Index, NodeId, Payload};
+use mini_raft_core::raft::Index;
 use mini_raft_core::sim::{Client, Machine};
 
 use super::scene::Moment;
-use crate::model::log::has_only_term;
+use crate::account::data::{Agreement, LOOK_BACK, command, is_invented, value};
 use crate::model::text_width::{fitted, text_width};
 use crate::text::is_you;
 
@@ -24,19 +23,6 @@ const WHOLE_LETTERS: usize = 12;
 /// The first words of the other lines in a server.
 const SERVER_WORDS: [&str; 10] =
     ["term", "node", "leader", "follower", "candidate", "pre", "learner", "crashed", "paused", "no"];
-/// How many entries are searched for a request.
-pub(super) const LOOK_BACK: usize = 24;
-
-/// How a server's value relates to those of the others.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Agreement {
-    /// No running server has a newer one.
-    Current,
-    /// Another server has applied more of the same log, and has a newer value.
-    Behind,
-    /// This other server has a different value, and waiting will not cure that.
-    Disagrees(NodeId),
-}
 
 /// A value in a server.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -57,29 +43,18 @@ pub struct ValueView {
     pub sentence: String,
 }
 
-impl Agreement {
-    /// The name in `data-agreement`.
-    pub fn name(self) -> &'static str {
-        match self {
-            Agreement::Current => "current",
-            Agreement::Behind => "behind",
-            Agreement::Disagrees(_) => "disagrees",
-        }
-    }
-}
-
 /// Returns the key that all servers show: one on which they disagree, or the user's, or the one last asked for.
 pub(super) fn shown_key(moment: &Moment) -> Option<Arc<str>> {
-    let world = moment.world;
+    let world = moment.account.world;
     let keys = || {
         world.machines().iter().flat_map(|machine| {
             let pairs = machine.kv().into_iter().flat_map(|kv| kv.iter().take(LOOK_BACK));
-            pairs.map(|it| it.0).filter(move |key| !is_invented(moment, machine, key))
+            pairs.map(|it| it.0).filter(move |key| !is_invented(world, machine, key))
         })
     };
-    if moment.is_broken()
+    if moment.account.is_broken()
         && let Some(key) =
-            keys().find(|key| world.machines().iter().any(|it| opponent(moment, it, key).is_some()))
+            keys().find(|key| world.machines().iter().any(|it| moment.account.opponent(it, key).is_some()))
     {
         return Some(key.clone());
     }
@@ -100,19 +75,11 @@ pub(super) fn shown_key(moment: &Moment) -> Option<Arc<str>> {
 
 /// Returns a server's value of this key. A crashed server has none: it rebuilds its data from the log.
 pub(super) fn value_view(moment: &Moment, machine: &Machine, key: &str) -> Option<ValueView> {
-    let (machines, applied) = (moment.world.machines(), machine.node()?.last_applied());
-    if is_invented(moment, machine, key) {
+    let (world, agreement) = (moment.account.world, moment.account.agreement(machine, key)?);
+    if is_invented(world, machine, key) {
         return None;
     }
-    let own = value(moment, machine, key);
-    let newest = machines.iter().max_by_key(|it| it.node().map(|node| node.last_applied()))?;
-    let agreement = match opponent(moment, machine, key) {
-        Some(other) => Agreement::Disagrees(other),
-        None if applied < newest.node()?.last_applied() && differ(moment, machine, newest, key) => {
-            Agreement::Behind
-        }
-        None => Agreement::Current,
-    };
+    let (machines, own) = (world.machines(), value(world, machine, key));
     let (words, spoken) = match own.as_ref().map(Option::as_deref) {
         None => ("?", "not reported"),
         Some(None) => ("–", "not set"),
@@ -121,7 +88,7 @@ pub(super) fn value_view(moment: &Moment, machine: &Machine, key: &str) -> Optio
     };
     let has_others =
         machines.iter().filter_map(Machine::kv).any(|kv| kv.iter().any(|(other, _)| **other != *key));
-    let has_traffic = moment.world.clients().any(|client| client.setup().is_some());
+    let has_traffic = world.clients().any(|client| client.setup().is_some());
     let lower = words.to_ascii_lowercase();
     let first_word = lower.split(|it: char| !it.is_ascii_alphabetic()).next().unwrap_or_default();
     let is_quoted = SERVER_WORDS.contains(&first_word);
@@ -154,42 +121,4 @@ pub(super) fn value_view(moment: &Moment, machine: &Machine, key: &str) -> Optio
 /// Returns a name as it fits into a server, and the width to which its letters must be narrowed, if any.
 pub fn fitted_name(name: &str) -> (String, Option<f64>) {
     (fitted(name, NAME_WIDTH_MAX), (text_width(name) > NAME_WIDTH).then_some(NAME_ROOM))
-}
-
-/// Returns the request in an entry.
-pub(super) fn command(entry: &Entry) -> Option<KvCommand> {
-    let Payload::Command(bytes) = &entry.payload else { return None };
-    KvCommand::decode(bytes).ok()
-}
-
-/// Returns a server's value, if it is known whether it has one. A recording that begins late may lack keys.
-fn value(moment: &Moment, machine: &Machine, key: &str) -> Option<Option<Arc<str>>> {
-    let value = machine.kv()?.get(key);
-    let is_complete = moment.world.record().is_none() || machine.node()?.log().first_index() == Index(1);
-    (value.is_some() || is_complete).then_some(value)
-}
-
-/// Whether a server's value comes from an entry that shows only its term, so that nobody could tell where it is from.
-fn is_invented(moment: &Moment, machine: &Machine, key: &str) -> bool {
-    let (world, own) = (moment.world, value(moment, machine, key).flatten());
-    let given = world.setup().initial.disks.values().map(|disk| disk.log.len()).max().unwrap_or(0);
-    let entries = (1..=given as u64).rev().filter_map(|index| machine.node()?.log().get(Index(index)));
-    let mut hidden = entries.filter(|entry| has_only_term(world, entry.id())).filter_map(command);
-    own.is_some_and(|value| hidden.any(|it| it.op == Op::Set { key: key.into(), value: value.clone() }))
-}
-
-fn differ(moment: &Moment, one: &Machine, other: &Machine, key: &str) -> bool {
-    value(moment, one, key).zip(value(moment, other, key)).is_some_and(|(one, other)| one != other)
-}
-
-/// Returns a server with another value that has applied as many entries, or different ones.
-fn opponent(moment: &Moment, machine: &Machine, key: &str) -> Option<NodeId> {
-    let own = machine.node().filter(|_| moment.is_broken())?;
-    let others = moment.world.machines().iter().filter(|other| differ(moment, machine, other, key));
-    let opponent = others.filter_map(Machine::node).find(|other| {
-        let shared = own.last_applied().min(other.last_applied());
-        own.last_applied() == other.last_applied()
-            || own.log().get(shared).zip(other.log().get(shared)).is_some_and(|(ours, theirs)| ours != theirs)
-    });
-    opponent.map(|node| node.id())
 }

@@ -1,10 +1,9 @@
 //! The view models of the selected message and of the links. Those of the nodes and their menus are in `model`, because
 //! the keys and other panels need them, too.
 
-use mini_raft_core::sim::World;
-
 use crate::model::messages_in_flight::{ends, hue_of};
 use crate::model::{Geometry, LaneView, MenuItem, NodeState, Point, StageView, message_items};
+use crate::session::PageSession;
 use crate::text::labels::plain_words;
 use crate::text::message_name;
 
@@ -30,16 +29,18 @@ pub struct MessageView {
 }
 
 /// Builds the view of a message in flight; `None` if it is not in flight.
-pub fn message_view(world: &World, geometry: &Geometry, id: u64, delay_ms: u32) -> Option<MessageView> {
+pub fn message_view(session: &PageSession, id: u64) -> Option<MessageView> {
+    let (world, names) = (session.world(), session.names());
+    let (geometry, delay_ms) = (&session.player.stage.geometry, session.view_options.delay_ms);
     let flight = world.flight(id)?;
     let (from, to) = ends(world, geometry, &flight.from, &flight.to)?;
     Some(MessageView {
         id,
         title: message_name(&flight.payload),
-        words: plain_words(world, &flight.payload),
+        words: plain_words(world, &names, &flight.payload),
         hue: hue_of(&flight.payload),
-        from: flight.from.to_string(),
-        to: flight.to.to_string(),
+        from: names.endpoint(&flight.from),
+        to: names.endpoint(&flight.to),
         at: geometry.on_lane((from, to), &geometry.lane(from, to), flight.progress(world.now())),
         items: message_items(world, flight, delay_ms),
         delay_ms,

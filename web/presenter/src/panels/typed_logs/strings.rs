@@ -277,10 +277,11 @@ impl<'a> Names<'a> {
             outlook.threat
         {
             let first = if must_append { "append an entry as a leader, " } else { "" };
-            let once = match (could_win_now, self.0.servers[rival.0 as usize].is_down) {
-                (false, _) => " after another leader has cut back the newer logs",
-                (true, true) => " once it is back",
-                (true, false) => "",
+            let later = outlook.wins_once_back.iter().find(|(_, later)| later.node == rival);
+            let once = match later {
+                _ if !could_win_now => " after another leader has cut back the newer logs",
+                Some((back, _)) => &format!(" {}", crate::text::entry::once(*back)),
+                None => "",
             };
             text += &format!(
                 " Entry {index} of term {term} is on {holders} of {servers} servers, but {} could {first}win without \

@@ -6,7 +6,7 @@ use mini_raft_course::typed_logs::{Existence, Fate, LeaderConflict, Outlook, Typ
 use super::reading::{ReadingNote, notes};
 use super::strings::{self, Names};
 use crate::model::entry::{EntryView, Mark};
-use crate::model::what_if::strings::once;
+use crate::text::entry::once;
 
 /// The logs of a text, and the answers.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -249,6 +249,14 @@ mod tests {
         assert_eq!((votes[1], votes[4]), ("3 votes: bob, cid and dan", "4 votes: bob, cid, dan and eve"));
         assert!(view.safety.starts_with("Entry 1 is safe") && view.safety.contains("eve"), "{}", view.safety);
         assert!(view.verdict.history[2].starts_with("Term 3: eve wins"), "{:?}", view.verdict.history);
+    }
+
+    #[test]
+    fn a_rival_that_is_down_may_need_its_voters_back_too() {
+        for (dan, when) in [("dan: 1", "once it is back"), ("dan: 1 (down)", "once all are back")] {
+            let view = view(&format!("ann: 1 2 4 (down)\nbob: 1 2\ncid: 1 2 (down)\n{dan}\neve: 1 3 (down)"));
+            assert!(view.safety.contains(&format!("eve could win without it {when}")), "{}", view.safety);
+        }
     }
 
     #[test]

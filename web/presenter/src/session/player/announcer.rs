@@ -3,6 +3,7 @@
 use mini_raft_core::raft::{Fact, Index};
 use mini_raft_core::sim::{Command, Event, EventKind};
 
+use crate::account::news::{is_announced, only_steers_move};
 use crate::text;
 
 /// What a screen reader has not announced yet.
@@ -18,15 +19,17 @@ pub struct Announcer {
 }
 
 impl Announcer {
-    pub(super) fn observe(&mut self, event: &Event) {
+    pub(super) fn observe(&mut self, event: &Event, is_by_hand: bool) {
         match event.kind {
+            _ if is_by_hand && only_steers_move(event) => {}
             EventKind::Fact(Fact::Committed { from, to, .. }) => {
                 let first = self.committed.map_or(from.next(), |(first, _)| first.min(from.next()));
                 self.committed = Some((first, to));
             }
             EventKind::Fault(Command::Cut { .. }) => self.observe_link(0, event),
             EventKind::Fault(Command::Heal { link: Some(_) }) => self.observe_link(1, event),
-            _ => self.news.extend(text::announcement(event)),
+            _ if is_announced(event) => self.news.push(text::announcement(event)),
+            _ => {}
         }
     }
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use mini_raft_core::sim::{DropReason, Endpoint, Event, EventKind, NetworkPayload, World};
 
-use crate::model::{Geometry, MessageStyle, Motion, PlacedFlight, Point, ends, message_style};
+use crate::model::{Geometry, MessageStyle, Motion, Names, PlacedFlight, Point, ends, message_style};
 
 /// How long a lost message is shown, in milliseconds of real time.
 const LOSS_MS: f64 = 900.0;
@@ -121,8 +121,8 @@ impl FadingMessages {
         }
     }
 
-    pub(super) fn message_style(&self, world: &World, id: u64) -> Option<MessageStyle> {
+    pub(super) fn message_style(&self, world: &World, names: &Names, id: u64) -> Option<MessageStyle> {
         let message = self.shown.iter().find(|message| message.id == id)?;
-        Some(message_style(world, &message.from, &message.to, &message.payload))
+        Some(message_style(world, names, &message.from, &message.to, &message.payload))
     }
 }

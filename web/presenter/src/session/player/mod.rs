@@ -28,7 +28,7 @@ pub use self::stage::{Movement, StageLayout};
 pub(super) use self::switch_run::Handover;
 use self::switch_run::PreviousRun;
 use super::run::ActiveRun;
-use crate::model::Names;
+use crate::account::news::only_steers_move;
 use crate::msg::{BreakCondition, Breakpoint, PlaybackMsg};
 use crate::text;
 
@@ -235,7 +235,7 @@ impl Player {
         if begins_branch {
             for event in self.run.pending() {
                 self.stage.observe_loss(event);
-                self.announcer.observe(event);
+                self.announcer.observe(event, self.run.is_by_hand());
             }
             self.announcer.say(text::branches::BEGUN.to_owned());
             self.enter_branch(self.run.last_command_at());
@@ -262,11 +262,7 @@ impl Player {
     /// Announces the present moment and the leader, after a jump in time.
     pub(super) fn announce_moment(&mut self) {
         let leader = self.run.world().leading().map(|leader| (leader.id().0, leader.current_term().0));
-        self.announcer.say(text::branches::time_and_leader(
-            self.run.now().0,
-            leader,
-            &Names::of(self.run.world()),
-        ));
+        self.announcer.say(text::branches::time_and_leader(self.run.now().0, leader, &self.run.names()));
     }
 
     /// Runs a search that moves through the run. If it passes the end of the scenario, the result is not shown yet.
@@ -300,7 +296,9 @@ impl Player {
 
     fn announce_last_event(&mut self) {
         // The announcer already has sentences for important events, such as a crash or a new leader.
-        if let Some(last) = self.run.past().events.back().filter(|_| !self.announcer.has_news()) {
+        let last =
+            self.run.past().events.back().filter(|last| !(self.run.is_by_hand() && only_steers_move(last)));
+        if let Some(last) = last.filter(|_| !self.announcer.has_news()) {
             self.announcer.say(text::event(last));
         }
     }
@@ -354,7 +352,7 @@ impl Player {
     fn process_events(&mut self) {
         let (is_playing, is_recording) = (self.is_playing(), self.run.is_recording());
         // The sentences about events say more than messages prove.
-        let announces = self.run.message_log.is_none();
+        let (announces, is_by_hand) = (self.run.message_log.is_none(), self.run.is_by_hand());
         let mut hit = None;
         self.run.record_events(|event, checks| {
             self.stage.observe_loss(event);
@@ -362,7 +360,7 @@ impl Player {
                 self.stage.observe_arrival(event);
             }
             if announces {
-                self.announcer.observe(event);
+                self.announcer.observe(event, is_by_hand);
             }
             if is_playing && hit.is_none() {
                 hit = self.breakpoints.hit(event, checks);

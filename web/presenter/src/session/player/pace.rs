@@ -10,7 +10,7 @@ use mini_raft_core::time::Micros;
 use mini_raft_course::moves::by_hand::LATENCY;
 
 use super::Player;
-use crate::model::election::{reaches_majority, voting_node};
+use crate::account::election::{reaches_majority, voting_node};
 use crate::session::run::ActiveRun;
 use crate::text::YOU;
 

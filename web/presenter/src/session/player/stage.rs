@@ -7,6 +7,7 @@ use mini_raft_course::moves::by_hand::is_for_moves;
 use super::fading_messages::FadingMessages;
 use crate::model::arrangement::Arrangement;
 use crate::model::{Geometry, MessageStyle, PlacedFlight, message_style, place_flights};
+use crate::session::ActiveRun;
 
 /// How long the servers take to reach other places, in milliseconds of real time.
 const GLIDE_MS: f64 = 450.0;
@@ -124,10 +125,11 @@ impl StageLayout {
     }
 
     /// Returns the appearance of a message that is in flight or was just lost.
-    pub fn message_style(&self, world: &World, id: u64) -> Option<MessageStyle> {
+    pub fn message_style(&self, run: &ActiveRun, id: u64) -> Option<MessageStyle> {
+        let (world, names) = (run.world(), run.names());
         match world.flight(id) {
-            Some(flight) => Some(message_style(world, &flight.from, &flight.to, &flight.payload)),
-            None => self.fading.message_style(world, id),
+            Some(flight) => Some(message_style(world, &names, &flight.from, &flight.to, &flight.payload)),
+            None => self.fading.message_style(world, &names, id),
         }
     }
 

@@ -19,6 +19,7 @@ use mini_raft_core::timeline::{BranchId, Branches, Timeline};
 pub(super) use self::as_scenario::scenario_of;
 use self::branch_summary::BranchSummary;
 use self::history::{EventHistory, first_wanted};
+use crate::model::Names;
 use crate::model::past_events::Past;
 use crate::model::{MessageLog, TimelineSummary};
 
@@ -160,6 +161,11 @@ impl ActiveRun {
     /// The number of events up to the present moment.
     pub fn event_count(&self) -> u64 {
         self.timeline().event_count()
+    }
+
+    /// The names of the servers.
+    pub fn names(&self) -> Names {
+        Names::of(self.world(), &self.scenario)
     }
 
     /// The remembered events up to the present moment.

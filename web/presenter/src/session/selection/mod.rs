@@ -180,7 +180,7 @@ impl SelectionState {
         let selected = if let Selection::Message(id) = self.current { Some(id) } else { None };
         let Some(id) = message_beside(player.run.world(), selected, direction) else { return };
         self.select(Selection::Message(id), player);
-        if let Some(style) = player.stage.message_style(player.run.world(), id) {
+        if let Some(style) = player.stage.message_style(&player.run, id) {
             player.announcer.say(style.label);
         }
     }

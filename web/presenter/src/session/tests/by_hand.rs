@@ -12,7 +12,10 @@ use mini_raft_course::what_if::risk::{Risk, risk};
 use super::*;
 use crate::msg::{BranchMsg, ByHandMsg, CourseMsg, ShareMsg};
 use crate::panels::by_hand::view::by_hand_view;
+use crate::panels::stage::drawing::drawing;
+use crate::panels::stage::figure::Figure;
 use crate::panels::stage::scene::scene;
+use crate::panels::stage::view::message_view;
 use crate::panels::typed_logs::strings::EXAMPLES;
 use crate::panels::typed_logs::view::{Start, scenario, typed_view};
 
@@ -137,6 +140,67 @@ fn a_stored_link_keeps_its_moves_and_names() {
     );
     assert_eq!(after(&mut session, ByHandMsg::GoTo(8)), "1222/1/13/13/13");
     assert_eq!(after(&mut session, PlaybackMsg::StepKeyMoment(Direction::Next)), "13/1/13/13/13");
+}
+
+#[test]
+fn the_caption_and_the_inspector_say_who_must_come_back_before_an_entry_can_be_lost() {
+    let mut session = opened(ByHandMsg::Begin);
+    make(&mut session, "lead 1, crash 3, crash 4, crash 5, copy 2 2");
+    let threat = "S5 could still replace it once all are back.";
+    assert!(caption(&session).ends_with(threat), "{}", caption(&session));
+    let answers =
+        crate::panels::inspector::answers(&session, Selection::Entry { node: 0, index: 2 }).concat();
+    assert!(session.names().in_text(&answers).contains(threat), "{answers}");
+}
+
+#[test]
+fn a_screen_reader_hears_the_moves_and_not_the_commands_that_steer_them() {
+    let mut session = opened(ByHandMsg::Begin);
+    session.player.announcer.take();
+    ["lead 1", "copy 2 2", "crash 1"].into_iter().for_each(|next| make(&mut session, next));
+    session.update(ClusterMsg::Cut { from: 1, to: 2 });
+    wait(&mut session);
+    let heard = session.names().in_text(&session.player.announcer.take().join(" "));
+    assert_eq!(
+        heard,
+        "S1 is a candidate in term 2. S1 leads term 2. S1 crashes; all of its log was on disk. \
+         The link from S2 to S3 is cut."
+    );
+}
+
+#[test]
+fn messages_and_tags_have_the_typed_names_and_scripts_keep_the_ids() {
+    let mut session = opened(ByHandMsg::Begin);
+    make(&mut session, "lead 1");
+    session.update(ByHandMsg::LetItRun);
+    let get = Op::Get { key: "node-1".into() };
+    session.update(ClusterMsg::Request { op: get, to: Some(2), once: false });
+    let mut shown = std::collections::BTreeSet::new();
+    for _ in 0..100 {
+        session.update(PlaybackMsg::RunTo { at_us: session.world().now().0 + 2_000 });
+        session.arrange(0.0, &|| Movement::Jump);
+        for flight in session.world().flights() {
+            let card = message_view(&session, flight.id).expect("it is in flight");
+            let style =
+                session.player.stage.message_style(session.run(), flight.id).expect("it is in flight");
+            assert_eq!([style.from, style.to], [flight.from.to_string(), flight.to.to_string()]);
+            shown.extend([format!("{} → {}", card.from, card.to), card.words, style.label]);
+        }
+        for picture in drawing(&scene(&session, Parts::ALL), &[]).callouts {
+            let words = |figure| if let Figure::Text { words, .. } = figure { Some(words) } else { None };
+            shown.extend(picture.sentence.split_once(';').map(|(start, _)| start.to_owned()));
+            shown.extend(picture.figures.into_iter().filter_map(words));
+        }
+    }
+    for words in ["S3 → S1", "heartbeat from S1 to S3", "waits for S3", "get node-1"] {
+        assert!(shown.contains(words), "{words} in {shown:#?}");
+    }
+    assert!(
+        shown.iter().any(|words| words.starts_with("S1: ")),
+        "a screen reader hears the name: {shown:#?}"
+    );
+    shown.retain(|words| words.replace("get node-1", "").replace("node-1?", "").contains("node-"));
+    assert_eq!(shown, [].into());
 }
 
 #[test]

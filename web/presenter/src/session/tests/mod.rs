@@ -248,7 +248,7 @@ fn a_message_dropped_by_hand_falls_where_it_was_and_is_forgotten() {
     session.player.place_messages();
     let after = position(&session).expect("it falls");
     assert_eq!((after.at, after.motion), (before.at, Motion::Lost));
-    assert!(session.player.stage.message_style(session.world(), id).is_some());
+    assert!(session.player.stage.message_style(session.run(), id).is_some());
     session.player.expire(0.0);
     assert!(session.player.has_expiring());
     session.player.expire(10_000.0);

@@ -1,12 +1,13 @@
-//! Words the claims about elections: the votes of a candidate, why a node did not win, and why a follower does not lead.
+//! Words the account of elections: the votes of a candidate, why a node did not win, and why a follower does not lead.
 
 use mini_raft_core::raft::{Clause, Node, NodeId, RoleReason, Switchable, VoteRefusal};
 use mini_raft_core::sim::DropReason;
 
 use super::Why;
-use crate::model::claims::campaign::{Campaign, Reply, Round};
-use crate::model::claims::role::{Following, Silence, Tally, Vote};
-use crate::text::{self, drop_reason, names};
+use crate::account::campaign::{Campaign, Reply, Round};
+use crate::account::role::{Following, Silence};
+use crate::account::votes::Votes;
+use crate::text::{self, drop_reason};
 
 const FOLLOWS: Clause = Clause {
     section: "§5.2",
@@ -18,32 +19,13 @@ const LEARNS: Clause = Clause {
 };
 
 /// Explains why a candidate or a pre-candidate has not won yet, by the votes that it has.
-pub(super) fn why_not_leader(tally: &Tally) -> Why {
-    let Tally { node, pre_vote, needed, .. } = *tally;
-    let mut answer = format!("It has {}, and a majority is {needed}.", votes(&tally.counted(), pre_vote));
-    if tally.is_joint {
-        answer += text::TWO_MAJORITIES;
-    }
-    if tally.votes.contains(&(node, Vote::NotOnDisk)) {
-        answer += " Its own vote is not on its disk yet.";
-    }
-    let refused = tally.voters(|vote| matches!(vote, Vote::Refused(_)));
-    for (start, voters) in
-        [("Refused by", refused), ("No answer yet from", tally.voters(|it| it == Vote::Awaited))]
-    {
-        if !voters.is_empty() {
-            answer += &format!(" {start} {}.", names(&voters));
-        }
-    }
-    let down = tally.voters(|vote| vote == Vote::Down);
-    if !down.is_empty() {
-        answer += &format!(" {} down.", text::subject(&down, "is", "are"));
-    }
+pub(super) fn why_not_leader(votes: &Votes) -> Why {
+    let Votes { node, pre_vote, .. } = *votes;
     let question = match pre_vote {
         true => format!("Why does {node} not stand for election yet?"),
         false => format!("Why is {node} not the leader yet?"),
     };
-    Why::new(question, answer, majority(pre_vote))
+    Why::new(question, text::tally::votes(votes), majority(pre_vote))
 }
 
 /// Explains why a campaign failed, by what became of its requests. Returns `None` if the campaign goes on and these are
@@ -75,7 +57,10 @@ fn replies(round: &Round, pre_vote: bool) -> String {
     let asked = if pre_vote { "It asked whether it would win" } else { "It asked for votes" };
     let mut text = match round.needed {
         Some(needed) => {
-            format!("{asked} at {at}, and got {}; a majority is {needed}.", votes(&counted, pre_vote))
+            format!(
+                "{asked} at {at}, and got {}; a majority is {needed}.",
+                text::tally::votes_of(&counted, pre_vote)
+            )
         }
         None => {
             format!("It stood at {at}. A candidate asks the others only once its own vote is on its disk.")
@@ -88,7 +73,7 @@ fn replies(round: &Round, pre_vote: bool) -> String {
     for (voter, reply) in &round.replies {
         text += &match reply {
             Reply::Counted => continue,
-            Reply::Refused(why) => format!(" {voter} refused: {}.", text::refusal(why)),
+            Reply::Refused(why) => format!(" {}", text::vote::refused(*voter, why)),
             Reply::Unanswered => format!(" {voter} has not answered."),
             Reply::RequestLost(why) => format!(" The request did not reach {voter}, {}.", drop_reason(*why)),
             Reply::GrantMissing => format!(" {voter} said yes, but that answer has not arrived."),
@@ -98,12 +83,6 @@ fn replies(round: &Round, pre_vote: bool) -> String {
         };
     }
     text
-}
-
-/// Counts the votes or pre-votes of these voters, and names them: `2 votes (node-2 and node-3)`.
-fn votes(granted: &[NodeId], pre_vote: bool) -> String {
-    let (one, many) = if pre_vote { ("pre-vote", "pre-votes") } else { ("vote", "votes") };
-    format!("{} ({})", text::plural(granted.len() as u64, one, many), names(granted))
 }
 
 /// Returns the rule by which a node wins an election or a pre-vote.
@@ -189,7 +168,7 @@ mod tests {
                 false
             ),
             "It asked for votes at 3.482 s, and got 2 votes (node-2 and node-3); a majority is 3. \
-             node-0 refused: it gave its vote of this term to node-1. \
+             node-0 refused: it has already voted for node-1 in this term. \
              The request did not reach node-1, since the link is cut. \
              The yes of node-4 did not arrive, lost by chance."
         );

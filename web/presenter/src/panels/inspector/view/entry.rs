@@ -7,7 +7,7 @@ use mini_raft_course::what_if::logs::log_of;
 use mini_raft_course::what_if::safety::is_durability_guaranteed;
 
 use super::{FieldView, InspectorView, Section, Why, what_if};
-use crate::model::claims::commit::{Commit, Count, NotCounted, Replica, commit_of, replica};
+use crate::account::commit::{Commit, Copies, NotCounted, Replica, commit_of, replica};
 use crate::text;
 
 const MAJORITY: Clause = Clause {
@@ -142,10 +142,15 @@ fn why(world: &World, id: EntryId, commit: &Commit) -> Why {
 }
 
 /// Says on which nodes a leader counts an entry, and what delays the others.
-fn holders(count: &Count) -> String {
-    let Count { holders, voters, needed, old_voters, missing, .. } = count;
-    let mut text =
-        format!("on {} of {voters} nodes ({}); a majority is {needed}.", holders.len(), text::names(holders));
+fn holders(count: &Copies) -> String {
+    let Copies { holders, quorum, old_voters, missing, .. } = count;
+    let mut text = format!(
+        "on {} of {} nodes ({}); {}.",
+        holders.len(),
+        quorum.voters,
+        text::names(holders),
+        text::tally::enough(*quorum)
+    );
     if let Some((old_voters, counted)) = old_voters {
         text += &format!(
             " The cluster is changing: a majority of the old voters ({}) is needed too, and it counts {counted} of them.",
@@ -255,7 +260,10 @@ mod tests {
     /// Returns the answer to the question why the entry at `index` of this node is committed or not.
     fn answer(sample: &TestRun, node: NodeId, index: u64) -> String {
         let entry = Selection::Entry { node: node.0, index };
-        inspector_view_of(sample.world(), sample.past(), entry).why.map(|why| why.answer).unwrap_or_default()
+        inspector_view_of(sample.account(), sample.past(), entry)
+            .why
+            .map(|why| why.answer)
+            .unwrap_or_default()
     }
 
     /// A leader that is cut off has an entry at an index where another entry is committed meanwhile.

@@ -4,8 +4,8 @@ use mini_raft_core::raft::{Clause, Fact, VoteRefusal};
 use mini_raft_course::what_if::ballot::Ballot;
 
 use super::{InspectorView, Why, campaign};
-use crate::model::claims::leaderless::{Outlook, Stuck};
-use crate::model::claims::role::Tally;
+use crate::account::leaderless::{Outlook, Stuck};
+use crate::account::votes::Votes;
 use crate::text;
 
 const MAJORITY: Clause = Clause {
@@ -53,14 +53,14 @@ pub(super) fn view(outlook: &Outlook) -> InspectorView {
 }
 
 /// Describes how many votes a candidate has.
-fn vote_count(tally: &Tally) -> String {
+fn vote_count(tally: &Votes) -> String {
     let (votes, goal) = if tally.pre_vote { ("pre-votes", "to stand in") } else { ("votes", "in") };
     let count = match tally.is_joint {
         true => format!(
             "{votes} from {}, and needs a majority of the old and of the new voters",
             text::names(&tally.counted())
         ),
-        false => text::of_needed(tally.counted().len(), tally.needed, votes),
+        false => text::of_needed(tally.counted().len(), tally.quorum.needed, votes),
     };
     format!("{} has {count} {goal} term {}", tally.node, tally.term)
 }
@@ -97,7 +97,7 @@ fn best_try(ballot: &Ballot) -> String {
         answer += text::TWO_MAJORITIES;
     }
     for (voter, why) in ballot.refused().filter(|(_, why)| *why != VoteRefusal::LostDisk) {
-        answer += &format!(" {voter} would refuse {}: {}.", ballot.node, text::refusal(&why));
+        answer += &format!(" {}", text::vote::would_refuse(voter, &why));
     }
     answer
 }

@@ -8,8 +8,8 @@ use mini_raft_core::sim::{Machine, Status, World};
 use super::{
     FieldView, InspectorView, LEADER_STATE, Past, PeerRow, Section, Why, campaign, entry, event, what_if,
 };
-use crate::model::claims::campaign::last_campaign;
-use crate::model::claims::role::{Origin, following, origin, tally};
+use crate::account::Account;
+use crate::account::role::{Origin, following};
 use crate::model::related_events::{first_open, reason};
 use crate::msg::FieldName;
 use crate::text;
@@ -18,9 +18,10 @@ use crate::text;
 const KEYS_MAX: usize = 8;
 
 /// Returns the view of a node, or `None` if there is no such node.
-pub(super) fn view(world: &World, past: Past, id: NodeId) -> Option<InspectorView> {
+pub(super) fn view(account: Account, past: Past, id: NodeId) -> Option<InspectorView> {
+    let world = account.world;
     let machine = world.machine(id)?;
-    let mut view = InspectorView { why: why(world, past, machine), ..InspectorView::default() };
+    let mut view = InspectorView { why: why(account, past, machine), ..InspectorView::default() };
     match machine.node() {
         None if machine.boots() == 0 => view.heading = "It has not reported its state yet".to_owned(),
         None => {
@@ -34,7 +35,7 @@ pub(super) fn view(world: &World, past: Past, id: NodeId) -> Option<InspectorVie
             view.heading = heading(machine.status(), node);
             view.term = Some(node.current_term().0);
             view.sections.push(persistent(world, node));
-            view.sections.push(volatile(node));
+            view.sections.push(volatile(account, node));
             if node.role() == RoleName::Leader {
                 view.peers = peers(node);
                 view.sections.push(Section {
@@ -44,8 +45,8 @@ pub(super) fn view(world: &World, past: Past, id: NodeId) -> Option<InspectorVie
                 });
             }
             view.sections.push(state_machine(machine));
-            view.more.extend(why_leader(world, past, machine));
-            view.more.extend(last_campaign(past, node).and_then(|last| campaign::why_not_won(&last)));
+            view.more.extend(why_leader(account, past, machine));
+            view.more.extend(account.last_campaign(node).and_then(|last| campaign::why_not_won(&last)));
             view.more.extend(following(world, machine).and_then(|it| campaign::why_follower(node, it)));
             view.more.push(what_if::could_win(world, machine));
             view.more.push(what_if::would_lose(machine));
@@ -100,7 +101,7 @@ fn persistent(world: &World, node: &Node<Switchable>) -> Section {
     Section { title: "Persistent state", note: "kept on disk", fields }
 }
 
-fn volatile(node: &Node<Switchable>) -> Section {
+fn volatile(account: Account, node: &Node<Switchable>) -> Section {
     let mut fields = vec![
         FieldView::new("state", node.role()).of_node(node.id(), FieldName::State),
         FieldView::new("leader", text::or_none(node.leader())),
@@ -108,12 +109,10 @@ fn volatile(node: &Node<Switchable>) -> Section {
         FieldView::new("last_applied", node.last_applied()).of_node(node.id(), FieldName::LastApplied),
     ];
     if let RoleName::Candidate | RoleName::PreCandidate = node.role() {
-        let votes = if node.role() == RoleName::Candidate { "votes" } else { "pre-votes" };
-        let granted: Vec<NodeId> = node.votes_granted().collect();
-        let denied: Vec<NodeId> = node.votes_denied().collect();
-        let needed = node.configuration().quorum();
-        fields.push(FieldView::new(votes, format!("{} (a majority is {needed})", text::names(&granted))));
-        fields.push(FieldView::new("refused by", text::names(&denied)));
+        let votes = account.votes(node);
+        let counted = format!("{} ({})", text::names(&votes.counted()), text::tally::enough(votes.quorum));
+        fields.push(FieldView::new(if votes.pre_vote { "pre-votes" } else { "votes" }, counted));
+        fields.push(FieldView::new("refused by", text::names(&Vec::from_iter(node.votes_denied()))));
     }
     if let Some(timer) = node.election_timer() {
         fields.push(FieldView::new("election timeout", text::span(timer.deadline - timer.started_at)));
@@ -201,29 +200,30 @@ fn log_range(log: &Log) -> String {
     if log.snapshot_id().index.0 == 0 { entries } else { format!("{entries}, after a snapshot") }
 }
 
-fn why(world: &World, past: Past, machine: &Machine) -> Option<Why> {
+fn why(account: Account, past: Past, machine: &Machine) -> Option<Why> {
+    let world = account.world;
     let Some(node) = machine.node() else {
-        return (machine.boots() > 0).then(|| why_in_state(past, machine));
+        return (machine.boots() > 0).then(|| why_in_state(account, past, machine));
     };
     let event = reason(world, past, machine).map(|event| event.seq);
     Some(match (first_open(world, node), node.role()) {
         (Some(open), _) => Why { event, ..entry::why_not_committed_by(world, node, open) },
         _ if node.forgets().is_some() => why_no_vote(node),
         (_, RoleName::Candidate | RoleName::PreCandidate) => {
-            Why { event, ..campaign::why_not_leader(&tally(world, past, node)) }
+            Why { event, ..campaign::why_not_leader(&account.votes(node)) }
         }
-        _ => why_in_state(past, machine),
+        _ => why_in_state(account, past, machine),
     })
 }
 
 /// Explains why a leader leads, while the first question about it is why an entry is not committed.
-fn why_leader(world: &World, past: Past, machine: &Machine) -> Option<Why> {
-    first_open(world, machine.node()?).map(|_| why_in_state(past, machine))
+fn why_leader(account: Account, past: Past, machine: &Machine) -> Option<Why> {
+    first_open(account.world, machine.node()?).map(|_| why_in_state(account, past, machine))
 }
 
 /// Explains the state of a node by the event that led to it.
-fn why_in_state(past: Past, machine: &Machine) -> Why {
-    let Origin { status, role, event } = origin(past, machine);
+fn why_in_state(account: Account, past: Past, machine: &Machine) -> Why {
+    let Origin { status, role, event } = account.origin(machine);
     let state = if status == Status::Paused { "paused" } else { role.map_or("down", text::role) };
     let question = format!("Why is {} {state}?", machine.id());
     match event {

@@ -14,7 +14,7 @@ use crate::msg::{LibraryMsg, PlaybackMsg, SelectionMsg};
 use crate::text;
 
 fn inspect(sample: &TestRun, selection: Selection) -> InspectorView {
-    inspector_view_of(sample.world(), sample.past(), selection)
+    inspector_view_of(sample.account(), sample.past(), selection)
 }
 
 fn value(view: &InspectorView, section: &str, name: &str) -> Option<String> {
@@ -296,7 +296,7 @@ fn a_candidate_that_is_behind_is_told_so_by_each_voter() {
     let why = view.more.iter().find(|why| why.question.contains("not win"));
     let why = why.unwrap_or_else(|| panic!("it stood: {:?}", view.more));
     assert!(why.question.starts_with(&format!("Why did {behind} not win the election of term 2")), "{why:?}");
-    assert_eq!(why.answer.matches("which is less up-to-date").count(), 3, "{}", why.answer);
+    assert_eq!(why.answer.matches("its log is more up-to-date").count(), 3, "{}", why.answer);
     assert!(why.answer.contains(&format!("{leader}, which is down")), "{}", why.answer);
     assert!(why.answer.contains(" Then node-"), "{}", why.answer);
     assert_eq!(why.rule.map(|rule| rule.section), Some("§5.2"));
@@ -374,7 +374,7 @@ fn an_entry_that_can_be_lost_names_who_would_take_it_away() {
     session.update(SelectionMsg::Select(Selection::Entry { node: 0, index: 3 }));
     let more = inspector_view(&session, Parts::ALL).more;
     let why = more.iter().find(|why| why.question == "Could entry 3 still be lost?").expect("it is asked");
-    assert!(why.answer.starts_with("Yes: node-4, which is down, does not have it"), "{}", why.answer);
+    assert!(why.answer.starts_with("Yes: node-4 could still replace it once it is back."), "{}", why.answer);
     assert!(why.answer.contains("node-2 and node-3 would vote for it"), "{}", why.answer);
 }
 

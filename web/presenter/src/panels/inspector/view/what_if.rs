@@ -4,12 +4,13 @@
 use mini_raft_core::raft::{Clause, EntryId, NodeId};
 use mini_raft_core::sim::{Machine, World};
 use mini_raft_course::what_if::ballot::ballot;
-use mini_raft_course::what_if::risk::risk;
 
 use super::Why;
 use super::event::STABLE;
-use crate::model::what_if::crash::crash_loss;
+use crate::account::commit::fate;
+use crate::account::crash::crash_loss;
 use crate::model::what_if::strings;
+use crate::text;
 
 const UP_TO_DATE: Clause = Clause {
     section: "§5.4.1",
@@ -22,7 +23,7 @@ const COMPLETE: Clause = Clause {
 
 /// Answers whether this node could win an election now.
 pub(super) fn could_win(world: &World, machine: &Machine) -> Why {
-    let answer = strings::ballot(&ballot(world, machine)) + &strings::once_back(world, machine);
+    let answer = strings::ballot(&ballot(world, machine)) + strings::once_back(world, machine);
     Why::new(strings::could_win(machine.id()), answer, UP_TO_DATE)
 }
 
@@ -36,7 +37,7 @@ pub(super) fn would_lose(machine: &Machine) -> Why {
 pub(super) fn can_be_lost(world: &World, node: NodeId, id: EntryId) -> Why {
     Why::new(
         format!("Could entry {} still be lost?", id.index),
-        strings::risk(&risk(world, node, id)),
+        text::entry::risk(&fate(world, node, id)),
         COMPLETE,
     )
 }

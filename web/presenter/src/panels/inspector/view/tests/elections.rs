@@ -1,6 +1,6 @@
 //! Tests that the inspector says only true things about leaders and votes.
 
-use mini_raft_core::raft::{Fact, RoleName};
+use mini_raft_core::raft::Fact;
 use mini_raft_core::sim::Setup;
 
 use super::*;
@@ -11,7 +11,7 @@ fn answer_to(sample: &TestRun, node: NodeId, question: &str) -> Why {
 }
 
 fn in_lesson(sample: &TestRun, node: NodeId, parts: &[Part]) -> InspectorView {
-    inspect(sample, Selection::Node(node.0)).for_lesson(sample.world(), sample.past(), Parts::of(parts))
+    inspect(sample, Selection::Node(node.0)).for_lesson(sample.account(), Parts::of(parts))
 }
 
 #[test]
@@ -92,7 +92,9 @@ fn a_lesson_shows_only_why_the_leader_leads() {
     let why = view.why.as_ref().expect("an explanation");
     assert_eq!(why.question, format!("Why does {leader} lead?"));
     for node in sample.world().machines().iter().filter_map(|machine| machine.node()) {
-        let has_voted = node.role() != RoleName::Leader && node.voted_for() == Some(leader);
+        let has_voted = sample.events.iter().any(|event| {
+            matches!(event.kind, EventKind::Fact(Fact::VoteCounted { voter, pre_vote: false, .. }) if voter == node.id())
+        });
         assert_eq!(why.answer.contains(&node.id().to_string()), has_voted, "{}", why.answer);
     }
     let terms = mini_raft_course::glossary::mentions(&why.answer).into_iter();
@@ -118,7 +120,7 @@ fn a_lesson_explains_each_role_in_few_words_without_times() {
     says(&sample, follower, &format!("{leader} leads."));
     sample.isolate(cut);
     sample.run_for(1_000);
-    says(&sample, cut, "only its own");
+    says(&sample, cut, &format!("It has 1 pre-vote ({cut})"));
     sample.crash(leader);
     says(&sample, leader, "It has crashed.");
     says(&sample, follower, &format!("{leader} is down."));
@@ -133,7 +135,7 @@ fn a_lesson_explains_only_what_is_selected_and_names_no_fields() {
     let parts = Parts::of(&[Part::Inspector, Part::ReplicationMarks]);
     let [nothing, node, message] =
         [Selection::Nothing, Selection::Node(leader.0), Selection::Message(flight.id)]
-            .map(|selection| inspect(&sample, selection).for_lesson(sample.world(), sample.past(), parts));
+            .map(|selection| inspect(&sample, selection).for_lesson(sample.account(), parts));
     assert_eq!(nothing.why, None);
     assert!(node.sections.is_empty() && message.sections.is_empty());
     assert_eq!(answer(&message), text::message(&flight.payload));
@@ -144,7 +146,7 @@ fn a_lesson_offers_both_directions_of_a_link() {
     let (mut sample, _) = TestRun::with_leader();
     sample.command(Command::Cut { from: Target::Node(NodeId(3)), to: Target::Node(NodeId(1)), both: false });
     let view = inspect(&sample, Selection::Link { from: 3, to: 1 });
-    let view = view.for_lesson(sample.world(), sample.past(), Parts::of(&[Part::Cuts]));
+    let view = view.for_lesson(sample.account(), Parts::of(&[Part::Cuts]));
     let directions: Vec<_> = view.directions.iter().map(|link| (link.from, link.to, link.cut)).collect();
     assert_eq!(directions, [(1, 3, false), (3, 1, true)]);
 }

@@ -4,9 +4,10 @@ use mini_raft_core::raft::{Body, Fact, Message, NodeId, RoleName, VoteRefusal};
 use mini_raft_core::sim::{DropReason, Event, EventKind, NetworkPayload, Status};
 use mini_raft_course::what_if::ballot::{Ballot, Eligibility, LikelyVote};
 
-use crate::model::claims::campaign::{Campaign, Reply};
-use crate::model::claims::leaderless::{Outlook, Stuck};
-use crate::model::claims::role::{Elected, Following, Origin, Silence, Tally, Vote};
+use crate::account::campaign::{Campaign, Reply};
+use crate::account::leaderless::{Outlook, Stuck};
+use crate::account::role::{Following, Origin, Silence};
+use crate::account::votes::{Elected, Vote, Votes};
 use crate::random_runs::witness::{Witness, is_majority};
 
 pub(super) fn new_role(event: &Event) -> Option<RoleName> {
@@ -28,7 +29,7 @@ pub(super) fn elected(witness: &Witness, id: NodeId, elected: &Elected) -> bool 
     let term = witness.server(id).term;
     witness.server(id).role == Some(RoleName::Leader)
         && elected.voters.iter().all(|voter| witness.votes.contains(&(*voter, term, id)))
-        && elected.voters.len() + 1 >= elected.needed
+        && elected.voters.len() >= elected.needed
 }
 
 pub(super) fn following(witness: &Witness, id: NodeId, following: Following) -> bool {
@@ -64,7 +65,7 @@ pub(super) fn following(witness: &Witness, id: NodeId, following: Following) -> 
     is_true && server.role.is_none()
 }
 
-pub(super) fn tally(witness: &Witness, tally: &Tally) -> bool {
+pub(super) fn tally(witness: &Witness, tally: &Votes) -> bool {
     let (server, configuration) = (witness.server(tally.node), witness.configuration(tally.node));
     let campaign = match tally.pre_vote {
         true => (Some(RoleName::PreCandidate), server.term.next()),
@@ -88,9 +89,9 @@ pub(super) fn tally(witness: &Witness, tally: &Tally) -> bool {
     campaign == (server.role, tally.term)
         && tally.votes.iter().map(|(voter, _)| *voter).eq(configuration.all_voters())
         && tally.votes.iter().all(is_true)
-        && (tally.needed, tally.is_joint) == (configuration.voters().len() / 2 + 1, configuration.is_joint())
+        && (tally.quorum.needed, tally.is_joint) == (configuration.voters().len() / 2 + 1, configuration.is_joint())
         // Otherwise, the answer would not explain why it has not won.
-        && (tally.is_joint || tally.counted().len() < tally.needed)
+        && (tally.is_joint || tally.counted().len() < tally.quorum.needed)
 }
 
 /// `remembered_from` is the number of the oldest event that the page remembers.

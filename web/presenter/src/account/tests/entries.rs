@@ -6,8 +6,8 @@ use mini_raft_core::raft::{AppendOutcome, Body, EntryId, Message, NodeId, RoleNa
 use mini_raft_core::sim::NetworkPayload;
 use mini_raft_course::what_if::risk::{Risk, Rival};
 
-use crate::model::claims::commit::{Commit, Count, NotCounted, Replica};
-use crate::model::what_if::crash::CrashLoss;
+use crate::account::commit::{Commit, Copies, NotCounted, Replica};
+use crate::account::crash::CrashLoss;
 use crate::random_runs::witness::{Witness, is_majority};
 
 pub(super) fn lost_a_disk(witness: &Witness) -> bool {
@@ -42,7 +42,7 @@ pub(super) fn commit(witness: &Witness, id: EntryId, commit: &Commit) -> bool {
     }
 }
 
-fn count(witness: &Witness, id: EntryId, count: &Count) -> bool {
+fn count(witness: &Witness, id: EntryId, count: &Copies) -> bool {
     let (leader, configuration) = (witness.server(count.leader), witness.configuration(count.leader));
     let before = witness.entry_at(leader.last, count.awaited.index.prev());
     let is_first_of_term = count.awaited.index > id.index && before.is_some_and(|it| it.term < leader.term);
@@ -55,16 +55,17 @@ fn count(witness: &Witness, id: EntryId, count: &Count) -> bool {
     witness.runs(count.leader)
         && count.awaited.term == leader.term
         && (count.awaited == id || is_first_of_term)
-        && (count.voters, count.needed) == (configuration.voters().len(), configuration.voters().len() / 2 + 1)
+        && (count.quorum.voters, count.quorum.needed)
+            == (configuration.voters().len(), configuration.voters().len() / 2 + 1)
         && count.holders.iter().all(has_acknowledged)
         && configuration.voters().iter().filter(|it| is_counted(it)).all(|it| count.holders.contains(it))
         && old.map_or(&[][..], |(voters, _)| voters) == configuration.outgoing()
         // Otherwise, the answer would not explain why the entry waits.
-        && (count.holders.len() < count.needed || old.is_some_and(|(voters, counted)| 2 * counted <= voters.len()))
+        && (count.holders.len() < count.quorum.needed || old.is_some_and(|(voters, counted)| 2 * counted <= voters.len()))
         && !count.missing.is_empty()
 }
 
-pub(super) fn not_counted(witness: &Witness, count: &Count, voter: NodeId, why: NotCounted) -> bool {
+pub(super) fn not_counted(witness: &Witness, count: &Copies, voter: NodeId, why: NotCounted) -> bool {
     let (server, leader, id) = (witness.server(voter), count.leader, count.awaited);
     let (in_memory, on_disk) = (witness.holds(server.last, id), witness.holds(server.synced, id));
     let acknowledges = |payload: &Arc<NetworkPayload>| {

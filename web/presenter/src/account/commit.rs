@@ -1,4 +1,4 @@
-//! Whether an entry is committed, what it waits for, and where it is.
+//! Whether an entry is committed, what it waits for, where it is, and whether it can still be lost.
 
 use mini_raft_core::raft::{
     AppendOutcome, Body, Entry, EntryId, Index, Message, Node, NodeId, Rule, Rules, Switchable, Term,
@@ -6,6 +6,10 @@ use mini_raft_core::raft::{
 use mini_raft_core::sim::{Machine, NetworkPayload, Status, World};
 use mini_raft_course::what_if::logs::{is_committed, log_of, running};
 use mini_raft_course::what_if::reach::works;
+use mini_raft_course::what_if::repair::{Back, win_once_back};
+use mini_raft_course::what_if::risk::{Risk, risk};
+
+use super::tally::Quorum;
 
 /// The state of an entry in the whole cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -30,21 +34,19 @@ pub enum Commit {
     /// The latest leader has it, and is paused.
     LeaderPaused(NodeId),
     /// The latest leader waits for a majority.
-    Counting(Count),
+    Counting(Copies),
 }
 
 /// A leader's count of the servers that hold an entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Count {
+pub struct Copies {
     pub leader: NodeId,
     /// The entry that it counts. For one of an earlier term, this is the first of its own term (§5.4.2).
     pub awaited: EntryId,
     /// The voters that it counts as holders; only the new voters, if the configuration is joint.
     pub holders: Vec<NodeId>,
-    /// The number of these voters.
-    pub voters: usize,
-    /// The size of a majority of them.
-    pub needed: usize,
+    /// How many of these voters it needs.
+    pub quorum: Quorum,
     /// The old voters of a joint configuration, and how many of them it counts.
     pub old_voters: Option<(Vec<NodeId>, usize)>,
     /// The voters for which it waits. Those out of reach are left out if the others are enough.
@@ -53,7 +55,7 @@ pub struct Count {
 
 /// What a leader knows of one voter's copy of an entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Confirmation {
+pub(super) enum Confirmation {
     /// The copy is on a disk, and counts.
     Counted,
     /// It is confirmed, but does not count, because the voter has lost a disk.
@@ -110,6 +112,18 @@ pub enum Replica {
     InMemory,
 }
 
+/// What may yet become of an entry.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Fate {
+    pub entry: EntryId,
+    /// The number of logs that have it. Its leader may know of fewer.
+    pub copies: usize,
+    pub is_committed: bool,
+    pub risk: Risk,
+    /// If it has a rival that could not win now: who must be back first.
+    pub back: Option<Back>,
+}
+
 impl NotCounted {
     /// Whether waiting is not enough for the leader to count this voter.
     fn is_out_of_reach(self) -> bool {
@@ -147,6 +161,19 @@ pub fn commit_of(world: &World, id: EntryId) -> Commit {
     }
 }
 
+/// Returns what may yet become of this entry of a server's log.
+pub fn fate(world: &World, node: NodeId, entry: EntryId) -> Fate {
+    let risk = risk(world, node, entry);
+    let rival = if let Risk::Rival(rival) = &risk { world.machine(rival.node) } else { None };
+    Fate {
+        entry,
+        copies: world.machines().iter().filter(|machine| log_of(machine).holds(entry)).count(),
+        is_committed: is_committed(world, entry),
+        back: rival.and_then(|machine| win_once_back(world, machine)).map(|(back, _)| back),
+        risk,
+    }
+}
+
 /// Returns what a server has at this index. `id` is the entry in question; `None` stands for the one in a snapshot.
 pub fn replica(world: &World, machine: &Machine, index: Index, id: Option<EntryId>) -> Replica {
     let log = log_of(machine);
@@ -170,8 +197,13 @@ pub fn replica(world: &World, machine: &Machine, index: Index, id: Option<EntryI
     }
 }
 
-/// Returns whether a leader counts a voter for the entry at this index. The stage and the inspector both ask this.
-pub fn confirmation(world: &World, leader: &Node<Switchable>, voter: NodeId, index: Index) -> Confirmation {
+/// Returns whether a leader counts a voter for the entry at this index.
+pub(super) fn confirmation(
+    world: &World,
+    leader: &Node<Switchable>,
+    voter: NodeId,
+    index: Index,
+) -> Confirmation {
     let has_own = leader.durable_index() >= index || !leader.rules().keeps(Rule::LeaderCountsAfterSync);
     // A recording does not tell what a leader knows of lost disks, but the follower reports its own.
     let reports_loss =
@@ -189,14 +221,14 @@ fn status(world: &World, id: NodeId) -> Status {
     world.machine(id).map_or(Status::Crashed, Machine::status)
 }
 
-fn count(world: &World, leader: &Node<Switchable>, id: EntryId) -> Count {
+fn count(world: &World, leader: &Node<Switchable>, id: EntryId) -> Copies {
     let counts_old_terms = world.setup().without.contains(&Rule::CommitOnlyCurrentTerm);
     let own = leader.log().iter_from(id.index).find(|entry| entry.term == leader.current_term());
     let awaited = own.filter(|_| !counts_old_terms).map_or(id, Entry::id);
     let is_counted = |voter| confirmation(world, leader, voter, awaited.index) == Confirmation::Counted;
     let counted =
         |voters: &[NodeId]| voters.iter().copied().filter(|voter| is_counted(*voter)).collect::<Vec<_>>();
-    let configuration = leader.configuration();
+    let configuration = leader.quorum_configuration();
     let others = configuration.all_voters().into_iter().filter(|voter| !is_counted(*voter));
     let mut missing: Vec<_> =
         others.map(|voter| (voter, not_counted(world, leader, voter, awaited))).collect();
@@ -206,12 +238,11 @@ fn count(world: &World, leader: &Node<Switchable>, id: EntryId) -> Count {
         missing.retain(|(_, why)| !why.is_out_of_reach());
     }
     let old = configuration.outgoing();
-    Count {
+    Copies {
         leader: leader.id(),
         awaited,
         holders: counted(configuration.voters()),
-        voters: configuration.voters().len(),
-        needed: configuration.quorum(),
+        quorum: Quorum::of(leader, Rule::CommitMajority, configuration.voters()),
         old_voters: configuration.is_joint().then(|| (old.to_vec(), counted(old).len())),
         missing,
     }

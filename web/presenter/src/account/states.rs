@@ -1,68 +1,132 @@
-//! Reads the present states of the cluster from the world.
+//! The states in which a cluster can be, and which of them hold now.
 
-use mini_raft_core::kv::{KvCommand, Op};
-use mini_raft_core::raft::{Entry, Fact, Node, NodeId, Payload, RoleName, RoleReason, Switchable};
-use mini_raft_core::sim::{EventKind, Machine, Status, World};
+use mini_raft_core::kv::Op;
+use mini_raft_core::raft::{Node, NodeId, RoleName, Rule, Switchable, Term};
+use mini_raft_core::sim::{Machine, Status, World};
 use mini_raft_course::what_if::reach::{has_broken_link, works};
 
-use super::statement::{Quorum, State};
-use crate::model::claims::role::count_votes;
-use crate::model::election::{
-    can_elect, candidates, has_lost_disk, lost_too_many_disks, reaches, reaches_majority, slow_network,
-    voting_node,
+use super::data::op_of;
+use super::election::{
+    SlowNetwork, can_elect, candidates, has_lost_disk, lost_too_many_disks, reaches, reaches_majority,
+    slow_network, voting_node,
 };
-use crate::model::past_events::Past;
+use super::tally::Quorum;
+use super::{Account, servers};
 use crate::text::YOU;
 
 type Server = Node<Switchable>;
 
-/// Returns the states that hold now, the most important first. There is at least one.
-pub(super) fn states(world: &World, past: Past) -> Vec<State> {
-    let leaders = servers(world).filter(|node| node.role() == RoleName::Leader);
-    let working = leaders.filter(|node| reaches_majority(world, node.id()));
-    match working.max_by_key(|node| node.current_term()) {
-        Some(leader) => with_leader(world, past, leader),
-        None => match deadlock(world).or_else(|| slow_network(world).map(State::TooSlow)) {
-            Some(obstacle) => vec![obstacle],
-            None => {
-                let states = [election(world, past, None), hindered_leader(world), unanswered(world)];
-                let states: Vec<State> = states.into_iter().flatten().collect();
-                if states.is_empty() { vec![State::NoLeader] } else { states }
+/// A state of the cluster. A server *reaches* those that run, have their disks, and have working links to and from it.
+#[derive(Clone, Debug, PartialEq)]
+pub enum State {
+    /// Too few voters run with their disks. `missing` is the status of those that should come back, if they share one.
+    TooFewRunning { running: usize, voters: usize, has_lost_disks: bool, missing: Option<Status> },
+    /// So many voters have lost their disks that the others are no majority.
+    DisksLost { lost: usize, voters: usize },
+    /// Enough voters run, but the links let none of them win an election.
+    Disconnected,
+    /// No leader reaches a majority, and votes take longer than the timers.
+    TooSlow(SlowNetwork),
+    /// One candidate asks for votes, and can still win. `votes` includes its own, once that is on its disk. In a joint
+    /// configuration, there is no single `quorum`.
+    Candidate { node: NodeId, votes: usize, quorum: Option<Quorum>, has_timed_out: bool },
+    /// A pre-candidate asks whether it could win.
+    PreCandidate { node: NodeId },
+    /// Several candidates ask for votes in the same term, and one can still win.
+    Rivals { nodes: Vec<NodeId>, term: Term },
+    /// Several candidates have shared the votes of the running servers, and none has a majority.
+    SplitVote { nodes: Vec<NodeId>, term: Term },
+    /// So many servers have refused a candidate that the others are no majority.
+    Refused { node: NodeId },
+    /// This is the oldest command of the leader's own term that it has not committed.
+    Copying { leader: NodeId, op: Op, quorum: Quorum },
+    /// The leader's configuration is joint, with so many old and new voters.
+    Joint { leader: NodeId, old: usize, new: usize },
+    /// A server that the leader reaches lacks committed entries.
+    Behind { node: NodeId, leader: NodeId },
+    /// A leader reaches no majority, and has no successor.
+    LeaderCutOff { leader: NodeId },
+    /// A leader of an earlier term reaches no majority, and another one does.
+    OldLeader { old: NodeId, new: NodeId },
+    /// A candidate in this term reaches no majority, and a leader does.
+    CandidateCutOff { node: NodeId, term: Term },
+    /// The link from the leader to a follower is cut.
+    FollowerCutOff { node: NodeId, leader: NodeId },
+    /// The latest leader is paused, and no other one reaches a majority.
+    LeaderPaused { leader: NodeId },
+    /// The user's request waits for the answer of a server that does not run.
+    Unanswered { by: NodeId },
+    /// No server is a leader, and none that reaches a majority asks for votes.
+    NoLeader,
+    /// The leader reaches a majority, although some voters do not run.
+    Degraded { leader: NodeId, running: usize, voters: usize },
+    /// The leader reaches a majority, and all voters run.
+    Leading { leader: NodeId },
+}
+
+impl State {
+    /// Whether both are the same state, perhaps with other counts.
+    pub fn is_like(&self, other: &State) -> bool {
+        match (self, other) {
+            (State::Candidate { node, .. }, State::Candidate { node: other, .. })
+            | (State::CandidateCutOff { node, .. }, State::CandidateCutOff { node: other, .. }) => {
+                node == other
             }
-        },
+            (State::TooFewRunning { .. }, State::TooFewRunning { .. }) => true,
+            _ => self == other,
+        }
+    }
+
+    /// Whether nothing can be committed until somebody mends the cluster.
+    pub fn is_deadlock(&self) -> bool {
+        matches!(self, State::TooFewRunning { .. } | State::DisksLost { .. } | State::Disconnected)
+    }
+
+    /// Whether this is worth telling only because nothing else happens.
+    pub fn is_background(&self) -> bool {
+        matches!(self, State::NoLeader | State::Degraded { .. } | State::Leading { .. })
+    }
+
+    /// Whether this happens all the time in a healthy cluster.
+    pub fn is_routine(&self) -> bool {
+        self.is_background() || matches!(self, State::Copying { .. })
     }
 }
 
-/// Returns the operation in an entry, if it has one.
-pub(super) fn op_of(entry: &Entry) -> Option<Op> {
-    let Payload::Command(bytes) = &entry.payload else { return None };
-    KvCommand::decode(bytes).ok().map(|command| command.op)
-}
-
-/// Returns the servers that run or are paused.
-fn servers(world: &World) -> impl Iterator<Item = &Server> {
-    world.machines().iter().filter_map(Machine::node)
+impl Account<'_> {
+    /// Returns the states that hold now, the most important first. There is at least one.
+    pub fn states(self) -> Vec<State> {
+        let world = self.world;
+        let leaders = servers(world).filter(|node| node.role() == RoleName::Leader);
+        let working = leaders.filter(|node| reaches_majority(world, node.id()));
+        if let Some(leader) = working.max_by_key(|node| node.current_term()) {
+            return with_leader(self, leader);
+        }
+        if let Some(obstacle) = deadlock(world).or_else(|| slow_network(world).map(State::TooSlow)) {
+            return vec![obstacle];
+        }
+        let states = [election(self, None), hindered_leader(world), unanswered(world)];
+        let states: Vec<State> = states.into_iter().flatten().collect();
+        if states.is_empty() { vec![State::NoLeader] } else { states }
+    }
 }
 
 fn runs(world: &World, id: NodeId) -> bool {
     world.machine(id).is_some_and(|machine| machine.status() == Status::Running)
 }
 
-fn quorum(node: &Server) -> Quorum {
-    Quorum { needed: node.configuration().quorum(), voters: node.configuration().voters().len() }
-}
-
 /// Returns the states while this leader reaches a majority.
-fn with_leader(world: &World, past: Past, leader: &Server) -> Vec<State> {
-    let id = leader.id();
-    let mut states = Vec::from_iter(election(world, past, Some(leader)));
+fn with_leader(account: Account, leader: &Server) -> Vec<State> {
+    let (world, id) = (account.world, leader.id());
+    let mut states = Vec::from_iter(election(account, Some(leader)));
     let (old, new) = (leader.configuration().outgoing().len(), leader.configuration().voters().len());
     states.extend((old > 0).then_some(State::Joint { leader: id, old, new }));
     // Counting commits only entries of the leader's own term (§5.4.2). During a change of members, two majorities count.
     let uncommitted = leader.log().iter_from(leader.commit_index().next());
     let op = uncommitted.filter(|entry| entry.term == leader.current_term()).find_map(op_of);
     let op = op.filter(|_| !leader.configuration().is_joint());
-    states.extend(op.map(|op| State::Copying { leader: id, op, quorum: quorum(leader) }));
+    let quorum = Quorum::of(leader, Rule::CommitMajority, leader.configuration().voters());
+    states.extend(op.map(|op| State::Copying { leader: id, op, quorum }));
     states.extend(unanswered(world));
     let others = servers(world).filter(|node| node.id() != id && runs(world, node.id()));
     states.extend(others.filter_map(|node| trouble(world, leader, node)));
@@ -113,7 +177,8 @@ fn hindered_leader(world: &World) -> Option<State> {
 }
 
 /// Returns the latest election among the servers that reach a majority, unless this leader has won it or a later one.
-fn election(world: &World, past: Past, leader: Option<&Server>) -> Option<State> {
+fn election(account: Account, leader: Option<&Server>) -> Option<State> {
+    let world = account.world;
     let connected = || candidates(world).filter(|node| reaches_majority(world, node.id()));
     let is_open = |node: &&Server| {
         node.role() == RoleName::Candidate
@@ -127,26 +192,23 @@ fn election(world: &World, past: Past, leader: Option<&Server>) -> Option<State>
         connected().filter(is_open).filter(|node| node.current_term() == term).collect();
     let nodes = rivals.iter().map(|node| node.id()).collect();
     Some(match rivals[..] {
-        [only] => candidacy(world, past, only),
+        [only] => candidacy(account, only),
         _ if rivals.iter().any(|rival| has_votes_left(world, rival)) => State::Rivals { nodes, term },
         _ => State::SplitVote { nodes, term },
     })
 }
 
-fn candidacy(world: &World, past: Past, candidate: &Server) -> State {
+fn candidacy(account: Account, candidate: &Server) -> State {
     let node = candidate.id();
     if !candidate.configuration().decides(0, |voter| candidate.votes_denied().all(|denied| denied != voter)) {
         return State::Refused { node };
     }
-    let has_timed_out = past.important.last_of(node).is_some_and(|event| {
-        matches!(event.kind, EventKind::Fact(Fact::RoleChanged { why: RoleReason::ElectionTimeout, .. }))
-    });
-    let tally = count_votes(world, candidate);
+    let votes = account.votes(candidate);
     State::Candidate {
         node,
-        votes: tally.counted().len(),
-        quorum: (!tally.is_joint).then_some(Quorum { needed: tally.needed, voters: tally.votes.len() }),
-        has_timed_out,
+        votes: votes.counted().len(),
+        quorum: (!votes.is_joint).then_some(votes.quorum),
+        has_timed_out: account.has_timed_out(node),
     }
 }
 
@@ -185,12 +247,14 @@ fn deadlock(world: &World) -> Option<State> {
     }
     let lost = machines().filter(|machine| has_lost_disk(world, machine)).count();
     let missing = machines().find(|machine| !counts(machine.id()) && !has_lost_disk(world, machine));
+    let has = |status| machines().any(|machine| machine.status() == status);
+    let needs_both = voters.len() / 2 > running && has(Status::Paused) && has(Status::Crashed);
     Some(match missing.filter(|_| !lost_too_many_disks(world)) {
         Some(missing) => State::TooFewRunning {
             running,
             voters: voters.len(),
             has_lost_disks: lost > 0,
-            missing: missing.status(),
+            missing: (!needs_both).then_some(missing.status()),
         },
         None => State::DisksLost { lost, voters: voters.len() },
     })

@@ -3,6 +3,7 @@
 use mini_raft_core::raft::{Body, Fact, Message, Node, NodeId, RoleName, Switchable, Term, VoteRefusal};
 use mini_raft_core::sim::{DropReason, Event, EventKind, NetworkPayload};
 
+use super::Account;
 use crate::model::past_events::Past;
 
 /// The last election or pre-vote of a server, which it has not won.
@@ -51,31 +52,33 @@ pub enum Reply {
     GrantTooLate,
 }
 
-/// Returns the last campaign of a node. `None` if the node won it, or if none is remembered.
-pub fn last_campaign<'a>(past: Past<'a>, node: &Node<Switchable>) -> Option<Campaign<'a>> {
-    let mut ended = None;
-    for event in past.important.changes(node.id()) {
-        let (pre_vote, term) = match event.kind {
-            EventKind::Fact(Fact::RoleChanged { to: RoleName::Candidate, term, .. }) => (false, term),
-            EventKind::Fact(Fact::RoleChanged { to: RoleName::PreCandidate, term, .. }) => {
-                (true, term.next())
-            }
-            // A recording may have a gap before a `Sight`, in which the node won.
-            EventKind::Fact(Fact::RoleChanged { to: RoleName::Leader, .. }) | EventKind::Sight { .. } => {
-                break;
-            }
-            EventKind::Fact(Fact::RoleChanged { .. })
-            | EventKind::Crash { .. }
-            | EventKind::Restart { .. } => {
-                ended = Some(event);
-                continue;
-            }
-            _ => continue,
-        };
-        let campaign = Campaign { node: node.id(), pre_vote, term, began: event, ended, round: None };
-        return Some(Campaign { round: campaign.last_round(past), ..campaign });
+impl<'a> Account<'a> {
+    /// Returns the last campaign of a node. `None` if the node won it, or if none is remembered.
+    pub fn last_campaign(self, node: &Node<Switchable>) -> Option<Campaign<'a>> {
+        let mut ended = None;
+        for event in self.past.important.changes(node.id()) {
+            let (pre_vote, term) = match event.kind {
+                EventKind::Fact(Fact::RoleChanged { to: RoleName::Candidate, term, .. }) => (false, term),
+                EventKind::Fact(Fact::RoleChanged { to: RoleName::PreCandidate, term, .. }) => {
+                    (true, term.next())
+                }
+                // A recording may have a gap before a `Sight`, in which the node won.
+                EventKind::Fact(Fact::RoleChanged { to: RoleName::Leader, .. }) | EventKind::Sight { .. } => {
+                    break;
+                }
+                EventKind::Fact(Fact::RoleChanged { .. })
+                | EventKind::Crash { .. }
+                | EventKind::Restart { .. } => {
+                    ended = Some(event);
+                    continue;
+                }
+                _ => continue,
+            };
+            let campaign = Campaign { node: node.id(), pre_vote, term, began: event, ended, round: None };
+            return Some(Campaign { round: campaign.last_round(self.past), ..campaign });
+        }
+        None
     }
-    None
 }
 
 impl<'a> Campaign<'a> {

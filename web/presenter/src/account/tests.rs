@@ -11,11 +11,10 @@ use mini_raft_course::what_if::ballot::ballot;
 use mini_raft_course::what_if::logs::log_of;
 use mini_raft_course::what_if::risk::{Risk, risk};
 
-use super::campaign::last_campaign;
 use super::commit::{Commit, commit_of, replica};
-use super::leaderless::{Outlook, outlook};
-use super::role::{Following, elected, following, origin, tally};
-use crate::model::what_if::crash::crash_loss;
+use super::leaderless::Outlook;
+use super::role::{Following, following};
+use crate::account::crash::crash_loss;
 use crate::msg::Selection;
 use crate::panels::inspector::answers;
 use crate::random_runs::{FRAMES, RandomRun, Verdicts, seeds};
@@ -61,7 +60,7 @@ fn every_claim_is_reached_and_is_true() {
     }
     // The few other variants are so rare that only more runs reach them.
     verdicts.assert_true_and_reached(&[
-        ("Server", "Origin Elected Tally Campaign Ballot CrashLoss"),
+        ("Server", "Origin Elected Votes Campaign Ballot CrashLoss"),
         ("Following", "Paused LostDisk NoVote NoLeader Leader"),
         ("Silence", "Down Paused SteppedDown Removed CutOff"),
         ("Vote", "Counted NotOnDisk Refused Down Awaited"),
@@ -77,8 +76,9 @@ fn every_claim_is_reached_and_is_true() {
 
 fn judge_server(run: &RandomRun, id: NodeId, verdicts: &mut Verdicts) {
     let (world, past, witness) = (run.session.world(), run.session.past(), &run.witness);
+    let account = run.session.account();
     let machine = &world.machines()[id.0 as usize];
-    let (origin, ballot) = (origin(past, machine), ballot(world, machine));
+    let (origin, ballot) = (account.origin(machine), ballot(world, machine));
     verdicts.judge(run, "Server", &origin, elections::origin(witness, id, &origin));
     verdicts.judge(run, "Server", &ballot, elections::ballot(witness, &ballot));
     let Some(node) = machine.node() else { return };
@@ -86,7 +86,7 @@ fn judge_server(run: &RandomRun, id: NodeId, verdicts: &mut Verdicts) {
         let loss = crash_loss(machine);
         verdicts.judge(run, "Server", &loss, entries::crash_loss(witness, id, &loss));
     }
-    if let Some(elected) = elected(world, past, node) {
+    if let Some(elected) = account.elected(node) {
         verdicts.judge(run, "Server", &elected, elections::elected(witness, id, &elected));
     }
     if let Some(following) = following(world, machine) {
@@ -96,11 +96,11 @@ fn judge_server(run: &RandomRun, id: NodeId, verdicts: &mut Verdicts) {
         }
     }
     if let RoleName::Candidate | RoleName::PreCandidate = node.role() {
-        let tally = tally(world, past, node);
+        let tally = account.votes(node);
         verdicts.judge(run, "Server", &tally, elections::tally(witness, &tally));
         tally.votes.iter().for_each(|(_, vote)| _ = verdicts.count("Vote", vote));
     }
-    if let Some(campaign) = last_campaign(past, node) {
+    if let Some(campaign) = account.last_campaign(node) {
         let remembered_from = past.events.front().map_or(0, |event| event.seq);
         verdicts.judge(run, "Server", &campaign, elections::campaign(witness, &campaign, remembered_from));
         for (voter, reply) in campaign.round.iter().flat_map(|round| &round.replies) {
@@ -111,7 +111,7 @@ fn judge_server(run: &RandomRun, id: NodeId, verdicts: &mut Verdicts) {
 
 fn judge_outlook(run: &RandomRun, predictions: &mut Predictions, verdicts: &mut Verdicts) {
     if run.session.world().leader().is_none() {
-        let outlook = outlook(run.session.world(), run.session.past());
+        let outlook = run.session.account().outlook();
         verdicts.judge(run, "Outlook", &outlook, elections::outlook(&run.witness, &outlook));
         predictions.stuck_since = matches!(outlook, Outlook::Stuck(_)).then_some(run.witness.events.len());
     }
@@ -176,7 +176,7 @@ fn judge_predictions(run: &RandomRun, predictions: &mut Predictions, verdicts: &
 
 /// No sentence counts more than the whole, as in "5 of the 3 votes".
 fn judge_counts(run: &RandomRun, selection: Selection, verdicts: &mut Verdicts) {
-    for answer in answers(run.session.world(), run.session.past(), selection) {
+    for answer in answers(&run.session, selection) {
         let words: Vec<&str> = answer.split(' ').filter(|word| *word != "the").collect();
         let number = |word: &str| word.parse::<u64>().ok();
         let is_too_many =

@@ -4,11 +4,11 @@ use mini_raft_core::raft::NodeId;
 use mini_raft_core::sim::{Machine, Status, World};
 use mini_raft_course::what_if::ballot::Ballot;
 
-use super::role::{Tally, tally};
-use crate::model::election::{
+use super::Account;
+use super::election::{
     SlowNetwork, best_ballot, candidates, has_lost_disk, lost_too_many_disks, slow_network,
 };
-use crate::model::past_events::Past;
+use super::votes::Votes;
 
 /// The prospect of a cluster without a leader.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -21,7 +21,7 @@ pub enum Outlook {
         first: Option<NodeId>,
     },
     /// These servers ask for votes.
-    Election(Vec<Tally>),
+    Election(Vec<Votes>),
     /// No server can win until somebody mends the cluster.
     Stuck(Stuck),
 }
@@ -45,18 +45,21 @@ pub struct Stuck {
     pub is_final: bool,
 }
 
-/// Returns the prospect of a cluster that has no leader.
-pub fn outlook(world: &World, past: Past) -> Outlook {
-    let best = best_ballot(world);
-    let can_elect = best.as_ref().is_some_and(|ballot| ballot.could_win);
-    if !can_elect {
-        return Outlook::Stuck(stuck(world, best));
-    }
-    let asking: Vec<Tally> = candidates(world).map(|node| tally(world, past, node)).collect();
-    match slow_network(world) {
-        Some(slow) => Outlook::TooSlow(slow),
-        None if asking.is_empty() => Outlook::Waiting { first: first_to_time_out(world) },
-        None => Outlook::Election(asking),
+impl Account<'_> {
+    /// Returns the prospect of a cluster that has no leader.
+    pub fn outlook(self) -> Outlook {
+        let world = self.world;
+        let best = best_ballot(world);
+        let can_elect = best.as_ref().is_some_and(|ballot| ballot.could_win);
+        if !can_elect {
+            return Outlook::Stuck(stuck(world, best));
+        }
+        let asking: Vec<Votes> = candidates(world).map(|node| self.votes(node)).collect();
+        match slow_network(world) {
+            Some(slow) => Outlook::TooSlow(slow),
+            None if asking.is_empty() => Outlook::Waiting { first: first_to_time_out(world) },
+            None => Outlook::Election(asking),
+        }
     }
 }
 

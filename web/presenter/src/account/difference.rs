@@ -1,0 +1,67 @@
+//! What looks like a broken promise, and is none: two leaders, or logs that differ.
+
+use mini_raft_core::raft::NodeId;
+use mini_raft_core::sim::{Machine, World};
+use mini_raft_course::what_if::logs::log_of;
+use mini_raft_course::what_if::safety::keeps_promises;
+
+use super::election::reaches;
+use super::role::is_deposed;
+use super::servers;
+
+/// How a server differs from the others, without any harm.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Difference {
+    /// It leads a term that has ended.
+    OldLeader(NodeId),
+    /// Its last entries conflict with committed ones (§5.3).
+    Conflict(NodeId),
+    /// It lacks committed entries, and no leader reaches it.
+    Behind(NodeId),
+}
+
+/// Returns the most striking difference. `None` if there is none, or if harm may yet come of it.
+pub fn difference(world: &World) -> Option<Difference> {
+    let (committed, machines) = (world.committed(), world.machines());
+    let conflicts = |machine: &Machine| {
+        let last = log_of(machine).last();
+        let is_superseded = last.term < committed.term
+            && (last.index > committed.index || world.committed_term_at(last.index)? != last.term);
+        is_superseded.then_some(Difference::Conflict(machine.id()))
+    };
+    let lags = |machine: &Machine| {
+        // A follower that the leader reaches is behind only for a moment.
+        let is_reached = || world.leader().is_some_and(|leader| reaches(world, leader, machine.id()));
+        (log_of(machine).last().index < committed.index && !is_reached())
+            .then_some(Difference::Behind(machine.id()))
+    };
+    let old_leader = servers(world).find(|node| is_deposed(world, node));
+    (old_leader.map(|node| Difference::OldLeader(node.id())))
+        .or_else(|| machines.iter().find_map(conflicts))
+        .or_else(|| machines.iter().find_map(lags))
+        .filter(|_| keeps_promises(world))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::msg::{ClusterMsg, PlaybackMsg};
+    use crate::random_runs::{PAPER, playing, scenario, set};
+
+    #[test]
+    fn each_difference_is_found_while_it_lasts() {
+        let mut session = playing(&scenario(1, 5, PAPER), 1.0);
+        session.update(PlaybackMsg::RunTo { at_us: 1_000_000 });
+        let old = session.world().leader().expect("a leader").0;
+        for (actions, expected) in [
+            (vec![ClusterMsg::Isolate(old), set("city", "Oslo")], Some(Difference::OldLeader(NodeId(old)))),
+            (vec![ClusterMsg::Crash(old)], Some(Difference::Conflict(NodeId(old)))),
+            (vec![ClusterMsg::HealAll, ClusterMsg::Restart(old)], None),
+            (vec![ClusterMsg::Crash(old), set("city", "Rome")], Some(Difference::Behind(NodeId(old)))),
+        ] {
+            actions.into_iter().for_each(|action| session.update(action));
+            session.update(PlaybackMsg::RunTo { at_us: session.world().now().0 + 2_000_000 });
+            assert_eq!(difference(session.world()), expected);
+        }
+    }
+}

@@ -1,0 +1,169 @@
+//! What a candidate or a leader counts: the answers that have reached it, and how many it needs.
+
+use mini_raft_core::raft::{
+    Entry, EntryId, Fact, Index, Node, NodeId, Payload, RoleName, Rule, Rules, Switchable,
+};
+use mini_raft_core::sim::Machine;
+
+use super::Account;
+use super::commit::{Confirmation, confirmation};
+use super::votes::Vote;
+
+/// How many of a set of voters are enough.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Quorum {
+    pub needed: usize,
+    pub voters: usize,
+}
+
+/// What a server counts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Subject {
+    /// The votes or pre-votes of its election.
+    Votes,
+    /// The votes with which it has just won.
+    Elected,
+    /// The copies of its oldest open entry.
+    Open(EntryId),
+    /// The copies of the last entry from before its term. All open entries up to it wait for the one after it (§5.4.2).
+    OldTerm(EntryId),
+    /// The copies of the entry that it has just committed.
+    Committed(EntryId),
+}
+
+/// A voter's answer, as far as it has arrived.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Answer {
+    /// A vote, or a confirmed copy.
+    Yes,
+    /// A confirmed copy that does not count.
+    Uncounted,
+    /// No answer yet.
+    Open,
+    /// A refusal.
+    No,
+}
+
+/// A set of voters. There are two during a change of members.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Voters {
+    All,
+    Old,
+    New,
+}
+
+/// The answers of one set of voters.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Count {
+    pub of: Voters,
+    /// The answers. Those that count come first.
+    pub answers: Vec<(NodeId, Answer)>,
+    /// How many are enough.
+    pub needed: usize,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Tally {
+    pub subject: Subject,
+    /// For the old voters if there are any, and for the voters.
+    pub counts: Vec<Count>,
+}
+
+impl Quorum {
+    /// Returns how many of these voters a server needs. Without the rule, one less than a majority will do.
+    pub(super) fn of(node: &Node<Switchable>, rule: Rule, voters: &[NodeId]) -> Quorum {
+        Quorum {
+            needed: (voters.len() / 2 + usize::from(node.rules().keeps(rule))).max(1),
+            voters: voters.len(),
+        }
+    }
+}
+
+impl Count {
+    pub fn those(&self, answer: Answer) -> Vec<NodeId> {
+        self.answers.iter().filter(|(_, given)| *given == answer).map(|(voter, _)| *voter).collect()
+    }
+}
+
+impl Account<'_> {
+    /// Returns the votes of a candidate, or those with which a leader has just won.
+    pub fn vote_tally(self, node: &Node<Switchable>) -> Option<Tally> {
+        let (subject, votes) = match node.role() {
+            RoleName::Follower => return None,
+            RoleName::Candidate | RoleName::PreCandidate => (Subject::Votes, self.votes(node).votes),
+            // A leader whose last entry changes the members no longer has the voters of its election.
+            RoleName::Leader if node.configuration_index() >= node.log().last().index => return None,
+            RoleName::Leader => {
+                self.latest_facts(node.id()).find(|fact| matches!(fact, Fact::RoleChanged { .. }))?;
+                (
+                    Subject::Elected,
+                    self.elected(node)?.voters.into_iter().map(|it| (it, Vote::Counted)).collect(),
+                )
+            }
+        };
+        let answer = |voter| match votes.iter().find(|(id, _)| *id == voter) {
+            Some((_, Vote::Counted)) => Answer::Yes,
+            Some((_, Vote::Refused(_))) => Answer::No,
+            _ => Answer::Open,
+        };
+        Some(Tally { subject, counts: counts(node, Rule::ElectionMajority, &answer) })
+    }
+
+    /// Returns the copies for which a leader waits, or with which it has just committed a change.
+    pub fn copy_tally(self, node: &Node<Switchable>) -> Option<Tally> {
+        if node.role() != RoleName::Leader {
+            return None;
+        }
+        // A lecture begins with entries that every log has. They are not what the teacher copies.
+        let is_given = |entry: &EntryId| {
+            let has =
+                |machine: &Machine| machine.disk().log().get(entry.index).map(Entry::id) == Some(*entry);
+            self.is_by_hand() && entry.term < node.current_term() && self.world.machines().iter().all(has)
+        };
+        let old = last_old_entry(node).filter(|old| !is_given(old));
+        let oldest = node.log().iter_from(node.commit_index().next()).map(Entry::id).find(|it| !is_given(it));
+        let (subject, index) = match (old, oldest) {
+            (Some(old), _) => (Subject::OldTerm(old), old.index.next()),
+            (_, Some(oldest)) => (Subject::Open(oldest), oldest.index),
+            (_, None) => {
+                self.latest_facts(node.id()).find(|fact| matches!(fact, Fact::Committed { .. }))?;
+                let entry =
+                    node.log().get(node.commit_index()).filter(|entry| entry.payload != Payload::Noop)?;
+                (Subject::Committed(entry.id()), entry.index)
+            }
+        };
+        Some(Tally { subject, counts: self.copies(node, index, Answer::Yes) })
+    }
+
+    /// Returns the copies of an entry that its leader knows of. A confirmed one is given the answer `confirmed`.
+    pub fn copies(self, leader: &Node<Switchable>, index: Index, confirmed: Answer) -> Vec<Count> {
+        let answer = |voter| match confirmation(self.world, leader, voter, index) {
+            Confirmation::Counted => confirmed,
+            Confirmation::LostDisk => Answer::Uncounted,
+            Confirmation::Awaited => Answer::Open,
+        };
+        counts(leader, Rule::CommitMajority, &answer)
+    }
+}
+
+/// Returns the last uncommitted entry of a leader whose copies it does not count, because it is from an earlier term.
+pub(super) fn last_old_entry(leader: &Node<Switchable>) -> Option<EntryId> {
+    let open = leader.log().iter_from(leader.commit_index().next()).map(Entry::id);
+    let old = open.take_while(|entry| entry.term < leader.current_term()).last();
+    old.filter(|_| leader.rules().keeps(Rule::CommitOnlyCurrentTerm))
+}
+
+fn counts(node: &Node<Switchable>, rule: Rule, answer: &dyn Fn(NodeId) -> Answer) -> Vec<Count> {
+    let configuration = node.quorum_configuration();
+    let count = |of, voters: &[NodeId]| {
+        let mut answers: Vec<_> = voters.iter().map(|voter| (*voter, answer(*voter))).collect();
+        answers.sort_unstable_by_key(|(voter, answer)| (*answer, *voter));
+        Count { of, answers, needed: Quorum::of(node, rule, voters).needed }
+    };
+    match configuration.is_joint() {
+        true => {
+            vec![count(Voters::Old, configuration.outgoing()), count(Voters::New, configuration.voters())]
+        }
+        false => vec![count(Voters::All, configuration.voters())],
+    }
+}

@@ -1,0 +1,160 @@
+//! What is said of a log and its entries: their state, their news, and whether they can still be lost.
+
+use mini_raft_core::raft::{EntryId, NodeId};
+use mini_raft_course::what_if::repair::Back;
+use mini_raft_course::what_if::risk::{Risk, Rival};
+
+use super::{entries, listed, log_end, names, plural, vote};
+use crate::account::commit::Fate;
+use crate::account::difference::Difference;
+use crate::account::logs::LogNews;
+use crate::model::entry::{EntryView, Mark};
+
+/// Reads out what the picture of an entry in a server's log says. `committed` is the word of the legend.
+pub fn state(picture: &EntryView, committed: &str) -> String {
+    let known = match picture.mark {
+        Mark::Committed => format!("known as {committed}"),
+        _ => format!("not yet known as {committed}"),
+    };
+    let marks = [
+        Some(&*known),
+        picture.is_unsynced.then_some("not on disk yet"),
+        picture.is_safe.map(|is_safe| if is_safe { "safe" } else { "could be lost" }),
+        picture.is_skipped.then_some("skipped as a repeat"),
+    ];
+    Vec::from_iter(marks.into_iter().flatten()).join(", ")
+}
+
+/// Tells the news of a server's log in a sentence. `name` names an entry.
+pub fn news(node: NodeId, news: &LogNews, name: &dyn Fn(EntryId) -> String) -> String {
+    match *news {
+        LogNews::Refused { leader, .. } => format!("{node} lacks this entry of {leader}, and refuses."),
+        LogNews::Matched { leader, .. } => format!("{node} agrees with {leader} here, and accepts."),
+        LogNews::Replaced { leader, .. } => format!("{node} took the entries of {leader} instead."),
+        LogNews::Voted { candidate, is_granted, pre_vote, .. } => {
+            vote::comparison(node, candidate, is_granted, pre_vote)
+        }
+        LogNews::UnsyncedVote(candidate) => {
+            format!("{node} votes for {candidate}, but that is not on disk yet.")
+        }
+        LogNews::Installed(last) => format!("{node} caught up with the leader’s snapshot 1–{last}."),
+        LogNews::Skipped(_) => format!("{node} skips this snapshot: it brings nothing new."),
+        LogNews::CommittedLate { entry, successor } => {
+            format!("{node} committed {}, after {successor} was elected.", name(entry))
+        }
+        LogNews::Uncounted { entry, copies } => {
+            format!(
+                "{node} cannot commit {} yet: it is in {copies} logs, but from the old term {}.",
+                name(entry),
+                entry.term
+            )
+        }
+        LogNews::Rival { entry, back } => threat(node, &name(entry), back) + ".",
+        LogNews::LostDisk => format!("{node} lost its disk: its copies do not count."),
+        LogNews::Lacks { by: Some(by), .. } => format!("{node} lacks the entry that {by} committed."),
+        LogNews::Lacks { by: None, .. } => format!("{node} lacks the entry that a leader committed."),
+        LogNews::Mismatched(entry) => {
+            format!("{node} shares entry {} with a log that differs up to there.", entry.index)
+        }
+    }
+}
+
+/// Tells a screen reader what the picture of that news adds.
+pub fn news_details(news: &LogNews) -> Option<String> {
+    Some(match *news {
+        LogNews::Refused { ref tries, .. } => {
+            format!("It lacks {}.", listed(tries.iter().map(|id| log_end(*id)).collect()))
+        }
+        LogNews::Matched { at, .. } => format!("Both have {}.", log_end(at)),
+        LogNews::Replaced { first, last, .. } => format!("It has removed {}.", entries(first.index, last)),
+        LogNews::Voted { ours, theirs, .. } => vote::log_ends(ours, theirs),
+        LogNews::Lacks { entry, .. } => format!("That is {}.", log_end(entry)),
+        _ => return None,
+    })
+}
+
+/// Says why a difference between servers does no harm.
+pub fn difference(difference: Difference) -> String {
+    match difference {
+        Difference::OldLeader(node) => format!("{node} leads an old term: no new request commits there."),
+        Difference::Conflict(node) => format!("{node} has entries that conflict, but were never committed."),
+        Difference::Behind(node) => format!("{node} is only behind: it has committed nothing different."),
+    }
+}
+
+/// Says on how many of the servers an entry is, and what may yet become of it.
+pub fn fate(fate: &Fate, servers: usize) -> String {
+    let (entry, copies) = (super::capital(log_end(fate.entry)), fate.copies);
+    let servers = plural(servers as u64, "server", "servers");
+    match &fate.risk {
+        Risk::Rival(rival) => {
+            format!("{entry} is on {copies} of {servers}, and {}.", threat(rival.node, "it", fate.back))
+        }
+        _ if fate.is_committed => format!("{entry} is on {copies} of {servers}, and it is committed."),
+        _ => format!("{entry} is on {copies} of {servers}, and no leader of this run has committed it."),
+    }
+}
+
+/// Answers whether an entry can still be lost.
+pub fn risk(fate: &Fate) -> String {
+    let answer = match &fate.risk {
+        Risk::Safe => {
+            "No, whatever crashes, as long as no disk is lost: every majority has a server with this entry, which \
+             votes for no log without it. So whoever is elected has it."
+        }
+        Risk::NotGuaranteed => {
+            "By the rules of Raft, no. But this run leaves out a rule, has lost a disk, or began in a state that \
+             cannot exist. So nothing is certain."
+        }
+        Risk::Hidden => {
+            "An entry is already committed at this index, but the recording does not show which one."
+        }
+        Risk::Rival(Rival { node, voters, .. }) => {
+            let threat = threat(*node, "it", fate.back);
+            return match voters.len() {
+                0 => format!("Yes: {threat}. It does not have the entry, and its own vote is enough."),
+                _ => format!(
+                    "Yes: {threat}. It does not have the entry, and {} would vote for it.",
+                    names(voters)
+                ),
+            };
+        }
+        Risk::Undecided => {
+            "Perhaps. The page cannot decide it while the servers disagree on the members, after the loss of a disk, \
+             or in a run that breaks a rule."
+        }
+        Risk::Unproven => {
+            "Yes: a node without it may yet be elected, since too few disks hold it, or a log without it is as \
+             up-to-date as theirs."
+        }
+    };
+    answer.to_owned()
+}
+
+/// Like [`risk`], for the card of a lesson.
+pub fn risk_briefly(fate: &Fate) -> String {
+    match &fate.risk {
+        Risk::Safe => "Every server that can still win has it.".to_owned(),
+        Risk::Rival(rival) => threat(rival.node, "it", fate.back) + ".",
+        // A lesson asks about such an entry only if a run shows its loss.
+        Risk::Undecided => "A server without it can still be elected, and replace it.".to_owned(),
+        _ => risk(fate),
+    }
+}
+
+/// Returns the tag of a server that could win only after a repair.
+pub fn once(back: Back) -> &'static str {
+    match back {
+        Back::Itself => "once it is back",
+        Back::All => "once all are back",
+    }
+}
+
+/// Says that a rival could replace an entry, as a clause.
+fn threat(rival: NodeId, entry: &str, back: Option<Back>) -> String {
+    match back {
+        None => format!("{rival} could still replace {entry}"),
+        Some(Back::Itself) => format!("{rival} could still replace {entry} once it is back"),
+        Some(Back::All) => format!("{rival} could still replace {entry} once all are back"),
+    }
+}

@@ -1,0 +1,140 @@
+//! Why a server gives or refuses its vote: as a tag, and as sentences. No other file words this.
+
+use mini_raft_core::raft::{EntryId, NodeId, Term, VoteRefusal};
+
+use super::sentence::{Sentence, detailed};
+use super::{log_end, names, plural};
+use crate::account::votes::{Missing, NoVote};
+
+/// The tag of a voter that has given its vote.
+pub const GRANTED: &str = "yes";
+
+/// Returns the tag of a voter that has refused. `None` if it has not, or if its reason is unknown.
+pub fn tag(why: NoVote) -> Option<&'static str> {
+    match why {
+        NoVote::MoreUpToDate => Some("no: more up-to-date"),
+        NoVote::AlreadyVoted => Some("no: already voted"),
+        NoVote::LaterTerm => Some("no: in a later term"),
+        NoVote::HasLeader => Some("no: has a leader"),
+        NoVote::LostDisk => Some("no: lost its disk"),
+        NoVote::Refused | NoVote::Awaited | NoVote::Down | NoVote::Paused | NoVote::CutOff => None,
+    }
+}
+
+/// Says why a candidate lacks votes, in one sentence for each reason.
+pub fn missing(missing: &Missing) -> Vec<String> {
+    let sentence = |(why, voters): (&NoVote, &Vec<NodeId>)| {
+        let (is_one, voters) = (voters.len() == 1, names(voters));
+        match why {
+            NoVote::MoreUpToDate if is_one => format!("{voters} refuses: its log is more up-to-date."),
+            NoVote::MoreUpToDate => format!("{voters} refuse: their logs are more up-to-date."),
+            NoVote::AlreadyVoted if is_one => format!("{voters} refuses: it has already voted."),
+            NoVote::AlreadyVoted => format!("{voters} refuse: they have already voted."),
+            NoVote::LaterTerm if is_one => format!("{voters} refuses: it is in a later term."),
+            NoVote::LaterTerm => format!("{voters} refuse: they are in a later term."),
+            NoVote::HasLeader if is_one => format!("{voters} refuses: it has a leader."),
+            NoVote::HasLeader => format!("{voters} refuse: they have a leader."),
+            NoVote::LostDisk if is_one => format!("{voters} refuses: it lost its disk."),
+            NoVote::LostDisk => format!("{voters} refuse: they lost their disks."),
+            NoVote::Refused => format!("Refused by {voters}."),
+            NoVote::Awaited => format!("No answer yet from {voters}."),
+            NoVote::Down if is_one => format!("{voters} is down."),
+            NoVote::Down => format!("{voters} are down."),
+            NoVote::Paused if is_one => format!("{voters} is paused."),
+            NoVote::Paused => format!("{voters} are paused."),
+            NoVote::CutOff if is_one => format!("{voters} is cut off from it."),
+            NoVote::CutOff => format!("{voters} are cut off from it."),
+        }
+    };
+    missing.iter().map(sentence).collect()
+}
+
+/// Like [`missing`], for a card that has room for counts but not for names. It gives only the reasons that last.
+pub fn missing_briefly(missing: &Missing) -> Vec<String> {
+    let sentence = |(why, voters): (&NoVote, &Vec<NodeId>)| match (why, voters.len()) {
+        (NoVote::MoreUpToDate, 1) => Some("1 voter is more up-to-date.".to_owned()),
+        (NoVote::MoreUpToDate, count) => Some(format!("{count} voters are more up-to-date.")),
+        (NoVote::CutOff, 1) => Some("1 server is cut off.".to_owned()),
+        (NoVote::CutOff, count) => Some(format!("{count} servers are cut off.")),
+        _ => None,
+    };
+    missing.iter().filter_map(sentence).collect()
+}
+
+/// Says that one voter has refused, and why.
+pub fn refused(voter: NodeId, why: &VoteRefusal) -> String {
+    format!("{voter} refused: {}.", reason(why))
+}
+
+/// Says that one voter would refuse, and why.
+pub fn would_refuse(voter: NodeId, why: &VoteRefusal) -> String {
+    format!("{voter} would refuse: {}.", reason(why))
+}
+
+/// Describes the event in which a voter refuses.
+pub(super) fn event(
+    voter: NodeId,
+    candidate: NodeId,
+    term: Term,
+    pre_vote: bool,
+    why: &VoteRefusal,
+) -> Sentence {
+    let brief = match pre_vote {
+        true => format!("{voter} would not vote for {candidate} in term {term}"),
+        false => format!("{voter} does not vote for {candidate} in term {term}"),
+    };
+    detailed(brief, reason(why) + ".")
+}
+
+/// Says why one voter refuses, with the values that it has compared, as a clause.
+fn reason(why: &VoteRefusal) -> String {
+    match why {
+        VoteRefusal::LogNotUpToDate { ours, theirs } => {
+            let (ours, theirs) = (log_end(*ours), log_end(*theirs));
+            format!("its log is more up-to-date (it ends with {ours}, the candidate's with {theirs})")
+        }
+        VoteRefusal::AlreadyVoted { voted_for } => {
+            format!("it has already voted for {voted_for} in this term")
+        }
+        VoteRefusal::StaleTerm { current_term } => format!("it is in a later term, {current_term}"),
+        VoteRefusal::LeaderAlive { leader } => {
+            format!("it has a leader, {leader}, and heard from it just now")
+        }
+        VoteRefusal::LeaseKept { .. } => {
+            "it has a leader, which may rely on it to ignore candidates for now".to_owned()
+        }
+        VoteRefusal::LostDisk => "it lost its disk and may have voted for somebody else".to_owned(),
+    }
+}
+
+/// Says what a voter has answered after it compared two logs. The winner's log may have grown since.
+pub fn comparison(voter: NodeId, candidate: NodeId, is_granted: bool, pre_vote: bool) -> String {
+    match (is_granted, pre_vote) {
+        (false, _) => format!("{voter} refused {candidate}: its own log was more up-to-date."),
+        (true, false) => format!("{voter} voted for {candidate}, whose log was at least as up-to-date."),
+        (true, true) => format!("{voter} would vote for {candidate}, whose log was at least as up-to-date."),
+    }
+}
+
+/// Gives the values of that comparison.
+pub fn log_ends(ours: EntryId, theirs: EntryId) -> String {
+    format!("Its own log ended with {}, the candidate's with {}.", log_end(ours), log_end(theirs))
+}
+
+/// Tells a student who is the voter the rule about logs, with the ends of the two logs.
+pub(super) fn rule_for_you(candidate: NodeId, ours: EntryId, theirs: EntryId) -> String {
+    let rule = "Vote only for a log that is at least as up-to-date as yours.";
+    let length = plural(theirs.index.0, "entry", "entries");
+    match (ours, theirs) {
+        (EntryId::ZERO, _) => format!("{rule} Yours is empty, so every log is."),
+        (_, EntryId::ZERO) => format!("{rule} That of {candidate} is empty, and yours is not."),
+        _ if ours.term == theirs.term => format!(
+            "{rule} Both end in term {}, so the length decides: {candidate} has {length}, and you have {}.",
+            ours.term, ours.index
+        ),
+        _ => format!(
+            "{rule} The last terms decide, not the lengths: that of {candidate} is {}, and yours is {}.",
+            theirs.term, ours.term
+        ),
+    }
+}
