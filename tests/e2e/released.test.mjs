@@ -30,6 +30,7 @@ for (const [name, storage, { number, lesson, progress, state }] of [
   ["09daaf4 with other preferences", CHANGED, SOLVED],
   ["f528bdad", await storageOf("f528bdad"), BEGUN],
   ["d3c178dd", await storageOf("d3c178dd"), { ...BEGUN, number: 2, lesson: "02_committed" }],
+  ["8e0058bf", await storageOf("8e0058bf"), { ...BEGUN, number: 3, lesson: "03_two_leaders", progress: { at: 2, solved: [] } }],
 ]) {
   pageTest(`The storage of a released version opens whole: ${name}`, { open: false }, async ({ page, openPage }) => {
     await page.addInitScript((items) => {

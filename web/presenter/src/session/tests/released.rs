@@ -109,6 +109,19 @@ fn the_links_of_d3c178dd_open_a_run_a_task_and_logs_with_their_notes() {
 }
 
 #[test]
+fn the_links_of_8e0058bf_open_a_lecture_by_hand_and_steps_of_lessons() {
+    let links: Vec<PageSession> =
+        released!("8e0058bf/links.txt").lines().map(|link| after(Msg::OpenLink(link.to_owned()))).collect();
+    let [lecture, lessons @ ..] = &links[..] else { panic!("the file is empty") };
+    let expected = Scenario::from_json(released!("8e0058bf/links-scenarios.jsonl")).expect("a scenario");
+    assert_eq!((&lecture.run().scenario, lecture.now()), (&expected, Micros(58_000)));
+    assert!(lecture.run().is_by_hand() && lecture.view() == PageView::Play);
+    let steps =
+        lessons.iter().map(|opened| (opened.course.open().map(|open| open.unit), opened.progress().at));
+    assert_eq!(steps.collect::<Vec<_>>(), [(Some(Unit::Lesson(3)), 2), (Some(Unit::Lesson(11)), 1)]);
+}
+
+#[test]
 fn the_link_to_the_example_of_a_message_log_opens_at_a_finding() {
     let mut opened = link("#messages=");
     message_logs::finish(&mut opened);
