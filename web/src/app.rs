@@ -79,6 +79,7 @@ fn mount(node: RwSignal<Option<ServingNode>>) {
         follow_view(run, prefs);
         browser::follow_focus();
         browser::explain_terms();
+        browser::submit_forms();
         keyboard::listen();
         view! { <Page news/> }
     });

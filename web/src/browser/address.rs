@@ -4,6 +4,8 @@ use js_sys::{Date, Math};
 use leptos::prelude::window;
 use mini_raft_presenter::model::fragment::as_meant;
 
+use super::is_in_frame;
+
 /// How the links to the parts of the course begin.
 const LESSON_LINKS: [&str; 5] = ["#lesson=", "#questions=", "#practice=", "#decide=", "#own="];
 
@@ -42,7 +44,7 @@ pub fn name_entry() -> String {
 /// Adds a history entry with this link, and returns its id.
 pub fn push_entry(link: &str) -> String {
     // Back in a page that embeds this one must not go through the frame's runs.
-    if window().top().ok().flatten().is_some_and(|top| top != window()) {
+    if is_in_frame() {
         return replace_entry(link);
     }
     let (id, url) = (new_entry_id(), address() + &with_layout(&fragment(), link));

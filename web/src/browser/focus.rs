@@ -5,9 +5,9 @@ use std::cell::Cell;
 use leptos::prelude::{document, queue_microtask, request_animation_frame, window};
 use leptos::task::spawn_local;
 use wasm_bindgen::JsCast;
-use web_sys::{Element, Event, FocusOptions};
+use web_sys::{Element, Event, FocusOptions, HtmlElement};
 
-use super::{delay, find, find_all, listen};
+use super::{delay, find, find_all, is_in_frame, listen, reveal};
 
 /// The stage. It gets the focus only in place of an element that disappears.
 const STAGE: &str = ".stage-svg";
@@ -48,7 +48,7 @@ pub fn focus_beside(menu: &Element, step: i32) {
         let here = items.iter().position(|item| focused.as_ref() == Some(item));
         let next = here.map_or(0, |here| (here as i32 + step).rem_euclid(items.len() as i32));
         if let Some(item) = items.get(next as usize) {
-            let _ = item.focus();
+            give_focus(item, true);
         }
     });
 }
@@ -59,9 +59,17 @@ fn move_focus(selector: &str, is_rescue: bool) {
     if let Ok(Some(section)) = element.closest("details") {
         let _ = section.set_attribute("open", "");
     }
+    give_focus(&element, !is_rescue);
+}
+
+fn give_focus(element: &HtmlElement, scrolls: bool) {
+    // In a frame, the browser would scroll the page around it too.
     let options = FocusOptions::new();
-    options.set_prevent_scroll(is_rescue);
+    options.set_prevent_scroll(!scrolls || is_in_frame());
     let _ = element.focus_with_options(&options);
+    if scrolls && is_in_frame() {
+        reveal(element);
+    }
 }
 
 /// Calls `then` when the page shows the current changes. The frame loop applies them in the next frame, so this waits for

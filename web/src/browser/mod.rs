@@ -7,6 +7,7 @@ mod address;
 mod clipboard;
 mod files;
 mod focus;
+mod forms;
 mod http;
 mod image_export;
 mod input_method;
@@ -16,6 +17,7 @@ mod node;
 mod storage;
 mod tab_storage;
 mod tooltip;
+mod viewport;
 mod worker;
 
 use js_sys::Promise;
@@ -28,6 +30,7 @@ pub use self::address::{address, entry_id, fragment, name_entry, push_entry, rep
 pub use self::clipboard::copy;
 pub use self::files::{download, on_file};
 pub use self::focus::{catch_focus, focus, focus_beside, focus_once_drawn, follow_focus};
+pub use self::forms::submit_forms;
 pub use self::image_export::{PictureFormat, save_picture};
 pub use self::input_method::leave_keys_to_input_method;
 pub use self::lesson_scroll::scroll_lesson;
@@ -36,6 +39,7 @@ pub use self::node::{Connection, ServingNode, SignInError, once_node_is_known, u
 pub use self::storage::{Storage, is_storage_persistent, on_stored, persist_storage};
 pub use self::tab_storage::{store_bookmark, store_in_tab, take_bookmark};
 pub use self::tooltip::{explain_terms, is_term_in_use};
+pub use self::viewport::{is_in_frame, reveal};
 pub use self::worker::{WebWorker, run_worker};
 
 /// Calls `handle` with each event of this name, for as long as the target exists. It gets an event before the elements

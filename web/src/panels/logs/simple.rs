@@ -12,7 +12,7 @@ use mini_raft_presenter::panels::logs::cell::cell_id;
 use mini_raft_presenter::panels::logs::fit::fit;
 use mini_raft_presenter::panels::logs::view::{LogView, next_entry, simple_log_view};
 use mini_raft_presenter::text::labels::committed_word;
-use web_sys::{Element, Event, KeyboardEvent, MouseEvent, ScrollIntoViewOptions, ScrollLogicalPosition};
+use web_sys::{Element, Event, KeyboardEvent, MouseEvent};
 
 use super::clicked_entry;
 use super::simple_row::Row;
@@ -68,10 +68,8 @@ pub fn SimpleLogs() -> impl IntoView {
             event.stop_propagation();
             select((node, index));
             let cell = document().query_selector(&format!("[data-log='node-{node}:{index}']"));
-            let nearest = ScrollIntoViewOptions::new();
-            nearest.set_block(ScrollLogicalPosition::Nearest);
             if let Ok(Some(cell)) = cell {
-                cell.scroll_into_view_with_scroll_into_view_options(&nearest);
+                crate::browser::reveal(&cell);
             }
         }
     };
