@@ -147,9 +147,10 @@ update-test: ## Build the releases, and update a cluster of each node by node wh
 	scripts/update-test.sh $(if $(OLD),"$(OLD)")
 
 .PHONY: golden
-golden: ## Update the output in tests/golden/; review the difference before you commit it
+golden: ## Update the output in tests/golden/ and the recorded beginning of Play; review the difference before you commit it
 	@scripts/setup.sh rust
 	UPDATE_GOLDENFILES=1 cargo test --locked -p mini-raft-golden
+	UPDATE_GOLDENFILES=1 cargo test --locked -p mini-raft-presenter the_recording_is_up_to_date
 
 .PHONY: wasm-test
 wasm-test: ## Test the page's parts as wasm in headless Chromium
@@ -169,7 +170,7 @@ e2e: ## Test the built page (dist/) in headless Chromium, and its main parts in 
 optimised-test: ## Build the page as it is published, in target/optimised, and test its main parts in Chromium, Firefox and WebKit
 	@scripts/setup.sh build browser other-browsers e2e
 	$(RUN) $(PAGE) build target/optimised
-	MINI_RAFT_PAGE=target/optimised $(BROWSER_TESTS) $(OTHER_BROWSERS) tests/e2e/{smoke,first-visit,figure8,odds,offline}.test.mjs
+	MINI_RAFT_PAGE=target/optimised $(BROWSER_TESTS) $(OTHER_BROWSERS) tests/e2e/{smoke,first-visit,figure8,odds,offline,one-file}.test.mjs
 
 # --- Checks, runs and measurements -----------------------------------------------------------------------
 

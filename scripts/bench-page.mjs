@@ -111,42 +111,50 @@ function noteSpans(what, spans, goal) {
   note(`${what}: 99 of 100 at most`, at(0.99), milliseconds);
 }
 
-/** Measures how long a first visitor on a slow network waits for the first moving picture. */
+/** Measures how long a first visitor on a slow network waits for the first motion, and for the first click that works. */
 async function* arrival() {
   const site = await serveSite({ folder: folders[turn], gzip: true });
   // The host compresses a file at its first request. A real one has done that before.
   for (const file of await readdir(folders[turn])) await fetch(site.url + file, { method: "HEAD" });
-  const spans = { host: [], node: [] };
+  const visits = { host: [], node: [] };
   for (let load = 0; load < SLOW_LOADS; load += 1) {
     yield;
-    spans.host.push(await firstMovingPicture(site.url));
-    if (programs[turn]) spans.node.push(await withCluster(programs[turn], firstMovingPicture));
+    visits.host.push(await firstVisit(site.url));
+    if (programs[turn]) visits.node.push(await withCluster(programs[turn], firstVisit));
   }
   await site.close();
-  note("first moving picture at 1.6 Mbit/s, from a static host with gzip", median(spans.host), seconds, "7 s");
-  if (programs[turn]) note("  from a node", median(spans.node), seconds, "7 s");
+  const middle = (from, what) => median(visits[from].map((visit) => visit[what]));
+  note("first motion at 1.6 Mbit/s, from a static host with gzip", middle("host", "motion"), seconds, "1.5 s");
+  note("first click that works, from that host", middle("host", "click"), seconds, "7 s");
+  if (programs[turn]) note("  from a node", middle("node", "click"), seconds, "7 s");
 }
 
-/** Returns the time from the request until the page shows the nodes and its clock has advanced, in milliseconds. */
-async function firstMovingPicture(url) {
+/**
+ * Returns two times since the request, in milliseconds. At `motion`, a timer of the recording or the program's
+ * clock has advanced. At `click`, the menu of a server has opened, which is clicked in every frame.
+ */
+async function firstVisit(url) {
   const network = await throughSlowNetwork(url);
   const page = await browser.newPage({ viewport: LAPTOP });
   page.setDefaultTimeout(120_000);
   await page.addInitScript(() => {
+    const times = {};
     let first;
-    window.moved = new Promise((resolve) => {
-      new MutationObserver((_, observer) => {
-        const time = document.querySelector("[data-node]") && document.querySelector("[data-clock]")?.dataset.timeUs;
-        first ??= time;
-        if (!time || time === first) return;
-        observer.disconnect();
-        resolve(performance.now());
-      }).observe(document, { subtree: true, childList: true, attributeFilter: ["data-time-us"] });
-    });
+    const look = () => {
+      const time = document.querySelector("[data-clock]")?.dataset.timeUs;
+      first ??= time;
+      const timer = document.querySelector(".opening-timer");
+      if ((timer && parseFloat(getComputedStyle(timer).strokeDashoffset) > 0) || time !== first) times.motion ??= performance.now();
+      if (document.querySelector(".node-menu button")) times.click ??= performance.now();
+      else document.querySelector("[data-node]")?.dispatchEvent(new MouseEvent("click", { bubbles: true }));
+      if (times.motion && times.click) window.times = times;
+      else requestAnimationFrame(look);
+    };
+    look();
   });
   try {
     await page.goto(network.url, { waitUntil: "commit" });
-    return await (await page.waitForFunction(() => window.moved)).jsonValue();
+    return await (await page.waitForFunction(() => window.times)).jsonValue();
   } finally {
     await page.close();
     network.close();

@@ -1,14 +1,18 @@
 // Tests the main functions of the page in browsers that other-browsers.mjs starts, without Playwright.
 
 import assert from "node:assert/strict";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { test } from "node:test";
 import { setTimeout as wait } from "node:timers/promises";
+import { pathToFileURL } from "node:url";
 
 import { serveSite } from "./static-server.mjs";
 import { TIMEOUT_MS } from "./wait.mjs";
 
-/** The End key in WebDriver. */
-const END = "\uE010";
+/** Keys in WebDriver. */
+const [END, ESCAPE, PAGE_DOWN] = ["\uE010", "\uE00C", "\uE00F"];
 
 /** Tests the page in the browser that `start` starts. `missing` names a program that is not installed, or is false. */
 export function testIn(browser, missing, start) {
@@ -23,7 +27,7 @@ export function testIn(browser, missing, start) {
     try {
       const page = userActions(engine);
       await page.open(`${site.url}#view=laboratory`);
-      const parts = { replacesLeader, goesBackInTime, closesLists, showsPlayAndLearn, worksOffline };
+      const parts = { replacesLeader, goesBackInTime, closesLists, showsPlayAndLearn, playsRecording, placesTooltips, opensSavedFiles, worksOffline };
       for (const [name, part] of Object.entries(parts)) {
         await context.test(name, async () => {
           await part(page, site);
@@ -117,7 +121,84 @@ async function showsPlayAndLearn(page) {
   assert.ok(await page.run(fits), "Learn fits the window");
 }
 
+/** The host stalls the program, so the recorded beginning of Play goes on to its end. */
+async function playsRecording(page) {
+  const site = await serveSite({ withholds: ".wasm" });
+  try {
+    await page.visit(site.url);
+    await page.until("a timer runs down", () => {
+      const timer = document.querySelector(".opening-timer");
+      return timer && parseFloat(getComputedStyle(timer).strokeDashoffset) > 0;
+    });
+    await page.until("a server leads", () => getComputedStyle(document.querySelector(".opening .node-crown")).visibility === "visible");
+    await page.run(() => (window.complaints = []));
+  } finally {
+    await site.close();
+  }
+}
+
+/** A projector magnifies the card with CSS `zoom`, for which browsers report different rectangles. */
+async function placesTooltips(page, site) {
+  await page.open(`${site.url}?projector#lesson=1&projector`);
+  const { x, y } = await page.until("a term", () => {
+    const term = document.querySelector("[data-projector] .lesson-say [data-glossary]");
+    // Every browser knows what is at a point.
+    for (let y = 0; term && y < innerHeight; y += 8) {
+      for (let x = 0; x < innerWidth; x += 8) if (document.elementFromPoint(x, y) === term) return term.focus(), { x, y };
+    }
+  });
+  await page.run(() => document.activeElement.dispatchEvent(new Event("pointerup", { bubbles: true })));
+  const tip = await page.until("its tooltip", () => document.querySelector(".tooltip")?.getBoundingClientRect().toJSON());
+  assert.ok(tip.left <= x && x <= tip.right && tip.bottom <= y && y - tip.bottom < 30, JSON.stringify({ x, y, tip }));
+}
+
+/** Saves Figure 8 and a teacher's lesson, and uses both files without a server. */
+async function opensSavedFiles(page, site) {
+  const folder = await mkdtemp(join(tmpdir(), "mini-raft-one-file-"));
+  const links = await readFile(new URL("../data/released/09daaf4/links.txt", import.meta.url), "utf8");
+  const openSaved = async (name, link) => {
+    await page.open(`${site.url}?${name}${link}`);
+    // These protocols do not hand over a download, so the test reads the file that the page gives to the browser.
+    await page.run(() => {
+      const create = URL.createObjectURL;
+      URL.createObjectURL = (file) => (file.text().then((text) => (window.saved = text)), create(file));
+      HTMLAnchorElement.prototype.click = () => {};
+    });
+    await page.click(".share-open");
+    await page.click("#share .primary");
+    await writeFile(join(folder, name), await page.until("the file", () => window.saved));
+    await page.open(pathToFileURL(join(folder, name)).href);
+  };
+  const crashAndAskForOdds = async () => {
+    await page.click('nav a[href*="view=laboratory"]');
+    await page.click('[data-node="node-1"]');
+    await page.click('.node-menu button[aria-label="Crash"]');
+    await page.until("it is down", () => document.querySelector('[data-node="node-1"][data-role="down"]'));
+    await page.click(".what-if-open");
+    await page.click("#what-if > button");
+    await page.until("some futures", () => Number(document.querySelector("[data-odds]")?.dataset.count) > 0);
+    await page.type(ESCAPE);
+  };
+  try {
+    await openSaved("figure8.html", "#s=paper_figure8_d&view=play");
+    await page.click(".moves button");
+    await page.type(PAGE_DOWN);
+    await page.until("the first move", () => document.querySelector(".moves li:nth-child(2) [aria-current]"));
+    await crashAndAskForOdds();
+
+    await openSaved("lesson.html", links.match(/#own=.*/)[0]);
+    await page.until("the lesson", () => document.querySelector(".lesson"));
+    await page.type(PAGE_DOWN);
+    await page.until("the next step", () => location.hash.endsWith("&step=2"));
+    await crashAndAskForOdds();
+    assert.deepEqual(await page.run(() => performance.getEntriesByType("resource").filter(({ name }) => !name.startsWith("blob:")).length), 0);
+  } finally {
+    await rm(folder, { recursive: true });
+  }
+}
+
 async function worksOffline(page, site) {
+  await page.open(site.url);
   await page.until("the page is kept", () => {
     navigator.serviceWorker.getRegistration().then((found) => (window.isKept = found?.active?.state === "activated"));
     return window.isKept;
@@ -157,6 +238,7 @@ function userActions(engine) {
   return {
     run,
     until,
+    visit: engine.open,
     open: async (url) => {
       await engine.open(url);
       await until("the page is there", () => document.querySelector(".page"));
@@ -168,6 +250,7 @@ function userActions(engine) {
         const ask = window.requestAnimationFrame.bind(window);
         window.requestAnimationFrame = (callback) => setTimeout(() => ask(callback), 40);
         const speed = document.querySelector('[aria-label="Speed"]');
+        if (!speed) return;
         speed.value = 60;
         speed.dispatchEvent(new Event("input", { bubbles: true }));
       });

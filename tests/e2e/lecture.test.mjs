@@ -84,8 +84,8 @@ pageTest("The embed code opens the run paused at the same moment, with the compl
   await page.getByRole("button", { name: "Share and save" }).click();
   await eventually(page, "a link", () => document.querySelector("#share textarea")?.value.includes("#s="));
   const code = await page.getByRole("textbox", { name: "Embed code" }).inputValue();
-  const [, source, width, height] = code.match(/src="([^"]*)".* width="(\d+)" height="(\d+)"/);
-  await page.setViewportSize({ width: Number(width), height: Number(height) });
+  const [, source, height] = code.match(/src="([^"]*)".* height="(\d+)"/);
+  await page.setViewportSize({ width: 800, height: Number(height) });
   await openPage(new URL(source.replaceAll("&amp;", "&")).hash);
   await page.reload();
   await page.locator(".replicas").waitFor();

@@ -22,30 +22,36 @@ const TYPES = {
 
 /**
  * Serves `folder` under `path`, on a free local port. All other paths are not found, as on a shared host.
- * It sends no cache headers. With `gzip`, it compresses every file.
+ * It sends no cache headers, unless `lasting` lets browsers keep files with a hash in their name for ever. With `gzip`, it
+ * compresses every file. `charset` is the encoding that it declares for texts. It never answers a request that ends with `withholds`.
  *
- * Returns `{ url, requests, fail, stall, close }`. `requests` lists the paths of all GET requests. After a call of `stall`,
+ * Returns `{ url, requests, fail, stall, answerOnce, close }`. `requests` lists the paths of all GET requests. After a call of `stall`,
  * the server no longer answers requests; after `fail(status)`, it answers all with that status.
+ * After `answerOnce(name, body, ending)`, the next request for that file gets this body, as a file with that ending.
  */
-export async function serveSite({ folder = DIST, path = "/some/path/", gzip = false } = {}) {
+export async function serveSite({ folder = DIST, path = "/some/path/", gzip = false, lasting = false, charset = "utf-8", withholds } = {}) {
   let isStalled = false;
   let failure;
   const requests = [];
   const compressed = new Map();
+  const wrong = new Map();
   const server = createServer(async (request, response) => {
-    if (isStalled) return;
+    if (isStalled || (withholds && request.url.endsWith(withholds))) return;
     if (failure) return void response.writeHead(failure).end("out of order");
     const { pathname } = new URL(request.url, "http://localhost");
     if (request.method === "GET") requests.push(pathname);
     const file = fileFor(folder, path, decodeURIComponent(pathname));
-    const body = file && (await readFile(file).catch(() => null));
+    const [wrongBody, ending = extname(file ?? "")] = wrong.get(file) ?? [];
+    wrong.delete(file);
+    const body = wrongBody ?? (file && (await readFile(file).catch(() => null)));
     if (!body) {
       response.writeHead(404, { "content-type": "text/plain" }).end("not found");
       return;
     }
     if (gzip && !compressed.has(file)) compressed.set(file, gzipSync(body));
     if (gzip) response.setHeader("content-encoding", "gzip");
-    response.writeHead(200, { "content-type": TYPES[extname(file)] ?? "application/octet-stream" });
+    if (lasting && /-[0-9a-f]{12}/.test(pathname)) response.setHeader("cache-control", "max-age=31536000, immutable");
+    response.writeHead(200, { "content-type": TYPES[ending]?.replace("utf-8", charset) ?? "application/octet-stream" });
     response.end(compressed.get(file) ?? body);
   });
   await new Promise((resolve, reject) => {
@@ -57,6 +63,7 @@ export async function serveSite({ folder = DIST, path = "/some/path/", gzip = fa
     requests,
     fail: (status) => (failure = status),
     stall: () => (isStalled = true),
+    answerOnce: (name, body, ending) => wrong.set(join(folder, name), [body, ending]),
     close: () =>
       new Promise((resolve) => {
         server.close(resolve);

@@ -207,6 +207,16 @@ pageTest("Back returns to a changed run after a restart and another seed, also a
   }
 });
 
+pageTest("The form for a lesson saves the page with that lesson as one file", START, async ({ page, newProfile }) => {
+  await beginLesson(page);
+  const [download] = await Promise.all([page.waitForEvent("download"), author(page).getByRole("button", { name: "Save as one file" }).click()]);
+  const { page: student } = await newProfile();
+  await student.route("**/lesson.html", async (route) => route.fulfill({ contentType: "text/html", path: await download.path() }));
+  await student.goto(new URL("lesson.html", page.url()).href);
+  await press(student, "Next");
+  await predict(student, "Yes.");
+});
+
 pageTest("A teacher's lesson keeps its answer when the student leaves it, and opens it again", START, async ({ page }) => {
   await beginLesson(page);
   const [download] = await Promise.all([page.waitForEvent("download"), author(page).getByRole("button", { name: "Save as a file" }).click()]);

@@ -6,7 +6,7 @@ import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before } from "node:test";
-import { fileURLToPath } from "node:url";
+import { fileURLToPath, pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 
 import { holds, leader, menu, send } from "./page-actions.mjs";
@@ -72,6 +72,17 @@ pageTest("The page asks for the token, refuses a wrong one, and shows the cluste
   await page.reload();
   await page.locator('[data-source="live"]').waitFor();
   assert.ok(await dialog.isHidden());
+
+  // The page of a node saves itself as one file, which knows neither the token nor the node.
+  await page.getByRole("button", { name: "Share and save" }).click();
+  const [download] = await Promise.all([page.waitForEvent("download"), page.getByRole("button", { name: "Save as one file" }).click()]);
+  const file = join(dir, "saved.html");
+  await download.saveAs(file);
+  const html = await readFile(file, "utf8");
+  const secrets = [TOKEN, new URL(url).host, ...(await page.context().cookies()).map(({ value }) => value)];
+  assert.deepEqual(secrets.filter((secret) => html.includes(secret)), []);
+  await page.goto(pathToFileURL(file).href);
+  await page.locator('[data-source="simulation"]').waitFor({ state: "attached" });
 });
 
 pageTest("Without a token, the page shows the simulation, and a sign-in is possible later", options, async ({ page }) => {

@@ -7,7 +7,7 @@ import { readdir, rm, writeFile } from "node:fs/promises";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { test } from "node:test";
-import { fileURLToPath } from "node:url";
+import { fileURLToPath, pathToFileURL } from "node:url";
 
 import { launchBrowser } from "./browser.mjs";
 import { DIST } from "./static-server.mjs";
@@ -35,6 +35,13 @@ test("trunk serve shows a working page, reloads it when the lessons change, and 
   const file = join(ROOT, "lessons", "trunk-test.txt");
   context.after(() => rm(file, { force: true }));
   await Promise.all([page.waitForEvent("load"), writeFile(file, "changed\n")]);
+  await page.locator("[data-node]").first().waitFor();
+
+  await page.getByRole("button", { name: "Share and save" }).click();
+  const [download] = await Promise.all([page.waitForEvent("download"), page.getByRole("button", { name: "Save as one file" }).click()]);
+  const saved = `${await download.path()}.html`;
+  await download.saveAs(saved);
+  await page.goto(pathToFileURL(saved).href);
   await page.locator("[data-node]").first().waitFor();
 
   assert.deepEqual(exceptions, []);

@@ -1,27 +1,32 @@
 // Downloads and starts the wasm program, shows the progress, and says why if the page cannot start or has crashed. The
 // script is separate from the wasm, because the wasm may be what fails. It uses only syntax that old browsers
-// understand. web/builder/src/program.rs puts it into the head of the page.
+// understand. web/builder/src/program.rs puts it into the head of the page, and one-file.js into that of a saved file.
 
 (function () {
+  /** The URL and the size of the program. A saved file has neither: one-file.js unpacks its program. */
+  var file = document.currentScript.dataset;
   var started = false;
   var complaint = "";
   /** The title and the advice of the message, if there is one. */
   var problem = obstacle();
   /** The part of the program that has arrived, from 0 to 1. */
   var progress = 0;
+  /** Called once if the program cannot start. */
+  var giveUp = function () {};
 
   if (!problem) {
-    window.program = download(document.currentScript.dataset);
+    window.program = prepare();
     window.firstRequest = askWhoServes();
+    window.firstRequest.response.then(playOpening);
   }
   anticipateLook();
 
   /** Returns why the page cannot start, as a title and advice. Returns nothing if it can. */
   function obstacle() {
-    if (location.protocol === "file:") {
+    if (file.program && location.protocol === "file:") {
       return [
         "The page was opened as a file.",
-        "Browsers run it only from a web server. Start one in its folder, for example with “python3 -m http.server”, and open the address that it names.",
+        "This one needs a web server. Start one in its folder, for example with “python3 -m http.server”, and open the address that it names. There, Share makes a file that needs none.",
       ];
     }
     // Of all features that the page needs, browsers got these two last.
@@ -37,30 +42,43 @@
   }
 
   /**
-   * Begins the download. `start` takes wasm-bindgen's function, which compiles the program while it arrives. `running`
-   * resolves when the program runs, with a copy of the response for web/offline/register.js.
+   * Begins the download. `start` takes wasm-bindgen's function, which compiles the program while it arrives, and the
+   * program of a saved file. `running` resolves with a copy of the response for web/offline/register.js when the
+   * program runs, and with nothing if it cannot start.
    */
-  function download(file) {
-    var copy, onRunning;
-    var response = fetch(file.program).then(function (response) {
+  function prepare() {
+    var copy, onSettled;
+    var response = file.program && fetch(file.program).then(function (response) {
       if (!response.ok) throw new Error(file.program + ": " + response.status);
       copy = response.clone();
       count(response.clone().body.getReader(), Number(file.bytes));
       return response;
     });
+    giveUp = function (error) {
+      onSettled();
+      // The host may have sent a wrong file, which the browser's own cache would keep for the next visit.
+      var module = document.querySelector("link[rel=modulepreload]");
+      var suspect = error instanceof WebAssembly.CompileError ? file.program : module && module.href;
+      if (file.program && suspect) fetch(suspect, { cache: "reload" }).then(discard).catch(function () {});
+    };
     return {
-      url: new URL(file.program, location.href).href,
+      url: file.program && new URL(file.program, location.href).href,
       running: new Promise(function (resolve) {
-        onRunning = resolve;
+        onSettled = resolve;
       }),
-      start: function (init) {
-        init({ module_or_path: response }).then(function (wasm) {
+      start: function (init, unpacked) {
+        init({ module_or_path: unpacked || response }).then(function (wasm) {
           started = true;
-          onRunning(copy);
+          onSettled(copy);
           dispatchEvent(new CustomEvent("TrunkApplicationStarted", { detail: { wasm: wasm } }));
         });
       },
     };
+  }
+
+  /** The browser caches a response only if somebody reads it to its end. */
+  function discard(response) {
+    return response.blob();
   }
 
   /** The reader gets the bytes after decompression, so they add up to the size of the file. */
@@ -78,20 +96,40 @@
     // Without a network, only a node on this machine can respond.
     var mayRespond = navigator.onLine || /^(localhost|.+\.localhost|127\.[\d.]+|\[::1\])$/.test(location.hostname);
     return {
-      response: mayRespond ? fetch("./", { method: "HEAD" }).catch(function () {}) : Promise.resolve(),
+      response: file.program && mayRespond ? fetch("./", { method: "HEAD" }).catch(function () {}) : Promise.resolve(),
       sentMs: performance.now(),
     };
+  }
+
+  /**
+   * Replaces the still ring by the recorded beginning of Play, if Play will open and play by itself. The program goes
+   * on from the moment that the recording shows (web/src/browser/opening.rs).
+   */
+  function playOpening(response) {
+    if (document.readyState === "loading") return document.addEventListener("readystatechange", playOpening.bind(null, response), { once: true });
+    var recording = document.getElementById("recording");
+    var view = location.hash ? location.hash.replace(/^#view=/, "") : stored("view") || "play";
+    var isOfNode = response && response.headers.has("served-by");
+    // After a reload or Back, the entry of the history has a name, and the program restores its run.
+    var isNew = history.state === null;
+    if (recording && !problem && view === "play" && !isOfNode && isNew && !matchMedia("(prefers-reduced-motion)").matches) {
+      recording.previousElementSibling.replaceWith(recording.content);
+    }
+  }
+
+  function stored(name) {
+    try {
+      return localStorage.getItem("mini-raft." + name);
+    } catch (error) {
+      // The browser forbids storage, so nothing was stored.
+    }
   }
 
   /** Sets the attributes that the program will set, so that colours and layout do not jump when it starts. */
   function anticipateLook() {
     var root = document.documentElement;
     if (/[#&]embed=\w/.test(location.hash)) root.setAttribute("data-embed", "");
-    try {
-      root.setAttribute("data-theme", localStorage.getItem("mini-raft.theme") || "auto");
-    } catch (error) {
-      // The browser forbids storage, so no theme was stored.
-    }
+    root.setAttribute("data-theme", stored("theme") || "auto");
   }
 
   function showProgress() {
@@ -114,16 +152,18 @@
     strong.textContent = problem[0];
     notice.textContent = "";
     notice.appendChild(strong);
-    notice.appendChild(document.createTextNode(problem[1]));
+    notice.appendChild(document.createTextNode(" " + problem[1]));
   }
 
   function failed(error) {
-    if (!started) {
-      problem = problem || [
+    if (!started && !problem) {
+      var advice = file.program ? "Check your connection, and load the page again." : "The file may be damaged: get it again.";
+      problem = [
         "The page could not start.",
-        "Check your connection, and load the page again. If that does not help, use a current version of Firefox, Chrome, Edge or Safari.",
+        advice + " If that does not help, use a current version of Firefox, Chrome, Edge or Safari.",
       ];
-    } else if (error instanceof WebAssembly.RuntimeError) {
+      giveUp(error);
+    } else if (started && error instanceof WebAssembly.RuntimeError) {
       problem = [
         "The page has stopped.",
         "That is a mistake in it, not in what you did. Load it again to go on. If you report it, add this: " + complaint,
@@ -154,5 +194,7 @@
   document.addEventListener("readystatechange", function () {
     showProgress();
     showProblem();
+    // A saved file that was cut short lacks the script at its end.
+    if (document.readyState === "complete" && !file.program && !window.oneFile) failed();
   });
 })();

@@ -18,9 +18,10 @@
   let isBypassed = false;
 
   const observer = new MutationObserver(remember);
-  addEventListener("DOMContentLoaded", () => {
-    observer.observe(document.body, { subtree: true, childList: true, characterDataOldValue: true });
-  });
+  const observe = () => observer.observe(document.body, { subtree: true, childList: true, characterDataOldValue: true });
+  // A saved file adds this script when its body is there.
+  if (document.body) observe();
+  else addEventListener("DOMContentLoaded", observe);
 
   const itself = (node) => node;
   const itsParent = (node) => node.parentNode;

@@ -7,7 +7,8 @@ if (self.document) {
   onmessage = async ({ data: [script, program, question] }) => {
     self.workerQuestion = question;
     try {
-      const { default: start } = await import(script);
+      // A saved file puts the module before this script (one-file.js).
+      const start = self.initProgram ?? (await import(script)).default;
       await start({ module_or_path: program });
     } catch (error) {
       // The program cannot report that it has not started, or has crashed.

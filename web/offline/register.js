@@ -7,7 +7,7 @@ const DOWNLOAD = `mini-raft download ${new URL("./", location.href)}`;
 /** Saves the worker a second download of the program. The HTTP cache would do that only with the right headers. */
 async function keepProgram({ url, running }) {
   const response = await running;
-  if (await caches.match(url, { ignoreVary: true })) return;
+  if (!response || (await caches.match(url, { ignoreVary: true }))) return;
   await caches.delete(DOWNLOAD);
   await (await caches.open(DOWNLOAD)).put(url, response);
 }

@@ -2,14 +2,17 @@
 //
 // It requests the page itself from the network first, so that a new version appears at once. The other files come from
 // the cache first: their names change with their contents, so a cached file is never out of date.
+//
+// A host may send half of a file, or another one, and call that a success. So the worker checks each copy before it
+// keeps or uses it.
 
-/** The files to cache, relative to this file. web/builder/src/finish.rs writes the list and its fingerprint. */
+/** The files to cache, relative to this file, with their hashes. web/builder/src/finish.rs writes them, and their fingerprint. */
 const FILES = [];
 const FINGERPRINT = "";
 
 const prefix = `mini-raft ${registration.scope} `;
 const cacheName = prefix + FINGERPRINT;
-const kept = new Set(FILES.map((file) => new URL(file, registration.scope).href));
+const kept = new Map(FILES.map(([file, hash]) => [new URL(file, registration.scope).href, hash]));
 /** The name of the cache in which register.js leaves the program, and of the lock that it holds until then. */
 const DOWNLOAD = `mini-raft download ${registration.scope}`;
 
@@ -35,7 +38,8 @@ addEventListener("fetch", (event) => {
   const mayBeOld = event.request.method === "HEAD" && event.request.cache !== "no-store";
   if (mayBeOld && isPart && isHostFailing) return event.respondWith(cachedHeaders(url));
   if (event.request.method !== "GET" || !isPart) return;
-  event.respondWith(event.request.mode === "navigate" ? fromNetworkFirst(event.request, url) : fromCacheFirst(url));
+  const { request } = event;
+  event.respondWith(request.mode === "navigate" ? fromNetworkFirst(request, url) : fromCacheFirst(url, request));
 });
 
 /** Trunk leaves out the leading zeros of a hash. */
@@ -43,17 +47,44 @@ function isNamedByContent(url) {
   return /-[0-9a-f]{12,16}(_bg)?\.\w+$/.test(url);
 }
 
-/** Fills the cache of this version, and downloads only what no other cache has. */
 async function keepFiles() {
-  const cache = await caches.open(cacheName);
-  const keep = async (url) => {
-    // Bypasses the browser's HTTP cache, which may have an older page that names other files.
-    if (!isNamedByContent(url)) return cache.add(new Request(url, { cache: "reload" }));
-    const known = await caches.match(url, { ignoreVary: true });
-    return known ? cache.put(url, known) : cache.add(url);
-  };
-  await Promise.all([...kept].map(keep));
+  await Promise.all([...kept.keys()].map(keep));
   await caches.delete(DOWNLOAD);
+}
+
+/** Returns a whole copy of a file of this version, which is in its cache afterwards. Downloads only what no cache has. */
+async function keep(url) {
+  const own = await cachedCopy(url, { cacheName });
+  if (own) return own;
+  // The caches may have an older page that names other files, and the HTTP cache may have a wrong answer.
+  const known = isNamedByContent(url) && ((await cachedCopy(url)) ?? (await download(url, "default").catch(() => undefined)));
+  const response = known || (await download(url, "reload"));
+  if (!response) throw new Error(`the host does not send all of ${url}`);
+  await (await caches.open(cacheName)).put(url, response.clone());
+  return response;
+}
+
+async function cachedCopy(url, options) {
+  return ifWhole(url, await caches.match(url, { ...options, ignoreVary: true }));
+}
+
+async function download(url, cache) {
+  return ifWhole(url, await fetch(url, { cache }));
+}
+
+/** Returns the response if it is the file of this version. */
+async function ifWhole(url, response) {
+  if (!response?.ok) return undefined;
+  if (url === registration.scope) {
+    // Some hosts add to a page, so its hash says nothing.
+    const html = await response.clone().text();
+    const program = FILES.map(([file]) => file).find((file) => file.endsWith(".wasm"));
+    return html.includes(program) && html.includes("</html>") ? response : undefined;
+  }
+  // Some make pictures smaller. The page starts without these files, so they only must not be the page.
+  if (!isNamedByContent(url)) return response.headers.get("content-type")?.includes("html") ? undefined : response;
+  const digest = new Uint8Array(await crypto.subtle.digest("SHA-256", await response.clone().arrayBuffer()));
+  return `sha256-${btoa(String.fromCharCode(...digest))}` === kept.get(url) ? response : undefined;
 }
 
 /** Timeout for the network, in milliseconds. After it, the cached page is shown. */
@@ -70,17 +101,23 @@ async function fromNetworkFirst(request, url) {
   // Other answers, such as a redirect or a request to sign in, are meant for the user.
   isHostFailing = answer === undefined || answer?.status >= 500 || [408, 429].includes(answer?.status);
   if (answer && !isHostFailing) return answer;
-  return (await caches.match(url, { cacheName, ignoreVary: true })) ?? asked;
+  return (await cachedCopy(url.href, { cacheName })) ?? asked;
 }
 
 /** The status 203 says that these headers may be out of date. */
 async function cachedHeaders(url) {
-  return new Response(null, { status: 203, headers: (await fromCacheFirst(url)).headers });
+  return new Response(null, { status: 203, headers: (await fromCacheFirst(url, url)).headers });
 }
 
-async function fromCacheFirst(url) {
-  const own = await caches.match(url, { cacheName, ignoreVary: true });
-  return own ?? (await caches.match(url, { ignoreVary: true })) ?? fetch(url);
+async function fromCacheFirst(url, request) {
+  if (kept.has(url.href)) return keep(url.href).catch(() => fetch(request));
+  // A page of another version asks. If its copy has not started, it asks again in this mode.
+  if (request.cache === "reload") await forget(url);
+  return (await caches.match(url, { ignoreVary: true })) ?? fetch(request);
+}
+
+async function forget(url) {
+  for (const name of await caches.keys()) await (await caches.open(name)).delete(url, { ignoreVary: true });
 }
 
 /** Deletes the caches of all versions except this one and the previous one. */

@@ -70,9 +70,8 @@ fn mount(node: RwSignal<Option<ServingNode>>) {
         provide_context(connection);
         provide_context(run);
         provide_context(SharedViews::new(run, prefs));
-        if let Some(start) = document().get_element_by_id("start") {
-            start.remove();
-        }
+        let played_ms = browser::end_loading();
+        run.update(|session| session.continue_opening(played_ms));
         let news = RwSignal::new(String::new());
         frame_loop::start(run, dispatcher, prefs, connection, news);
         follow_layout(prefs);

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result};
-use data_encoding::HEXLOWER;
+use data_encoding::{BASE64, HEXLOWER};
 use sha2::{Digest, Sha256};
 
 /// Returns all files in this folder and in those below it.
@@ -35,6 +35,16 @@ pub(crate) fn write_named(folder: &Path, stem: &str, ending: &str, text: &str) -
 /// Returns the hash that a file's name contains.
 pub(crate) fn fingerprint(bytes: &[u8]) -> String {
     HEXLOWER.encode(&Sha256::digest(bytes)[..8])
+}
+
+/// Returns the hash by which browsers check a file or a script.
+pub(crate) fn integrity(bytes: impl AsRef<[u8]>) -> String {
+    format!("sha256-{}", BASE64.encode(&Sha256::digest(bytes)))
+}
+
+/// Returns the text with a byte order mark, which makes browsers read it as UTF-8 whatever the host declares.
+pub(crate) fn marked_as_utf8(text: &str) -> String {
+    format!("\u{feff}{}", text.trim_start_matches('\u{feff}'))
 }
 
 pub(crate) fn read(file: &Path) -> Result<String> {

@@ -1,15 +1,14 @@
 //! Prepares a page for publication: adds its scripts, its style sheet, a strict Content-Security-Policy, and the worker
 //! that makes the page work offline.
 
-use std::fs;
 use std::path::Path;
+use std::{env, fs};
 
 use anyhow::{Context, Result};
-use data_encoding::BASE64;
-use sha2::{Digest, Sha256};
 
-use crate::files::{files_in, fingerprint, read, write, write_named};
-use crate::html::{tags, without_comments};
+use crate::files::{files_in, fingerprint, integrity, read, write, write_named};
+use crate::html::{insert_at, tags, without_comments};
+use crate::preview::{ADDRESS, PICTURE, add_picture};
 use crate::program::add_program;
 use crate::style::add_style;
 
@@ -19,12 +18,13 @@ const POLICY_MARKER: &str = "<!-- The Content-Security-Policy comes here";
 
 /// Finishes the page in `folder`, which trunk or [`crate::build`] has built.
 pub(crate) fn finish(root: &Path, folder: &Path) -> Result<()> {
-    add_program(root, folder)?;
     add_style(root, folder)?;
+    add_program(root, folder)?;
     let page = folder.join("index.html");
     let html = add_offline_script(&read(&page)?, root, folder)?;
-    let html = without_comments(&add_policy(&html)?);
-    write(&page, &html)?;
+    let mut html = add_policy(html)?;
+    add_picture(&mut html, env::var(ADDRESS).ok().as_deref(), root, folder)?;
+    write(&page, &without_comments(&html))?;
     write_offline_worker(root, folder)
 }
 
@@ -41,17 +41,17 @@ fn add_offline_script(html: &str, root: &Path, folder: &Path) -> Result<String> 
 }
 
 /// Adds the policy. It allows inline scripts, such as the one that starts the wasm, by their hashes.
-fn add_policy(html: &str) -> Result<String> {
-    if is_for_trunk_serve(html) {
+fn add_policy(mut html: String) -> Result<String> {
+    if is_for_trunk_serve(&html) {
         println!(
             "no Content-Security-Policy: trunk changes its script for reloading while it serves the page"
         );
-        return Ok(html.to_owned());
+        return Ok(html);
     }
-    let inline = tags(html, "script").into_iter().filter(|script| script.attribute("src").is_none());
+    let inline = tags(&html, "script").into_iter().filter(|script| script.attribute("src").is_none());
     let hashes: String = inline
         .filter_map(|script| html[script.span.end..].split_once("</script>"))
-        .map(|(text, _)| format!(" 'sha256-{}'", BASE64.encode(&Sha256::digest(text))))
+        .map(|(text, _)| format!(" '{}'", integrity(text)))
         .collect();
     let policy = [
         "default-src 'none'",
@@ -67,22 +67,26 @@ fn add_policy(html: &str) -> Result<String> {
         "form-action 'none'",
     ]
     .join("; ");
-    let offset = html.find(POLICY_MARKER).context("index.html has lost the comment at the policy's place")?;
-    let meta = format!("<meta http-equiv=\"Content-Security-Policy\" content=\"{policy}\" />\n    ");
-    Ok(format!("{}{meta}{}", &html[..offset], &html[offset..]))
+    let meta = format!("<meta http-equiv=\"Content-Security-Policy\" content=\"{policy}\" />");
+    insert_at(&mut html, POLICY_MARKER, &meta)?;
+    Ok(html)
 }
 
 /// Writes `sw.js`, the worker that caches all files that are in the folder at this point.
 fn write_offline_worker(root: &Path, folder: &Path) -> Result<()> {
     let mut files = files_in(folder)?;
+    // Only chat programs fetch that picture.
+    files.retain(|file| !file.ends_with(PICTURE));
     files.sort();
     let mut contents = Vec::new();
     let mut names = Vec::new();
     for file in &files {
-        contents.extend(fs::read(file)?);
+        let content = fs::read(file)?;
         let name = file.strip_prefix(folder)?.to_str().context("a file's name is not UTF-8")?;
         // Browsers request the folder, not index.html by name.
-        names.push(format!("\"./{}\"", if name == "index.html" { "" } else { name }));
+        let name = if name == "index.html" { "" } else { name };
+        names.push(format!("[\"./{name}\",\"{}\"]", integrity(&content)));
+        contents.extend(content);
     }
     let worker = read(&root.join("web/offline/sw.js"))?
         .replace("const FILES = []", &format!("const FILES = [{}]", names.join(",")))
@@ -100,7 +104,8 @@ mod tests {
     const BUILT: &str = "<html><head>\n<!-- The Content-Security-Policy comes here. -->\n\
         <!-- The scripts that start the program come here. -->\n\
         <!-- The style sheet comes here. -->\n\
-        <script type=\"module\">start()</script>\n</head></html>\n";
+        <script type=\"module\">start()</script>\n<script src=\"./one-file-1.js\"></script>\n</head>\n\
+        <!-- The recorded beginning of Play comes here. --></html>\n";
 
     #[test]
     fn a_finished_page_has_one_style_sheet_a_policy_and_a_worker_that_knows_every_file() {
@@ -109,6 +114,8 @@ mod tests {
         fs::create_dir(folder).unwrap();
         fs::write(folder.join("index.html"), BUILT).unwrap();
         fs::write(folder.join("program_bg.wasm"), [0; 1000]).unwrap();
+        fs::write(folder.join("program.js"), "").unwrap();
+        fs::write(folder.join("one-file-1.js"), "start()").unwrap();
         finish(&root(), folder).unwrap();
 
         let mut names: Vec<String> = fs::read_dir(folder)
@@ -116,7 +123,7 @@ mod tests {
             .map(|entry| entry.unwrap().file_name().into_string().unwrap())
             .collect();
         names.sort();
-        let [_, offline, wasm, style, worker] = &names[..] else { panic!("{names:?}") };
+        let [_, _, _, _, _, style, worker] = &names[..] else { panic!("{names:?}") };
         assert_eq!(worker, "sw.js");
 
         let html = read(&folder.join("index.html")).unwrap();
@@ -127,8 +134,11 @@ mod tests {
         assert!(!html.contains("<!--"), "{html}");
 
         let worker = read(&folder.join(worker)).unwrap();
+        for name in names[1..names.len() - 1].iter().map(String::as_str).chain([""]) {
+            assert!(worker.contains(&format!("[\"./{name}\",\"sha256-")), "{name} in {worker}");
+        }
         assert!(
-            worker.contains(&format!("FILES = [\"./\",\"./{offline}\",\"./{wasm}\",\"./{style}\"]")),
+            worker.contains("1.js\",\"sha256-DIm7WJS6ZKDYe5qFLPy+h4JFI9Bol5QmYC57mt3Fb00=\"]"),
             "{worker}"
         );
         assert!(!worker.contains("FINGERPRINT = \"\""), "{worker}");

@@ -3,6 +3,8 @@
 
 use std::ops::Range;
 
+use anyhow::{Context, Result};
+
 /// An element's opening tag, and its position.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Tag<'a> {
@@ -51,6 +53,13 @@ pub(crate) fn tags<'a>(html: &'a str, name: &str) -> Vec<Tag<'a>> {
             Some(Tag { text: &html[span.clone()], span })
         })
         .collect()
+}
+
+/// Inserts a text before the comment that begins like this.
+pub(crate) fn insert_at(html: &mut String, marker: &str, text: &str) -> Result<()> {
+    let offset = html.find(marker).with_context(|| format!("index.html has lost its comment {marker}"))?;
+    html.insert_str(offset, &format!("{text}\n    "));
+    Ok(())
 }
 
 /// Removes all comments, with the white space after them.

@@ -14,6 +14,7 @@ mod effort;
 mod files;
 mod finish;
 mod html;
+mod preview;
 mod program;
 mod rustflags;
 #[cfg(feature = "build")]

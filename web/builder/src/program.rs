@@ -1,18 +1,20 @@
-//! Adds the scripts that download and start the page's wasm program.
+//! Adds the scripts that download and start the page's wasm program, and the recording that plays meanwhile.
 
 use std::fs;
 use std::path::Path;
 
 use anyhow::{Context, Result};
 
-use crate::files::{files_in, read, write};
+use crate::files::{files_in, integrity, marked_as_utf8, read, write};
+use crate::html::{insert_at, tags};
 
-/// The comment in `index.html` that marks the place of the scripts.
-const MARKER: &str = "<!-- The scripts that start the program come here";
+/// The comments in `index.html` that mark the places of the scripts and of the recording.
+const SCRIPTS_MARKER: &str = "<!-- The scripts that start the program come here";
+const RECORDING_MARKER: &str = "<!-- The recorded beginning of Play comes here";
 /// How wasm-bindgen ends the name of the program. Its JavaScript has `.js` instead.
 const WASM_ENDING: &str = "_bg.wasm";
 
-/// Adds the scripts to the page in `folder`, which must hold the program.
+/// Adds all that to the page in `folder`, which must hold the program, and link to its style sheet.
 ///
 /// `start.js` is part of the page, so that the download begins without another round trip. It gets the program's size
 /// from here, because the headers of a host that compresses do not have it.
@@ -23,15 +25,49 @@ pub(crate) fn add_program(root: &Path, folder: &Path) -> Result<()> {
         .find_map(|file| file.file_name()?.to_str()?.strip_suffix(WASM_ENDING))
         .with_context(|| format!("{} holds no wasm program", folder.display()))?;
     let bytes = fs::metadata(folder.join(format!("{name}{WASM_ENDING}")))?.len();
-    let start = read(&root.join("web/assets/start.js"))?;
-    let scripts = format!(
-        "<script data-program=\"./{name}{WASM_ENDING}\" data-bytes=\"{bytes}\">\n{start}</script>\n    \
-         <link rel=\"modulepreload\" href=\"./{name}.js\" crossorigin />\n    \
-         <script type=\"module\">import init from \"./{name}.js\"; window.program?.start(init);</script>\n    "
-    );
     let page = folder.join("index.html");
     let mut html = read(&page)?;
-    let offset = html.find(MARKER).context("index.html has lost the comment at the place of the scripts")?;
-    html.insert_str(offset, &scripts);
-    write(&page, &html)
+    let start = read(&root.join("web/assets/start.js"))?;
+    let parts = parts(&html, name, &start, folder)?;
+    let scripts = format!(
+        "<script id=\"starter\" data-program=\"./{name}{WASM_ENDING}\" data-bytes=\"{bytes}\">{start}</script>\n    \
+         <script id=\"parts\" type=\"application/json\">{parts}</script>\n    \
+         <link rel=\"modulepreload\" href=\"./{name}.js\" crossorigin />\n    \
+         <script type=\"module\">import init from \"./{name}.js\"; window.program?.start(init);</script>"
+    );
+    insert_at(&mut html, SCRIPTS_MARKER, &scripts)?;
+    let recording = read(&root.join("web/assets/opening.svg"))?;
+    insert_at(&mut html, RECORDING_MARKER, &format!("<template id=\"recording\">{recording}</template>"))?;
+    write(&page, &marked_as_utf8(&html))
+}
+
+/// Lists what `web/assets/one-file.js` puts into a saved file, as JSON. A page without HTTPS cannot compute hashes, so
+/// they come from here.
+fn parts(html: &str, program: &str, start: &str, folder: &Path) -> Result<String> {
+    let name_of = |url: &str| url.rsplit('/').next().unwrap_or_default().to_owned();
+    let hash_of = |name: &str| {
+        fs::read(folder.join(name)).map(integrity).with_context(|| format!("the page lacks {name}"))
+    };
+    let sheets = tags(html, "link").into_iter().filter(|link| link.attribute("rel") == Some("stylesheet"));
+    let (own, scripts): (Vec<String>, Vec<String>) = tags(html, "script")
+        .iter()
+        .filter_map(|script| script.attribute("src").map(name_of))
+        .partition(|name| name.starts_with("one-file"));
+    let parts = sheets
+        .filter_map(|link| Some(("style", name_of(link.attribute("href")?))))
+        .chain(
+            scripts
+                .into_iter()
+                .map(|name| (if name.starts_with("worker") { "worker" } else { "script" }, name)),
+        )
+        .chain([("bindings", format!("{program}.js")), ("program", format!("{program}{WASM_ENDING}"))])
+        .map(|(role, name)| {
+            Ok(format!(r#"{{"role":"{role}","url":"./{name}","hash":"{}"}}"#, hash_of(&name)?))
+        });
+    Ok(format!(
+        r#"{{"startHash":"{}","ownHash":"{}","parts":[{}]}}"#,
+        integrity(start),
+        hash_of(own.first().context("index.html has lost one-file.js")?)?,
+        parts.collect::<Result<Vec<_>>>()?.join(",")
+    ))
 }

@@ -2,9 +2,10 @@
 
 use std::path::Path;
 
-use anyhow::{Context, Result};
+use anyhow::Result;
 
-use crate::files::{files_in, read, write, write_named};
+use crate::files::{files_in, marked_as_utf8, read, write, write_named};
+use crate::html::insert_at;
 
 /// The comment in `index.html` that marks the place of the link.
 const MARKER: &str = "<!-- The style sheet comes here";
@@ -15,11 +16,10 @@ const LAST: [&str; 3] = ["embed.css", "projector.css", "handout.css"];
 
 /// Writes the joined sheet into `folder`, and links it in the page there.
 pub(crate) fn add_style(root: &Path, folder: &Path) -> Result<()> {
-    let name = write_named(folder, "style", "css", &joined(&root.join("style"))?)?;
+    let name = write_named(folder, "style", "css", &marked_as_utf8(&joined(&root.join("style"))?))?;
     let page = folder.join("index.html");
     let mut html = read(&page)?;
-    let offset = html.find(MARKER).context("index.html has lost the comment at the style sheet's place")?;
-    html.insert_str(offset, &format!("<link rel=\"stylesheet\" href=\"./{name}\" />\n    "));
+    insert_at(&mut html, MARKER, &format!("<link rel=\"stylesheet\" href=\"./{name}\" />"))?;
     write(&page, &html)
 }
 

@@ -27,8 +27,8 @@ pub(crate) fn post_build(root: &Path) -> Result<()> {
     }
     let page = PathBuf::from(variable("TRUNK_STAGING_DIR")?);
     if variable("TRUNK_PROFILE")? != "release" {
-        add_program(root, &page)?;
-        return add_style(root, &page);
+        add_style(root, &page)?;
+        return add_program(root, &page);
     }
     finish(root, &page)?;
     compress_all(&page, Effort::Full)?;

@@ -48,8 +48,9 @@ impl WebWorker {
     }
 
     fn spawn(request: &str) -> Option<WebWorker> {
-        // The page's head names the script that wasm-bindgen has made for the program.
-        let bindings = find("link[rel=modulepreload]")?.unchecked_into::<HtmlLinkElement>().href();
+        // The page's head names the script that wasm-bindgen has made for the program. In a saved file, the worker has it.
+        let bindings =
+            find("link[rel=modulepreload]").map(|link| link.unchecked_into::<HtmlLinkElement>().href());
         let worker = WebWorker(web_sys::Worker::new(&SCRIPT.with(JsValue::as_string)?).ok()?);
         worker
             .0

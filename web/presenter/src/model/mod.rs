@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use mini_raft_core::sim::{Machine, World};
 
+pub mod address;
 pub mod arrangement;
 pub mod causes;
 pub mod client_calls;

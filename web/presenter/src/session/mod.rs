@@ -18,6 +18,7 @@ mod live;
 mod message_log;
 pub mod odds;
 mod open;
+mod opening;
 mod outbox;
 mod player;
 mod queries;
@@ -55,7 +56,7 @@ pub use self::run::ActiveRun;
 pub use self::selection::SelectionState;
 pub use self::settings::SettingsView;
 use self::settings::settings_view;
-pub use self::share::ShareView;
+pub use self::share::{PageFile, ShareView};
 pub use self::view_options::ViewOptions;
 use crate::model::PageView;
 use crate::msg::{

@@ -11,6 +11,20 @@ pub const TOO_MANY_EVENTS: &str =
 /// Notice that the browser has failed to make a file.
 pub const NOT_SAVED: &str = "The browser could not make this file, so nothing was saved.";
 
+/// The warning beside a link to a file, or to a server on this computer.
+pub const LOCAL_LINK: &str = "This link works only on this computer. For other people, use “Save as one file”, or put the page on a web host.";
+
+/// The page is being saved as one file.
+pub const PACKING: &str = "Packing the page …";
+
+/// The reason why the page is not saved as one file.
+pub const PARTS_MISSING: &str = "Nothing was saved, because the page could not get all its parts. Check your connection, load the page again, and try once more.";
+
+/// Says that the page was saved as one file.
+pub fn saved_as(name: &str) -> String {
+    format!("Look for {name} in your downloads.")
+}
+
 /// Notice that the end of the run is not saved, because a scenario has a maximum length.
 pub const ONLY_AN_HOUR: &str =
     "A link or a scenario file holds an hour of simulated time: what came later in this run is left out.";

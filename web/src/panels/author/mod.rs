@@ -6,12 +6,14 @@ mod tests;
 use leptos::prelude::*;
 use mini_raft_course::authoring::{LessonForm, Suggestion, Suggestions, label};
 use mini_raft_presenter::msg::{Msg, PlaybackMsg};
-use mini_raft_presenter::session::{lesson_draft, lesson_key, lesson_suggestions, question_suggestions};
+use mini_raft_presenter::session::{
+    PageFile, lesson_draft, lesson_key, lesson_suggestions, question_suggestions,
+};
 use mini_raft_presenter::shared::text_to_link;
 
 use crate::browser;
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
-use crate::ui::{CopyField, Modal, named, sentence};
+use crate::ui::{CopyField, LocalLinkWarning, Modal, SaveOneFile, named, sentence};
 
 /// What the dialog is for.
 const ABOUT: &str = "What you have done by hand becomes the solution of a task. Fill in what your students read. They can open \
@@ -186,10 +188,12 @@ fn Finished(suggestions: StoredValue<Suggestions>, form: RwSignal<LessonForm>) -
     let is_wrong = move || !draft.read().1.is_empty();
     let mistakes =
         move || draft.get().1.into_iter().map(|line| view! { <li>{sentence(line)}</li> }).collect_view();
-    let link = Signal::derive(move || match text_to_link(&draft.read().0) {
-        Ok(link) if !is_wrong() => format!("{}#own={link}", browser::address()),
+    let fragment = Memo::new(move |_| match text_to_link(&draft.read().0) {
+        Ok(link) if !is_wrong() => format!("#own={link}"),
         _ => String::new(),
     });
+    let link = Signal::derive(move || browser::address() + &fragment.read());
+    let file = Signal::derive(move || PageFile::new(&form.read().title, fragment.get()));
     let try_it = move |_| {
         dispatcher.send(Msg::OpenFile { name: FILE.to_owned(), text: draft.get_untracked().0 });
         open.set(false);
@@ -206,11 +210,14 @@ fn Finished(suggestions: StoredValue<Suggestions>, form: RwSignal<LessonForm>) -
                 <button class="primary" type="button" disabled=is_wrong on:click=try_it>"Try it"</button>
                 <button type="button" disabled=is_wrong on:click=save>"Save as a file"</button>
             </p>
-            <div hidden=move || link.read().is_empty()>
+            <div hidden=move || fragment.read().is_empty()>
+                <p class="note">"Students can open the lesson without a network, from one file that has the whole page in it:"</p>
+                <SaveOneFile file is_primary=false/>
+                <LocalLinkWarning/>
                 <CopyField name="Link to the lesson" button="Copy link" rows=2 text=link/>
             </div>
-            <p class="note" hidden=move || is_wrong() || !link.read().is_empty()>
-                "The lesson is too long for a link. Send the file."
+            <p class="note" hidden=move || is_wrong() || !fragment.read().is_empty()>
+                "The lesson is too long for a link. Press “Save as a file”, and send that."
             </p>
         </section>
     }

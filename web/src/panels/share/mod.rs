@@ -6,6 +6,7 @@ mod tests;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use mini_raft_presenter::model::RunSource;
+use mini_raft_presenter::model::address::works_for_others;
 use mini_raft_presenter::model::fragment::PANELS;
 use mini_raft_presenter::msg::{FileFormat, Msg, ShareMsg};
 use mini_raft_presenter::session::{PageSession, ShareView};
@@ -15,7 +16,7 @@ use super::diagram::Diagram;
 use crate::browser::{self, PictureFormat, use_connection};
 use crate::panels::stage::SlideLogs;
 use crate::state::{PageView, Preferences, Refresh, use_dispatcher, use_preferences, use_run};
-use crate::ui::{CopyField, Modal};
+use crate::ui::{CopyField, LocalLinkWarning, Modal, SaveOneFile};
 
 /// Chat programs refuse longer links.
 const CHAT_LETTERS_MAX: usize = 2_000;
@@ -36,13 +37,19 @@ fn Contents() -> impl IntoView {
     let run = use_run();
     let share = run.view(Refresh::Event, |session| session.share.clone());
     let source = run.view(Refresh::Event, PageSession::source);
+    let screen = run.view(Refresh::Event, PageSession::link_to_screen);
+    let is_file_first = !works_for_others(&browser::address());
     view! {
         <div class="help-scroll" tabindex="0" data-scrolls="">
             <p class="error" role="alert">{move || share.read().error.clone()}</p>
+            {is_file_first.then(|| view! { <OneFile is_primary=true/> })}
+            <Show when=move || source.get() == RunSource::Simulation>
+                <Link share/>
+            </Show>
+            {(!is_file_first).then(|| view! { <OneFile is_primary=false/> })}
             <Show when=move || source.get() == RunSource::Simulation>
                 <div>
-                    <Link share/>
-                    <Embed share/>
+                    <Embed share screen/>
                     <Files/>
                     <Lesson/>
                 </div>
@@ -50,6 +57,30 @@ fn Contents() -> impl IntoView {
             <Pictures/>
             <Show when=move || source.get() != RunSource::MessageLog><Print/></Show>
         </div>
+    }
+}
+
+#[component]
+fn OneFile(is_primary: bool) -> impl IntoView {
+    let (run, projector) = (use_run(), use_preferences().projector);
+    let file = run.view(Refresh::Event, move |session| session.page_file(projector.get()));
+    let shows_lesson = run.view(Refresh::Event, PageSession::shows_lesson);
+    let opens = move || match shows_lesson.get() {
+        _ if file.read().link.is_empty() => {
+            "It cannot hold what is on the screen, so it opens as the page does at its plain address."
+        }
+        true => "It opens at this step of the lesson, without your progress.",
+        false => "It opens paused at this moment.",
+    };
+    view! {
+        <section>
+            <h3>"The whole page as one file"</h3>
+            <p>
+                "Send it by mail, or put it on a stick or into Moodle or Canvas. A double-click opens it, without a network. "
+                {opens}
+            </p>
+            <SaveOneFile file=file.into() is_primary/>
+        </section>
     }
 }
 
@@ -73,6 +104,7 @@ fn Link(#[prop(into)] share: Signal<ShareView>) -> impl IntoView {
         <section>
             <h3>"Link to this moment"</h3>
             <div hidden=has_none>
+                <LocalLinkWarning/>
                 <CopyField name="Link" button="Copy link" rows=2 text=link.into()/>
                 <p class="files choices">
                     <Checkbox name="in the projector view" on=for_projector/>
@@ -82,7 +114,7 @@ fn Link(#[prop(into)] share: Signal<ShareView>) -> impl IntoView {
                     {move || text::count(length() as u64)} " characters."
                 </p>
                 <p class="warning" hidden=move || length() <= CHAT_LETTERS_MAX>
-                    "Many chat programs refuse a link of more than 2,000 characters. Save the run as a scenario file below, and send that."
+                    "Many chat programs refuse a link of more than 2,000 characters. Save the page as one file, and send that."
                 </p>
             </div>
         </section>
@@ -90,20 +122,19 @@ fn Link(#[prop(into)] share: Signal<ShareView>) -> impl IntoView {
 }
 
 #[component]
-fn Embed(#[prop(into)] share: Signal<ShareView>) -> impl IntoView {
+fn Embed(#[prop(into)] share: Signal<ShareView>, #[prop(into)] screen: Signal<String>) -> impl IntoView {
     let shown = [true, false, false].map(RwSignal::new);
     // The embedded run does not play at first, so that readers see the moment that was shared.
     let plays = RwSignal::new(false);
     let code = move || {
         let panels = PANELS[1..].iter().zip(shown).filter(|(_, shown)| shown.get()).map(|(panel, _)| *panel);
-        let share = share.read();
-        let size = embed_size(shown.map(|shown| shown.get()), share.nodes);
-        embed_code(&browser::address(), &share.fragment, panels, plays.get(), size)
+        let height = embed_height(shown[0].get(), share.read().nodes);
+        embed_code(&browser::address(), &screen.read(), panels, plays.get(), height)
     };
     let prefs = PANEL_NAMES.into_iter().zip(shown).map(|(name, on)| view! { <Checkbox name on/> });
     let is_of_node = use_connection().node.read_untracked().is_some();
     view! {
-        <section hidden=move || share.read().fragment.is_empty()>
+        <section hidden=move || screen.read().is_empty()>
             <h3>"Within another page"</h3>
             <p class="files choices">
                 <span>"Show, beside the stage:"</span>
@@ -120,26 +151,25 @@ fn Embed(#[prop(into)] share: Signal<ShareView>) -> impl IntoView {
     }
 }
 
-/// The width and height of a frame in which all of these panels are seen, in CSS pixels.
-fn embed_size([logs, side, _]: [bool; 3], nodes: usize) -> (usize, usize) {
+/// The height of a frame in which the stage and the logs are seen, in CSS pixels.
+fn embed_height(has_logs: bool, nodes: usize) -> usize {
     // A row for each log, below the legend.
-    let logs_height = if logs { 80 + 30 * nodes } else { 0 };
-    (if side { 1_140 } else { 800 }, 560 + logs_height)
+    560 + if has_logs { 80 + 30 * nodes } else { 0 }
 }
 
-/// The element that shows this run, within another page.
+/// The element that shows a link within another page, as wide as its column.
 fn embed_code<'p>(
     address: &str,
     fragment: &str,
     panels: impl Iterator<Item = &'p str>,
     plays: bool,
-    (width, height): (usize, usize),
+    height: usize,
 ) -> String {
     let panels: String = panels.map(|panel| format!(",{panel}")).collect();
     let play = if plays { "&play" } else { "" };
     let source = format!("{address}{fragment}&embed=stage{panels}{play}").replace('&', "&amp;");
     format!(
-        "<iframe src=\"{source}\" title=\"Mini-Raft\" width=\"{width}\" height=\"{height}\" allow=\"clipboard-write\"></iframe>"
+        "<iframe src=\"{source}\" title=\"Mini-Raft\" width=\"100%\" frameborder=\"0\" height=\"{height}\" allow=\"clipboard-write\"></iframe>"
     )
 }
 
@@ -253,7 +283,7 @@ fn Print() -> impl IntoView {
         }
         let ask = move || {
             // A frame that may not open dialogs ignores the call, without an error.
-            if window().top().ok().flatten() != Some(window()) {
+            if browser::is_in_frame() {
                 error.try_set(
                     "If no dialog for printing opens, open the full page and print there.".to_owned(),
                 );

@@ -16,7 +16,7 @@ async fn the_link_and_the_embed_code_lead_to_the_run_and_show_what_was_chosen() 
     let mounted = Mounted::new(move || {
         view! {
             <Link share/>
-            <Embed share/>
+            <Embed share screen=Signal::derive(move || share.read().fragment.clone())/>
         }
     });
     settled().await;
@@ -46,5 +46,5 @@ async fn the_link_and_the_embed_code_lead_to_the_run_and_show_what_was_chosen() 
 
     share.set(ShareView { fragment: format!("#s=1.{}&t=7", "a".repeat(2_000)), ..ShareView::default() });
     settled().await;
-    assert_eq!(mounted.count(".warning:not([hidden])"), 1, "a file is better than so long a link");
+    assert_eq!(mounted.count(".note + .warning:not([hidden])"), 1, "a file is better than so long a link");
 }

@@ -11,11 +11,12 @@ use mini_raft_presenter::panels::typed_logs::reading::ReadingNote;
 use mini_raft_presenter::panels::typed_logs::strings;
 use mini_raft_presenter::panels::typed_logs::view;
 use mini_raft_presenter::panels::typed_logs::view::{Start, TypedView, scenario, typed_view};
+use mini_raft_presenter::session::PageFile;
 
 use self::grid::Grid;
 use crate::browser;
 use crate::state::{is_small_window, use_dispatcher, use_preferences};
-use crate::ui::{CopyField, Modal};
+use crate::ui::{CopyField, LocalLinkWarning, Modal, SaveOneFile};
 
 /// The dialog, open while `prefs.typed_logs_open` is true.
 #[component]
@@ -198,11 +199,15 @@ fn Outlook(view: Memo<TypedView>) -> impl IntoView {
 
 #[component]
 fn Link(view: Memo<TypedView>) -> impl IntoView {
-    let text = Signal::derive(move || format!("{}#logs={}", browser::address(), view.read().link));
+    let fragment = move || format!("#logs={}", view.read().link);
+    let text = Signal::derive(move || browser::address() + &fragment());
+    let file = Signal::derive(move || PageFile::new("Logs", fragment()));
     view! {
         <details hidden=move || view.read().link.is_empty()>
             <summary>"A link to these logs"</summary>
+            <LocalLinkWarning/>
             <CopyField name="Link to these logs" button="Copy link" rows=2 text/>
+            <SaveOneFile file is_primary=false/>
         </details>
     }
 }

@@ -29,6 +29,12 @@ pub fn pill_width(words: &str) -> f64 {
     (PILL_FONT * text_width(words) + 2.0 * PILL_PADDING + 4.0).round()
 }
 
+/// Returns the markup of a shape alone.
+#[cfg(test)]
+pub(crate) fn figure(shape: &MessageShape) -> String {
+    sprite(shape).1
+}
+
 /// Returns how far a shape extends from its centre to both sides.
 pub fn reach(shape: &MessageShape) -> f64 {
     sprite(shape).0

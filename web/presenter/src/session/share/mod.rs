@@ -1,11 +1,13 @@
 //! Shares a run as a link, saves it as a file, and runs its edited script.
 
 mod export;
+mod page_file;
 
 use mini_raft_core::scenario::link::{TooLong, to_link};
 use mini_raft_core::scenario::{self, Scenario, limits};
 
 use self::export::{rust_test, shiviz, slug, trace};
+pub use self::page_file::PageFile;
 use super::counterexample::Counterexamples;
 use super::example;
 use super::library::Library;

@@ -1,0 +1,70 @@
+//! What the page opens when it is saved as one file, or embedded in another page.
+
+use super::export::slug;
+use crate::session::{EXAMPLE_LOG, PageSession, Subject};
+
+/// A file with the whole page in it.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct PageFile {
+    pub name: String,
+    pub title: String,
+    /// The fragment that it opens. Without one, it opens as the plain address does.
+    pub link: String,
+}
+
+impl PageFile {
+    /// Returns the file that opens this link. `subject` is the name of what it shows.
+    pub fn new(subject: &str, link: String) -> PageFile {
+        let subject = Some(subject.trim()).filter(|subject| !subject.is_empty() && !link.is_empty());
+        let stem = subject.map(|subject| slug(subject, '-')).filter(|stem| !stem.is_empty());
+        PageFile {
+            name: format!("{}.html", stem.as_deref().unwrap_or("mini-raft")),
+            title: subject.map_or("Mini-Raft".to_owned(), |subject| format!("{subject} · Mini-Raft")),
+            link,
+        }
+    }
+}
+
+impl PageSession {
+    /// Returns the link to what is on the screen: the step of a lesson, or else the moment of the run at the last
+    /// refresh of the share dialog. Empty if no link can hold it.
+    pub fn link_to_screen(&self) -> String {
+        match self.message_log() {
+            // Other message logs come from a file, or from a server on this computer.
+            Some(log) if log.file.link == EXAMPLE_LOG => Subject::link(self),
+            _ if self.shows_lesson() => self.course.link(),
+            _ => self.share.fragment.clone(),
+        }
+    }
+
+    /// Returns the file that opens what is on the screen, in its view.
+    pub fn page_file(&self, is_on_projector: bool) -> PageFile {
+        let (lesson, mut link) = (self.course.lesson_of(self.run()), self.link_to_screen());
+        if !link.is_empty() && lesson.is_none() {
+            link += &format!("&view={}", self.view().name());
+        }
+        if !link.is_empty() && is_on_projector {
+            link += "&projector";
+        }
+        PageFile::new(lesson.map_or(&self.run().scenario.name, |open| &open.attempt.lesson.title), link)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::msg::{CourseMsg, Msg, ShareMsg};
+    use crate::session::tests::session;
+
+    #[test]
+    fn the_file_of_a_lesson_opens_its_step_and_has_no_answers() {
+        let (mut teacher, mut student) = (session(), session());
+        teacher.update(Msg::OpenLink("#questions=1.1".to_owned()));
+        let before = teacher.page_file(true);
+        teacher.update(CourseMsg::Answer(vec!["No.".to_owned()]));
+        teacher.update(ShareMsg::Refresh);
+        assert!(teacher.progress().said.is_some());
+        assert_eq!((&teacher.page_file(true), &*before.link), (&before, "#questions=1.1&projector"));
+        student.update(Msg::OpenLink(before.link));
+        assert!(student.shows_lesson() && student.progress().said.is_none());
+    }
+}

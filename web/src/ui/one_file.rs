@@ -1,0 +1,44 @@
+//! The way to hand something to people who cannot open a link to this page.
+
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+use mini_raft_presenter::model::address::works_for_others;
+use mini_raft_presenter::session::PageFile;
+use mini_raft_presenter::text;
+
+use crate::browser;
+
+/// The button that saves the page as one file, and how that went.
+#[component]
+pub fn SaveOneFile(file: Signal<PageFile>, is_primary: bool) -> impl IntoView {
+    let (status, is_busy) = (RwSignal::new(String::new()), RwSignal::new(false));
+    let save = move |_| {
+        if is_busy.get_untracked() {
+            return;
+        }
+        is_busy.set(true);
+        status.set(text::share::PACKING.to_owned());
+        let PageFile { name, title, link } = file.get_untracked();
+        spawn_local(async move {
+            let result = browser::save_page(&name, &title, &link).await;
+            // The dialog may be closed meanwhile.
+            status.try_set(
+                result.map_or(text::share::PARTS_MISSING.to_owned(), |()| text::share::saved_as(&name)),
+            );
+            is_busy.try_set(false);
+        });
+    };
+    view! {
+        <p class="files">
+            <button class:primary=is_primary type="button" on:click=save>"Save as one file"</button>
+            <span class="note" role="status">{status}</span>
+        </p>
+    }
+}
+
+/// A warning beside a link to this page, if other people cannot open it.
+#[component]
+pub fn LocalLinkWarning() -> impl IntoView {
+    (!works_for_others(&browser::address()))
+        .then(|| view! { <p class="warning">{text::share::LOCAL_LINK}</p> })
+}
