@@ -290,7 +290,7 @@ fn a_request_and_its_tally_find_room_at_every_size_and_cover_nothing() {
 #[test]
 fn every_callout_of_the_lessons_has_its_title_and_leaves_the_cut_in_sight() {
     let (mut faults, mut boxes) = (Vec::new(), 0);
-    for lesson in 0..16 {
+    for lesson in 0..PageSession::new(1.0).course.syllabus.lessons().len() {
         let mut session = PageSession::new(1.0);
         session.update(Msg::OpenLink(format!("#lesson={lesson}")));
         for page in 0..session.course.open().expect("it is open").attempt.pages.len() {
