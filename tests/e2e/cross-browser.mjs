@@ -116,7 +116,7 @@ async function showsPlayAndLearn(page) {
   const underline = await page.run(() => getComputedStyle(document.querySelector(".lesson [data-glossary]")).textDecorationLine);
   assert.equal(underline, "underline", "a term shows that it explains itself");
   await page.click(".lesson-next");
-  await page.until("its button has done the step", () => /step 2 /.test(document.querySelector(".lesson-place").textContent));
+  await page.until("its button has done the step", () => document.querySelector(".lesson-steps li:nth-child(2) [aria-current]") !== null);
   assert.equal(await page.run(() => document.querySelector('[data-kv="node-0:city"]').textContent.trim()), "Oslo");
   assert.ok(await page.run(fits), "Learn fits the window");
 }

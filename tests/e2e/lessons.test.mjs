@@ -8,7 +8,8 @@ import { card, course, openCourse, pageIs, predict, press, proceed, says, taskIs
 import { becomes, choose, chooseScenario, cutIs, frame, menu, paused, play, select, send, speed, switchView, time } from "./page-actions.mjs";
 
 const kind = (page) => card(page).getAttribute("data-page");
-const stepLabel = (page) => page.locator(".lesson-place").textContent();
+const CURRENT_PAGE = ".lesson-steps [aria-current]";
+const pageName = (page) => page.locator(CURRENT_PAGE).getAttribute("aria-label");
 
 pageTest("The main button leads through a lesson, and the student solves its task", { fragment: "#lesson=1" }, async ({ page }) => {
   await says(page, "Lesson 1 · step 1 of");
@@ -76,7 +77,7 @@ pageTest("A step can be done by hand, also on a projector", { fragment: "#lesson
   await page.locator("[data-projector]").waitFor();
   await choose(page, "node-0", "Isolate");
   await play(page);
-  await says(page, "step 2 of");
+  await page.locator(`${CURRENT_PAGE}[aria-label="Step 1, page 2"]`).waitFor();
   await paused(page);
 });
 
@@ -107,9 +108,9 @@ pageTest("By keyboard, the main button keeps the focus, and the form is a few ke
   await page.keyboard.press("Enter");
   await pageIs(page, "card");
   await isAt(".lesson-next");
-  const before = await stepLabel(page);
+  const before = await pageName(page);
   await page.keyboard.press("Enter");
-  await eventually(page, "the next page", (before) => document.querySelector(".lesson-place").textContent !== before, before);
+  await page.locator(`${CURRENT_PAGE}:not([aria-label="${before}"])`).waitFor();
   await isAt(".lesson-next");
 
   await openPage("#lesson=2.5");
@@ -123,12 +124,12 @@ pageTest("By keyboard, the main button keeps the focus, and the form is a few ke
 
 pageTest("The page and the run outlast a reload, another view, and another scenario", { fragment: "#lesson=0" }, async ({ page }) => {
   await proceed(page);
-  const left = [await stepLabel(page), await time(page)];
-  assert.match(left[0], /^Lesson 0 · step 2 of/);
+  const left = [await pageName(page), await time(page)];
+  assert.equal(left[0], "Step 1, page 2");
   const assertKept = async () => {
     await page.locator(".lesson-next").waitFor();
     await frame(page);
-    assert.deepEqual([await stepLabel(page), await time(page)], left);
+    assert.deepEqual([await pageName(page), await time(page)], left);
   };
   await page.reload();
   await assertKept();

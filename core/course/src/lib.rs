@@ -14,6 +14,7 @@
 //! - [`typed_logs`]: reads logs as people write them, and finds out whether they can exist.
 //! - [`odds`]: how a run may go on from a moment, and how likely each outcome is.
 
+pub mod answer;
 pub mod attempt;
 pub mod authoring;
 #[cfg(test)]

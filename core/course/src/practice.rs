@@ -205,6 +205,10 @@ fn lesson(scenario: &Scenario, more: Vec<Step>, at: Micros, answer: Question, as
         Question::CouldBeLost(_) => ("What can still be lost?", MAJORITY),
         _ => ("What does a crash take away?", DISK),
     };
+    let question_about = match answer {
+        Question::CouldBeLost(node) | Question::Forgotten(node) => Some(vec![node.to_string()]),
+        _ => None,
+    };
     let because = because.to_owned();
     Lesson {
         title: title.to_owned(),
@@ -215,7 +219,7 @@ fn lesson(scenario: &Scenario, more: Vec<Step>, at: Micros, answer: Question, as
         tasks: Vec::new(),
         steps: Vec::new(),
         until: at,
-        guide: Guide::default(),
+        guide: Guide { question_about, ..Guide::default() },
     }
 }
 

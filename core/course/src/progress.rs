@@ -6,6 +6,8 @@ use mini_raft_sim::hash::Fnv1a;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use crate::answer::AnswerPart;
+
 /// How the names of teachers' lessons begin.
 const OWN: &str = "own-";
 
@@ -53,8 +55,11 @@ impl Series {
 pub struct LessonProgress {
     /// The current step, counted from 0.
     pub at: usize,
-    /// The prediction, in words.
+    /// The prediction, in the words that it had then. `None` until the student has answered.
     pub said: Option<String>,
+    /// The same as a value. `None` if an earlier release has stored it, which knew only the words.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub answer: Option<Vec<AnswerPart>>,
     /// Whether the run has shown the answer.
     pub seen: bool,
     /// The tasks that are solved, counted from 0.
@@ -145,7 +150,8 @@ impl Progress {
         for (name, theirs) in &other.lessons {
             let ours = self.lessons.entry(name.clone()).or_insert_with(|| theirs.clone());
             if ours.said.is_none() {
-                (ours.said, ours.missed) = (theirs.said.clone(), theirs.missed);
+                (ours.said, ours.answer, ours.missed) =
+                    (theirs.said.clone(), theirs.answer.clone(), theirs.missed);
             }
             ours.seen |= theirs.seen;
             add_new(&mut ours.solved, &theirs.solved);

@@ -111,8 +111,8 @@ mod tests {
     #[wasm_bindgen_test]
     fn keys_and_values_are_no_terms() {
         assert_eq!(
-            found("Set log to “a term”, leader = x, in the log"),
-            [("log", None), ("“a term”", None), ("leader = x", None), ("log", Some("log"))]
+            found("Set “log” to “a term”, leader = x, in the log"),
+            [("“log”", None), ("“a term”", None), ("leader = x", None), ("log", Some("log"))]
         );
     }
 }

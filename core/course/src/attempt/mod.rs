@@ -23,6 +23,7 @@ use self::begin_run::{RunOf, card_times};
 pub use self::demo::{Demo, DemoStep};
 pub use self::out_of_reach::Obstacle;
 pub use self::pages::{Page, pages};
+use crate::answer::{AnswerPart, is_same_answer};
 use crate::lesson::Lesson;
 use crate::lesson::guide::{CardPage, Select};
 use crate::parts::{Part, Parts};
@@ -100,6 +101,11 @@ impl Attempt {
     /// the last page.
     pub fn position(&self) -> usize {
         self.first_page_of(self.state.progress.at).saturating_add(self.state.page).min(self.pages.len() - 1)
+    }
+
+    /// The step to which each page belongs, counted from 0. Links and the card count these.
+    pub fn steps(&self) -> &[usize] {
+        &self.steps
     }
 
     /// The position of the first page of this step, or else that of the last page.
@@ -183,11 +189,23 @@ impl Attempt {
         self.is_unanswered() && self.page() == Page::Question
     }
 
-    /// Takes the student's answer. `right` is the right one, in the same words.
-    pub fn answer(&mut self, said: String, right: &str) {
+    /// Takes the student's answer, and its words.
+    pub fn answer(&mut self, answer: Vec<AnswerPart>, words: String, right: &[AnswerPart]) {
         let progress = &mut self.state.progress;
-        progress.missed = said != right;
-        progress.said = Some(said);
+        progress.missed = !is_same_answer(&answer, right);
+        (progress.answer, progress.said) = (Some(answer), Some(words));
+    }
+
+    /// The names of the servers and clients that the current page is about. `None` if the lesson does not say.
+    pub fn subject(&self) -> Option<&[String]> {
+        let guide = &self.lesson.guide;
+        match self.page() {
+            Page::Card(page) => guide.cards[page].about.as_deref(),
+            Page::Question => guide.question_about.as_deref(),
+            Page::Answer => guide.answer_about.as_deref(),
+            Page::Task(task) => guide.tasks_about.get(task).map(Vec::as_slice),
+            Page::Idea => guide.idea_about.as_deref(),
+        }
     }
 
     /// The parts that this page introduces.

@@ -5,10 +5,12 @@ use mini_raft_protocol::{EntryId, Index, Node, NodeId, RoleName, Switchable};
 use mini_raft_sim::cluster::event::MessageKind;
 use mini_raft_sim::cluster::{Machine, World};
 use mini_raft_sim::judge::Standing;
+use serde_json::Value;
 
 use super::{lesson, lessons, steps};
 use crate::attempt::{Attempt, Page};
-use crate::lesson::RightAnswer;
+use crate::lesson::{Lesson, RightAnswer, library};
+use crate::progress::LessonProgress;
 
 /// Returns the world that a student sees beside the page of a lesson that has these words.
 fn world_at(number: usize, words: &str) -> World {
@@ -21,6 +23,36 @@ fn world_at(number: usize, words: &str) -> World {
     let moments = run.judges().iter().map(|judge| judge.met_at().expect("each page comes true"));
     let at = moments.max().unwrap_or(lesson.start.at);
     lesson.start.play(&lesson.steps, Vec::new(), at).expect("a short run").world().clone()
+}
+
+/// So a page can be reworded, and the same servers stand out.
+#[test]
+fn whom_a_page_is_about_does_not_depend_on_its_words() {
+    fn reword(value: &mut Value) {
+        match value {
+            Value::Array(items) => items.iter_mut().for_each(reword),
+            Value::Object(fields) => fields.iter_mut().for_each(|(name, value)| match value.as_str() {
+                Some(text) if ["say", "ask", "because", "idea"].contains(&&**name) => {
+                    *value = text.replace("node-", "server ").chars().take(400).collect::<String>().into();
+                }
+                _ => reword(value),
+            }),
+            _ => {}
+        }
+    }
+    let subjects = |lesson: &Lesson| {
+        let mut attempt = Attempt::new(lesson.clone(), LessonProgress::default());
+        Vec::from_iter((0..attempt.pages.len()).map(|position| {
+            attempt.go_to(position);
+            attempt.subject().map(<[String]>::to_vec)
+        }))
+    };
+    for builtin in library() {
+        let (stem, lesson) = (builtin.stem, &builtin.lesson());
+        let mut file: Value = serde_json::from_str(builtin.json).expect(stem);
+        reword(&mut file);
+        assert_eq!(subjects(&Lesson::from_json(&file.to_string()).expect(stem)), subjects(lesson), "{stem}");
+    }
 }
 
 fn node(world: &World, id: u32) -> &Node<Switchable> {

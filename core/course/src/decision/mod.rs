@@ -15,6 +15,7 @@ use mini_raft_protocol::{
 };
 use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::{Event, EventKind, Flight, NetworkPayload, World};
+use serde::{Deserialize, Serialize};
 
 pub use self::consequence::{Consequence, Harm};
 
@@ -22,7 +23,8 @@ pub use self::consequence::{Consequence, Harm};
 pub(crate) const INDEX_MAX: Index = Index(12);
 
 /// What a server does with a message.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum Decision {
     /// It answers a RequestVote with yes.
     GrantVote,

@@ -23,8 +23,14 @@ pub struct Guide {
     pub reasons: Vec<Option<String>>,
     /// Whether a question about who could win supposes that all servers run and all links work.
     pub all_back: bool,
-    /// The servers and clients that the page of the answer is about, if the author names them.
+    /// The servers and clients that the page of the question is about, if the lesson says so.
+    pub question_about: Option<Vec<String>>,
+    /// The same for the page of the answer.
     pub answer_about: Option<Vec<String>>,
+    /// The same for the last page.
+    pub idea_about: Option<Vec<String>>,
+    /// The same for each task. It is never unknown: what happened just before a task began is not its subject.
+    pub tasks_about: Vec<Vec<String>>,
     /// The parts of earlier lessons that this one does not need.
     pub hides: Parts,
 }
@@ -38,7 +44,7 @@ pub struct CardPage {
     pub scene: Option<usize>,
     /// What the student reads. An empty line begins a paragraph, and `**term**` is bold.
     pub say: String,
-    /// The servers and clients that the text is about, if the author names them.
+    /// The servers and clients that the text is about, if the lesson says so.
     pub about: Option<Vec<String>>,
     /// The button plays the run until this is true.
     pub when: Option<Check>,

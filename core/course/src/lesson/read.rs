@@ -6,7 +6,7 @@ use mini_raft_sim::scenario::{self, Check, EventLike, Mistakes, limits};
 use mini_raft_sim::scenario_reader::{self, Action, Bounds, Field, Object, condition, steps};
 
 use super::guide::{CardPage, Guide, Introduced};
-use super::read_guide::{about, flag, guide, hidden, introduced};
+use super::read_guide::{about, first_server, flag, guide, hidden, introduced};
 use super::{Card, Choice, Forbidden, Lesson, Logs, Prediction, Question, Sheet, StartingPoint, Task};
 use crate::attempt::checklist::requirements;
 use crate::moves::by_hand;
@@ -95,8 +95,9 @@ fn whole(object: &Object<'_>) -> Option<Lesson> {
     let tasks = object.required("tasks").one_or_more(TASKS, |field| task(field, &start));
     object.refuse_others();
     let (title, idea, prediction) = (title?, idea?, prediction?);
-    let (tasks, introduced, part_names) = tasks?.into_iter().collect();
-    (guide.tasks, guide.part_names) = (introduced, part_names);
+    let (tasks, introduced, part_names, tasks_about) = tasks?.into_iter().collect();
+    (guide.tasks, guide.part_names, guide.tasks_about) = (introduced, part_names, tasks_about);
+    guide.idea_about = first_server(&idea);
     Some(Lesson { title, idea, start, cards, prediction, tasks, steps, until: bounds.until, guide })
 }
 
@@ -153,7 +154,11 @@ fn asked(object: &Object<'_>, before: usize, bounds: &Bounds, guide: &mut Guide)
     let ask = sentence(&object.required("ask"));
     let answer = question(&object.required("answer"), bounds, guide);
     let because = sentence(&object.optional("because")).unwrap_or_default();
-    guide.answer_about = about(object, bounds);
+    guide.question_about = about(object.given("ask_about"), ask.as_deref(), bounds);
+    // Servers that are the answer stand out rather than one that the reason mentions.
+    let reason =
+        Some(&*because).filter(|_| !matches!(answer, Some(Question::Nodes(_) | Question::CouldWin(_))));
+    guide.answer_about = about(object.given("about"), reason, bounds);
     Some(Prediction { before, ask: ask?, answer: answer?, because })
 }
 
@@ -212,7 +217,7 @@ fn choice(field: &Field<'_>, bounds: &Bounds) -> Option<(Choice, Option<String>)
     Some((Choice { say: say?, when: when? }, why))
 }
 
-fn task(field: &Field<'_>, lesson: &StartingPoint) -> Option<(Task, Introduced, Texts)> {
+fn task(field: &Field<'_>, lesson: &StartingPoint) -> Option<(Task, Introduced, Texts, Vec<String>)> {
     let object = field.object()?;
     let own = if object.given("scenario").is_some() { Some(start(&object)?) } else { None };
     let bounds = bounds(own.as_ref().unwrap_or(lesson), &object);
@@ -223,6 +228,7 @@ fn task(field: &Field<'_>, lesson: &StartingPoint) -> Option<(Task, Introduced, 
     let solution = steps(&object.required("solution"), &bounds);
     let wrong = object.required("wrong").one_or_more(TASKS, |field| Some(steps(field, &bounds)));
     let introduced = introduced(&object);
+    let about = about(object.given("about"), say.as_deref(), &bounds).unwrap_or_default();
     let names =
         object.given("parts").and_then(|field| part_names(&field, when.as_ref()?)).unwrap_or_default();
     object.refuse_others();
@@ -231,6 +237,7 @@ fn task(field: &Field<'_>, lesson: &StartingPoint) -> Option<(Task, Introduced, 
         Task { say, when, start: own, forbid, hints, solution, wrong, until: bounds.until },
         introduced,
         names,
+        about,
     ))
 }
 

@@ -1,6 +1,6 @@
 //! From the JSON of the cards to their pages.
 
-use mini_raft_protocol::Index;
+use mini_raft_protocol::{Index, NodeId};
 use mini_raft_sim::scenario_reader::{Bounds, Field, Object, condition, steps};
 
 use super::guide::{CardPage, Guide, Introduced, Scene, Select};
@@ -55,13 +55,24 @@ pub(super) fn introduced(object: &Object<'_>) -> Introduced {
     Introduced { parts, terms: terms.into_iter().flatten().collect() }
 }
 
-/// Reads `about` of a page or a question.
-pub(super) fn about(object: &Object<'_>, bounds: &Bounds) -> Option<Vec<String>> {
+/// Reads whom a page is about: those in this field, or without it the first server in its text.
+pub(super) fn about(field: Option<Field<'_>>, text: Option<&str>, bounds: &Bounds) -> Option<Vec<String>> {
     let name = |field: &Field<'_>| match field.text(1..=NAME_BYTES)? {
         name if name.starts_with("node-") => node(field, bounds).map(|node| node.to_string()),
         client => Some(client.to_owned()),
     };
-    object.given("about")?.list(SUBJECTS)?.iter().map(name).collect()
+    match field {
+        Some(field) => field.list(SUBJECTS)?.iter().map(name).collect(),
+        None => first_server(text?),
+    }
+}
+
+/// Returns the first name of a server in a text, as a list.
+pub(super) fn first_server(text: &str) -> Option<Vec<String>> {
+    let mut words = text.split(|sign: char| !sign.is_ascii_alphanumeric() && sign != '-');
+    words
+        .find(|word| word.starts_with("node-") && word.parse::<NodeId>().is_ok())
+        .map(|name| vec![name.to_owned()])
 }
 
 /// Reads a field that is false by default.
@@ -100,7 +111,8 @@ fn page(object: &Object<'_>, bounds: &Bounds) -> Option<CardPage> {
     if select.is_some() {
         introduces.parts = introduces.parts.with(Part::Inspector);
     }
-    let (about, reveals) = (about(object, bounds), flag(&object.optional("reveals")));
+    let about = about(object.given("about"), say.as_deref(), bounds);
+    let reveals = flag(&object.optional("reveals"));
     Some(CardPage { card: 0, scene: None, say: say?, about, when, button, introduces, select, reveals })
 }
 

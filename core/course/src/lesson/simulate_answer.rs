@@ -5,6 +5,7 @@ use mini_raft_protocol::{EntryId, Index, NodeId, Term};
 use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::{Command, Machine, Target, World};
 use mini_raft_sim::scenario::Step;
+use serde::{Deserialize, Serialize};
 
 use super::{Lesson, Question};
 use crate::trial::Trial;
@@ -22,7 +23,8 @@ const ENTRIES_AT_RISK_MAX: u64 = 20;
 const AFTER_CRASH: Micros = Micros::from_millis(200);
 
 /// Something that a student can mark.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum Mark {
     /// A whole node, such as one that could win an election.
     Node(NodeId),

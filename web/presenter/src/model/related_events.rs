@@ -8,18 +8,45 @@ use super::causes::{cause_of, contributing_events, cut_of, effects};
 use super::past_events::Past;
 use crate::msg::Selection;
 
-/// The label of a cause.
-pub const CAUSE: &str = "Because";
-/// The label of an effect.
-pub const EFFECT: &str = "Led to";
+/// How an event is related to the selection.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Relation {
+    Cause,
+    Effect,
+    /// It sent the message.
+    Sent,
+    /// It cut the link.
+    Cut,
+    /// It did this to the entry.
+    Proposed,
+    Appended,
+    Committed,
+    Removed,
+}
+
+impl Relation {
+    /// Returns the words before the event.
+    pub fn label(self) -> &'static str {
+        match self {
+            Relation::Cause => "Because",
+            Relation::Effect => "Led to",
+            Relation::Sent => "Sent",
+            Relation::Cut => "Cut by",
+            Relation::Proposed => "Proposed",
+            Relation::Appended => "Put into a log",
+            Relation::Committed => "Committed",
+            Relation::Removed => "Removed",
+        }
+    }
+}
 
 /// Maximum number of effects.
 const EFFECTS_MAX: usize = 12;
 /// Maximum number of events about a log entry.
 const ENTRY_EVENTS_MAX: usize = 12;
 
-/// An event, and the label that says how it is related to the selection.
-pub type Related<'a> = (&'static str, &'a Event);
+/// An event, and how it is related to the selection.
+pub type Related<'a> = (Relation, &'a Event);
 
 /// Returns the events that explain the selection, the cause first. For an event, they include its effects. For a node,
 /// there are none: see [`reason`].
@@ -28,17 +55,26 @@ pub fn related<'a>(world: &World, past: Past<'a>, selection: Selection) -> Vec<R
         Selection::Nothing | Selection::Node(_) => Vec::new(),
         Selection::Message(id) => {
             let Some(sent) = sending(world, past, id) else { return Vec::new() };
-            cause_of(past, sent).map(|event| (CAUSE, event)).into_iter().chain([("Sent", sent)]).collect()
+            cause_of(past, sent)
+                .map(|event| (Relation::Cause, event))
+                .into_iter()
+                .chain([(Relation::Sent, sent)])
+                .collect()
         }
         Selection::Link { from, to } => {
             let (from, to) = (NodeId(from), NodeId(to));
             let is_cut = world.network().is_cut(from, to);
-            cut_of(past, from, to).filter(|_| is_cut).map(|event| ("Cut by", event)).into_iter().collect()
+            cut_of(past, from, to)
+                .filter(|_| is_cut)
+                .map(|event| (Relation::Cut, event))
+                .into_iter()
+                .collect()
         }
         Selection::Event(seq) => {
             let Some(event) = past.event(seq) else { return Vec::new() };
-            let causes = contributing_events(past, event).into_iter().map(|cause| (CAUSE, cause));
-            let led_to = effects(past, event, EFFECTS_MAX).into_iter().map(|effect| (EFFECT, effect));
+            let causes = contributing_events(past, event).into_iter().map(|cause| (Relation::Cause, cause));
+            let led_to =
+                effects(past, event, EFFECTS_MAX).into_iter().map(|effect| (Relation::Effect, effect));
             causes.chain(led_to).collect()
         }
         Selection::Entry { node, index } => {
@@ -62,18 +98,18 @@ fn entry_events(past: Past<'_>, id: EntryId, is_committed: bool) -> Vec<Related<
     let is_in = |first: Index, last: Index| (first..=last).contains(&id.index);
     let how = |event: &Event| match &event.kind {
         EventKind::Append { entries } => {
-            entries.iter().any(|entry| entry.id() == id).then_some("Put into a log")
+            entries.iter().any(|entry| entry.id() == id).then_some(Relation::Appended)
         }
         EventKind::Fact(Fact::Proposed { first, count }) if event.term == id.term => {
-            is_in(*first, Index(first.0 + count.saturating_sub(1))).then_some("Proposed")
+            is_in(*first, Index(first.0 + count.saturating_sub(1))).then_some(Relation::Proposed)
         }
         // A commit in an earlier term than the entry's own concerns another entry at this index. If this entry is not
         // committed, every commit does.
         EventKind::Fact(Fact::Committed { from, to, .. }) if is_committed && event.term >= id.term => {
-            is_in(from.next(), *to).then_some("Committed")
+            is_in(from.next(), *to).then_some(Relation::Committed)
         }
         EventKind::Fact(Fact::ConflictRemoved { ours, last, .. }) if ours.term <= id.term => {
-            is_in(ours.index, *last).then_some("Removed")
+            is_in(ours.index, *last).then_some(Relation::Removed)
         }
         _ => None,
     };

@@ -149,8 +149,11 @@ impl From<RoleName> for NodeState {
 impl NodeView {
     /// The accessible name, such as `node-0, leader, term 3`.
     pub fn label(&self) -> String {
-        let why =
-            if self.word() == MemberKind::Forgetful.follower() { " since it lost its disk" } else { "" };
+        let why = if (self.state, self.member) == (NodeState::Follower, MemberKind::Forgetful) {
+            " since it lost its disk"
+        } else {
+            ""
+        };
         let clock = self.clock.iter().map(|rate| format!(", clock {rate}")).collect::<String>();
         let inferred = if self.is_role_inferred || self.is_term_inferred { ", inferred" } else { "" };
         format!("{}, {}{why}, term {}{clock}{inferred}", self.names.node(self.node), self.word(), self.term)

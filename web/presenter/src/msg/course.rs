@@ -1,5 +1,6 @@
 //! Messages about the lessons.
 
+use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::syllabus::Unit;
 
 use super::Direction;
@@ -17,8 +18,8 @@ pub enum CourseMsg {
     Proceed,
     /// Shows the next or the previous page.
     Turn(Direction),
-    /// Answers the question with these choices, or with a number.
-    Answer(Vec<String>),
+    /// Answers the question.
+    Answer(Vec<AnswerPart>),
     /// Gives the next hint.
     Hint,
     /// Begins the current page again.

@@ -1,5 +1,7 @@
 //! The scenario with which Play opens: the Raft of the paper, with requests that people can read.
 
+use std::sync::LazyLock;
+
 use mini_raft_core::kv::{ClientId, Op};
 use mini_raft_core::scenario::{Scenario, Step};
 use mini_raft_core::sim::{Command, EventKind, Target};
@@ -14,6 +16,9 @@ use super::run::ActiveRun;
 const NAME: &str = "Five servers keep the same data";
 const ABOUT: &str = "Five servers run Raft as the paper describes it, without PreVote and CheckQuorum. A client changes a \
                      name until you send a request.";
+const NAME_WITHOUT_COUNT: &str = "Servers keep the same data";
+const ABOUT_WITHOUT_COUNT: &str = "Servers run Raft as the paper describes it, without PreVote and CheckQuorum. A client \
+                                   changes a name until you send a request.";
 
 /// A client waits 500 ms for a crashed server. In a network as slow as this one, that is no longer than an election.
 const SETUP: &str = r#"{
@@ -21,6 +26,9 @@ const SETUP: &str = r#"{
     "config": { "election_timeout_ms": [400, 900], "heartbeat_ms": 200, "pre_vote": false, "check_quorum": false },
     "network": { "latency_ms": [68, 82] }
 }"#;
+/// The scenario without its texts and its client.
+static EMPTY: LazyLock<Scenario> =
+    LazyLock::new(|| Scenario::from_json(SETUP).expect("the scenario of Play is valid"));
 
 // Links only count the requests of this client, so the following constants must never change.
 const CLIENT: &str = "app";
@@ -41,26 +49,34 @@ const STILL_WRITING: &str = "app is still trying to change name, and could overw
 const FLIGHT_MS: f64 = 1_125.0;
 
 pub(super) fn scenario() -> Scenario {
-    let setup = Scenario::from_json(SETUP).expect("the scenario of Play is valid");
-    unabridged(setup, REQUESTS).expect("the client has so many requests")
+    unabridged(EMPTY.clone(), REQUESTS).expect("the client has so many requests")
 }
 
-/// Whether this is that scenario, also with the steps that somebody has added and shared.
+/// Whether this is that scenario, also with the steps that somebody has added and shared. It is known by a request of its
+/// client, or by its timers and its network if the visitor has stopped the client before the first.
 pub(super) fn is(scenario: &Scenario) -> bool {
-    scenario.name == NAME
+    let (setup, own) = (&scenario.setup, &EMPTY.setup);
+    let is_in_script = |step: &Step| {
+        let number = step.at.0.saturating_sub(FIRST_MS * 1_000) / (EVERY_MS * 1_000);
+        is_scripted(&step.command) && *step == request(number as usize)
+    };
+    setup.without.is_empty()
+        && ((setup.config == own.config && setup.network == own.network)
+            || scenario.steps.iter().any(is_in_script))
 }
 
 /// Returns the name or the description of a run, without the number of servers if its settings or steps change that.
-/// Links keep the number, because the name identifies the scenario.
 pub fn without_old_count(run: &ActiveRun, words: &str) -> String {
     let has_other_count = || {
-        run.scenario.setup.nodes != 5
+        run.scenario.setup.nodes != EMPTY.setup.nodes
             || run.timeline().journal().iter().any(|(_, command)| matches!(command, Command::Members { .. }))
     };
-    match words.strip_prefix("Five servers") {
-        Some(rest) if is(&run.scenario) && has_other_count() => format!("Servers{rest}"),
-        _ => words.to_owned(),
+    match words {
+        NAME if has_other_count() => NAME_WITHOUT_COUNT,
+        ABOUT if has_other_count() => ABOUT_WITHOUT_COUNT,
+        _ => words,
     }
+    .to_owned()
 }
 
 /// Returns the speed at which the scenario opens. Older links have it with a faster network.
@@ -150,26 +166,32 @@ pub(super) fn forbids(run: &ActiveRun, commands: &[Command]) -> Option<&'static 
 }
 
 /// Returns what a link needs: the scenario without its texts and its client's requests, and the number of these. `None`
-/// unless [`unabridged`] makes the same run of that.
+/// unless [`unabridged`] makes the same run of that, with the same name.
 pub(super) fn abridged(scenario: &Scenario) -> Option<(Scenario, usize)> {
     let mut rest = Scenario { name: String::new(), about: String::new(), ..scenario.clone() };
     rest.steps.retain(|step| !is_scripted(&step.command));
     let requests = scenario.steps.len() - rest.steps.len();
-    (is(scenario) && unabridged(rest.clone(), requests)?.steps == scenario.steps).then_some((rest, requests))
+    let whole = is(scenario).then(|| unabridged(rest.clone(), requests))??;
+    (whole.name == scenario.name && whole.steps == scenario.steps).then_some((rest, requests))
 }
 
 /// Adds the texts, and the first so many requests of the client. `None` if it has fewer before the end of the run.
 pub(super) fn unabridged(mut scenario: Scenario, requests: usize) -> Option<Scenario> {
     for number in 0..requests {
-        let at = Micros::from_millis(FIRST_MS + number as u64 * EVERY_MS);
-        if number == REQUESTS || at > scenario.until {
+        let request = request(number);
+        if number == REQUESTS || request.at > scenario.until {
             return None;
         }
-        let op = Op::Set { key: KEY.into(), value: VALUES[number % VALUES.len()].into() };
-        let command = Command::Request { client: ClientId::new(CLIENT), op, to: Target::Leader, once: false };
-        scenario.steps.insert(scenario.steps.partition_point(|step| step.at < at), Step { at, command });
+        scenario.steps.insert(scenario.steps.partition_point(|step| step.at < request.at), request);
     }
     Some(Scenario { name: NAME.to_owned(), about: ABOUT.to_owned(), ..scenario })
+}
+
+/// Returns the client's request with this number, counted from 0.
+fn request(number: usize) -> Step {
+    let op = Op::Set { key: KEY.into(), value: VALUES[number % VALUES.len()].into() };
+    let command = Command::Request { client: ClientId::new(CLIENT), op, to: Target::Leader, once: false };
+    Step { at: Micros::from_millis(FIRST_MS + number as u64 * EVERY_MS), command }
 }
 
 fn is_scripted(command: &Command) -> bool {

@@ -53,7 +53,7 @@ pub fn message(case: &Case) -> String {
     }
 }
 
-/// Puts a decision into words. The progress stores them, and two decisions never have the same.
+/// Puts a decision into words. Two decisions never have the same.
 pub fn answer(decision: &Decision) -> String {
     match decision {
         Decision::GrantVote => "grant the vote".to_owned(),

@@ -320,7 +320,7 @@ mod tests {
     fn a_colon_in_a_key_does_not_end_a_request() {
         let op = Op::Set { key: "user: 1".into(), value: "Ada".into() };
         let kind = EventKind::Invoke { client: ClientId::new(YOU), request: 1, op };
-        assert_eq!(brief_event(&at_node(0, kind)), "You want to set user: 1 to “Ada”");
+        assert_eq!(brief_event(&at_node(0, kind)), "You want to set “user: 1” to “Ada”");
     }
 
     #[test]

@@ -9,27 +9,14 @@ pub const ANSWER_FIRST: &str = "First answer the question of the lesson: what do
 /// The notice after a file with the progress was opened.
 pub const PROGRESS_OPENED: &str = "Your progress in the lessons now includes that in the file.";
 
-/// What separates the parts of an answer.
-const SEPARATOR: &str = ", ";
-
 /// Joins the parts of an answer.
 pub fn answer(parts: &[String]) -> String {
-    if parts.is_empty() { "none of them".to_owned() } else { parts.join(SEPARATOR) }
+    if parts.is_empty() { "none of them".to_owned() } else { parts.join(", ") }
 }
 
-/// Returns the positions of the choices that an answer consists of, or `None` if it has other words. A choice may
-/// itself contain the separator.
-///
-/// The stored progress has an answer only in words, which keep their meaning when a lesson gets other choices.
-pub fn chosen(said: &str, choices: &[&str]) -> Option<Vec<usize>> {
-    if let Some(only) = choices.iter().position(|choice| *choice == said) {
-        return Some(vec![only]);
-    }
-    let with_first = |(first, choice): (usize, &&str)| {
-        let rest = chosen(said.strip_prefix(choice)?.strip_prefix(SEPARATOR)?, &choices[first + 1..])?;
-        Some([first].into_iter().chain(rest.into_iter().map(|later| first + 1 + later)).collect())
-    };
-    if said == answer(&[]) { Some(Vec::new()) } else { choices.iter().enumerate().find_map(with_first) }
+/// Says that a link names a step behind the last one.
+pub fn no_such_step(step: usize, count: usize) -> String {
+    format!("The link asks for step {step}, but this lesson ends with step {count}. This is its last page.")
 }
 
 /// Describes a log by the terms of its entries. A dot is a missing entry.

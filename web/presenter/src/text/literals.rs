@@ -7,24 +7,16 @@ use std::ops::Range;
 
 /// Returns the byte ranges of the literals in a sentence, in order.
 ///
-/// These are `node-3`, `next_index`, `--join`, `“Oslo”`, `city = Oslo`, and the key and the value in `set city to Oslo`.
+/// These are `node-3`, `next_index`, `--join`, `“Oslo”` and `city = Oslo`.
 pub fn literals(sentence: &str) -> Vec<Range<usize>> {
     let mut found = Vec::new();
-    let mut value_start = None;
     let mut start = 0;
     while let Some(first) = sentence[start..].chars().next() {
-        let (before, rest) = sentence.split_at(start);
+        let rest = &sentence[start..];
         let word = first_word(rest);
-        let is_key = (before.ends_with("set ") || before.ends_with("Set "))
-            && before.split_whitespace().next_back().is_some_and(|verb| verb.eq_ignore_ascii_case("set"))
-            && rest[word.len()..].starts_with(" to ");
-        let is_literal = is_key || value_start == Some(start) || is_code(word);
-        if is_key {
-            value_start = Some(start + word.len() + " to ".len());
-        }
         let length = quotation_length(rest)
             .or_else(|| assignment_length(rest))
-            .or((is_literal && !word.is_empty()).then_some(word.len()));
+            .or(is_code(word).then_some(word.len()));
         found.extend(length.map(|length| start..start + length));
         start += length.unwrap_or(word.len().max(first.len_utf8()));
     }
@@ -65,14 +57,12 @@ mod tests {
     fn names_keys_values_and_code_are_literals() {
         assert_eq!(found("node-1's next_index for node-4."), ["node-1", "next_index", "node-4"]);
         assert_eq!(found("Send city = Bergen, then k+=é (--join)"), ["city = Bergen", "k+=é", "--join"]);
-        assert_eq!(found("Set city to Oslo in the form"), ["city", "Oslo"]);
-        assert_eq!(found("set 城 to “a b” if it is “”"), ["城", "“a b”", "“”"]);
+        assert_eq!(found("set “城” to “a b” if it is “”"), ["“城”", "“a b”", "“”"]);
     }
 
     #[test]
     fn ordinary_words_are_not_literals() {
-        for sentence in ["", "A node-local pre-vote", "It resets, and is reset back to zero", "“open", "a = "]
-        {
+        for sentence in ["", "A node-local pre-vote", "The timer is set back to zero", "“open", "a = "] {
             assert_eq!(found(sentence), [""; 0], "{sentence}");
         }
     }

@@ -262,19 +262,19 @@ pub fn op_label(op: &Op) -> String {
     }
 }
 
-/// Describes an operation in words: `set city to “Oslo”`.
+/// Describes an operation in words: `set “city” to “Oslo”`.
 pub fn op(op: &Op) -> String {
     match op {
-        Op::Get { key } => format!("get {key}"),
-        Op::Set { key, value } => format!("set {key} to “{value}”"),
-        Op::Delete { key } => format!("delete {key}"),
+        Op::Get { key } => format!("get “{key}”"),
+        Op::Set { key, value } => format!("set “{key}” to “{value}”"),
+        Op::Delete { key } => format!("delete “{key}”"),
         Op::Cas { key, expected: Some(expected), value } => {
-            format!("set {key} to “{value}” if it is “{expected}”")
+            format!("set “{key}” to “{value}” if it is “{expected}”")
         }
         Op::Cas { key, expected: None, value } => {
-            format!("set {key} to “{value}” if there is none")
+            format!("set “{key}” to “{value}” if there is none")
         }
-        Op::Append { key, value } => format!("append “{value}” to {key}"),
+        Op::Append { key, value } => format!("append “{value}” to “{key}”"),
     }
 }
 
@@ -388,6 +388,6 @@ mod tests {
     fn operations_are_short_in_a_cell_and_whole_in_a_sentence() {
         let cas = Op::Cas { key: "city".into(), expected: Some("Oslo".into()), value: "Bergen".into() };
         assert_eq!(op_label(&cas), "cas city");
-        assert_eq!(op(&cas), "set city to “Bergen” if it is “Oslo”");
+        assert_eq!(op(&cas), "set “city” to “Bergen” if it is “Oslo”");
     }
 }

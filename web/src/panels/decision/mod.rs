@@ -1,11 +1,12 @@
 //! *Be the server*: the logs of a case as a figure, and the controls with which the student decides.
 
 use leptos::prelude::*;
+use mini_raft_course::answer::AnswerPart;
 use mini_raft_presenter::model::entry::{EntryView, Mark};
 use mini_raft_presenter::panels::decision::view::CaseView;
 use mini_raft_presenter::panels::decision::view::{CellView, ChoiceView, FollowerView, RowView};
 
-use crate::ui::{Entry, Term, named};
+use crate::ui::{Entry, Term, named, sentence};
 
 /// How the student marks entries.
 const HOW_TO_MARK: &str = "If you accept, mark the entries you remove.";
@@ -15,8 +16,8 @@ const HOW_TO_MARK: &str = "If you accept, mark the entries you remove.";
 pub fn Decide(
     /// The case before the decision.
     case: CaseView,
-    /// Gets the present answer in words.
-    said: RwSignal<Vec<String>>,
+    /// Gets the present answer.
+    said: RwSignal<Vec<AnswerPart>>,
     children: Children,
 ) -> impl IntoView {
     let (chosen, marked) = (RwSignal::new(None), RwSignal::new(Vec::new()));
@@ -27,7 +28,8 @@ pub fn Decide(
         if Some(position) != with_marks {
             marked.set(Vec::new());
         }
-        said.set(stored.read_value().answer(position, &marked.read_untracked()).into_iter().collect());
+        let decision = stored.read_value().answer(position, &marked.read_untracked());
+        said.set(decision.into_iter().map(AnswerPart::Decision).collect());
     };
     let mark = Callback::new(move |(index, is_marked): (u64, bool)| {
         marked.update(|marked| {
@@ -120,7 +122,7 @@ fn row(RowView { name, label, cells }: RowView, marks: Option<Marks>) -> AnyView
     };
     view! {
         <div role=if marks.is_some() { "group" } else { "img" } aria-label=named(&label)>
-            <span translate=name.starts_with("node-").then_some("no")>{named(name.as_str())}</span>
+            <span>{sentence(name)}</span>
             {cells.into_iter().map(cell).collect_view()}
         </div>
     }

@@ -46,10 +46,10 @@ fn FieldRow(view: Signal<InspectorView>, name: String, field: Signal<FieldView>)
         None => explained(name),
     };
     let watched = watch(view, move || field.read().value.clone());
-    // Other values may be a user's words.
-    let value = move || match watched.read().value.as_str() {
-        value @ ("no-op" | "leader" | "follower" | "candidate" | "pre-candidate") => explained(value),
-        value => sentence(value),
+    let is_explained = Memo::new(move |_| field.read().is_explained);
+    let value = move || match is_explained.get() {
+        true => explained(&watched.read().value),
+        false => sentence(&watched.read().value),
     };
     view! {
         <dt translate=field.read_untracked().is_key.then_some("no")>{name}</dt>

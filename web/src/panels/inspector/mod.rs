@@ -218,7 +218,7 @@ fn CutButton(from: u32, to: u32, is_cut: Signal<bool>) -> impl IntoView {
 fn Related(view: Signal<InspectorView>) -> impl IntoView {
     let lines = Memo::new(move |_| view.read().related.clone());
     let line = |line: &view::RelatedView| {
-        view! { <li><small>{line.how}</small><EventButton event=line.event text=line.text.clone()/></li> }
+        view! { <li><small>{line.how.label()}</small><EventButton event=line.event text=line.text.clone()/></li> }
     };
     view! { <ul class="related">{move || lines.read().iter().map(line).collect_view()}</ul> }
 }

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use mini_raft_core::raft::Clause;
-use mini_raft_presenter::model::related_events::CAUSE;
+use mini_raft_presenter::model::related_events::Relation;
 use mini_raft_presenter::msg::{
     ClusterMsg, FieldName, Follow, Msg, NetworkUpdate, NodeField, Selection, SelectionMsg,
 };
@@ -126,7 +126,7 @@ async fn the_sliders_of_a_link_change_it_alone_and_stay_where_they_are_held() {
 }
 
 fn step(event: u64, text: &str) -> RelatedView {
-    RelatedView { event, how: CAUSE, text: text.to_owned() }
+    RelatedView { event, how: Relation::Cause, text: text.to_owned() }
 }
 
 #[wasm_bindgen_test]

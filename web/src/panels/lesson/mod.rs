@@ -82,22 +82,23 @@ fn Card(view: Memo<LessonView>) -> impl IntoView {
 fn Steps(view: Memo<LessonView>) -> impl IntoView {
     let send = use_send();
     let steps = Memo::new(move |_| view.read().steps.clone());
-    let step = move |(position, StepView { name, done, is_prediction }): (usize, StepView)| {
-        view! {
-            <li>
-                <button
-                    type="button"
-                    tabindex="-1"
-                    aria-label=name.clone()
-                    title=name
-                    aria-current=move || (view.read().at == position).then_some("step")
-                    data-done=done
-                    class:lesson-prediction=is_prediction
-                    on:click=move |_| send(CourseMsg::GoTo(position))
-                ></button>
-            </li>
-        }
-    };
+    let step =
+        move |(position, StepView { name, done, is_prediction, continues_step }): (usize, StepView)| {
+            view! {
+                <li class:lesson-continued=continues_step>
+                    <button
+                        type="button"
+                        tabindex="-1"
+                        aria-label=name.clone()
+                        title=name
+                        aria-current=move || (view.read().at == position).then_some("step")
+                        data-done=done
+                        class:lesson-prediction=is_prediction
+                        on:click=move |_| send(CourseMsg::GoTo(position))
+                    ></button>
+                </li>
+            }
+        };
     view! {
         <ol class="lesson-steps" aria-label="Steps of the lesson">
             {move || steps.get().into_iter().enumerate().map(step).collect_view()}

@@ -1,6 +1,7 @@
 //! The question that the student answers before the run shows what happens.
 
 use leptos::prelude::*;
+use mini_raft_course::answer::AnswerPart;
 use mini_raft_presenter::msg::CourseMsg;
 use mini_raft_presenter::panels::lesson::view::QuestionView;
 use web_sys::SubmitEvent;
@@ -20,26 +21,26 @@ pub(super) fn Question(question: QuestionView) -> impl IntoView {
     let send = use_send();
     let QuestionView { choices, many, are_logs, beside, case, .. } = question;
     let is_number = choices.is_empty() && case.is_none();
-    let said = RwSignal::new(Vec::<String>::new());
-    let names = choices.clone();
+    let said = RwSignal::new(Vec::<AnswerPart>::new());
+    let offered: Vec<AnswerPart> = choices.iter().map(|(part, _)| part.clone()).collect();
     let answer = move |event: SubmitEvent| {
         event.prevent_default();
         let mut said = said.get_untracked();
-        if !names.is_empty() {
+        if !offered.is_empty() {
             // In the order of the choices, however they were marked.
-            said = names.iter().filter(|name| said.contains(name)).cloned().collect();
+            said = offered.iter().filter(|part| said.contains(part)).cloned().collect();
         }
         send(CourseMsg::Answer(said));
         // The focused choice disappears with the question.
         browser::focus_once_drawn(MAIN_BUTTON);
     };
-    let choice = move |name: String| {
-        let (label, title) = (name.clone(), meanings(&name));
+    let choice = move |(part, label): (AnswerPart, String)| {
+        let title = meanings(&label);
         let choose = move |event| {
             said.update(|said| {
-                said.retain(|other| many && *other != name);
+                said.retain(|other| many && *other != part);
                 if event_target_checked(&event) {
-                    said.push(name.clone());
+                    said.push(part.clone());
                 }
             });
         };
@@ -51,7 +52,7 @@ pub(super) fn Question(question: QuestionView) -> impl IntoView {
     let number = is_number.then(|| {
         let type_in = move |event| {
             let typed = event_target_value(&event).parse::<u64>();
-            said.set(typed.iter().map(ToString::to_string).collect());
+            said.set(typed.into_iter().map(AnswerPart::Number).collect());
         };
         view! {
             <input type="number" min="0" max="99" required autocomplete="off" aria-label="Your prediction" placeholder="A number" on:input=type_in/>

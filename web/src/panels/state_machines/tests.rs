@@ -56,7 +56,7 @@ async fn a_request_is_shown_while_it_waits_and_when_it_is_answered() {
     let (view, mounted) = machines().await;
     let request = |state, outcome: &str| RequestView {
         request: 1,
-        asked: "set city to “Oslo”".to_owned(),
+        asked: "set “city” to “Oslo”".to_owned(),
         outcome: outcome.to_owned(),
         state,
         ..RequestView::default()
@@ -68,9 +68,9 @@ async fn a_request_is_shown_while_it_waits_and_when_it_is_answered() {
     view.update(|view| view.requests = vec![request(RequestState::Done, "done by node-0 at index 8")]);
     settled().await;
     assert_eq!(attribute(&line, "data-state"), "done");
-    assert_eq!(line.text_content().as_deref(), Some("set city to “Oslo”done by node-0 at index 8"));
+    assert_eq!(line.text_content().as_deref(), Some("set “city” to “Oslo”done by node-0 at index 8"));
     let answer = mounted.find("[aria-live]").text_content();
-    assert_eq!(answer.as_deref(), Some("set city to “Oslo”: done by node-0 at index 8"));
+    assert_eq!(answer.as_deref(), Some("set “city” to “Oslo”: done by node-0 at index 8"));
 }
 
 #[wasm_bindgen_test]

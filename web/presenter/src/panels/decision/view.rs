@@ -13,7 +13,7 @@ pub struct CaseView {
     pub columns: u64,
     /// The student's log.
     pub log: RowView,
-    /// What the message says of the sender's log. `None` for a reply.
+    /// The entries in the message, or the end of a candidate's log. `None` for a reply.
     pub message: Option<RowView>,
     /// A leader's followers.
     pub followers: Vec<FollowerView>,
@@ -24,7 +24,7 @@ pub struct CaseView {
 /// Some entries of a log.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RowView {
-    /// Whose they are.
+    /// Whose they are, or where.
     pub name: String,
     /// The entries in words, for a screen reader.
     pub label: String,
@@ -89,14 +89,14 @@ impl CaseView {
         self.choices.iter().position(|choice| matches!(choice.decision, Decision::AcceptEntries { .. }))
     }
 
-    /// The student's answer in words: this choice, with the entries at these indexes marked.
-    pub fn answer(&self, choice: usize, marked: &[u64]) -> Option<String> {
+    /// The student's answer: this choice, with the entries at these indexes marked.
+    pub fn answer(&self, choice: usize, marked: &[u64]) -> Option<Decision> {
         Some(match &self.choices.get(choice)?.decision {
             Decision::AcceptEntries { .. } => {
                 let removed = (1..=self.columns).filter(|index| marked.contains(index)).map(Index).collect();
-                answer(&Decision::AcceptEntries { removed })
+                Decision::AcceptEntries { removed }
             }
-            decision => answer(decision),
+            decision => decision.clone(),
         })
     }
 
@@ -108,13 +108,26 @@ impl CaseView {
             _ => cell(*entry, Mark::Open),
         };
         let unknown = |index| CellView { index, term: 0, look: Mark::Implied };
-        let sent: Option<Vec<CellView>> = match &case.content {
+        let message = match &case.content {
             Content::Vote { last } => {
-                Some((1..last.index.0).map(unknown).chain([cell(*last, Mark::Plain)]).collect())
+                let cells = (1..last.index.0).map(unknown).chain([cell(*last, Mark::Plain)]).collect();
+                let label = format!("The log of {} ends with {}.", case.from, text::log_end(*last));
+                Some(row(case.from.to_string(), label, cells))
             }
+            // The sender's log may have more entries than it sends.
             Content::Entries { previous, entries, .. } => {
                 let new = entries.iter().map(|entry| cell(*entry, Mark::Plain));
-                Some([cell(*previous, Mark::Implied)].into_iter().chain(new).collect())
+                let label = match (in_words(entries), previous.index) {
+                    (entries, Index::ZERO) => format!("The message has {entries}, for the start of the log."),
+                    (entries, _) => {
+                        format!("The message has {entries}, to follow {}.", text::log_end(*previous))
+                    }
+                };
+                Some(row(
+                    "message".to_owned(),
+                    label,
+                    [cell(*previous, Mark::Implied)].into_iter().chain(new).collect(),
+                ))
             }
             Content::Stored { .. } => None,
         };
@@ -125,13 +138,17 @@ impl CaseView {
         };
         CaseView {
             columns: server.last().index.max(case.content.last_index()).0.max(1),
-            log: row("your log".to_owned(), server.log.iter().map(own).collect()),
-            followers: if sent.is_none() {
+            log: row(
+                "your log".to_owned(),
+                format!("Your log has {}.", in_words(&server.log)),
+                server.log.iter().map(own).collect(),
+            ),
+            followers: if message.is_none() {
                 case.matches().into_iter().map(follower).collect()
             } else {
                 Vec::new()
             },
-            message: sent.map(|cells| row(case.from.to_string(), cells)),
+            message,
             choices: choices(case),
         }
     }
@@ -141,13 +158,17 @@ fn cell(entry: EntryId, look: Mark) -> CellView {
     CellView { index: entry.index.0, term: entry.term.0, look }
 }
 
-fn row(name: String, mut cells: Vec<CellView>) -> RowView {
+fn row(name: String, label: String, mut cells: Vec<CellView>) -> RowView {
     // A message about an empty log names index 0.
     cells.retain(|cell| cell.index > 0);
-    let known = cells.iter().filter(|cell| cell.term > 0);
-    let entries: Vec<String> =
-        known.map(|cell| format!("entry {} of term {}", cell.index, cell.term)).collect();
-    RowView { label: format!("{name}: {}", text::lesson::answer(&entries)), name, cells }
+    RowView { name, label, cells }
+}
+
+fn in_words(entries: &[EntryId]) -> String {
+    match entries {
+        [] => "no entries".to_owned(),
+        _ => Vec::from_iter(entries.iter().copied().map(text::log_end)).join(", "),
+    }
 }
 
 fn choices(case: &Case) -> Vec<ChoiceView> {
@@ -173,6 +194,27 @@ mod tests {
     use super::*;
 
     #[test]
+    fn the_entries_of_a_message_are_not_called_the_log_of_its_sender() {
+        let mut messages = 0;
+        for number in 1..=30 {
+            let case =
+                Syllabus::default().lesson(Unit::Decision(number)).and_then(|it| it.case()).expect("a case");
+            let Some(row) = CaseView::asked(&case).message else { continue };
+            let sender = case.from.to_string();
+            let Content::Entries { previous, entries, .. } = &case.content else {
+                assert_eq!(row.name, sender, "a candidate's request describes its log");
+                continue;
+            };
+            messages += 1;
+            assert!(!row.name.contains(&sender) && !row.label.contains(&sender), "{number}: {row:?}");
+            let (carried, _) = row.label.rsplit_once(", ").expect("it says where the entries belong");
+            let is_read_out = |entry: &EntryId| carried.contains(&text::log_end(*entry));
+            assert!(entries.iter().all(is_read_out) && !is_read_out(previous), "{number}: {row:?}");
+        }
+        assert!(messages > 0);
+    }
+
+    #[test]
     fn the_right_answer_can_be_given_and_the_question_does_not_show_it() {
         for number in 1..=30 {
             let case =
@@ -180,7 +222,7 @@ mod tests {
             let (asked, decided) = (CaseView::asked(&case), CaseView::decided(&case));
             let removed = decided.log.cells.iter().filter(|cell| cell.look == Mark::Removed);
             let marked: Vec<u64> = removed.map(|cell| cell.index).rev().collect();
-            let is_right = |choice: &usize| asked.answer(*choice, &marked) == Some(answer(&case.decision));
+            let is_right = |choice: &usize| asked.answer(*choice, &marked).as_ref() == Some(&case.decision);
             assert_eq!((0..asked.choices.len()).filter(is_right).count(), 1, "{number}");
             let other = Case { decision: Decision::RefuseVote, facts: Vec::new(), ..case };
             assert_eq!(CaseView::asked(&other), asked, "{number}");

@@ -99,7 +99,10 @@ pub fn handout(session: &PageSession) -> HandoutView {
             ask: text::lesson::question(lesson, session.world()).replace("**", ""),
             choices: match &case {
                 Some((_, case)) => case.printed_choices(),
-                None => choices(&lesson.prediction.answer, session.world()),
+                None => choices(&lesson.prediction.answer, session.world())
+                    .into_iter()
+                    .map(|(_, name)| name)
+                    .collect(),
             },
             case,
             are_logs: logs.is_some(),

@@ -18,7 +18,7 @@ use mini_raft_course::parts::{Part, Parts};
 
 use crate::account::Account;
 use crate::model::past_events::Past;
-use crate::model::related_events::{CAUSE, related};
+use crate::model::related_events::{Relation, related};
 use crate::msg::{FieldName, NodeField, Selection};
 use crate::session::PageSession;
 use crate::text;
@@ -94,6 +94,8 @@ pub struct FieldView {
     /// Whether the name is a key of the state machine instead.
     pub is_key: bool,
     pub value: String,
+    /// Whether the value is a term of the glossary. Other values may be a user's words.
+    pub is_explained: bool,
     /// The term whose colour the value has.
     pub term: Option<u64>,
     /// The field to look up when the user clicks the name, to find the event of the last change.
@@ -133,8 +135,7 @@ pub struct LinkSettings {
 pub struct RelatedView {
     /// Its number.
     pub event: u64,
-    /// How it is related: `Because`, `Led to`, `Cut by`.
-    pub how: &'static str,
+    pub how: Relation,
     /// What happened, in a sentence.
     pub text: String,
 }

@@ -59,7 +59,7 @@ pub(super) fn mistyped(typed: &str, right: &str) -> String {
     format!("You sent “{}”, not “{right}”: {what} count.", typed.replace(char::is_whitespace, "␣"))
 }
 
-/// Returns where the student is: at this one of so many pages or questions.
+/// Returns where the student is: at this one of so many steps or questions.
 pub(super) fn step_label(unit: Unit, number: usize, count: usize) -> String {
     match unit {
         Unit::Lesson(lesson) => format!("Lesson {lesson} · step {number} of {count}"),

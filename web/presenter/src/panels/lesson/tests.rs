@@ -275,7 +275,7 @@ fn only_the_subject_of_a_card_has_a_callout() {
 fn answered(link: &str, said: &[&str]) -> PageSession {
     let mut session = PageSession::new(1.0);
     session.update(Msg::OpenLink(link.to_owned()));
-    session.update(CourseMsg::Answer(said.iter().map(ToString::to_string).collect()));
+    session.answer_with(said);
     let pages = &session.course.open().expect("it is open").attempt.pages;
     if pages.len() > 2 {
         session
@@ -316,4 +316,32 @@ fn a_jump_to_an_answer_shows_its_proof_and_back_shows_the_question() {
     assert!(!is_broken(&session));
     let on_a_sheet = answered("#questions=1.5", &[]);
     assert_eq!(on_a_sheet.world().leader(), Some(NodeId(0)));
+}
+
+#[test]
+fn the_card_counts_its_steps_as_links_do() {
+    let mut session = PageSession::new(1.0);
+    for lesson in 0..session.course.syllabus.lessons().len() {
+        session.update(CourseMsg::Open(Unit::Lesson(lesson)));
+        session.update(CourseMsg::GoTo(usize::MAX));
+        let last = lesson_view(&session).expect("it is open");
+        let step = |view: &LessonView| view.link.rsplit_once('.').expect("it has a step").1.to_owned();
+        for page in 0..last.steps.len() {
+            session.update(CourseMsg::GoTo(page));
+            let view = lesson_view(&session).expect("it is open");
+            assert_eq!(view.step_label, format!("Lesson {lesson} · step {} of {}", step(&view), step(&last)));
+        }
+        assert_eq!(last.steps.iter().filter(|it| !it.continues_step).count().to_string(), step(&last));
+    }
+}
+
+#[test]
+fn a_link_to_a_step_behind_the_last_one_says_so() {
+    let mut session = PageSession::new(1.0);
+    session.update(Msg::OpenLink("#lesson=3.99".to_owned()));
+    let last = lesson_view(&session).expect("it is open");
+    assert_eq!(last.at + 1, last.steps.len());
+    assert!(session.notice().title.contains("step 99"), "{:?}", session.notice());
+    session.update(Msg::OpenLink(last.link));
+    assert_eq!(session.notice().title, "");
 }

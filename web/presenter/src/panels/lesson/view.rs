@@ -2,6 +2,7 @@
 
 use mini_raft_core::judge::Standing;
 use mini_raft_core::lesson::Question;
+use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::attempt::{Action, Attempt, Page};
 use mini_raft_course::parts::Part;
 use mini_raft_course::progress::LessonProgress;
@@ -77,6 +78,8 @@ pub struct StepView {
     pub done: &'static str,
     /// Whether it is the prediction of a lesson. That is done even if it was wrong, so it does not look like a success.
     pub is_prediction: bool,
+    /// Whether it is a further page of the step before it.
+    pub continues_step: bool,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -115,7 +118,7 @@ pub struct QuestionView {
     /// Its link, so that a question with the same choices gets a form of its own.
     pub link: String,
     /// The possible answers; none if the answer is a number.
-    pub choices: Vec<String>,
+    pub choices: Vec<(AnswerPart, String)>,
     /// Whether several can be true.
     pub many: bool,
     /// Whether the choices are logs.
@@ -235,7 +238,13 @@ pub fn lesson_view(session: &PageSession) -> Option<LessonView> {
     let parts = checklist(attempt, session.run().present(), session.player.is_playing());
     Some(LessonView {
         link: course.link(),
-        step_label: strings::step_label(open.unit, at + 1, steps.len()),
+        step_label: match open.unit {
+            Unit::Question { .. } => strings::step_label(open.unit, at + 1, steps.len()),
+            unit => {
+                let last = attempt.steps().last().copied().unwrap_or_default();
+                strings::step_label(unit, attempt.steps()[attempt.position()] + 1, last + 1)
+            }
+        },
         title: attempt.lesson.title.clone(),
         shows_other_run: !session.shows_lesson(),
         steps,
@@ -260,7 +269,7 @@ pub fn lesson_view(session: &PageSession) -> Option<LessonView> {
             (Page::Idea, _) => format!("**The idea:** {}", attempt.text()),
             _ => attempt.text().to_owned(),
         },
-        state: state(attempt, &parts, session),
+        state: state(open, &parts, session),
         parts,
         question: (action == Action::Answer).then(|| question(open, session)),
         answer: (page == Page::Answer).then(|| answer(open, session)),
@@ -315,7 +324,12 @@ fn questions(syllabus: &Syllabus, sheet: usize) -> Vec<StepView> {
             LessonProgress { missed: true, .. } => (", missed", "missed"),
             _ => (", right", "true"),
         };
-        StepView { name: format!("Question {}{state}", position + 1), done, is_prediction: false }
+        StepView {
+            name: format!("Question {}{state}", position + 1),
+            done,
+            is_prediction: false,
+            continues_step: false,
+        }
     };
     syllabus.answers(sheet).into_iter().enumerate().map(question).collect()
 }
@@ -324,24 +338,32 @@ fn questions(syllabus: &Syllabus, sheet: usize) -> Vec<StepView> {
 fn pages(attempt: &Attempt) -> Vec<StepView> {
     let progress = &attempt.state.progress;
     let segment = |(position, page): (usize, &Page)| {
+        let step = attempt.steps()[position];
+        let earlier = position - attempt.first_page_of(step);
         let (name, is_done) = match page {
-            Page::Card(_) => (format!("Step {}", position + 1), false),
+            Page::Card(_) if earlier > 0 => (format!("Step {}, page {}", step + 1, earlier + 1), false),
+            Page::Card(_) => (format!("Step {}", step + 1), false),
             Page::Question => ("Question".to_owned(), progress.said.is_some()),
             Page::Answer => ("Answer".to_owned(), false),
             Page::Task(task) => ("Task".to_owned(), progress.solved.contains(task)),
             Page::Idea => ("The idea".to_owned(), false),
         };
         let (state, done) = if is_done { (", done", "true") } else { ("", "false") };
-        StepView { name: name + state, done, is_prediction: *page == Page::Question }
+        StepView {
+            name: name + state,
+            done,
+            is_prediction: *page == Page::Question,
+            continues_step: earlier > 0,
+        }
     };
     attempt.pages.iter().enumerate().map(segment).collect()
 }
 
-fn state(attempt: &Attempt, parts: &[PartView], session: &PageSession) -> JudgementView {
-    let progress = &attempt.state.progress;
+fn state(open: &OpenLesson, parts: &[PartView], session: &PageSession) -> JudgementView {
+    let (attempt, progress) = (&open.attempt, open.progress());
     let (state, words) = match (attempt.page(), attempt.standing(session.run().present())) {
         (Page::Question, _) => {
-            let words = progress.said.as_deref().map(strings::said).unwrap_or_default();
+            let words = open.said().as_deref().map(strings::said).unwrap_or_default();
             return JudgementView { state: None, words };
         }
         // The student has done by hand what the button would do.
@@ -395,10 +417,12 @@ fn beside(question: &Question) -> String {
 fn answer(open: &OpenLesson, session: &PageSession) -> AnswerView {
     let (lesson, said) = (&open.attempt.lesson, open.progress().said.as_deref());
     let question = &lesson.prediction.answer;
-    // If the choices had other words when the student answered, the stored verdict counts.
+    // If the question had other choices when the student answered, the stored verdict counts.
     let unknown = said.filter(|_| open.choices.iter().all(|choice| choice.is_chosen.is_none()));
-    let is_right =
-        said.map(|said| if unknown.is_some() { !open.progress().missed } else { said == open.right });
+    let is_right = said.map(|_| match unknown {
+        Some(_) => !open.progress().missed,
+        None => open.choices.iter().all(|choice| choice.is_chosen == Some(choice.is_right)),
+    });
     AnswerView {
         is_right,
         verdict: match unknown {

@@ -2,11 +2,12 @@
 
 use std::sync::Arc;
 
-use mini_raft_core::raft::Index;
+use mini_raft_core::raft::{Index, NodeId};
 use mini_raft_core::sim::{Client, Machine};
 
 use super::scene::Moment;
 use crate::account::data::{Agreement, LOOK_BACK, command, is_invented, value};
+use crate::model::stage::{MemberKind, NodeState};
 use crate::model::text_width::{fitted, text_width};
 use crate::text::is_you;
 
@@ -20,9 +21,6 @@ const NAME_WIDTH: f64 = 5.2;
 const NAME_WIDTH_MAX: f64 = 7.5;
 /// A value of up to this many letters is always whole.
 const WHOLE_LETTERS: usize = 12;
-/// The first words of the other lines in a server.
-const SERVER_WORDS: [&str; 10] =
-    ["term", "node", "leader", "follower", "candidate", "pre", "learner", "crashed", "paused", "no"];
 
 /// A value in a server.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -89,9 +87,7 @@ pub(super) fn value_view(moment: &Moment, machine: &Machine, key: &str) -> Optio
     let has_others =
         machines.iter().filter_map(Machine::kv).any(|kv| kv.iter().any(|(other, _)| **other != *key));
     let has_traffic = world.clients().any(|client| client.setup().is_some());
-    let lower = words.to_ascii_lowercase();
-    let first_word = lower.split(|it: char| !it.is_ascii_alphabetic()).next().unwrap_or_default();
-    let is_quoted = SERVER_WORDS.contains(&first_word);
+    let is_quoted = looks_like_label(words);
     let is_number = words.starts_with(|it: char| it.is_ascii_digit());
     let least = moment.geometry.node_font().ceil();
     let words = if words.chars().nth(WHOLE_LETTERS).is_none() {
@@ -116,6 +112,24 @@ pub(super) fn value_view(moment: &Moment, machine: &Machine, key: &str) -> Optio
         agreement,
         sentence,
     })
+}
+
+/// Whether a value begins with the same word as one of the other lines in a server.
+fn looks_like_label(value: &str) -> bool {
+    fn first_word(text: &str) -> &str {
+        text.split(|it: char| !it.is_alphabetic()).next().unwrap_or_default()
+    }
+    use NodeState::{Candidate, Down, Leader, Paused, PreCandidate, Silent, Unheard};
+    let states = [Leader, Candidate, PreCandidate, Down, Unheard, Paused, Silent].map(NodeState::word);
+    let members = [MemberKind::Voter, MemberKind::Learner, MemberKind::Outside, MemberKind::Forgetful];
+    let (name, term, word) = (NodeId(0).to_string(), term_label(0), first_word(value).to_lowercase());
+    let mut labels = states.into_iter().chain(members.map(MemberKind::follower)).chain([&*name, &*term]);
+    labels.any(|label| first_word(label) == word)
+}
+
+/// Returns the line in a server that gives its term.
+pub fn term_label(term: u64) -> String {
+    format!("term {term}")
 }
 
 /// Returns a name as it fits into a server, and the width to which its letters must be narrowed, if any.

@@ -289,7 +289,7 @@ mod tests {
         let (mut sample, leader) = TestRun::with_leader();
         sample.set("city", "Oslo");
         let waiting = requests(sample.important.requests());
-        assert_eq!(waiting[0].asked, "set city to “Oslo”");
+        assert_eq!(waiting[0].asked, "set “city” to “Oslo”");
         assert_eq!(waiting[0].state, RequestState::Waiting);
         sample.run_for(400);
         sample.ask(Op::Get { key: "city".into() });
@@ -299,9 +299,9 @@ mod tests {
         assert_eq!(
             [&waiting[0], set, get].map(RequestView::in_plain_words),
             [
-                "Set city to “Oslo”: no answer yet.".to_owned(),
-                format!("Set city to “Oslo”: {leader} answers that it is done."),
-                format!("Get city: {leader} answers “Oslo”."),
+                "Set “city” to “Oslo”: no answer yet.".to_owned(),
+                format!("Set “city” to “Oslo”: {leader} answers that it is done."),
+                format!("Get “city”: {leader} answers “Oslo”."),
             ]
         );
         assert!(set.outcome.starts_with(&format!("done by {leader} at index 2 in ")), "{}", set.outcome);

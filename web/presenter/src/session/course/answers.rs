@@ -1,22 +1,25 @@
 //! The possible answers of a question in words, and why each is right or wrong.
 
-use mini_raft_core::lesson::{Lesson, Logs, Mark, Question, RightAnswer};
-use mini_raft_core::raft::EntryId;
+use mini_raft_core::lesson::{Lesson, Logs, Mark, Question};
 use mini_raft_core::scenario::Step;
 use mini_raft_core::sim::World;
 use mini_raft_core::time::Micros;
+use mini_raft_course::answer::{AnswerPart, is_same_answer};
 use mini_raft_course::decision::{Case, Decision};
+use mini_raft_course::progress::LessonProgress;
 
+use super::released_answers;
 use crate::model::what_if::reasons::reasons;
 use crate::text::{self, condition, lesson as texts};
 
 /// A possible answer, once the question is answered or skipped.
 #[derive(Clone, Debug, PartialEq)]
 pub struct CheckedChoice {
+    pub part: AnswerPart,
     pub name: String,
     /// Whether it is the right answer, or a part of it.
     pub is_right: bool,
-    /// Whether the student chose it. `None` without an answer, and if the choices had other words then.
+    /// Whether the student chose it. `None` without an answer, and if the question had other choices then.
     pub is_chosen: Option<bool>,
     /// Why it is right or wrong.
     pub why: String,
@@ -26,32 +29,35 @@ pub struct CheckedChoice {
     pub shown_at: Micros,
 }
 
-/// Returns the possible answers of a question in this world. A number is typed, so it has none.
-pub fn choices(question: &Question, world: &World) -> Vec<String> {
-    match question {
-        Question::Choices(choices) | Question::Several(choices) => {
-            choices.iter().map(|choice| choice.say.clone()).collect()
-        }
-        Question::Logs(logs) => logs.logs.iter().map(|log| texts::log(log)).collect(),
-        _ => question.marks(world).iter().map(name).collect(),
-    }
+/// Returns the possible answers of a question in this world, with their words. A number is typed, so it has none.
+pub fn choices(question: &Question, world: &World) -> Vec<(AnswerPart, String)> {
+    let parts: Vec<AnswerPart> = match question {
+        Question::Choices(all) | Question::Several(all) => (0..all.len()).map(AnswerPart::Choice).collect(),
+        Question::Logs(logs) => (0..logs.logs.len()).map(AnswerPart::Choice).collect(),
+        _ => question.marks(world).into_iter().map(AnswerPart::Mark).collect(),
+    };
+    parts.into_iter().map(|part| (part.clone(), name(question, &part))).collect()
 }
 
-/// Returns the parts of an answer in words.
-pub(in crate::session) fn in_words(question: &Question, answer: &RightAnswer) -> Vec<String> {
-    let say = |position: &usize| match question {
-        Question::Choices(choices) | Question::Several(choices) => choices[*position].say.clone(),
-        Question::Logs(logs) => texts::log(&logs.logs[*position]),
-        _ => String::new(),
-    };
-    match answer {
-        RightAnswer::Choice(position) => vec![say(position)],
-        RightAnswer::Choices(positions) => positions.iter().map(say).collect(),
-        RightAnswer::Number(number) => vec![number.to_string()],
-        RightAnswer::Nodes(nodes) => nodes.iter().map(ToString::to_string).collect(),
-        RightAnswer::Entries(_, entries) => entries.iter().map(entry_name).collect(),
-        RightAnswer::Marks(marks) => marks.iter().map(name).collect(),
-        RightAnswer::Decision(decision) => vec![text::decision::answer(decision)],
+/// Returns an answer in words.
+pub(in crate::session) fn in_words(question: &Question, answer: &[AnswerPart]) -> String {
+    texts::answer(&Vec::from_iter(answer.iter().map(|part| name(question, part))))
+}
+
+/// Returns the right answer. This plays the lesson's run.
+pub(in crate::session) fn right_answer(lesson: &Lesson) -> Vec<AnswerPart> {
+    lesson.answer().map(AnswerPart::all_of).unwrap_or_default()
+}
+
+/// Returns the stored answer. `None` without one, and if its verdict shows that the choices have changed since.
+pub(super) fn stored_answer(
+    question: &Question,
+    progress: &LessonProgress,
+    right: &[AnswerPart],
+) -> Option<Vec<AnswerPart>> {
+    match &progress.answer {
+        Some(answer) => (is_same_answer(answer, right) != progress.missed).then(|| answer.clone()),
+        None => released_answers::read(progress.said.as_deref()?, question),
     }
 }
 
@@ -59,23 +65,23 @@ pub(in crate::session) fn in_words(question: &Question, answer: &RightAnswer) ->
 pub(super) fn checked_choices(
     lesson: &Lesson,
     case: Option<&Case>,
-    said: Option<&str>,
-    right: &[String],
+    given: Option<&[AnswerPart]>,
+    right: &[AnswerPart],
 ) -> Vec<CheckedChoice> {
     let (question, because) = (&lesson.prediction.answer, &lesson.prediction.because);
     let mut choices = Vec::new();
-    let mut add = |name: String, why: String| {
+    let mut add = |part: AnswerPart, why: String| {
         choices.push(CheckedChoice {
-            is_right: right.contains(&name),
-            name,
+            is_right: right.contains(&part),
+            name: name(question, &part),
+            part,
             is_chosen: None,
             why,
             steps: Vec::new(),
             shown_at: Micros::ZERO,
         });
     };
-    let (only, mut marks) = (right.concat(), Vec::new());
-    let wrong = said.filter(|said| *said != only);
+    let wrong = given.and_then(<[_]>::first).filter(|part| !right.contains(part)).cloned();
     match (question, case) {
         (_, Some(case)) => {
             let other = match case.decision {
@@ -85,50 +91,45 @@ pub(super) fn checked_choices(
                 Decision::RefuseEntries => Some(Decision::AcceptEntries { removed: Vec::new() }),
                 Decision::CommitIndex(_) => None,
             };
-            add(only, text::decision::clause(case));
-            if let Some(other) = wrong.map(str::to_owned).or(other.as_ref().map(text::decision::answer)) {
+            add(AnswerPart::Decision(case.decision.clone()), text::decision::clause(case));
+            if let Some(other) = wrong.or(other.map(AnswerPart::Decision)) {
                 add(other, "That breaks this rule.".to_owned());
             }
         }
         (Question::Number { .. }, _) => {
-            if let Some(wrong) = wrong {
-                let is_less = wrong.parse::<u64>().ok() < only.parse().ok();
-                add(
-                    wrong.to_owned(),
-                    if is_less { "That is too few." } else { "That is too many." }.to_owned(),
-                );
+            if let (Some(AnswerPart::Number(typed)), [AnswerPart::Number(count)]) = (wrong, right) {
+                let why = if typed < *count { "That is too few." } else { "That is too many." };
+                add(AnswerPart::Number(typed), why.to_owned());
             }
-            add(only, because.clone());
+            right.iter().for_each(|count| add(count.clone(), because.clone()));
         }
         (Question::Choices(all) | Question::Several(all), _) => {
             for (position, choice) in all.iter().enumerate() {
-                let why = match (lesson.guide.reasons.get(position), right.contains(&choice.say)) {
+                let part = AnswerPart::Choice(position);
+                let why = match (lesson.guide.reasons.get(position), right.contains(&part)) {
                     (Some(Some(why)), _) => why.clone(),
                     (_, true) if matches!(question, Question::Choices(_)) => because.clone(),
                     (_, true) => format!("In the run, {}.", condition::clause(&choice.when)),
                     (_, false) => format!("In the run, {}.", condition::opposite(&choice.when)),
                 };
-                add(choice.say.clone(), why);
+                add(part, why);
             }
         }
         (Question::Logs(logs), _) => {
             (0..logs.logs.len())
-                .for_each(|position| add(texts::log(&logs.logs[position]), why_log(logs, position)));
+                .for_each(|position| add(AnswerPart::Choice(position), why_log(logs, position)));
         }
-        _ => {
-            for (mark, why) in reasons(lesson) {
-                add(name(&mark), why);
-                marks.push(mark);
-            }
-        }
+        _ => reasons(lesson).into_iter().for_each(|(mark, why)| add(AnswerPart::Mark(mark), why)),
     }
-    let names: Vec<&str> = choices.iter().map(|choice| &*choice.name).collect();
-    let Some(chosen) = said.and_then(|said| texts::chosen(said, &names)) else { return choices };
-    for (position, choice) in choices.iter_mut().enumerate() {
-        choice.is_chosen = Some(chosen.contains(&position));
-        if lesson.cards.is_empty() && choice.is_chosen != Some(choice.is_right) {
-            (choice.steps, choice.shown_at) =
-                marks.get(position).map(|mark| lesson.demonstration(*mark)).unwrap_or_default();
+    let is_offered = |part: &AnswerPart| choices.iter().any(|choice| choice.part == *part);
+    let Some(given) = given.filter(|given| given.iter().all(is_offered)) else { return choices };
+    for choice in &mut choices {
+        choice.is_chosen = Some(given.contains(&choice.part));
+        if let AnswerPart::Mark(mark) = choice.part
+            && lesson.cards.is_empty()
+            && choice.is_chosen != Some(choice.is_right)
+        {
+            (choice.steps, choice.shown_at) = lesson.demonstration(mark);
         }
     }
     choices
@@ -153,15 +154,19 @@ fn why_log(logs: &Logs, position: usize) -> String {
     }
 }
 
-fn name(mark: &Mark) -> String {
-    match mark {
-        Mark::Node(node) => node.to_string(),
-        Mark::Entry(entry) => entry_name(entry),
-        Mark::Vote(candidate, term) => format!("its vote for {candidate} in term {term}"),
-        Mark::CommitIndex(index) => format!("its commit index {index}"),
+fn name(question: &Question, part: &AnswerPart) -> String {
+    match part {
+        AnswerPart::Choice(position) => match question {
+            Question::Choices(all) | Question::Several(all) => all.get(*position).map(|it| it.say.clone()),
+            Question::Logs(logs) => logs.logs.get(*position).map(|log| texts::log(log)),
+            _ => None,
+        }
+        .unwrap_or_default(),
+        AnswerPart::Number(number) => number.to_string(),
+        AnswerPart::Mark(Mark::Node(node)) => node.to_string(),
+        AnswerPart::Mark(Mark::Entry(id)) => format!("entry {} of term {}", id.index, id.term),
+        AnswerPart::Mark(Mark::Vote(candidate, term)) => format!("its vote for {candidate} in term {term}"),
+        AnswerPart::Mark(Mark::CommitIndex(index)) => format!("its commit index {index}"),
+        AnswerPart::Decision(decision) => text::decision::answer(decision),
     }
-}
-
-fn entry_name(id: &EntryId) -> String {
-    format!("entry {} of term {}", id.index.0, id.term.0)
 }

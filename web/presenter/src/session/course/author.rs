@@ -1,6 +1,7 @@
 //! Offers the run on the screen to a teacher who makes a lesson of it.
 
 use mini_raft_core::lesson::Lesson;
+use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::authoring::{LessonForm, Outline, Suggestions};
 
 use super::answers::in_words;
@@ -34,7 +35,7 @@ pub fn lesson_draft(run: &ActiveRun, form: &LessonForm) -> (String, Vec<String>)
 /// Returns the right answer in words, for a form without mistakes. This plays the lesson's run.
 pub fn lesson_key(run: &ActiveRun, form: &LessonForm) -> Option<String> {
     let lesson = Lesson::from_json(&lesson_draft(run, form).0).ok()?;
-    Some(text::lesson::answer(&in_words(&lesson.prediction.answer, &lesson.answer()?)))
+    Some(in_words(&lesson.prediction.answer, &AnswerPart::all_of(lesson.answer()?)))
 }
 
 fn suggestions(run: &ActiveRun, form: &LessonForm) -> Suggestions {

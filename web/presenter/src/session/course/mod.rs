@@ -4,6 +4,7 @@
 pub(super) mod answers;
 mod author;
 mod open_lesson;
+pub(super) mod released_answers;
 mod shown_parts;
 #[cfg(test)]
 mod tests;
@@ -14,6 +15,7 @@ use mini_raft_core::scenario::Mistakes;
 use mini_raft_core::scenario::link::text_to_link;
 use mini_raft_core::sim::{Command, Setup};
 use mini_raft_core::time::Micros;
+use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::attempt::{Action, Attempt, AttemptState, DemoStep, Page};
 use mini_raft_course::progress::{Progress, name_of_own};
 use mini_raft_course::syllabus::Syllabus;
@@ -145,7 +147,7 @@ impl Course {
                 Some(unit) if position == 0 => self.open_unit(unit, None, player),
                 _ => self.change_open(|open| open.go_to(position.saturating_sub(1), player)),
             },
-            CourseMsg::Answer(said) => self.answer(&said, player),
+            CourseMsg::Answer(answer) => self.answer(answer, player),
             CourseMsg::Hint => self.change_open(|open| open.attempt.state.hints += 1),
             CourseMsg::StartOver => self.change_open(|open| open.start_over(player)),
             CourseMsg::ShowEverything(is_on) => {
@@ -266,7 +268,7 @@ impl Course {
     pub(super) fn open_own(&mut self, file: &str, step: usize, player: &mut Player) -> Result<(), Mistakes> {
         self.enter_own(file)?;
         self.change_open(|open| {
-            open.begin_at(open.attempt.first_page_of(step), player);
+            open.begin_at_step(step, player);
             open.set_speed(player);
         });
         Ok(())
@@ -329,7 +331,7 @@ impl Course {
         let is_new = self.enter(unit);
         self.change_open(|open| {
             match step {
-                Some(step) => open.begin_at(open.attempt.first_page_of(step), player),
+                Some(step) => open.begin_at_step(step, player),
                 None if is_new => open.begin_at(open.attempt.position(), player),
                 None => open.return_to_run(player),
             }
@@ -366,8 +368,8 @@ impl Course {
         }
     }
 
-    fn answer(&mut self, said: &[String], player: &mut Player) {
-        self.change_open(|open| open.answer(said));
+    fn answer(&mut self, answer: Vec<AnswerPart>, player: &mut Player) {
+        self.change_open(|open| open.answer(answer));
         let Some((unit, progress)) = self.open().map(|open| (open.unit, open.progress().clone())) else {
             return;
         };

@@ -5,17 +5,18 @@ use mini_raft_core::lesson::guide::Select;
 use mini_raft_core::lesson::{Question, RightAnswer};
 use mini_raft_core::sim::{Setup, World};
 use mini_raft_core::timeline::Timeline;
+use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::attempt::{Attempt, AttemptState, Demo, NewRun, Page};
 use mini_raft_course::decision::{Case, Consequence};
 use mini_raft_course::parts::Parts;
 use mini_raft_course::progress::LessonProgress;
 use mini_raft_course::syllabus::Syllabus;
 
-use super::answers::{CheckedChoice, checked_choices, in_words};
+use super::answers::{CheckedChoice, checked_choices, in_words, right_answer, stored_answer};
 use super::unfinished_tasks::UnfinishedTasks;
 use crate::model::{SPEED_DEFAULT, speed_between};
 use crate::msg::{Selection, Unit};
-use crate::session::player::{Handover, Player, SLICE};
+use crate::session::player::{Handover, NoticeView, Player, SLICE, Tone};
 use crate::session::run::ActiveRun;
 use crate::text;
 
@@ -27,8 +28,8 @@ pub struct OpenLesson {
     pub unit: Unit,
     /// The lesson, and where the student is in it.
     pub attempt: Attempt,
-    /// The right answer of the prediction, in words, once the student has answered or has come to the answer.
-    pub right: String,
+    /// The right answer of the prediction, once the student has answered or has come to the answer.
+    pub right: Option<Vec<AnswerPart>>,
     /// Whether the prediction asks for servers and exactly one is right, so that the student must choose one.
     pub asks_for_one_node: bool,
     /// The choices with their reasons, from then on.
@@ -76,7 +77,7 @@ impl OpenLesson {
             case: lesson.case(),
             consequence: None,
             attempt,
-            right: String::new(),
+            right: None,
             choices: Vec::new(),
             name,
             run_id,
@@ -105,7 +106,7 @@ impl OpenLesson {
     pub(super) fn go_to(&mut self, position: usize, player: &mut Player) {
         self.attempt.go_to(position);
         (self.demo, self.selection) = (None, Some(Selection::Nothing));
-        if self.right.is_empty() {
+        if self.right.is_none() {
             self.check_answer();
         }
         if !self.owns(&player.run) || self.attempt.needs_new_run(player.run.present()) {
@@ -119,6 +120,17 @@ impl OpenLesson {
     pub(super) fn begin_at(&mut self, position: usize, player: &mut Player) {
         self.attempt.go_to(position);
         self.begin_run(player);
+    }
+
+    /// Shows the step that a link names. If the lesson is shorter, shows its last page, and says so.
+    pub(super) fn begin_at_step(&mut self, step: usize, player: &mut Player) {
+        self.begin_at(self.attempt.first_page_of(step), player);
+        let last = self.progress().at;
+        if step > last {
+            player
+                .notices
+                .show(NoticeView::short(Tone::Plain, text::lesson::no_such_step(step + 1, last + 1)));
+        }
     }
 
     /// Goes on after a page was played to its end: selects what it is about, or else turns it.
@@ -197,15 +209,26 @@ impl OpenLesson {
         }
     }
 
-    pub(super) fn answer(&mut self, said: &[String]) {
-        let right = self.find_right_answer();
-        self.attempt.answer(text::lesson::answer(said), &self.right);
-        self.check_choices(&right);
+    pub(super) fn answer(&mut self, answer: Vec<AnswerPart>) {
+        let lesson = &self.attempt.lesson;
+        let (right, words) = (right_answer(lesson), in_words(&lesson.prediction.answer, &answer));
+        self.attempt.answer(answer, words, &right);
+        self.check_choices(right);
+    }
+
+    /// The student's answer in words: in today's, unless the question had other choices then.
+    pub fn said(&self) -> Option<String> {
+        if self.choices.iter().all(|choice| choice.is_chosen.is_none()) {
+            return self.progress().said.clone();
+        }
+        let chosen = self.choices.iter().filter(|choice| choice.is_chosen == Some(true));
+        let parts = Vec::from_iter(chosen.map(|choice| choice.part.clone()));
+        Some(in_words(&self.attempt.lesson.prediction.answer, &parts))
     }
 
     pub(super) fn set_progress(&mut self, progress: LessonProgress) {
         let before = std::mem::replace(&mut self.attempt.state.progress, progress);
-        if before.said != self.progress().said {
+        if (&before.said, &before.answer) != (&self.progress().said, &self.progress().answer) {
             self.check_answer();
         }
     }
@@ -331,27 +354,20 @@ impl OpenLesson {
 
     fn check_answer(&mut self) {
         if self.progress().said.is_some() || self.attempt.page() == Page::Answer {
-            let right = self.find_right_answer();
-            self.check_choices(&right);
+            self.check_choices(right_answer(&self.attempt.lesson));
         }
     }
 
-    /// Finds the right answer, in the lesson's own run, and returns its parts.
-    fn find_right_answer(&mut self) -> Vec<String> {
-        let lesson = &self.attempt.lesson;
-        let right =
-            lesson.answer().map(|right| in_words(&lesson.prediction.answer, &right)).unwrap_or_default();
-        self.right = text::lesson::answer(&right);
-        right
-    }
-
-    fn check_choices(&mut self, right: &[String]) {
+    fn check_choices(&mut self, right: Vec<AnswerPart>) {
         let (lesson, progress) = (&self.attempt.lesson, &self.attempt.state.progress);
-        self.choices = checked_choices(lesson, self.case.as_ref(), progress.said.as_deref(), right);
-        if let (Some(case), Some(said), true) = (&self.case, &progress.said, progress.missed) {
-            self.consequence =
-                lesson.consequence(case, &|decision| text::decision::answer(decision) == *said);
+        let given = stored_answer(&lesson.prediction.answer, progress, &right);
+        self.choices = checked_choices(lesson, self.case.as_ref(), given.as_deref(), &right);
+        if let (Some(case), Some([AnswerPart::Decision(given)]), true) =
+            (&self.case, given.as_deref(), progress.missed)
+        {
+            self.consequence = lesson.consequence(case, &|decision| decision == given);
         }
+        self.right = Some(right);
     }
 }
 

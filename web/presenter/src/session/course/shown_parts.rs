@@ -2,8 +2,9 @@
 
 use mini_raft_core::raft::NodeId;
 use mini_raft_core::sim::Command;
+use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::attempt::Page;
-use mini_raft_course::lesson::Question;
+use mini_raft_course::lesson::{Mark, Question};
 use mini_raft_course::parts::{Part, Parts};
 
 use super::{Course, OpenLesson};
@@ -76,10 +77,7 @@ impl Course {
         let open = self.lesson_of(run).filter(|open| {
             matches!((open.attempt.page(), &open.attempt.lesson.prediction.answer), (Page::Answer, Question::CouldWin(at)) if *at == run.now())
         });
-        open.into_iter()
-            .flat_map(|open| &open.choices)
-            .filter(|it| it.is_right)
-            .filter_map(|it| named_node(&it.name))
+        open.into_iter().flat_map(right_nodes).map(|node| node.0)
     }
 
     /// What the current page is about and introduces, if this is the lesson's run.
@@ -101,21 +99,21 @@ impl Course {
     }
 }
 
-/// Returns whom the author has named, or else the servers that are the right answer, or else the first one of the text.
+/// Returns the server that the student is, or else whom the lesson names, or else the servers that are the right answer.
 fn about(open: &OpenLesson) -> Option<Vec<String>> {
-    let attempt = &open.attempt;
-    let named = match (attempt.page(), &open.case) {
-        (Page::Question | Page::Answer, Some(case)) => Some(vec![case.server.id.to_string()]),
-        (Page::Answer, _) => attempt.lesson.guide.answer_about.clone().or_else(|| {
-            let right = open.choices.iter().filter(|it| it.is_right && named_node(&it.name).is_some());
-            Some(right.map(|it| it.name.clone()).collect::<Vec<_>>()).filter(|names| !names.is_empty())
-        }),
-        _ => attempt.card().and_then(|card| card.about.clone()),
-    };
-    let mut words = attempt.text().split(|sign: char| !sign.is_ascii_alphanumeric() && sign != '-');
-    let named = named.or_else(|| Some(vec![words.find(|word| named_node(word).is_some())?.to_owned()]));
-    // What happened just before a task began is not its subject.
-    named.or_else(|| matches!(attempt.page(), Page::Task(_)).then(Vec::new))
+    match (open.attempt.page(), &open.case, open.attempt.subject()) {
+        (Page::Question | Page::Answer, Some(case), _) => Some(vec![case.server.id.to_string()]),
+        (Page::Answer, _, None) => Some(Vec::from_iter(right_nodes(open).map(|node| node.to_string())))
+            .filter(|names| !names.is_empty()),
+        (_, _, named) => named.map(<[String]>::to_vec),
+    }
+}
+
+fn right_nodes(open: &OpenLesson) -> impl Iterator<Item = NodeId> {
+    open.right.iter().flatten().filter_map(|part| match part {
+        AnswerPart::Mark(Mark::Node(node)) => Some(*node),
+        _ => None,
+    })
 }
 
 /// Returns the number of the server, if this word is the name of one.

@@ -1,5 +1,7 @@
 //! Tests that the progress of several tabs and of files is merged.
 
+use mini_raft_core::lesson::Mark;
+use mini_raft_core::raft::NodeId;
 use mini_raft_course::progress::LessonProgress;
 
 use super::*;
@@ -54,7 +56,7 @@ fn two_tabs_with_one_lesson_share_the_answer_and_stay_at_their_steps() {
     second.change_open(|open| open.attempt.go_to(open.attempt.first_page_of(3)));
     sync(&mut second, &mut storage);
     first.change_open(|open| open.attempt.go_to(open.attempt.first_page_of(1)));
-    first.change_open(|open| open.answer(&["node-1".to_owned()]));
+    first.change_open(|open| open.answer(vec![AnswerPart::Mark(Mark::Node(NodeId(1)))]));
     sync(&mut first, &mut storage);
     assert!(!sync(&mut second, &mut storage) && !sync(&mut first, &mut storage), "the tabs come to rest");
     assert_eq!((progress(&first).at, progress(&second).at), (1, 3));

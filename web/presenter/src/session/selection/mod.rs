@@ -13,7 +13,7 @@ use super::player::{Changes, NoticeView, Player, Tone};
 use super::run::ActiveRun;
 use crate::model::is_listed;
 use crate::model::past_events::Past;
-use crate::model::related_events::{EFFECT, reason, related};
+use crate::model::related_events::{Relation, reason, related};
 use crate::msg::{Direction, EventFilter, Follow, Selection, SelectionMsg};
 use crate::text;
 
@@ -214,20 +214,20 @@ impl SelectionState {
         let node = match self.current {
             Selection::Nothing => world.leader()?,
             Selection::Node(node) => NodeId(node),
-            _ => return self.first_related(player, |how| how != EFFECT),
+            _ => return self.first_related(player, |how| how != Relation::Effect),
         };
         reason(world, player.run.past(), world.machine(node)?).map(|event| event.seq)
     }
 
     /// Returns the first effect of the selection.
     fn effect(&self, player: &Player) -> Option<u64> {
-        self.first_related(player, |how| how == EFFECT)
+        self.first_related(player, |how| how == Relation::Effect)
     }
 
-    fn first_related(&self, player: &Player, is_wanted: impl Fn(&str) -> bool) -> Option<u64> {
+    fn first_related(&self, player: &Player, is_wanted: impl Fn(Relation) -> bool) -> Option<u64> {
         self.with_known_events(player, |past| {
             let related = related(player.run.world(), past, self.current);
-            related.into_iter().find(|(how, _)| is_wanted(how)).map(|(_, event)| event.seq)
+            related.into_iter().find(|(how, _)| is_wanted(*how)).map(|(_, event)| event.seq)
         })
     }
 

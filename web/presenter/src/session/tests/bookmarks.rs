@@ -3,6 +3,7 @@
 use mini_raft_core::judge::Standing;
 use mini_raft_core::kv::Op;
 use mini_raft_core::scenario::library;
+use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::authoring::LessonForm;
 
 use super::recordings::recording;
@@ -132,10 +133,10 @@ fn the_answers_in_a_teachers_lesson_and_in_practice_stay() {
     {
         let mut before = session();
         before.update(open);
-        before.update(CourseMsg::Answer(vec!["No.".to_owned()]));
+        before.update(CourseMsg::Answer(vec![AnswerPart::Choice(1)]));
         let after = reloaded(&mut before);
         assert_same(&before, &after);
-        assert_eq!(after.progress().said.as_deref(), Some("No."));
+        assert_eq!(after.progress().answer, Some(vec![AnswerPart::Choice(1)]));
         let right = |session: &PageSession| session.course.open().expect("it is open").right.clone();
         assert_eq!(right(&before), right(&after));
     }

@@ -199,7 +199,12 @@ fn messages_and_tags_have_the_typed_names_and_scripts_keep_the_ids() {
         shown.iter().any(|words| words.starts_with("S1: ")),
         "a screen reader hears the name: {shown:#?}"
     );
-    shown.retain(|words| words.replace("get node-1", "").replace("node-1?", "").contains("node-"));
+    shown.retain(|words| {
+        ["get node-1", "“node-1”", "node-1?"]
+            .iter()
+            .fold(words.clone(), |rest, key| rest.replace(key, ""))
+            .contains("node-")
+    });
     assert_eq!(shown, [].into());
 }
 

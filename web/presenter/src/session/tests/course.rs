@@ -1,7 +1,9 @@
 //! What a student does with lessons, tested without a browser.
 
 use mini_raft_core::judge::Standing;
+use mini_raft_core::lesson::{Decision, Mark};
 use mini_raft_core::lesson::{Lesson, RightAnswer};
+use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::attempt::Action;
 use mini_raft_course::authoring::{LessonForm, Suggestion, Suggestions};
 use mini_raft_course::decision::Harm;
@@ -10,7 +12,7 @@ use mini_raft_course::progress::Series;
 
 use super::*;
 use crate::msg::{ClusterMsg, CourseMsg, LibraryMsg, Msg, PlaybackMsg, Selection, Unit};
-use crate::session::course::answers::in_words;
+use crate::session::course::answers::right_answer;
 use crate::text::lesson::ANSWER_FIRST;
 
 fn learn(session: &mut PageSession, msg: CourseMsg) {
@@ -62,7 +64,7 @@ fn the_main_button_does_each_page_and_leads_to_the_next() {
                 assert_eq!((session.run().id(), session.now()), before, "{name}");
                 play_until(&mut session, &name, |session| !session.player.is_playing());
             } else if action(&session) == Action::Answer {
-                learn(&mut session, CourseMsg::Answer(vec!["something".to_owned()]));
+                learn(&mut session, CourseMsg::Answer(Vec::new()));
                 play_until(&mut session, &name, |session| !session.player.is_playing());
             } else {
                 press(&mut session);
@@ -102,7 +104,7 @@ fn the_run_waits_for_the_prediction_and_the_answer_is_a_page_of_its_own() {
     assert_eq!((session.player.is_playing(), session.refusal()), (false, Some(ANSWER_FIRST)));
     assert!(session.has_open_question());
 
-    learn(&mut session, CourseMsg::Answer(vec!["node-4".to_owned()]));
+    session.answer_with(&["node-4"]);
     assert!(!session.has_open_question() && !session.progress().seen);
     // The student plays by hand.
     while session.page() != Some(Page::Answer) {
@@ -115,7 +117,10 @@ fn the_run_waits_for_the_prediction_and_the_answer_is_a_page_of_its_own() {
     }
     assert!(session.progress().seen);
     let leader = session.world().leader().expect("the run stops at the election");
-    assert_eq!(session.course.open().map(|open| open.right.clone()), Some(leader.to_string()));
+    assert_eq!(
+        session.course.open().and_then(|open| open.right.clone()),
+        Some(vec![AnswerPart::Mark(Mark::Node(leader))])
+    );
     assert!(session.course.highlight(session.run()).nodes.contains(&leader.0));
 }
 
@@ -223,7 +228,7 @@ fn ask(unit: Unit) -> PageSession {
 fn choose(session: &mut PageSession, positions: &[usize]) {
     let open = session.course.open().expect("a question is open");
     let all = choices(&open.attempt.lesson.prediction.answer, session.world());
-    learn(session, CourseMsg::Answer(positions.iter().map(|position| all[*position].clone()).collect()));
+    learn(session, CourseMsg::Answer(positions.iter().map(|position| all[*position].0.clone()).collect()));
 }
 
 #[test]
@@ -274,10 +279,7 @@ fn a_missed_random_question_comes_back_until_it_is_right() {
     for _ in 0..6 {
         learn(&mut session, CourseMsg::Turn(Direction::Next));
         let open = session.course.open().expect("it is open");
-        let right = in_words(
-            &open.attempt.lesson.prediction.answer,
-            &open.attempt.lesson.answer().expect("an answer"),
-        );
+        let right = right_answer(&open.attempt.lesson);
         numbers.push(open.unit);
         learn(&mut session, CourseMsg::Answer(right));
         assert!(!session.progress().missed);
@@ -307,7 +309,7 @@ fn a_wrong_mark_is_answered_with_a_branch() {
 fn with_a_lost_entry() -> PageSession {
     let mistaken = |number| {
         let mut session = ask(Unit::Decision(number));
-        learn(&mut session, CourseMsg::Answer(vec!["grant the vote".to_owned()]));
+        learn(&mut session, CourseMsg::Answer(vec![AnswerPart::Decision(Decision::GrantVote)]));
         let harm = session.course.open()?.consequence.clone()?.harm;
         matches!(harm, Some(Harm::Lost { .. })).then_some(session)
     };
@@ -354,7 +356,7 @@ fn a_teacher_can_ask_for_each_kind_of_decision() {
         let case = student.course.open().and_then(|open| open.case.clone()).expect("the lesson opens");
         assert!(answer.name.contains(&format!("at {} ms, {}", case.at.0 / 1_000, case.server.id)));
         student.update(CourseMsg::GoTo(1));
-        student.update(CourseMsg::Answer(vec![crate::text::decision::answer(&case.decision)]));
+        student.update(CourseMsg::Answer(vec![AnswerPart::Decision(case.decision.clone())]));
         assert!(student.progress().said.is_some() && !student.progress().missed);
         if !kinds.contains(&std::mem::discriminant(&case.content)) {
             kinds.push(std::mem::discriminant(&case.content));
@@ -446,7 +448,7 @@ fn a_skip_in_a_lesson_does_not_stop_at_a_violation() {
     let lesson =
         lessons.iter().position(|(_, lesson)| lesson.title == "Break it").expect("it is in the course");
     let mut session = opened(lesson, 0);
-    learn(&mut session, CourseMsg::Answer(vec!["something".to_owned()]));
+    learn(&mut session, CourseMsg::Answer(Vec::new()));
     let task = position_of(&session, Page::Task(0));
     learn(&mut session, CourseMsg::GoTo(task));
     learn(&mut session, CourseMsg::Show);

@@ -193,3 +193,16 @@ fn more_servers_are_not_called_five() {
     session.update(Msg::OpenFile { name: "nine.json".to_owned(), text: scenario.to_json() });
     assert_eq!((session.stage().nodes.len(), &*name(&session)), (9, "Servers keep the same data"));
 }
+
+#[test]
+fn the_title_does_not_make_a_scenario_that_of_play() {
+    let play = example::scenario();
+    let namesake = json!({ "version": 1, "name": play.name, "nodes": 5, "until_ms": 1000 }).to_string();
+    let renamed = Scenario { name: "五台服务器".to_owned(), ..play };
+    let without_client = Scenario { steps: Vec::new(), ..renamed.clone() };
+    for (text, is_play) in [(namesake, false), (renamed.to_json(), true), (without_client.to_json(), true)] {
+        let mut session = after(0.0);
+        session.update(Msg::OpenFile { name: "run.json".to_owned(), text: text.clone() });
+        assert_eq!(session.shows_example(), is_play, "{text}");
+    }
+}

@@ -1,5 +1,6 @@
 //! Tests of the session without the page: they send `Msg`s and look at the result.
 
+mod answers;
 mod bookmarks;
 mod breakpoints;
 mod by_hand;
@@ -47,7 +48,7 @@ impl PageSession {
         self.run().now()
     }
 
-    pub(super) fn notice(&self) -> &NoticeView {
+    pub(crate) fn notice(&self) -> &NoticeView {
         self.player.notices.current()
     }
 

@@ -91,8 +91,14 @@ fn the_links_of_d3c178dd_open_a_run_a_task_and_logs_with_their_notes() {
     let scenario = &opened.run().scenario;
     assert_eq!((&scenario.setup, opened.now()), (&expected.setup, Micros(1_092_954)));
     // `app=1` stands for one more step: the first request of Play's own client.
-    assert_eq!(scenario.steps.len(), expected.steps.len() + 1);
-    assert!(expected.steps.iter().all(|step| scenario.steps.contains(step)));
+    let request = r#"{"version": 1, "nodes": 5, "until_ms": 780,
+        "steps": [{"at_ms": 780, "do": "set", "client": "app", "key": "name", "value": "Ann"}]}"#;
+    let mut steps = expected.steps.clone();
+    steps.splice(1..1, Scenario::from_json(request).expect("a scenario").steps);
+    assert_eq!(
+        (&scenario.steps, scenario.until, &scenario.expect),
+        (&steps, expected.until, &expected.expect)
+    );
 
     let opened = link("#lesson=8.5");
     assert_eq!(
@@ -178,7 +184,7 @@ fn the_file_of_a_teachers_lesson_opens_with_all_its_parts_and_can_be_solved() {
     assert_eq!(opened.course.parts(), Some(Parts::ALL.without(of_laboratory)));
     // Its cards have no conditions, so the question plays the run that answers it.
     opened.update(CourseMsg::GoTo(2));
-    opened.update(CourseMsg::Answer(vec!["Yes.".to_owned()]));
+    opened.answer_with(&["Yes."]);
     play_until(&mut opened, "the answer", |session| session.page() == Some(Page::Answer));
     assert!(opened.world().leader().is_some_and(|leader| leader != NodeId(3)), "it stops at the proof");
     let mut just_before = lesson(&opened).run();

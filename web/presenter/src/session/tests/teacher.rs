@@ -65,7 +65,7 @@ fn the_right_answers_agree_with_the_paper_at_any_moment_and_latency() {
         let (file, _) = lesson_draft(teacher.run(), &form);
         let mut student = student("", &file);
         student.update(CourseMsg::GoTo(1));
-        student.update(CourseMsg::Answer(key.split(", ").map(str::to_owned).collect()));
+        student.answer_with(&[key]);
         assert!(student.progress().said.is_some() && !student.progress().missed, "{logs}");
 
         let mut lesson = Lesson::from_json(&file).expect("a lesson");
@@ -136,7 +136,7 @@ fn each_lesson_keeps_its_answers_when_the_tab_is_closed() {
         let mut tab = student(&storage, file);
         assert_eq!(tab.progress().said, None);
         tab.update(CourseMsg::GoTo(1));
-        tab.update(CourseMsg::Answer(vec![said.to_owned()]));
+        tab.answer_with(&[said]);
         storage = tab.course.sync(&storage).expect("there is news");
         assert!(tab.course.open().is_some() && !tab.course.is_begun());
     }

@@ -213,7 +213,10 @@ fn about(entry: &Entry) -> Section {
     let mut fields = vec![
         FieldView::new("index", entry.index),
         FieldView::of_term("term", entry.term),
-        FieldView::new("command", text::payload(&entry.payload)),
+        FieldView {
+            is_explained: entry.payload == Payload::Noop,
+            ..FieldView::new("command", text::payload(&entry.payload))
+        },
     ];
     if let Payload::Command(bytes) = &entry.payload
         && let Ok(command) = KvCommand::decode(bytes)

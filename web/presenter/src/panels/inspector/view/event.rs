@@ -4,7 +4,7 @@ use mini_raft_core::raft::{Body, Clause, Fact, Message};
 use mini_raft_core::sim::{Event, EventKind, NetworkPayload};
 
 use super::message_fields::message_fields;
-use super::{CAUSE, ChainView, FieldView, InspectorView, Past, RelatedView, Section, Why};
+use super::{ChainView, FieldView, InspectorView, Past, RelatedView, Relation, Section, Why};
 use crate::model::causes::{RootCause, cause_of, chain};
 use crate::panels::inspector::strings;
 use crate::text;
@@ -111,7 +111,7 @@ fn chain_view(past: Past, event: &Event) -> ChainView {
     let is_shown = |position: &usize| *position < NEAR_MAX || *position >= NEAR_MAX + left_out;
     let steps = (0..causes.len()).filter(is_shown).map(|position| RelatedView {
         event: causes[position].seq,
-        how: CAUSE,
+        how: Relation::Cause,
         text: text::brief_event(causes[position]),
     });
     ChainView {

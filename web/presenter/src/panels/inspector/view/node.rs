@@ -103,7 +103,8 @@ fn persistent(world: &World, node: &Node<Switchable>) -> Section {
 
 fn volatile(account: Account, node: &Node<Switchable>) -> Section {
     let mut fields = vec![
-        FieldView::new("state", node.role()).of_node(node.id(), FieldName::State),
+        FieldView { is_explained: true, ..FieldView::new("state", node.role()) }
+            .of_node(node.id(), FieldName::State),
         FieldView::new("leader", text::or_none(node.leader())),
         FieldView::new("commit_index", node.commit_index()).of_node(node.id(), FieldName::CommitIndex),
         FieldView::new("last_applied", node.last_applied()).of_node(node.id(), FieldName::LastApplied),

@@ -8,7 +8,6 @@ use mini_raft_core::time::Micros;
 
 use super::*;
 use crate::model::RunSource;
-use crate::model::related_events::EFFECT;
 use crate::model::test_run::{TestRun, other_than};
 use crate::msg::{LibraryMsg, PlaybackMsg, SelectionMsg};
 use crate::text;
@@ -106,7 +105,7 @@ fn a_committed_entry_says_who_knows_it_and_where_it_is() {
     let (sample, leader) = TestRun::with_entry();
     let view = inspect(&sample, Selection::Entry { node: leader.0, index: 2 });
     assert!(answer(&view).starts_with("It is committed: node-0, node-1, node-2, node-3 and node-4 know it"));
-    assert_eq!(value(&view, "Entry", "command").as_deref(), Some("set city to “Oslo”"));
+    assert_eq!(value(&view, "Entry", "command").as_deref(), Some("set “city” to “Oslo”"));
     for node in 0..5 {
         assert_eq!(value(&view, "Where it is", &format!("node-{node}")).as_deref(), Some("applied"));
     }
@@ -235,13 +234,17 @@ fn an_event_says_its_rule_its_cause_and_what_it_led_to() {
     assert!(why.question.starts_with(&format!("{leader} becomes the leader of term 1")));
     assert_eq!(why.rule.map(|rule| rule.section), Some("§5.2"));
     let cause = &view.related[0];
-    assert_eq!(cause.how, CAUSE);
+    assert_eq!(cause.how, Relation::Cause);
     assert!(cause.text.ends_with("it has 3, and a majority is 3."), "{}", cause.text);
-    assert_eq!(view.related.iter().filter(|related| related.how == CAUSE).count(), 3, "each vote");
+    assert_eq!(view.related.iter().filter(|related| related.how == Relation::Cause).count(), 3, "each vote");
     let back = inspect(&sample, Selection::Event(cause.event));
-    assert!(back.related.iter().any(|related| related.how == EFFECT && related.event == elected.seq));
+    assert!(
+        back.related.iter().any(|related| related.how == Relation::Effect && related.event == elected.seq)
+    );
     assert!(back.related[0].text.ends_with(": vote granted."), "{}", back.related[0].text);
-    assert!(view.related.iter().any(|related| related.how == EFFECT && related.event > elected.seq));
+    assert!(
+        view.related.iter().any(|related| related.how == Relation::Effect && related.event > elected.seq)
+    );
     let chain = view.chain.expect("it did not come of itself");
     assert!(chain.steps[0].text.contains(" counts the vote of "), "{chain:?}");
     assert_eq!(chain.root, "It began by itself: a timer ran out.");
@@ -347,7 +350,7 @@ fn nodes_and_entries_answer_what_if_questions() {
 fn a_selection_links_to_the_events_that_caused_its_state() {
     let (mut sample, leader) = TestRun::with_entry();
     let entry = inspect(&sample, Selection::Entry { node: leader.0, index: 2 });
-    let hows: Vec<&str> = entry.related.iter().map(|related| related.how).collect();
+    let hows: Vec<&str> = entry.related.iter().map(|related| related.how.label()).collect();
     assert_eq!(hows[0], "Proposed");
     assert_eq!(hows.iter().filter(|how| **how == "Put into a log").count(), 5);
     assert_eq!(hows.iter().filter(|how| **how == "Committed").count(), 1);
@@ -357,7 +360,7 @@ fn a_selection_links_to_the_events_that_caused_its_state() {
     sample.run_for(200);
     let link = inspect(&sample, Selection::Link { from: leader.0, to: other.0 });
     assert_eq!(link.related.len(), 1);
-    assert_eq!(link.related[0].how, "Cut by");
+    assert_eq!(link.related[0].how, Relation::Cut);
     let lost = sample.events.iter().rev().find(|event| matches!(event.kind, EventKind::Drop { .. }));
     let lost = inspect(&sample, Selection::Event(lost.expect("it is cut").seq));
     assert_eq!(lost.why.and_then(|why| why.rule).map(|rule| rule.section), Some("§2"));
