@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 
 import { AFTER_COMMIT, FAST, becomes, choose, leader, menu, openTools, send, step, stepUntil, useTool } from "./page-actions.mjs";
-import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
+import { accessibilityFindings, eventually, pageTest, sweep } from "./harness.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 
@@ -75,3 +75,67 @@ pageTest("Screen readers announce crashes and elections", FAST, async ({ page })
   const next = await leader(page, { term: term + 1, not: [name] });
   await heard(`${next.name} leads term ${next.term}`);
 });
+
+pageTest("A screen reader finds the timers that the first lesson asks about", { fragment: "#lesson=1.2" }, async ({ page, openPage }) => {
+  const timers = page.getByRole("img", { name: /election timer/ });
+  const names = await timers.evaluateAll((all) => all.map((timer) => timer.getAttribute("aria-label")));
+  assert.equal(names.length, 5);
+  const rests = names.map((name) => Number(name.match(/ in ([\d.]+)\sms/)[1]));
+  await page.locator(".lesson").getByLabel(`node-${rests.indexOf(Math.min(...rests))}`, { exact: true }).check();
+  await page.locator(".lesson-next").click();
+  await page.locator(".lesson-steps").getByRole("button", { name: "Answer" }).click();
+  await page.locator('.lesson-answer[data-right="true"]').waitFor();
+  await openPage("#lesson=0");
+  assert.equal(await timers.count(), 0, "the timers are not introduced yet");
+});
+
+const PLACES = ["#lesson=1.2", "#lesson=2", "#lesson=0", "#lesson=3.3", "#decide=17", "#questions=1.2", `${AFTER_COMMIT.fragment}&view=play`];
+
+pageTest("Tab never stops at what is hidden from a screen reader", { open: false }, async ({ page, openPage }) => {
+  for (const place of sweep(PLACES, 2)) {
+    await openPage(place);
+    const stops = await page.evaluateHandle(() => new Set());
+    for (let isNew = true; isNew; ) {
+      await page.keyboard.press("Tab");
+      isNew = await stops.evaluate((stops) => !stops.has(document.activeElement) && !!stops.add(document.activeElement));
+    }
+    const hidden = await stops.evaluate((stops) => [...stops].filter((stop) => stop.closest("[aria-hidden=true]")).map((stop) => stop.outerHTML));
+    assert.ok((await stops.evaluate((stops) => stops.size)) > 5, place);
+    assert.deepEqual(hidden, [], place);
+  }
+});
+
+pageTest("A link that a lesson still hides cannot be cut", { fragment: "#lesson=1" }, async ({ page }) => {
+  await page.locator('[data-link="node-0:node-1"]').press("Enter");
+  assert.equal(await page.locator('[data-link][data-cut="true"]').count(), 0);
+});
+
+for (const colorScheme of sweep(["light", "dark"])) {
+  pageTest(`With forced ${colorScheme} colours, letters on a filled shape can be seen`, { open: false, forcedColors: "active", colorScheme }, async ({ page, openPage }) => {
+    for (const place of sweep(["#lesson=14.4", "#lesson=5.3", `${AFTER_COMMIT.fragment}&view=laboratory`])) {
+      await openPage(place);
+      await page.evaluate(() => (window.holdsFrames = true));
+      // One text of each kind that does not have the colour of ordinary text.
+      const texts = await page.evaluateHandle(() => {
+        const [kinds, walker] = [new Map(), document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT)];
+        const paper = getComputedStyle(document.body).backgroundColor;
+        for (let text; (text = walker.nextNode()); ) {
+          const element = text.parentElement;
+          const isShown = element.checkVisibility({ visibilityProperty: true }) && !element.closest(".for-screen-readers, svg");
+          if (text.data.trim() && isShown && getComputedStyle(element).color === paper) kinds.set(`${element.closest("[class]").className} ${element.tagName}`, text);
+        }
+        return Object.fromEntries(kinds);
+      });
+      const kinds = await texts.getProperties();
+      assert.ok([...kinds.keys()].some((kind) => kind.startsWith("entry")), `${place} has a committed entry`);
+      for (const [kind, text] of kinds) {
+        const showing = async (digit) => {
+          const element = await text.evaluateHandle((text, digit) => ((text.data = digit), text.parentElement), digit);
+          return element.asElement().screenshot({ animations: "disabled" });
+        };
+        assert.ok(!(await showing("0")).equals(await showing("8")), `${place}: ${kind}`);
+      }
+      await page.evaluate(() => (window.holdsFrames = false));
+    }
+  });
+}

@@ -17,6 +17,7 @@ import {
   pause,
   paused,
   play,
+  send,
   speed,
   time,
   useTool,
@@ -239,6 +240,19 @@ for (const drawing of ["Stage", "Diagram"]) {
     assert.equal(await page.locator("#tab-inspector").getAttribute("aria-selected"), "true", "the tab that was open is");
   });
 }
+
+pageTest("Pictures are saved although a key and a value have control characters", AFTER_COMMIT, async ({ page }) => {
+  const [key, value] = ["k\u0001", "a\u000b\uffffb"];
+  await send(page, "Set", { key, value });
+  await goTo(page, 420);
+  for (const drawing of ["Stage", "Diagram"]) {
+    const svg = (await saved(page, `${drawing} as SVG`)).text.toString();
+    assert.match(svg, /k\ufffd/, drawing);
+    // Only a picture that is well-formed can be painted.
+    assert.deepEqual([...(await saved(page, `${drawing} as PNG`)).text.subarray(1, 4)], [0x50, 0x4e, 0x47], drawing);
+    assert.doesNotMatch(svg, /[\u0001\u000b\uffff]/, drawing);
+  }
+});
 
 pageTest("The saved stage has the logs and the marks of What if", { fragment: "#s=commit_figure8_old_term_not_counted&t=109000" }, async ({ page }) => {
   for (const key of ["v", "f"]) await page.keyboard.press(key);

@@ -92,13 +92,18 @@ fn as_svg(drawings: &[HtmlElement], height: f64) -> Result<(String, f64), JsValu
         if !copy.has_attribute("viewBox") {
             copy.set_attribute("viewBox", &format!("0 0 {} {}", size.width(), size.height()))?;
         }
-        content += &XmlSerializer::new()?.serialize_to_string(&copy)?;
+        content += &XmlSerializer::new()?.serialize_to_string(&copy)?.replace(is_outside_xml, "\u{fffd}");
         left += width;
     }
     let body = document().body().ok_or("no body")?;
     let colour = style_of(&body)?.get_property_value("background-color")?;
     let paper = format!(r#"<rect width="100%" height="100%" fill="{colour}"/>"#);
     Ok((format!(r#"<svg xmlns="{SVG}" width="{left}" height="{height}">{paper}{content}</svg>"#), left))
+}
+
+/// Whether XML has no way to write this character. A key or a value may contain it, and the browser does not check.
+fn is_outside_xml(letter: char) -> bool {
+    matches!(letter, '\0'..='\u{8}' | '\u{b}' | '\u{c}' | '\u{e}'..='\u{1f}' | '\u{fffe}' | '\u{ffff}')
 }
 
 fn style_of(element: &Element) -> Result<CssStyleDeclaration, JsValue> {

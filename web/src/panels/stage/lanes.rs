@@ -142,6 +142,10 @@ fn Lane(
     let is_cause = move || shared.causes.read().links_used.contains(&(from, to)).then_some("true");
     let has_inspector = move || untrack(|| shared.shows(Part::Inspector));
     let toggle = move |press: Press| {
+        // The lane may have kept the focus from a page that had links to cut.
+        if !untrack(|| shared.shows(Part::Cuts)) {
+            return;
+        }
         dispatcher.send(match (press.with_shift, untrack(is_cut)) {
             (true, true) => ClusterMsg::Heal { from, to },
             (true, false) => ClusterMsg::Cut { from, to },
@@ -156,8 +160,8 @@ fn Lane(
             inspect(Selection::Link { from, to });
         }
     };
-    let tab_index =
-        move || shared.shows(Part::Cuts).then(|| if focused.get() == (from, to) { "0" } else { "-1" });
+    // Without `-1`, Chromium makes a stop of every SVG element that listens for the focus.
+    let tab_index = move || if shared.shows(Part::Cuts) && focused.get() == (from, to) { "0" } else { "-1" };
     view! {
         <g
             class="lane"

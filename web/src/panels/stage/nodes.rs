@@ -9,10 +9,11 @@ use mini_raft_presenter::model::{NodeState, NodeView, RouteEnd, StageView, hue};
 use mini_raft_presenter::msg::Selection;
 use mini_raft_presenter::panels::stage::scene::Scene;
 use mini_raft_presenter::panels::stage::servers::Face;
-use mini_raft_presenter::panels::stage::values::{ValueView, WIDTH, fitted_name};
+use mini_raft_presenter::panels::stage::timers::timer_sentences;
+use mini_raft_presenter::panels::stage::values::{ValueView, WIDTH, fitted_name, term_label};
 
-use crate::state::{deduplicated, use_dispatcher, use_shared};
-use crate::ui::{For, Press, pressable};
+use crate::state::{Refresh, deduplicated, use_dispatcher, use_run, use_shared};
+use crate::ui::{For, Press, named, pressable};
 
 /// Minimum scale at which a node has room for its term.
 const TINY: f64 = 0.69;
@@ -33,6 +34,8 @@ pub(super) fn Nodes(
     };
     let is_aside = move |node| !geometry.read().shows(RouteEnd::Node(node));
     let is_quiet = move |node| shared.highlight.with(|it| !it.nodes.is_empty() && !it.nodes.contains(&node));
+    let timers = use_run()
+        .view(Refresh::Text, |session| timer_sentences(session.world(), session.player.is_playing()));
     view! {
         <g
             class="nodes"
@@ -44,10 +47,15 @@ pub(super) fn Nodes(
                 {
                     let view = node_signal(stage, node);
                     let face = Memo::new(move |_| scene.read().faces.get(node as usize).cloned().unwrap_or_default());
+                    let timer = Memo::new(move |_| {
+                        (shared.shows(Part::Timers) && !is_aside(node)).then(|| timers.read().get(node as usize)?.as_deref().map(named))?
+                    });
                     view! {
                         <g transform=move || transform(node) class:bystander=move || is_aside(node) class:receded=move || is_quiet(node)>
                             <Button view face node focus_menu/>
                             <Words view face node/>
+                            // The ring itself is on the canvas, which a screen reader cannot see.
+                            <circle r={51.5} fill="none" role=move || timer.read().as_ref().map(|_| "img") aria-label=move || timer.get()></circle>
                         </g>
                     }
                 }
@@ -73,7 +81,7 @@ pub(super) fn state_word(view: &NodeView, parts: Parts) -> Option<&'static str> 
 
 /// Returns the words for a node's term, if it is known and terms have been introduced.
 pub(super) fn term_words(view: &NodeView, parts: Parts) -> Option<String> {
-    (parts.has(Part::Terms) && view.state != NodeState::Unheard).then(|| format!("term {}", view.term))
+    (parts.has(Part::Terms) && view.state != NodeState::Unheard).then(|| term_label(view.term))
 }
 
 #[component]

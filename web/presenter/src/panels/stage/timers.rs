@@ -3,6 +3,7 @@
 use mini_raft_core::sim::{Machine, Status, World};
 
 use crate::model::{HUES, hue};
+use crate::text;
 
 /// The ring around a node, which shows its election timer.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -21,6 +22,23 @@ pub fn timers(world: &World) -> impl Iterator<Item = TimerRing> {
         let (left, hue) = running(machine, world).unwrap_or_default();
         TimerRing { node: machine.id().0, left, hue }
     })
+}
+
+/// Describes the ring of each node for a screen reader. The numbers are left out while the run plays: they would have
+/// changed before they are spoken.
+pub fn timer_sentences(world: &World, is_playing: bool) -> Vec<Option<String>> {
+    let sentence = |machine: &Machine| {
+        let (name, (left, _)) = (machine.id(), running(machine, world)?);
+        if is_playing {
+            return Some(format!("The election timer of {name} is running."));
+        }
+        let rest = text::span(machine.to_world(machine.node()?.election_timer()?.deadline) - world.now());
+        Some(format!(
+            "The election timer of {name} runs out in {rest}. Its ring is {:.0} % full.",
+            100.0 * left
+        ))
+    };
+    world.machines().iter().map(sentence).collect()
 }
 
 fn running(machine: &Machine, world: &World) -> Option<(f64, Option<u8>)> {
@@ -54,5 +72,15 @@ mod tests {
         let after: Vec<TimerRing> = timers(sample.world()).collect();
         assert!(before.iter().zip(&after).any(|(before, after)| after.left < before.left));
         assert_eq!(after[leader.0 as usize].hue, None);
+    }
+
+    #[test]
+    fn every_ring_has_a_sentence_that_says_how_full_it_is() {
+        let (mut sample, _) = TestRun::with_leader();
+        sample.run_for(1);
+        for (ring, sentence) in timers(sample.world()).zip(timer_sentences(sample.world(), false)) {
+            let share = format!(" {:.0} % ", 100.0 * ring.left);
+            assert_eq!(sentence.map(|it| it.contains(&share)), ring.hue.map(|_| true), "{ring:?}");
+        }
     }
 }

@@ -6,7 +6,7 @@ use mini_raft_core::play::play;
 use mini_raft_core::raft::Fact;
 use mini_raft_core::scenario::Scenario;
 use mini_raft_core::sim::{Endpoint, Event, EventKind};
-use mini_raft_core::text::steers;
+use mini_raft_core::text::{escaped_json, steers};
 use mini_raft_core::trace::TraceWriter;
 
 use crate::text;
@@ -37,7 +37,8 @@ pub(super) fn slug(name: &str, gap: char) -> String {
 /// Returns a file for `tests/` of a crate that depends on `mini-raft-core`. Its test plays the scenario and checks the
 /// expectations.
 pub(super) fn rust_test(scenario: &Scenario) -> String {
-    let json = scenario.to_file();
+    // The compiler refuses a literal with a character that changes the direction of text.
+    let json = escaped_json(&scenario.to_file());
     let mut fence = String::from("#");
     while json.contains(&format!("\"{fence}")) {
         fence.push('#');
@@ -149,6 +150,21 @@ fn one_line(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn control_characters_reach_no_file_that_other_tools_read_as_text() {
+        let odd = r"a\u0001\r\u0085\u202e\u2028b";
+        let step =
+            format!(r#"{{"at_ms": 400, "do": "set", "client": "c", "key": "{odd}", "value": "{odd}"}}"#);
+        let file = format!(r#"{{"version": 1, "nodes": 3, "until_ms": 600, "steps": [{step}]}}"#);
+        let scenario = Scenario::from_json(&file).expect("it is valid");
+        let test = rust_test(&scenario);
+        for text in [&test, &shiviz(&scenario)] {
+            assert!(!text.contains(|char| steers(char) && char != '\n'), "{text:?}");
+        }
+        let json = &test[test.find("r#\"").expect("a literal") + 3..test.rfind("\"#").expect("its end")];
+        assert_eq!(Scenario::from_json(json).expect("it is valid"), scenario);
+    }
 
     fn scenario(text: &str) -> Scenario {
         Scenario::from_json(text).expect("it is right")
