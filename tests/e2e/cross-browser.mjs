@@ -188,7 +188,7 @@ async function opensSavedFiles(page, site) {
 
     await openSaved("lesson.html", links.match(/#own=.*/)[0]);
     await page.until("the lesson", () => document.querySelector(".lesson"));
-    await page.type(PAGE_DOWN);
+    await page.click(".lesson-next");
     await page.until("the next step", () => location.hash.endsWith("&step=2"));
     await crashAndAskForOdds();
     assert.deepEqual(await page.run(() => performance.getEntriesByType("resource").filter(({ name }) => !name.startsWith("blob:")).length), 0);
