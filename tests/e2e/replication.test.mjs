@@ -65,7 +65,7 @@ pageTest("Append, compare-and-set, get and delete change or return the value", a
   await send(page, "Compare-and-set", { key: "town", expected: "Oslo", value: "Paris" });
   await send(page, "Get", { key: "town" });
   const requests = page.getByRole("list", { name: "Your requests" }).getByRole("listitem");
-  await requests.filter({ hasText: /get town/ }).filter({ hasText: /Bergen/ }).waitFor();
+  await requests.filter({ hasText: /get “town”/ }).filter({ hasText: /Bergen/ }).waitFor();
   await holds(page, "town", "Bergen");
   await send(page, "Delete", { key: "town" });
   await holds(page, "town", null);

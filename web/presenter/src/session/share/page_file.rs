@@ -60,7 +60,7 @@ mod tests {
         let (mut teacher, mut student) = (session(), session());
         teacher.update(Msg::OpenLink("#questions=1.1".to_owned()));
         let before = teacher.page_file(true);
-        teacher.update(CourseMsg::Answer(vec!["No.".to_owned()]));
+        teacher.update(CourseMsg::Answer(Vec::new()));
         teacher.update(ShareMsg::Refresh);
         assert!(teacher.progress().said.is_some());
         assert_eq!((&teacher.page_file(true), &*before.link), (&before, "#questions=1.1&projector"));
