@@ -99,6 +99,30 @@ struct SimulatedNode {
 }
 
 impl SimulatedNode {
+    /// A machine that is off, with an empty disk.
+    fn off(plan: &SimulationPlan, reference: SharedReference) -> SimulatedNode {
+        SimulatedNode {
+            flags: None,
+            allowed_causes: Vec::new(),
+            reference,
+            disk: new_disk(),
+            saved_book: SavedBook::default(),
+            disk_speed: plan.disk_speed,
+            processor: plan.processor,
+            process: None,
+            stop: None,
+            starts: 0,
+            is_paused: false,
+            is_full: false,
+            rate: 1000,
+            rest: 0,
+            fate: None,
+            away_ms: 0,
+            refusals: &[],
+            copy: None,
+        }
+    }
+
     fn set_full(&mut self, is_full: bool) {
         self.is_full = is_full;
         self.disk.set_full(is_full);
@@ -155,23 +179,7 @@ impl SimulatedCluster {
         let (reference, (console, orders)) = (SharedReference::new(&plan), mpsc::unbounded_channel());
         let node = |machine| SimulatedNode {
             flags: (machine < plan.nodes).then(|| Flags::of_founder(&plan, machine)),
-            allowed_causes: Vec::new(),
-            reference: reference.clone(),
-            disk: new_disk(),
-            saved_book: SavedBook::default(),
-            disk_speed: plan.disk_speed,
-            processor: plan.processor,
-            process: None,
-            stop: None,
-            starts: 0,
-            is_paused: false,
-            is_full: false,
-            rate: 1000,
-            rest: 0,
-            fate: None,
-            away_ms: 0,
-            refusals: &[],
-            copy: None,
+            ..SimulatedNode::off(&plan, reference.clone())
         };
         let nodes = (0..plan.machines).map(node).collect();
         let mut cluster = SimulatedCluster {

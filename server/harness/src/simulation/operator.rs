@@ -8,12 +8,14 @@
 //! | `health` | kills a node whenever `status` says healthy |
 //! | `agreement` | waits until all members agree with the operator's list |
 //! | `backups` | takes backups and copies directories meanwhile, and checks what a recovery makes of them |
+//! | `copies` | runs a copy of the cluster beside it |
 //! | `recovery` | starts and grows a recovered cluster beside the old nodes |
 //! | `rivals` | recovers carelessly, and looks for two clusters that both serve |
 //! | `routine` | a simpler operator, for other runs |
 
 mod agreement;
 mod backups;
+mod copies;
 mod health;
 mod members;
 mod mistakes;
@@ -114,7 +116,7 @@ impl Operator {
         Ok(Operator { sources, ..self })
     }
 
-    /// Checks the addresses, the status and a recovery. Every run ends with this, when no client runs any more.
+    /// Checks the addresses, the status, a copy and a recovery. Every run ends with this, when no client runs any more.
     ///
     /// # Errors
     /// When a check fails.
@@ -127,6 +129,10 @@ impl Operator {
         }
         self.try_status().await?;
         self.until_all_agree().await?;
+        if self.plan.runs_a_copy {
+            self.run_a_copy().await.context("beside a copy")?;
+            self.deadline = None;
+        }
         self.recover().await
     }
 

@@ -48,6 +48,8 @@ pub struct SimulationPlan {
     pub has_jobs: bool,
     /// How many jobs that operator does at least, even if the faults end before.
     pub jobs_min: u64,
+    /// Whether that operator also starts copies of the directories on further machines.
+    pub runs_a_copy: bool,
     /// Whether the run ends with a recovery that is full of mistakes.
     pub botches_recovery: bool,
     /// Whether a leader answers reads without asking the others while it has a lease.
@@ -106,6 +108,7 @@ impl SimulationPlan {
             is_operated: false,
             has_jobs,
             jobs_min: 6,
+            runs_a_copy: has_jobs && Rng::stream(seed, 7).chance(0.6),
             botches_recovery: Rng::stream(seed, 6).chance(0.35),
             has_leases: false,
             is_recorded: rng.chance(0.1),

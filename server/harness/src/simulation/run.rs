@@ -154,7 +154,7 @@ fn play_before(
 /// single ones.
 pub fn smallest(plan: &SimulationPlan, fails: impl Fn(&SimulationPlan) -> bool) -> SimulationPlan {
     let mut smallest = plan.clone();
-    let alone = SimulationPlan { is_operated: false, has_jobs: false, ..plan.clone() };
+    let alone = SimulationPlan { is_operated: false, has_jobs: false, runs_a_copy: false, ..plan.clone() };
     if (plan.is_operated || plan.has_jobs) && fails(&alone) {
         smallest = alone;
     }
@@ -206,6 +206,7 @@ mod tests {
             forgets_new_cluster: false,
             late_start: None,
             has_jobs: false,
+            runs_a_copy: false,
             botches_recovery: false,
             travel_ms: (0, 1),
             disk_speed: (0, 2),
@@ -236,6 +237,15 @@ mod tests {
         assert_eq!(report.problems, [""; 0]);
         let jobs = || report.struck.keys().filter(|name| name.starts_with("job: "));
         assert!(jobs().count() > 2 && jobs().any(|name| name.contains("recover")), "{report:?}");
+    }
+
+    #[test]
+    fn an_operator_runs_a_copy_beside_the_cluster() {
+        let plan =
+            SimulationPlan { machines: 5, has_jobs: true, runs_a_copy: true, ..with_faults(Vec::new()) };
+        let report = play(&plan, &EventLog::default());
+        assert_eq!(report.problems, [""; 0]);
+        assert!(report.struck.keys().any(|name| name.starts_with("job: copy")), "{report:?}");
     }
 
     /// Plays a run in which this node gets back a copy that was made at this time. Returns whether the others refuse it.

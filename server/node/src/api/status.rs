@@ -23,6 +23,9 @@ struct StatusView {
     #[serde(flatten)]
     status: ActorStatus,
     cluster: String,
+    /// What a node that joins needs beside the name, once `--peers` has replaced addresses.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    branch: String,
     leader_url: Option<String>,
     peers: Vec<PeerView>,
     /// Whether this node has joined, and is to become a voter by itself.
@@ -72,6 +75,7 @@ pub(super) async fn status(State(app): State<App>, uri: Uri) -> Result<Response,
         counters: app.counters.view(&status, app.gauge.syncs()),
         status,
         cluster: app.cluster().to_owned(),
+        branch: app.addresses().known().branch,
         peers,
         joining: app.membership.is_joining(),
         chaos: app.identity.chaos,

@@ -66,6 +66,9 @@ pub struct NodeStatus {
     /// The identity of its cluster, which is new at each founding. `None` until it knows one.
     #[serde(default)]
     pub identity: Option<String>,
+    /// The hash of the `--peers` that has last replaced the addresses of its peers, if one has.
+    #[serde(default)]
+    pub branch: Option<String>,
     /// Why it serves no client: its flags or other nodes say that it belongs to another cluster. `None` otherwise.
     #[serde(default)]
     pub conflict: Option<String>,

@@ -14,8 +14,8 @@ use super::disk::loading::{Directory, Loaded, load};
 use super::disk::{DiskGauge, DiskHandle};
 use super::handle::NodeHandle;
 use super::handle::inbox::{ActorInput, Inbox, InboxReceiver, inbox};
-use super::identity::{ClusterIdentity, Survey, refuse_replaced};
-use super::membership::{Addresses, Application, Membership, cluster_name, explain_wait};
+use super::identity::{ClusterIdentity, Survey, follow_branch, refuse_replaced};
+use super::membership::{Addresses, Application, Membership, cluster_name, cluster_to_join, explain_wait};
 use super::peers::PeerQueues;
 use super::peers::acks::PeerAcks;
 use super::peers::auth::PeerAuth;
@@ -36,6 +36,8 @@ pub(crate) struct StartingNode {
     arrivals: InboxReceiver,
     /// The addresses in the data directory.
     saved_addresses: KnownAddresses,
+    /// Whether a member in `--join` has named the cluster at this start.
+    has_asked: bool,
 }
 
 impl StartingNode {
@@ -45,8 +47,15 @@ impl StartingNode {
             tracing::warn!("not needed for this start: {}", damage.finding());
         }
         refuse_replaced(&remembered.lineage)?;
-        let cluster = cluster_name(settings, remembered.cluster.as_deref()).await?;
         let addresses = Addresses::new(settings, remembered.addresses.clone());
+        let has_asked = remembered.cluster.is_none() && !settings.join_urls.is_empty();
+        let cluster = if has_asked {
+            let (cluster, branch) = cluster_to_join(settings).await?;
+            addresses.set_branch(branch);
+            cluster
+        } else {
+            cluster_name(settings, remembered.cluster.as_deref())?
+        };
         let (inbox, arrivals) = inbox();
         let handle = NodeHandle::new(inbox.clone(), &settings.limits);
         let identities = Arc::new(DiskIdentities::new(settings.id, addresses.clone(), handle.clone()));
@@ -78,6 +87,7 @@ impl StartingNode {
             inbox,
             arrivals,
             saved_addresses: remembered.addresses,
+            has_asked,
         })
     }
 
@@ -99,6 +109,7 @@ impl StartingNode {
             inbox,
             arrivals,
             saved_addresses,
+            has_asked,
         } = self;
         let addresses = membership.addresses();
         tokio::pin!(stop);
@@ -129,8 +140,27 @@ impl StartingNode {
             DiskHandle::start(storage, gauge, done).context("no thread for the disk")?;
         addresses.adopt(store.addresses());
         addresses.adopt_from_log(&recovered.persistent.entries);
+        if !recovered.fresh && saved_addresses == KnownAddresses::default() {
+            addresses.compare_flags_with_book(settings);
+        } else if recovered.fresh && !has_asked {
+            tokio::select! {
+                biased;
+                found = find_branch_of_empty_node(settings, &saved_addresses, addresses) => found?,
+                () = &mut stop => {
+                    stop_api.await;
+                    return Ok(());
+                }
+            }
+        }
         log_unused_flags(settings, addresses);
+        if addresses.known().before_branch.is_some() {
+            tracing::warn!(
+                "--peers has replaced the addresses of peers, so this node works only with nodes that have the same \
+                 list. If it is mistyped, start this node again with the right one"
+            );
+        }
         tokio::spawn(save_addresses(addresses.clone(), saved_addresses, disk.clone()));
+        tokio::spawn(follow_branch(peer_auth.identity().clone(), settings.tls.clone()));
         let application = Application::new(settings, &recovered, membership.clone());
         identities.open(&recovered, disk.clone(), peer_acks.clone());
         handle.reading().finish();
@@ -174,15 +204,31 @@ impl StartingNode {
     }
 }
 
+/// A node without data is no copy, so no list gives it a branch. If it joins, it may have ended before it saved one.
+async fn find_branch_of_empty_node(
+    settings: &NodeSettings,
+    saved: &KnownAddresses,
+    addresses: &Addresses,
+) -> Result<()> {
+    let must_ask = !settings.join_urls.is_empty() && *saved == KnownAddresses::default();
+    addresses.set_branch(if must_ask { cluster_to_join(settings).await?.1 } else { saved.branch.clone() });
+    Ok(())
+}
+
 /// Gives each change of the addresses to the disk, which has `saved` now.
-async fn save_addresses(addresses: Addresses, saved: KnownAddresses, disk: DiskHandle) {
-    let mut known = addresses.subscribe();
-    let first = known.borrow_and_update().clone();
-    if first != saved {
-        disk.save_addresses(first);
-    }
-    while known.changed().await.is_ok() {
-        disk.save_addresses(known.borrow_and_update().clone());
+async fn save_addresses(addresses: Addresses, mut saved: KnownAddresses, disk: DiskHandle) {
+    let mut changes = addresses.subscribe();
+    loop {
+        let known = changes.borrow_and_update().clone();
+        if (&known.branch, &known.before_branch) != (&saved.branch, &saved.before_branch) {
+            disk.save_branch(known.clone());
+        } else if known != saved {
+            disk.save_addresses(known.clone());
+        }
+        saved = known;
+        if changes.changed().await.is_err() {
+            return;
+        }
     }
 }
 

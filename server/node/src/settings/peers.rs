@@ -1,5 +1,6 @@
 //! The nodes of a cluster and their addresses.
 
+use std::collections::BTreeMap;
 use std::fmt;
 use std::net::IpAddr;
 use std::str::FromStr;
@@ -175,10 +176,14 @@ pub(super) fn within_range(id: NodeId) -> Result<NodeId, BadValue> {
 /// The default name of a cluster. It is derived from the nodes' addresses, so that two clusters have different names.
 /// The scheme does not count: a cluster keeps its name when it begins to use TLS.
 pub(crate) fn derived_name(peers: &[Peer]) -> ClusterId {
-    let line = |peer: &Peer| format!("{}=http://{}\n", peer.id, peer.url.authority());
-    let listed: String = peers.iter().map(line).collect();
-    let digest = HEXLOWER.encode(&Sha256::digest(listed)[..6]);
+    let digest = hash_of(&peers.iter().map(|peer| (peer.id, peer.url.authority())).collect());
     format!("mini-raft-{digest}").parse().expect("letters, digits and dashes")
+}
+
+/// Twelve hexadecimal digits that stand for a list of nodes, each with its `HOST:PORT`.
+pub(crate) fn hash_of(nodes: &BTreeMap<NodeId, String>) -> String {
+    let listed: String = nodes.iter().map(|(id, authority)| format!("{id}=http://{authority}\n")).collect();
+    HEXLOWER.encode(&Sha256::digest(listed)[..6])
 }
 
 /// Whether a name has the form of a [derived](derived_name) one.

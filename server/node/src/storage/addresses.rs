@@ -1,7 +1,8 @@
 //! `addresses.json`: where the nodes are, so that a node can start without `--peers`.
 //!
 //! A node needs the addresses before it can learn which entries of its log are committed, so it keeps them here too.
-//! Nothing is lost with the file: `--peers`, the log and the other nodes can replace it. Released versions ignore it.
+//! The file also names the node's branch of the cluster, which must change in one step with the addresses. `--peers`,
+//! the log and the other nodes can replace the file. The earliest releases ignore it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -32,6 +33,12 @@ pub struct KnownAddresses {
     /// The peers whose address in the book this node has left on its own, and not because `--peers` replaced it.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub redirected: BTreeSet<NodeId>,
+    /// The hash of the `--peers` that has last replaced the addresses of peers; empty if none has.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub branch: String,
+    /// What the node knew before it took that branch, until it has a leader there. A corrected list starts from here.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub before_branch: Option<Box<KnownAddresses>>,
 }
 
 impl KnownAddresses {

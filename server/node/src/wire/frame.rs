@@ -116,11 +116,11 @@ impl FrameHeader {
         kind.code()
     }
 
-    pub(super) fn write(&self, cluster: &ClusterId, bytes: &mut Vec<u8>) {
+    pub(super) fn write(&self, cluster: &str, bytes: &mut Vec<u8>) {
         bytes.extend_from_slice(MAGIC);
         bytes.push(WIRE_VERSION);
-        bytes.push(u8::try_from(cluster.0.len()).expect("a cluster's name has at most 64 bytes"));
-        bytes.extend_from_slice(cluster.0.as_bytes());
+        bytes.push(u8::try_from(cluster.len()).expect("a cluster's name has at most 64 bytes"));
+        bytes.extend_from_slice(cluster.as_bytes());
         bytes.extend_from_slice(&self.from.0.to_be_bytes());
         bytes.extend_from_slice(&self.to.0.to_be_bytes());
         bytes.extend_from_slice(&self.boot.0.to_be_bytes());

@@ -15,7 +15,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use super::secret::MAC_LENGTH;
-use super::{BadMessage, BootId, ClusterId, Nonce, Rejected, Secret};
+use super::{BadMessage, BootId, Branch, ClusterId, Nonce, Rejected, Secret};
 use crate::store::AddressBook;
 
 /// What the codes cover before the JSON. None can be taken for another, or for a frame.
@@ -72,6 +72,7 @@ struct Envelope<T> {
 #[derive(Clone, Debug)]
 pub struct MemberCodec {
     pub cluster: ClusterId,
+    pub branch: Branch,
     /// Its identity, once this node knows it.
     pub identity: Arc<OnceLock<String>>,
     pub secret: Secret,
@@ -114,10 +115,15 @@ impl MemberCodec {
         if envelope.nonce == nonce { Ok(envelope.content) } else { Err(Rejected::Stale) }
     }
 
-    /// Refuses another name, and another identity if both sides know theirs.
+    /// The name of the cluster, with its branch.
+    pub(crate) fn name(&self) -> String {
+        self.branch.name_of(&self.cluster)
+    }
+
+    /// Refuses another name or branch, and another identity if both sides know theirs.
     pub(crate) fn check_cluster(&self, name: &str, identity: Option<&str>) -> Result<(), Rejected> {
         let (found, own) = match identity.zip(self.identity.get()) {
-            _ if name != self.cluster.as_str() => (name.to_owned(), self.cluster.to_string()),
+            _ if name != self.name() => (name.to_owned(), self.name()),
             Some((found, own)) if found != own => {
                 (format!("{name} ({found:.16})"), format!("{name} ({own})"))
             }
@@ -127,12 +133,8 @@ impl MemberCodec {
     }
 
     fn sign(&self, kind: &[u8], nonce: Nonce, content: &impl Serialize) -> Vec<u8> {
-        let envelope = Envelope {
-            cluster: self.cluster.to_string(),
-            identity: self.identity.get().cloned(),
-            nonce,
-            content,
-        };
+        let envelope =
+            Envelope { cluster: self.name(), identity: self.identity.get().cloned(), nonce, content };
         let json = serde_json::to_vec(&envelope).expect("texts and numbers are JSON");
         let keys = self.secret.keys();
         let mut bytes = vec![u8::try_from(keys).expect("a secret has one key or two")];
@@ -167,7 +169,12 @@ mod tests {
 
     fn codec(cluster: &str, secret: u8) -> MemberCodec {
         let secret = Secret::new(&[secret; 16]).expect("long enough");
-        MemberCodec { cluster: cluster.parse().expect("a name"), identity: Arc::default(), secret }
+        MemberCodec {
+            cluster: cluster.parse().expect("a name"),
+            branch: Branch::default(),
+            identity: Arc::default(),
+            secret,
+        }
     }
 
     #[test]

@@ -9,6 +9,7 @@ use data_encoding::BASE64URL_NOPAD;
 use mini_raft_protocol::{Message, NodeId};
 use serde::{Deserialize, Serialize};
 
+use super::branch::Branch;
 use super::codec::{encode_json, encode_onto, room_for};
 use super::deframer::PREFIX;
 use super::frame::{ClusterId, FrameHeader, FrameKind};
@@ -29,6 +30,7 @@ impl BootId {
 #[derive(Clone, Debug)]
 pub struct PeerIdentity {
     pub cluster: ClusterId,
+    pub branch: Branch,
     pub id: NodeId,
     /// Its current run.
     pub boot: BootId,
@@ -152,7 +154,7 @@ impl Signer {
     fn sign_detached(&self, kind: FrameKind, body: &[u8]) -> String {
         let mut signature = Vec::new();
         let (header, key) = self.header_of(kind, self.next_counter());
-        header.write(&self.identity.cluster, &mut signature);
+        header.write(&self.identity.branch.name_of(&self.identity.cluster), &mut signature);
         let code = self.identity.secret.code(key, &[&signature, body]);
         signature.extend_from_slice(&code);
         BASE64URL_NOPAD.encode(&signature)
@@ -201,7 +203,7 @@ fn sign(
 ) -> SignedFrame {
     let mut bytes = Vec::with_capacity(256 + room);
     bytes.extend_from_slice(&[0; PREFIX]);
-    header.write(&identity.cluster, &mut bytes);
+    header.write(&identity.branch.name_of(&identity.cluster), &mut bytes);
     let mut bytes = body(bytes);
     let code = identity.secret.code(key, &[&bytes[PREFIX..]]);
     bytes.extend_from_slice(&code);

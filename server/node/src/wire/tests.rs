@@ -9,6 +9,7 @@ use super::*;
 fn identity(number: u32, boot: u64) -> PeerIdentity {
     PeerIdentity {
         cluster: "lab".parse().expect("a name"),
+        branch: Branch::default(),
         id: NodeId(number),
         boot: BootId(boot),
         secret: Secret::new(b"a secret of the lab").expect("long enough"),

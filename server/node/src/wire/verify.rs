@@ -297,9 +297,9 @@ pub(super) fn verify_reply(
 /// Verifies that a frame is authentic and for this node, and returns its key. The cluster is checked first: a node of
 /// another cluster does not know the secret either, and should learn the real reason.
 fn verify(own: &PeerIdentity, parts: &UnverifiedFrame<'_>, signed: &[&[u8]]) -> Result<KeyIndex, Rejected> {
-    if parts.cluster != own.cluster.as_str() {
-        let (found, own) = (parts.cluster.to_owned(), own.cluster.to_string());
-        return Err(Rejected::OtherCluster { found, own });
+    let name = own.branch.name_of(&own.cluster);
+    if parts.cluster != name {
+        return Err(Rejected::OtherCluster { found: parts.cluster.to_owned(), own: name });
     }
     let key = own.secret.key_of(signed, parts.code).ok_or(Rejected::NotAuthentic)?;
     if parts.header.to != own.id {

@@ -48,7 +48,7 @@ fn status_is_degraded_if_two_ready_followers_cannot_reach_each_other() {
     let mistyped = test.peers(3).replace(test.url("node-2").as_str(), nobody.url("node-0").as_str());
     test.kill("node-1");
     test.spawn_with("node-1", &[STEADY, "--peers", &mistyped]);
-    until_status(&test, &[], &[": degraded,", "node-1 cannot reach node-2"]);
+    until_status(&test, &[], &[": degraded,", "their --peers differ"]);
 }
 
 #[test]

@@ -31,6 +31,7 @@ fn claimant(test: &TestCluster, cluster: Option<&str>, secret: Option<&str>) -> 
     let name = test.name();
     let identity = PeerIdentity {
         cluster: cluster.unwrap_or(&name).parse().expect("a name"),
+        branch: Default::default(),
         id: NodeId(2),
         boot: BootId(7),
         secret: Secret::new(secret.unwrap_or(real.trim()).as_bytes()).expect("long enough"),

@@ -132,13 +132,13 @@ fn nodes_that_have_moved_one_by_one_move_back_together() {
 
 #[test]
 fn a_join_waits_while_nobody_can_tell_which_address_is_mistyped() {
-    let mut site = Site::with_cluster("");
-    let name = site.until(MACHINES[1], "a status", |_| true).cluster;
-    site.nodes.kill_together(&MACHINES[1..]);
-    let mistyped = Site::first_start(1).replace(MACHINES[2], MISTYPED);
-    site.start(MACHINES[1], &format!("{mistyped} --cluster {name}"));
+    let mut site = Site::new();
+    let first_start = |number| format!("{} --cluster shop", Site::first_start(number));
+    site.done(MACHINES[0], "mini-raft secret peer-secret && mini-raft secret client-token");
+    site.start(MACHINES[0], &first_start(0));
+    site.start(MACHINES[1], &first_start(1).replace(MACHINES[2], MISTYPED));
     site.start(FOURTH, &join("node-3", FOURTH, MACHINES[0]));
     site.nodes.until_logged(FOURTH, "it answers at neither");
-    site.start(MACHINES[2], &Site::first_start(2));
+    site.start(MACHINES[2], &first_start(2));
     until_voters(&mut site, MACHINES[2], &[0, 1, 2, 3]);
 }

@@ -5,6 +5,7 @@
 
 mod addresses;
 mod backup;
+mod copies;
 mod encrypt;
 mod manual;
 mod members;

@@ -2,7 +2,7 @@
 
 use tokio::sync::{mpsc, oneshot};
 
-use super::{SimulatedCluster, new_disk};
+use super::{SimulatedCluster, SimulatedNode, new_disk};
 use crate::simulation::disk::{Loss, MemoryDisk};
 use crate::simulation::fault::CLIENTS;
 use crate::simulation::flags::Flags;
@@ -101,6 +101,17 @@ impl SimulatedCluster {
     ) -> MemoryDisk {
         assert!(self.is_off(machine), "node-{machine} uses its disk");
         std::mem::replace(&mut self.nodes[machine].disk, disk.unwrap_or_else(new_disk)).after_kill()
+    }
+
+    /// Adds a machine that is off, with this disk or an empty one, and returns its number. No planned fault strikes it.
+    pub(in crate::simulation) fn add_machine(
+        &mut self,
+        disk: Option<MemoryDisk>,
+        reference: SharedReference,
+    ) -> usize {
+        let disk = disk.unwrap_or_else(new_disk);
+        self.nodes.push(SimulatedNode { disk, ..SimulatedNode::off(&self.plan, reference) });
+        self.nodes.len() - 1
     }
 
     /// Lets the next processes on this machine report to the reference of another cluster.

@@ -125,6 +125,7 @@ impl ClusterView {
         all.iter().find(|(_, one)| all.iter().any(|(_, other)| are_of_different_clusters(one, other)))?;
         let has_one_name = all.iter().all(|(_, it)| it.cluster == all[0].1.cluster);
         let has_one_identity = all.iter().all(|(_, it)| it.identity == all[0].1.identity);
+        let has_one_branch = all.iter().all(|(_, it)| it.branch == all[0].1.branch);
         let mut clusters = BTreeMap::<_, Vec<_>>::new();
         for (node, status) in all {
             let name = match (&status.identity, &status.leader_url) {
@@ -141,7 +142,13 @@ impl ClusterView {
         };
         let is_only_given = self.strangers().any(|it| self.given.contains(&it.node.url))
             && self.strangers().all(has_own_address);
-        let mend = if is_only_given { "name only one of them in --url" } else { "stop the wrong ones" };
+        let mend = if is_only_given {
+            "name only one of them in --url"
+        } else if has_one_name && !has_one_branch {
+            "their --peers differ, so restart all with one list. If some are copies, stop those"
+        } else {
+            "stop the wrong ones"
+        };
         Some(format!(
             "these nodes belong to different clusters ({}): {mend}, or clients may write to both",
             each.join("; ")
@@ -162,6 +169,9 @@ pub(super) fn representative<'a>(
 
 fn are_of_different_clusters(one: &NodeStatus, other: &NodeStatus) -> bool {
     if one.cluster != other.cluster {
+        return true;
+    }
+    if one.branch != other.branch && one.last_index > 0 && other.last_index > 0 {
         return true;
     }
     let are_two_leaders = one.is_leader() && other.is_leader() && one.leader_url != other.leader_url;

@@ -156,7 +156,7 @@ impl Actor {
             learners: configuration.learners().to_vec(),
             forgetful,
             contradiction: self.contradiction.map(|contradiction| contradiction.to_string()),
-            identity: self.identity.get().cloned(),
+            identity: self.identity.with_branch(),
             conflict: self.identity.conflict(),
             disk_full,
             stopping: self.stopping.is_some(),

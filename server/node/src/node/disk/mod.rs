@@ -42,6 +42,8 @@ enum Job {
     Contradiction(Contradiction),
     /// Record the addresses of the nodes, as soon as there is room.
     Addresses(KnownAddresses),
+    /// Record addresses with another branch, before all later jobs.
+    Branch(KnownAddresses),
     /// Record the identity of the cluster. The answer says whether there was room.
     Lineage { lineage: Lineage, answer: oneshot::Sender<bool> },
     /// End the thread, after all earlier jobs.
@@ -217,6 +219,12 @@ impl DiskHandle {
         self.send(Job::Addresses(addresses));
     }
 
+    /// Like [`save_addresses`](Self::save_addresses), but later writes wait for it: entries of one branch must never be
+    /// in a directory that names another.
+    pub(super) fn save_branch(&self, addresses: KnownAddresses) {
+        self.send(Job::Branch(addresses));
+    }
+
     /// Records the identity of the cluster durably, and returns whether there was room for that.
     pub(super) async fn save_lineage(&self, lineage: Lineage) -> bool {
         let (answer, is_saved) = oneshot::channel();
@@ -306,6 +314,10 @@ impl<F: Fn(WriteId) + Send> DiskWorker<F> {
                 Some(Job::Addresses(addresses)) => {
                     self.unsaved_addresses = Some(addresses);
                     self.save_addresses();
+                }
+                Some(Job::Branch(addresses)) => {
+                    self.unsaved_addresses = None;
+                    self.durably(|storage| storage.save_addresses(&addresses)).await?;
                 }
                 Some(Job::Lineage { lineage, answer }) => {
                     let _ = answer.send(self.if_there_is_room(|storage| storage.save_lineage(&lineage)));

@@ -12,8 +12,9 @@
 //! one: that node can come back only with an empty directory.
 //!
 //! Nodes with different identities refuse each other's hellos and requests. A node without one is judged by its disk
-//! (`unidentified`).
+//! (`unidentified`). A copy has the identity of its original, and another `branch`.
 
+mod branch;
 mod report;
 mod rule;
 mod survey;
@@ -36,6 +37,7 @@ use super::random::{random, random_bytes};
 use crate::settings::NodeSettings;
 use crate::storage::Lineage;
 use crate::wire::{BootId, ClusterId, MemberCodec, Nonce, Rejected};
+pub(super) use branch::follow_branch;
 use report::{Question, Report};
 use rule::Hold;
 pub(super) use survey::{Survey, refuse_replaced};
@@ -60,6 +62,8 @@ struct Shared {
     state: Mutex<State>,
     /// Wakes the survey.
     contact: Notify,
+    /// Wakes [`follow_branch`].
+    refusal: Notify,
 }
 
 #[derive(Default)]
@@ -84,10 +88,26 @@ impl ClusterIdentity {
         disks: Arc<DiskIdentities>,
     ) -> Result<ClusterIdentity> {
         let identity = Arc::new(lineage.identity.clone().map(Into::into).unwrap_or_default());
-        let codec = MemberCodec { cluster, identity, secret: settings.secret.clone() };
+        let codec = MemberCodec {
+            cluster,
+            branch: addresses.branch().clone(),
+            identity,
+            secret: settings.secret.clone(),
+        };
         let state = Mutex::new(State { lineage, hold: Some(Hold::Asking), ..State::default() });
-        let (id, boot, contact) = (settings.id, BootId(random()?.max(1)), Notify::new());
-        Ok(ClusterIdentity(Arc::new(Shared { id, boot, codec, addresses, node, disks, state, contact })))
+        let (id, boot) = (settings.id, BootId(random()?.max(1)));
+        let (contact, refusal) = (Notify::new(), Notify::new());
+        Ok(ClusterIdentity(Arc::new(Shared {
+            id,
+            boot,
+            codec,
+            addresses,
+            node,
+            disks,
+            state,
+            contact,
+            refusal,
+        })))
     }
 
     pub(super) fn boot(&self) -> BootId {
@@ -97,6 +117,12 @@ impl ClusterIdentity {
     /// The identity; `None` while this node knows none.
     pub(crate) fn get(&self) -> Option<&String> {
         self.0.codec.identity.get()
+    }
+
+    /// The identity as clients see it, which differs between branches.
+    pub(crate) fn with_branch(&self) -> Option<String> {
+        let branch = self.0.addresses.known().branch;
+        self.get().map(|it| if branch.is_empty() { it.clone() } else { format!("{it}.{branch}") })
     }
 
     /// Signs and opens requests in the name and with the identity of the cluster.
@@ -128,17 +154,23 @@ impl ClusterIdentity {
     /// node ask.
     pub(super) fn note_refusal(&self) {
         self.0.contact.notify_one();
+        self.note_other_cluster();
+    }
+
+    /// Notes that this node and another one refuse each other, perhaps because of their branches.
+    pub(super) fn note_other_cluster(&self) {
+        self.0.refusal.notify_one();
     }
 
     /// The value of [`IDENTITY_HEADER`].
     pub(super) fn header(&self) -> Option<String> {
-        self.get().map(|identity| format!("{identity} {}", self.0.codec.cluster))
+        self.get().map(|identity| format!("{identity} {}", self.0.codec.name()))
     }
 
     /// Refuses a hello with this [`IDENTITY_HEADER`] if it is from another founding under the same name.
     pub(super) fn check_header(&self, header: &str) -> Result<(), Rejected> {
         match header.split_once(' ') {
-            Some((identity, name)) if name == self.0.codec.cluster.as_str() => {
+            Some((identity, name)) if name == self.0.codec.name() => {
                 self.0.codec.check_cluster(name, Some(identity))
             }
             _ => Ok(()),
@@ -170,9 +202,13 @@ impl ClusterIdentity {
     fn report(&self) -> Report {
         let (Shared { id, codec, addresses, node, disks, .. }, state) = (&*self.0, self.state());
         let (term, leader) = node.leadership();
+        let known = addresses.known();
         Report {
             cluster: codec.cluster.to_string(),
             identity: self.get().cloned(),
+            branch: known.branch,
+            former_branch: known.before_branch.map(|it| it.branch),
+            addresses: addresses.all(),
             replaces: state.lineage.replaces.clone(),
             id: *id,
             boot: self.boot(),

@@ -24,6 +24,14 @@ pub(super) struct Report {
     pub(super) cluster: String,
     /// Its identity; `None` while the node knows none.
     pub(super) identity: Option<String>,
+    #[serde(default)]
+    pub(super) branch: String,
+    /// The branch that the node has left, until it has a leader on the new one.
+    #[serde(default)]
+    pub(super) former_branch: Option<String>,
+    /// The `HOST:PORT` that the node uses for each node.
+    #[serde(default)]
+    pub(super) addresses: BTreeMap<NodeId, String>,
     /// The name of the cluster from which it was recovered.
     pub(super) replaces: Option<String>,
     pub(super) id: NodeId,
@@ -48,9 +56,23 @@ pub(super) struct Report {
 impl Report {
     /// Whether the two nodes are known to be of different clusters. A copy that runs beside its original is so too.
     pub(super) fn is_foreign(&self, other: &Report) -> bool {
-        let identities = self.identity.as_ref().zip(other.identity.as_ref());
         let is_copy = self.disk.is_some() && self.disk == other.disk && self.boot != other.boot;
-        is_copy || self.cluster != other.cluster || identities.is_some_and(|(own, other)| own != other)
+        is_copy || self.branch != other.branch || self.is_of_other_founding(other)
+    }
+
+    fn is_of_other_founding(&self, other: &Report) -> bool {
+        let identities = self.identity.as_ref().zip(other.identity.as_ref());
+        self.cluster != other.cluster || identities.is_some_and(|(own, other)| own != other)
+    }
+
+    /// Whether only their branches are known to keep the two nodes apart.
+    pub(super) fn is_on_other_branch(&self, other: &Report) -> bool {
+        self.branch != other.branch && !self.is_of_other_founding(other)
+    }
+
+    /// Whether the two clusters were one: one of them is a copy, or has moved.
+    pub(super) fn shares_founding_with(&self, other: &Report) -> bool {
+        self.is_on_other_branch(other) || self.identity.is_some() && self.identity == other.identity
     }
 
     /// Whether `mini-raft recover` has made this cluster.

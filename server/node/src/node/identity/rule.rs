@@ -121,7 +121,9 @@ impl Evidence {
         let prevails_over = |other: &Report| own.succeeds(other) && !self.is_alone;
         let disputes =
             |at, other| self.is_claimed_by(other) || (self.is_alone && self.listed.contains::<String>(at));
-        let claims = || self.strangers.iter().filter(|&(at, it)| disputes(at, it) && !prevails_over(it));
+        // A copy has members at the addresses of its original until they move, and the other way round.
+        let rivals = || self.strangers.iter().filter(|(_, it)| !own.shares_founding_with(it));
+        let claims = || rivals().filter(|&(at, it)| disputes(at, it) && !prevails_over(it));
         claims().find_map(|(_, claim)| {
             let allies = || claims().filter(|(_, it)| !it.is_foreign(claim));
             let active: BTreeSet<_> = allies().filter(|(_, it)| it.is_active).map(|(_, it)| it.id).collect();

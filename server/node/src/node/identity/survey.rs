@@ -139,6 +139,7 @@ impl Survey {
 
     fn note_leader(&self) {
         if self.identity.0.node.leadership().1.is_some() && !self.identity.is_held() {
+            self.identity.0.addresses.confirm_branch();
             self.identity.state().active_until = Some(Instant::now() + ACTIVE_FOR);
         }
     }
@@ -221,10 +222,17 @@ impl Survey {
     fn warn_of(&mut self, own: &Report, at: &str, stranger: &Report) {
         let flag = if self.evidence.join.contains(at) { "--join has no effect: " } else { "" };
         let origin = if stranger.succeeds(own) { ", which `mini-raft recover` made of this one" } else { "" };
-        let warning = format!(
-            "{flag}{at} belongs to another cluster, {}{origin}: stop the wrong nodes, or correct their flags",
-            stranger.label()
-        );
+        let warning = if own.is_on_other_branch(stranger) {
+            format!(
+                "{flag}the --peers of this node differs from that of {at}, so they refuse each other. Unless one of \
+                 them is a copy, restart every node with one list; a node that is still refused needs an empty directory"
+            )
+        } else {
+            format!(
+                "{flag}{at} belongs to another cluster, {}{origin}: stop the wrong nodes, or correct their flags",
+                stranger.label()
+            )
+        };
         if self.warned.insert(warning.clone()) {
             tracing::warn!("{warning}");
         }

@@ -6,9 +6,11 @@ use std::sync::Arc;
 use mini_raft_protocol::{Entry, NodeId, Payload};
 
 use crate::platform::watch;
+use crate::settings::peers::hash_of;
 use crate::settings::{NodeSettings, PeerUrl};
 use crate::storage::KnownAddresses;
 use crate::store::AddressBook;
+use crate::wire::Branch;
 
 /// The current addresses of all nodes. Clones share them.
 #[derive(Clone, Debug)]
@@ -17,6 +19,8 @@ pub struct Addresses {
     /// A node speaks TLS with all its peers or with none, so the addresses have no scheme.
     is_tls: bool,
     known: watch::Sender<KnownAddresses>,
+    /// The branch in `known`, for the wire.
+    branch: Branch,
     /// The `--peers` of this start.
     proposed: Arc<BTreeMap<NodeId, String>>,
 }
@@ -24,15 +28,56 @@ pub struct Addresses {
 impl Addresses {
     /// The addresses of a node that starts with these flags, and knew `before` when it last ran.
     pub(crate) fn new(settings: &NodeSettings, before: KnownAddresses) -> Addresses {
-        let listed: BTreeMap<_, _> =
-            settings.peers.iter().map(|peer| (peer.id, peer.url.authority())).collect();
-        let advertised = settings.advertise_url.as_ref().map(PeerUrl::authority);
-        let known = with_flags(before, settings.id, listed.clone(), advertised);
-        Addresses { proposed: Arc::new(listed), ..Addresses::of(settings.id, settings.tls.is_some(), known) }
+        let proposed = Arc::new(settings.peers.iter().map(|peer| (peer.id, peer.url.authority())).collect());
+        let addresses = Addresses { proposed, ..Addresses::of(settings.id, settings.tls.is_some(), before) };
+        addresses.apply_flags(settings);
+        addresses
     }
 
     pub(crate) fn of(own: NodeId, is_tls: bool, known: KnownAddresses) -> Addresses {
-        Addresses { own, is_tls, known: watch::Sender::new(known), proposed: Arc::default() }
+        let (known, branch) = (watch::Sender::new(known), Branch::default());
+        Addresses { own, is_tls, known, branch, proposed: Arc::default() }
+    }
+
+    fn apply_flags(&self, settings: &NodeSettings) {
+        let advertised = settings.advertise_url.as_ref().map(PeerUrl::authority);
+        let known = with_branch(self.known(), self.own, (*self.proposed).clone(), advertised);
+        self.branch.set(&known.branch);
+        self.known.send(known);
+    }
+
+    /// For a directory whose addresses are lost: compares the flags with the book that its log has brought back.
+    pub(crate) fn compare_flags_with_book(&self, settings: &NodeSettings) {
+        if self.book().exists() {
+            self.known.send(KnownAddresses { book: self.book(), ..KnownAddresses::default() });
+            self.apply_flags(settings);
+        }
+    }
+
+    pub(crate) fn known(&self) -> KnownAddresses {
+        self.known.borrow().clone()
+    }
+
+    /// The `--peers` of this start.
+    pub(crate) fn proposed(&self) -> &BTreeMap<NodeId, String> {
+        &self.proposed
+    }
+
+    pub(crate) fn branch(&self) -> &Branch {
+        &self.branch
+    }
+
+    /// Puts this node on this branch, with no way back but a new list.
+    pub(crate) fn set_branch(&self, branch: String) {
+        self.branch.set(&branch);
+        self.known.send_modify(|known| (known.branch, known.before_branch) = (branch, None));
+    }
+
+    /// Notes that this node has a leader. From now on, its log may differ from those on the branch that it has left.
+    pub(crate) fn confirm_branch(&self) {
+        if self.known.borrow().before_branch.is_some() {
+            self.known.send_modify(|known| known.before_branch = None);
+        }
     }
 
     /// The `HOST:PORT` of each node, including this one and removed ones.
@@ -95,7 +140,7 @@ impl Addresses {
     /// Takes over a committed book, if it is later than the known one.
     pub(crate) fn adopt(&self, book: &AddressBook) {
         if book.version > self.known.borrow().book.version {
-            self.known.send_modify(|known| adopt(known, book));
+            self.known.send_modify(|known| adopt(known, self.own, book));
         }
     }
 
@@ -143,8 +188,8 @@ impl Addresses {
 
     /// Where else a silent peer may be: it may have given up a move, or be back at its address in `--peers`.
     ///
-    /// An address that the operator has replaced with `--peers` is never among them. This node may be a copy, and its
-    /// original's peer may run there.
+    /// An address that the operator has replaced with `--peers` is never among them. This node may be a copy that a
+    /// released version has started, which is on the branch of its original.
     pub(super) fn alternatives(&self, peer: NodeId) -> Vec<String> {
         let (used, known) = (self.authority_of(peer), self.known.borrow());
         let (listed, in_book) =
@@ -166,6 +211,27 @@ impl Addresses {
     pub(crate) fn subscribe(&self) -> watch::Receiver<KnownAddresses> {
         self.known.subscribe()
     }
+}
+
+/// Like [`with_flags`], and a list that replaces the address of a peer puts the node on the branch of that list.
+fn with_branch(
+    known: KnownAddresses,
+    own: NodeId,
+    listed: BTreeMap<NodeId, String>,
+    advertised: Option<String>,
+) -> KnownAddresses {
+    let is_corrected = !listed.is_empty() && listed != known.listed;
+    let before = known.before_branch.as_deref().filter(|_| is_corrected).unwrap_or(&known);
+    let mut after = with_flags(before.clone(), own, listed, advertised);
+    let (old, new) = (before.all(own), after.all(own));
+    if old.iter().any(|(id, old)| *id != own && new.get(id).is_some_and(|new| new != old)) && is_corrected {
+        after.branch = hash_of(&after.listed);
+        after.before_branch = Some(Box::new(before.clone()));
+    }
+    if known.book.version > after.book.version {
+        adopt(&mut after, own, &known.book);
+    }
+    after
 }
 
 /// Without a book, `--peers` says where the nodes are. With one, only those of its addresses are used at once that differ
@@ -206,9 +272,18 @@ fn with_flags(
     known
 }
 
-fn adopt(known: &mut KnownAddresses, book: &AddressBook) {
+fn adopt(known: &mut KnownAddresses, own: NodeId, book: &AddressBook) {
     let since = |book: &AddressBook, id| book.nodes.get(&id).map(|address| address.since);
-    known.local.retain(|id, _| since(&known.book, *id) == since(book, *id));
+    known.local.retain(|id, used| {
+        if since(&known.book, *id) == since(book, *id) {
+            return true;
+        }
+        // The book may be from before the branch, and would send clients to the original. `search` tries its address.
+        let is_from_list = !known.branch.is_empty() && *id != own && known.listed.get(id) == Some(used);
+        let is_doubtful = is_from_list && book.nodes.get(id).is_some_and(|it| it.authority != *used);
+        known.redirected.extend(is_doubtful.then_some(*id));
+        is_doubtful
+    });
     known.redirected.retain(|id| known.local.contains_key(id));
     known.book = book.clone();
 }
@@ -234,7 +309,7 @@ mod tests {
 
     fn started(before: KnownAddresses, peers: &[&str], advertised: Option<&str>) -> KnownAddresses {
         let listed = (0..).map(NodeId).zip(peers.iter().map(|it| (*it).to_owned())).collect();
-        with_flags(before, OWN, listed, advertised.map(str::to_owned))
+        with_branch(before, OWN, listed, advertised.map(str::to_owned))
     }
 
     fn book(version: u64, nodes: &[(&str, u64)]) -> AddressBook {
@@ -285,6 +360,41 @@ mod tests {
     }
 
     #[test]
+    fn only_a_list_that_replaces_the_address_of_a_peer_begins_a_branch() {
+        let without_book = started(KnownAddresses::default(), &["a", "b"], None);
+        let mut with_book = without_book.clone();
+        adopt(&mut with_book, OWN, &book(1, &[("a", 1), ("b", 1)]));
+        let branches = [without_book, with_book].map(|known| {
+            for list in [&[][..], &["a", "b"], &["a", "b", "c"], &["x", "b"], &["x"]] {
+                assert_eq!(started(known.clone(), list, Some("x")).branch, "", "{list:?}");
+            }
+            let moved = started(known, &["x", "y"], None);
+            assert_eq!(started(moved.clone(), &[], None), moved);
+            assert_eq!(started(moved.clone(), &["x", "y"], None), moved);
+            moved.branch
+        });
+        assert!(!branches[0].is_empty() && branches[0] == branches[1], "{branches:?}");
+    }
+
+    #[test]
+    fn a_corrected_list_undoes_a_branch_only_before_its_first_leader() {
+        let first = started(KnownAddresses::default(), &["a", "b"], None);
+        let mistyped = started(first.clone(), &["a", "typo"], None);
+        assert_eq!(started(mistyped.clone(), &["a", "b"], None), first);
+        assert_eq!(started(mistyped.clone(), &["x", "y"], None), started(first, &["x", "y"], None));
+        let addresses = Addresses::of(OWN, false, mistyped);
+        addresses.confirm_branch();
+        assert_ne!(started(addresses.known(), &["a", "b"], None).branch, "");
+    }
+
+    #[test]
+    fn a_book_that_a_copy_finds_in_its_log_does_not_replace_its_list() {
+        let mut copy = started(started(KnownAddresses::default(), &["a", "b"], None), &["x", "y"], Some("x"));
+        adopt(&mut copy, OWN, &book(1, &[("a", 1), ("b", 1)]));
+        assert_eq!(all(&copy), ["x", "y"]);
+    }
+
+    #[test]
     fn a_moving_node_has_both_hosts_until_the_cluster_accepts_the_move() {
         let first = started(KnownAddresses::default(), &["old:1", "b:1"], None);
         let addresses = Addresses::of(OWN, false, started(first, &[], Some("new:1")));
@@ -297,15 +407,15 @@ mod tests {
     #[test]
     fn with_a_book_only_what_was_changed_in_the_list_counts() {
         let mut known = started(KnownAddresses::default(), &["a", "b"], None);
-        adopt(&mut known, &book(1, &[("a2", 1), ("b2", 1), ("c", 1)]));
+        adopt(&mut known, OWN, &book(1, &[("a2", 1), ("b2", 1), ("c", 1)]));
         let mut known = started(known, &["a", "b"], None);
         assert_eq!((all(&known), has_moved(&known, OWN)), (vec!["a2", "b2", "c"], false));
 
         known = started(known, &["a3", "b3"], None);
         assert_eq!((all(&known), has_moved(&known, OWN)), (vec!["a3", "b3", "c"], true));
-        adopt(&mut known, &book(2, &[("a3", 2), ("b2", 1), ("c", 1)]));
+        adopt(&mut known, OWN, &book(2, &[("a3", 2), ("b2", 1), ("c", 1)]));
         assert_eq!((all(&known), has_moved(&known, OWN)), (vec!["a3", "b3", "c"], false));
-        adopt(&mut known, &book(3, &[("a3", 2), ("b4", 3), ("c", 1)]));
+        adopt(&mut known, OWN, &book(3, &[("a3", 2), ("b4", 3), ("c", 1)]));
         assert_eq!(all(&known), ["a3", "b4", "c"]);
     }
 
@@ -313,7 +423,7 @@ mod tests {
     fn a_node_returns_to_an_address_after_a_failed_move_but_not_after_its_operator_replaced_it() {
         let without_book = started(KnownAddresses::default(), &["a", "b"], None);
         let mut with_book = without_book.clone();
-        adopt(&mut with_book, &book(1, &[("a", 1), ("b", 1)]));
+        adopt(&mut with_book, OWN, &book(1, &[("a", 1), ("b", 1)]));
         for known in [without_book, with_book] {
             let replaced = Addresses::of(OWN, false, started(known.clone(), &["x", "y"], None));
             assert_eq!(replaced.alternatives(NodeId(1)), [""; 0]);
@@ -328,7 +438,7 @@ mod tests {
     #[test]
     fn a_node_returns_to_the_book_after_a_failed_move_to_an_address_in_its_old_list() {
         let mut known = started(KnownAddresses::default(), &["a", "b"], None);
-        adopt(&mut known, &book(2, &[("a", 1), ("b2", 2)]));
+        adopt(&mut known, OWN, &book(2, &[("a", 1), ("b2", 2)]));
         let addresses = Addresses::of(OWN, false, known);
         addresses.redirect(NodeId(1), "b".to_owned());
         assert_eq!(addresses.alternatives(NodeId(1)), ["b2"]);

@@ -10,7 +10,7 @@ use serde::de::DeserializeOwned;
 use crate::node::peers::connection::{ANSWER_TIMEOUT, PeerConnection};
 use crate::node::random::random_bytes;
 use crate::settings::{NodeSettings, NodeTls, PeerUrl};
-use crate::wire::{ClusterId, MemberCodec, MemberRequest, Nonce};
+use crate::wire::{Branch, ClusterId, MemberCodec, MemberRequest, Nonce};
 
 /// How long the leader may take for a change: a new node must catch up first.
 const CHANGE_TIMEOUT: Duration = Duration::from_secs(60);
@@ -62,11 +62,11 @@ pub(super) struct Caller {
 }
 
 impl Caller {
-    pub(super) fn new(settings: &NodeSettings, cluster: ClusterId) -> Caller {
-        Caller::with_codec(
-            settings,
-            MemberCodec { cluster, identity: Arc::default(), secret: settings.secret.clone() },
-        )
+    pub(super) fn new(settings: &NodeSettings, cluster: ClusterId, branch: &str) -> Caller {
+        let (identity, secret) = (Arc::default(), settings.secret.clone());
+        let codec = MemberCodec { cluster, branch: Branch::default(), identity, secret };
+        codec.branch.set(branch);
+        Caller::with_codec(settings, codec)
     }
 
     pub(super) fn with_codec(settings: &NodeSettings, codec: MemberCodec) -> Caller {

@@ -12,15 +12,9 @@ use crate::settings::{NodeSettings, PeerUrl, peers};
 use crate::wire::{ClusterId, MemberRequest};
 
 /// Returns the name of the cluster. `remembered` is that in the data directory, if there is one.
-///
-/// A node that joins also asks whether it may, so that a mistake in its flags leaves no directory behind.
-///
-/// # Errors
-/// When the cluster refuses the node.
-pub(crate) async fn cluster_name(settings: &NodeSettings, remembered: Option<&str>) -> Result<ClusterId> {
+pub(crate) fn cluster_name(settings: &NodeSettings, remembered: Option<&str>) -> Result<ClusterId> {
     let derived = (!settings.peers.is_empty()).then(|| peers::derived_name(&settings.peers));
     let name = match remembered {
-        None if !settings.join_urls.is_empty() => return ask_members(settings).await,
         // Another name from `--peers` means that the directory may be another cluster's. The storage refuses it then.
         Some(name) if derived.is_none() || !settings.join_urls.is_empty() || !peers::is_derived(name) => {
             Some(name.parse()?)
@@ -30,7 +24,12 @@ pub(crate) async fn cluster_name(settings: &NodeSettings, remembered: Option<&st
     settings.cluster.clone().or(name).context("the data directory is empty: give --peers or --join")
 }
 
-async fn ask_members(settings: &NodeSettings) -> Result<ClusterId> {
+/// Returns the name and the branch of the cluster in `--join`. It also asks whether this node may join, so that a
+/// mistake in its flags leaves no directory behind.
+///
+/// # Errors
+/// When the cluster refuses the node.
+pub(crate) async fn cluster_to_join(settings: &NodeSettings) -> Result<(ClusterId, String)> {
     let own = settings.own_url().context("a node that joins needs --advertise-url")?;
     let request = MemberRequest::MayJoin(settings.id, own.authority());
     let mut retries = Retries::new("join");
@@ -41,16 +40,16 @@ async fn ask_members(settings: &NodeSettings) -> Result<ClusterId> {
                 retries.note(&member, &CallError::NoAnswer(why.to_owned()));
                 continue;
             }
-            let name = match name_at(settings, &member).await? {
-                Ok(name) => settings.cluster.clone().unwrap_or(name),
+            let (name, branch) = match name_at(settings, &member).await? {
+                Ok((name, branch)) => (settings.cluster.clone().unwrap_or(name), branch),
                 Err(error) => {
                     retries.note(&member, &error);
                     continue;
                 }
             };
-            let caller = Caller::new(settings, name.clone());
+            let caller = Caller::new(settings, name.clone(), &branch);
             match ask_leader(&caller, member, &request).await {
-                Ok(_) => return Ok(name),
+                Ok(_) => return Ok((name, branch)),
                 Err((asked, error)) => retries.note_unless_final(&asked, &error)?,
             }
         }
@@ -58,11 +57,12 @@ async fn ask_members(settings: &NodeSettings) -> Result<ClusterId> {
     }
 }
 
-/// Reads the name from the status of a member. That is not signed, but the next request proves it.
-async fn name_at(settings: &NodeSettings, member: &str) -> Result<Result<ClusterId, CallError>> {
+/// Reads the name and the branch from the status of a member. The next request proves them.
+async fn name_at(settings: &NodeSettings, member: &str) -> Result<Result<(ClusterId, String), CallError>> {
     #[derive(Deserialize)]
     struct Status {
         cluster: String,
+        branch: Option<String>,
     }
     let asked = async {
         PeerConnection::open(member, settings.tls.as_ref())
@@ -75,7 +75,8 @@ async fn name_at(settings: &NodeSettings, member: &str) -> Result<Result<Cluster
             "this node cannot join: {member} asks for another client token. Give all nodes the same --client-token-file"
         ),
         Ok((StatusCode::OK, body)) => {
-            let name = serde_json::from_slice(&body).ok().and_then(|Status { cluster }| cluster.parse().ok());
+            let status = serde_json::from_slice::<Status>(&body).ok();
+            let name = status.and_then(|it| Some((it.cluster.parse().ok()?, it.branch.unwrap_or_default())));
             name.ok_or_else(|| CallError::NoAnswer("its status names no cluster".to_owned()))
         }
         Ok((status, body)) => Err(error_of(status, &body)),

@@ -4,7 +4,7 @@
 //! `admission`. It changes the configuration as an operator's request does (`coordinator`, `new_voters`).
 //!
 //! # Joining
-//! 1. The new node learns the name of the cluster from a member, and asks whether it may join (`cluster_name`).
+//! 1. The new node learns the name and the branch of the cluster from a member, and asks whether it may join (`cluster_name`).
 //! 2. It starts as a node that has lost its disk, because its id may have been used before. So it neither votes nor
 //!    counts until the core admits it, and it cannot found a cluster.
 //! 3. The leader calls it back at its address, and commits a book in which it is `joining`.
@@ -18,8 +18,9 @@
 //! A node whose address differs from the book's tells all nodes. Each calls it back, and uses the new address at once:
 //! the cluster may need this node to commit the book.
 //!
-//! An address that an operator changes in `--peers` replaces the known one. A `--peers` that is older than a move counts
-//! only if the node answers there again (`search`).
+//! An address that an operator changes in `--peers` replaces the known one, and if it is a peer's, the node takes
+//! another branch (`identity`). A `--peers` that is older than a move counts only if the node answers there again
+//! (`search`).
 //!
 //! # Nodes that were away
 //! A follower answers on a connection of its own, so it cannot get the log from a leader whose address it lacks.
@@ -41,7 +42,7 @@ mod waiting;
 pub use addresses::Addresses;
 use calls::{CallError, Caller};
 pub(crate) use change_error::{ChangeError, list_ids};
-pub(super) use cluster_name::cluster_name;
+pub(super) use cluster_name::{cluster_name, cluster_to_join};
 pub(crate) use coordinator::{ChangedMembers, Coordinator};
 pub(super) use joining::Application;
 pub(super) use search::find_peer;

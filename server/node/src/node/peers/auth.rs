@@ -94,6 +94,7 @@ impl PeerAuth {
     ) -> Result<PeerAuth> {
         let identity = PeerIdentity {
             cluster: cluster.codec().cluster.clone(),
+            branch: cluster.codec().branch.clone(),
             id: settings.id,
             boot: cluster.boot(),
             secret: settings.secret.clone(),
@@ -135,6 +136,9 @@ impl PeerAuth {
 
     /// Notes a refused frame. The process log reports it if an operator has to fix something.
     pub fn note_rejected(&self, rejected: &Rejected) {
+        if matches!(rejected, Rejected::OtherCluster { .. }) {
+            self.0.cluster.note_other_cluster();
+        }
         self.0.rejections.handle(Instant::now(), rejected);
     }
 

@@ -76,8 +76,8 @@ fn advice(code: &str) -> Option<&'static str> {
              machine has a secret of their own)"
         }
         "other_cluster" => {
-            "they belong to different clusters: unless one has replaced the other by a recovery, check --data, and \
-             start all nodes with the same --cluster, or without it with the same --peers"
+            "they belong to different clusters: unless one has replaced the other by a recovery or is a copy, check \
+             --data, and start all nodes with the same --cluster and the same --peers"
         }
         "tls_required" => "start all nodes with --tls-cert-file, --tls-key-file and --tls-ca-file, or none",
         "other_version" | "malformed" => "run the same version of mini-raft on all nodes",

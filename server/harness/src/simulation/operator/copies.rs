@@ -1,0 +1,167 @@
+//! Starts copies of the directories on other machines, and changes the nodes of both clusters. The original must lose
+//! nothing, and go on.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use anyhow::{Context, Result, ensure};
+use bytes::Bytes;
+use futures_util::future::join_all;
+use mini_raft_node::client::ClusterClient;
+use mini_raft_node::client::kv::WriteCondition;
+use mini_raft_node::settings::peers::PEERS_MAX;
+use mini_raft_protocol::NodeId;
+use tokio::time::sleep;
+
+use super::health::acknowledges_a_write;
+use super::{COMMAND_MAX, Operator, node_url};
+use crate::simulation::cluster::{ANY_CAUSE, SimulatedCluster};
+use crate::simulation::disk::MemoryDisk;
+use crate::simulation::flags::Flags;
+use crate::simulation::plan::pick;
+use crate::simulation::reference::SharedReference;
+
+/// A key that is written only to the copy.
+const KEY_OF_COPY: &str = "sim/copy";
+/// How long the two clusters get to find each other after each step.
+const CONTACT_TIME: Duration = Duration::from_secs(2);
+
+/// The machines of the copy, each with the flags of its node.
+type Copies = BTreeMap<usize, Flags>;
+
+impl Operator {
+    /// Runs a copy beside the cluster for a while, and switches it off.
+    pub(super) async fn run_a_copy(&mut self) -> Result<()> {
+        self.deadline = None;
+        let mut copies = self.start_copies().await?;
+        for _ in 0..self.rng.between(1, 3) {
+            self.deadline = None;
+            match self.rng.below(6) {
+                0..3 => self.join_the_copy(&mut copies).await,
+                3 => self.move_in_the_copy(&mut copies).await?,
+                _ => self.change_the_original().await?,
+            }
+            self.check_the_original(&copies).await?;
+        }
+        for machine in copies.into_keys() {
+            self.stop(machine).await?;
+        }
+        self.until_all_agree().await
+    }
+
+    async fn start_copies(&mut self) -> Result<Copies> {
+        let (members, any) = (self.addresses(), self.draw_member(None));
+        let cluster = Some(self.cluster_name(any).await?);
+        let mut disks = BTreeMap::new();
+        for &(id, machine) in &members {
+            if machine == any || self.rng.chance(0.7) {
+                disks.insert(id, self.disk_of(machine).await);
+            }
+        }
+        if self.rng.chance(0.3) {
+            // The copies then know addresses that the original has left, or lack some.
+            self.change_the_original().await?;
+        }
+        // One directory with no other new address than its own is a node that moves.
+        let is_complete = disks.len() == 1 || self.rng.chance(0.5);
+        self.note(if is_complete {
+            "job: copy with a complete list"
+        } else {
+            "job: copy with an incomplete list"
+        });
+        let mut peers = Vec::new();
+        for &(id, original) in &members {
+            if is_complete || disks.contains_key(&id) {
+                peers.push((id, self.add_machine(disks.get(&id).cloned()).await));
+            } else if self.rng.chance(0.5) {
+                peers.push((id, original));
+            }
+        }
+        let (mut copies, advertises) = (Copies::new(), self.rng.chance(0.7));
+        for &(id, machine) in peers.iter().filter(|(id, _)| disks.contains_key(id)) {
+            let (peers, cluster, advertise_url) =
+                (peers.clone(), cluster.clone(), advertises.then_some(machine));
+            self.start_copy(&mut copies, machine, Flags { peers, cluster, advertise_url, ..Flags::only(id) })
+                .await;
+        }
+        if copies.len() * 2 > members.len() {
+            while !join_all(copies.keys().map(|it| acknowledges_a_write(*it))).await.contains(&true) {
+                self.wait("a majority of copies acknowledges no write").await?;
+            }
+        }
+        self.check_the_original(&copies).await?;
+        Ok(copies)
+    }
+
+    /// A new machine, whose node nobody judges.
+    async fn add_machine(&self, disk: Option<MemoryDisk>) -> usize {
+        let reference = SharedReference::new(&self.plan);
+        self.console.ask(move |cluster| cluster.add_machine(disk, reference)).await
+    }
+
+    async fn start_copy(&self, copies: &mut Copies, machine: usize, flags: Flags) {
+        copies.insert(machine, flags.clone());
+        self.switch_on(machine, flags, ANY_CAUSE).await;
+    }
+
+    /// Lets a new node join the copy and lead it: it knows only the addresses of the book.
+    async fn join_the_copy(&mut self, copies: &mut Copies) {
+        self.note("job: join a copy");
+        let is_free =
+            |id: &NodeId| copies.values().all(|it| it.id != *id) && !self.agreed.allowed.contains(id);
+        let Some(id) = (0..PEERS_MAX as u32).map(NodeId).find(is_free) else { return };
+        let (member, machine) = (self.draw_copy(copies), self.add_machine(None).await);
+        let flags = Flags { advertise_url: Some(machine), join: Some(member), ..Flags::only(id) };
+        self.start_copy(copies, machine, flags).await;
+        sleep(CONTACT_TIME).await;
+        // A copy without a majority has no leader.
+        drop(self.client_of(copies).transfer(Some(&id.to_string())).await);
+    }
+
+    async fn move_in_the_copy(&mut self, copies: &mut Copies) -> Result<()> {
+        self.note("job: move in a copy");
+        let from = self.draw_copy(copies);
+        self.stop(from).await?;
+        let disk =
+            self.console.ask(move |cluster: &mut SimulatedCluster| cluster.swap_disk(from, None)).await;
+        let (flags, to) = (copies.remove(&from).expect("it was drawn"), self.add_machine(Some(disk)).await);
+        self.start_copy(copies, to, Flags { advertise_url: Some(to), ..flags }).await;
+        Ok(())
+    }
+
+    async fn change_the_original(&mut self) -> Result<()> {
+        let has_room = self.members.len() < self.plan.machines;
+        match self.rng.below(3) {
+            0 if has_room => self.grow().await?,
+            1 if has_room => self.relocate().await?,
+            _ => self.drop_flags().await?,
+        }
+        self.until_all_agree().await
+    }
+
+    /// The reference sees to it that the nodes of the original keep one log, and the cluster that none of them ends.
+    async fn check_the_original(&mut self, copies: &Copies) -> Result<()> {
+        let value = Bytes::from(self.rng.next_u64().to_string());
+        drop(self.client_of(copies).set(KEY_OF_COPY, value, &WriteCondition::Always).await);
+        sleep(CONTACT_TIME).await;
+        for (id, machine) in self.addresses() {
+            let before = self.reference.lock().last_index();
+            while !acknowledges_a_write(machine).await {
+                self.wait(&format!("{id} of the original acknowledges no write")).await?;
+            }
+            let is_kept = self.reference.lock().last_index() > before;
+            ensure!(is_kept, "a write that {id} of the original has acknowledged is not in its log");
+        }
+        let is_mixed = !self.reference.lock().store.versions(KEY_OF_COPY).is_empty();
+        ensure!(!is_mixed, "a write to the copy is in the log of the original");
+        self.until_all_agree().await.context("in the original")
+    }
+
+    fn draw_copy(&mut self, copies: &Copies) -> usize {
+        *pick(&mut self.rng, &Vec::from_iter(copies.keys().copied()))
+    }
+
+    fn client_of(&self, copies: &Copies) -> ClusterClient {
+        ClusterClient::over(self.http.clone(), copies.keys().copied().map(node_url).collect(), COMMAND_MAX)
+    }
+}

@@ -1,0 +1,25 @@
+//! The branch of a cluster, which is a part of its name between peers (`node/identity/branch.rs`).
+
+use std::sync::{Arc, Mutex, PoisonError};
+
+use super::ClusterId;
+
+/// The branch that a node is on; empty for the one with which its cluster was founded. Clones share it, so a change
+/// ends all sessions at once.
+#[derive(Clone, Debug, Default)]
+pub struct Branch(Arc<Mutex<String>>);
+
+impl Branch {
+    pub(crate) fn set(&self, branch: &str) {
+        branch.clone_into(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner));
+    }
+
+    /// The name in frames and requests. Every released version refuses another name than its own.
+    pub(super) fn name_of(&self, cluster: &ClusterId) -> String {
+        match self.0.lock().unwrap_or_else(PoisonError::into_inner).as_str() {
+            "" => cluster.to_string(),
+            // A name has at most 64 bytes.
+            branch => format!("{:.51}.{branch:.12}", cluster.as_str()),
+        }
+    }
+}
