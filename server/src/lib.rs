@@ -82,7 +82,9 @@ enum Subcommands {
 
 /// Runs the command line. Prints errors to standard error, with advice; with `--format json` as one JSON object.
 pub fn run() -> ExitCode {
-    let matches = help::with_groups(Cli::command()).try_get_matches();
+    let program = help::with_groups(Cli::command());
+    error_output::note_variables(&program);
+    let matches = program.try_get_matches();
     let cli = match matches.and_then(|matches| Cli::from_arg_matches(&matches)) {
         Ok(cli) => cli,
         Err(error) => return ExitCode::from(error_output::tell_of_command_line(&audit::with_tip(error))),

@@ -182,6 +182,11 @@ impl ClusterTarget {
         self.url.is_empty().then(|| dir_argument(&self.dir))
     }
 
+    /// Whether the cluster's directory lacks this node, because it has joined with a command of its own.
+    pub(crate) fn lacks(&self, id: &str) -> bool {
+        self.manifest().is_ok_and(|manifest| manifest.member(id).is_none())
+    }
+
     /// The pid of the node, if it is a process of this machine that runs.
     pub(crate) fn pid(&self, id: &str) -> Option<u32> {
         let manifest = self.url.is_empty().then(|| Manifest::load(&self.dir).ok()).flatten()?;

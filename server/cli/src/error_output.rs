@@ -1,6 +1,7 @@
 //! Errors on standard error: a line for people, or one JSON object with `--format json`.
 
 use std::ffi::OsString;
+use std::sync::OnceLock;
 
 use serde_json::json;
 
@@ -8,8 +9,46 @@ use crate::exit;
 use crate::pipe;
 use crate::text::{harmless_lines, json_line};
 
+/// The flags of this command whose values come from the environment.
+static VARIABLES: OnceLock<Vec<Variable>> = OnceLock::new();
+
+struct Variable {
+    name: String,
+    flag: String,
+    value: String,
+}
+
+/// Notes which flags of the subcommand get their values from variables, so that errors can name those. This reads the
+/// arguments itself, because clap returns none if a variable is wrong.
+pub fn note_variables(program: &clap::Command) {
+    let given = std::env::args_os().skip(1).take_while(|argument| argument != "--");
+    let given: Vec<String> = given.map(|argument| argument.to_string_lossy().into_owned()).collect();
+    let is_given = |flag: &str| given.iter().any(|it| it.split('=').next() == Some(flag));
+    let command = given.first().and_then(|name| program.find_subcommand(name));
+    let variables = command.into_iter().flat_map(clap::Command::get_arguments).filter_map(|argument| {
+        let (name, flag) = (argument.get_env()?, format!("--{}", argument.get_long()?));
+        let value = std::env::var_os(name)?.to_string_lossy().into_owned();
+        let is_overridden = is_given(&flag) || flag == "--url" && is_given("--dir");
+        (!is_overridden).then(|| Variable { name: name.to_string_lossy().into_owned(), flag, value })
+    });
+    VARIABLES.get_or_init(|| variables.collect());
+}
+
+/// Adds a line for each variable whose flag or value the error mentions.
+fn with_variables(error: &str) -> String {
+    let is_mentioned = |it: &&Variable| {
+        let mut parts = it.value.split(',').map(|part| part.trim_end_matches('/'));
+        error.contains(&it.flag) || parts.any(|part| !part.is_empty() && error.contains(part))
+    };
+    let mentioned = VARIABLES.get().into_iter().flatten().filter(is_mentioned);
+    mentioned.fold(error.to_owned(), |text, Variable { name, flag, .. }| {
+        format!("{}\nnote: the value of {flag} comes from the variable {name}", text.trim_end())
+    })
+}
+
 /// Prints the error with which this command ends. `code` is its exit code.
 pub fn tell(error: &str, code: u8) {
+    let error = &with_variables(error);
     let text = if json_is_wanted(std::env::args_os().skip(1)) {
         let outcome = if code == exit::UNKNOWN { "unknown" } else { "not_applied" };
         json_line(&json!({ "error": error, "outcome": outcome, "exit": code }))
@@ -30,7 +69,7 @@ pub fn tell_of_command_line(error: &clap::Error) -> u8 {
     }
     let text = error.render().to_string();
     let shown = harmless_lines(&text);
-    if json_is_wanted(std::env::args_os().skip(1)) {
+    if json_is_wanted(std::env::args_os().skip(1)) || with_variables(&text) != text {
         tell(text.trim_start_matches("error: ").trim_end(), exit::BAD_INPUT);
     } else if shown == text {
         let _ = error.print();

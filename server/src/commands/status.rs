@@ -3,17 +3,21 @@
 
 mod table;
 
+use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
 
+use anyhow::Context;
+use futures_util::future::join_all;
 use mini_raft_cli::duration;
+use mini_raft_harness::cluster::manifest::{Manifest, ManifestNode};
 use mini_raft_node::client::view::{ClusterHealth, ClusterView, Membership, NodeAnswer};
-use mini_raft_node::client::{ApiRequest, NodeUrl};
+use mini_raft_node::client::{ApiRequest, Http, NodeUrl};
 use serde_json::{Value, json};
 
 use crate::access::Access;
-use crate::output::pipe;
 use crate::output::text::{Style, harmless, json_text, width_of_stdout};
+use crate::output::{error_output, pipe};
 use crate::target::{ClusterTarget, DIR, STATUS_MAX};
 use crate::{FAILED, OutputFormat, runtime};
 
@@ -57,9 +61,10 @@ Exit status:
   1  it is not, or cannot
   2  the command line is wrong")]
 pub(crate) struct HealthArgs {
-    /// The node.
-    #[arg(long, value_name = "URL", default_value = "http://127.0.0.1:8000", env = "MINI_RAFT_URL")]
-    url: NodeUrl,
+    /// The node. Of several URLs, separated by commas, each must pass [default: the nodes in MINI_RAFT_DIR if that is
+    /// set, or else http://127.0.0.1:8000].
+    #[arg(long, value_name = "URL", value_delimiter = ',', env = "MINI_RAFT_URL")]
+    url: Vec<NodeUrl>,
 
     #[command(flatten)]
     access: Access,
@@ -95,31 +100,43 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
 }
 
 pub(crate) fn health(args: &HealthArgs) -> anyhow::Result<ExitCode> {
-    let path = if args.ready { "/readyz" } else { "/livez" };
-    let answer = runtime::block_on(async {
-        let dir = std::env::var_os("MINI_RAFT_DIR").unwrap_or_else(|| DIR.into());
-        let http = args.access.http(std::slice::from_ref(&args.url), dir.as_ref(), || Ok(None))?;
-        Ok(http.ask(&args.url, &ApiRequest::get(path.to_owned()), args.timeout).await)
-    })?;
-    let trouble = match answer {
-        Ok(reply) if reply.status.is_success() && reply.body.trim_ascii() == b"ok" => None,
-        Ok(reply) if reply.status.is_success() => Some(format!("{} is no node of mini-raft", args.url)),
-        Ok(reply) => {
-            Some(format!("{}{path} answers {}: {}", args.url, reply.status, first_line(&reply.body)))
+    let dir = std::env::var_os("MINI_RAFT_DIR").map(PathBuf::from);
+    let urls = match &dir {
+        _ if !args.url.is_empty() => args.url.clone(),
+        Some(dir) => {
+            let manifest = Manifest::load(dir).context("MINI_RAFT_DIR names no cluster")?;
+            manifest.nodes.iter().map(ManifestNode::url).collect()
         }
-        Err(why) => Some(why),
+        None => vec![NodeUrl::local(8000)],
     };
+    let troubles = runtime::block_on(async {
+        let http = args.access.http(&urls, &dir.unwrap_or_else(|| DIR.into()), || Ok(None))?;
+        Ok(join_all(urls.iter().map(|url| trouble_of(&http, url, args))).await)
+    })?;
+    let url = urls.get(troubles.iter().position(Option::is_some).unwrap_or(0));
+    let trouble = troubles.into_iter().flatten().reduce(|all, next| format!("{all}; {next}"));
     match args.format {
         OutputFormat::Json => {
-            let value = json!({ "url": args.url, "ok": trouble.is_none(), "why": trouble });
+            let value = json!({ "url": url, "ok": trouble.is_none(), "why": trouble });
             pipe::to_stdout(&json_text(&value))?;
         }
         OutputFormat::Text => match &trouble {
             None => pipe::to_stdout("ok\n")?,
-            Some(why) => pipe::to_stderr(&format!("error: {}\n", harmless(why)))?,
+            Some(why) => error_output::tell(&harmless(why), FAILED),
         },
     }
     Ok(if trouble.is_none() { ExitCode::SUCCESS } else { ExitCode::from(FAILED) })
+}
+
+/// Why the node at this URL fails the health check.
+async fn trouble_of(http: &Http, url: &NodeUrl, args: &HealthArgs) -> Option<String> {
+    let path = if args.ready { "/readyz" } else { "/livez" };
+    match http.ask(url, &ApiRequest::get(path.to_owned()), args.timeout).await {
+        Ok(reply) if reply.status.is_success() && reply.body.trim_ascii() == b"ok" => None,
+        Ok(reply) if reply.status.is_success() => Some(format!("{url} is no node of mini-raft")),
+        Ok(reply) => Some(format!("{url}{path} answers {}: {}", reply.status, first_line(&reply.body))),
+        Err(why) => Some(why),
+    }
 }
 
 fn first_line(body: &[u8]) -> String {

@@ -296,3 +296,17 @@ async fn values_that_are_no_text_come_back_as_they_were() {
 fn a_cluster_remembers_a_request_for_longer_than_it_is_repeated() {
     assert!(REPEAT_SPAN < Duration::from_millis(REQUEST_KEPT_MS));
 }
+
+/// Each would take three eighths of the timeout, if the client asked them in turn.
+#[tokio::test]
+async fn only_the_first_of_many_hanging_nodes_gets_the_request() {
+    let mut nodes = Vec::new();
+    for act in [Act::Hang, Act::Hang, Act::Hang, Act::Hang, problem(503, "no_leader", "not_applied"), ok("v")]
+    {
+        nodes.push(fake(vec![act]).await);
+    }
+    let urls: Vec<&NodeUrl> = nodes.iter().map(|(url, _)| url).collect();
+    let found = client(&urls, 8_000).get("a", RequestedConsistency::Linearizable).await;
+    assert!(found.expect("the last node leads").is_some());
+    assert_eq!(nodes[..4].iter().map(|(_, node)| node.asked().len()).sum::<usize>(), 1);
+}

@@ -64,8 +64,10 @@ impl NodeErrors {
                  with the --dir of their cluster; {last}"
             );
         }
-        let no_majority = (nodes > 1 && answering * 2 <= nodes)
-            .then(|| format!("of {nodes} nodes {answering} can be reached, and a majority is needed"));
+        let no_majority = (nodes > 1 && answering * 2 <= nodes).then(|| match self.0.len() < nodes {
+            true => format!("of {nodes} nodes {} cannot be reached, and a majority is needed", silent.len()),
+            false => format!("of {nodes} nodes {answering} can be reached, and a majority is needed"),
+        });
         let parts = no_majority.iter().chain(said).chain(silent);
         parts.map(String::as_str).collect::<Vec<_>>().join("; ")
     }
@@ -114,6 +116,13 @@ mod tests {
         node_errors.said(&NodeUrl::local(1), "node-0: no leader is known".to_owned());
         node_errors.said(&NodeUrl::local(3), "node-2: too much waits".to_owned());
         assert_eq!(node_errors.in_words(3), "node-2: too much waits; cannot connect to the second");
+    }
+
+    #[test]
+    fn a_node_that_was_not_asked_does_not_count_as_reached() {
+        let mut node_errors = NodeErrors::default();
+        (1..=2).for_each(|port| node_errors.silent(&NodeUrl::local(port), "silent".to_owned()));
+        assert!(node_errors.in_words(3).starts_with("of 3 nodes 2 cannot be reached"));
     }
 
     #[test]

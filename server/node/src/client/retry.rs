@@ -4,6 +4,9 @@ use std::pin::pin;
 use std::sync::OnceLock;
 use std::time::Duration;
 
+use futures_util::StreamExt;
+use futures_util::future::join_all;
+use futures_util::stream::FuturesUnordered;
 use hyper::StatusCode;
 use hyper::header::LOCATION;
 use tokio::time::Instant;
@@ -97,6 +100,8 @@ struct Attempts {
     /// Redirects since the last node that was asked in the order of the nodes.
     redirects: u32,
     pauses: u32,
+    /// The nodes that were asked in this round; `None` until a node has kept the client waiting.
+    round: Option<Vec<NodeUrl>>,
 }
 
 impl ClusterClient {
@@ -116,10 +121,14 @@ impl ClusterClient {
             if attempts.are_over(left) {
                 return Err(attempts.give_up(began.elapsed().min(self.timeout), &self.nodes));
             }
-            let node = self.nodes[self.at].clone();
+            let (node, attempt_began) = (self.nodes[self.at].clone(), Instant::now());
             let awaited = || attempts.node_errors.awaited(&node, self.nodes.len());
             let answer = wait.during(pin!(self.attempt(&node, request, left)), awaited).await;
             let has_answered = answer.is_ok();
+            if answer.is_err() && attempt_began.elapsed() >= PAUSE_MAX {
+                attempts.round.get_or_insert_default();
+            }
+            attempts.round.iter_mut().for_each(|asked| asked.push(node.clone()));
             let next = match answer {
                 Ok(reply) if reply.status == StatusCode::UNAUTHORIZED => {
                     let detail = format!("{node} does not let you in: {}", self.http.unauthorized(&node));
@@ -156,13 +165,42 @@ impl ClusterClient {
                     if has_answered {
                         self.learn_nodes_from(&node, self.timeout.saturating_sub(began.elapsed())).await;
                     }
-                    turn = (turn + 1) % self.nodes.len();
+                    let left = self.timeout.saturating_sub(began.elapsed());
+                    let responsive = self.first_to_respond(&mut attempts, left).await;
+                    turn = responsive.unwrap_or((turn + 1) % self.nodes.len());
                     (self.at, attempts.redirects) = (turn, 0);
                     if let AfterAttempt::GoOn(pause) = go_on { pause } else { None }
                 }
             };
             let pause = pause.unwrap_or_else(|| attempts.next_pause()).min(PAUSE_MAX);
             tokio::time::sleep(pause.min(self.timeout.saturating_sub(began.elapsed()))).await;
+        }
+    }
+
+    /// Once a node has hung, others may too. So this asks all nodes at once for a sign of life, and returns the index of
+    /// the first that gives one. Each node has one turn in a round, so a fast one without a leader hides no other.
+    async fn first_to_respond(&self, attempts: &mut Attempts, within: Duration) -> Option<usize> {
+        let asked = attempts.round.as_mut().filter(|_| self.nodes.len() > 1)?;
+        let (sign, deadline) = (&ApiRequest::get("/version".to_owned()), Instant::now() + within);
+        loop {
+            let within = deadline.saturating_duration_since(Instant::now());
+            if within < PROBE_TIMEOUT.min(self.timeout / PROBE_TIMEOUT_DIVISOR) {
+                return None;
+            }
+            let within = within.min(PROBE_TIMEOUT);
+            let mut signs: FuturesUnordered<_> = (self.nodes.iter().enumerate())
+                .filter(|(_, node)| !asked.contains(node))
+                .map(|(at, node)| async move { (at, self.http.exchange(node, sign, within).await) })
+                .collect();
+            while let Some((at, answer)) = signs.next().await {
+                match answer {
+                    Ok(_) => return Some(at),
+                    Err(silence) => attempts.node_errors.silent(&self.nodes[at], silence.why().to_owned()),
+                }
+            }
+            if std::mem::take(asked).is_empty() {
+                return None;
+            }
         }
     }
 
@@ -177,8 +215,18 @@ impl ClusterClient {
             let members = status.members();
             let peers =
                 status.peers.iter().filter(|it| members.is_empty() || members.contains(it.id.as_str()));
-            let urls = peers.map(|it| it.url.clone());
-            self.nodes.extend(urls.filter(|url| url != node && !self.taken.contains(url)));
+            let urls = peers.map(|it| it.url.clone()).filter(|url| url != node && !self.taken.contains(url));
+            let (http, branch) = (&self.http, &status.branch);
+            // A copy may still name nodes of its original.
+            let unless_foreign = |url| async move {
+                if branch.is_none() {
+                    return Some(url);
+                }
+                let found = status_of(http, &url, within.min(PROBE_TIMEOUT)).await.ok()?;
+                (found.branch == *branch).then_some(url)
+            };
+            let urls = join_all(urls.map(unless_foreign)).await;
+            self.nodes.extend(urls.into_iter().flatten());
         }
     }
 
@@ -251,7 +299,14 @@ fn outcome_unknown(why: &str) -> CallFailure {
 
 impl Attempts {
     fn beginning(began: BootInstant) -> Attempts {
-        Attempts { node_errors: NodeErrors::default(), began, doubt_since: None, redirects: 0, pauses: 0 }
+        Attempts {
+            node_errors: NodeErrors::default(),
+            began,
+            doubt_since: None,
+            redirects: 0,
+            pauses: 0,
+            round: None,
+        }
     }
 
     /// How much of `time_limit` is left for further attempts. After an attempt that may have taken effect, retries must

@@ -22,24 +22,53 @@ pub fn mistyped_variables() -> Vec<String> {
 }
 
 fn warning_about(name: &str) -> Option<String> {
-    let key = name.strip_prefix("MINI_RAFT_")?.to_lowercase();
+    let key = key_in(name)?;
     let known = [&NodeArgs::default().flags().map(|(key, _)| key)[..], &OTHER_KEYS].concat();
     let is_close = |other: &&str| {
-        strsim::osa_distance(&key, other) <= 1
+        strsim::osa_distance(&key.replace('_', ""), &other.replace('_', "")) <= 1
             || other.ends_with(&format!("_{key}"))
             || key.ends_with(&format!("_{other}"))
     };
-    let by_topic =
-        || TOPICS.iter().find(|(word, _)| key.split('_').any(|it| it == *word)).map(|(_, meant)| *meant);
+    let has = |word| key.split('_').any(|it| it.starts_with(word) || it.ends_with(word));
+    let by_topic = || TOPICS.iter().find(|(word, _)| has(*word)).map(|(_, meant)| *meant);
     let meant =
         variable(meant_by(&key, &known).or_else(|| known.iter().copied().find(is_close)).or_else(by_topic)?);
     (meant != name)
         .then(|| format!("the variable {} has no effect: did you mean {meant}?", name.escape_debug()))
 }
 
+/// What follows the program's name in the name of a variable. That may have any case and separators, and one typo.
+fn key_in(name: &str) -> Option<String> {
+    let name = name.to_lowercase().replace(['-', '.', ' '], "_");
+    let typos = |end: usize| strsim::osa_distance(&name[..end].replace('_', ""), "miniraft");
+    let ends = name.char_indices().map(|(end, _)| end).filter(|end| typos(*end) <= 1);
+    let end = ends.min_by_key(|end| (typos(*end), !name[*end..].starts_with('_')))?;
+    Some(name[end..].trim_matches('_').to_owned())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn case_separators_and_a_typo_in_the_prefix_hide_no_variable() {
+        for name in [
+            "MINI_RAFT_TOKENFILE",
+            "MINI_RAFT_CLIENTTOKEN",
+            "MINIRAFT_CLIENT_TOKEN_FILE",
+            "mini_raft_client_token_file",
+            "MINI-RAFT-CLIENT-TOKEN-FILE",
+            "MINI_RAFT__CLIENT_TOKEN_FILE",
+            "MINI_RAFTCLIENT_TOKEN_FILE",
+            "MINI_RATF_CLIENT_TOKEN_FILE",
+        ] {
+            assert!(warning_about(name).expect(name).ends_with("MINI_RAFT_CLIENT_TOKEN_FILE?"), "{name}");
+        }
+        for name in ["GITHUB_TOKEN", "MINIO_SECRET_KEY", "MINI_RAFT", "_MINI_RAFT_ALLOCATOR_TUNED", "\u{e4}"]
+        {
+            assert_eq!(warning_about(name), None);
+        }
+    }
 
     #[test]
     fn only_a_name_that_resembles_a_known_one_gets_a_warning() {

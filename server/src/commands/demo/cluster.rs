@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use anyhow::{Context, bail};
+use anyhow::bail;
 use mini_raft_harness::cluster::LocalCluster;
 use mini_raft_node::client::kv::RequestedConsistency;
 use mini_raft_node::client::view::{ClusterHealth, ClusterView};
@@ -45,8 +45,12 @@ impl<'a> DemoCluster<'a> {
         ClusterView::of(&self.http, &self.cluster.nodes(), ANSWER_TIMEOUT).await
     }
 
+    /// Waits for a leader that all nodes which answer follow. During a pause, the machine may have slept.
     pub(super) async fn leader(&self) -> anyhow::Result<NodeStatus> {
-        self.look().await.leader().cloned().context("nobody leads")
+        let followed = |view: &ClusterView| {
+            view.leader().filter(|it| it.ready && view.answers().all(|node| view.follows(node))).cloned()
+        };
+        Ok(self.until(&self.cluster.nodes(), "a node leads", followed).await?.0)
     }
 
     /// Looks at these nodes until `seen` returns something. Returns that, and how long it took.

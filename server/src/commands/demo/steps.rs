@@ -71,20 +71,20 @@ pub(super) async fn replication(
     )?;
     narrator.pause().await?;
     let mut client = cluster.client();
-    let leader = cluster.leader().await?;
+    cluster.leader().await?;
     let began = Instant::now();
     let written = client.set("name", Bytes::from("Alice"), &WriteCondition::Always).await?;
     let took = began.elapsed();
     let written = written.context("a write without a condition was refused")?;
     let index = written.mod_index.context("the cluster did not say which entry the write is")?;
+    let term = written.served.term.context("the cluster did not say in which term it wrote")?;
     narrator.fact(
         true,
         &format!(
-            "The write is entry {index} of the log, in term {}, and was acknowledged after {} ms.",
-            leader.term,
+            "The write is entry {index} of the log, in term {term}, and was acknowledged after {} ms.",
             fine_millis(took)
         ),
-        json!({ "index": index, "term": leader.term, "ms": fine_millis(took) }),
+        json!({ "index": index, "term": term, "ms": fine_millis(took) }),
     )?;
     let nodes = cluster.cluster.nodes();
     cluster.until_applied(&nodes, index).await?;
@@ -113,6 +113,7 @@ async fn many_writes(cluster: &mut DemoCluster<'_>, narrator: &mut Narrator) -> 
     narrator
         .say("Now many writes, one after the other. Each is on three disks before the next one begins.")?;
     let mut client = cluster.client();
+    cluster.leader().await?;
     let began = Instant::now();
     let mut last = 0;
     for number in 0..COUNT {
@@ -166,15 +167,14 @@ async fn kill_the_leader(
     cluster: &mut DemoCluster<'_>,
     narrator: &mut Narrator,
 ) -> anyhow::Result<(String, WriteOutcomes)> {
-    let old = cluster.leader().await?;
-    narrator.say(&format!(
+    narrator.say(
         "A client writes without a pause, and notes each write that the cluster acknowledges. An acknowledgement is a \
-         promise to keep the write. Meanwhile the leader, {}, is killed with SIGKILL, so it cannot warn anybody.",
-        old.id
-    ))?;
+         promise to keep the write. Meanwhile the leader is killed with SIGKILL, so it cannot warn anybody.",
+    )?;
     narrator.pause().await?;
     let mut writer = DemoWriter::start(cluster.client());
     writer.until(WRITES_BEFORE).await?;
+    let old = cluster.leader().await?;
     narrator.now(&format!("kill -9 {}, after {} acknowledged writes", old.id, writer.acknowledged()))?;
     let killed_at = Instant::now();
     cluster.cluster.kill(&old.id).await?;
@@ -185,7 +185,8 @@ async fn kill_the_leader(
     writer.until(writer.acknowledged() + WRITES_BEFORE).await?;
     let ledger = writer.stop().await?;
     let after = ledger.acknowledged.iter().find(|write| write.ended > killed_at && write.began > killed_at);
-    let waited = ledger.acknowledged.iter().map(|write| write.took()).max().unwrap_or_default();
+    let since_the_kill = ledger.acknowledged.iter().filter(|write| write.ended > killed_at);
+    let waited = since_the_kill.map(|write| write.took()).max().unwrap_or_default();
     narrator.fact(
         new.id != old.id && new.term > old.term,
         &format!("{} was elected in term {}. The cluster was without a leader for {} ms.", new.id, new.term, millis(leaderless)),
@@ -271,16 +272,16 @@ async fn it_comes_back(
 }
 
 async fn without_a_majority(cluster: &mut DemoCluster<'_>, narrator: &mut Narrator) -> anyhow::Result<()> {
-    let (leader, _) = cluster.until_healthy().await?;
-    let mut victims = vec![leader.id.clone()];
-    victims.extend(cluster.others(&[&leader.id]).into_iter().take(2).map(|node| node.id));
-    let named: Vec<&str> = victims.iter().map(String::as_str).collect();
-    let survivors = cluster.others(&named);
     narrator.say(
         "Two of five nodes may fail. Now three are killed. The other two cannot know whether these three are dead or \
          only unreachable. If they decided anything alone, they might contradict the three. So they decide nothing.",
     )?;
     narrator.pause().await?;
+    let (leader, _) = cluster.until_healthy().await?;
+    let mut victims = vec![leader.id.clone()];
+    victims.extend(cluster.others(&[&leader.id]).into_iter().take(2).map(|node| node.id));
+    let named: Vec<&str> = victims.iter().map(String::as_str).collect();
+    let survivors = cluster.others(&named);
     for id in &victims {
         narrator.now(&format!("kill -9 {id}"))?;
         cluster.cluster.kill(id).await?;

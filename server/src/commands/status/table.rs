@@ -150,7 +150,10 @@ fn commands(view: &ClusterView, target: &ClusterTarget) -> Vec<(String, String)>
     let is_down = |node: &&NodeAnswer| {
         let is_removed = view.membership(&node.node.id) == Some(Membership::Removed);
         let is_free = target.pid(&node.node.id).is_none() && !view.has_stranger_at(&node.node.url);
-        node.status.is_err() && is_free && !is_removed
+        // `start` knows neither a node that has joined, nor where one has moved.
+        let mut peers = view.best_informed().into_iter().flat_map(|it| &it.peers);
+        let has_moved = peers.any(|it| it.id == node.node.id && it.url != node.node.url);
+        node.status.is_err() && is_free && !is_removed && !has_moved && !target.lacks(&node.node.id)
     };
     let down: Vec<String> = view.nodes.iter().filter(is_down).map(|node| node.node.id.clone()).collect();
     if let (false, Some(dir_argument)) = (down.is_empty(), target.dir_argument()) {

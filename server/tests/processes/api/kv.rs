@@ -99,3 +99,16 @@ fn no_key_is_made_that_many_clients_could_not_read() {
         assert!(!header(&answer, "raft-index").is_empty(), "the store was asked");
     }
 }
+
+/// `curl -C` resumes an upload in this way.
+#[test]
+fn a_change_of_a_part_is_refused_and_changes_nothing() {
+    let test = TestCluster::start(1, &[]);
+    test.put("a", "hello world");
+    let delete = ApiRequest::write_once(Method::DELETE, "/v1/kv/a".to_owned(), Default::default());
+    for request in [put_once("a", "world"), delete] {
+        let answer = test.ask("node-0", &request.with("content-range", "bytes 6-10/11"));
+        assert!(answer.status == 400 && problem(&answer)["outcome"] == "not_applied", "{answer:?}");
+    }
+    assert_eq!(test.get("a").as_deref(), Some("hello world"));
+}

@@ -415,3 +415,35 @@ fn a_write_does_not_follow_the_last_node_to_a_port_that_another_cluster_has_take
     assert!(!test.run(&["set", "city", "Rome", "--timeout", "2"]).status.success());
     assert_eq!(at_other(&["get", "city"]), "Oslo");
 }
+
+#[test]
+fn status_advises_start_only_for_the_nodes_of_its_directory() {
+    let (test, other) = (TestCluster::start(3, &[]), TestCluster::unstarted(1));
+    let mut joiner = other.command(&["node", "--id", "node-3", "--data", "joined"]);
+    joiner.args(["--advertise-url", other.url("node-0").as_str(), "--join", test.url("node-0").as_str()]);
+    other.spawn_command("node-3", joiner.arg("--peer-secret-file").arg(test.dir().join("secret")));
+    other.until_logged("node-3", "the join is over");
+    other.kill("node-3");
+    test.kill("node-2");
+    let status = test.done(&["status"]);
+    assert!(status.contains("node-3") && status.contains("to start node-2\n"), "{status}");
+}
+
+#[test]
+fn the_demo_kills_the_node_that_leads_after_its_pause() {
+    let (ports, (keyboard, mut keys)) = (TestCluster::new(5), std::io::pipe().expect("a pipe"));
+    // The demo pauses only at a terminal.
+    let mut terminal = std::process::Command::new("python3");
+    terminal.args(["-c", "import pty, sys; pty.spawn(sys.argv[1:])", crate::fixture::PROGRAM, "demo"]);
+    terminal.args(["--base-port", &ports.ports.first.to_string()]).env("NO_COLOR", "1");
+    let mut demo = terminal.stdin(keyboard).launch();
+    let mut pass_pauses =
+        |count| std::io::Write::write_all(&mut keys, &b"\n".repeat(count)).expect("the demo runs");
+    // The first two acts have five pauses, and the third has four.
+    pass_pauses(5);
+    demo.stdout.until_printed("SIGKILL");
+    let moved = ports.json(&["transfer", "--url", ports.url("node-0").as_str(), "--timeout", "60"]);
+    pass_pauses(4);
+    let (text, leader) = (stdout(&demo.output()), moved["leader"].as_str().expect("a leader"));
+    assert!(text.contains(&format!("kill -9 {leader}, after")) && text.contains("That is Raft"), "{text}");
+}

@@ -134,6 +134,35 @@ fn health_says_whether_a_node_is_alive() {
 }
 
 #[test]
+fn health_asks_each_url_of_the_variable() {
+    let [(one, _), (other, _)] =
+        [ok("ok"), problem(503, "no_leader", "not_applied")].map(|act| fake(vec![act]).block_on());
+    let health = |urls: String| mini_raft(&["health"]).env("MINI_RAFT_URL", urls).run();
+    assert_eq!(code(&health(format!("{one},{one}"))), 0);
+    let failed = health(format!("{one},{other}"));
+    assert!(code(&failed) == 1 && stderr(&failed).contains(other.as_str()), "{failed:?}");
+}
+
+#[test]
+fn an_error_names_the_variable_that_has_caused_it() {
+    let url = ["--url", "https://127.0.0.1:1"];
+    for (variable, value, flags) in [
+        ("MINI_RAFT_URL", "no URL", &[][..]),
+        ("MINI_RAFT_DIR", "no/such/directory", &[]),
+        ("MINI_RAFT_CLIENT_TOKEN_FILE", "no/such/file", &url),
+        ("MINI_RAFT_CA_FILE", "no/such/file", &url),
+        ("MINI_RAFT_PROXY_LOGIN_FILE", "no/such/file", &url),
+    ] {
+        for command in ["status", "health", "list"] {
+            let said = stderr(&mini_raft(&[command]).args(flags).env(variable, value).run());
+            assert!(said.contains(variable), "{command}: {said}");
+        }
+    }
+    let overridden = mini_raft(&["status", "--url", "no URL"]).env("MINI_RAFT_URL", "no URL").run();
+    assert!(!stderr(&overridden).contains("MINI_RAFT_URL"), "{overridden:?}");
+}
+
+#[test]
 fn where_there_is_no_cluster_the_error_says_how_to_get_one() {
     for args in [&["status"][..], &["get", "k"], &["list"], &["members"], &["transfer"]] {
         let output = run(&[args, &["--dir", "no/such/directory"]].concat());
