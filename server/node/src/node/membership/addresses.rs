@@ -416,7 +416,7 @@ mod tests {
         adopt(&mut known, OWN, &book(2, &[("a3", 2), ("b2", 1), ("c", 1)]));
         assert_eq!((all(&known), has_moved(&known, OWN)), (vec!["a3", "b3", "c"], false));
         adopt(&mut known, OWN, &book(3, &[("a3", 2), ("b4", 3), ("c", 1)]));
-        assert_eq!(all(&known), ["a3", "b4", "c"]);
+        assert_eq!(Addresses::of(OWN, false, known).alternatives(NodeId(1)), ["b4"]);
     }
 
     #[test]
