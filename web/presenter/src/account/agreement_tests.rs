@@ -7,6 +7,7 @@ use mini_raft_core::raft::NodeId;
 use mini_raft_course::parts::{Part, Parts};
 
 use super::tally::{Answer, Count};
+use crate::account::votes::NoVote;
 use crate::model::RouteEnd;
 use crate::model::entry::Mark;
 use crate::msg::{ClusterMsg, CourseMsg, Msg, PlaybackMsg, Selection};
@@ -26,6 +27,7 @@ use crate::panels::stage::slide::slide_logs;
 use crate::random_runs::{FRAMES, PAPER, RandomRun, playing, scenario, seeds, set};
 use crate::session::{EXAMPLE_LOG, Movement, PageSession};
 use crate::text;
+use crate::text::vote;
 
 /// The number of columns of a saved picture.
 const COLUMNS: u64 = 12;
@@ -136,8 +138,11 @@ impl<'a> Screen<'a> {
                     .notes
                     .get(voter.0 as usize)
                     .filter(|it| it.words.contains(&format!("refused {node}:")));
-                if let Some(tag) = note.and_then(|note| note.vote).filter(|_| words.contains("no: ")) {
-                    self.agree("reason in the logs", words.contains(tag), &tag);
+                if let Some(tag) = note.and_then(|note| note.vote).filter(|_| words.contains("voter ")) {
+                    let why = NoVote::MoreUpToDate;
+                    let is_same = vote::tag(why) == Some(tag)
+                        && vote::tag_at_candidate(why).is_some_and(|tag| words.contains(tag));
+                    self.agree("reason in the logs", is_same, &tag);
                 }
             }
         }

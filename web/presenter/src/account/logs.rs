@@ -120,11 +120,15 @@ impl<'a> Account<'a> {
             }
         }
         // An election is about logs only if they end in different terms, or cost a vote.
-        if !news.iter().any(|it| matches!(it, Some(LogNews::Voted { ours, theirs, is_granted, .. }) if ours.term != theirs.term || !is_granted)) {
-        for own in &mut news {
-            own.take_if(|it| matches!(it, LogNews::Voted { .. }));
+        let is_about_logs = |news: &LogNews| match news {
+            LogNews::Voted { ours, theirs, is_granted, .. } => ours.term != theirs.term || !is_granted,
+            _ => false,
+        };
+        if !news.iter().flatten().any(is_about_logs) {
+            for own in &mut news {
+                own.take_if(|it| matches!(it, LogNews::Voted { .. }));
+            }
         }
-    }
         news
     }
 

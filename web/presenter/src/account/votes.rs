@@ -50,6 +50,8 @@ pub enum NoVote {
     AlreadyVoted,
     LaterTerm,
     HasLeader,
+    /// It has promised a leader to ignore candidates for a while, and may know no leader any more.
+    KeepsLease,
     LostDisk,
     /// It has refused, and the reason is no longer remembered.
     Refused,
@@ -79,7 +81,8 @@ impl From<VoteRefusal> for NoVote {
             VoteRefusal::LogNotUpToDate { .. } => NoVote::MoreUpToDate,
             VoteRefusal::AlreadyVoted { .. } => NoVote::AlreadyVoted,
             VoteRefusal::StaleTerm { .. } => NoVote::LaterTerm,
-            VoteRefusal::LeaderAlive { .. } | VoteRefusal::LeaseKept { .. } => NoVote::HasLeader,
+            VoteRefusal::LeaderAlive { .. } => NoVote::HasLeader,
+            VoteRefusal::LeaseKept { .. } => NoVote::KeepsLease,
             VoteRefusal::LostDisk => NoVote::LostDisk,
         }
     }

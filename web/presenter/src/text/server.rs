@@ -7,6 +7,16 @@ use crate::account::news::News;
 use crate::model::Names;
 
 pub const OLD_LEADER: &str = "old leader";
+pub const LOST_DISK: &str = "lost its disk";
+pub const LEAVING: &str = "leaving";
+pub const BEHIND: &str = "behind";
+pub const GOT_SNAPSHOT: &str = "got a snapshot";
+pub const SKIPPED_SNAPSHOT: &str = "late snapshot skipped";
+
+/// Tells the server that counts answers why one does not count.
+pub fn lost_disk(voter: &str) -> String {
+    format!("{voter} lost its disk")
+}
 
 pub fn repeat(repeat: Repeat) -> &'static str {
     match repeat {

@@ -1,4 +1,4 @@
-//! Why a server gives or refuses its vote: as a tag, and as sentences. No other file words this.
+//! Why a server gives or refuses its vote: as a tag, and as sentences.
 
 use mini_raft_core::raft::{EntryId, NodeId, Term, VoteRefusal};
 
@@ -9,14 +9,28 @@ use crate::account::votes::{Missing, NoVote};
 /// The tag of a voter that has given its vote.
 pub const GRANTED: &str = "yes";
 
+/// The rule about logs, as the inspector cites it.
+pub const RULE: &str =
+    "A candidate must get a majority, and a voter denies its vote if its own log is more up-to-date.";
+
 /// Returns the tag of a voter that has refused. `None` if it has not, or if its reason is unknown.
 pub fn tag(why: NoVote) -> Option<&'static str> {
+    tags(why).map(|(at_voter, _)| at_voter)
+}
+
+/// Like [`tag`], for the candidate that was refused. There, the reason must not seem to be about the candidate.
+pub fn tag_at_candidate(why: NoVote) -> Option<&'static str> {
+    tags(why).map(|(_, at_candidate)| at_candidate)
+}
+
+fn tags(why: NoVote) -> Option<(&'static str, &'static str)> {
     match why {
-        NoVote::MoreUpToDate => Some("no: more up-to-date"),
-        NoVote::AlreadyVoted => Some("no: already voted"),
-        NoVote::LaterTerm => Some("no: in a later term"),
-        NoVote::HasLeader => Some("no: has a leader"),
-        NoVote::LostDisk => Some("no: lost its disk"),
+        NoVote::MoreUpToDate => Some(("no: more up-to-date", "voter more up-to-date")),
+        NoVote::AlreadyVoted => Some(("no: already voted", "voter already voted")),
+        NoVote::LaterTerm => Some(("no: in a later term", "voter in a later term")),
+        NoVote::HasLeader => Some(("no: has a leader", "voter has a leader")),
+        NoVote::KeepsLease => Some(("no: keeps a lease", "voter keeps a lease")),
+        NoVote::LostDisk => Some(("no: lost its disk", "voter lost its disk")),
         NoVote::Refused | NoVote::Awaited | NoVote::Down | NoVote::Paused | NoVote::CutOff => None,
     }
 }
@@ -34,6 +48,8 @@ pub fn missing(missing: &Missing) -> Vec<String> {
             NoVote::LaterTerm => format!("{voters} refuse: they are in a later term."),
             NoVote::HasLeader if is_one => format!("{voters} refuses: it has a leader."),
             NoVote::HasLeader => format!("{voters} refuse: they have a leader."),
+            NoVote::KeepsLease if is_one => format!("{voters} refuses: it keeps a leader's lease."),
+            NoVote::KeepsLease => format!("{voters} refuse: they keep a leader's lease."),
             NoVote::LostDisk if is_one => format!("{voters} refuses: it lost its disk."),
             NoVote::LostDisk => format!("{voters} refuse: they lost their disks."),
             NoVote::Refused => format!("Refused by {voters}."),
@@ -101,7 +117,7 @@ fn reason(why: &VoteRefusal) -> String {
             format!("it has a leader, {leader}, and heard from it just now")
         }
         VoteRefusal::LeaseKept { .. } => {
-            "it has a leader, which may rely on it to ignore candidates for now".to_owned()
+            "it keeps the lease of a leader, which may rely on it to ignore candidates for now".to_owned()
         }
         VoteRefusal::LostDisk => "it lost its disk and may have voted for somebody else".to_owned(),
     }

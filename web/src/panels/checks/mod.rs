@@ -18,7 +18,7 @@ use crate::ui::{CloseButton, For, explained};
 const NOT_JUDGED: &str = "Not judged here: the page does not see the requests of other clients.";
 
 /// What the verdict of Play and Learn means.
-const NO_CONFLICT: &str =
+const PROMISES: &str =
     "A server may lag behind, but no two servers have ever disagreed about a final change.";
 
 /// Shows the badge and the list.
@@ -84,7 +84,7 @@ fn BadgeAndList(#[prop(into)] view: Signal<ChecksView>) -> impl IntoView {
                     <Violation violation/>
                 </For>
             </ul>
-            <p class="checks-about" hidden=move || !is_simple() || !holds()>{NO_CONFLICT}</p>
+            <p class="checks-about" hidden=move || !is_simple() || !holds()>{PROMISES}</p>
             <ul class="checks-properties">
                 {move || view.read().properties.iter().map(property).collect_view()}
             </ul>

@@ -88,15 +88,15 @@ fn tag(
 ) -> Option<(&'static str, Tone)> {
     let (world, shows_logs) = (moment.account.world, moment.parts.has(Part::Logs));
     if has_lost_disk(world, machine) {
-        Some(("lost its disk", Tone::Notable))
+        Some((text::server::LOST_DISK, Tone::Notable))
     } else if is_leaving(world, machine.id()) {
-        Some(("leaving", Tone::Notable))
+        Some((text::server::LEAVING, Tone::Notable))
     } else if shows_logs && let Some(repeat) = moment.account.latest_repeat(machine) {
         Some((text::server::repeat(repeat), if repeat == Repeat::Skipped { Tone::Quiet } else { Tone::Bad }))
     } else if shows_logs && matches!(news, Some(LogNews::Installed(_))) {
-        Some(("got a snapshot", Tone::Quiet))
+        Some((text::server::GOT_SNAPSHOT, Tone::Quiet))
     } else if agreement == Agreement::Behind && moment.is_about(&machine.id().to_string()) {
-        Some(("behind", Tone::Quiet))
+        Some((text::server::BEHIND, Tone::Quiet))
     } else {
         None
     }
@@ -120,7 +120,7 @@ fn role_rows(moment: &Moment, node: &Node<Switchable>, news: Option<&LogNews>, i
     {
         add("gave up its crown", why);
     } else if let Some(LogNews::Skipped(last)) = news {
-        add("late snapshot skipped", format!("already has entries 1–{last}"));
+        add(text::server::SKIPPED_SNAPSHOT, format!("already has entries 1–{last}"));
     }
     // A majority is in a later term, and refuses whatever this leader adds from now on.
     if is_deposed && !may_commit && moment.explains(Part::Roles) && world.setup().without.is_empty() {

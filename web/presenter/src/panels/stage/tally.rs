@@ -78,10 +78,10 @@ fn outcome(moment: &Moment, node: &Node<Switchable>, tally: &Tally) -> Option<Ro
 fn obstacle(moment: &Moment, node: &Node<Switchable>, tally: &Tally) -> Option<Row> {
     let first = |answer| tally.counts.iter().flat_map(|count| count.those(answer)).next();
     if let Some(voter) = first(Answer::Uncounted) {
-        return Some(Row::Status(format!("{} lost its disk", moment.names.node(voter.0)), Tone::Notable));
+        return Some(Row::Status(crate::text::server::lost_disk(&moment.names.node(voter.0)), Tone::Notable));
     }
     first(Answer::No).filter(|_| moment.explains(Part::Roles))?;
     let mut reasons = moment.account.votes(node).missing().into_keys().filter(|why| why.is_refusal());
-    let tag = vote::tag(reasons.next()?).filter(|_| reasons.next().is_none())?;
+    let tag = vote::tag_at_candidate(reasons.next()?).filter(|_| reasons.next().is_none())?;
     Some(Row::Status(tag.to_owned(), Tone::Bad))
 }

@@ -33,7 +33,8 @@ fn assert_says(scenario: &Scenario, expected: &[&str]) {
         run_to(&mut session, ms);
         let scene = scene(&session, Parts::ALL);
         let drawing = drawing(&scene, &[]);
-        said.extend(drawing.background.into_iter().chain(drawing.callouts).map(|picture| picture.sentence));
+        let pictures = [drawing.background, drawing.callouts, drawing.tags].into_iter().flatten();
+        said.extend(pictures.map(|picture| picture.sentence));
         said.extend(scene.faces.iter().filter_map(Face::sentence));
     }
     for words in expected {

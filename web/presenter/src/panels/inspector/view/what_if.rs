@@ -12,10 +12,7 @@ use crate::account::crash::crash_loss;
 use crate::model::what_if::strings;
 use crate::text;
 
-const UP_TO_DATE: Clause = Clause {
-    section: "§5.4.1",
-    rule: "A candidate must get a majority, and a voter denies its vote if its own log is more up-to-date.",
-};
+const UP_TO_DATE: Clause = Clause { section: "§5.4.1", rule: text::vote::RULE };
 const COMPLETE: Clause = Clause {
     section: "§5.4.3",
     rule: "What is committed is in the log of the leaders of all later terms (Leader Completeness).",
