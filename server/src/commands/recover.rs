@@ -138,7 +138,8 @@ fn as_text(args: &Args, report: &Report) -> String {
     lines.extend([
         String::new(),
         format!(
-            "The new cluster is called {cluster}. Stop all nodes of the old one, then start its first node:"
+            "The new cluster is called {cluster}. If it replaces the old one, stop all nodes of that; if it runs \
+             beside it, give it a new secret. Then start its first node:"
         ),
         format!(
             "  mini-raft node --id {} --data {} --advertise-url http://HOST:PORT …",

@@ -101,17 +101,22 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
 
 pub(crate) fn health(args: &HealthArgs) -> anyhow::Result<ExitCode> {
     let dir = std::env::var_os("MINI_RAFT_DIR").map(PathBuf::from);
-    let urls = match &dir {
-        _ if !args.url.is_empty() => args.url.clone(),
-        Some(dir) => {
-            let manifest = Manifest::load(dir).context("MINI_RAFT_DIR names no cluster")?;
-            manifest.nodes.iter().map(ManifestNode::url).collect()
-        }
-        None => vec![NodeUrl::local(8000)],
+    let manifest = dir.as_deref().filter(|_| args.url.is_empty()).map(Manifest::load);
+    let manifest = manifest.transpose().context("MINI_RAFT_DIR names no cluster")?;
+    let urls = match &manifest {
+        Some(manifest) => manifest.nodes.iter().map(ManifestNode::url).collect(),
+        None if args.url.is_empty() => vec![NodeUrl::local(8000)],
+        None => args.url.clone(),
     };
     let troubles = runtime::block_on(async {
-        let http = args.access.http(&urls, &dir.unwrap_or_else(|| DIR.into()), || Ok(None))?;
-        Ok(join_all(urls.iter().map(|url| trouble_of(&http, url, args))).await)
+        let http = args.access.http(&urls, &dir.unwrap_or_else(|| DIR.into()), || {
+            // The check itself needs no token, but the question for removed nodes does.
+            Ok(manifest.as_ref().and_then(|it| it.client_token().ok().flatten()))
+        })?;
+        Ok(match &manifest {
+            Some(manifest) => troubles_of_members(&http, manifest, args).await,
+            None => join_all(urls.iter().map(|url| trouble_of(&http, url, args))).await,
+        })
     })?;
     let url = urls.get(troubles.iter().position(Option::is_some).unwrap_or(0));
     let trouble = troubles.into_iter().flatten().reduce(|all, next| format!("{all}; {next}"));
@@ -126,6 +131,25 @@ pub(crate) fn health(args: &HealthArgs) -> anyhow::Result<ExitCode> {
         },
     }
     Ok(if trouble.is_none() { ExitCode::SUCCESS } else { ExitCode::from(FAILED) })
+}
+
+/// Why each node of a directory fails the health check. A removed node never does, and a program that has taken the
+/// port of a node is not asked.
+async fn troubles_of_members(http: &Http, manifest: &Manifest, args: &HealthArgs) -> Vec<Option<String>> {
+    let replaced = manifest.nodes.iter().filter(|it| it.is_replaced());
+    let taken: Vec<NodeUrl> = replaced.map(ManifestNode::url).collect();
+    let nodes = manifest.urls();
+    let checks = nodes.iter().map(async |node| match taken.contains(&node.url) {
+        true => Some(format!("{} does not run, and another program listens at {}", node.id, node.url)),
+        false => trouble_of(http, &node.url, args).await,
+    });
+    let troubles = join_all(checks).await;
+    if troubles.iter().all(Option::is_none) {
+        return troubles;
+    }
+    let view = ClusterView::avoiding(taken).with_cluster(http, &nodes, &[], args.timeout).await;
+    let counts = |id: &str| view.membership(id) != Some(Membership::Removed);
+    nodes.iter().zip(troubles).map(|(node, trouble)| trouble.filter(|_| counts(&node.id))).collect()
 }
 
 /// Why the node at this URL fails the health check.

@@ -44,7 +44,11 @@ impl StartingNode {
     /// Finds out to which cluster the node belongs. A new node that joins waits here until a member answers.
     pub(crate) async fn new(settings: &NodeSettings, remembered: Remembered) -> Result<StartingNode> {
         if let Some(damage) = &remembered.damage {
-            tracing::warn!("not needed for this start: {}", damage.finding());
+            tracing::warn!(
+                "this node starts without a damaged file. If its peers refuse it, let it join with an empty \
+                 directory: {}",
+                damage.finding()
+            );
         }
         refuse_replaced(&remembered.lineage)?;
         let addresses = Addresses::new(settings, remembered.addresses.clone());

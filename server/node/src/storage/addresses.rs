@@ -2,7 +2,8 @@
 //!
 //! A node needs the addresses before it can learn which entries of its log are committed, so it keeps them here too.
 //! The file also names the node's branch of the cluster, which must change in one step with the addresses. `--peers`,
-//! the log and the other nodes can replace the file. The earliest releases ignore it.
+//! the log and the other nodes can replace the addresses, but not always the branch: a node that has lost it may have to
+//! join with an empty directory. The earliest releases ignore the file.
 
 use std::collections::{BTreeMap, BTreeSet};
 

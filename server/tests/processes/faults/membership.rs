@@ -43,6 +43,23 @@ fn beside_a_dead_node_only_the_dead_one_can_be_removed() {
     assert_eq!(test.get("color").as_deref(), Some("blue"));
 }
 
+#[test]
+fn health_counts_a_dead_node_of_a_directory_until_it_is_removed() {
+    let test = TestCluster::start(3, &[STEADY]);
+    let dead = test.others(&test.leader().id).remove(0);
+    test.kill(&dead);
+    let _other_program = std::net::TcpListener::bind(test.url(&dead).authority()).expect("the port is free");
+    let health = || mini_raft(&["health"]).env("MINI_RAFT_DIR", test.dir()).run();
+    let failed = health();
+    let why = String::from_utf8_lossy(&failed.stderr);
+    assert!(!failed.status.success() && why.contains(&format!("{dead} does not run")), "{failed:?}");
+
+    let removed = remove(&test, &dead);
+    assert!(removed.status.success(), "{removed:?}");
+    let passed = health();
+    assert!(passed.status.success(), "{passed:?}");
+}
+
 /// The node's last answer is so recent that the leader still takes it for alive.
 #[test]
 fn a_node_that_died_a_moment_ago_does_not_count_for_a_majority() {

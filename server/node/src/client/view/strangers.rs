@@ -145,7 +145,8 @@ impl ClusterView {
         let mend = if is_only_given {
             "name only one of them in --url"
         } else if has_one_name && !has_one_branch {
-            "their --peers differ, so restart all with one list. If some are copies, stop those"
+            "their --peers differ, so restart all with one list, and let a node that is still refused join with an \
+             empty directory. If some are copies, stop those"
         } else {
             "stop the wrong ones"
         };

@@ -63,8 +63,78 @@ fn follows(
 /// Whether `node` has never had a leader on its branch, and its list has told it only what the branch that it has left
 /// knows too.
 fn returns(node: &Report, to: &Report) -> bool {
-    let mut of_peers = node.addresses.iter().filter(|(id, _)| **id != node.id);
+    // An empty node only repeats its own list. It learns the identity when it has a leader, and with that a log.
+    let speaks_for_branch = to.identity.is_some() && (!to.is_empty || to.identity == node.identity);
+    // A released version reports only where its members are.
+    let is_known = |(id, at)| match to.addresses.is_empty() {
+        true => to.members.contains(at),
+        false => to.addresses.get(id) == Some(at),
+    };
     node.former_branch.as_ref() == Some(&to.branch)
+        && speaks_for_branch
         && !to.members.is_empty()
-        && of_peers.all(|(id, at)| to.addresses.get(id).is_none_or(|known| known == at))
+        && node.addresses.iter().filter(|(id, _)| **id != node.id).all(is_known)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+    use crate::wire::BootId;
+
+    /// A node with data on the first branch. Each letter is the address of one node.
+    fn member(id: u32, addresses: &str) -> Report {
+        let addresses: BTreeMap<_, _> = (0..).map(NodeId).zip(addresses.chars().map(String::from)).collect();
+        Report {
+            cluster: "shop".to_owned(),
+            identity: Some("founding".to_owned()),
+            branch: String::new(),
+            former_branch: None,
+            replaces: None,
+            id: NodeId(id),
+            boot: BootId(1),
+            authority: addresses[&NodeId(id)].clone(),
+            disk: Some(id.into()),
+            is_empty: false,
+            members: addresses.values().cloned().collect(),
+            voters: addresses.keys().copied().collect(),
+            addresses,
+            leader: None,
+            is_active: false,
+            is_in_service: true,
+        }
+    }
+
+    #[test]
+    fn a_node_takes_another_branch_only_on_evidence() {
+        let list = member(0, "axy").addresses;
+        let listed =
+            Report { branch: hash_of(&list), former_branch: Some(String::new()), ..member(0, "axy") };
+        let led = Report { former_branch: None, ..listed.clone() };
+        let informed = member(1, "axy");
+        let unidentified = Report { identity: None, ..informed.clone() };
+        let empty = Report { is_empty: true, ..unidentified.clone() };
+        let waiting = Report { members: BTreeSet::new(), ..empty.clone() };
+        let filled = Report { is_empty: true, ..informed.clone() };
+        let released = |addresses| Report { addresses: BTreeMap::new(), ..member(1, addresses) };
+        let cases = [
+            ("it has missed a move", &listed, &informed, true),
+            ("the peer has got its log since its start", &listed, &filled, true),
+            ("a released peer knows the move", &listed, &released("axy"), true),
+            ("it has had a leader", &led, &informed, false),
+            ("the peer is of the original", &listed, &member(1, "axc"), false),
+            ("the peer is of a released original", &listed, &released("axc"), false),
+            ("the peer does not know the replaced node", &listed, &member(1, "ax"), false),
+            ("an empty peer has the same list", &listed, &empty, false),
+            ("the peer knows no identity", &listed, &unidentified, false),
+            ("it is empty", &waiting, &listed, true),
+            ("its list has replaced nothing here", &informed, &led, true),
+            ("the peer will return", &informed, &listed, false),
+            ("its list is older than a move", &member(1, "axz"), &led, false),
+        ];
+        for (case, own, peer, expected) in cases {
+            assert_eq!(follows(own, peer, &list, &[(peer.id, peer.clone())].into()), expected, "{case}");
+        }
+    }
 }

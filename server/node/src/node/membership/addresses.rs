@@ -213,7 +213,8 @@ impl Addresses {
     }
 }
 
-/// Like [`with_flags`], and a list that replaces the address of a peer puts the node on the branch of that list.
+/// Like [`with_flags`], and a list that replaces the address of a peer puts the node on the branch of that list. So
+/// does the last list if it [moves all nodes back](moves_all_back); `search` then finds the peers there.
 fn with_branch(
     known: KnownAddresses,
     own: NodeId,
@@ -221,10 +222,12 @@ fn with_branch(
     advertised: Option<String>,
 ) -> KnownAddresses {
     let is_corrected = !listed.is_empty() && listed != known.listed;
+    let is_repeated = listed == known.listed && moves_all_back(&known, own, advertised.as_ref());
     let before = known.before_branch.as_deref().filter(|_| is_corrected).unwrap_or(&known);
     let mut after = with_flags(before.clone(), own, listed, advertised);
     let (old, new) = (before.all(own), after.all(own));
-    if old.iter().any(|(id, old)| *id != own && new.get(id).is_some_and(|new| new != old)) && is_corrected {
+    let replaces = old.iter().any(|(id, old)| *id != own && new.get(id).is_some_and(|new| new != old));
+    if is_corrected && replaces || is_repeated {
         after.branch = hash_of(&after.listed);
         after.before_branch = Some(Box::new(before.clone()));
     }
@@ -232,6 +235,16 @@ fn with_branch(
         adopt(&mut after, own, &known.book);
     }
     after
+}
+
+/// Whether this start takes the node back to its address in a list that all nodes have left. That list is then no
+/// forgotten flag: the node may be a copy. While a peer is still at its listed address, this is the move of one node.
+fn moves_all_back(known: &KnownAddresses, own: NodeId, advertised: Option<&String>) -> bool {
+    let has_left = |(id, at): (_, &String)| known.book.nodes.get(id).is_some_and(|it| it.authority != *at);
+    advertised.is_some_and(|it| known.listed.get(&own) == Some(it) && known.advertised.as_ref() != Some(it))
+        && known.listed.len() > 1
+        && known.listed.iter().all(has_left)
+        && known.branch != hash_of(&known.listed)
 }
 
 /// Without a book, `--peers` says where the nodes are. With one, only those of its addresses are used at once that differ
@@ -374,6 +387,28 @@ mod tests {
             moved.branch
         });
         assert!(!branches[0].is_empty() && branches[0] == branches[1], "{branches:?}");
+    }
+
+    #[test]
+    fn an_old_list_begins_a_branch_if_it_takes_a_node_back_after_all_have_left() {
+        let list = ["a", "b", "c"];
+        let moved_to = |addresses: [&str; 3]| {
+            let mut known = started(KnownAddresses::default(), &list, None);
+            adopt(&mut known, OWN, &book(1, &addresses.map(|it| (it, 1))));
+            known
+        };
+        let moved = moved_to(["d", "e", "f"]);
+        let copy = started(moved.clone(), &list, Some("a"));
+        assert_eq!(copy.branch, hash_of(&moved.listed));
+        assert_eq!(started(copy.clone(), &list, Some("a")), copy);
+        assert_eq!(started(copy, &["a", "e", "f"], Some("a")).branch, "", "only this node was to move");
+        for advertised in [None, Some("d"), Some("x")] {
+            assert_eq!(started(moved.clone(), &list, advertised).branch, "", "{advertised:?}");
+        }
+        assert_eq!(started(moved, &[], Some("a")).branch, "");
+        for addresses in [["d", "b", "c"], ["d", "e", "c"], ["a", "e", "f"]] {
+            assert_eq!(started(moved_to(addresses), &list, Some("a")).branch, "", "{addresses:?}");
+        }
     }
 
     #[test]
