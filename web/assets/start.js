@@ -113,7 +113,8 @@
     // After a reload or Back, the entry of the history has a name, and the program restores its run.
     var isNew = history.state === null;
     if (recording && !problem && view === "play" && !isOfNode && isNew && !matchMedia("(prefers-reduced-motion)").matches) {
-      recording.previousElementSibling.replaceWith(recording.content);
+      // Firefox starts the clock of a copy, but not that of the elements that it has parsed.
+      recording.previousElementSibling.replaceWith(document.importNode(recording.content, true));
     }
   }
 
