@@ -126,11 +126,8 @@ async function playsRecording(page) {
   const site = await serveSite({ withholds: ".wasm" });
   try {
     await page.visit(site.url);
-    await page.until("a timer runs down", () => {
-      const timer = document.querySelector(".opening-timer");
-      return timer && parseFloat(getComputedStyle(timer).strokeDashoffset) > 0;
-    });
-    await page.until("a server leads", () => getComputedStyle(document.querySelector(".opening .node-crown")).visibility === "visible");
+    await page.until("a timer runs down", () => document.querySelector(".opening-timer path")?.transform.animVal[0]?.angle > 0);
+    await page.until("a server leads", () => document.querySelector(".opening .node-crown").getBoundingClientRect().width > 0);
     await page.run(() => (window.complaints = []));
   } finally {
     await site.close();

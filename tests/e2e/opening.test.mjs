@@ -27,7 +27,7 @@ function showAt(page, seconds) {
       part.setCurrentTime(seconds);
     }
     await new Promise(requestAnimationFrame);
-    const shown = [...recording.querySelectorAll(".node-text")].filter((words) => getComputedStyle(words).visibility === "visible");
+    const shown = [...recording.querySelectorAll(".node-text")].filter((words) => words.getBoundingClientRect().width > 0);
     return shown.map(({ children: [name, role] }) => `${name.textContent} ${role.textContent}`);
   }, seconds);
 }
@@ -37,7 +37,7 @@ for (const [seconds, role] of [[1, "follower"], [5.5, "candidate"], [60, "leader
     // The page's first frame sees the moment at which the program took over.
     await page.addInitScript(() => addEventListener("TrunkApplicationStarted", () => (window.holdsFrames = true)));
     const arrive = await withoutProgram(page, url);
-    await eventually(page, "the recording plays", () => parseFloat(getComputedStyle(document.querySelector(".opening-timer")).strokeDashoffset) > 0);
+    await eventually(page, "the recording plays", () => document.querySelector(".opening-timer path").transform.animVal[0]?.angle > 0);
     const shown = await showAt(page, seconds);
     assert.ok(shown.length === 5 && shown.some((server) => server.endsWith(role)), `${shown}`);
     assert.ok(await page.getByRole("progressbar").isVisible());

@@ -3,12 +3,13 @@
 //!
 //! The SVG has the classes of the stage, and the box of the still ring in `index.html`, which runs through the centres
 //! of the servers. Places are percentages of that box, and `1em` is the radius of a server, so it fits every window.
+//! It animates no property of CSS, which the page's policy makes Firefox refuse.
 
 use std::collections::BTreeMap;
 use std::{env, fs};
 
 use super::FRAME_MS;
-use crate::model::{Geometry, HUES, NodeState, PageView, Point, SPEED_DEFAULT, hue};
+use crate::model::{Geometry, NodeState, PageView, Point, SPEED_DEFAULT, hue};
 use crate::panels::stage::shapes::figure;
 use crate::panels::stage::timers::{TimerRing, timers};
 use crate::session::PageSession;
@@ -16,6 +17,8 @@ use crate::session::PageSession;
 const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../assets/opening.svg");
 /// The size of the stage on a student's laptop.
 const STAGE: (f64, f64) = (820.0, 442.0);
+const START: &str = r#"<svg class="opening" aria-hidden="true"><clipPath id="half"><path d="M0 -60h-60v120h60z"/></clipPath>"#;
+const ROTATE: &str = r#"animateTransform attributeName="transform" type="rotate""#;
 const CROWN: &str = r#"<path class="node-crown" d="M-16 -43l-4 -18 11 8 9 -13 9 13 11 -8 -4 18z"/>"#;
 
 /// What the stage shows in one frame.
@@ -62,7 +65,7 @@ fn svg(frames: &[Frame]) -> String {
         let x = (at.x - centres[4].x) / (centres[1].x - centres[4].x);
         (100.0 * x, 100.0 * (at.y - centres[0].y) / (centres[2].y - centres[0].y))
     };
-    let mut lines = vec![r#"<svg class="opening" aria-hidden="true">"#.to_owned()];
+    let mut lines = vec![START.to_owned()];
     for (node, from) in centres.iter().enumerate() {
         for to in &centres[..node] {
             let ((x1, y1), (x2, y2)) = (percent(*from), percent(*to));
@@ -87,7 +90,8 @@ fn svg(frames: &[Frame]) -> String {
         }
         let shape = shapes.iter().position(|known| *known == markup).expect("it is defined");
         let (x, y): (Vec<f64>, Vec<f64>) = way.into_iter().unzip();
-        let motion = animate("x", "%", first, &x) + &animate("y", "%", first, &y);
+        let motion = animate(r#"animate attributeName="x""#, "%", first, &x)
+            + &animate(r#"animate attributeName="y""#, "%", first, &y);
         let shown = during(first, x.len(), frames.len());
         lines.push(format!("<use href=\"#mark-{shape}\" {shown}{motion}</use>"));
     }
@@ -113,11 +117,8 @@ fn server(node: usize, frames: &[Frame]) -> String {
         let ((state, term), timer) = same[0];
         let (word, hue) =
             (state.word(), hue(term).map_or(String::new(), |hue| format!(r#" data-hue="{hue}""#)));
-        let ring = timer.hue.map_or(String::new(), |hue| {
-            let used: Vec<f64> = same.iter().map(|(_, timer)| 100.0 * (1.0 - timer.left)).collect();
-            let (colour, run) = (hue.min(HUES), animate("stroke-dashoffset", "", first, &used));
-            format!(r#"<circle class="opening-timer" data-hue="{colour}" r="51.5" pathLength="100">{run}</circle>"#)
-        });
+        let left: Vec<f64> = same.iter().map(|(_, timer)| timer.left).collect();
+        let ring = timer.hue.map_or(String::new(), |hue| ring(hue, first, &left));
         let (shown, has_timer) = (during(first, same.len(), frames.len()), timer.hue.is_some());
         let crown = if state == NodeState::Leader { CROWN } else { "" };
         groups += &format!(
@@ -133,22 +134,40 @@ fn server(node: usize, frames: &[Frame]) -> String {
     groups
 }
 
+/// Returns the ring of a timer of which these fractions are left. Each half turns out of sight, the right one first.
+fn ring(hue: u8, first: usize, left: &[f64]) -> String {
+    let half = |full: f64, place: &str| {
+        let angles: Vec<f64> = left.iter().map(|left| (360.0 * (full - left)).clamp(0.0, 180.0)).collect();
+        let turn = if angles.iter().any(|angle| *angle > 0.0) {
+            animate(ROTATE, "", first, &angles)
+        } else {
+            String::new()
+        };
+        format!(r#"<g clip-path="url(#half)"{place}><path d="M0 -51.5a1 1 0 0 0 0 103">{turn}</path></g>"#)
+    };
+    format!(
+        r#"<g class="opening-timer" data-hue="{hue}">{}{}</g>"#,
+        half(1.0, r#" transform="scale(-1)""#),
+        half(0.5, "")
+    )
+}
+
 fn ms(frames: usize) -> f64 {
     frames as f64 * FRAME_MS
 }
 
 /// Ends the opening tag of an element that is shown in `count` of `all` frames. What the last frame shows stays.
 fn during(first: usize, count: usize, all: usize) -> String {
-    let end = if first + count == all { String::new() } else { format!(r#" dur="{}ms""#, ms(count)) };
+    let end = if first + count == all { r#" fill="freeze""# } else { "" };
+    let time = format!(r#"begin="{}ms" dur="{}ms"{end}"#, ms(first), ms(count));
     format!(
-        r#"visibility="hidden"><set attributeName="visibility" to="visible" begin="{}ms"{end}/>"#,
-        ms(first)
+        r#"transform="scale(0)"><animateTransform attributeName="transform" type="scale" values="1;1" {time}/>"#
     )
 }
 
-/// Returns the animation of an attribute that has these values from frame `first` on. It names only the frames in which
+/// Returns the element that gives an attribute these values from frame `first` on. It names only the frames in which
 /// the attribute changes its speed.
-fn animate(attribute: &str, unit: &str, first: usize, values: &[f64]) -> String {
+fn animate(element: &str, unit: &str, first: usize, values: &[f64]) -> String {
     let last = values.len() - 1;
     let is_turn = |at: usize| {
         at == 0 || at == last || (values[at - 1] + values[at + 1] - 2.0 * values[at]).abs() > 0.01
@@ -157,14 +176,9 @@ fn animate(attribute: &str, unit: &str, first: usize, values: &[f64]) -> String 
     let list =
         |item: &dyn Fn(usize) -> String| turns.iter().map(|at| item(*at)).collect::<Vec<_>>().join(";");
     let begin = ms(first);
-    if last == 0 {
-        return format!(
-            r#"<set attributeName="{attribute}" to="{:.1}{unit}" begin="{begin}ms"/>"#,
-            values[0]
-        );
-    }
+    assert!(last > 0, "what moves is shown in two frames at least");
     format!(
-        r#"<animate attributeName="{attribute}" values="{}" keyTimes="{}" begin="{begin}ms" dur="{}ms" fill="freeze"/>"#,
+        r#"<{element} values="{}" keyTimes="{}" begin="{begin}ms" dur="{}ms" fill="freeze"/>"#,
         list(&|at| format!("{:.1}{unit}", values[at])),
         list(&|at| format!("{:.3}", at as f64 / last as f64)),
         ms(last),
