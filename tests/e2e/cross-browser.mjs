@@ -27,7 +27,7 @@ export function testIn(browser, missing, start) {
     try {
       const page = userActions(engine);
       await page.open(`${site.url}#view=laboratory`);
-      const parts = { replacesLeader, goesBackInTime, closesLists, showsPlayAndLearn, playsRecording, placesTooltips, opensSavedFiles, worksOffline };
+      const parts = { replacesLeader, goesBackInTime, closesLists, showsPlayAndLearn, worksOffline, playsRecording, placesTooltips, opensSavedFiles };
       for (const [name, part] of Object.entries(parts)) {
         await context.test(name, async () => {
           await part(page, site);
@@ -195,13 +195,14 @@ async function opensSavedFiles(page, site) {
 }
 
 async function worksOffline(page, site) {
-  await page.open(site.url);
   await page.until("the page is kept", () => {
     navigator.serviceWorker.getRegistration().then((found) => (window.isKept = found?.active?.state === "activated"));
     return window.isKept;
   });
   await site.close();
   await page.open(site.url);
+  // The other parts need a host.
+  Object.assign(site, await serveSite());
 }
 
 /** Returns functions that use the page as a person does. */

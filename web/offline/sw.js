@@ -60,31 +60,34 @@ async function keep(url) {
   const known = isNamedByContent(url) && ((await cachedCopy(url)) ?? (await download(url, "default").catch(() => undefined)));
   const response = known || (await download(url, "reload"));
   if (!response) throw new Error(`the host does not send all of ${url}`);
-  await (await caches.open(cacheName)).put(url, response.clone());
-  return response;
+  await (await caches.open(cacheName)).put(url, response);
+  return caches.match(url, { cacheName, ignoreVary: true });
 }
 
+/** The page gets a response of its own, and not one half of a cloned stream. */
 async function cachedCopy(url, options) {
-  return ifWhole(url, await caches.match(url, { ...options, ignoreVary: true }));
+  const match = () => caches.match(url, { ...options, ignoreVary: true });
+  return (await isWhole(url, await match())) ? match() : undefined;
 }
 
 async function download(url, cache) {
-  return ifWhole(url, await fetch(url, { cache }));
+  const response = await fetch(url, { cache });
+  return (await isWhole(url, response.clone())) ? response : undefined;
 }
 
-/** Returns the response if it is the file of this version. */
-async function ifWhole(url, response) {
-  if (!response?.ok) return undefined;
+/** Reads a response, and returns whether it is the file of this version. */
+async function isWhole(url, response) {
+  if (!response?.ok) return false;
   if (url === registration.scope) {
     // Some hosts add to a page, so its hash says nothing.
-    const html = await response.clone().text();
+    const html = await response.text();
     const program = FILES.map(([file]) => file).find((file) => file.endsWith(".wasm"));
-    return html.includes(program) && html.includes("</html>") ? response : undefined;
+    return html.includes(program) && html.includes("</html>");
   }
   // Some make pictures smaller. The page starts without these files, so they only must not be the page.
-  if (!isNamedByContent(url)) return response.headers.get("content-type")?.includes("html") ? undefined : response;
-  const digest = new Uint8Array(await crypto.subtle.digest("SHA-256", await response.clone().arrayBuffer()));
-  return `sha256-${btoa(String.fromCharCode(...digest))}` === kept.get(url) ? response : undefined;
+  if (!isNamedByContent(url)) return !response.headers.get("content-type")?.includes("html");
+  const digest = new Uint8Array(await crypto.subtle.digest("SHA-256", await response.arrayBuffer()));
+  return `sha256-${btoa(String.fromCharCode(...digest))}` === kept.get(url);
 }
 
 /** Timeout for the network, in milliseconds. After it, the cached page is shown. */
