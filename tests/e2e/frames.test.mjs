@@ -64,6 +64,7 @@ pageTest("The embed code of a lesson fits its column, opens the step, and takes 
   const place = await page.locator(".lesson-place").textContent();
   await page.getByRole("button", { name: "Share and save" }).click();
   const code = await page.getByRole("textbox", { name: "Embed code" }).inputValue();
+  assert.equal(await page.getByRole("textbox", { name: "Step of the lesson" }).inputValue(), `${given.url}#questions=1.1`);
   const inner = await embed(given, code.replace("<iframe", `<iframe ${SANDBOX}`), 640);
   assert.equal((await page.locator("iframe").boundingBox()).width, 640);
   assert.equal(await inner.locator(".lesson-place").textContent(), place);

@@ -22,9 +22,9 @@ pub fn SaveOneFile(file: Signal<PageFile>, is_primary: bool) -> impl IntoView {
         spawn_local(async move {
             let result = browser::save_page(&name, &title, &link).await;
             // The dialog may be closed meanwhile.
-            status.try_set(
-                result.map_or(text::share::PARTS_MISSING.to_owned(), |()| text::share::saved_as(&name)),
-            );
+            status.try_set(result.map_or(text::share::PARTS_MISSING.to_owned(), |()| {
+                text::share::saved_as(&name, browser::is_in_frame())
+            }));
             is_busy.try_set(false);
         });
     };

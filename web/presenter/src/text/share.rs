@@ -21,8 +21,14 @@ pub const PACKING: &str = "Packing the page …";
 pub const PARTS_MISSING: &str = "Nothing was saved, because the page could not get all its parts. Check your connection, load the page again, and try once more.";
 
 /// Says that the page was saved as one file.
-pub fn saved_as(name: &str) -> String {
-    format!("Look for {name} in your downloads.")
+/// The sandbox of a frame may forbid downloads, and the browser does not report that.
+pub fn saved_as(name: &str, is_in_frame: bool) -> String {
+    match is_in_frame {
+        true => format!(
+            "Look for {name} in your downloads. If it is not there, open the full page and save it from there."
+        ),
+        false => format!("Look for {name} in your downloads."),
+    }
 }
 
 /// Notice that the end of the run is not saved, because a scenario has a maximum length.

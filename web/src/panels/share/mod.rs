@@ -38,12 +38,14 @@ fn Contents() -> impl IntoView {
     let share = run.view(Refresh::Event, |session| session.share.clone());
     let source = run.view(Refresh::Event, PageSession::source);
     let screen = run.view(Refresh::Event, PageSession::link_to_screen);
+    let shows_lesson = run.view(Refresh::Event, PageSession::shows_lesson);
     let is_file_first = !works_for_others(&browser::address());
     view! {
         <div class="help-scroll" tabindex="0" data-scrolls="">
             <p class="error" role="alert">{move || share.read().error.clone()}</p>
             {is_file_first.then(|| view! { <OneFile is_primary=true/> })}
             <Show when=move || source.get() == RunSource::Simulation>
+                <Show when=move || shows_lesson.get() && !screen.read().is_empty()><LessonLink screen/></Show>
                 <Link share/>
             </Show>
             {(!is_file_first).then(|| view! { <OneFile is_primary=false/> })}
@@ -80,6 +82,19 @@ fn OneFile(is_primary: bool) -> impl IntoView {
                 {opens}
             </p>
             <SaveOneFile file=file.into() is_primary/>
+        </section>
+    }
+}
+
+/// The link to a moment has only the run of a lesson, without its cards.
+#[component]
+fn LessonLink(#[prop(into)] screen: Signal<String>) -> impl IntoView {
+    let text = Signal::derive(move || browser::address() + &screen.read());
+    view! {
+        <section>
+            <h3>"Link to this step of the lesson"</h3>
+            <LocalLinkWarning/>
+            <CopyField name="Step of the lesson" button="Copy the lesson's link" rows=1 text/>
         </section>
     }
 }
@@ -145,6 +160,9 @@ fn Embed(#[prop(into)] share: Signal<ShareView>, #[prop(into)] screen: Signal<St
                 <p class="note">
                     "Other pages cannot embed the page of a node. Embed the page of a static site instead."
                 </p>
+            })}
+            {(!works_for_others(&browser::address())).then(|| view! {
+                <p class="note">"Only this computer can show this frame. For others, take the code from a hosted page."</p>
             })}
             <CopyField name="Embed code" button="Copy embed code" rows=4 text=Signal::derive(code)/>
         </section>
