@@ -67,8 +67,8 @@ fn a_copy_that_names_a_node_of_its_original_grows_beside_it() {
         copy_dir(&site.path(machine, DATA), &site.path(NEW[number], DATA));
         site.start(machine, &restart(&format!("node-{number}")));
     }
-    for number in 0..2 {
-        start_with_list(&mut site, &name, number, NEW[number], &[NEW[0], NEW[1], MACHINES[2]]);
+    for (number, host) in NEW.into_iter().enumerate().take(2) {
+        start_with_list(&mut site, &name, number, host, &[NEW[0], NEW[1], MACHINES[2]]);
     }
     site.until(NEW[0], "a leader", |status| status.ready);
     set(&mut site, NEW[0], "copy");
