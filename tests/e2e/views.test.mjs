@@ -48,7 +48,7 @@ pageTest("Links, messages, menus, marks and branches have their names and attrib
   const attached = (selector) => page.locator(selector).first().waitFor({ state: "attached" });
   await attached('[data-message][data-kind="append-entries"][data-from^="node-"][data-to^="node-"][data-motion="flying"]');
   await speed(page, 55);
-  await holds(page, "name", "Ann");
+  await holds(page, "city", "Lima");
   await pause(page);
   await attached('[data-client="app"]');
   const first = await leader(page);

@@ -6,6 +6,7 @@
 //! - [`glossary`]: the terms that the page explains.
 //! - [`syllabus`]: the order of the lessons and the questions, and endless random ones.
 //! - [`attempt`]: a student's way through one lesson.
+//! - [`experiments`]: what Play suggests, and when a run has done it.
 //! - [`progress`]: what a student has answered and solved, as it is stored.
 //! - [`authoring`]: makes a lesson of a run.
 //! - [`counterexample`]: for each rule of Raft, a run that goes wrong without it.
@@ -22,6 +23,7 @@ mod content_tests;
 #[warn(missing_docs)]
 pub mod counterexample;
 pub mod decision;
+pub mod experiments;
 pub mod glossary;
 #[warn(missing_docs)]
 pub mod lesson;

@@ -25,6 +25,7 @@ pub mod dashboard;
 pub mod decision;
 pub mod diagram;
 pub mod events;
+pub mod experiment;
 pub mod handout;
 pub mod help;
 pub mod inspector;

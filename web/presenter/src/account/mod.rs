@@ -93,6 +93,6 @@ impl<'a> Account<'a> {
 }
 
 /// Returns the servers that run or are paused.
-fn servers(world: &World) -> impl Iterator<Item = &Node<Switchable>> {
+pub(crate) fn servers(world: &World) -> impl Iterator<Item = &Node<Switchable>> {
     world.machines().iter().filter_map(Machine::node)
 }

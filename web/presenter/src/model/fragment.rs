@@ -6,8 +6,8 @@
 //!
 //! `s` is the scenario ([`mini_raft_core::scenario::link`]) or the name of one in the library, and `t` is the moment in
 //! microseconds. `view` names the view, and `projector` adapts the page to a projector. Two parts are for an embedded
-//! page: `embed` has the visible panels, and `play` starts the playback at once. With `app=90`, the scenario is Play's
-//! example, and lacks the first 90 requests of its client, which the page knows.
+//! page: `embed` has the visible panels, and `play` starts the playback at once. With `demo=90` or `app=90`, the
+//! scenario is Play's example, and lacks the first 90 requests of its client, which the page knows.
 
 use mini_raft_core::scenario::limits;
 use mini_raft_core::text::steers;
@@ -24,8 +24,8 @@ pub const PANELS: [&str; 4] = ["stage", "logs", "side", "top"];
 pub struct Fragment<'f> {
     /// The encoded scenario, or its name in the library. `None` for the scenario with which the page opens.
     pub scenario: Option<&'f str>,
-    /// How many requests of the client of Play's example are added to the encoded scenario.
-    pub app_requests: Option<usize>,
+    /// The requests of the client of Play's example that are added to the encoded scenario.
+    pub app_requests: Option<ExampleRequests>,
     /// The lesson to open, instead of a scenario.
     pub lesson: Option<LessonLink>,
     /// The packed file of a lesson to open.
@@ -60,6 +60,25 @@ impl Fragment<'_> {
             None if self.scenario.or(self.broken).or(self.logs).is_some() => Some(PageView::Laboratory),
             None => self.projector.then_some(PageView::Play),
         })
+    }
+}
+
+/// The first so many requests of the client of Play's example.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ExampleRequests {
+    /// `demo` in a link: they change a city.
+    Cities(usize),
+    /// `app` in a link: they change a name.
+    Names(usize),
+}
+
+impl ExampleRequests {
+    /// The name and the value of their part of a link.
+    pub(crate) fn part(self) -> (&'static str, usize) {
+        match self {
+            ExampleRequests::Cities(count) => ("demo", count),
+            ExampleRequests::Names(count) => ("app", count),
+        }
     }
 }
 
@@ -118,8 +137,13 @@ fn parts(text: &str) -> Result<Fragment<'_>, String> {
         let (name, value) = part.split_once('=').unwrap_or((part, ""));
         match name {
             "s" => fragment.scenario = Some(value),
-            "app" => {
-                fragment.app_requests = Some(value.parse().map_err(|_| "app: expected a number, as in 90")?)
+            "demo" | "app" => {
+                let count = value.parse().map_err(|_| format!("{name}: expected a number, as in 90"))?;
+                let of_script = if name == "app" { ExampleRequests::Names } else { ExampleRequests::Cities };
+                let before = fragment.app_requests.replace(of_script(count));
+                if before.is_some_and(|before| before.part().0 != name) {
+                    return Err("demo and app: expected only one of them".to_owned());
+                }
             }
             "own" => fragment.own = Some(value),
             "step" => fragment.step = position(value).ok_or("step: expected a number, as in 2")?,
@@ -164,7 +188,7 @@ fn parts(text: &str) -> Result<Fragment<'_>, String> {
             "play" => fragment.plays = true,
             "projector" => fragment.projector = true,
             _ => {
-                let known = "s, app, t, lesson, questions, practice, decide, own, step, break, logs, messages, view, embed, play and projector";
+                let known = "s, demo, app, t, lesson, questions, practice, decide, own, step, break, logs, messages, view, embed, play and projector";
                 return Err(format!("it has a part that this page does not know (it knows {known})"));
             }
         }
@@ -172,8 +196,10 @@ fn parts(text: &str) -> Result<Fragment<'_>, String> {
     if fragment.step > 0 && fragment.own.is_none() {
         return Err("step: only for own; a step of the course is written as in lesson=3.2".to_owned());
     }
-    if fragment.app_requests.is_some() && !fragment.scenario.is_some_and(|link| link.contains('.')) {
-        return Err("app: only for an encoded scenario".to_owned());
+    if let Some((name, _)) = fragment.app_requests.map(ExampleRequests::part)
+        && !fragment.scenario.is_some_and(|link| link.contains('.'))
+    {
+        return Err(format!("{name}: only for an encoded scenario"));
     }
     Ok(fragment)
 }
@@ -322,6 +348,8 @@ mod tests {
             ("#lesson=3&step=2", "step: only for own"),
             ("#s=1.a&app=x", "app: expected a number"),
             ("#s=default&app=3", "app: only for"),
+            ("#s=default&demo=3", "demo: only for"),
+            ("#s=1.a&demo=3&app=3", "demo and app: expected only one"),
             ("#lesson=0.0", "lesson: expected a number"),
             ("#lesson=2.x", "lesson: expected a number"),
             ("#questions=0.1", "questions: expected a number"),

@@ -28,6 +28,7 @@ mod plane;
 pub mod related_events;
 pub mod run_source;
 pub mod speed;
+pub mod split;
 pub mod stage;
 pub mod term_colour;
 #[cfg(test)]

@@ -4,21 +4,18 @@ use std::sync::LazyLock;
 
 use mini_raft_core::kv::{ClientId, Op};
 use mini_raft_core::scenario::{Scenario, Step};
-use mini_raft_core::sim::{Command, EventKind, Target};
+use mini_raft_core::sim::{Client, Command, EventKind, Target};
 use mini_raft_core::time::Micros;
-use mini_raft_core::timeline::{Branches, Timeline};
-use mini_raft_course::what_if::reach::reaches_majority;
+use mini_raft_core::timeline::Timeline;
+use mini_raft_course::experiments::Experiments;
 
 use super::branches::Edit;
 use super::player::Player;
 use super::run::ActiveRun;
+use crate::model::fragment::ExampleRequests;
 
 const NAME: &str = "Five servers keep the same data";
-const ABOUT: &str = "Five servers run Raft as the paper describes it, without PreVote and CheckQuorum. A client changes a \
-                     name until you send a request.";
 const NAME_WITHOUT_COUNT: &str = "Servers keep the same data";
-const ABOUT_WITHOUT_COUNT: &str = "Servers run Raft as the paper describes it, without PreVote and CheckQuorum. A client \
-                                   changes a name until you send a request.";
 
 /// A client waits 500 ms for a crashed server. In a network as slow as this one, that is no longer than an election.
 const SETUP: &str = r#"{
@@ -30,11 +27,39 @@ const SETUP: &str = r#"{
 static EMPTY: LazyLock<Scenario> =
     LazyLock::new(|| Scenario::from_json(SETUP).expect("the scenario of Play is valid"));
 
-// Links only count the requests of this client, so the following constants must never change.
-const CLIENT: &str = "app";
-/// It is not the key that the form suggests, so the visitor seldom has to wait for the client.
-const KEY: &str = "name";
-const VALUES: [&str; 5] = ["Ann", "Bo", "Eve", "Kim", "Lee"];
+/// What the example's client writes. Links only count its requests, so a released script must never change.
+struct Script {
+    key: &'static str,
+    values: [&'static str; 5],
+    /// Whether the client never repeats a request. A late repetition could overwrite the visitor's value.
+    once: bool,
+    about: &'static str,
+    about_without_count: &'static str,
+}
+
+/// The script of `demo=` in a link. It writes the key that the form offers.
+const CITIES: Script = Script {
+    key: "city",
+    values: ["Lima", "Cairo", "Tokyo", "Quito", "Delhi"],
+    once: true,
+    about: "Five servers run Raft as the paper describes it, without PreVote and CheckQuorum. A client changes a city \
+            until you step in.",
+    about_without_count: "Servers run Raft as the paper describes it, without PreVote and CheckQuorum. A client \
+                          changes a city until you step in.",
+};
+/// The script of `app=` in a link.
+const NAMES: Script = Script {
+    key: "name",
+    values: ["Ann", "Bo", "Eve", "Kim", "Lee"],
+    once: false,
+    about: "Five servers run Raft as the paper describes it, without PreVote and CheckQuorum. A client changes a name \
+            until you send a request.",
+    about_without_count: "Servers run Raft as the paper describes it, without PreVote and CheckQuorum. A client \
+                          changes a name until you send a request.",
+};
+
+// Both scripts have the following constants, so these must never change either.
+pub(crate) const CLIENT: &str = "app";
 /// When the first request is sent, in milliseconds. It reaches the first leader between two heartbeats.
 const FIRST_MS: u64 = 780;
 const EVERY_MS: u64 = 1_000;
@@ -43,13 +68,13 @@ const REQUESTS: usize = 90;
 
 /// Longer than a client retries a request.
 const LOOK_AHEAD: Micros = Micros::from_millis(11_000);
-const STILL_WRITING: &str = "app is still trying to change name, and could overwrite your value: wait for its answer, or use another key";
+const STILL_WRITING: &str = "app is still trying to change this key, and could overwrite your value: wait for its answer, or use another key";
 
 /// The real time in which a message arrives, in milliseconds.
 const FLIGHT_MS: f64 = 1_125.0;
 
 pub(super) fn scenario() -> Scenario {
-    unabridged(EMPTY.clone(), REQUESTS).expect("the client has so many requests")
+    unabridged(EMPTY.clone(), ExampleRequests::Cities(REQUESTS)).expect("the client has so many requests")
 }
 
 /// Whether this is that scenario, also with the steps that somebody has added and shared. It is known by a request of its
@@ -58,7 +83,7 @@ pub(super) fn is(scenario: &Scenario) -> bool {
     let (setup, own) = (&scenario.setup, &EMPTY.setup);
     let is_in_script = |step: &Step| {
         let number = step.at.0.saturating_sub(FIRST_MS * 1_000) / (EVERY_MS * 1_000);
-        is_scripted(&step.command) && *step == request(number as usize)
+        is_scripted(&step.command) && [CITIES, NAMES].iter().any(|it| *step == it.request(number as usize))
     };
     setup.without.is_empty()
         && ((setup.config == own.config && setup.network == own.network)
@@ -73,7 +98,8 @@ pub fn without_old_count(run: &ActiveRun, words: &str) -> String {
     };
     match words {
         NAME if has_other_count() => NAME_WITHOUT_COUNT,
-        ABOUT if has_other_count() => ABOUT_WITHOUT_COUNT,
+        _ if words == CITIES.about && has_other_count() => CITIES.about_without_count,
+        _ if words == NAMES.about && has_other_count() => NAMES.about_without_count,
         _ => words,
     }
     .to_owned()
@@ -85,14 +111,10 @@ pub(super) fn speed(scenario: &Scenario) -> f64 {
     (least + most).as_millis_f64() / 2.0 / FLIGHT_MS
 }
 
-/// Whether the client must send nothing new. Once the visitor has sent a request, the data is theirs. Without a majority,
-/// the client's requests would pile up.
+/// Whether the client must send nothing new. Once the visitor has acted, the cluster is theirs: after a fault, the
+/// client's requests would pile up, and later overwrite theirs.
 fn should_stop_client(run: &ActiveRun) -> bool {
-    let is_visitors = |command: &Command| matches!(command, Command::Request { .. }) && !is_scripted(command);
-    let world = run.world();
-    is(&run.scenario)
-        && (run.present().journal().iter().any(|(_, command)| is_visitors(command))
-            || !world.machines().iter().any(|machine| reaches_majority(world, machine.id())))
+    is(&run.scenario) && run.present().last_deed().is_some()
 }
 
 /// Drops the client's later requests if it should stop.
@@ -142,11 +164,20 @@ fn resume_client(run: &mut ActiveRun) {
     }
 }
 
-/// Returns why the visitor must wait with these commands: the client's open request would overwrite their value. Nobody
-/// can take back a request that has been sent.
+/// Returns the moment from which a request of these commands cannot overtake the client's, if that is still to come.
+pub(super) fn end_of_race(run: &ActiveRun, commands: &[Command]) -> Option<Micros> {
+    let (least, most) = run.world().network().default_setup().latency;
+    let at = client(run)?.operation()?.started_at + (most - least) + Micros(1);
+    (at > run.now() && commands.iter().any(|it| matches!(it, Command::Request { .. }))).then_some(at)
+}
+
+/// Returns why the visitor must wait with these commands: a request that the client has yet to send or to repeat would
+/// overwrite their value. With [`CITIES`], that takes other settings, such as a network that loses messages.
 pub(super) fn forbids(run: &ActiveRun, commands: &[Command]) -> Option<&'static str> {
-    let [Command::Request { op, .. }] = commands else { return None };
-    if !is(&run.scenario) || matches!(op, Op::Get { .. }) || &**op.key() != KEY {
+    let [.., Command::Request { op, .. }] = commands else { return None };
+    let client = client(run)?;
+    let key = client.operation()?.op.key();
+    if matches!(op, Op::Get { .. }) || op.key() != key || (&**key == CITIES.key && client.queued() == 0) {
         return None;
     }
     let (mut trial, mut events) = (run.timeline().clone(), Vec::new());
@@ -154,7 +185,7 @@ pub(super) fn forbids(run: &ActiveRun, commands: &[Command]) -> Option<&'static 
     drop_later_requests(&mut trial);
     trial.seek(run.now() + LOOK_AHEAD, &mut events);
     let ends = events.iter().filter_map(|event| match &event.kind {
-        EventKind::Return { client, op, served_by, .. } if &**op.key() == KEY => {
+        EventKind::Return { client, op, served_by, .. } if op.key() == key => {
             let is_scripted = &*client.0 == CLIENT;
             // A request that finds no majority now may get through at any time after a repair.
             Some((served_by.map_or(u64::MAX, |(_, index)| index.0), is_scripted))
@@ -167,31 +198,47 @@ pub(super) fn forbids(run: &ActiveRun, commands: &[Command]) -> Option<&'static 
 
 /// Returns what a link needs: the scenario without its texts and its client's requests, and the number of these. `None`
 /// unless [`unabridged`] makes the same run of that, with the same name.
-pub(super) fn abridged(scenario: &Scenario) -> Option<(Scenario, usize)> {
+pub(super) fn abridged(scenario: &Scenario) -> Option<(Scenario, ExampleRequests)> {
     let mut rest = Scenario { name: String::new(), about: String::new(), ..scenario.clone() };
     rest.steps.retain(|step| !is_scripted(&step.command));
-    let requests = scenario.steps.len() - rest.steps.len();
-    let whole = is(scenario).then(|| unabridged(rest.clone(), requests))??;
-    (whole.name == scenario.name && whole.steps == scenario.steps).then_some((rest, requests))
+    let count = scenario.steps.len() - rest.steps.len();
+    let gives_it = |requests: &ExampleRequests| {
+        let whole = is(scenario).then(|| unabridged(rest.clone(), *requests)).flatten();
+        whole.is_some_and(|whole| whole.name == scenario.name && whole.steps == scenario.steps)
+    };
+    let requests =
+        [ExampleRequests::Cities(count), ExampleRequests::Names(count)].into_iter().find(gives_it)?;
+    Some((rest, requests))
 }
 
-/// Adds the texts, and the first so many requests of the client. `None` if it has fewer before the end of the run.
-pub(super) fn unabridged(mut scenario: Scenario, requests: usize) -> Option<Scenario> {
-    for number in 0..requests {
-        let request = request(number);
+/// Adds the texts, and these first requests of the client. `None` if it has fewer before the end of the run.
+pub(super) fn unabridged(mut scenario: Scenario, requests: ExampleRequests) -> Option<Scenario> {
+    let (script, count) = match requests {
+        ExampleRequests::Cities(count) => (CITIES, count),
+        ExampleRequests::Names(count) => (NAMES, count),
+    };
+    for number in 0..count {
+        let request = script.request(number);
         if number == REQUESTS || request.at > scenario.until {
             return None;
         }
         scenario.steps.insert(scenario.steps.partition_point(|step| step.at < request.at), request);
     }
-    Some(Scenario { name: NAME.to_owned(), about: ABOUT.to_owned(), ..scenario })
+    Some(Scenario { name: NAME.to_owned(), about: script.about.to_owned(), ..scenario })
 }
 
-/// Returns the client's request with this number, counted from 0.
-fn request(number: usize) -> Step {
-    let op = Op::Set { key: KEY.into(), value: VALUES[number % VALUES.len()].into() };
-    let command = Command::Request { client: ClientId::new(CLIENT), op, to: Target::Leader, once: false };
-    Step { at: Micros::from_millis(FIRST_MS + number as u64 * EVERY_MS), command }
+impl Script {
+    /// Returns the request with this number, counted from 0.
+    fn request(&self, number: usize) -> Step {
+        let op = Op::Set { key: self.key.into(), value: self.values[number % self.values.len()].into() };
+        let command =
+            Command::Request { client: ClientId::new(CLIENT), op, to: Target::Leader, once: self.once };
+        Step { at: Micros::from_millis(FIRST_MS + number as u64 * EVERY_MS), command }
+    }
+}
+
+fn client(run: &ActiveRun) -> Option<&Client> {
+    run.world().clients().find(|client| &*client.id().0 == CLIENT).filter(|_| is(&run.scenario))
 }
 
 fn is_scripted(command: &Command) -> bool {
@@ -206,20 +253,13 @@ fn drop_later_requests(timeline: &mut Timeline) {
     }
 }
 
-/// Plays a run again up to its present, with more steps to come. The visitor's actions can still be undone in it. `None`
-/// if that gives another past, as when an action shares its microsecond with an event.
+/// Plays a run without actions of the visitor again up to its present, with more steps to come. `None` if that gives
+/// another past, as when a step shares its microsecond with the present.
 fn with_later_steps(timeline: &Timeline, later: &[(Micros, Command)]) -> Option<Timeline> {
-    let (mut bare, mut deeds, mut events) = (Branches::new(timeline.clone()), Vec::new(), Vec::new());
-    while let Some(deed) = bare.timeline().present().last_deed() {
-        deeds.push(deed);
-        bare.undo(&mut events);
-    }
-    let (present, steps) = (timeline.present(), [bare.timeline().journal(), later].concat());
-    let mut again = Timeline::new(present.world().setup().clone(), steps, &mut events);
-    for deed in deeds.iter().rev() {
-        again.seek(deed.at, &mut events);
-        again.act(&deed.commands, &mut events).ok()?;
-    }
+    let (present, mut events) = (timeline.present(), Vec::new());
+    let mut again =
+        Timeline::new(present.world().setup().clone(), [timeline.journal(), later].concat(), &mut events);
+    Experiments::watch(&mut again);
     again.seek(present.now(), &mut events);
     (again.present().journal() == present.journal()).then_some(again)
 }

@@ -42,6 +42,7 @@ pub use self::course::{
     CheckedChoice, Course, Highlight, OpenLesson, choices, lesson_draft, lesson_key, lesson_suggestions,
     named_node, question_suggestions,
 };
+pub(crate) use self::example::CLIENT as EXAMPLE_CLIENT;
 pub use self::example::without_old_count;
 pub use self::library::Library;
 pub use self::live::LiveCluster;
@@ -162,7 +163,13 @@ impl PageSession {
         self.live.keep_up(wall_ms, &mut self.player);
         self.after_playing();
         let now = self.run().now();
-        let pace = if self.is_paced() { player::pace(self.run()) } else { pace.unwrap_or(1.0) };
+        let pace = match pace {
+            _ if self.is_paced() => player::pace(self.run()),
+            None if self.course.paces_task(&self.player) => {
+                player::pace_of_task(self.world(), self.player.playback.speed())
+            }
+            of_demo => of_demo.unwrap_or(1.0),
+        };
         let span = self.player.playback.frame_span(wall_ms * pace, pause.map(|at| at - now));
         let target = [pause, demo_step].into_iter().flatten().fold(now + span, Ord::min);
         while self.player.is_playing() && self.run().now() < target {

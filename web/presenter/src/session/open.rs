@@ -6,7 +6,7 @@ use mini_raft_course::typed_logs::TypedLogs;
 
 use super::{NoticeView, PageSession, Player, RecordingLoader, Tone, example};
 use crate::model::PageView;
-use crate::model::fragment::{self, Fragment};
+use crate::model::fragment::{self, ExampleRequests, Fragment};
 use crate::text;
 use crate::text::share::mistakes;
 
@@ -154,7 +154,7 @@ impl PageSession {
     }
 }
 
-fn scenario_of_link(link: &str, app_requests: Option<usize>) -> Result<Scenario, LinkError> {
+fn scenario_of_link(link: &str, app_requests: Option<ExampleRequests>) -> Result<Scenario, LinkError> {
     let scenario = from_link(link).map_err(|error| match error {
         LinkFault::Scenario(found) => {
             LinkError { cause: "its scenario is wrong".to_owned(), details: mistakes(&found) }
@@ -162,7 +162,9 @@ fn scenario_of_link(link: &str, app_requests: Option<usize>) -> Result<Scenario,
         other => other.to_string().into(),
     })?;
     let Some(requests) = app_requests else { return Ok(scenario) };
-    example::unabridged(scenario, requests).ok_or_else(|| "app: the run has fewer requests".to_owned().into())
+    let (name, _) = requests.part();
+    example::unabridged(scenario, requests)
+        .ok_or_else(|| format!("{name}: the run has fewer requests").into())
 }
 
 /// Moves a scenario that a link has just opened to the link's moment, and says where it stands.

@@ -88,7 +88,7 @@ fn Item(item: UnitView) -> impl IntoView {
 }
 
 /// Returns a function that opens a lesson or a question and closes the dialog.
-fn use_open_lesson() -> impl Fn(Unit) + Copy + 'static {
+pub(super) fn use_open_lesson() -> impl Fn(Unit) + Copy + 'static {
     let (dispatcher, prefs) = (use_dispatcher(), use_preferences());
     move |unit| {
         dispatcher.send(CourseMsg::Open(unit));

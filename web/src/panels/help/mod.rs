@@ -5,7 +5,7 @@ mod tests;
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
-use mini_raft_presenter::panels::help::strings::{ABOUT, BASIC_LEGEND, BASIC_TRY, KEYS, LEGEND, TRY};
+use mini_raft_presenter::panels::help::strings::{ABOUT, BASIC_LEGEND, KEYS, LEGEND, TRY};
 use mini_raft_presenter::text;
 
 use crate::state::{ColourTheme, use_preferences, use_shared};
@@ -22,7 +22,7 @@ pub fn Help() -> impl IntoView {
 #[component]
 fn Contents() -> impl IntoView {
     let has_all = use_shared().parts.get_untracked().has(Part::Laboratory);
-    let (things, marks) = if has_all { (TRY, LEGEND) } else { (BASIC_TRY, &[][..]) };
+    let marks = if has_all { LEGEND } else { &[] };
     let legend = |(what, means): &(&'static str, &'static str)| {
         view! { <dt>{sentence(what)}</dt><dd>{sentence(means)}</dd> }
     };
@@ -30,8 +30,10 @@ fn Contents() -> impl IntoView {
         <div class="help-scroll" tabindex="0" data-scrolls="">
             <p>{ABOUT}</p>
             <Display/>
-            <h3>"Try this"</h3>
-            <ol>{things.iter().map(|line| view! { <li>{sentence(line)}</li> }).collect_view()}</ol>
+            <Show when=move || has_all>
+                <h3>"Try this"</h3>
+                <ol>{TRY.iter().map(|line| view! { <li>{sentence(line)}</li> }).collect_view()}</ol>
+            </Show>
             <h3>"What you see"</h3>
             <dl class="help-legend">{BASIC_LEGEND.iter().chain(marks).map(legend).collect_view()}</dl>
             <details class="help-more" open=has_all>

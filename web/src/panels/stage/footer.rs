@@ -2,13 +2,14 @@
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
-use mini_raft_presenter::model::{MessageShape, StageView};
+use mini_raft_presenter::model::split::small_side;
+use mini_raft_presenter::model::{MessageShape, PageView, StageView};
 use mini_raft_presenter::msg::ClusterMsg;
 use mini_raft_presenter::panels::stage::shapes::draw;
 
 use super::what_if::WhatIf;
 use crate::browser;
-use crate::state::{use_dispatcher, use_preferences, use_shared};
+use crate::state::{Refresh, use_dispatcher, use_preferences, use_run, use_shared};
 use crate::ui::{CloseButton, explained, meanings};
 
 /// The legend and the cluster's buttons. While `draws` is true, a finger draws the line of a partition.
@@ -24,9 +25,17 @@ pub(super) fn Footer(stage: Signal<StageView>, draws: RwSignal<bool>) -> impl In
         // The button disappears when nothing is left to heal, and would lose the focus.
         browser::focus(".stage-svg");
     };
+    let view = use_preferences().view;
+    let is_play = move || view.get() == PageView::Play;
+    let may_split = move || !forbids(&ClusterMsg::Partition(Vec::new())) && shared.shows(Part::Cuts);
+    let side = use_run().view(Refresh::Event, |session| small_side(session.world()));
+    let split = move |_| {
+        dispatcher.send(ClusterMsg::Partition(side.get_untracked()));
+        browser::focus(".stage-svg");
+    };
     let draw = move || match (draws.get(), is_simple()) {
         (true, _) => "Draw a line through the ring",
-        (false, true) => "Split the network",
+        (false, true) => "Draw a split",
         (false, false) => "Partition the network",
     };
     view! {
@@ -45,11 +54,19 @@ pub(super) fn Footer(stage: Signal<StageView>, draws: RwSignal<bool>) -> impl In
             >
                 <Show when=move || shared.shows(Part::Experiments)><WhatIf/></Show>
                 <button
+                    class="split"
+                    type="button"
+                    hidden=move || !is_play() || !may_split() || side.read().is_empty()
+                    on:click=split
+                >
+                    "Split the network"
+                </button>
+                <button
                     class="draw"
                     type="button"
                     title=move || meanings(draw())
                     data-on=move || draws.get().to_string()
-                    hidden=move || forbids(&ClusterMsg::Partition(Vec::new())) || !shared.shows(Part::Cuts)
+                    hidden=move || is_play() || !may_split()
                     on:click=move |_| draws.update(|on| *on = !*on)
                 >
                     {draw}

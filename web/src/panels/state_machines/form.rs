@@ -4,9 +4,11 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
-use mini_raft_presenter::model::RunSource;
+use mini_raft_presenter::model::{PageView, RunSource};
 use mini_raft_presenter::msg::ClusterMsg;
+use mini_raft_presenter::panels::experiment::view::{city_after, offers_both_sides};
 use mini_raft_presenter::panels::state_machines::view::MachinesView;
+use mini_raft_presenter::session::PageSession;
 use mini_raft_presenter::shared::Op;
 use web_sys::SubmitEvent;
 
@@ -49,10 +51,25 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
             operation.set("set".to_owned());
         }
     });
+    let page_view = use_preferences().view;
+    let is_example = use_run().view(Refresh::Event, PageSession::shows_example);
+    let is_experiment = move || page_view.get() == PageView::Play && is_example.get();
+    let has_sides = use_run().view(Refresh::Event, offers_both_sides);
+    // In a frame, the event of the form does not say which button was pressed.
+    let is_for_both = StoredValue::new(false);
+    let is_typed = StoredValue::new(false);
+    let offer_next_city = move |sent: &str| {
+        if let Some(city) = city_after(sent).filter(|_| !is_typed.get_value() && untrack(is_experiment)) {
+            value.set(city.to_owned());
+        }
+    };
     let send = move |event: SubmitEvent| {
         event.prevent_default();
         let [key, value, expected] =
             [key, value, expected].map(|field| Arc::<str>::from(field.get_untracked()));
+        if operation.read_untracked().as_str() == "set" {
+            offer_next_city(&value);
+        }
         let op = match operation.read_untracked().as_str() {
             "get" => Op::Get { key },
             "delete" => Op::Delete { key },
@@ -61,6 +78,10 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
             "cas" => Op::Cas { key, value, expected: (!expected.is_empty()).then_some(expected) },
             _ => Op::Set { key, value },
         };
+        if is_for_both.get_value() {
+            is_for_both.set_value(false);
+            return dispatcher.send(ClusterMsg::WriteToBothSides(op));
+        }
         dispatcher.send(ClusterMsg::Request {
             op,
             to: to.read_untracked().parse().ok().filter(|_| has_options()),
@@ -96,7 +117,14 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
             </label>
             <label class="request-value" hidden=move || !takes_value()>
                 <span>"Value"</span>
-                <input type="text" autocomplete="off" spellcheck="false" maxlength="256" bind:value=value/>
+                <input
+                    type="text"
+                    autocomplete="off"
+                    spellcheck="false"
+                    maxlength="256"
+                    bind:value=value
+                    on:input=move |_| is_typed.set_value(true)
+                />
             </label>
             <div
                 class="request-whom"
@@ -127,7 +155,12 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
                     <span>"once"</span>
                 </label>
             </div>
-            <button type="submit">"Send"</button>
+            <button type="submit" on:click=move |_| is_for_both.set_value(false)>"Send"</button>
+            <Show when=move || is_experiment() && has_sides.get() && operation.read().as_str() != "get">
+                <button class="both-sides" type="submit" on:click=move |_| is_for_both.set_value(true)>
+                    "Write to both sides"
+                </button>
+            </Show>
         </form>
     }
 }

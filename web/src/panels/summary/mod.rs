@@ -6,6 +6,7 @@ use mini_raft_presenter::model::PageView;
 use mini_raft_presenter::msg::LibraryMsg;
 use mini_raft_presenter::session::PageSession;
 
+use super::experiment::Experiment;
 use super::inspector::Inspector;
 use super::logs::SimpleLogs;
 use super::settings::TimerSettings;
@@ -20,7 +21,7 @@ pub fn Summary() -> impl IntoView {
     let (shared, view) = (use_shared(), use_preferences().view);
     view! {
         <aside class="summary" aria-label="Logs and data">
-            <Show when=move || view.get() == PageView::Play><Headline/></Show>
+            <Show when=move || view.get() == PageView::Play><Headline/><Experiment/></Show>
             <Show when=move || shared.shows(Part::TimerSettings)><TimerSettings/></Show>
             <SimpleLogs/>
             <SimpleData/>
@@ -55,9 +56,6 @@ fn Headline() -> impl IntoView {
         <header class="headline">
             <Show when=move || is_example.get() fallback=other>
                 <h2>{move || name() + ", even when some of them fail."}</h2>
-                <p>
-                    "That is Raft. Switch a server off, click a line to cut it, and see whether you can make them disagree."
-                </p>
             </Show>
         </header>
     }

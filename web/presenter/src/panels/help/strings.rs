@@ -2,17 +2,8 @@
 
 /// What the page is.
 pub const ABOUT: &str = "Raft lets several servers keep the same data, although any of them may fail. Here they run in \
-                                your browser, in slow motion. Break whatever you like: nothing can be damaged.";
-
-/// Things that a beginner can try.
-pub const BASIC_TRY: &[&str] = &[
-    "Switch off the server with the crown, with its power button. The others wait a moment, and then choose a new leader.",
-    "Switch it on again. It gets the changes that it has missed.",
-    "Send a change of your own, and watch it travel to every server.",
-    "Switch off more than half of the servers. The others change nothing more, because they are no majority.",
-    "Click a line to cut it, and again to mend it.",
-    "Drag the mark on the timeline at the bottom to go back in time.",
-];
+                                your browser, in slow motion. Break whatever you like: nothing can be damaged. Click a \
+                                line to cut it, and drag the mark on the timeline to go back in time.";
 
 /// The graphic elements of all views, and their meanings.
 pub const BASIC_LEGEND: &[(&str, &str)] = &[

@@ -4,6 +4,7 @@ use mini_raft_core::kv::{Op, Outcome};
 use mini_raft_core::raft::NodeId;
 use mini_raft_core::sim::Client;
 use mini_raft_core::sim::event::ClientError;
+use mini_raft_core::time::Micros;
 
 use super::callout::{Callout, Row};
 use super::figure::Tone;
@@ -11,11 +12,13 @@ use super::scene::{Moment, SUBJECT_WIDTH};
 use crate::account::requests::{Flaw, Progress, Request};
 use crate::model::RouteEnd;
 use crate::model::text_width::fitted;
+use crate::session::EXAMPLE_CLIENT;
 use crate::text::is_you;
 use crate::text::labels::op_words;
 
 /// With more clients than this, only the user and those with a wrong answer have a callout.
 const SPEAKERS_MAX: usize = 3;
+const LEFT_OVER_AFTER: Micros = Micros::from_millis(600);
 
 /// A client on the stage.
 #[derive(Clone, Debug, PartialEq)]
@@ -38,7 +41,8 @@ impl ClientView {
 pub(super) fn clients<'a>(moment: &Moment<'a>) -> Vec<ClientView> {
     let are_few = moment.account.world.clients().count() <= SPEAKERS_MAX;
     let view = |(position, client): (u32, &'a Client)| {
-        let request = moment.account.request(client);
+        let request =
+            moment.account.request(client).filter(|_| !is_left_over(client, moment.account.world.now()));
         let server = request.as_ref().and_then(|request| request.server);
         let callout =
             request.filter(|it| are_few || it.flaw.is_some() || is_you(client.id())).map(|request| {
@@ -49,6 +53,8 @@ pub(super) fn clients<'a>(moment: &Moment<'a>) -> Vec<ClientView> {
                 let name = server.map(|server| moment.names.node(server.0));
                 let source =
                     request.flaw.and(name.as_ref()).map(|name| Row::Detail(format!("answered by {name}")));
+                let wait = (request.progress == Progress::WaitsInVain)
+                    .then(|| Row::Status("waits for its timeout".to_owned(), Tone::Quiet));
                 let queue = (client.queued() > 0)
                     .then(|| Row::Status(format!("then {} more", client.queued()), Tone::Quiet));
                 Callout {
@@ -60,6 +66,7 @@ pub(super) fn clients<'a>(moment: &Moment<'a>) -> Vec<ClientView> {
                     rows: [Row::Title(fitted(&title, SUBJECT_WIDTH)), status(&request, name.as_deref())]
                         .into_iter()
                         .chain(source)
+                        .chain(wait)
                         .chain(queue)
                         .collect(),
                 }
@@ -72,14 +79,24 @@ pub(super) fn clients<'a>(moment: &Moment<'a>) -> Vec<ClientView> {
     (0..).zip(moment.account.world.clients()).map(view).collect()
 }
 
+/// Whether this is the client of Play's example, with a request that a fault has left without an answer. It does not ask
+/// again, and would only distract from the visitor's requests.
+fn is_left_over(client: &Client, now: Micros) -> bool {
+    let open = client.operation().map(|it| it.attempts == 1 && now > it.started_at + LEFT_OVER_AFTER);
+    let ended = client.last().map(|it| it.result.is_err() && now > it.started_at + LEFT_OVER_AFTER);
+    &*client.id().0 == EXAMPLE_CLIENT && open.or(ended) == Some(true)
+}
+
 /// Says what has become of a request. `server` is the name of the one that it is with.
 fn status(request: &Request, server: Option<&str>) -> Row {
     let (words, tone) = match (request.progress, server) {
         (Progress::LooksForLeader, _) => ("looking for a leader".to_owned(), Tone::Quiet),
-        (Progress::WaitsInVain, _) => ("no answer …".to_owned(), Tone::Bad),
+        (Progress::WaitsInVain, Some(server)) => (format!("no answer from {server}"), Tone::Bad),
         (Progress::AsksAgain, Some(server)) => (format!("asks again: {server}"), Tone::Notable),
         (Progress::Waits, Some(server)) => (format!("waits for {server}"), Tone::Quiet),
-        (Progress::Waits | Progress::AsksAgain, None) => ("waiting …".to_owned(), Tone::Quiet),
+        (Progress::Waits | Progress::AsksAgain | Progress::WaitsInVain, None) => {
+            ("waiting …".to_owned(), Tone::Quiet)
+        }
         (Progress::Ended(Ok(Outcome::Value(value))), _) => {
             (value.as_ref().map_or("nothing".to_owned(), |it| fitted(it, 9.0)), Tone::Good)
         }

@@ -11,6 +11,8 @@ use super::{NoticeView, PageSession, example};
 use crate::model::{message_items, msg_of_key};
 use crate::msg::{ClusterMsg, Direction, Selection};
 
+const NO_TWO_SIDES: &str = "that needs a split network, with a leader on its larger side";
+
 impl PageSession {
     /// Does something to the simulated or the live cluster, or says why that is refused.
     pub(super) fn change_cluster(&mut self, msg: &ClusterMsg) {
@@ -41,6 +43,9 @@ impl PageSession {
                 return Ok(());
             }
         };
+        if commands.is_empty() && matches!(msg, ClusterMsg::WriteToBothSides(_)) {
+            return Err(NO_TWO_SIDES.to_owned());
+        }
         let forbidden_in_run =
             || self.course.forbids(run, &commands).or_else(|| example::forbids(run, &commands));
         if let Some(why) = refused_change(&commands, run.world()).or_else(forbidden_in_run) {
@@ -48,6 +53,7 @@ impl PageSession {
         }
         let advice = advice::on(msg, &commands, run.present())
             .or(at.filter(|at| *at > run.now()).map(advice::of_wait));
+        let at = at.or_else(|| example::end_of_race(run, &commands));
         self.course.stop_demo();
         if let Some(at) = at {
             self.player.go_to(at);

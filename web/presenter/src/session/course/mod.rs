@@ -216,6 +216,15 @@ impl Course {
         }
     }
 
+    /// Whether the student works on a task, at the speed that the lesson has chosen.
+    pub(super) fn paces_task(&self, player: &Player) -> bool {
+        self.lesson_of(&player.run).is_some_and(|open| {
+            // A bookmark may round the last digit.
+            matches!(open.attempt.page(), Page::Task(_))
+                && (player.playback.speed() - open.usual_speed).abs() < 1e-12
+        })
+    }
+
     /// Takes what the lesson wants to be selected.
     pub(super) fn take_selection(&mut self) -> Option<Selection> {
         self.open.as_mut()?.selection.take()

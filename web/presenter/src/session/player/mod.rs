@@ -22,7 +22,7 @@ pub use self::announcer::Announcer;
 pub use self::breakpoints::Breakpoints;
 use self::key_moments::KeyMoments;
 pub use self::notices::{NoticeView, Notices, Offer, Tone};
-pub(super) use self::pace::pace;
+pub(super) use self::pace::{pace, pace_of_task};
 pub use self::playback::Playback;
 pub use self::stage::{Movement, StageLayout};
 pub(super) use self::switch_run::Handover;

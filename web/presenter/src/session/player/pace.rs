@@ -1,16 +1,18 @@
-//! The pace of Play: slow while there is something to watch, and fast through mere waiting.
+//! The pace of Play and of a task: slow while there is something to watch, and fast through mere waiting.
 //!
-//! A lesson knows its future, and fits it into a few seconds. A visitor can change the future at any time, so this pace
+//! A demonstration knows its future, and fits it into a few seconds. A visitor can change the future at any time, so this pace
 //! depends on the present alone. Each pace is a factor of the speed.
 
 use mini_raft_core::kv::KvCommand;
-use mini_raft_core::raft::{Body, Entry, Payload, RoleName};
+use mini_raft_core::raft::{Body, Entry, Node, Payload, RoleName, Switchable};
 use mini_raft_core::sim::{Client, Flight, NetworkPayload, World};
 use mini_raft_core::time::Micros;
 use mini_raft_course::moves::by_hand::LATENCY;
+use mini_raft_course::what_if::reach::are_connected;
 
 use super::Player;
-use crate::account::election::{reaches_majority, voting_node};
+use crate::account::election::{reaches, reaches_majority, voting_node};
+use crate::account::servers;
 use crate::session::run::ActiveRun;
 use crate::text::YOU;
 
@@ -22,10 +24,17 @@ const WATCHING: f64 = 1.0;
 const OVERDUE: f64 = 1.25;
 /// No leader is at work, and the timers run down.
 const LEADERLESS: f64 = 1.5;
-/// Nothing happens before the next step of the scenario.
+/// Nothing happens before the next step of the scenario, or before the next heartbeat.
 const IDLE: f64 = 2.0;
 /// A leader is at work, but a client has not found it yet.
 const SEARCHING: f64 = 4.0;
+
+/// The real time in which a task plays through the longest election timeout, in milliseconds.
+const TASK_TIMEOUT_MS: f64 = 2_500.0;
+/// The speed at which a task plays through the timeout of a client, which then takes two seconds.
+const TASK_SEARCHING_SPEED: f64 = 0.25;
+/// A client that has not repeated its request after this time asks only once.
+const RETRY_MAX: Micros = Micros::from_millis(600);
 
 /// A message of a move is under way. It is ten times as fast as usual.
 const MOVING: f64 = 0.08;
@@ -63,15 +72,16 @@ pub(in crate::session) fn pace(run: &ActiveRun) -> f64 {
         let is_copying = leader.log().iter_from(leader.commit_index().next()).any(is_yours);
         return if is_copying { OVERDUE } else { SEARCHING };
     }
-    let moving = world.flights().filter(|flight| !flight.held() && !flight.waiting && flight.lost.is_none());
-    if let Some(slowest) = moving.filter_map(|flight| pace_to_watch(flight, world)).reduce(f64::min) {
+    if let Some(slowest) = slowest_to_watch(world, |entry| entry.payload != Payload::Noop) {
         return slowest;
     }
-    if leader.is_none() {
-        LEADERLESS
-    } else if world.clients().any(|client| client.operation().is_some()) {
+    let Some(leader) = leader else { return LEADERLESS };
+    let is_behind = |node: &Node<Switchable>| {
+        reaches(world, leader.id(), node.id()) && node.commit_index() < leader.commit_index()
+    };
+    if has_searching_client(world) {
         SEARCHING
-    } else if run.later_steps().is_empty() {
+    } else if run.later_steps().is_empty() && !servers(world).any(is_behind) {
         // There is nothing to hurry to.
         WATCHING
     } else {
@@ -79,8 +89,41 @@ pub(in crate::session) fn pace(run: &ActiveRun) -> f64 {
     }
 }
 
+/// Returns the pace of a task that has this speed. It is fast only while clients or servers wait for a timeout, and nothing
+/// is under way on which the student may want to act.
+pub(in crate::session) fn pace_of_task(world: &World, speed: f64) -> f64 {
+    let is_writing = |node: &Node<Switchable>| {
+        world.machine(node.id()).is_some_and(|it| it.disk().log().last() != node.log().last())
+    };
+    if slowest_to_watch(world, |_| true).is_some() || servers(world).any(is_writing) {
+        return WATCHING;
+    }
+    let leader = world.leading().filter(|leader| reaches_majority(world, leader.id()));
+    let hears_leader = |id| leader.is_some_and(|leader| are_connected(world, leader.id(), id));
+    let fast = if leader.is_some() && has_searching_client(world) {
+        TASK_SEARCHING_SPEED
+    } else if servers(world).any(|node| !hears_leader(node.id())) {
+        world.setup().config.election_timeout.1.as_millis_f64() / TASK_TIMEOUT_MS
+    } else {
+        speed
+    };
+    (fast.min(TASK_SEARCHING_SPEED) / speed).max(WATCHING)
+}
+
+/// Whether a client waits for an answer, and will soon ask another server.
+fn has_searching_client(world: &World) -> bool {
+    let mut open = world.clients().filter_map(Client::operation);
+    open.any(|operation| operation.attempts > 1 || world.now() < operation.started_at + RETRY_MAX)
+}
+
+/// Returns the pace for the messages under way, if one of them matters. `is_change` says which entries do.
+fn slowest_to_watch(world: &World, is_change: fn(&Entry) -> bool) -> Option<f64> {
+    let moving = world.flights().filter(|flight| !flight.held() && !flight.waiting && flight.lost.is_none());
+    moving.filter_map(|flight| pace_to_watch(flight, world, is_change)).reduce(f64::min)
+}
+
 /// Returns the pace at which a message is watched. `None` if it changes no data and decides no election.
-fn pace_to_watch(flight: &Flight, world: &World) -> Option<f64> {
+fn pace_to_watch(flight: &Flight, world: &World, is_change: fn(&Entry) -> bool) -> Option<f64> {
     let message = match &*flight.payload {
         NetworkPayload::Peer(message) => message,
         NetworkPayload::Request { client, .. } | NetworkPayload::Reply { client, .. } => {
@@ -89,7 +132,6 @@ fn pace_to_watch(flight: &Flight, world: &World) -> Option<f64> {
         }
     };
     let receiver = voting_node(world, message.to)?;
-    let is_change = |entry: &Entry| entry.payload != Payload::Noop;
     let mut open = receiver.log().iter_from(receiver.commit_index().next());
     let matters = match &message.body {
         Body::AppendEntries(append) => {

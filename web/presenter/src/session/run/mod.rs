@@ -15,6 +15,7 @@ use mini_raft_core::scenario::Scenario;
 use mini_raft_core::sim::{Event, Setup, World};
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::{BranchId, Branches, Timeline};
+use mini_raft_course::experiments::Experiments;
 
 pub(super) use self::as_scenario::scenario_of;
 use self::branch_summary::BranchSummary;
@@ -88,6 +89,10 @@ impl ActiveRun {
             return ActiveRun { library_index, seed, ..run };
         }
         let mut timeline = Timeline::new(setup, scenario.moments(), &mut events);
+        let is_example = super::example::is(&scenario);
+        if is_example {
+            Experiments::watch(&mut timeline);
+        }
         let machines = timeline.present().world().machines();
         let first_timeout = machines
             .iter()
@@ -96,7 +101,7 @@ impl ActiveRun {
         let first_step = scenario.steps.iter().map(|step| step.at).min();
         let lead = Micros::from_millis_f64((LEAD_S * 1_000.0 * speed).min(LEAD_MS_MAX));
         if let Some(at) = [first_timeout, first_step].into_iter().flatten().min()
-            && !super::example::is(&scenario)
+            && !is_example
         {
             timeline.seek(at - lead, &mut events);
         }

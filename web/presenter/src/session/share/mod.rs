@@ -93,7 +93,8 @@ impl ShareView {
 /// Returns the part of a link that stands for the scenario: its name if it is in the library, and otherwise its content.
 fn link_of(scenario: &Scenario, library: &Library) -> Result<String, TooLong> {
     if let Some((rest, requests)) = example::abridged(scenario) {
-        return Ok(format!("{}&app={requests}", to_link(&rest)?));
+        let (name, count) = requests.part();
+        return Ok(format!("{}&{name}={count}", to_link(&rest)?));
     }
     let found = library.scenarios().iter().position(|other| other == scenario);
     found.map_or_else(|| to_link(scenario), |position| Ok(scenario::library()[position].stem.to_owned()))

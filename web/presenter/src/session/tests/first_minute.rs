@@ -9,13 +9,21 @@ use crate::msg::{BranchMsg, MemberChange, ShareMsg};
 use crate::random_runs::set;
 
 /// Returns Play after so many seconds.
-fn after(seconds: f64) -> PageSession {
+pub(super) fn after(seconds: f64) -> PageSession {
     let mut session = PageSession::in_view(PageView::Play, SPEED_DEFAULT);
     watch(&mut session, seconds);
     session
 }
 
-fn watch(session: &mut PageSession, seconds: f64) {
+/// Opens a link to the example that ends with these parts.
+fn linked(parts: &str) -> PageSession {
+    let packed = to_link(&Scenario { steps: Vec::new(), ..example::scenario() }).expect("it is short");
+    let mut session = after(0.0);
+    session.update(Msg::OpenLink(format!("#s={packed}&{parts}")));
+    session
+}
+
+pub(super) fn watch(session: &mut PageSession, seconds: f64) {
     (0..(seconds * 60.0) as u32).for_each(|_| session.advance(FRAME_MS, || false));
 }
 
@@ -35,7 +43,7 @@ fn is_answered(session: &PageSession) -> bool {
     session.world().clients().any(|client| &*client.id().0 == text::YOU && client.last().is_some())
 }
 
-fn crash_leader(session: &mut PageSession) {
+pub(super) fn crash_leader(session: &mut PageSession) {
     session.update(ClusterMsg::Crash(session.world().leader().expect("a leader").0));
 }
 
@@ -62,11 +70,10 @@ fn a_value_that_is_sent_after_a_crash_is_done_soon_after_the_election() {
 }
 
 #[test]
-fn the_scripted_client_stops_once_the_visitor_sends_a_request() {
+fn the_scripted_client_stops_once_the_visitor_acts() {
     let mut session = after(20.0);
-    session.update(ClusterMsg::Crash(4));
     assert!(!session.run().later_steps().is_empty());
-    session.update(set("name", "Zoe"));
+    session.update(ClusterMsg::Crash(4));
     assert!(session.run().later_steps().is_empty());
     assert_eq!((session.run().branches().others().count(), &*session.notice().title), (0, ""));
 
@@ -97,10 +104,11 @@ fn undo_brings_the_scripted_client_back() {
 }
 
 #[test]
-fn a_retry_of_the_scripted_client_does_not_overwrite_the_visitor() {
+fn a_retry_of_the_client_of_an_older_link_does_not_overwrite_the_visitor() {
     let mut refused = 0;
     for case in 0..40 {
-        let mut session = after(8.0 + f64::from(case) * 0.7);
+        let mut session = linked("app=90&play&view=play");
+        watch(&mut session, 8.0 + f64::from(case) * 0.7);
         crash_leader(&mut session);
         watch(&mut session, f64::from(case % 5));
         let refusals = (0..30).position(|_| {
@@ -150,7 +158,7 @@ fn the_link_is_short_and_has_the_whole_run() {
         watch(&mut session, 20.0);
         session.update(ShareMsg::Refresh);
         let (link, mut other) = (session.share.fragment.clone(), after(0.0));
-        assert!(link.len() <= 220, "{link}");
+        assert!(link.len() <= 220 && link.contains("&demo="), "{link}");
         other.update(Msg::OpenLink(link));
         assert!(other.shows_example());
         assert_eq!(other.run().timeline().journal(), session.run().timeline().journal());
@@ -163,20 +171,25 @@ fn a_link_spells_out_requests_that_it_cannot_count() {
     let mut session = after(0.0);
     session.update(BranchMsg::LeaveOut(1));
     session.update(ShareMsg::Refresh);
-    assert!(session.share.fragment.starts_with("#s=1.") && !session.share.fragment.contains("app="));
+    assert!(session.share.fragment.starts_with("#s=1.") && !session.share.fragment.contains("demo="));
 }
 
 #[test]
 fn a_link_that_counts_requests_keeps_its_meaning() {
-    let packed = to_link(&Scenario { steps: Vec::new(), ..example::scenario() }).expect("it is short");
-    let mut session = after(0.0);
-    session.update(Msg::OpenLink(format!("#s={packed}&app=6")));
-    let steps = [(780, "Ann"), (1780, "Bo"), (2780, "Eve"), (3780, "Kim"), (4780, "Lee"), (5780, "Ann")]
-        .map(|(at, name)| json!({ "at_ms": at, "do": "set", "client": "app", "key": "name", "value": name }));
-    let file = json!({ "version": 1, "nodes": 5, "until_ms": 6000, "steps": steps }).to_string();
-    assert_eq!(session.run().scenario.steps, Scenario::from_json(&file).expect("it is valid").steps);
-    session.update(Msg::OpenLink(format!("#s={packed}&app=4000000000")));
-    assert!(session.notice().title.contains("the run has fewer requests"));
+    for (part, key, values, once) in [
+        ("app", "name", ["Ann", "Bo", "Eve", "Kim", "Lee", "Ann"], false),
+        ("demo", "city", ["Lima", "Cairo", "Tokyo", "Quito", "Delhi", "Lima"], true),
+    ] {
+        let mut session = linked(&format!("{part}=6"));
+        let steps = Vec::from_iter([780, 1780, 2780, 3780, 4780, 5780].into_iter().zip(values).map(|(at, value)| {
+            json!({ "at_ms": at, "do": "set", "client": "app", "key": key, "value": value, "once": once })
+        }));
+        let file = json!({ "version": 1, "nodes": 5, "until_ms": 6000, "steps": steps }).to_string();
+        assert_eq!(session.run().scenario.steps, Scenario::from_json(&file).expect("it is valid").steps);
+        session.update(ShareMsg::Refresh);
+        assert!(session.share.fragment.contains(&format!("&{part}=6&")), "{}", session.share.fragment);
+        assert!(linked(&format!("{part}=4000000000")).notice().title.contains("the run has fewer requests"));
+    }
 }
 
 #[test]

@@ -131,3 +131,23 @@ fn a_lost_task_says_so_although_it_was_solved_before() {
     play_until(&mut session, "it pauses", |session| !session.player.is_playing());
     assert_eq!(state(&session), "failed");
 }
+
+/// Seconds are those of a student, counted in frames.
+#[test]
+fn a_task_plays_quickly_through_the_timeout_of_a_client_unless_the_student_sets_the_speed() {
+    let seconds_beside_new_leader = |speed: Option<f64>| {
+        let mut session = at_task(0, 0);
+        session.update(ClusterMsg::Crash(0));
+        session.update(crate::random_runs::set("city", "Paris"));
+        speed.into_iter().for_each(|speed| session.update(PlaybackMsg::SetSpeed(speed)));
+        session.update(PlaybackMsg::Play);
+        play_until(&mut session, "a new leader", |session| session.world().leader().is_some());
+        let asks_again = |_: &u32| {
+            session.advance(FRAME_MS, || false);
+            session.world().clients().any(|it| it.operation().is_some_and(|it| it.attempts > 1))
+        };
+        (0..6_000).find(asks_again).expect("it asks again") / 60
+    };
+    let (paced, chosen) = (seconds_beside_new_leader(None), seconds_beside_new_leader(Some(0.015)));
+    assert!(paced <= 5 && chosen >= 15, "{paced} s, {chosen} s");
+}

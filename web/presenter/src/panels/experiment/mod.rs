@@ -1,0 +1,3 @@
+//! The experiment that Play suggests next.
+
+pub mod view;
