@@ -71,9 +71,9 @@ pageTest("Screen readers announce crashes and elections", FAST, async ({ page })
   const { name, term } = await leader(page);
   await choose(page, name, "Crash");
   const heard = (what) => eventually(page, `heard: ${what}`, (what) => window.heard.some((said) => new RegExp(what).test(said)), what);
-  await heard(`${name} crashes`);
+  await heard(`${name}, has crashed`);
   const next = await leader(page, { term: term + 1, not: [name] });
-  await heard(`${next.name} leads term ${next.term}`);
+  await heard(`${next.name} becomes the leader of term ${next.term}`);
 });
 
 pageTest("A screen reader finds the timers that the first lesson asks about", { fragment: "#lesson=1.2" }, async ({ page, openPage }) => {

@@ -83,7 +83,7 @@ pageTest("Figure 8 takes 11 clicks to (c), and 23 through both ends", PROJECTOR,
   await logsAre(page, "13/13/13/13/135");
   await teacher.press(button(page, "copy to S3").first());
   await teacher.copy(3, "S2", "S3");
-  await says(page, "it is committed");
+  await says(page, "It is committed");
   assert.equal(teacher.clicks, 23);
 
   // What if S5 comes back now?

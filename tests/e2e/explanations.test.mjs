@@ -87,7 +87,7 @@ pageTest("The inspector says why a message was lost, and what cut its link", AFT
   const lost = page.locator('[data-message][data-motion="lost"]');
   while ((await lost.count()) === 0) await step(page, "forward");
   await lost.first().dispatchEvent("click");
-  await inspectorSays(page, "since the link is cut");
+  await inspectorSays(page, "(the link is cut)");
   await inspector(page).getByText("Safety never depends on the network").waitFor();
   await inspector(page).getByRole("button", { name: /^The link between .* is cut\.$/ }).first().click();
   await inspector(page).getByText("It began by hand, or with a step of the scenario.").waitFor();
@@ -141,7 +141,7 @@ pageTest("An overlay shows which nodes could win an election, and stays on after
   await page.keyboard.press("Escape");
   await others.first().click();
   await inspector(page).locator("summary").filter({ hasText: `Could ${other} win an election now?` }).click();
-  await inspector(page).getByText(/it would get \d .*that it needs/).first().waitFor();
+  await inspector(page).getByText(/It would get \d .*that it needs/).first().waitFor();
   assert.deepEqual(await accessibilityFindings(page), []);
   await page.reload();
   await page.locator("[data-could-win]").first().waitFor();

@@ -275,7 +275,7 @@ impl FrameLoop {
         if !has_news && !session.player.announcer.has_committed() {
             return false;
         }
-        // Commits happen all the time in a healthy cluster, so their summary waits until there is no other news.
+        // Commits happen all the time in a healthy cluster, so the latest waits until there is no other news.
         if now_ms - self.announced_ms < if has_news { ANNOUNCEMENTS_MS } else { COMMITS_MS } {
             return true;
         }

@@ -30,6 +30,7 @@ pub mod msg;
 pub mod panels;
 #[cfg(test)]
 mod random_runs;
+mod released;
 pub mod session;
 pub mod text;
 

@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 use mini_raft_course::authoring::LessonForm;
 use mini_raft_presenter::model::{Overlays, PageView, SPEED_DEFAULT, speed_at, step_of};
+use mini_raft_presenter::panels::state_machines::form::Operation;
 
 use super::effect;
 use crate::browser::{self, Storage};
@@ -66,23 +67,22 @@ pub struct Preferences {
 /// The fields of the form for requests.
 #[derive(Clone, Copy)]
 pub struct RequestFields {
-    /// The operation, as `do` of a step names it.
-    pub operation: RwSignal<String>,
+    pub operation: RwSignal<Operation>,
     pub key: RwSignal<String>,
     pub value: RwSignal<String>,
     /// The value that a compare-and-set expects.
     pub expected: RwSignal<String>,
-    /// The number of the node to ask, or `leader`.
-    pub to: RwSignal<String>,
+    /// The number of the node to ask, or `None` for the leader.
+    pub to: RwSignal<Option<u32>>,
     /// Whether the client gives up after one attempt.
     pub once: RwSignal<bool>,
 }
 
 impl Default for RequestFields {
     fn default() -> RequestFields {
-        let [operation, key, value, expected, to] =
-            ["set", "city", "Oslo", "", "leader"].map(|first| RwSignal::new(first.to_owned()));
-        RequestFields { operation, key, value, expected, to, once: RwSignal::new(false) }
+        let [key, value, expected] = ["city", "Oslo", ""].map(|first| RwSignal::new(first.to_owned()));
+        let (operation, to, once) = Default::default();
+        RequestFields { operation, key, value, expected, to, once }
     }
 }
 
@@ -118,6 +118,14 @@ impl ColourTheme {
             ColourTheme::Auto => "auto",
             ColourTheme::Light => "light",
             ColourTheme::Dark => "dark",
+        }
+    }
+
+    pub fn label(self) -> &'static str {
+        match self {
+            ColourTheme::Auto => "Auto",
+            ColourTheme::Light => "Light",
+            ColourTheme::Dark => "Dark",
         }
     }
 }

@@ -1,19 +1,31 @@
-//! Caption, stage, logs, inspector, screen reader and exports agree with each other: in random runs, and on every page of
-//! every lesson. These tests read what each part shows, and never the account behind it.
+//! Caption, stage, logs, inspector, dashboard, request list, screen reader and exports agree with each other: in random
+//! runs, and on every page of every lesson.
+//!
+//! These tests compare what the parts show. Typed values choose the comparisons, so that a reworded sentence fails one,
+//! and never skips it.
 
 use std::collections::BTreeSet;
 
-use mini_raft_core::raft::NodeId;
+use mini_raft_core::raft::{Index, NodeId};
 use mini_raft_course::parts::{Part, Parts};
 
-use super::tally::{Answer, Count};
-use crate::account::votes::NoVote;
+use super::commit::{Commit, commit_of};
+use super::health::Health;
+use super::logs::LogNews;
+use super::news::{Importance, News};
+use super::requests::Flaw;
+use super::states::State;
+use super::tally::{Answer, Count, Subject, Tally, Voters};
+use super::violations::Offence;
+use super::votes::{Missing, NoVote};
 use crate::model::RouteEnd;
 use crate::model::entry::Mark;
 use crate::msg::{ClusterMsg, CourseMsg, Msg, PlaybackMsg, Selection};
 use crate::panels::caption::narrator::Narrator;
+use crate::panels::caption::statement::Statement;
 use crate::panels::caption::view::caption_view;
 use crate::panels::checks::view::checks_view;
+use crate::panels::dashboard::view::overview;
 use crate::panels::handout::view::handout;
 use crate::panels::inspector::view::inspector_view_for;
 use crate::panels::logs::cell::cell_views;
@@ -24,6 +36,7 @@ use crate::panels::stage::figure::Tone;
 use crate::panels::stage::groups::GroupKind;
 use crate::panels::stage::scene::{Scene, scene};
 use crate::panels::stage::slide::slide_logs;
+use crate::panels::state_machines::view::{RequestState, state_view};
 use crate::random_runs::{FRAMES, PAPER, RandomRun, playing, scenario, seeds, set};
 use crate::session::{EXAMPLE_LOG, Movement, PageSession};
 use crate::text;
@@ -37,6 +50,8 @@ struct Screen<'a> {
     session: &'a PageSession,
     parts: Parts,
     caption: String,
+    /// What the caption has put into these words.
+    statement: Statement,
     scene: Scene,
     logs: LogView,
     /// The moment, for the message of a failure.
@@ -49,10 +64,10 @@ impl<'a> Screen<'a> {
     fn of(session: &'a mut PageSession, place: String) -> Screen<'a> {
         session.arrange(0.0, &|| Movement::Jump);
         let (session, parts) = (&*session, session.course.parts().unwrap_or(Parts::ALL));
-        let caption =
-            caption_view(&Narrator::default().update(session, 0.0, false), "", session.world()).text;
+        let line = Narrator::default().update(session, 0.0, false);
+        let (caption, statement) = (caption_view(&line, "", session.world()).text, line.statement);
         let (scene, logs) = (scene(session, parts), simple_log_view(session, None, COLUMNS));
-        Screen { session, parts, caption, scene, logs, place, compared: BTreeSet::new() }
+        Screen { session, parts, caption, statement, scene, logs, place, compared: BTreeSet::new() }
     }
 
     /// Compares all parts, and returns the kinds of comparison that this moment has allowed.
@@ -64,6 +79,8 @@ impl<'a> Screen<'a> {
         }
         self.compare_entries();
         self.compare_sides();
+        self.compare_health();
+        self.compare_request();
         self.compared
     }
 
@@ -96,73 +113,77 @@ impl<'a> Screen<'a> {
         super::election::voting_node(self.session.world(), node).is_some()
     }
 
+    /// Returns what the last row of marks in a server's callout counts.
+    fn subject(&self, node: NodeId) -> Option<Subject> {
+        let (account, count) = (self.session.account(), self.callout(node).1?);
+        let server = account.node(node).filter(|_| self.runs(node))?;
+        let mut tallies = [account.vote_tally(server), account.copy_tally(server)].into_iter().flatten();
+        let is_shown = |tally: &Tally| tally.counts.last() == Some(&count);
+        Some(tallies.find(is_shown).expect("the marks are those of a tally").subject)
+    }
+
     fn compare_votes(&mut self, node: NodeId) {
         let (words, Some(count)) = self.callout(node) else { return };
-        let (yes, needed) = (count.those(Answer::Yes), count.needed);
-        if !self.runs(node) || words.contains("; old ") {
-            return;
-        }
+        let (yes, no, needed) = (count.those(Answer::Yes), count.those(Answer::No), count.needed);
+        let subject = self.subject(node).filter(|_| count.of == Voters::All);
         let (named, in_lesson) =
             (format!("({})", text::names(&yes)), self.answers(Selection::Node(node.0), true));
-        if words.contains("enough: elected") {
+        if subject == Some(Subject::Elected) {
             self.agree("winner in the inspector", in_lesson.contains(&named), &in_lesson);
-            if self.caption.starts_with(&format!("{node} becomes the leader")) {
-                self.agree(
-                    "winner in the caption",
-                    self.caption.contains(&format!("with {} vote", yes.len())),
-                    &yes,
-                );
+            if matches!(self.statement, Statement::News(News::Won { node: winner, .. }) if winner == node) {
+                let holds = self.caption.contains(&format!("with {} vote", yes.len()));
+                self.agree("winner in the caption", holds, &yes);
             }
-        } else if ["votes;", "timer ran out;", "would you vote?;"]
-            .iter()
-            .any(|it| words.contains(&format!(": {it}")))
-        {
+        } else if subject == Some(Subject::Votes) {
+            let is_on_stage =
+                |why: &NoVote| vote::tag_at_candidate(*why).is_some_and(|tag| words.contains(tag));
+            let account = self.session.account();
+            let missing = account.votes(account.node(node).expect("it runs")).missing();
+            let reason = missing.into_keys().find(is_on_stage);
             for answer in [in_lesson, self.answers(Selection::Node(node.0), false)] {
                 let holds = answer.contains(&named) && answer.contains(&format!(" {needed}."));
                 self.agree("votes in the inspector", holds, &answer);
-                let is_told = answer.contains("refuse") || answer.contains("Refused");
-                if !count.those(Answer::No).is_empty() {
+                if !no.is_empty() {
+                    let is_told = answer.contains("refuse") || answer.contains("Refused");
                     self.agree("refusals in the inspector", is_told, &answer);
                 }
-                if words.contains("up-to-date") {
-                    self.agree("reason in the inspector", answer.contains("more up-to-date"), &answer);
+                if let Some(why) = reason {
+                    let sentence = vote::missing(&Missing::from([(why, no.clone())])).concat();
+                    self.agree("reason in the inspector", answer.contains(&sentence), &answer);
                 }
             }
-            if self.caption.starts_with(&node.to_string()) && self.caption.contains("it has") {
+            if matches!(self.statement, Statement::State(State::Candidate { node: it, .. }) if it == node) {
                 let holds = self.caption.contains(&format!("it has {} and needs {needed}", yes.len()));
                 self.agree("votes in the caption", holds, &count);
             }
-            for voter in count.those(Answer::No) {
-                let note = self
-                    .logs
-                    .notes
-                    .get(voter.0 as usize)
-                    .filter(|it| it.words.contains(&format!("refused {node}:")));
-                if let Some(tag) = note.and_then(|note| note.vote).filter(|_| words.contains("voter ")) {
-                    let why = NoVote::MoreUpToDate;
-                    let is_same = vote::tag(why) == Some(tag)
-                        && vote::tag_at_candidate(why).is_some_and(|tag| words.contains(tag));
-                    self.agree("reason in the logs", is_same, &tag);
+            for (voter, why) in no.iter().filter_map(|voter| Some((voter, reason?))) {
+                let Some(note) = self.logs.notes.get(voter.0 as usize).cloned() else { continue };
+                if matches!(note.news, Some(LogNews::Voted { candidate, is_granted: false, .. }) if candidate == node)
+                {
+                    self.agree("reason in the logs", note.vote == vote::tag(why), &note);
                 }
             }
         }
     }
 
     fn compare_copies(&mut self, node: NodeId) {
-        let (words, Some(count)) = self.callout(node) else { return };
+        let (_, Some(count)) = self.callout(node) else { return };
         let world = self.session.world();
-        let is_open = words.contains("confirmed, needs") || words.contains("not counted");
-        if !is_open || world.leader() != Some(node) || !self.runs(node) || self.session.run().is_by_hand() {
+        let is_open = matches!(self.subject(node), Some(Subject::Open(_) | Subject::OldTerm(_)));
+        if !is_open || world.leader() != Some(node) || self.session.run().is_by_hand() {
             return;
         }
         let (yes, index) = (count.those(Answer::Yes), self.logs.rows[node.0 as usize].reach.known + 1);
-        let answer = self.answers(Selection::Entry { node: node.0, index }, false);
-        if answer.contains("counts") {
+        let entry = world.leading().and_then(|leader| leader.log().get(Index(index))).expect("it is open");
+        if count.of == Voters::All && matches!(commit_of(world, entry.id()), Commit::Counting(_)) {
+            let answer = self.answers(Selection::Entry { node: node.0, index }, false);
             let counted =
                 format!("on {} of {} nodes ({})", yes.len(), count.answers.len(), text::names(&yes));
             self.agree("copies in the inspector", answer.contains(&counted), &answer);
         }
-        if self.caption.starts_with(&format!("{node} copies")) {
+        let is_told =
+            matches!(self.statement, Statement::State(State::Copying { leader, .. }) if leader == node);
+        if is_told && count.of == Voters::All && count.answers.len() > 1 {
             let holds = self.caption.ends_with(&format!("{} of {}.", count.needed, count.answers.len()));
             self.agree("copies in the caption", holds, &count);
         }
@@ -170,19 +191,21 @@ impl<'a> Screen<'a> {
 
     fn compare_news(&mut self, node: NodeId) {
         let face = self.scene.faces.get(node.0 as usize).and_then(|face| face.sentence()).unwrap_or_default();
-        let note = self.logs.notes.get(node.0 as usize).map(|note| note.sentence.clone()).unwrap_or_default();
-        if face.contains("old leader") && self.runs(node) {
+        let note = self.logs.notes.get(node.0 as usize).cloned().unwrap_or_default();
+        if face.contains(text::server::OLD_LEADER) && self.runs(node) {
             let word = role_word(node.0, &self.session.stage(), self.parts);
-            self.agree("old leader", word == Some("old leader"), &word);
+            self.agree("old leader", word == Some(text::server::OLD_LEADER), &word);
         }
-        if face.contains("got a snapshot") && !self.session.run().is_by_hand() {
-            self.agree("snapshot", note.contains("snapshot"), &note);
+        if face.contains(text::server::GOT_SNAPSHOT) && !self.session.run().is_by_hand() {
+            self.agree("snapshot", note.sentence.contains("snapshot"), &note);
         }
-        if self.callout(node).0.contains("missing in this leader") {
-            self.agree("broken promise", note.contains("lacks the entry"), &note);
+        let is_accused =
+            self.scene.callouts.iter().any(|it| it.owner == RouteEnd::Node(node.0) && it.is_wrong);
+        if is_accused && matches!(self.session.account().offence(node), Some(Offence::Lacks(_))) {
+            self.agree("broken promise", note.sentence.contains("lacks the entry"), &note);
         }
-        if let Some((_, entry)) = note.split_once("could still replace") {
-            let when = entry.find(" once").map_or(".", |at| &entry[at..]);
+        if matches!(note.news, Some(LogNews::Rival { .. })) {
+            let when = note.words.find(" once").map_or(".", |at| &note.words[at..]);
             let leader = self.logs.leader.expect("the entry is that of a leader");
             let row = &self.logs.rows[leader as usize];
             let old = row.cells.iter().rfind(|cell| cell.term < row.cells[row.cells.len() - 1].term);
@@ -245,25 +268,80 @@ impl<'a> Screen<'a> {
 
     fn compare_sides(&mut self) {
         for group in self.scene.groups.clone() {
-            let words = String::from_iter(
-                group.servers.iter().filter(|it| self.runs(**it)).map(|it| self.callout(*it).0),
-            );
-            if group.heading.1 == Tone::Good {
-                let is_stuck =
-                    ["No server can", "Only ", "No server is"].iter().any(|it| self.caption.starts_with(it));
-                self.agree("side that decides", !words.contains("not counted") && !is_stuck, &group);
-            } else if group.kind == GroupKind::Side && group.heading.1 == Tone::Notable {
-                self.agree(
-                    "side that waits",
-                    words.contains("not counted")
-                        || words.contains("enough: elected")
-                        || !self.parts.has(Part::Logs),
-                    &group,
-                );
-            } else if group.kind == GroupKind::Minority {
-                let leads = |node| self.caption.starts_with(&format!("{node} is the leader"));
-                self.agree("side that cannot decide", !group.servers.iter().any(leads), &group);
+            let subjects = Vec::from_iter(group.servers.iter().filter_map(|node| self.subject(*node)));
+            let waits = subjects.iter().any(|subject| matches!(subject, Subject::OldTerm(_)));
+            let state =
+                if let Statement::State(state) = &self.statement { Some(state.clone()) } else { None };
+            match (group.kind, group.heading.1) {
+                (GroupKind::Side, Tone::Good) => {
+                    let is_stuck = state.is_some_and(|state| state.is_deadlock());
+                    self.agree("side that decides", !waits && !is_stuck, &group);
+                }
+                (GroupKind::Side, Tone::Notable) => {
+                    let holds = waits || subjects.contains(&Subject::Elected) || !self.parts.has(Part::Logs);
+                    self.agree("side that waits", holds, &group);
+                }
+                (GroupKind::Minority, _) => {
+                    let leads = matches!(
+                        state,
+                        Some(State::Leading { leader } | State::Degraded { leader, .. }) if group.servers.contains(&leader)
+                    );
+                    self.agree("side that cannot decide", !leads, &group);
+                }
+                (GroupKind::OldMembers, Tone::Quiet) => {
+                    let leader = self.session.world().leader().expect("only a leader releases them");
+                    let is_open =
+                        matches!(self.subject(leader), Some(Subject::Open(_) | Subject::OldTerm(_)));
+                    let counts_old = is_open && self.callout(leader).1.is_some_and(|it| it.of != Voters::All);
+                    let is_told = matches!(state, Some(State::Joint { leader: it, .. }) if it == leader);
+                    self.agree("old members", !counts_old && !is_told, &group);
+                }
+                _ => {}
             }
+        }
+    }
+
+    fn compare_health(&mut self) {
+        let health = overview(self.session.account()).health;
+        let (has_leader, is_stuck) =
+            (matches!(health, Health::Healthy | Health::Degraded), health == Health::NoMajority);
+        if let Statement::State(state) = &self.statement {
+            let holds = match state {
+                State::Leading { .. } | State::Copying { .. } => has_leader,
+                State::Degraded { .. } | State::FollowerCutOff { .. } => health == Health::Degraded,
+                State::NoLeader | State::LeaderCutOff { .. } | State::LeaderPaused { .. } => {
+                    health == Health::NoLeader
+                }
+                _ => state.is_deadlock() == is_stuck,
+            };
+            self.agree("health in the caption", holds, &health);
+        }
+        if self.session.world().leader().is_none() {
+            let is_told = matches!(self.session.account().outlook(), super::leaderless::Outlook::Stuck(_));
+            self.agree("health in the inspector", !has_leader && is_told == is_stuck, &health);
+        }
+    }
+
+    /// The user's callout on the stage and the list of requests tell the same.
+    fn compare_request(&mut self) {
+        let account = self.session.account();
+        let mut clients = account.world.clients().zip(&self.scene.clients);
+        let Some((client, shown)) = clients.find(|(client, _)| text::is_you(client.id())) else { return };
+        let (Some(callout), server) = (shown.callout.clone(), shown.server) else { return };
+        let listed = state_view(self.session).requests.remove(0);
+        let is_waiting = listed.state == RequestState::Waiting;
+        self.agree("state of the request", is_waiting == client.operation().is_some(), &listed);
+        if let Some(server) = server {
+            self.agree("server of the request", listed.outcome.contains(&server.to_string()), &listed);
+        }
+        if callout.is_wrong {
+            let words = match account.request(client).and_then(|request| request.flaw).expect("it is wrong") {
+                Flaw::OutOfDate => "out of date",
+                Flaw::Lost => "lost",
+                Flaw::Wrong => "wrong",
+            };
+            let all = [callout.sentence(), listed.outcome, listed.answer];
+            self.agree("flaw of the request", all.iter().all(|it| it.contains(words)), &all);
         }
     }
 }
@@ -286,10 +364,18 @@ fn all_parts_agree_in_random_runs() {
             heard.extend(run.session.player.announcer.take());
             if frame % 8 == 0 {
                 let mut screen = Screen::of(&mut run.session, format!("seed {seed}, frame {frame}"));
-                if let Some((winner, rest)) = screen.caption.split_once(" becomes the leader of ") {
-                    let sentence =
-                        format!("{winner} leads {}.", rest.split(" with").next().unwrap_or_default());
-                    screen.agree("winner read aloud", heard.contains(&sentence), &sentence);
+                // In a deadlock, a screen reader leaves out the rule at the end of a sentence.
+                if let Statement::News(news) = screen.statement.clone()
+                    && news.importance() > Importance::Routine
+                {
+                    let holds =
+                        heard.contains(&screen.caption) || heard.contains(&text::statement::bare_news(&news));
+                    let kind = if matches!(news, News::Won { .. }) {
+                        "winner read aloud"
+                    } else {
+                        "news read aloud"
+                    };
+                    screen.agree(kind, holds, &heard.iter().rev().take(5).collect::<Vec<_>>());
                 }
                 compared.extend(screen.compare());
             }
@@ -300,7 +386,9 @@ fn all_parts_agree_in_random_runs() {
         "winner in the inspector, winner in the caption, winner read aloud, votes in the inspector, votes in the caption, \
          refusals in the inspector, reason in the inspector, reason in the logs, copies in the inspector, \
          copies in the caption, old leader, snapshot, entry read aloud, entry in the handout, entry in the inspector, \
-         entry of a crashed server, entries in the picture, side that decides, side that cannot decide",
+         entry of a crashed server, entries in the picture, side that decides, side that cannot decide, \
+         news read aloud, old members, health in the caption, health in the inspector, state of the request, \
+         server of the request",
     );
 }
 
@@ -322,7 +410,7 @@ fn all_parts_agree_on_every_page_of_every_lesson() {
     }
     assert_compared(
         &compared,
-        "winner in the inspector, side that waits, rival, broken promise, entry read aloud",
+        "winner in the inspector, side that waits, rival, broken promise, entry read aloud, flaw of the request",
     );
 }
 

@@ -1,6 +1,6 @@
 //! The account of a run: what has just happened and what holds now, as typed values.
 //!
-//! Caption, stage, logs, inspector, screen reader and exports choose among these values and draw them, and
+//! Caption, stage, logs, inspector, dashboard, screen reader and exports choose among these values and draw them, and
 //! [`text`](crate::text) words them. None of them counts votes or copies, or decides how long something is news.
 //!
 //! What needs the past is a method of [`Account`]; the rest are functions of the world. Nothing is computed before
@@ -9,12 +9,14 @@
 
 #[cfg(test)]
 mod agreement_tests;
+pub mod announcements;
 pub mod campaign;
 pub mod commit;
 pub mod crash;
 pub mod data;
 pub mod difference;
 pub mod election;
+pub mod health;
 pub mod leaderless;
 pub mod lease;
 pub mod logs;

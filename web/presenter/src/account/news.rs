@@ -133,27 +133,32 @@ impl News {
             _ => Importance::Action,
         }
     }
+
+    /// Whether this makes the news just before it needless. One action of the user may change several links.
+    pub(super) fn includes(&self, earlier: &News) -> bool {
+        match (self, earlier) {
+            (News::Partitioned, News::Cut { .. } | News::Partitioned)
+            | (News::Healed { link: None }, News::Healed { .. }) => true,
+            (News::Cut { from, to, both: true }, News::Cut { from: one, to: other, .. }) => {
+                [(from, to), (to, from)].contains(&(one, other))
+            }
+            (News::Healed { .. }, _) => self == earlier,
+            _ => false,
+        }
+    }
 }
 
 impl<'a> Account<'a> {
     /// Returns the news of the present moment, for somebody who has not seen what led to it. An election ends it.
     pub fn latest_news(self) -> Option<News> {
-        let begins_election = |event: &Event| {
-            matches!(
-                event.kind,
-                EventKind::Fact(Fact::RoleChanged { to: RoleName::Candidate | RoleName::PreCandidate, .. })
-            )
-        };
         let events = self.milestones(0, self.since(BRIEFLY)).into_iter();
-        events
-            .take_while(|event| !begins_election(event))
-            .find_map(|event| news(event, self.world, self.past))
+        events.take_while(|event| !begins_election(event)).find_map(|event| self.news_in(event))
     }
 
     /// Returns the news from the event `seq` and the moment `at` on, in order, each with the number of its event.
     pub fn news_from(self, seq: u64, at: Micros) -> impl Iterator<Item = (News, u64)> {
         let events = self.milestones(seq, at).into_iter().rev();
-        events.filter_map(move |event| Some((news(event, self.world, self.past)?, event.seq)))
+        events.filter_map(move |event| Some((self.news_in(event)?, event.seq)))
     }
 
     /// Returns why a server has just stopped leading, if it has.
@@ -163,29 +168,26 @@ impl<'a> Account<'a> {
         of_fact(change, id, *term, self.world)
     }
 
+    pub(super) fn news_in(self, event: &Event) -> Option<News> {
+        news(event, self.world, self.past)
+    }
+
     /// Returns the events that may be news, the latest first.
-    fn milestones(self, seq: u64, at: Micros) -> Vec<&'a Event> {
+    pub(super) fn milestones(self, seq: u64, at: Micros) -> Vec<&'a Event> {
         let is_recent = |event: &&Event| event.seq >= seq && event.at >= at;
         let mut events: Vec<&Event> = self.past.important.milestones().rev().take_while(is_recent).collect();
         for request in self.past.important.requests().filter(is_recent) {
             events.insert(events.partition_point(|later| later.seq > request.seq), request);
         }
+        events.retain(|event| !(self.is_by_hand() && only_steers_move(event)));
         events
     }
 }
 
-/// Whether a screen reader tells of this event at once: an election, a crash, a fault or a violation.
-pub fn is_announced(event: &Event) -> bool {
+pub(super) fn begins_election(event: &Event) -> bool {
     matches!(
         event.kind,
-        EventKind::Fact(Fact::RoleChanged { to: RoleName::Leader | RoleName::Candidate, .. })
-            | EventKind::Crash { .. }
-            | EventKind::Restart { .. }
-            | EventKind::Wipe
-            | EventKind::Pause
-            | EventKind::Resume
-            | EventKind::Fault(_)
-            | EventKind::Violation(_)
+        EventKind::Fact(Fact::RoleChanged { to: RoleName::Candidate | RoleName::PreCandidate, .. })
     )
 }
 

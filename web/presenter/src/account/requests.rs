@@ -5,9 +5,11 @@ use mini_raft_core::kv::{Op, Outcome};
 use mini_raft_core::raft::{Index, NodeId};
 use mini_raft_core::sim::event::ClientError;
 use mini_raft_core::sim::{Client, Event, EventKind, NetworkPayload};
+use mini_raft_core::time::Micros;
 
 use super::data::op_of;
 use super::{A_WHILE, Account};
+use crate::text::is_you;
 
 /// A request that is open, or has lately ended.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -18,6 +20,19 @@ pub struct Request<'a> {
     pub progress: Progress<'a>,
     /// How its answer breaks a promise.
     pub flaw: Option<Flaw>,
+}
+
+/// A request of the user, however old.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct UserRequest<'a> {
+    pub number: u64,
+    pub request: Request<'a>,
+    /// How long it took, or has taken so far.
+    pub took: Micros,
+    /// The index at which it was answered.
+    pub index: Option<Index>,
+    /// The number of later requests that wait for its end.
+    pub queued: usize,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -53,6 +68,32 @@ impl<'a> Account<'a> {
         Some(Request { op: &operation.op, server, progress, flaw: None })
     }
 
+    /// Returns the remembered requests of the user, the newest first.
+    pub fn user_requests(self) -> impl Iterator<Item = UserRequest<'a>> {
+        let events = move || self.past.important.requests().rev();
+        events().filter_map(move |began| {
+            let EventKind::Invoke { request: number, ref op, .. } = began.kind else { return None };
+            let end = events().find_map(|event| match event.kind {
+                EventKind::Return { request, served_by, .. } if request == number => Some((event, served_by)),
+                _ => None,
+            });
+            if let Some((end, served_by)) = end {
+                let (took, index) = (end.at - began.at, served_by.map(|(_, index)| index));
+                return Some(UserRequest { number, request: self.ended_by(end)?, took, index, queued: 0 });
+            }
+            let is_busy = |client: &&Client| client.operation().is_some_and(|it| it.request == number);
+            let client = self.world.clients().find(|client| is_you(client.id())).filter(is_busy);
+            let waits = Request { op, server: None, progress: Progress::Waits, flaw: None };
+            Some(UserRequest {
+                number,
+                request: client.and_then(|client| self.request(client)).unwrap_or(waits),
+                took: self.world.now() - began.at,
+                index: None,
+                queued: client.map_or(0, Client::queued),
+            })
+        })
+    }
+
     fn waits_in_vain(self, own: &Client, server: NodeId) -> bool {
         let is_own = |payload: &NetworkPayload| match payload {
             NetworkPayload::Request { client, .. } | NetworkPayload::Reply { client, .. } => {
@@ -73,6 +114,12 @@ impl<'a> Account<'a> {
         let is_own =
             |event: &&Event| matches!(&event.kind, EventKind::Return { client, .. } if client == own.id());
         let event = self.past.important.milestones().rev().find(is_own)?;
+        // In a broken run, an earlier answer may be what a later one contradicts.
+        self.ended_by(event).filter(|_| event.at >= self.since(A_WHILE) || self.is_broken())
+    }
+
+    /// Returns the request that this event ends.
+    fn ended_by(self, event: &'a Event) -> Option<Request<'a>> {
         let EventKind::Return { op, result, served_by, .. } = &event.kind else { return None };
         let holds = |property| self.checks.status(property).holds();
         let flaw = if self.violations(Property::Linearizability).any(|(seq, _)| *seq == event.seq) {
@@ -85,13 +132,7 @@ impl<'a> Account<'a> {
             served_by.filter(|(_, index)| has_written && self.is_lost(op, *index)).map(|_| Flaw::Lost)
         };
         let server = served_by.map(|(node, _)| node);
-        // In a broken run, an earlier answer may be what a later one contradicts.
-        (event.at >= self.since(A_WHILE) || self.is_broken()).then_some(Request {
-            op,
-            server,
-            progress: Progress::Ended(result),
-            flaw,
-        })
+        Some(Request { op, server, progress: Progress::Ended(result), flaw })
     }
 
     /// Whether a leader that lacks committed entries lacks this write.

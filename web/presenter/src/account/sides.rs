@@ -68,3 +68,8 @@ pub fn joint_configuration(world: &World) -> Option<&Configuration> {
     let applied = is_own.then(|| &**leader.applied_configuration());
     [leader.configuration()].into_iter().chain(applied).find(|it| it.is_joint())
 }
+
+/// Whether the leader of a change of members no longer counts the old voters.
+pub fn are_old_voters_released(world: &World) -> bool {
+    world.leading().is_some_and(|leader| !leader.quorum_configuration().is_joint())
+}

@@ -10,6 +10,7 @@ use super::election::{
     SlowNetwork, can_elect, candidates, has_lost_disk, lost_too_many_disks, reaches, reaches_majority,
     slow_network, voting_node,
 };
+use super::sides::joint_configuration;
 use super::tally::Quorum;
 use super::{Account, servers};
 use crate::text::YOU;
@@ -80,6 +81,19 @@ impl State {
     /// Whether nothing can be committed until somebody mends the cluster.
     pub fn is_deadlock(&self) -> bool {
         matches!(self, State::TooFewRunning { .. } | State::DisksLost { .. } | State::Disconnected)
+    }
+
+    /// Whether a server asks for votes or pre-votes.
+    pub(super) fn is_election(&self) -> bool {
+        matches!(
+            self,
+            State::Candidate { .. }
+                | State::PreCandidate { .. }
+                | State::Rivals { .. }
+                | State::SplitVote { .. }
+                | State::Refused { .. }
+                | State::CandidateCutOff { .. }
+        )
     }
 
     /// Whether this is worth telling only because nothing else happens.
@@ -231,8 +245,9 @@ fn has_votes_left(world: &World, candidate: &Server) -> bool {
 /// Returns why no server can become the leader of a majority.
 fn deadlock(world: &World) -> Option<State> {
     let is_connected = world.machines().iter().any(|machine| reaches_majority(world, machine.id()));
-    // With broken links, the only servers that reach a majority may have old logs.
-    if is_connected && (!has_broken_link(world) || can_elect(world)) {
+    // With broken links, or during a change of members, the only servers that reach a majority may have old logs.
+    let may_be_old = has_broken_link(world) || joint_configuration(world).is_some();
+    if is_connected && (!may_be_old || can_elect(world)) {
         return None;
     }
     let all: Vec<NodeId> = world.machines().iter().map(Machine::id).collect();
@@ -243,7 +258,7 @@ fn deadlock(world: &World) -> Option<State> {
     let machines = || voters.iter().filter_map(|voter| world.machine(*voter));
     let running = voters.iter().filter(|voter| counts(**voter)).count();
     if voters.is_empty() || running * 2 > voters.len() {
-        return Some(State::Disconnected);
+        return (!is_connected || has_broken_link(world)).then_some(State::Disconnected);
     }
     let lost = machines().filter(|machine| has_lost_disk(world, machine)).count();
     let missing = machines().find(|machine| !counts(machine.id()) && !has_lost_disk(world, machine));

@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use super::hue;
-use crate::text::NO_OP_LABEL;
 
 /// What the border and the fill of an entry say.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -44,6 +43,8 @@ pub struct EntryView {
     pub term: u64,
     /// Its content. Without one, the entry shows only its term.
     pub label: Arc<str>,
+    /// Whether it is a no-op. Scripts and screen readers get its label, but it shows only its term.
+    pub is_noop: bool,
     /// Its border and fill.
     pub mark: Mark,
     /// Dotted, with the tag "RAM" where that matters: it is not on the server's disk yet.
@@ -77,7 +78,7 @@ impl EntryView {
         let mut attributes = vec![
             ("data-hue", hue(self.term).map(|hue| hue.to_string())),
             ("data-look", Some(self.mark.name().to_owned())),
-            ("data-empty", matches!(&*self.label, "" | NO_OP_LABEL).then(String::new)),
+            ("data-empty", (self.is_noop || self.label.is_empty()).then(String::new)),
             ("data-unsynced", self.is_unsynced.then(String::new)),
             ("data-skipped", self.is_skipped.then(String::new)),
             ("data-safe", self.is_safe.map(|is_safe| if is_safe { "yes" } else { "no" }.to_owned())),

@@ -103,7 +103,7 @@ impl ImportantEvents {
     }
 
     /// The events about the user's requests.
-    pub fn requests(&self) -> impl Iterator<Item = &Event> {
+    pub fn requests(&self) -> impl DoubleEndedIterator<Item = &Event> {
         self.requests.iter()
     }
 

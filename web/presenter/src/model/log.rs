@@ -86,6 +86,7 @@ pub struct LogCell {
     pub term: u64,
     /// Its content, in a few characters.
     pub label: Arc<str>,
+    pub is_noop: bool,
 }
 
 /// The state of a log entry on one node.
@@ -143,6 +144,7 @@ impl LogIndexes {
         let mark = if cell.index <= self.known { Mark::Committed } else { Mark::Open };
         EntryView {
             label: if cell.index > self.only_terms { cell.label.clone() } else { Arc::default() },
+            is_noop: cell.is_noop,
             is_unsynced: cell.index > self.durable,
             ..EntryView::new(cell.term, mark)
         }
@@ -215,7 +217,12 @@ fn cells<'a>(
                 _ => label(&entry.payload).into(),
             };
             labels.insert(entry.index, (&entry.payload, label.clone()));
-            LogCell { index: entry.index.0, term: entry.term.0, label }
+            LogCell {
+                index: entry.index.0,
+                term: entry.term.0,
+                label,
+                is_noop: entry.payload == Payload::Noop,
+            }
         })
         .collect()
 }

@@ -26,6 +26,14 @@ impl PageView {
         }
     }
 
+    pub fn label(self) -> &'static str {
+        match self {
+            PageView::Play => "Play",
+            PageView::Learn => "Learn",
+            PageView::Laboratory => "Laboratory",
+        }
+    }
+
     pub fn named(name: &str) -> Option<PageView> {
         PageView::ALL.into_iter().find(|view| view.name() == name)
     }

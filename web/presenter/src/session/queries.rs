@@ -28,9 +28,7 @@ impl PageSession {
 
     /// The account of the present moment.
     pub fn account(&self) -> Account<'_> {
-        let run = self.run().present();
-        let move_began_at = run.journal().last().map(|(at, _)| *at).filter(|_| self.run().is_by_hand());
-        Account::new(run, self.past(), move_began_at)
+        self.run().account()
     }
 
     /// Whether the session shows a simulation, a recording, a message log or a live cluster.

@@ -6,8 +6,8 @@ use mini_raft_course::typed_logs::TypedNames;
 
 use super::course::Course;
 use super::player::Player;
-use crate::text;
 use crate::text::settings::SETTINGS;
+use crate::{released, text};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SettingsView {
@@ -61,8 +61,7 @@ fn with_settings(scenario: &Scenario, typed: Vec<String>) -> Result<Scenario, Se
                 other.key_moments = by_hand::opening(&other);
                 let about = format!("{}, with other settings than its own.", text::scenario(&other.name));
                 other.about = TypedNames::of(scenario).after(&about);
-                let name =
-                    format!("{}, changed", other.name.strip_suffix(", changed").unwrap_or(&other.name));
+                let name = released::changed_name(&other.name);
                 if name.len() <= limits::LABEL_BYTES {
                     other.name = name;
                 }
@@ -82,8 +81,12 @@ fn refused(values: Vec<String>, mistakes: Mistakes) -> SettingsView {
         match SETTINGS.iter().position(|setting| of(setting.path)) {
             Some(field) => view.field_errors[field] = mistake.problem,
             None if view.error.is_empty() => {
-                let what = if mistake.place.starts_with("initial") { "given logs" } else { "steps" };
-                view.error = format!("The scenario's {what} are impossible with these settings: {mistake}");
+                view.error = match mistake.place.starts_with("initial") {
+                    true => {
+                        format!("The scenario's given logs are impossible with these settings: {mistake}")
+                    }
+                    false => format!("The scenario's steps are impossible with these settings: {mistake}"),
+                };
             }
             None => {}
         }

@@ -4,7 +4,7 @@ use mini_raft_core::sim::Command;
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::{Branch, BranchId, Branches, Origin};
 
-use super::{command, moment, plural};
+use super::{command, moment};
 use crate::model::Names;
 use crate::msg::Direction;
 
@@ -16,8 +16,11 @@ pub const GOES_ON: &str = "The scenario goes on here.";
 
 /// Says how many steps the scenario still has, and describes the first of them.
 pub fn steps_follow(count: usize, (at, first): &(Micros, Command)) -> String {
-    let steps = plural(count as u64, "more step", "more steps");
-    format!("It has {steps}, the next at {}: {}.", moment(*at), command(first))
+    let (moment, step) = (moment(*at), command(first));
+    match count {
+        1 => format!("It has 1 more step, the next at {moment}: {step}."),
+        _ => format!("It has {} more steps, the next at {moment}: {step}.", super::count(count as u64)),
+    }
 }
 
 /// Label of the button that removes the scenario's later steps and keeps the run.

@@ -5,7 +5,7 @@ use mini_raft_core::scenario::{Check, EntryIs, EventLike, LeaderIs, RunningAre};
 use mini_raft_core::sim::{Flight, Machine, NetworkPayload, Status, World};
 use serde_json::Value;
 
-use super::{listed, plural, property, role, span, subject, target};
+use super::{listed, names, property, span, target};
 
 /// Describes a condition as a clause: `node-3 leads`.
 pub fn clause(check: &Check) -> String {
@@ -14,26 +14,35 @@ pub fn clause(check: &Check) -> String {
         Check::Leader(LeaderIs::Someone) => "a server leads".to_owned(),
         Check::Leader(LeaderIs::NoOne) => "nobody leads".to_owned(),
         Check::Leader(LeaderIs::Node(node)) => format!("{node} leads"),
-        Check::Leaders(count) => format!("exactly {}", plural(*count, "server leads", "servers lead")),
+        Check::Leaders(1) => "exactly 1 server leads".to_owned(),
+        Check::Leaders(count) => format!("exactly {count} servers lead"),
         Check::Term(term) => format!("the highest term is {term}"),
         Check::TermAtLeast(term) => format!("a server reaches term {term}"),
         Check::CommittedAtLeast(index) => format!("entry {index} is committed"),
         Check::Applied { node, key, value: Some(value) } => format!("{} has {key} = {value}", target(*node)),
         Check::Applied { node, key, value: None } => format!("{} has no value for {key}", target(*node)),
-        Check::Role { node, role: wanted } => format!("{} is {}", target(*node), role(*wanted)),
+        Check::Role { node, role } => match (target(*node), role) {
+            (node, RoleName::Follower) => format!("{node} is a follower"),
+            (node, RoleName::PreCandidate) => format!("{node} is a pre-candidate"),
+            (node, RoleName::Candidate) => format!("{node} is a candidate"),
+            (node, RoleName::Leader) => format!("{node} is the leader"),
+        },
         Check::Violations(broken) if broken.is_empty() => "every promise holds".to_owned(),
         Check::Violations(broken) => {
             format!("the run breaks {}", listed(broken.iter().map(|name| property(name)).collect()))
         }
-        Check::Running(RunningAre::Count(count)) => {
-            format!("exactly {}", plural(*count, "server runs", "servers run"))
-        }
-        Check::Running(RunningAre::These(nodes)) if nodes.is_empty() => "no server runs".to_owned(),
-        Check::Running(RunningAre::These(nodes)) => format!("only {}", subject(nodes, "runs", "run")),
-        Check::Entry(wanted @ EntryIs { on: 0, .. }) => format!("no log has {}", entry(wanted)),
-        Check::Entry(wanted) => {
-            format!("exactly {} {}", plural(wanted.on, "log has", "logs have"), entry(wanted))
-        }
+        Check::Running(RunningAre::Count(1)) => "exactly 1 server runs".to_owned(),
+        Check::Running(RunningAre::Count(count)) => format!("exactly {count} servers run"),
+        Check::Running(RunningAre::These(nodes)) => match &nodes[..] {
+            [] => "no server runs".to_owned(),
+            [node] => format!("only {node} runs"),
+            _ => format!("only {} run", names(nodes)),
+        },
+        Check::Entry(wanted) => match wanted.on {
+            0 => format!("no log has {}", entry(wanted)),
+            1 => format!("exactly 1 log has {}", entry(wanted)),
+            count => format!("exactly {count} logs have {}", entry(wanted)),
+        },
         Check::Event(wanted) => event(wanted),
         Check::Passed(time) => format!("{} pass", span(*time)),
         Check::All(list) => joined(list, " and "),
@@ -64,20 +73,27 @@ pub fn present(check: &Check, world: &World) -> Option<String> {
     Some(match check {
         Check::Running(_) => match &those(&|machine| !runs(machine))[..] {
             [] => "All servers run.".to_owned(),
-            stopped => format!("{} stopped.", subject(stopped, "is", "are")),
+            [stopped] => format!("{stopped} is stopped."),
+            stopped => format!("{} are stopped.", names(stopped)),
         },
         Check::Leader(_) | Check::Leaders(_) => {
             match &those(&|it| runs(it) && it.node().is_some_and(|node| node.role() == RoleName::Leader))[..]
             {
                 [] => "Nobody leads now.".to_owned(),
-                leaders => format!("{} now.", subject(leaders, "leads", "lead")),
+                [leader] => format!("{leader} leads now."),
+                leaders => format!("{} lead now.", names(leaders)),
             }
         }
         Check::Entry(wanted) => {
             let is_in =
                 |on: &u64| Check::Entry(EntryIs { on: *on, ..wanted.clone() }).judge(world, &[]).is_ok();
             let count = (0..=world.machines().len() as u64).find(is_in)?;
-            format!("{} it{} now.", plural(count, "log has", "logs have"), times(wanted))
+            match (count, wanted.times) {
+                (1, 1) => "1 log has it now.".to_owned(),
+                (_, 1) => format!("{count} logs have it now."),
+                (1, times) => format!("1 log has it {times} times now."),
+                (_, times) => format!("{count} logs have it {times} times now."),
+            }
         }
         // Other messages are sent again and again.
         Check::Event(event)
@@ -96,19 +112,20 @@ pub fn present(check: &Check, world: &World) -> Option<String> {
     })
 }
 
-fn entry(entry: &EntryIs) -> String {
-    let name = entry.index.map_or("an entry".to_owned(), |index| format!("entry {index}"));
-    let term = entry.term.map(|term| format!(" of term {term}")).unwrap_or_default();
-    let content = match (&entry.key, &entry.value) {
-        (Some(key), Some(value)) => format!(" with {key} = {value}"),
-        (Some(word), None) | (None, Some(word)) => format!(" with {word}"),
-        (None, None) => String::new(),
+/// Names the entry that a condition asks for.
+fn entry(wanted: &EntryIs) -> String {
+    let entry = match (wanted.index, wanted.term) {
+        (Some(index), Some(term)) => format!("entry {index} of term {term}"),
+        (Some(index), None) => format!("entry {index}"),
+        (None, Some(term)) => format!("an entry of term {term}"),
+        (None, None) => "an entry".to_owned(),
     };
-    format!("{name}{term}{content}{}", times(entry))
-}
-
-fn times(entry: &EntryIs) -> String {
-    if entry.times == 1 { String::new() } else { format!(" {} times", entry.times) }
+    let entry = match (&wanted.key, &wanted.value) {
+        (Some(key), Some(value)) => format!("{entry} with {key} = {value}"),
+        (Some(word), None) | (None, Some(word)) => format!("{entry} with {word}"),
+        (None, None) => entry,
+    };
+    if wanted.times == 1 { entry } else { format!("{entry} {} times", wanted.times) }
 }
 
 /// The fields for which the clause has no place follow in brackets, so that it hides no demand.
@@ -121,16 +138,18 @@ fn event(event: &EventLike) -> String {
     let has = |name| event.fields().contains_key(name);
     let mut words = match event.ev() {
         ev @ ("invoke" | "return") => {
-            let verb = match ev {
-                "invoke" => "sends",
-                _ => match &*field("ok", "") {
-                    "true" => "is done with",
-                    "false" => "fails with",
-                    _ => "ends",
-                },
+            let (op, key) = (field("op", "a request for"), field("key", "any key"));
+            let request = if has("value") {
+                format!("{op} {key} = {}", field("value", ""))
+            } else {
+                format!("{op} {key}")
             };
-            let value = if has("value") { format!(" = {}", field("value", "")) } else { String::new() };
-            format!("a client {verb} {} {}{value}", field("op", "a request for"), field("key", "any key"))
+            match (ev == "return").then(|| field("ok", "")).as_deref() {
+                None => format!("a client sends {request}"),
+                Some("true") => format!("a client is done with {request}"),
+                Some("false") => format!("a client fails with {request}"),
+                Some(_) => format!("a client ends {request}"),
+            }
         }
         "send" => format!("{} sends {}", field("from", "somebody"), field("kind", "a message")),
         "deliver" => format!("{} gets {}", field("to", "somebody"), field("kind", "a message")),
@@ -138,26 +157,29 @@ fn event(event: &EventLike) -> String {
         "violation" => format!("the run breaks {}", field("property", "a promise")),
         "fault" => format!("you use {}", field("do", "an action")),
         ev => {
-            let does = match ev {
-                "role" if has("role") => &format!("becomes {}", field("role", "")),
-                "role" => "changes its role or its term",
-                "vote" => &format!("votes for {}", field("for", "a candidate")),
-                "truncate" => "removes entries",
-                "sync" => "writes to its disk",
-                "commit" => "commits an entry",
-                "apply" => "applies an entry",
-                "snapshot" => "has a new snapshot",
-                "config" => "hears of new members",
-                "crash" => "crashes",
-                "wipe" => "loses its disk",
-                // These are "restart", "pause" and "resume".
-                verb => &format!("{verb}s"),
-            };
-            format!("{} {does}", field("node", "a server"))
+            let node = field("node", "a server");
+            match ev {
+                "role" if has("role") => format!("{node} becomes {}", field("role", "")),
+                "role" => format!("{node} changes its role or its term"),
+                "vote" => format!("{node} votes for {}", field("for", "a candidate")),
+                "append" => format!("{node} appends"),
+                "truncate" => format!("{node} removes entries"),
+                "sync" => format!("{node} writes to its disk"),
+                "commit" => format!("{node} commits an entry"),
+                "apply" => format!("{node} applies an entry"),
+                "snapshot" => format!("{node} has a new snapshot"),
+                "config" => format!("{node} hears of new members"),
+                "crash" => format!("{node} crashes"),
+                "wipe" => format!("{node} loses its disk"),
+                "restart" => format!("{node} restarts"),
+                "pause" => format!("{node} pauses"),
+                "resume" => format!("{node} resumes"),
+                other => format!("{node} has the event “{other}”"),
+            }
         }
     };
     if has("term") {
-        words += &format!(" in term {}", field("term", ""));
+        words = format!("{words} in term {}", field("term", ""));
     }
     let others = event.fields().iter().filter(|(name, _)| !used.contains(&name.as_str()));
     let others: Vec<String> = others.map(named_value).collect();

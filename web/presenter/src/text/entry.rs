@@ -4,7 +4,7 @@ use mini_raft_core::raft::{EntryId, NodeId};
 use mini_raft_course::what_if::repair::Back;
 use mini_raft_course::what_if::risk::{Risk, Rival};
 
-use super::{entries, listed, log_end, names, plural, vote};
+use super::{entries, listed, log_end, names, vote};
 use crate::account::commit::Fate;
 use crate::account::difference::Difference;
 use crate::account::logs::LogNews;
@@ -49,7 +49,11 @@ pub fn news(node: NodeId, news: &LogNews, name: &dyn Fn(EntryId) -> String) -> S
                 entry.term
             )
         }
-        LogNews::Rival { entry, back } => threat(node, &name(entry), back) + ".",
+        LogNews::Rival { entry, back } => match (name(entry), back) {
+            (entry, None) => format!("{node} could still replace {entry}."),
+            (entry, Some(Back::Itself)) => format!("{node} could still replace {entry} once it is back."),
+            (entry, Some(Back::All)) => format!("{node} could still replace {entry} once all are back."),
+        },
         LogNews::LostDisk => format!("{node} lost its disk: its copies do not count."),
         LogNews::Lacks { by: Some(by), .. } => format!("{node} lacks the entry that {by} committed."),
         LogNews::Lacks { by: None, .. } => format!("{node} lacks the entry that a leader committed."),
@@ -84,14 +88,15 @@ pub fn difference(difference: Difference) -> String {
 
 /// Says on how many of the servers an entry is, and what may yet become of it.
 pub fn fate(fate: &Fate, servers: usize) -> String {
-    let (entry, copies) = (super::capital(log_end(fate.entry)), fate.copies);
-    let servers = plural(servers as u64, "server", "servers");
+    let (EntryId { index, term }, copies) = (fate.entry, fate.copies);
+    let place = match servers {
+        1 => format!("Entry {index} of term {term} is on {copies} of 1 server."),
+        _ => format!("Entry {index} of term {term} is on {copies} of {servers} servers."),
+    };
     match &fate.risk {
-        Risk::Rival(rival) => {
-            format!("{entry} is on {copies} of {servers}, and {}.", threat(rival.node, "it", fate.back))
-        }
-        _ if fate.is_committed => format!("{entry} is on {copies} of {servers}, and it is committed."),
-        _ => format!("{entry} is on {copies} of {servers}, and no leader of this run has committed it."),
+        Risk::Rival(rival) => format!("{place} {}", threat(rival.node, fate.back)),
+        _ if fate.is_committed => format!("{place} It is committed."),
+        _ => format!("{place} No leader of this run has committed it."),
     }
 }
 
@@ -110,11 +115,11 @@ pub fn risk(fate: &Fate) -> String {
             "An entry is already committed at this index, but the recording does not show which one."
         }
         Risk::Rival(Rival { node, voters, .. }) => {
-            let threat = threat(*node, "it", fate.back);
+            let threat = threat(*node, fate.back);
             return match voters.len() {
-                0 => format!("Yes: {threat}. It does not have the entry, and its own vote is enough."),
+                0 => format!("Yes: {threat} It does not have the entry, and its own vote is enough."),
                 _ => format!(
-                    "Yes: {threat}. It does not have the entry, and {} would vote for it.",
+                    "Yes: {threat} It does not have the entry, and {} would vote for it.",
                     names(voters)
                 ),
             };
@@ -135,7 +140,7 @@ pub fn risk(fate: &Fate) -> String {
 pub fn risk_briefly(fate: &Fate) -> String {
     match &fate.risk {
         Risk::Safe => "Every server that can still win has it.".to_owned(),
-        Risk::Rival(rival) => threat(rival.node, "it", fate.back) + ".",
+        Risk::Rival(rival) => threat(rival.node, fate.back),
         // A lesson asks about such an entry only if a run shows its loss.
         Risk::Undecided => "A server without it can still be elected, and replace it.".to_owned(),
         _ => risk(fate),
@@ -150,11 +155,11 @@ pub fn once(back: Back) -> &'static str {
     }
 }
 
-/// Says that a rival could replace an entry, as a clause.
-fn threat(rival: NodeId, entry: &str, back: Option<Back>) -> String {
+/// Says that a rival could replace the entry of which the sentence before speaks.
+fn threat(rival: NodeId, back: Option<Back>) -> String {
     match back {
-        None => format!("{rival} could still replace {entry}"),
-        Some(Back::Itself) => format!("{rival} could still replace {entry} once it is back"),
-        Some(Back::All) => format!("{rival} could still replace {entry} once all are back"),
+        None => format!("{rival} could still replace it."),
+        Some(Back::Itself) => format!("{rival} could still replace it once it is back."),
+        Some(Back::All) => format!("{rival} could still replace it once all are back."),
     }
 }

@@ -1,7 +1,7 @@
 //! Descriptions of events and commands.
 
-use mini_raft_core::kv::{ClientId, Outcome};
-use mini_raft_core::raft::{Fact, Index, NodeId, RoleName};
+use mini_raft_core::kv::Outcome;
+use mini_raft_core::raft::{Index, NodeId};
 use mini_raft_core::sim::command::{MessageFilter, TimerMove};
 use mini_raft_core::sim::event::{ClientError, SnapshotOrigin};
 use mini_raft_core::sim::{Command, DropReason, Endpoint, Event, EventKind, Target};
@@ -9,9 +9,9 @@ use mini_raft_core::sim::{Command, DropReason, Endpoint, Event, EventKind, Targe
 use super::fact::fact;
 use super::sentence::{Sentence, detailed, plain};
 use super::{
-    capital, entries, finding, is_you, log_end, message_name, op, payload_label, percent, property, span,
-    target,
+    capital, entries, is_you, log_end, message_name, op, payload_label, percent, property, span, target,
 };
+use crate::released::finding;
 
 /// Describes an event in a sentence.
 pub fn event(event: &Event) -> String {
@@ -61,18 +61,27 @@ fn sentence(event: &Event) -> Sentence {
                 plain(format!("{node} installs the leader's snapshot up to {}", log_end(*last_included)))
             }
         },
-        EventKind::Send { from, to, payload, .. } => {
-            let sends = match from {
-                Endpoint::Client(client) => client_with_verb(client, "send", "sends"),
-                Endpoint::Node(node) => format!("{node} sends"),
-            };
-            detailed(format!("{sends} {to} a message"), format!("{}.", message_name(payload)))
-        }
-        EventKind::Deliver { from, to, payload, .. } => {
-            detailed(format!("{} reaches {to}", message_of(from)), format!("{}.", message_name(payload)))
-        }
+        EventKind::Send { from, to, payload, .. } => detailed(
+            if is_user(from) {
+                format!("You send {to} a message")
+            } else {
+                format!("{from} sends {to} a message")
+            },
+            format!("{}.", message_name(payload)),
+        ),
+        EventKind::Deliver { from, to, payload, .. } => detailed(
+            if is_user(from) {
+                format!("Your message reaches {to}")
+            } else {
+                format!("A message of {from} reaches {to}")
+            },
+            format!("{}.", message_name(payload)),
+        ),
         EventKind::Drop { from, to, payload, why, .. } => detailed(
-            format!("{} does not reach {to}, {}", message_of(from), drop_reason(*why)),
+            match (is_user(from), drop_reason(*why)) {
+                (true, why) => format!("Your message does not reach {to} ({why})"),
+                (false, why) => format!("A message of {from} does not reach {to} ({why})"),
+            },
             format!("{}.", message_name(payload)),
         ),
         EventKind::Crash { lost: None } => plain(format!("{node} crashes; all of its log was on disk")),
@@ -80,17 +89,15 @@ fn sentence(event: &Event) -> Sentence {
             format!("{node} crashes, and loses what was not on disk"),
             format!("its log from {first} on."),
         ),
-        EventKind::Restart { hard_state, last, snapshot_index } => {
-            let snapshot = if *snapshot_index == Index::ZERO {
-                String::new()
-            } else {
-                format!(", a snapshot up to {snapshot_index}")
-            };
-            detailed(
-                format!("{node} restarts with what its disk holds"),
-                format!("term {}{snapshot}, a log up to {}.", hard_state.current_term, last.index),
-            )
-        }
+        EventKind::Restart { hard_state, last, snapshot_index } => detailed(
+            format!("{node} restarts with what its disk holds"),
+            match (hard_state.current_term, *snapshot_index, last.index) {
+                (term, Index::ZERO, last) => format!("term {term}, a log up to {last}."),
+                (term, snapshot, last) => {
+                    format!("term {term}, a snapshot up to {snapshot}, a log up to {last}.")
+                }
+            },
+        ),
         EventKind::Sight { node: seen, .. } => detailed(
             format!(
                 "{node} is {} in term {}, with a log up to {}",
@@ -107,26 +114,35 @@ fn sentence(event: &Event) -> Sentence {
             detailed("The network is split".to_owned(), format!("{}.", sides(groups)))
         }
         EventKind::Fault(done) => plain(capital(command(done))),
-        EventKind::Invoke { client, op: asked, .. } => {
-            plain(format!("{} to {}", client_with_verb(client, "want", "wants"), op(asked)))
-        }
+        EventKind::Invoke { client, op: asked, .. } => plain(match is_you(client) {
+            true => format!("You want to {}", op(asked)),
+            false => format!("{client} wants to {}", op(asked)),
+        }),
         EventKind::Return { client, op: asked, result, served_by, .. } => {
-            let by =
-                served_by.map_or_else(String::new, |(node, index)| format!(", by {node} at index {index}"));
-            match result {
-                Ok(came_to) => detailed(
-                    format!("{} answered{by}", client_with_verb(client, "are", "is")),
-                    format!("{}, {}.", op(asked), outcome(came_to)),
-                ),
-                Err(ClientError::Rejected) => detailed(
-                    format!("{} refused{by}", client_with_verb(client, "are", "is")),
-                    format!("{}. It was not done.", op(asked)),
-                ),
-                Err(ClientError::Unknown) => detailed(
-                    format!("{} up", client_with_verb(client, "give", "gives")),
-                    format!("{}. It may or may not have been done.", op(asked)),
-                ),
-            }
+            let brief = match (result, served_by, is_you(client)) {
+                (Ok(_), Some((by, index)), true) => format!("You are answered, by {by} at index {index}"),
+                (Ok(_), Some((by, index)), false) => {
+                    format!("{client} is answered, by {by} at index {index}")
+                }
+                (Ok(_), None, true) => "You are answered".to_owned(),
+                (Ok(_), None, false) => format!("{client} is answered"),
+                (Err(ClientError::Rejected), Some((by, index)), true) => {
+                    format!("You are refused, by {by} at index {index}")
+                }
+                (Err(ClientError::Rejected), Some((by, index)), false) => {
+                    format!("{client} is refused, by {by} at index {index}")
+                }
+                (Err(ClientError::Rejected), None, true) => "You are refused".to_owned(),
+                (Err(ClientError::Rejected), None, false) => format!("{client} is refused"),
+                (Err(ClientError::Unknown), _, true) => "You give up".to_owned(),
+                (Err(ClientError::Unknown), _, false) => format!("{client} gives up"),
+            };
+            let details = match result {
+                Ok(came_to) => format!("{}, {}.", op(asked), outcome(came_to)),
+                Err(ClientError::Rejected) => format!("{}. It was not done.", op(asked)),
+                Err(ClientError::Unknown) => format!("{}. It may or may not have been done.", op(asked)),
+            };
+            detailed(brief, details)
         }
         EventKind::Skipped { step, why } => {
             detailed(format!("Step {} of the scenario is skipped", step + 1), format!("{why}."))
@@ -137,28 +153,6 @@ fn sentence(event: &Event) -> Sentence {
     }
 }
 
-/// Describes an event that a screen reader announces at once. An election is told without its values.
-pub fn announcement(happened: &Event) -> String {
-    match (&happened.kind, happened.node) {
-        (EventKind::Fact(Fact::RoleChanged { to: RoleName::Leader, term, .. }), Some(node)) => {
-            format!("{node} leads term {term}.")
-        }
-        (EventKind::Fact(Fact::RoleChanged { to: RoleName::Candidate, term, .. }), Some(node)) => {
-            format!("{node} is a candidate in term {term}.")
-        }
-        _ => event(happened),
-    }
-}
-
-/// The ends of sentences that say that several links were cut, or were healed.
-pub const LINKS_CHANGED: [&str; 2] = ["are cut", "work again"];
-
-/// Returns the summary of new commits that screen readers announce from time to time.
-pub fn committed(first: Index, last: Index) -> String {
-    let verb = if last > first { "are" } else { "is" };
-    capital(format!("{} {verb} committed.", entries(first, last)))
-}
-
 /// Describes a command of the user or of a scenario as a clause: `the link from node-1 to node-3 is cut`.
 pub fn command(done: &Command) -> String {
     match done {
@@ -167,13 +161,17 @@ pub fn command(done: &Command) -> String {
         Command::Wipe { node } => format!("{} loses its disk", target(*node)),
         Command::Pause { node } => format!("{} is paused", target(*node)),
         Command::Resume { node } => format!("{} goes on", target(*node)),
-        Command::Cut { from, to, both } => {
-            format!("the link {} is cut", ends(target(*from), target(*to), *both))
+        Command::Cut { from, to, both: true } => {
+            format!("the link between {} and {} is cut", target(*from), target(*to))
+        }
+        Command::Cut { from, to, both: false } => {
+            format!("the link from {} to {} is cut", target(*from), target(*to))
         }
         Command::Heal { link: None } => "all links work again".to_owned(),
-        Command::Heal { link: Some(link) } => {
-            format!("the link {} works again", ends(target(link.from), target(link.to), link.both))
-        }
+        Command::Heal { link: Some(link) } => match (target(link.from), target(link.to), link.both) {
+            (one, other, true) => format!("the link between {one} and {other} works again"),
+            (from, to, false) => format!("the link from {from} to {to} works again"),
+        },
         Command::Partition { groups } => format!("the network is split: {}", sides(groups)),
         Command::Network { from, to, change } => {
             let position = match (from, to) {
@@ -207,8 +205,13 @@ pub fn command(done: &Command) -> String {
         Command::Timers { how: TimerMove::Align } => "the election timers are set to one moment".to_owned(),
         Command::Chance { seed } => format!("random choices continue with seed {seed}"),
         Command::Request { client, op: asked, to, once } => {
-            let alone = if *once { " alone" } else { "" };
-            format!("{} {}{alone} to {}", client_with_verb(client, "ask", "asks"), target(*to), op(asked))
+            let (to, asked) = (target(*to), op(asked));
+            match (is_you(client), once) {
+                (true, true) => format!("You ask {to} alone to {asked}"),
+                (true, false) => format!("You ask {to} to {asked}"),
+                (false, true) => format!("{client} asks {to} alone to {asked}"),
+                (false, false) => format!("{client} asks {to} to {asked}"),
+            }
         }
         Command::Members { add, remove, learners } => {
             let part = |verb: &str, nodes: &[Target]| {
@@ -239,17 +242,8 @@ fn targets(nodes: &[Target]) -> String {
     names.join(", ")
 }
 
-/// Returns a client as the subject of a sentence, with its verb: `c1 asks`, or `You ask` for the user's own client id.
-pub(super) fn client_with_verb(client: &ClientId, second_person: &str, third_person: &str) -> String {
-    if is_you(client) { format!("You {second_person}") } else { format!("{client} {third_person}") }
-}
-
-/// Returns a message as the subject of a sentence: `A message of c1`, or `Your message` for the user's own client id.
-fn message_of(from: &Endpoint) -> String {
-    match from {
-        Endpoint::Client(client) if is_you(client) => "Your message".to_owned(),
-        from => format!("A message of {from}"),
-    }
+fn is_user(sender: &Endpoint) -> bool {
+    matches!(sender, Endpoint::Client(client) if is_you(client))
 }
 
 /// Describes the outcome of an operation as a clause.
@@ -267,10 +261,6 @@ pub fn outcome(came_to: &Outcome) -> String {
     }
 }
 
-fn ends(from: String, to: String, both: bool) -> String {
-    if both { format!("between {from} and {to}") } else { format!("from {from} to {to}") }
-}
-
 fn messages(filter: &MessageFilter) -> String {
     if let Some(id) = filter.id {
         return format!("message {id} is");
@@ -284,25 +274,25 @@ fn messages(filter: &MessageFilter) -> String {
     }
 }
 
+/// Says why a message is lost, as a remark that stands alone.
 pub(crate) fn drop_reason(why: DropReason) -> &'static str {
     match why {
         DropReason::Lost => "lost by chance",
-        DropReason::Cut => "since the link is cut",
-        DropReason::Down => "which is down",
+        DropReason::Cut => "the link is cut",
+        DropReason::Down => "the receiver is down",
         DropReason::ByHand => "dropped on purpose",
-        DropReason::Full => "since the link is full",
+        DropReason::Full => "the link is full",
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::kv::Op;
-    use mini_raft_core::raft::{EntryId, RoleReason, Term};
+    use mini_raft_core::kv::{ClientId, Op};
+    use mini_raft_core::raft::Term;
     use mini_raft_core::sim::Target;
     use mini_raft_core::time::Micros;
 
     use super::*;
-    use crate::account::news::is_announced;
     use crate::text::YOU;
 
     fn at_node(node: u32, kind: EventKind) -> Event {
@@ -321,33 +311,6 @@ mod tests {
         let op = Op::Set { key: "user: 1".into(), value: "Ada".into() };
         let kind = EventKind::Invoke { client: ClientId::new(YOU), request: 1, op };
         assert_eq!(brief_event(&at_node(0, kind)), "You want to set “user: 1” to “Ada”");
-    }
-
-    #[test]
-    fn elections_are_announced_at_once_commits_now_and_then_and_deliveries_never() {
-        let elected = at_node(
-            1,
-            EventKind::Fact(Fact::RoleChanged {
-                from: RoleName::Candidate,
-                to: RoleName::Leader,
-                term: Term(3),
-                why: RoleReason::ElectionWon { votes: 3, needed: 3 },
-            }),
-        );
-        assert_eq!(announcement(&elected), "node-1 leads term 3.");
-        assert!(is_announced(&elected));
-        let at_leader = at_node(
-            1,
-            EventKind::Fact(Fact::Committed {
-                from: Index(4),
-                to: Index(6),
-                holders: vec![NodeId(0), NodeId(1), NodeId(2)],
-                needed: 3,
-            }),
-        );
-        assert!(!is_announced(&at_leader));
-        assert_eq!(committed(Index(5), Index(6)), "Entries 5 to 6 are committed.");
-        assert!(!is_announced(&at_node(1, EventKind::Sync { last: EntryId::new(3, 6) })));
     }
 
     #[test]

@@ -3,7 +3,7 @@
 use mini_raft_core::raft::{Fact, NodeId, Refusal, RoleName, RoleReason};
 
 use super::sentence::{Sentence, detailed, plain};
-use super::{entries, log_end, names, plural, role, vote};
+use super::{entries, log_end, names, vote};
 
 /// Describes a fact about `node` in a sentence.
 pub(super) fn fact(node: NodeId, fact: &Fact) -> Sentence {
@@ -15,42 +15,41 @@ pub(super) fn fact(node: NodeId, fact: &Fact) -> Sentence {
             plain(format!("{node} has heard from no leader when its election timer runs out"))
         }
         Fact::RoleChanged { from, to, term, why } => {
-            let change = match (from, to) {
-                (_, RoleName::Leader) => format!("becomes the leader of term {term}"),
-                (from, to) if from == to => format!("moves to term {term} and stays {}", role(*to)),
-                (_, to) => format!("becomes {} in term {term}", role(*to)),
+            let change = match (to, from == to) {
+                (RoleName::Leader, _) => format!("{node} becomes the leader of term {term}"),
+                (RoleName::Follower, true) => format!("{node} moves to term {term} and stays a follower"),
+                (RoleName::PreCandidate, true) => {
+                    format!("{node} moves to term {term} and stays a pre-candidate")
+                }
+                (RoleName::Candidate, true) => format!("{node} moves to term {term} and stays a candidate"),
+                (RoleName::Follower, false) => format!("{node} becomes a follower in term {term}"),
+                (RoleName::PreCandidate, false) => format!("{node} becomes a pre-candidate in term {term}"),
+                (RoleName::Candidate, false) => format!("{node} becomes a candidate in term {term}"),
             };
-            detailed(format!("{node} {change}"), format!("{}.", reason(why)))
+            detailed(change, format!("{}.", reason(why)))
         }
-        Fact::ElectionNotStarted { lost_disk } => {
-            let why = if *lost_disk { "lost its disk" } else { "has no vote" };
-            detailed(format!("{node} starts no election"), format!("it {why}."))
-        }
-        Fact::VoteGranted { candidate, campaign_term, pre_vote, ours, theirs } => {
-            let does = if *pre_vote { "would vote" } else { "votes" };
-            detailed(
-                format!("{node} {does} for {candidate} in term {campaign_term}"),
-                format!(
-                    "its own log ends with {}, the candidate's with {}.",
-                    log_end(*ours),
-                    log_end(*theirs)
-                ),
-            )
-        }
+        Fact::ElectionNotStarted { lost_disk } => detailed(
+            format!("{node} starts no election"),
+            if *lost_disk { "it lost its disk." } else { "it has no vote." },
+        ),
+        Fact::VoteGranted { candidate, campaign_term, pre_vote, ours, theirs } => detailed(
+            match pre_vote {
+                true => format!("{node} would vote for {candidate} in term {campaign_term}"),
+                false => format!("{node} votes for {candidate} in term {campaign_term}"),
+            },
+            format!("its own log ends with {}, the candidate's with {}.", log_end(*ours), log_end(*theirs)),
+        ),
         Fact::VoteRefused { candidate, campaign_term, pre_vote, why } => {
             vote::event(node, *candidate, *campaign_term, *pre_vote, why)
         }
-        Fact::VoteCounted { voter, pre_vote, votes, needed } => {
-            let vote = if *pre_vote { "pre-vote" } else { "vote" };
-            detailed(
-                format!("{node} counts the {vote} of {voter}"),
-                format!("it has {votes}, and a majority is {needed}."),
-            )
-        }
-        Fact::VoteDenied { voter, pre_vote } => {
-            let vote = if *pre_vote { "pre-vote" } else { "vote" };
-            plain(format!("{node} does not get the {vote} of {voter}"))
-        }
+        Fact::VoteCounted { voter, pre_vote, votes, needed } => detailed(
+            match pre_vote {
+                true => format!("{node} counts the pre-vote of {voter}"),
+                false => format!("{node} counts the vote of {voter}"),
+            },
+            format!("it has {votes}, and a majority is {needed}."),
+        ),
+        Fact::VoteDenied { voter, pre_vote } => vote::denied(node, *voter, *pre_vote),
         Fact::StaleTermIgnored { from, message_term, current_term } => detailed(
             format!("{node} ignores a message of term {message_term} from {from}"),
             format!("it is in term {current_term} already."),
@@ -76,30 +75,28 @@ pub(super) fn fact(node: NodeId, fact: &Fact) -> Sentence {
         }
         Fact::WindowFull { follower, messages, bytes } => detailed(
             format!("{node} sends {follower} no more for now"),
-            format!(
-                "{}, with {bytes} bytes of commands, have no answer yet.",
-                plural(*messages, "message", "messages")
-            ),
-        ),
-        Fact::AppendAccepted { leader, prev_log, new_entries: 0, verified } => detailed(
-            format!("{node} accepts a message of {leader}"),
-            format!("the logs match at {}, and are the same up to {verified}.", log_end(*prev_log)),
+            match messages {
+                1 => format!("1 message, with {bytes} bytes of commands, has no answer yet."),
+                _ => format!("{messages} messages, with {bytes} bytes of commands, have no answer yet."),
+            },
         ),
         Fact::AppendAccepted { leader, prev_log, new_entries, verified } => detailed(
-            format!("{node} accepts {} from {leader}", plural(*new_entries, "new entry", "new entries")),
+            match new_entries {
+                0 => format!("{node} accepts a message of {leader}"),
+                1 => format!("{node} accepts 1 new entry from {leader}"),
+                _ => format!("{node} accepts {new_entries} new entries from {leader}"),
+            },
             format!("the logs match at {}, and are the same up to {verified}.", log_end(*prev_log)),
         ),
         Fact::AppendRefused { leader, prev_log, our_term, conflict_index } => {
-            let here = match our_term {
-                Some(term) => format!("its entry {} is of term {term}", prev_log.index),
-                None => format!("it has no entry {}", prev_log.index),
+            let (previous, index) = (log_end(*prev_log), prev_log.index);
+            let why = match our_term {
+                Some(term) => format!("they follow {previous}, but its entry {index} is of term {term}."),
+                None => format!("they follow {previous}, but it has no entry {index}."),
             };
             detailed(
                 format!("{node} refuses entries from {leader}"),
-                format!(
-                    "they follow {}, but {here}. {leader} should try from {conflict_index}.",
-                    log_end(*prev_log)
-                ),
+                format!("{why} {leader} should try from {conflict_index}."),
             )
         }
         Fact::ConflictRemoved { ours, theirs, last } => detailed(
@@ -112,13 +109,13 @@ pub(super) fn fact(node: NodeId, fact: &Fact) -> Sentence {
         Fact::MatchAdvanced { follower, from, to } => {
             plain(format!("{node} learns that {follower} holds its log up to {to} (before: {from})"))
         }
-        Fact::NextIndexBacked { follower, from, to, conflict_term } => {
-            let skip = conflict_term
-                .map_or_else(String::new, |term| format!(", skipping what {follower} has of term {term}"));
-            plain(format!(
-                "{node} goes back from {from} to {to} to find where the log of {follower} matches{skip}"
-            ))
+        Fact::NextIndexBacked { follower, from, to, conflict_term: None } => {
+            plain(format!("{node} goes back from {from} to {to} to find where the log of {follower} matches"))
         }
+        Fact::NextIndexBacked { follower, from, to, conflict_term: Some(term) } => plain(format!(
+            "{node} goes back from {from} to {to} to find where the log of {follower} matches, skipping what \
+             {follower} has of term {term}"
+        )),
         Fact::Committed { from, to, holders, needed } => detailed(
             format!("{node} commits {}", entries(from.next(), *to)),
             format!("it is on disk at {}, and a majority is {needed}.", names(holders)),
@@ -128,11 +125,10 @@ pub(super) fn fact(node: NodeId, fact: &Fact) -> Sentence {
             format!("its own term is {current_term}."),
         ),
         Fact::CommitLearnt { from, to, leader_commit, verified } => detailed(
-            format!(
-                "{node} learns that {} {} committed",
-                entries(from.next(), *to),
-                if to.0 > from.0 + 1 { "are" } else { "is" }
-            ),
+            match from.next() {
+                first if first < *to => format!("{node} learns that entries {first} to {to} are committed"),
+                _ => format!("{node} learns that entry {to} is committed"),
+            },
             format!(
                 "the leader's commit index is {leader_commit}, and the logs are the same up to {verified}."
             ),
@@ -148,11 +144,14 @@ pub(super) fn fact(node: NodeId, fact: &Fact) -> Sentence {
             "{node} has the first {received} bytes of the snapshot up to {}, and waits for the rest",
             last_included.index
         )),
-        Fact::SnapshotInstalled { last_included, kept } => plain(format!(
-            "{node} takes the leader's snapshot up to {} as its state, and keeps {} after it",
-            log_end(*last_included),
-            plural(*kept, "entry", "entries")
-        )),
+        Fact::SnapshotInstalled { last_included, kept } => plain(match (log_end(*last_included), kept) {
+            (last, 1) => format!(
+                "{node} takes the leader's snapshot up to {last} as its state, and keeps 1 entry after it"
+            ),
+            (last, _) => format!(
+                "{node} takes the leader's snapshot up to {last} as its state, and keeps {kept} entries after it"
+            ),
+        }),
         Fact::SnapshotIgnored { last_included, commit_index } => detailed(
             format!("{node} ignores a snapshot up to {}", last_included.index),
             format!("it has committed {commit_index} already."),
@@ -223,8 +222,9 @@ fn reason(why: &RoleReason) -> String {
         RoleReason::PreVoteWon { votes, needed } => {
             format!("{votes} would vote for it, and a majority is {needed}")
         }
+        RoleReason::ElectionWon { votes: 1, needed } => format!("it has 1 vote, and a majority is {needed}"),
         RoleReason::ElectionWon { votes, needed } => {
-            format!("it has {}, and a majority is {needed}", plural(u64::from(*votes), "vote", "votes"))
+            format!("it has {votes} votes, and a majority is {needed}")
         }
         RoleReason::HigherTerm { from, term, handed_to: None } => {
             format!("{from} is in term {term}, which is higher")
@@ -233,15 +233,15 @@ fn reason(why: &RoleReason) -> String {
             format!("it told {heir} to take over, and that began term {term}")
         }
         RoleReason::LeaderDiscovered { leader } => format!("{leader} leads this term"),
-        RoleReason::QuorumLost { heard, needed, missing, .. } => {
-            let missing = match missing.as_slice() {
-                [] => String::new(),
-                missing => format!(", and not from {}", names(missing)),
-            };
+        RoleReason::QuorumLost { heard, needed, missing, .. } if missing.as_slice().is_empty() => {
             format!(
-                "within an election timeout it heard from {heard}, itself included{missing}; a majority is {needed}"
+                "within an election timeout it heard from {heard}, itself included; a majority is {needed}"
             )
         }
+        RoleReason::QuorumLost { heard, needed, missing, .. } => format!(
+            "within an election timeout it heard from {heard}, itself included, and not from {}; a majority is {needed}",
+            names(missing.as_slice())
+        ),
         RoleReason::Removed { index } => {
             format!("the configuration of entry {index} is committed without it")
         }

@@ -22,9 +22,9 @@ pub fn plain_words(world: &World, names: &Names, payload: &NetworkPayload) -> St
     let words = match body {
         Body::RequestVote(_) => "vote for me?",
         Body::PreVote(_) => "would you vote?",
-        Body::RequestVoteReply(reply) if reply.vote_granted => "yes",
+        Body::RequestVoteReply(reply) if reply.vote_granted => super::vote::GRANTED,
         Body::PreVoteReply(reply) if reply.vote_granted => "I would",
-        Body::RequestVoteReply(_) | Body::PreVoteReply(_) => "no",
+        Body::RequestVoteReply(_) | Body::PreVoteReply(_) => super::vote::REFUSED,
         Body::AppendEntries(append) => return entries_words(world, &append.entries),
         Body::AppendEntriesReply(reply) if matches!(reply.outcome, AppendOutcome::Failure { .. }) => {
             "refused"

@@ -25,9 +25,12 @@ pub const NO_APPEND: &str = "A real node cannot append: set the whole value.";
 
 /// Describes the watched cluster, and says what the page does not know about it.
 pub fn about(by: &str, nodes: u64) -> String {
+    let what = match nodes {
+        1 => format!("A real cluster of 1 node, as {by} reports it, a tenth of a second late."),
+        _ => format!("A real cluster of {nodes} nodes, as {by} reports it, a tenth of a second late."),
+    };
     format!(
-        "A real cluster of {}, as {by} reports it, a tenth of a second late. Messages are drawn slower than they are; \
-         timers, clocks and other clients are unknown. You can go back to any moment, and return to the present.",
-        super::plural(nodes, "node", "nodes"),
+        "{what} Messages are drawn slower than they are; timers, clocks and other clients are unknown. You can go back \
+         to any moment, and return to the present."
     )
 }

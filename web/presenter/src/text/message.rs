@@ -4,8 +4,7 @@ use mini_raft_core::raft::{AppendOutcome, Body, Message};
 use mini_raft_core::sim::NetworkPayload;
 use mini_raft_core::sim::event::ClientAnswer;
 
-use super::event::client_with_verb;
-use super::{entries, is_you, log_end, op, outcome, plural};
+use super::{entries, is_you, log_end, op, outcome, vote};
 
 /// Returns the short name of a message: `AppendEntries with 2 entries`, `heartbeat`, `vote granted`.
 pub fn message_name(payload: &NetworkPayload) -> String {
@@ -27,9 +26,10 @@ pub fn message_name(payload: &NetworkPayload) -> String {
 pub fn message(payload: &NetworkPayload) -> String {
     match payload {
         NetworkPayload::Peer(message) => peer(message),
-        NetworkPayload::Request { client, op: asked, .. } => {
-            format!("{} to {}.", client_with_verb(client, "ask", "asks"), op(asked))
+        NetworkPayload::Request { client, op: asked, .. } if is_you(client) => {
+            format!("You ask to {}.", op(asked))
         }
+        NetworkPayload::Request { client, op: asked, .. } => format!("{client} asks to {}.", op(asked)),
         NetworkPayload::Reply { client, answer, .. } => match answer {
             ClientAnswer::Done { outcome: came_to, index } => {
                 format!("Tells {client} that it is done at index {index}: {}.", outcome(came_to))
@@ -48,16 +48,16 @@ pub fn message(payload: &NetworkPayload) -> String {
 }
 
 fn peer_name(message: &Message) -> String {
-    let granted = |granted| if granted { "granted" } else { "refused" };
     match &message.body {
         Body::RequestVote(_) => "RequestVote".to_owned(),
-        Body::RequestVoteReply(reply) => format!("vote {}", granted(reply.vote_granted)),
+        Body::RequestVoteReply(reply) => vote::reply_name(reply.vote_granted, false).to_owned(),
         Body::PreVote(_) => "PreVote".to_owned(),
-        Body::PreVoteReply(reply) => format!("pre-vote {}", granted(reply.vote_granted)),
-        Body::AppendEntries(append) if append.entries.is_empty() => "heartbeat".to_owned(),
-        Body::AppendEntries(append) => {
-            format!("AppendEntries with {}", plural(append.entries.len() as u64, "entry", "entries"))
-        }
+        Body::PreVoteReply(reply) => vote::reply_name(reply.vote_granted, true).to_owned(),
+        Body::AppendEntries(append) => match append.entries.len() {
+            0 => "heartbeat".to_owned(),
+            1 => "AppendEntries with 1 entry".to_owned(),
+            count => format!("AppendEntries with {count} entries"),
+        },
         Body::AppendEntriesReply(reply) => match reply.outcome {
             AppendOutcome::Success { .. } => "AppendEntries accepted".to_owned(),
             AppendOutcome::Failure { .. } => "AppendEntries refused".to_owned(),
@@ -83,14 +83,8 @@ fn peer(message: &Message) -> String {
             request.campaign_term,
             log_end(request.last_log),
         ),
-        Body::RequestVoteReply(reply) => {
-            let gives = if reply.vote_granted { "gives" } else { "does not give" };
-            format!("{from} {gives} its vote of term {}.", reply.campaign_term)
-        }
-        Body::PreVoteReply(reply) => {
-            let would = if reply.vote_granted { "would" } else { "would not" };
-            format!("{from} {would} give its vote of term {}.", reply.campaign_term)
-        }
+        Body::RequestVoteReply(reply) => vote::reply(from, reply.campaign_term, reply.vote_granted, false),
+        Body::PreVoteReply(reply) => vote::reply(from, reply.campaign_term, reply.vote_granted, true),
         Body::AppendEntries(append) => match (append.entries.first(), append.entries.last()) {
             (Some(first), Some(last)) => format!(
                 "{from} sends {}, to follow {}.",

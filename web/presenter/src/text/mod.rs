@@ -17,6 +17,7 @@ pub mod live;
 pub mod message_log;
 pub mod moments;
 pub mod record;
+pub mod request;
 pub mod rules;
 pub mod server;
 pub mod settings;
@@ -32,8 +33,8 @@ mod literals;
 mod message;
 mod sentence;
 
-pub use event::{LINKS_CHANGED, announcement, command, committed, event, outcome};
 pub(crate) use event::{brief_event, drop_reason};
+pub use event::{command, event, outcome};
 pub use literals::literals;
 pub use message::{message, message_name};
 
@@ -44,9 +45,6 @@ use mini_raft_core::time::Micros;
 
 /// The client id of the requests that the user sends with the form.
 pub const YOU: &str = "you";
-
-/// The possessive of that client id in the texts of the checks.
-const YOURS: &str = "you's";
 
 /// The reason why a request is not sent: browsers remove `.` and `..` from the path of a URL.
 pub const UNREACHABLE_KEY: &str = "A browser cannot ask for the keys . and .., so use another one.";
@@ -61,7 +59,7 @@ pub const CHANGE_UNDER_WAY: &str = "the leader changes the cluster one step at a
 
 /// The sentence after a count of votes in a joint configuration.
 pub const TWO_MAJORITIES: &str =
-    " But the cluster is changing, so it needs a majority of the old voters and a majority of the new ones.";
+    "But the cluster is changing, so it needs a majority of the old voters and a majority of the new ones.";
 
 /// Maximum number of nodes that a list names. A longer list names only the first node and counts the others.
 const NAMES_MAX: usize = 5;
@@ -79,15 +77,6 @@ pub fn span(span: Micros) -> String {
         _ => format!("{:.2} s", span.as_millis_f64() / 1_000.0),
     }
 }
-
-/// Compares the times of an election in a network that is too slow, as a clause.
-pub fn slow_votes(round_trip: Micros, timeout: Micros) -> String {
-    let (votes, timer) = (round_trip.as_millis_f64(), timeout.as_millis_f64());
-    format!("votes take about {votes:.0} ms to arrive, but a timer runs out after about {timer:.0} ms")
-}
-
-/// The remedy for a network that is too slow.
-pub const SPEED_UP: &str = "Lower the latency, or make the timers longer.";
 
 /// Formats a probability: `7 %`. A scenario file may have `-0`, whose sign is left out.
 pub fn percent(share: f64) -> String {
@@ -107,17 +96,15 @@ pub fn count(number: u64) -> String {
     text
 }
 
-/// Formats a number with its noun: `1 vote`, `3 votes`.
-pub fn plural(number: u64, one: &str, many: &str) -> String {
-    format!("{} {}", count(number), if number == 1 { one } else { many })
+/// Joins whole sentences. Empty ones are left out.
+pub fn sentences(all: impl IntoIterator<Item = String>) -> String {
+    Vec::from_iter(all.into_iter().filter(|sentence| !sentence.is_empty())).join(" ")
 }
 
-/// Compares a number of votes with the number that is needed: `2 of the 3 votes that it needs`.
-pub fn of_needed(granted: usize, needed: usize, votes: &str) -> String {
-    match granted > needed {
-        true => format!("{granted} {votes}, more than the {needed} that it needs"),
-        false => format!("{granted} of the {needed} {votes} that it needs"),
-    }
+/// Formats a number with its noun, as a label that stands alone: `1 vote`, `3 votes`. A sentence with a number is
+/// written twice instead, because other languages change more words than the noun.
+pub fn plural(number: u64, one: &str, many: &str) -> String {
+    format!("{} {}", count(number), if number == 1 { one } else { many })
 }
 
 /// Returns the name of a scenario for the beginning of a sentence.
@@ -153,11 +140,6 @@ pub fn listed(items: Vec<String>) -> String {
     }
 }
 
-/// Lists nodes with the form of a verb that fits: `node-0 is`, `node-0 and node-2 are`.
-pub fn subject(nodes: &[NodeId], one: &str, many: &str) -> String {
-    format!("{} {}", names(nodes), if nodes.len() == 1 { one } else { many })
-}
-
 /// Formats a range of the log, including both ends: `9 … 14`, `14`, or `empty`.
 pub fn range(first: Index, last: Index) -> String {
     match last.0.cmp(&first.0) {
@@ -186,39 +168,14 @@ pub fn property(name: &str) -> String {
     capital(name.replace('-', " "))
 }
 
-/// Makes the finding of a check readable. Traces write an entry as `3@2`, which becomes `entry 3 of term 2`. The client
-/// `you` is the user, so `you's` becomes `your`.
-///
-/// This works on the text because the released trace format has a finding only as a sentence.
-pub fn finding(detail: &str) -> String {
-    let mut text = String::with_capacity(detail.len() + 32);
-    for word in detail.split_inclusive(' ') {
-        if word.trim_end() == YOURS {
-            text += if text.is_empty() { "Your " } else { "your " };
-            continue;
-        }
-        let digits = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
-        let end = word.trim_end_matches(|end: char| !end.is_ascii_digit()).len();
-        match word[..end].split_once('@') {
-            Some((index, term)) if digits(index) && digits(term) => {
-                let noun = if text.to_ascii_lowercase().ends_with("entry ") { "" } else { "entry " };
-                text += &format!("{noun}{index} of term {term}{}", &word[end..]);
-            }
-            _ => text += word,
-        }
+/// Capitalizes the first letter of a sentence. The name of a server keeps its spelling, so that it stays one of the
+/// [`literals()`].
+pub fn capital(sentence: String) -> String {
+    let mut letters = sentence.chars();
+    match letters.next().filter(|_| !sentence.starts_with("node-")) {
+        Some(first) => first.to_uppercase().chain(letters).collect(),
+        None => sentence,
     }
-    text
-}
-
-/// Capitalizes the first letter of a sentence. The letter must be ASCII, as it is in all sentences of the page.
-/// The name of a server keeps its spelling, so that it stays one of the [`literals()`].
-pub fn capital(mut sentence: String) -> String {
-    if !sentence.starts_with("node-")
-        && let Some(first) = sentence.get_mut(..1)
-    {
-        first.make_ascii_uppercase();
-    }
-    sentence
 }
 
 /// Formats a value, or returns `none`.
@@ -281,7 +238,7 @@ pub fn op(op: &Op) -> String {
 /// Describes the content of a log entry in a few characters: `no-op`, `city=Oslo`.
 pub fn payload_label(payload: &Payload) -> String {
     match payload {
-        Payload::Noop => NO_OP_LABEL.to_owned(),
+        Payload::Noop => "no-op".to_owned(),
         Payload::Configuration(_) => "config".to_owned(),
         Payload::Command(bytes) if are_addresses(bytes) => "addresses".to_owned(),
         Payload::Command(bytes) => KvCommand::decode(bytes)
@@ -289,21 +246,16 @@ pub fn payload_label(payload: &Payload) -> String {
     }
 }
 
-/// The label of a leader's first entry. Scripts and screen readers get it, but the entry shows only its term.
-pub(crate) const NO_OP_LABEL: &str = "no-op";
-
 /// Describes the content of a log entry in words.
 pub fn payload(payload: &Payload) -> String {
     match payload {
         Payload::Configuration(configuration) => {
             format!("configuration: {} vote", names(configuration.voters()))
         }
-        Payload::Noop => NO_OP_LABEL.to_owned(),
+        Payload::Noop => "no-op".to_owned(),
         Payload::Command(bytes) if are_addresses(bytes) => "the addresses of the nodes".to_owned(),
-        Payload::Command(bytes) => KvCommand::decode(bytes).map_or_else(
-            |_| format!("a command of {}", plural(bytes.len() as u64, "byte", "bytes")),
-            |command| op(&command.op),
-        ),
+        Payload::Command(bytes) => KvCommand::decode(bytes)
+            .map_or_else(|_| plural(bytes.len() as u64, "byte", "bytes"), |command| op(&command.op)),
     }
 }
 
@@ -346,6 +298,8 @@ mod tests {
     #[test]
     fn a_sentence_begins_with_a_capital_unless_it_begins_with_a_server() {
         assert_eq!(capital("nobody leads".to_owned()), "Nobody leads");
+        assert_eq!(property("leader-completeness"), "Leader completeness");
+        assert_eq!(capital("él".to_owned()), "Él");
         assert_eq!(capital("node-1 leads".to_owned()), "node-1 leads");
     }
 
@@ -367,21 +321,6 @@ mod tests {
         assert_eq!(entries(Index(2), Index(4)), "entries 2 to 4");
         assert_eq!(log_end(EntryId::ZERO), "nothing");
         assert_eq!(log_end(EntryId::new(3, 17)), "entry 17 of term 3");
-    }
-
-    #[test]
-    fn a_finding_names_entries_as_a_reader_does() {
-        assert_eq!(
-            finding("In the log of node-1, entry 3@3 follows 2@2; elsewhere it follows 2@1."),
-            "In the log of node-1, entry 3 of term 3 follows entry 2 of term 2; elsewhere it follows entry 2 of term 1."
-        );
-        assert_eq!(finding("Entry 3@3 of node-1"), "Entry 3 of term 3 of node-1");
-        assert_eq!(finding("c1 told \"a@b.no\" and 3 @ 2."), "c1 told \"a@b.no\" and 3 @ 2.");
-        assert_eq!(property("leader-completeness"), "Leader completeness");
-        assert_eq!(
-            finding("you's request 2 read \"a\", after you's request 1."),
-            "Your request 2 read \"a\", after your request 1."
-        );
     }
 
     #[test]

@@ -27,10 +27,12 @@ pub const EMPTY: &str = "it contains no events";
 
 /// Describes a recording.
 pub fn about(nodes: u64, until: Micros) -> String {
+    let length = super::moment(until);
+    let what = match nodes {
+        1 => format!("A recording of a real cluster of 1 node, {length} long."),
+        _ => format!("A recording of a real cluster of {nodes} nodes, {length} long."),
+    };
     format!(
-        "A recording of a real cluster of {}, {} long. What happened cannot be changed. Timers, clocks, clients and \
-         the network's settings are unknown.",
-        super::plural(nodes, "node", "nodes"),
-        super::moment(until),
+        "{what} What happened cannot be changed. Timers, clocks, clients and the network's settings are unknown."
     )
 }

@@ -62,12 +62,13 @@ pub fn link_opened(name: &str) -> String {
 
 /// Says which run a link opened, and at which moment.
 pub fn link_stands(at: Micros, steps: usize, plays: bool) -> String {
-    let steps = match steps {
-        0 => String::new(),
-        some => format!(" with {}", super::plural(some as u64, "step", "steps")),
+    let moment = super::moment(at);
+    let run = match steps {
+        0 => format!("A run, opened at {moment}."),
+        1 => format!("A run with 1 step, opened at {moment}."),
+        _ => format!("A run with {} steps, opened at {moment}.", super::count(steps as u64)),
     };
-    let waits = if plays { "" } else { " Press play, and time goes on." };
-    format!("A run{steps}, opened at {}.{waits}", super::moment(at))
+    if plays { run } else { format!("{run} Press play, and time goes on.") }
 }
 
 /// Notice that a reload or Back could not reach the moment at which the user left the run.

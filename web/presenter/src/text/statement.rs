@@ -8,7 +8,7 @@ use mini_raft_core::raft::NodeId;
 use mini_raft_core::sim::{Status, World};
 use mini_raft_course::what_if::safety::keeps_promises;
 
-use super::{literals, names, number_word, plural};
+use super::{literals, names, number_word, vote};
 use crate::account::news::News;
 use crate::account::states::State;
 use crate::account::tally::Quorum;
@@ -75,7 +75,7 @@ pub fn state(state: &State, world: &World) -> String {
             let count = nodes.len();
             format!("A split vote: none of the {count} candidates has a majority, so they wait for a timer.")
         }
-        State::Refused { node } => format!("Too many servers refuse to vote for {node}."),
+        State::Refused { node } => vote::too_many_refuse(node),
         State::Copying { leader, ref op, quorum: Quorum { needed, voters } } => match voters {
             1 => format!("{leader} stores {}: alone, it is its own majority.", change(op)),
             _ => format!("{leader} copies {} to the others, and waits for {needed} of {voters}.", change(op)),
@@ -122,7 +122,15 @@ pub fn state(state: &State, world: &World) -> String {
 }
 
 pub fn news(news: &News, world: &World) -> String {
-    let is_sound = keeps_promises(world);
+    worded(news, keeps_promises(world))
+}
+
+/// Like [`news`], without the rule behind it.
+pub fn bare_news(news: &News) -> String {
+    worded(news, false)
+}
+
+fn worded(news: &News, is_sound: bool) -> String {
     match *news {
         News::Violation => "The checks find a violation: a promise of Raft is broken.".to_owned(),
         News::Requested { ref op } => format!("You send {}.", change(op)),
@@ -173,36 +181,37 @@ pub fn news(news: &News, world: &World) -> String {
             }
         }
         News::ChangeRefused { leader, refusal } => format!("{leader} keeps the members: {refusal}."),
-        News::MembersCommitted { leader, voters, learners } => {
-            let voters = plural(voters as u64, "voter", "voters");
-            match learners {
-                0 => format!("{leader} commits a list of members with {voters}."),
-                _ => format!(
-                    "{leader} commits a list of members with {voters}, and {learners} without a vote."
-                ),
+        News::MembersCommitted { leader, voters, learners } => match (voters, learners) {
+            (1, 0) => format!("{leader} commits a list of members with 1 voter."),
+            (_, 0) => format!("{leader} commits a list of members with {voters} voters."),
+            (1, _) => {
+                format!("{leader} commits a list of members with 1 voter, and {learners} without a vote.")
             }
-        }
+            _ => format!(
+                "{leader} commits a list of members with {voters} voters, and {learners} without a vote."
+            ),
+        },
         News::Retired { node } => format!("The leader, {node}, is removed from the voters, and steps down."),
-        News::Won { node, term, votes } => {
-            let votes = plural(votes.into(), "vote", "votes");
-            match is_sound {
-                true => format!("{node} becomes the leader of term {term} with {votes}, a majority."),
-                false => format!("{node} becomes the leader of term {term} with {votes}."),
-            }
-        }
+        News::Won { node, term, votes } => match (votes, is_sound) {
+            (1, true) => format!("{node} becomes the leader of term {term} with 1 vote, a majority."),
+            (_, true) => format!("{node} becomes the leader of term {term} with {votes} votes, a majority."),
+            (1, false) => format!("{node} becomes the leader of term {term} with 1 vote."),
+            (_, false) => format!("{node} becomes the leader of term {term} with {votes} votes."),
+        },
         News::Deposed { node, by, term } => {
             format!("The leader, {node}, hears of term {term} from {by}, and steps down.")
         }
         News::Resigned { node } => format!("The leader, {node}, hears from no majority, and steps down."),
-        News::Replaced { node, count } => {
-            let entries = plural(count, "entry", "entries");
-            match is_sound {
-                true => {
-                    format!("{node} drops {entries} to match the leader's log: nothing committed is lost.")
-                }
-                false => format!("{node} drops {entries} to match the leader's log."),
+        News::Replaced { node, count } => match (count, is_sound) {
+            (1, true) => {
+                format!("{node} drops 1 entry to match the leader's log: nothing committed is lost.")
             }
-        }
+            (_, true) => {
+                format!("{node} drops {count} entries to match the leader's log: nothing committed is lost.")
+            }
+            (1, false) => format!("{node} drops 1 entry to match the leader's log."),
+            (_, false) => format!("{node} drops {count} entries to match the leader's log."),
+        },
         News::SnapshotInstalled { node } => {
             format!("{node} catches up with a snapshot: a copy of all the data.")
         }

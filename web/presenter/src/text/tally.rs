@@ -1,9 +1,8 @@
 //! What a candidate or a leader has counted, and how many it needs: as tags, and as sentences.
 
-use mini_raft_core::raft::NodeId;
 use mini_raft_course::what_if::ballot::Ballot;
 
-use super::{TWO_MAJORITIES, names, of_needed, plural, vote};
+use super::{TWO_MAJORITIES, names, sentences, vote};
 use crate::account::sides::Power;
 use crate::account::tally::{Answer, Count, Quorum, Voters};
 use crate::account::votes::{Elected, Vote, Votes, would_miss};
@@ -28,54 +27,61 @@ pub fn power(power: Power) -> &'static str {
 
 /// Reads out the row of marks that shows a count.
 pub fn spoken(count: &Count) -> String {
-    let (yes, all) = (count.those(Answer::Yes).len(), count.answers.len());
-    let mut words = format!("{} {yes} of {all}, where {} would do", voters(count.of), count.needed);
-    for (answer, what) in [(Answer::No, "refused by"), (Answer::Uncounted, "not counting")] {
-        if let voters @ [_, ..] = &count.those(answer)[..] {
-            words += &format!(", {what} {}", names(voters));
-        }
-    }
-    words.trim_start().to_owned()
+    let (yes, all, needed) = (count.those(Answer::Yes).len(), count.answers.len(), count.needed);
+    let share = match count.of {
+        Voters::All => format!("{yes} of {all}, where {needed} would do"),
+        Voters::Old => format!("old {yes} of {all}, where {needed} would do"),
+        Voters::New => format!("new {yes} of {all}, where {needed} would do"),
+    };
+    let named =
+        |answer| Some(count.those(answer)).filter(|those| !those.is_empty()).map(|those| names(&those));
+    let refused = named(Answer::No).map(|voters| format!("refused by {voters}"));
+    let uncounted = named(Answer::Uncounted).map(|voters| format!("not counting {voters}"));
+    Vec::from_iter([Some(share), refused, uncounted].into_iter().flatten()).join(", ")
 }
 
-/// Says how many are enough, as a clause.
+/// Says how many are enough.
 pub fn enough(Quorum { needed, voters }: Quorum) -> String {
     match needed > voters / 2 {
-        true => format!("a majority is {needed}"),
-        false => format!("this run needs only {needed}"),
+        true => format!("A majority is {needed}."),
+        false => format!("This run needs only {needed}."),
     }
-}
-
-/// Counts the votes or pre-votes of these voters, and names them: `2 votes (node-2 and node-3)`.
-pub fn votes_of(granted: &[NodeId], pre_vote: bool) -> String {
-    let (one, many) = if pre_vote { ("pre-vote", "pre-votes") } else { ("vote", "votes") };
-    format!("{} ({})", plural(granted.len() as u64, one, many), names(granted))
 }
 
 /// Says which votes a candidate has, and why it lacks the others.
 pub fn votes(votes: &Votes) -> String {
-    let mut sentences =
-        vec![format!("It has {}, and {}.", votes_of(&votes.counted(), votes.pre_vote), enough(votes.quorum))];
-    sentences.extend(votes.is_joint.then(|| TWO_MAJORITIES.trim_start().to_owned()));
+    let (count, voters) = (votes.counted().len(), names(&votes.counted()));
+    let has = match (count, votes.pre_vote) {
+        (1, false) => format!("It has 1 vote ({voters})."),
+        (_, false) => format!("It has {count} votes ({voters})."),
+        (1, true) => format!("It has 1 pre-vote ({voters})."),
+        (_, true) => format!("It has {count} pre-votes ({voters})."),
+    };
+    let mut all = vec![has, enough(votes.quorum)];
+    all.extend(votes.is_joint.then(|| TWO_MAJORITIES.to_owned()));
     if votes.votes.contains(&(votes.node, Vote::NotOnDisk)) {
-        sentences.push("Its own vote is not on its disk yet.".to_owned());
+        all.push("Its own vote is not on its disk yet.".to_owned());
     }
-    [sentences, vote::missing(&votes.missing())].concat().join(" ")
+    sentences(all.into_iter().chain(vote::missing(&votes.missing())))
 }
 
 /// Says with which votes a leader has won.
 pub fn elected(Elected { voters, needed, is_majority }: &Elected) -> String {
-    let votes = votes_of(voters, false);
-    match is_majority {
-        true => format!("It won with {votes}, and a majority is {needed}."),
-        false => format!("It won with {votes}. This run needs only {needed}."),
+    let (count, voters) = (voters.len(), names(voters));
+    match (count, is_majority) {
+        (1, true) => format!("It won with 1 vote ({voters}), and a majority is {needed}."),
+        (_, true) => format!("It won with {count} votes ({voters}), and a majority is {needed}."),
+        (1, false) => format!("It won with 1 vote ({voters}). This run needs only {needed}."),
+        (_, false) => format!("It won with {count} votes ({voters}). This run needs only {needed}."),
     }
 }
 
 /// Says how many votes a server would get if it asked now, and why it would lack the others.
 pub fn ballot(ballot: &Ballot) -> String {
-    let votes = of_needed(ballot.granted().len(), ballot.needed, "votes");
-    [vec![format!("{} would get {votes}.", ballot.node)], vote::missing(&would_miss(ballot))]
-        .concat()
-        .join(" ")
+    let (node, count, needed) = (ballot.node, ballot.granted().len(), ballot.needed);
+    let gets = match count > needed {
+        true => format!("{node} would get {count} votes, more than the {needed} that it needs."),
+        false => format!("{node} would get {count} of the {needed} votes that it needs."),
+    };
+    sentences([gets].into_iter().chain(vote::missing(&would_miss(ballot))))
 }

@@ -2,12 +2,19 @@
 
 use mini_raft_core::raft::{EntryId, NodeId, Term, VoteRefusal};
 
-use super::sentence::{Sentence, detailed};
-use super::{log_end, names, plural};
+use super::sentence::{Sentence, detailed, plain};
+use super::{log_end, names};
 use crate::account::votes::{Missing, NoVote};
 
 /// The tag of a voter that has given its vote.
 pub const GRANTED: &str = "yes";
+
+/// The label of the message with a refusal.
+pub(super) const REFUSED: &str = "no";
+
+/// The rule about logs, for somebody who has typed them.
+pub const RULE_FOR_LOGS: &str =
+    "A server refuses if its own log ends in a later term, or in the same term and is longer.";
 
 /// The rule about logs, as the inspector cites it.
 pub const RULE: &str =
@@ -102,6 +109,43 @@ pub(super) fn event(
     detailed(brief, reason(why) + ".")
 }
 
+/// Describes the event in which a candidate gets a refusal.
+pub(super) fn denied(candidate: NodeId, voter: NodeId, pre_vote: bool) -> Sentence {
+    plain(match pre_vote {
+        true => format!("{candidate} does not get the pre-vote of {voter}"),
+        false => format!("{candidate} does not get the vote of {voter}"),
+    })
+}
+
+/// Describes the message with a voter's answer.
+pub(super) fn reply(voter: NodeId, term: Term, is_granted: bool, pre_vote: bool) -> String {
+    match (is_granted, pre_vote) {
+        (true, false) => format!("{voter} gives its vote of term {term}."),
+        (false, false) => format!("{voter} does not give its vote of term {term}."),
+        (true, true) => format!("{voter} would give its vote of term {term}."),
+        (false, true) => format!("{voter} would not give its vote of term {term}."),
+    }
+}
+
+/// Returns the name of that message.
+pub(super) fn reply_name(is_granted: bool, pre_vote: bool) -> &'static str {
+    match (is_granted, pre_vote) {
+        (true, false) => "vote granted",
+        (false, false) => "vote refused",
+        (true, true) => "pre-vote granted",
+        (false, true) => "pre-vote refused",
+    }
+}
+
+pub(super) fn too_many_refuse(candidate: NodeId) -> String {
+    format!("Too many servers refuse to vote for {candidate}.")
+}
+
+/// Says why nobody can have won a past election. `examples` lists voters with their logs.
+pub fn too_many_refused(examples: &str) -> String {
+    format!("Too many servers must have had a more up-to-date log by then, such as {examples}.")
+}
+
 /// Says why one voter refuses, with the values that it has compared, as a clause.
 fn reason(why: &VoteRefusal) -> String {
     match why {
@@ -140,14 +184,18 @@ pub fn log_ends(ours: EntryId, theirs: EntryId) -> String {
 /// Tells a student who is the voter the rule about logs, with the ends of the two logs.
 pub(super) fn rule_for_you(candidate: NodeId, ours: EntryId, theirs: EntryId) -> String {
     let rule = "Vote only for a log that is at least as up-to-date as yours.";
-    let length = plural(theirs.index.0, "entry", "entries");
     match (ours, theirs) {
         (EntryId::ZERO, _) => format!("{rule} Yours is empty, so every log is."),
         (_, EntryId::ZERO) => format!("{rule} That of {candidate} is empty, and yours is not."),
-        _ if ours.term == theirs.term => format!(
-            "{rule} Both end in term {}, so the length decides: {candidate} has {length}, and you have {}.",
-            ours.term, ours.index
-        ),
+        _ if ours.term == theirs.term => match (ours.term, theirs.index.0, ours.index) {
+            (term, 1, own) => format!(
+                "{rule} Both end in term {term}, so the length decides: {candidate} has 1 entry, and you have {own}."
+            ),
+            (term, length, own) => format!(
+                "{rule} Both end in term {term}, so the length decides: {candidate} has {length} entries, and you have \
+                 {own}."
+            ),
+        },
         _ => format!(
             "{rule} The last terms decide, not the lengths: that of {candidate} is {}, and yours is {}.",
             theirs.term, ours.term

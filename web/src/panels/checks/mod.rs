@@ -9,7 +9,7 @@ use mini_raft_course::parts::Part;
 use mini_raft_presenter::msg::{Selection, SelectionMsg};
 use mini_raft_presenter::panels::checks::view::{ChecksView, ViolationView, checks_view};
 use mini_raft_presenter::shared::Property;
-use mini_raft_presenter::text::{self, plural};
+use mini_raft_presenter::text;
 
 use crate::state::{Refresh, tab, use_dispatcher, use_inspect, use_preferences, use_run, use_shared};
 use crate::ui::{CloseButton, For, explained};
@@ -150,8 +150,11 @@ fn sign(holds: Option<bool>) -> &'static str {
 }
 
 fn undecided(count: u64) -> Option<String> {
-    let times = plural(count, "time", "times");
-    (count > 0).then(|| {
-        format!("{times} it could not be decided whether a history is linearizable: too much was possible.")
+    (count > 0).then(|| match count {
+        1 => "1 time it could not be decided whether a history is linearizable: too much was possible."
+            .to_owned(),
+        _ => format!(
+            "{count} times it could not be decided whether a history is linearizable: too much was possible."
+        ),
     })
 }

@@ -7,7 +7,7 @@ use leptos::prelude::*;
 use mini_raft_presenter::model::hue;
 use mini_raft_presenter::msg::Selection;
 use mini_raft_presenter::panels::dashboard::view::{
-    MetricRow, MetricsTable, NodeRow, Overview, metrics, overview,
+    MetricRow, MetricsTable, NodeRow, Overview, health_words, metrics, overview,
 };
 use mini_raft_presenter::text::short_index;
 
@@ -17,7 +17,7 @@ use crate::ui::{For, Term, explained, node_name};
 #[component]
 pub fn Dashboard() -> impl IntoView {
     let run = use_run();
-    let cluster = run.view(Refresh::Event, |session| overview(session.world()));
+    let cluster = run.view(Refresh::Event, |session| overview(session.account()));
     let metrics = run.view(Refresh::Text, metrics);
     view! {
         <div class="dashboard">
@@ -29,7 +29,7 @@ pub fn Dashboard() -> impl IntoView {
 
 #[component]
 fn Cluster(#[prop(into)] view: Signal<Overview>) -> impl IntoView {
-    let health = move || view.read().health.words();
+    let health = move || health_words(view.read().health);
     view! {
         <section>
             <h2>"Cluster overview"</h2>

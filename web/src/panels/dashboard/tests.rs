@@ -1,8 +1,9 @@
 //! Tests of the dashboard in a real browser.
 
 use leptos::prelude::*;
+use mini_raft_presenter::account::health::Health;
 use mini_raft_presenter::msg::{Msg, Selection, SelectionMsg};
-use mini_raft_presenter::panels::dashboard::view::{HealthView, MetricRow, MetricsTable, NodeRow, Overview};
+use mini_raft_presenter::panels::dashboard::view::{MetricRow, MetricsTable, NodeRow, Overview};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{Cluster, LastMinute};
@@ -11,8 +12,7 @@ use crate::test_support::{Mounted, attribute, settled};
 #[wasm_bindgen_test]
 async fn the_cluster_and_its_nodes_are_shown_and_a_node_is_opened_by_its_name() {
     let row = NodeRow { node: 3, state: "leader", term: 5, commit: 142, log: 143 };
-    let overview =
-        Overview { health: HealthView::Healthy, leaders: 1, nodes: vec![row], ..Overview::default() };
+    let overview = Overview { health: Health::Healthy, leaders: 1, nodes: vec![row], ..Overview::default() };
     let view = RwSignal::new(overview);
     let mounted = Mounted::new(move || view! { <div><Cluster view/></div> });
     settled().await;
@@ -22,7 +22,7 @@ async fn the_cluster_and_its_nodes_are_shown_and_a_node_is_opened_by_its_name() 
     }
     assert!(!text.contains("Without a vote"), "all have one: {text}");
     view.update(|view| {
-        view.health = HealthView::NoMajority;
+        view.health = Health::NoMajority;
         view.without_vote = 1;
     });
     settled().await;

@@ -6,7 +6,6 @@ mod tests;
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
 use mini_raft_presenter::panels::help::strings::{ABOUT, BASIC_LEGEND, KEYS, LEGEND, TRY};
-use mini_raft_presenter::text;
 
 use crate::state::{ColourTheme, use_preferences, use_shared};
 use crate::ui::{Modal, sentence};
@@ -66,7 +65,7 @@ fn Display() -> impl IntoView {
                     prop:checked=move || prefs.theme.get() == theme
                     on:change=move |_| prefs.theme.set(theme)
                 />
-                {text::capital(theme.name().to_owned())}
+                {theme.label()}
             </label>
         }
     };

@@ -8,9 +8,7 @@ use leptos::prelude::*;
 use mini_raft_presenter::model::hue;
 use mini_raft_presenter::msg::{ClusterMsg, Selection, SelectionMsg};
 use mini_raft_presenter::panels::inspector::view;
-use mini_raft_presenter::panels::inspector::view::{
-    InspectorView, LEADER_STATE, LinkSettings, Why, inspector_view,
-};
+use mini_raft_presenter::panels::inspector::view::{InspectorView, LinkSettings, Why, inspector_view};
 use mini_raft_presenter::session::PageSession;
 
 use self::fields::{Fields, Peers};
@@ -37,7 +35,10 @@ fn Selected(#[prop(into)] view: Signal<InspectorView>) -> impl IntoView {
     };
     let sections = move || {
         let view = view.read();
-        view.sections.iter().map(|part| (view.subject, part.title, part.note)).collect::<Vec<_>>()
+        view.sections
+            .iter()
+            .map(|part| (view.subject, part.title, part.note, part.has_peers))
+            .collect::<Vec<_>>()
     };
     let heading = Memo::new(move |_| view.read().heading.clone());
     let link = Memo::new(move |_| view.read().link.map(|link| (link.from, link.to)));
@@ -58,10 +59,10 @@ fn Selected(#[prop(into)] view: Signal<InspectorView>) -> impl IntoView {
                     </For>
                 </div>
             </Show>
-            <For each=sections key=|part| *part let((_, title, note))>
+            <For each=sections key=|part| *part let((_, title, note, has_peers))>
                 <section class="inspector-section">
                     <h3>{explained(title)}<small>{note}</small></h3>
-                    {(title == LEADER_STATE).then(|| view! { <Peers view/> })}
+                    {has_peers.then(|| view! { <Peers view/> })}
                     <Fields view section=title/>
                 </section>
             </For>

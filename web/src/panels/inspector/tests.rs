@@ -7,8 +7,7 @@ use mini_raft_presenter::msg::{
     ClusterMsg, FieldName, Follow, Msg, NetworkUpdate, NodeField, Selection, SelectionMsg,
 };
 use mini_raft_presenter::panels::inspector::view::{
-    ChainView, FieldView, InspectorView, LEADER_STATE, LinkSettings, PeerRow, RelatedView, Section, Subject,
-    Why,
+    ChainView, FieldView, InspectorView, LinkSettings, PeerRow, RelatedView, Section, Subject, Why,
 };
 use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
@@ -34,12 +33,13 @@ fn node(id: u32, commit_index: u64) -> InspectorView {
             Section {
                 title: "Volatile state",
                 note: "in memory",
+                has_peers: false,
                 fields: vec![
                     field("commit_index", commit_index.to_string()),
                     field("last_applied", "13".to_owned()),
                 ],
             },
-            Section { title: LEADER_STATE, note: "", fields: Vec::new() },
+            Section { title: "Leader state", note: "", fields: Vec::new(), has_peers: true },
         ],
         peers: vec![PeerRow {
             node: 2,
@@ -167,6 +167,7 @@ async fn a_field_is_asked_and_a_further_question_stays_open_while_its_answer_cha
         sections: vec![Section {
             title: "Volatile state",
             note: "",
+            has_peers: false,
             fields: vec![FieldView {
                 name: "commit_index".to_owned(),
                 value: "13".to_owned(),

@@ -11,7 +11,9 @@ use super::LogStrip;
 use crate::test_support::{Mounted, attribute, settled};
 
 fn cells(indexes: std::ops::RangeInclusive<u64>) -> Vec<LogCell> {
-    indexes.map(|index| LogCell { index, term: 3, label: format!("n={index}").into() }).collect()
+    indexes
+        .map(|index| LogCell { index, term: 3, label: format!("n={index}").into(), is_noop: false })
+        .collect()
 }
 
 /// Two nodes with entries 14 to 17; node 0 leads.
@@ -74,7 +76,9 @@ async fn a_cell_tells_its_term_and_how_far_it_has_come() {
 #[wasm_bindgen_test]
 async fn an_entry_of_another_term_takes_the_place_of_a_removed_one() {
     let (view, mounted) = strip_of(logs()).await;
-    view.update(|view| view.rows[0].cells[3] = LogCell { index: 17, term: 4, label: "no-op".into() });
+    view.update(|view| {
+        view.rows[0].cells[3] = LogCell { index: 17, term: 4, label: "no-op".into(), is_noop: true }
+    });
     settled().await;
     let cell = mounted.find("[data-log='node-0:17']");
     assert_eq!((attribute(&cell, "data-term"), attribute(&cell, "title")), ("4".into(), "no-op".into()));

@@ -8,7 +8,6 @@ use mini_raft_presenter::model::RunSource;
 use mini_raft_presenter::msg::{ClusterMsg, MemberChange};
 use mini_raft_presenter::panels::network::view::{NODES_MAX, NetworkView, network_view};
 use mini_raft_presenter::session::PageSession;
-use mini_raft_presenter::text::plural;
 
 use super::settings::Settings;
 use crate::browser;
@@ -65,13 +64,12 @@ fn AddNode(next: Signal<u32>) -> impl IntoView {
 fn exceptions(view: &NetworkView) -> String {
     let cut = match view.cut_links {
         0 => "No link is cut.".to_owned(),
-        cut => format!("{} cut.", plural(cut, "direction is", "directions are")),
+        1 => "1 direction is cut.".to_owned(),
+        cut => format!("{cut} directions are cut."),
     };
     match view.special_links {
         0 => cut,
-        special => {
-            let has = plural(special, "direction has", "directions have");
-            format!("{cut} {has} settings of its own.")
-        }
+        1 => format!("{cut} 1 direction has settings of its own."),
+        special => format!("{cut} {special} directions have settings of their own."),
     }
 }

@@ -113,8 +113,13 @@ fn Link(#[prop(into)] share: Signal<ShareView>) -> impl IntoView {
         };
         if has_none() { String::new() } else { browser::address() + &share.read().fragment + view }
     });
-    let opens_at = move || share.read().moment.clone();
     let length = move || link.read().len();
+    let note = move || {
+        let (moment, count) = (share.read().moment.clone(), text::count(length() as u64));
+        format!(
+            "It contains the scenario and all steps, and opens paused at {moment}. Length: {count} characters."
+        )
+    };
     view! {
         <section>
             <h3>"Link to this moment"</h3>
@@ -124,10 +129,7 @@ fn Link(#[prop(into)] share: Signal<ShareView>) -> impl IntoView {
                 <p class="files choices">
                     <Checkbox name="in the projector view" on=for_projector/>
                 </p>
-                <p class="note">
-                    "It contains the scenario and all steps, and opens paused at " {opens_at} ". Length: "
-                    {move || text::count(length() as u64)} " characters."
-                </p>
+                <p class="note">{note}</p>
                 <p class="warning" hidden=move || length() <= CHAT_LETTERS_MAX>
                     "Many chat programs refuse a link of more than 2,000 characters. Save the page as one file, and send that."
                 </p>
@@ -232,12 +234,25 @@ fn File(name: &'static str, about: &'static str, format: FileFormat) -> impl Int
     }
 }
 
+/// A drawing that can be saved.
+struct Picture {
+    /// The name of its file, without the ending.
+    file: &'static str,
+    /// The element that is drawn.
+    selector: &'static str,
+    /// An element that is drawn with it.
+    beside: Option<&'static str>,
+}
+
+const STAGE: Picture =
+    Picture { file: "mini-raft-stage", selector: ".stage-svg", beside: Some(".slide-logs") };
+const DIAGRAM: Picture = Picture { file: "mini-raft-diagram", selector: ".diagram-sheet", beside: None };
+
 #[component]
 fn Pictures() -> impl IntoView {
     let (under_way, error) = (RwSignal::new(0_usize), RwSignal::new(String::new()));
-    // The button's word, the file's name, the element that is drawn, and the format.
-    let save = |(word, file, selector, format): (&'static str, &'static str, &'static str, PictureFormat)| {
-        let beside = (selector == ".stage-svg").then_some(".slide-logs");
+    let save = |(label, picture, format): (&'static str, Picture, PictureFormat)| {
+        let Picture { file, selector, beside } = picture;
         let click = move |_| {
             error.set(String::new());
             under_way.update(|count| *count += 1);
@@ -249,17 +264,13 @@ fn Pictures() -> impl IntoView {
                 under_way.try_update(|count| *count -= 1);
             });
         };
-        view! {
-            <button type="button" on:click=click>
-                {format!("{word} as {}", format.ending().to_ascii_uppercase())}
-            </button>
-        }
+        view! { <button type="button" on:click=click>{label}</button> }
     };
     let pictures = [
-        ("Stage", "mini-raft-stage", ".stage-svg", PictureFormat::Svg),
-        ("Stage", "mini-raft-stage", ".stage-svg", PictureFormat::Png),
-        ("Diagram", "mini-raft-diagram", ".diagram-sheet", PictureFormat::Svg),
-        ("Diagram", "mini-raft-diagram", ".diagram-sheet", PictureFormat::Png),
+        ("Stage as SVG", STAGE, PictureFormat::Svg),
+        ("Stage as PNG", STAGE, PictureFormat::Png),
+        ("Diagram as SVG", DIAGRAM, PictureFormat::Svg),
+        ("Diagram as PNG", DIAGRAM, PictureFormat::Png),
     ];
     view! {
         <section>

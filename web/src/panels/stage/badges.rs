@@ -42,7 +42,10 @@ fn Power(stage: Signal<StageView>, view: Signal<NodeView>, node: u32) -> impl In
     let (dispatcher, shared) = (use_dispatcher(), use_shared());
     let is_off = Memo::new(move |_| view.read().state == NodeState::Down);
     let msg = move || if is_off.get() { ClusterMsg::Restart(node) } else { ClusterMsg::Crash(node) };
-    let name = move || format!("{} {}", if is_off.get() { "Restart" } else { "Crash" }, node_name(node)());
+    let name = move || {
+        let server = node_name(node)();
+        if is_off.get() { format!("Restart {server}") } else { format!("Crash {server}") }
+    };
     let press = move |_| {
         dispatcher.send(untrack(msg));
         dispatcher.send(SelectionMsg::CloseMenu);

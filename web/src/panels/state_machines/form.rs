@@ -7,17 +7,13 @@ use mini_raft_course::parts::Part;
 use mini_raft_presenter::model::{PageView, RunSource};
 use mini_raft_presenter::msg::ClusterMsg;
 use mini_raft_presenter::panels::experiment::view::{city_after, offers_both_sides};
+use mini_raft_presenter::panels::state_machines::form::Operation;
 use mini_raft_presenter::panels::state_machines::view::MachinesView;
 use mini_raft_presenter::session::PageSession;
-use mini_raft_presenter::shared::Op;
 use web_sys::SubmitEvent;
 
 use crate::state::{Refresh, RequestFields, effect, use_dispatcher, use_preferences, use_run, use_shared};
 use crate::ui::{For, node_name};
-
-/// The operations, each with its act and its label.
-const OPERATIONS: [(&str, &str); 5] =
-    [("set", "Set"), ("get", "Get"), ("delete", "Delete"), ("cas", "Compare-and-set"), ("append", "Append")];
 
 /// The form: the operation, its arguments, and the node to ask.
 #[component]
@@ -29,26 +25,25 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
     let nodes = Memo::new(move |_| view.read().nodes.iter().map(|column| column.node).collect::<Vec<_>>());
     effect(move || {
         // Another run may not have the selected node.
-        let node = to.read().parse::<u32>();
-        if node.is_ok_and(|node| !nodes.read().contains(&node)) {
-            to.set("leader".to_owned());
+        if to.get().is_some_and(|node| !nodes.read().contains(&node)) {
+            to.set(None);
         }
     });
     let next_write = use_run().view(Refresh::Event, |session| session.course.next_write());
     effect(move || {
         if let Some([next_key, next_value]) = next_write.get() {
-            operation.set("set".to_owned());
+            operation.set(Operation::Set);
             key.set(next_key);
             value.set(next_value);
         }
     });
     // A hidden form keeps Set, so that the list is never empty.
-    let is_offered = move |act: &str| act == "set" || shared.shows(Part::of_act(act));
-    let offered = move || OPERATIONS.into_iter().filter(|(act, _)| is_offered(act)).collect::<Vec<_>>();
+    let is_offered = move |it: &Operation| *it == Operation::Set || shared.shows(Part::of_act(it.name()));
+    let offered = move || Operation::ALL.into_iter().filter(is_offered).collect::<Vec<_>>();
     effect(move || {
         // An earlier lesson may not offer the selected operation.
         if !is_offered(&operation.get()) {
-            operation.set("set".to_owned());
+            operation.set(Operation::Set);
         }
     });
     let page_view = use_preferences().view;
@@ -67,36 +62,32 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
         event.prevent_default();
         let [key, value, expected] =
             [key, value, expected].map(|field| Arc::<str>::from(field.get_untracked()));
-        if operation.read_untracked().as_str() == "set" {
+        if operation.get_untracked() == Operation::Set {
             offer_next_city(&value);
         }
-        let op = match operation.read_untracked().as_str() {
-            "get" => Op::Get { key },
-            "delete" => Op::Delete { key },
-            "append" => Op::Append { key, value },
-            // Without an expected value, the key must not exist.
-            "cas" => Op::Cas { key, value, expected: (!expected.is_empty()).then_some(expected) },
-            _ => Op::Set { key, value },
-        };
+        let op = operation.get_untracked().with(key, value, expected);
         if is_for_both.get_value() {
             is_for_both.set_value(false);
             return dispatcher.send(ClusterMsg::WriteToBothSides(op));
         }
         dispatcher.send(ClusterMsg::Request {
             op,
-            to: to.read_untracked().parse().ok().filter(|_| has_options()),
+            to: to.get_untracked().filter(|_| has_options()),
             once: once.get_untracked() && has_options(),
         });
     };
-    let takes_value = move || matches!(operation.read().as_str(), "set" | "append" | "cas");
-    let takes_expected = move || operation.read().as_str() == "cas";
+    let takes_value = move || operation.get().takes_value();
+    let takes_expected = move || operation.get() == Operation::Cas;
+    let choose =
+        move |event| operation.set(Operation::named(&event_target_value(&event)).unwrap_or_default());
+    let ask = move |event| to.set(event_target_value(&event).parse().ok());
     view! {
         <form class="request" aria-label="Send a request" on:submit=send>
             <label class="request-operation" class:highlighted=move || shared.highlights(Part::Reads)>
                 <span>"Operation"</span>
-                <select aria-label="Operation" bind:value=operation>
-                    <For each=offered key=|(act, _)| *act let((act, label))>
-                        <option value=act selected=operation.get_untracked() == act>{label}</option>
+                <select aria-label="Operation" on:change=choose>
+                    <For each=offered key=|it| *it let:it>
+                        <option value=it.name() prop:selected=move || operation.get() == it>{it.label()}</option>
                     </For>
                 </select>
             </label>
@@ -133,10 +124,10 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
             >
                 <label class="request-to">
                     <span>"Ask"</span>
-                    <select aria-label="Ask" bind:value=to>
-                        <option value="leader">"the leader"</option>
+                    <select aria-label="Ask" on:change=ask>
+                        <option value="leader" prop:selected=move || to.get().is_none()>"the leader"</option>
                         <For each=move || nodes.get() key=|node| *node let:node>
-                            <option translate="no" value=node selected=to.get_untracked() == node.to_string()>
+                            <option translate="no" value=node prop:selected=move || to.get() == Some(node)>
                                 {node_name(node)}
                             </option>
                         </For>
@@ -156,7 +147,7 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
                 </label>
             </div>
             <button type="submit" on:click=move |_| is_for_both.set_value(false)>"Send"</button>
-            <Show when=move || is_experiment() && has_sides.get() && operation.read().as_str() != "get">
+            <Show when=move || is_experiment() && has_sides.get() && operation.get() != Operation::Get>
                 <button class="both-sides" type="submit" on:click=move |_| is_for_both.set_value(true)>
                     "Write to both sides"
                 </button>

@@ -8,7 +8,6 @@ use leptos::prelude::*;
 use mini_raft_course::parts::Part;
 use mini_raft_presenter::model::PageView;
 use mini_raft_presenter::msg::Msg;
-use mini_raft_presenter::text;
 use web_sys::MouseEvent;
 
 use self::tools::Tools;
@@ -84,7 +83,7 @@ fn ViewSwitch() -> impl IntoView {
                 aria-current=move || (prefs.view.get() == view).then_some("page")
                 on:click=switch
             >
-                {text::capital(view.name().to_owned())}
+                {view.label()}
             </a>
         }
     };

@@ -64,7 +64,7 @@ impl MessageLog {
 
 fn cell(entry: &LogEntry) -> LogCell {
     let label = entry.command.as_deref().map_or("?".to_owned(), label).into();
-    LogCell { index: unsigned(entry.index), term: entry.term.map_or(0, unsigned), label }
+    LogCell { index: unsigned(entry.index), term: entry.term.map_or(0, unsigned), label, is_noop: false }
 }
 
 /// Returns a command in JSON as a label. Of an object, only the values are left, because a cell is narrow. The key and

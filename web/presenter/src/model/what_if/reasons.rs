@@ -8,7 +8,7 @@ use super::strings;
 use crate::account::commit::fate;
 use crate::account::votes::would_miss;
 use crate::text::entry::risk_briefly;
-use crate::text::{TWO_MAJORITIES, plural, vote};
+use crate::text::{TWO_MAJORITIES, sentences, vote};
 
 /// Returns everything that a student can mark, each with its reason. This plays the lesson's run.
 pub fn reasons(lesson: &Lesson) -> Vec<(Mark, String)> {
@@ -28,7 +28,7 @@ pub fn reasons(lesson: &Lesson) -> Vec<(Mark, String)> {
     let reason = |mark| match (question, mark) {
         (Question::CouldWin(_), Mark::Node(node)) => {
             let Some(machine) = world.machine(node) else { return String::new() };
-            of_ballot(&ballot(world, machine)) + strings::once_back(world, machine)
+            sentences([of_ballot(&ballot(world, machine)), strings::once_back(world, machine)])
         }
         (Question::CouldBeLost(node), Mark::Entry(entry)) => risk_briefly(&fate(world, *node, entry)),
         (Question::Removed(node), _) if is_right(mark) => {
@@ -49,17 +49,18 @@ pub fn reasons(lesson: &Lesson) -> Vec<(Mark, String)> {
 }
 
 fn of_ballot(ballot: &Ballot) -> String {
-    let granted = ballot.granted();
     if ballot.votes.is_empty() {
         return strings::ballot(ballot);
     }
-    let votes = format!("It would get {}", plural(granted.len() as u64, "vote", "votes"));
-    if ballot.could_win {
-        return votes + ".";
+    let count = ballot.granted().len();
+    if ballot.could_win || count >= ballot.needed {
+        let votes = if count == 1 {
+            "It would get 1 vote.".to_owned()
+        } else {
+            format!("It would get {count} votes.")
+        };
+        return if ballot.could_win { votes } else { format!("{votes} {TWO_MAJORITIES}") };
     }
-    if granted.len() >= ballot.needed {
-        return format!("{votes}.{TWO_MAJORITIES}");
-    }
-    let only = format!("Only {}.", plural(granted.len() as u64, "vote", "votes"));
-    [vec![only], vote::missing_briefly(&would_miss(ballot))].concat().join(" ")
+    let only = if count == 1 { "Only 1 vote.".to_owned() } else { format!("Only {count} votes.") };
+    sentences([only].into_iter().chain(vote::missing_briefly(&would_miss(ballot))))
 }

@@ -8,7 +8,7 @@ use mini_raft_course::what_if::repair::{Back, win_once_back};
 use super::{Chance, Overlay};
 use crate::account::crash::CrashLoss;
 use crate::account::votes::would_miss;
-use crate::text::{TWO_MAJORITIES, entries, names, of_needed, vote};
+use crate::text::{TWO_MAJORITIES, entries, names, sentences, vote};
 
 /// Returns the name of an overlay, for its switch.
 pub fn overlay(overlay: Overlay) -> &'static str {
@@ -44,19 +44,18 @@ pub fn chance(chance: Chance) -> &'static str {
 /// Returns the text of a badge: what a crash would lose.
 pub fn loss_note(node: Option<&Node<Switchable>>, loss: &CrashLoss) -> String {
     let Some(_) = node else { return "is down".to_owned() };
-    let mut lost: Vec<String> = Vec::new();
-    if let Some((first, last)) = loss.entries {
-        lost.push(if first == last { format!("entry {first}") } else { format!("{first} to {last}") });
-    }
-    if loss.vote.is_some() {
-        lost.push("its vote".to_owned());
-    } else if loss.term.is_some() {
-        lost.push("its term".to_owned());
-    }
-    match lost.as_slice() {
-        [] if loss.returns.is_some() => "old entries return".to_owned(),
-        [] => "loses nothing".to_owned(),
-        lost => format!("loses {}", lost.join(", ")),
+    let entries = loss.entries.map(|(first, last)| match first == last {
+        true => format!("entry {first}"),
+        false => format!("{first} to {last}"),
+    });
+    match (entries, loss.vote, loss.term) {
+        (Some(entries), Some(_), _) => format!("loses {entries}, its vote"),
+        (Some(entries), None, Some(_)) => format!("loses {entries}, its term"),
+        (Some(entries), None, None) => format!("loses {entries}"),
+        (None, Some(_), _) => "loses its vote".to_owned(),
+        (None, None, Some(_)) => "loses its term".to_owned(),
+        (None, None, None) if loss.returns.is_some() => "old entries return".to_owned(),
+        (None, None, None) => "loses nothing".to_owned(),
     }
 }
 
@@ -78,63 +77,62 @@ pub fn ballot(ballot: &Ballot) -> String {
     }
     let granted = ballot.granted();
     let answer = match (ballot.standing, ballot.could_win) {
-        (Eligibility::Leads, true) => "It leads, and could do so again",
-        (Eligibility::Leads, false) => "It leads, and would not be elected again",
-        (_, true) => "Yes, if it asked now and the voters ignored any present leader",
-        (_, false) => "No",
+        (Eligibility::Leads, true) => "It leads, and could do so again.",
+        (Eligibility::Leads, false) => "It leads, and would not be elected again.",
+        (_, true) => "Yes, if it asked now and the voters ignored any present leader.",
+        (_, false) => "No.",
     };
-    let votes = of_needed(granted.len(), ballot.needed, "votes");
-    let mut text = format!("{answer}: it would get {votes} ({}).", names(&granted));
-    if !ballot.could_win && granted.len() >= ballot.needed {
-        text += TWO_MAJORITIES;
-    }
-    for (voter, why) in ballot.refused() {
-        text += &format!(" {}", vote::would_refuse(voter, &why));
-    }
+    let (count, needed, voters) = (granted.len(), ballot.needed, names(&granted));
+    let votes = match count > needed {
+        true => format!("It would get {count} votes, more than the {needed} that it needs ({voters})."),
+        false => format!("It would get {count} of the {needed} votes that it needs ({voters})."),
+    };
+    let mut all = vec![answer.to_owned(), votes];
+    all.extend((!ballot.could_win && count >= needed).then(|| TWO_MAJORITIES.to_owned()));
+    all.extend(ballot.refused().map(|(voter, why)| vote::would_refuse(voter, &why)));
     if let Some((term, refused)) = &ballot.first_try {
-        let refusals = Vec::from_iter(refused.iter().map(|(voter, why)| vote::would_refuse(*voter, why)));
-        text += &format!(
-            " But not at its first try, in term {term}. {} In a new term, it would win.",
-            refusals.join(" ")
-        );
+        all.push(format!("But not at its first try, in term {term}."));
+        all.extend(refused.iter().map(|(voter, why)| vote::would_refuse(*voter, why)));
+        all.push("In a new term, it would win.".to_owned());
     }
     let mut absent = would_miss(ballot);
     absent.retain(|why, _| !why.is_refusal());
-    for sentence in vote::missing(&absent) {
-        text += &format!(" {sentence}");
-    }
-    text
+    sentences(all.into_iter().chain(vote::missing(&absent)))
 }
 
-/// Returns the sentence to add if a node could not win now, but could once it is back.
-pub fn once_back(world: &World, machine: &Machine) -> &'static str {
+/// Says that a node could win once it is back. Empty if it could win now, or not even then.
+pub fn once_back(world: &World, machine: &Machine) -> String {
     match win_once_back(world, machine) {
-        Some((Back::Itself, _)) => " It could win once it is back.",
-        Some((Back::All, _)) => " It could win once all are back.",
-        None => "",
+        Some((Back::Itself, _)) => "It could win once it is back.".to_owned(),
+        Some((Back::All, _)) => "It could win once all are back.".to_owned(),
+        None => String::new(),
     }
 }
 
 /// Describes what a crash would lose of the state that a node must not forget.
 pub fn crash_loss(loss: &CrashLoss) -> String {
-    let mut text = String::new();
+    let mut all = Vec::new();
     if let Some((first, last)) = loss.entries {
-        text += &format!("From its log: {}, not on its disk yet. ", entries(first, last));
+        all.push(format!("From its log: {}, not on its disk yet.", entries(first, last)));
     }
     if let Some((candidate, term)) = loss.vote {
-        text += &format!("Its vote for {candidate} in term {term}, which it has not told anybody yet. ");
+        all.push(format!("Its vote for {candidate} in term {term}, which it has not told anybody yet."));
     } else if let Some((term, kept)) = loss.term {
-        text += &format!("Its term: it is in term {term}, and its disk has term {kept}. ");
+        all.push(format!("Its term: it is in term {term}, and its disk has term {kept}."));
     }
     if let Some((first, last)) = loss.returns {
-        text += &format!("Entries that it removed would return to its log: {}. ", entries(first, last));
+        all.push(format!("Entries that it removed would return to its log: {}.", entries(first, last)));
     }
-    if text.is_empty() {
+    if all.is_empty() {
         return "Nothing that it must remember: its term, its vote and its log are on its disk. It learns its role, its \
                 commit index and its state machine again."
             .to_owned();
     }
-    text + "No other server relies on this: messages that depend on a write wait until it is on disk."
+    all.push(
+        "No other server relies on this: messages that depend on a write wait until it is on disk."
+            .to_owned(),
+    );
+    sentences(all)
 }
 
 #[cfg(test)]
@@ -163,7 +161,7 @@ mod tests {
         });
         assert_eq!(
             answer,
-            "No: it would get 1 of the 3 votes that it needs (node-1). node-0 would refuse: its log is more up-to-date \
+            "No. It would get 1 of the 3 votes that it needs (node-1). node-0 would refuse: its log is more up-to-date \
              (it ends with entry 9 of term 2, the candidate's with entry 7 of term 2). node-2 is down. node-3 and \
              node-4 are cut off from it."
         );

@@ -1,7 +1,7 @@
 //! The caption under the stage: one true statement at a time about what happens, why, and what the cluster waits for.
 
 pub mod narrator;
-mod statement;
+pub(crate) mod statement;
 #[cfg(test)]
 mod truth_tests;
 pub mod view;

@@ -25,7 +25,7 @@ const WAIT_MS_MAX: f64 = 3_000.0;
 /// What the caption shows.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Line {
-    pub(super) statement: Statement,
+    pub(crate) statement: Statement,
 }
 
 /// The memory of the caption.

@@ -8,7 +8,7 @@ use crate::text;
 
 /// Something that is true of a run.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) enum Statement {
+pub(crate) enum Statement {
     /// It is so now, and may end.
     State(State),
     /// It has happened, so it stays true while the run moves forward.

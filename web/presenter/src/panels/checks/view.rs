@@ -3,6 +3,7 @@
 use mini_raft_core::check::{Checks, Property};
 
 use crate::account::difference::difference;
+use crate::released;
 use crate::session::PageSession;
 use crate::text;
 
@@ -98,7 +99,7 @@ fn checks_view_of(checks: &Checks) -> ChecksView {
                 event: *event,
                 at_us: None,
                 property: text::property(violation.property),
-                detail: text::finding(&violation.detail),
+                detail: released::finding(&violation.detail),
             })
             .collect(),
     }

@@ -7,6 +7,7 @@ use mini_raft_core::sim::{Event, EventKind};
 use super::consequence::{behaviour, consequence, why_harmless};
 use super::strings;
 use crate::msg::{CounterexampleMsg, Msg, PlaybackMsg, SelectionMsg};
+use crate::released;
 use crate::session::{Case, PageSession};
 use crate::text;
 
@@ -134,7 +135,7 @@ fn cards(rules: &[Rule], why: &Explanation) -> Vec<ExplanationCardView> {
     let mut harmed = match why.broken.as_ref().map(|event| &event.kind) {
         Some(EventKind::Violation(violation)) => {
             vec![
-                text::finding(&violation.detail),
+                released::finding(&violation.detail),
                 format!("This breaks a law: {}.", text::property(violation.property)),
             ]
         }

@@ -144,9 +144,10 @@ fn sheet_item(syllabus: &Syllabus, sheet: usize, of: &Sheet, open: Option<Unit>)
 }
 
 fn continue_label(item: &UnitView) -> String {
-    let verb = if item.state == UnitState::New { "Begin" } else { "Go on with" };
-    match item.unit {
-        Unit::Lesson(number) => format!("{verb} lesson {number}"),
-        _ => format!("{verb} the {}", item.title.to_ascii_lowercase()),
+    match (item.unit, item.state) {
+        (Unit::Lesson(number), UnitState::New) => format!("Begin lesson {number}"),
+        (Unit::Lesson(number), _) => format!("Go on with lesson {number}"),
+        (_, UnitState::New) => "Begin the questions".to_owned(),
+        _ => "Go on with the questions".to_owned(),
     }
 }

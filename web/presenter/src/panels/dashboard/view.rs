@@ -1,11 +1,10 @@
 //! The view of the dashboard.
 
 use mini_raft_core::metrics::{MetricsView, SecondView};
-use mini_raft_core::raft::{NodeId, RoleName};
-use mini_raft_core::sim::{Machine, World};
 use mini_raft_core::time::Micros;
 
-use crate::account::election::{SlowNetwork, can_elect, reaches, slow_network, voting_node};
+use crate::account::Account;
+use crate::account::health::Health;
 use crate::model::fraction;
 use crate::model::stage::{MemberKind, NodeState, NodeView, node_view};
 use crate::session::PageSession;
@@ -15,7 +14,7 @@ use crate::text;
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Overview {
     /// The verdict on the whole cluster.
-    pub health: HealthView,
+    pub health: Health,
     /// Running leaders. There can be two while a deposed leader has not heard of the new term.
     pub leaders: usize,
     pub followers: usize,
@@ -40,39 +39,24 @@ pub struct MetricsTable {
     pub rows: Vec<MetricRow>,
 }
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum HealthView {
-    /// The leader has working links to all voters.
-    Healthy,
-    /// The leader has working links to a majority, but not to all voters.
-    Degraded,
-    /// There is no leader with a majority, but a majority could elect one.
-    #[default]
-    NoLeader,
-    /// There is no leader with a majority, and votes take longer than the timers.
-    TooSlow(SlowNetwork),
-    /// No leader has a majority, and no node could be elected with one, so nothing can be committed.
-    NoMajority,
-}
-
-impl HealthView {
-    /// Returns the value of `data-health`, the name and the description.
-    pub fn words(self) -> (&'static str, &'static str, String) {
-        let (value, name, about) = match self {
-            HealthView::Healthy => ("healthy", "Healthy", "the leader reaches every voter"),
-            HealthView::Degraded => {
-                ("degraded", "Degraded", "the leader can count on a majority, not on every voter")
-            }
-            HealthView::NoLeader => ("no-leader", "No leader", "an election is under way, or about to begin"),
-            HealthView::TooSlow(slow) => {
-                return ("no-leader", "Messages too slow", text::slow_votes(slow.round_trip, slow.timeout));
-            }
-            HealthView::NoMajority => {
-                ("no-majority", "No majority", "nobody can be elected, and nothing committed")
-            }
-        };
-        (value, name, about.to_owned())
-    }
+/// Returns the value of `data-health`, the name and the description.
+pub fn health_words(health: Health) -> (&'static str, &'static str, String) {
+    let (value, name, about) = match health {
+        Health::Healthy => ("healthy", "Healthy", "the leader reaches every voter"),
+        Health::Degraded => {
+            ("degraded", "Degraded", "the leader can count on a majority, not on every voter")
+        }
+        Health::NoLeader => ("no-leader", "No leader", "an election is under way, or about to begin"),
+        Health::TooSlow(slow) => {
+            let (votes, timer) = (slow.round_trip.as_millis_f64(), slow.timeout.as_millis_f64());
+            let about = format!(
+                "votes take about {votes:.0} ms to arrive, but a timer runs out after about {timer:.0} ms"
+            );
+            return ("no-leader", "Messages too slow", about);
+        }
+        Health::NoMajority => ("no-majority", "No majority", "nobody can be elected, and nothing committed"),
+    };
+    (value, name, about.to_owned())
 }
 
 /// A row of the table of nodes.
@@ -186,11 +170,12 @@ fn spark(values: impl Iterator<Item = f64>) -> String {
     points.collect::<Vec<_>>().join(" ")
 }
 
-/// Returns the state of the world's cluster.
-pub fn overview(world: &World) -> Overview {
+/// Returns the state of the cluster.
+pub fn overview(account: Account) -> Overview {
+    let world = account.world;
     let views: Vec<NodeView> = world.machines().iter().map(|it| node_view(world, it, false)).collect();
     let mut overview = Overview {
-        health: health(world),
+        health: account.health(),
         term: views.iter().map(|view| view.term).max().unwrap_or(0),
         nodes: views.iter().map(node_row).collect(),
         ..Overview::default()
@@ -217,25 +202,9 @@ fn node_row(view: &NodeView) -> NodeRow {
     NodeRow { node: view.node, state, term: view.term, commit: view.commit_index, log: view.last_index }
 }
 
-fn health(world: &World) -> HealthView {
-    // Whether the leader has a majority, and whether it has all voters.
-    let support = |leader: &Machine| {
-        let node = voting_node(world, leader.id()).filter(|node| node.role() == RoleName::Leader)?;
-        let counts_on = |other: NodeId| reaches(world, node.id(), other);
-        let configuration = node.configuration();
-        let mut voters = configuration.voters().iter().chain(configuration.outgoing());
-        Some((configuration.decides(0, counts_on), voters.all(|voter| counts_on(*voter))))
-    };
-    match world.machines().iter().filter_map(support).max() {
-        Some((true, true)) => HealthView::Healthy,
-        Some((true, false)) => HealthView::Degraded,
-        _ if can_elect(world) => slow_network(world).map_or(HealthView::NoLeader, HealthView::TooSlow),
-        _ => HealthView::NoMajority,
-    }
-}
-
 #[cfg(test)]
 mod tests {
+    use mini_raft_core::raft::NodeId;
     use mini_raft_core::sim::{Command, Setup, Target};
 
     use super::*;
@@ -244,15 +213,15 @@ mod tests {
     #[test]
     fn health_depends_on_the_nodes_that_the_leader_reaches() {
         let (mut sample, leader) = TestRun::with_leader();
-        let health = |sample: &TestRun| overview(sample.world()).health;
-        assert_eq!(health(&sample), HealthView::Healthy);
+        let health = |sample: &TestRun| overview(sample.account()).health;
+        assert_eq!(health(&sample), Health::Healthy);
         let others: Vec<NodeId> = (0..5).map(NodeId).filter(|id| *id != leader).collect();
         sample.crash(others[0]);
-        assert_eq!(health(&sample), HealthView::Degraded);
+        assert_eq!(health(&sample), Health::Degraded);
         sample.crash(leader);
-        assert_eq!(health(&sample), HealthView::NoLeader);
+        assert_eq!(health(&sample), Health::NoLeader);
         sample.command(Command::Pause { node: Target::Node(others[1]) });
-        assert_eq!(health(&sample), HealthView::NoMajority);
+        assert_eq!(health(&sample), Health::NoMajority);
     }
 
     #[test]
@@ -261,7 +230,7 @@ mod tests {
         for other in (0..5).map(NodeId).filter(|id| *id != leader) {
             sample.command(Command::Cut { from: Target::Node(other), to: Target::Node(leader), both: false });
         }
-        assert_eq!(overview(sample.world()).health, HealthView::NoLeader);
+        assert_eq!(overview(sample.account()).health, Health::NoLeader);
     }
 
     #[test]
@@ -269,7 +238,7 @@ mod tests {
         let health = |ms| {
             let mut setup = Setup::default();
             setup.network.latency = (Micros::from_millis(ms), Micros::from_millis(ms));
-            overview(TestRun::new(setup).world()).health.words().2
+            health_words(overview(TestRun::new(setup).account()).health).2
         };
         assert_eq!(health(50), "an election is under way, or about to begin");
         assert_eq!(health(250), "votes take about 500 ms to arrive, but a timer runs out after about 225 ms");
@@ -285,14 +254,14 @@ mod tests {
         sample.command(Command::Wipe { node: lost });
         sample.command(Command::Restart { node: lost });
         sample.run_for(300);
-        let view = overview(sample.world());
+        let view = overview(sample.account());
         assert_eq!(view.nodes[others[0].0 as usize].state, "no vote");
         assert_eq!((view.nodes.len(), view.leaders, view.followers, view.without_vote), (5, 1, 3, 1));
-        assert_eq!(view.health, HealthView::Degraded);
+        assert_eq!(view.health, Health::Degraded);
         sample.crash(others[1]);
-        assert_eq!(overview(sample.world()).health, HealthView::Degraded);
+        assert_eq!(overview(sample.account()).health, Health::Degraded);
         sample.crash(leader);
-        assert_eq!(overview(sample.world()).health, HealthView::NoMajority);
+        assert_eq!(overview(sample.account()).health, Health::NoMajority);
     }
 
     /// Two of three new voters are down, although three of the five old ones run.
@@ -302,18 +271,18 @@ mod tests {
         let others: Vec<Target> = (0..5).map(NodeId).filter(|id| *id != leader).map(Target::Node).collect();
         let remove = others[2..].to_vec();
         sample.command(Command::Members { add: vec![], remove, learners: vec![] });
-        assert_eq!(overview(sample.world()).health, HealthView::Healthy);
+        assert_eq!(overview(sample.account()).health, Health::Healthy);
         sample.command(Command::Crash { node: others[0] });
-        assert_eq!(overview(sample.world()).health, HealthView::Degraded);
+        assert_eq!(overview(sample.account()).health, Health::Degraded);
         sample.command(Command::Crash { node: others[1] });
-        assert_eq!(overview(sample.world()).health, HealthView::NoMajority);
+        assert_eq!(overview(sample.account()).health, Health::NoMajority);
     }
 
     #[test]
     fn nodes_are_counted_by_their_state() {
         let (mut sample, leader) = TestRun::with_leader();
         sample.crash(NodeId((leader.0 + 1) % 5));
-        let view = overview(sample.world());
+        let view = overview(sample.account());
         assert_eq!(
             (view.nodes.len(), view.leaders, view.followers, view.candidates, view.unreachable),
             (5, 1, 3, 0, 1)

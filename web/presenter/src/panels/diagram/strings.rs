@@ -6,7 +6,8 @@ use mini_raft_core::time::Micros;
 
 use crate::model::client_calls::Call;
 use crate::model::diagram_data::{DiagramMark, MarkKind, SentMessage};
-use crate::text::{YOU, finding, moment, op, op_label, outcome, plural, span};
+use crate::released::finding;
+use crate::text::{YOU, moment, op, op_label, outcome, plural, span};
 
 /// Returns the short name of a line: for a node, its number.
 pub fn short_line(name: &str) -> &str {

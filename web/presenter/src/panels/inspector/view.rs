@@ -23,9 +23,6 @@ use crate::msg::{FieldName, NodeField, Selection};
 use crate::session::PageSession;
 use crate::text;
 
-/// The title of the section that shows [`InspectorView::peers`].
-pub const LEADER_STATE: &str = "Leader state";
-
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct InspectorView {
     /// The subject. If it changes, all elements are rendered again.
@@ -84,6 +81,14 @@ pub struct Section {
     /// A short note, for example where the fields are kept: `on disk`.
     pub note: &'static str,
     pub fields: Vec<FieldView>,
+    /// Whether it shows [`InspectorView::peers`].
+    pub has_peers: bool,
+}
+
+impl Section {
+    pub fn new(title: &'static str, note: &'static str, fields: Vec<FieldView>) -> Section {
+        Section { title, note, fields, has_peers: false }
+    }
 }
 
 /// A field with its name and value.

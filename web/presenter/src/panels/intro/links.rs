@@ -4,6 +4,7 @@
 
 use mini_raft_core::time::Micros;
 
+use crate::released;
 use crate::text::moments::typed;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -30,7 +31,7 @@ pub fn parts(text: &str) -> Vec<TextPart> {
         let Some(unit) = unit else { continue };
         let is_moment = match unit {
             " s" => number.split_once('.').is_some_and(|(_, behind)| behind.len() == 3),
-            _ => text[..start].ends_with("at "),
+            _ => released::introduces_moment(&text[..start]),
         };
         let written = &text[start..at + unit.len()];
         if let Some(moment) = typed(written).filter(|_| is_moment) {
@@ -60,9 +61,16 @@ mod tests {
         };
         assert_eq!(found("Leave out the loss at 0.099 s: Events."), [("0.099 s".to_owned(), 99_000)]);
         assert_eq!(found("At first, at 309 ms each has its log."), [("309 ms".to_owned(), 309_000)]);
-        for none in
-            ["", "within 50 ms", "at 5 seconds", "0.099", "after 1.5 s", "at 9999999.000 s", "1.2.345 s"]
-        {
+        for none in [
+            "",
+            "within 50 ms",
+            "a heartbeat 50 ms later",
+            "at 5 seconds",
+            "0.099",
+            "after 1.5 s",
+            "at 9999999.000 s",
+            "1.2.345 s",
+        ] {
             assert_eq!(found(none), [], "{none}");
         }
     }

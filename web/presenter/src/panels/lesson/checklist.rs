@@ -81,11 +81,12 @@ pub(super) fn checklist(attempt: &Attempt, run: &Run, is_playing: bool) -> Vec<P
 
 fn name(part: &Requirement<'_>) -> String {
     let clause = condition::clause(part.check);
-    let lasts = if part.is_guard { ", and that stays so" } else { "" };
     match part.check {
         Check::Not(banned) if part.is_ban() => format!("This must not happen: {}", condition::clause(banned)),
-        _ if part.is_later => format!("Then {clause}{lasts}"),
-        _ => text::capital(clause) + lasts,
+        _ if part.is_later && part.is_guard => format!("Then {clause}, and that stays so"),
+        _ if part.is_later => format!("Then {clause}"),
+        _ if part.is_guard => text::capital(format!("{clause}, and that stays so")),
+        _ => text::capital(clause),
     }
 }
 

@@ -49,14 +49,14 @@ pub(super) fn obstacle(obstacle: Obstacle) -> String {
 
 /// Says how a typed word differs from the one in the task.
 pub(super) fn mistyped(typed: &str, right: &str) -> String {
-    let what = if typed.to_lowercase() == right.to_lowercase() {
-        "capitals"
+    let sent = typed.replace(char::is_whitespace, "␣");
+    if typed.to_lowercase() == right.to_lowercase() {
+        format!("You sent “{sent}”, not “{right}”: capitals count.")
     } else if typed.replace(char::is_whitespace, "") == right.replace(char::is_whitespace, "") {
-        "spaces"
+        format!("You sent “{sent}”, not “{right}”: spaces count.")
     } else {
-        "spaces and capitals"
-    };
-    format!("You sent “{}”, not “{right}”: {what} count.", typed.replace(char::is_whitespace, "␣"))
+        format!("You sent “{sent}”, not “{right}”: spaces and capitals count.")
+    }
 }
 
 /// Returns where the student is: at this one of so many steps or questions.
@@ -102,8 +102,10 @@ pub(super) fn verdict(is_right: Option<bool>) -> &'static str {
 
 /// Repeats an answer that is none of today's choices.
 pub(super) fn earlier_verdict(answer: &str, is_right: bool) -> String {
-    let verdict = if is_right { "right" } else { "wrong" };
-    format!("In an earlier form of this question, “{}” was {verdict}.", within_a_sentence(answer))
+    match (within_a_sentence(answer), is_right) {
+        (answer, true) => format!("In an earlier form of this question, “{answer}” was right."),
+        (answer, false) => format!("In an earlier form of this question, “{answer}” was wrong."),
+    }
 }
 
 /// Removes the full stops from a list of choices.

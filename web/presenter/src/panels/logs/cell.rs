@@ -31,7 +31,7 @@ pub struct LogCellView {
 impl LogCellView {
     /// Returns the entry with the attributes of a cell in a grid.
     pub fn in_grid(&self, names: &Names, parts: Parts) -> EntryView {
-        let (node, LogCell { index, term, label }) = (self.node, &self.entry);
+        let (node, LogCell { index, term, label, .. }) = (self.node, &self.entry);
         let state = self.proof.map_or(self.state.name(), CellProof::name);
         let label = if label.is_empty() { EMPTY } else { &**label };
         let server = names.node(node);

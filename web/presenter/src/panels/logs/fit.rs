@@ -73,7 +73,7 @@ mod tests {
     #[test]
     fn entries_lose_their_labels_only_if_that_makes_a_long_log_fit() {
         let logs = |last| {
-            let cell = |index| LogCell { index, term: 1, label: "city = Oslo".into() };
+            let cell = |index| LogCell { index, term: 1, label: "city = Oslo".into(), is_noop: false };
             let row = LogRow { cells: (1..=last).map(cell).collect(), ..LogRow::default() };
             LogView { built: (1, last), rows: vec![row], ..LogView::default() }
         };

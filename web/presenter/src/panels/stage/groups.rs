@@ -6,7 +6,7 @@ use mini_raft_course::parts::Part;
 
 use super::figure::Tone;
 use super::scene::Moment;
-use crate::account::sides::{Power, Side, joint_configuration};
+use crate::account::sides::{Power, Side, are_old_voters_released, joint_configuration};
 use crate::model::arrangement::Arrangement;
 use crate::text;
 
@@ -77,8 +77,7 @@ fn side(moment: &Moment, servers: &[NodeId]) -> GroupView {
 
 fn members(moment: &Moment, kind: GroupKind, voters: &[NodeId]) -> GroupView {
     let is_old = kind == GroupKind::OldMembers;
-    let is_over =
-        is_old && moment.account.world.leading().is_some_and(|it| !it.quorum_configuration().is_joint());
+    let is_over = is_old && are_old_voters_released(moment.account.world);
     let name = if is_old { "old members" } else { "new members" }.to_owned();
     let heading = match is_over {
         true => (vec![name, "no longer needed".to_owned()], Tone::Quiet),

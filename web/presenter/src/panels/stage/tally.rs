@@ -9,7 +9,7 @@ use super::scene::{Moment, SUBJECT_WIDTH};
 use crate::account::tally::{Answer, Subject, Tally};
 use crate::model::text_width::fitted;
 use crate::text::labels::{committed_word, entry_words};
-use crate::text::{plural, vote};
+use crate::text::vote;
 
 /// Returns the tally that the stage shows at this server, if any.
 pub(super) fn tally(moment: &Moment, node: &Node<Switchable>) -> Option<Tally> {
@@ -69,7 +69,8 @@ fn outcome(moment: &Moment, node: &Node<Switchable>, tally: &Tally) -> Option<Ro
     Some(Row::Detail(match node.role() {
         _ if yes == 0 && count.those(Answer::Open).contains(&node.id()) => "writing to its disk …".to_owned(),
         RoleName::PreCandidate => format!("{yes} would, needs {needed}"),
-        RoleName::Candidate => format!("{}, needs {needed}", plural(yes as u64, "vote", "votes")),
+        RoleName::Candidate if yes == 1 => format!("1 vote, needs {needed}"),
+        RoleName::Candidate => format!("{yes} votes, needs {needed}"),
         _ => format!("{yes} confirmed, needs {needed}"),
     }))
 }

@@ -1,3 +1,4 @@
 //! The state machines of all nodes side by side, and the form for client requests.
 
+pub mod form;
 pub mod view;

@@ -2,14 +2,13 @@
 
 use std::sync::Arc;
 
-use mini_raft_core::kv::{Op, Outcome};
-use mini_raft_core::sim::event::ClientError;
-use mini_raft_core::sim::{Client, Event, EventKind, Machine, World};
-use mini_raft_core::time::Micros;
+use mini_raft_core::sim::{Machine, World};
 
+use crate::account::Account;
+use crate::account::requests::{Progress, UserRequest};
 use crate::model::all_keys;
 use crate::session::PageSession;
-use crate::text::{self, is_you};
+use crate::text;
 
 /// Maximum number of visible keys. The others are counted.
 const KEYS_MAX: usize = 60;
@@ -86,7 +85,7 @@ pub struct RequestView {
     pub asked: String,
     /// The result, or what the request waits for.
     pub outcome: String,
-    /// The result without times and indexes. It is empty while the request waits.
+    /// The result without times and indexes.
     pub answer: String,
     pub state: RequestState,
 }
@@ -94,8 +93,7 @@ pub struct RequestView {
 impl RequestView {
     /// Returns the request and its result as a sentence for Play and Learn.
     pub fn in_plain_words(&self) -> String {
-        let answer = if self.state == RequestState::Waiting { "no answer yet" } else { &self.answer };
-        text::capital(format!("{}: {answer}.", self.asked))
+        text::capital(format!("{}: {}.", self.asked, self.answer))
     }
 }
 
@@ -122,14 +120,23 @@ impl RequestState {
 }
 
 pub fn state_view(session: &PageSession) -> MachinesView {
-    let world = session.world();
-    let mut view = state_view_of(world);
-    let mut requests = requests(session.past().important.requests());
-    if let Some(client) = world.clients().find(|client| is_you(client.id())) {
-        describe_waiting(&mut requests, client, world.now());
-    }
-    view.requests = requests.into_iter().rev().take(REQUESTS_MAX).collect();
-    view
+    MachinesView { requests: requests(session.account()), ..state_view_of(session.world()) }
+}
+
+/// Returns the user's latest requests and their results, the newest first.
+fn requests(account: Account) -> Vec<RequestView> {
+    let view = |own: UserRequest| RequestView {
+        request: own.number,
+        asked: text::op(own.request.op),
+        outcome: text::request::progress(&own),
+        answer: text::request::answer(&own.request),
+        state: match own.request.progress {
+            Progress::Ended(Ok(_)) => RequestState::Done,
+            Progress::Ended(Err(_)) => RequestState::Failed,
+            _ => RequestState::Waiting,
+        },
+    };
+    account.user_requests().take(REQUESTS_MAX).map(view).collect()
 }
 
 fn state_view_of(world: &World) -> MachinesView {
@@ -164,89 +171,9 @@ fn state_view_of(world: &World) -> MachinesView {
     }
 }
 
-/// Returns the user's requests and their results, the oldest first.
-fn requests<'a>(events: impl Iterator<Item = &'a Event>) -> Vec<RequestView> {
-    let mut asked_at: Vec<Micros> = Vec::new();
-    let mut requests: Vec<RequestView> = Vec::new();
-    for event in events {
-        match &event.kind {
-            EventKind::Invoke { client, request, op } if is_you(client) => {
-                asked_at.push(event.at);
-                requests.push(RequestView {
-                    request: *request,
-                    asked: text::op(op),
-                    outcome: "waits for an answer".to_owned(),
-                    ..RequestView::default()
-                });
-            }
-            EventKind::Return { client, request, op, result, served_by } if is_you(client) => {
-                let Some(position) = requests.iter().position(|view| view.request == *request) else {
-                    continue;
-                };
-                let (view, took) = (&mut requests[position], text::span(event.at - asked_at[position]));
-                let by = served_by
-                    .map_or_else(String::new, |(node, index)| format!(" by {node} at index {index}"));
-                view.outcome = match result {
-                    Ok(outcome) => format!("{}{by} in {took}", answered(op, outcome)),
-                    Err(ClientError::Rejected) => format!("refused{by} after {took}: it was not done"),
-                    Err(ClientError::Unknown) => {
-                        format!("no answer after {took}: it may or may not have been done")
-                    }
-                };
-                view.answer = match (result, served_by) {
-                    (Ok(outcome), Some((node, _))) => format!("{node} answers {}", plain_answer(outcome)),
-                    (Ok(outcome), None) => format!("the answer is {}", plain_answer(outcome)),
-                    (Err(ClientError::Rejected), _) => "refused, so it was not done".to_owned(),
-                    (Err(ClientError::Unknown), _) => {
-                        "no answer came, so it may or may not have been done".to_owned()
-                    }
-                };
-                view.state = if result.is_ok() { RequestState::Done } else { RequestState::Failed };
-            }
-            _ => {}
-        }
-    }
-    requests
-}
-
-/// Says where the client has sent its current request, and how long it has waited.
-fn describe_waiting(requests: &mut [RequestView], client: &Client, now: Micros) {
-    let Some(operation) = client.operation() else { return };
-    let Some(view) = requests.iter_mut().find(|view| view.request == operation.request) else { return };
-    let tries = match operation.attempts {
-        0 | 1 => String::new(),
-        attempts => format!(", try {attempts}"),
-    };
-    let waits = if operation.awaiting { "sent to" } else { "waits before the next try, last sent to" };
-    view.outcome =
-        format!("{waits} {}{tries}, {} so far", operation.to, text::span(now - operation.started_at));
-    if client.queued() > 0 {
-        view.outcome +=
-            &format!("; {} behind it", text::plural(client.queued() as u64, "request", "requests"));
-    }
-}
-
-fn plain_answer(outcome: &Outcome) -> String {
-    match outcome {
-        Outcome::Value(Some(value)) => format!("“{value}”"),
-        Outcome::Value(None) => "that there is no such key".to_owned(),
-        Outcome::Swapped(false) => "that the value was not as expected, and stays".to_owned(),
-        Outcome::Done | Outcome::Swapped(true) => "that it is done".to_owned(),
-        other => format!("that {}", text::outcome(other)),
-    }
-}
-
-fn answered(op: &Op, outcome: &Outcome) -> String {
-    match (op, outcome) {
-        (Op::Get { key }, Outcome::Value(Some(value))) => format!("{key} is “{value}”, read"),
-        (Op::Get { key }, Outcome::Value(None)) => format!("there is no {key}, read"),
-        (_, Outcome::Swapped(false)) => "the value was not as expected, and stays; decided".to_owned(),
-        (_, other) => text::outcome(other),
-    }
-}
-
 #[cfg(test)]
 mod tests {
+    use mini_raft_core::kv::Op;
     use mini_raft_core::raft::NodeId;
     use mini_raft_core::sim::{Command, Target};
 
@@ -288,13 +215,13 @@ mod tests {
     fn a_request_says_who_answered_at_which_index_and_how_long_it_took() {
         let (mut sample, leader) = TestRun::with_leader();
         sample.set("city", "Oslo");
-        let waiting = requests(sample.important.requests());
+        let waiting = requests(sample.account());
         assert_eq!(waiting[0].asked, "set “city” to “Oslo”");
         assert_eq!(waiting[0].state, RequestState::Waiting);
         sample.run_for(400);
         sample.ask(Op::Get { key: "city".into() });
         sample.run_for(400);
-        let [set, get] = &requests(sample.important.requests())[..] else { panic!("two requests") };
+        let [get, set] = &requests(sample.account())[..] else { panic!("two requests") };
         assert_eq!(set.state, RequestState::Done);
         assert_eq!(
             [&waiting[0], set, get].map(RequestView::in_plain_words),
@@ -318,9 +245,7 @@ mod tests {
         let (mut sample, leader) = TestRun::with_leader();
         sample.set("city", "Oslo");
         sample.run_for(5);
-        let mut shown = requests(sample.important.requests());
-        let client = sample.world().clients().find(|client| is_you(client.id())).expect("the form's client");
-        describe_waiting(&mut shown, client, sample.world().now());
+        let shown = requests(sample.account());
         assert_eq!(shown[0].outcome, format!("sent to {leader}, 5.0 ms so far"));
     }
 

@@ -12,42 +12,71 @@ pub struct ReadingNote {
 
 pub(super) fn notes(reading: &Reading) -> Vec<ReadingNote> {
     let offer = |Ambiguity { choice, taken, other }: &Ambiguity| ReadingNote {
-        text: sentence(*choice, *taken),
+        text: wording(*choice, *taken).0.to_owned(),
         offer: Some((wording(*choice, !taken).1, other.to_string())),
     };
     let is_order_open = reading.ambiguities.iter().any(|it| it.choice == Choice::IndexIsFirst);
-    let order =
-        reading.index_is_first.filter(|_| !is_order_open).map(|it| sentence(Choice::IndexIsFirst, it));
+    let order = reading
+        .index_is_first
+        .filter(|_| !is_order_open)
+        .map(|it| wording(Choice::IndexIsFirst, it).0.to_owned());
     let plain =
         order.into_iter().chain(skipped(&reading.skipped)).map(|text| ReadingNote { text, offer: None });
     reading.ambiguities.iter().map(offer).chain(plain).collect()
 }
 
-fn sentence(choice: Choice, answer: bool) -> String {
-    let (subject, meaning) = wording(choice, answer);
-    format!("{subject} read as {meaning}.")
-}
-
-/// Returns what a choice is about, and what it is with this answer.
+/// Returns the sentence that says how a choice was made, and the name of that reading.
 fn wording(choice: Choice, answer: bool) -> (&'static str, &'static str) {
-    let (subject, yes, no) = match choice {
-        Choice::DigitsAreEntries => ("Two digits are", "two entries", "one term"),
-        Choice::PairIsEntry => ("A pair of numbers is", "one entry with its index", "two entries"),
-        Choice::SlashJoinsPair => ("A slash is", "part of an entry", "the end of a log"),
-        Choice::IndexIsFirst => ("Pairs are", "(index, term)", "(term, index)"),
-        Choice::ListsAreLogs => ("Each pair of brackets is", "a log", "an entry"),
-        Choice::SemicolonEndsLog => ("A semicolon is", "the end of a log", "the end of an entry"),
-        Choice::FirstRowIsIndexes => ("The first row is", "indexes", "a log"),
-        Choice::SpaceIsHole => ("A gap in a row is", "a missing entry", "mere space"),
-        Choice::OddNameIsServer => ("A name unlike the others is", "a server", "a remark"),
-        Choice::NumberApartIsEntry => ("A number set apart by brackets is", "an entry", "the current term"),
-        Choice::HashIsComment => ("A line with a comment sign is", "a comment", "part of the logs"),
-        Choice::LetterIsCommand => ("A part such as t=1 is", "a command", "the term"),
-        Choice::NumbersAreIndexes => ("The numbers are", "indexes in one term", "terms"),
-        Choice::FirstColumnIsServers => ("The first column is", "the numbers of the servers", "entries"),
-        Choice::UnlistedAreDown => ("Servers without a log are", "empty and down", "empty and running"),
-    };
-    (subject, if answer { yes } else { no })
+    match (choice, answer) {
+        (Choice::DigitsAreEntries, true) => ("Two digits are read as two entries.", "two entries"),
+        (Choice::DigitsAreEntries, false) => ("Two digits are read as one term.", "one term"),
+        (Choice::PairIsEntry, true) => {
+            ("A pair of numbers is read as one entry with its index.", "one entry with its index")
+        }
+        (Choice::PairIsEntry, false) => ("A pair of numbers is read as two entries.", "two entries"),
+        (Choice::SlashJoinsPair, true) => ("A slash is read as part of an entry.", "part of an entry"),
+        (Choice::SlashJoinsPair, false) => ("A slash is read as the end of a log.", "the end of a log"),
+        (Choice::IndexIsFirst, true) => ("Pairs are read as (index, term).", "(index, term)"),
+        (Choice::IndexIsFirst, false) => ("Pairs are read as (term, index).", "(term, index)"),
+        (Choice::ListsAreLogs, true) => ("Each pair of brackets is read as a log.", "a log"),
+        (Choice::ListsAreLogs, false) => ("Each pair of brackets is read as an entry.", "an entry"),
+        (Choice::SemicolonEndsLog, true) => ("A semicolon is read as the end of a log.", "the end of a log"),
+        (Choice::SemicolonEndsLog, false) => {
+            ("A semicolon is read as the end of an entry.", "the end of an entry")
+        }
+        (Choice::FirstRowIsIndexes, true) => ("The first row is read as indexes.", "indexes"),
+        (Choice::FirstRowIsIndexes, false) => ("The first row is read as a log.", "a log"),
+        (Choice::SpaceIsHole, true) => ("A gap in a row is read as a missing entry.", "a missing entry"),
+        (Choice::SpaceIsHole, false) => ("A gap in a row is read as mere space.", "mere space"),
+        (Choice::OddNameIsServer, true) => ("A name unlike the others is read as a server.", "a server"),
+        (Choice::OddNameIsServer, false) => ("A name unlike the others is read as a remark.", "a remark"),
+        (Choice::NumberApartIsEntry, true) => {
+            ("A number set apart by brackets is read as an entry.", "an entry")
+        }
+        (Choice::NumberApartIsEntry, false) => {
+            ("A number set apart by brackets is read as the current term.", "the current term")
+        }
+        (Choice::HashIsComment, true) => ("A line with a comment sign is read as a comment.", "a comment"),
+        (Choice::HashIsComment, false) => {
+            ("A line with a comment sign is read as part of the logs.", "part of the logs")
+        }
+        (Choice::LetterIsCommand, true) => ("A part such as t=1 is read as a command.", "a command"),
+        (Choice::LetterIsCommand, false) => ("A part such as t=1 is read as the term.", "the term"),
+        (Choice::NumbersAreIndexes, true) => {
+            ("The numbers are read as indexes in one term.", "indexes in one term")
+        }
+        (Choice::NumbersAreIndexes, false) => ("The numbers are read as terms.", "terms"),
+        (Choice::FirstColumnIsServers, true) => {
+            ("The first column is read as the numbers of the servers.", "the numbers of the servers")
+        }
+        (Choice::FirstColumnIsServers, false) => ("The first column is read as entries.", "entries"),
+        (Choice::UnlistedAreDown, true) => {
+            ("Servers without a log are read as empty and down.", "empty and down")
+        }
+        (Choice::UnlistedAreDown, false) => {
+            ("Servers without a log are read as empty and running.", "empty and running")
+        }
+    }
 }
 
 fn skipped(parts: &[Skipped]) -> Option<String> {

@@ -2,15 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use mini_raft_core::raft::{EntryId, Index, NodeId, Term};
+use mini_raft_core::raft::{EntryId, NodeId, Term};
 use mini_raft_core::sim::InitialError;
 use mini_raft_course::typed_logs::{
     BrokenRule, CommandConflict, Election, Existence, Fate, LeaderConflict, LostElection, Outlook, STEPS_MAX,
     Server, Threat, TypedLogs,
 };
 use mini_raft_course::what_if::ballot::{Ballot, Eligibility};
+use mini_raft_course::what_if::repair::Back;
 
-use crate::text::{capital, count, entries, listed, plural};
+use crate::text::{count, listed, sentences, vote};
 
 /// The label of the field.
 pub const HOW: &str = "Write a line for each server, with the term of each entry. Or paste a question.";
@@ -48,7 +49,8 @@ pub(super) fn role_and_term(server: &Server) -> String {
 pub(super) fn yes(elections: usize) -> String {
     match elections {
         0 => "Every cluster begins like this.".to_owned(),
-        _ => format!("They can come about with {}.", plural(elections as u64, "election", "elections")),
+        1 => "They can come about with 1 election.".to_owned(),
+        _ => format!("They can come about with {elections} elections."),
     }
 }
 
@@ -69,12 +71,11 @@ pub(super) fn larger_cluster(size: usize) -> String {
 
 /// Explains the election among this many servers.
 pub fn election(servers: usize) -> String {
-    format!(
-        "A winner needs {} of {}. A server refuses if its own log ends in a later term, or in the same term and is \
-         longer.",
-        servers / 2 + 1,
-        plural(servers as u64, "vote", "votes")
-    )
+    let needs = match servers {
+        1 => "A winner needs 1 of 1 vote.".to_owned(),
+        _ => format!("A winner needs {} of {servers} votes.", servers / 2 + 1),
+    };
+    format!("{needs} {}", vote::RULE_FOR_LOGS)
 }
 
 /// Writes sentences with the names that the servers have in the text.
@@ -93,22 +94,22 @@ impl<'a> Names<'a> {
     /// Tells what happens in a term of a history.
     pub(super) fn term(self, election: &Election) -> String {
         let Election { term, leader, voters, appends, receivers, .. } = election;
-        let votes = match voters.len() {
-            0 => String::new(),
-            1 => format!(" with the vote of {}", self.list(voters)),
-            _ => format!(" with the votes of {}", self.list(voters)),
+        let (leader, names) = (self.of(*leader), self.list(voters));
+        let wins = match voters.len() {
+            0 => format!("Term {term}: {leader} wins."),
+            1 => format!("Term {term}: {leader} wins with the vote of {names}."),
+            _ => format!("Term {term}: {leader} wins with the votes of {names}."),
         };
-        let appended =
-            if *appends == 0 { "nothing".to_owned() } else { plural(*appends as u64, "entry", "entries") };
+        let appends = match appends {
+            0 => "It appends nothing.".to_owned(),
+            1 => "It appends 1 entry.".to_owned(),
+            count => format!("It appends {count} entries."),
+        };
         let gets =
             |node: &NodeId| format!("{} up to index {}", self.of(*node), election.lengths[node.0 as usize]);
-        let copies: Vec<String> = receivers.iter().map(gets).collect();
-        let copies = if copies.is_empty() {
-            String::new()
-        } else {
-            format!(" It copies its log to {}.", listed(copies))
-        };
-        format!("Term {term}: {} wins{votes}, and appends {appended}.{copies}", self.of(*leader))
+        let copies = (!receivers.is_empty())
+            .then(|| format!("It copies its log to {}.", listed(receivers.iter().map(gets).collect())));
+        sentences([wins, appends].into_iter().chain(copies))
     }
 
     /// Tells wrong logs from those that only do not fit another: a question may ask about each log alone.
@@ -121,13 +122,15 @@ impl<'a> Names<'a> {
                 format!("{} could exist alone, but not beside {}.", self.list(&nodes), self.of(other))
             }
         };
-        by_other.into_iter().map(sentence).collect::<Vec<_>>().join(" ")
+        sentences(by_other.into_iter().map(sentence))
     }
 
     pub(super) fn possible_others(self, others: &[NodeId]) -> Option<String> {
-        let logs = if others.len() == 1 { "log" } else { "logs" };
-        (!others.is_empty())
-            .then(|| format!("The {logs} of {} can exist in this cluster.", self.list(others)))
+        match others {
+            [] => None,
+            [other] => Some(format!("The log of {} can exist in this cluster.", self.of(*other))),
+            _ => Some(format!("The logs of {} can exist in this cluster.", self.list(others))),
+        }
     }
 
     pub(super) fn start(self, existence: &Existence) -> String {
@@ -140,7 +143,7 @@ impl<'a> Names<'a> {
             let won = history.elections.iter().rfind(|it| it.leader.0 == id).filter(|it| it.appends == 0)?;
             Some(format!("In the run, {} begins term {} with an empty entry (§8).", server.name, won.term))
         };
-        leaders.filter_map(empty_entry).collect::<Vec<_>>().join(" ")
+        sentences(leaders.filter_map(empty_entry))
     }
 
     pub(super) fn two_commands(self, conflict: &CommandConflict) -> String {
@@ -190,8 +193,13 @@ impl<'a> Names<'a> {
     pub(super) fn leaders(self, elections: &[Election]) -> Vec<String> {
         let sentence = |(id, server): (u32, &Server)| {
             let at = elections.iter().rposition(|it| server.leads() && it.leader.0 == id)?;
-            let stale = if at + 1 < elections.len() { ", and has not heard of the later leader" } else { "" };
-            Some(format!("In this history, {} wins term {}{stale}.", server.name, elections[at].term))
+            let (leader, term) = (&server.name, elections[at].term);
+            Some(match at + 1 < elections.len() {
+                true => format!(
+                    "In this history, {leader} wins term {term}, and has not heard of the later leader."
+                ),
+                false => format!("In this history, {leader} wins term {term}."),
+            })
         };
         (0..).zip(&self.0.servers).filter_map(sentence).collect()
     }
@@ -210,12 +218,13 @@ impl<'a> Names<'a> {
                 entry.term,
                 self.of(*leader)
             ),
-            LeaderConflict::NotElected { leaders, .. } => format!(
-                "{} could not {}have been elected among these {} servers.",
-                self.list(leaders),
-                if leaders.len() > 1 { "all " } else { "" },
-                self.0.servers.len()
-            ),
+            LeaderConflict::NotElected { leaders, .. } => {
+                let (names, servers) = (self.list(leaders), self.0.servers.len());
+                match leaders.len() {
+                    1 => format!("{names} could not have been elected among these {servers} servers."),
+                    _ => format!("{names} could not all have been elected among these {servers} servers."),
+                }
+            }
         }
     }
 
@@ -224,25 +233,28 @@ impl<'a> Names<'a> {
     }
 
     pub(super) fn no_voters(self, term: Term, behind: &[NodeId]) -> String {
-        format!(
-            "Term {term} has had a leader, so a majority has voted in it. But {} {} in an earlier one.",
-            self.list(behind),
-            if behind.len() == 1 { "is" } else { "are" }
-        )
+        let voted = format!("Term {term} has had a leader, so a majority has voted in it.");
+        match behind {
+            [server] => format!("{voted} But {} is in an earlier one.", self.of(*server)),
+            _ => format!("{voted} But {} are in an earlier one.", self.list(behind)),
+        }
     }
 
     pub(super) fn refusals(self, election: &LostElection) -> Vec<String> {
         let LostElection { term, log, needed, refusals } = election;
-        let log = if log.is_empty() { "an empty log".to_owned() } else { format!("the log {}", terms(log)) };
+        let had = match terms(log) {
+            _ if log.is_empty() => {
+                format!(
+                    "The leader of term {term} had an empty log when it was elected, and needed {needed} votes."
+                )
+            }
+            log => format!(
+                "The leader of term {term} had the log {log} when it was elected, and needed {needed} votes."
+            ),
+        };
         let refusing: Vec<String> =
             refusals.iter().map(|(node, log)| format!("{} with {}", self.of(*node), terms(log))).collect();
-        vec![
-            format!("The leader of term {term} had {log} when it was elected, and needed {needed} votes."),
-            format!(
-                "Too many servers must have had a more up-to-date log by then, such as {}.",
-                listed(refusing)
-            ),
-        ]
+        vec![had, vote::too_many_refused(&listed(refusing))]
     }
 
     pub(super) fn votes(self, ballot: &Ballot) -> String {
@@ -257,42 +269,46 @@ impl<'a> Names<'a> {
         let count_safe =
             |fates: &Vec<Fate>| fates.iter().take_while(|fate| **fate == Fate::Safe).count() as u64;
         let safe = outlook.fates.iter().map(count_safe).max().unwrap_or(0);
-        let mut text = match safe {
+        let mut all = vec![match safe {
             0 => "No entry is safe, so no server may apply one yet.".to_owned(),
             1 => "Entry 1 is safe: every future leader has it.".to_owned(),
-            _ => {
-                format!("{} are safe: every future leader has them.", capital(entries(Index(1), Index(safe))))
-            }
-        };
+            _ => format!("Entries 1 to {safe} are safe: every future leader has them."),
+        }];
         if safe > 0 && outlook.fates.iter().flatten().any(|fate| *fate != Fate::Safe) {
-            text += " No server may apply another entry yet.";
+            all.push("No server may apply another entry yet.".to_owned());
         }
         let servers = self.0.servers.len();
         if safe > 0 && 2 * outlook.fates.iter().map(count_safe).filter(|own| *own == safe).count() <= servers
         {
-            text +=
-                &format!(" Only half of the servers have entry {safe}, so no leader has committed it yet.");
+            all.push(format!(
+                "Only half of the servers have entry {safe}, so no leader has committed it yet."
+            ));
         }
         if let Some(Threat { entry: EntryId { term, index }, holders, rival, could_win_now, must_append }) =
             outlook.threat
         {
-            let first = if must_append { "append an entry as a leader, " } else { "" };
             let later = outlook.wins_once_back.iter().find(|(_, later)| later.node == rival);
-            let once = match later {
-                _ if !could_win_now => " after another leader has cut back the newer logs",
-                Some((back, _)) => &format!(" {}", crate::text::entry::once(*back)),
-                None => "",
-            };
-            text += &format!(
-                " Entry {index} of term {term} is on {holders} of {servers} servers, but {} could {first}win without \
-                 it{once}, and replace it.",
-                self.of(rival)
+            let rival = self.of(rival);
+            all.push(format!("Entry {index} of term {term} is on {holders} of {servers} servers."));
+            all.push(match later {
+                _ if !could_win_now => format!(
+                    "But {rival} could win without it after another leader has cut back the newer logs, and replace it."
+                ),
+                Some((Back::Itself, _)) => format!("But {rival} could win without it once it is back, and replace it."),
+                Some((Back::All, _)) => format!("But {rival} could win without it once all are back, and replace it."),
+                None => format!("But {rival} could win without it, and replace it."),
+            });
+            all.extend(
+                must_append.then(|| format!("For that, {rival} must first append an entry as a leader.")),
             );
         }
         if outlook.fates.iter().flatten().any(|fate| *fate == Fate::WithoutWinner) {
-            text += " No possible winner has the struck-out entries, so the next leader cannot commit them.";
+            all.push(
+                "No possible winner has the struck-out entries, so the next leader cannot commit them."
+                    .to_owned(),
+            );
         }
-        text
+        sentences(all)
     }
 }
 

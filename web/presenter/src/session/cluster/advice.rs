@@ -112,8 +112,10 @@ fn of_time_out(world: &World, machine: &Machine, heard: Option<NodeId>) -> Notic
     let plain = |title: String| NoticeView::short(Tone::Plain, title);
     match heard {
         Some(leader) if world.leader() == Some(leader) && runs(leader) => {
-            let why = "and a server that hears a leader votes for nobody else";
-            plain(format!("{node} gets no votes: {leader} leads, {why}."))
+            let title = format!(
+                "{node} gets no votes: {leader} leads, and a server that hears a leader votes for nobody else."
+            );
+            plain(title)
                 .offering(
                     format!("Transfer leadership to {node}"),
                     vec![Msg::Cluster(ClusterMsg::TransferTo(node.0))],
@@ -223,7 +225,7 @@ mod tests {
             session.update(ClusterMsg::SplitVote);
             let notice = session.notice().clone();
             assert_eq!(notice.title, NOBODY_CAN_WIN);
-            assert!(notice.lines[0].contains("it would get 2 of the 3 votes"), "{notice:?}");
+            assert!(notice.lines[0].contains("It would get 2 of the 3 votes"), "{notice:?}");
             take(&mut session, 0);
             let statuses = session.world().machines().iter().map(Machine::status);
             assert!(statuses.eq([Status::Running; 5]));

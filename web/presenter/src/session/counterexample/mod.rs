@@ -3,7 +3,7 @@
 
 mod search;
 
-use mini_raft_core::counterexample::{Aim, Explanation, explain, kept, name, stored};
+use mini_raft_core::counterexample::{Aim, Explanation, explain, kept, stored};
 use mini_raft_core::raft::{Breaks, Rule};
 use mini_raft_core::scenario::link::{from_link, to_link};
 use mini_raft_core::scenario::{Scenario, limits};
@@ -16,7 +16,7 @@ use super::outbox::{Outbox, WorkerTask};
 use super::player::{NoticeView, Player, Tone};
 use super::run::ActiveRun;
 use crate::msg::CounterexampleMsg;
-use crate::text;
+use crate::{released, text};
 
 /// How long the run with all rules goes on after the property broke in the other one, so that both can be played side by
 /// side.
@@ -134,9 +134,7 @@ impl Counterexamples {
     ) -> Result<Outcome, String> {
         if link.starts_with("1.") {
             let scenario = from_link(link).map_err(|error| error.to_string())?;
-            // A link has no other place for the aim.
-            let is_harm = scenario.name == name(&rules_of(&scenario), Aim::Harm);
-            let aim = if is_harm { Aim::Harm } else { Aim::Law };
+            let aim = released::aim(&scenario);
             return self.show(scenario, aim, player).ok_or(text::rules::SHOWS_NOTHING.to_owned());
         }
         let rules: Result<Vec<Rule>, _> = link.split(',').map(str::parse).collect();

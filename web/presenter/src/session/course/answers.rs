@@ -148,7 +148,10 @@ fn why_log(logs: &Logs, position: usize) -> String {
     } else if logs.beside.is_none() {
         "It has no gap, and its terms never fall.".to_owned()
     } else if shared == log.len() {
-        format!("The other log begins with the same {}.", text::plural(shared as u64, "entry", "entries"))
+        match shared {
+            1 => "The other log begins with the same entry.".to_owned(),
+            _ => format!("The other log begins with the same {shared} entries."),
+        }
     } else {
         format!("From entry {} on, it has entries that the other may have missed.", shared + 1)
     }

@@ -1,42 +1,36 @@
-//! The announcements for screen readers.
+//! The announcements for screen readers: the account of the run, in the words of the caption.
 
-use mini_raft_core::raft::{Fact, Index};
-use mini_raft_core::sim::{Command, Event, EventKind};
-
-use crate::account::news::{is_announced, only_steers_move};
-use crate::text;
+use crate::account::Account;
+use crate::account::announcements::Announcement;
+use crate::account::news::Importance;
+use crate::text::{self, statement};
 
 /// What a screen reader has not announced yet.
 #[derive(Default)]
 pub struct Announcer {
     /// The sentences about important events, in order.
     news: Vec<String>,
-    /// The first and the last entry that were committed since the last announcement. They share one sentence, because
-    /// there are always new ones.
-    committed: Option<(Index, Index)>,
-    /// The links that were cut, and those that were healed: the sentence about the first one, and their number.
-    links: [Option<(String, u32)>; 2],
+    /// The sentence about the latest commit. It replaces the earlier ones, because there are always new ones.
+    committed: Option<String>,
 }
 
 impl Announcer {
-    pub(super) fn observe(&mut self, event: &Event, is_by_hand: bool) {
-        match event.kind {
-            _ if is_by_hand && only_steers_move(event) => {}
-            EventKind::Fact(Fact::Committed { from, to, .. }) => {
-                let first = self.committed.map_or(from.next(), |(first, _)| first.min(from.next()));
-                self.committed = Some((first, to));
+    /// Notes what has happened from the event `seq` on.
+    pub(super) fn observe(&mut self, account: Account, seq: u64) {
+        let world = account.world;
+        for announcement in account.announcements(seq) {
+            match announcement {
+                Announcement::News(news) if news.importance() == Importance::Routine => {
+                    self.committed = Some(statement::news(&news, world));
+                }
+                // "A majority is enough to go on" would mislead. The caption announces the deadlock itself.
+                Announcement::News(news) if account.states()[0].is_deadlock() => {
+                    self.say(statement::bare_news(&news));
+                }
+                Announcement::News(news) => self.say(statement::news(&news, world)),
+                Announcement::Election(state) => self.say(statement::state(&state, world)),
+                Announcement::Event(event) => self.say(text::event(event)),
             }
-            EventKind::Fault(Command::Cut { .. }) => self.observe_link(0, event),
-            EventKind::Fault(Command::Heal { link: Some(_) }) => self.observe_link(1, event),
-            _ if is_announced(event) => self.news.push(text::announcement(event)),
-            _ => {}
-        }
-    }
-
-    fn observe_link(&mut self, kind: usize, event: &Event) {
-        match &mut self.links[kind] {
-            Some((_, count)) => *count += 1,
-            first => *first = Some((text::event(event), 1)),
         }
     }
 
@@ -45,32 +39,25 @@ impl Announcer {
     }
 
     pub(super) fn has_news(&self) -> bool {
-        !self.news.is_empty() || self.links.iter().any(Option::is_some)
+        !self.news.is_empty()
     }
 
     /// Takes the sentences about important events, in order.
     pub fn take(&mut self) -> Vec<String> {
-        let mut sentences = std::mem::take(&mut self.news);
-        for (links, what) in std::mem::take(&mut self.links).into_iter().zip(text::LINKS_CHANGED) {
-            sentences.extend(links.map(|(first, count)| match count {
-                1 => first,
-                _ => format!("{count} links {what}."),
-            }));
-        }
-        sentences
+        std::mem::take(&mut self.news)
     }
 
-    /// Discards the commits that were not announced, because the user has moved in time.
+    /// Discards the commit that was not announced, because the user has moved in time.
     pub(super) fn forget_committed(&mut self) {
         self.committed = None;
     }
 
-    /// Takes the sentence about the committed entries.
+    /// Takes the sentence about the latest commit.
     pub fn take_committed(&mut self) -> Option<String> {
-        self.committed.take().map(|(first, last)| text::committed(first, last))
+        self.committed.take()
     }
 
-    /// Whether there are commits that were not announced yet.
+    /// Whether there is a commit that was not announced yet.
     pub fn has_committed(&self) -> bool {
         self.committed.is_some()
     }

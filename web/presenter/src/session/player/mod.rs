@@ -233,12 +233,11 @@ impl Player {
         self.run.edit(|branches, events| branches.act(commands, events))?;
         let begins_branch = self.run.branches().current().id != branch;
         if begins_branch {
-            for event in self.run.pending() {
-                self.stage.observe_loss(event);
-                self.announcer.observe(event, self.run.is_by_hand());
-            }
-            self.announcer.say(text::branches::BEGUN.to_owned());
+            let first = self.run.pending().first().map(|event| event.seq);
+            self.run.pending().iter().for_each(|event| self.stage.observe_loss(event));
             self.enter_branch(self.run.last_command_at());
+            self.announce_from(first);
+            self.announcer.say(text::branches::BEGUN.to_owned());
         } else {
             self.process_events();
         }
@@ -351,26 +350,31 @@ impl Player {
     /// Shows and announces the new events. If playback is running, it pauses at the first one that meets a break-point.
     fn process_events(&mut self) {
         let (is_playing, is_recording) = (self.is_playing(), self.run.is_recording());
-        // The sentences about events say more than messages prove.
-        let (announces, is_by_hand) = (self.run.message_log.is_none(), self.run.is_by_hand());
-        let mut hit = None;
+        let (mut first, mut hit) = (None, None);
         self.run.record_events(|event, checks| {
             self.stage.observe_loss(event);
             if is_recording {
                 self.stage.observe_arrival(event);
             }
-            if announces {
-                self.announcer.observe(event, is_by_hand);
-            }
+            first.get_or_insert(event.seq);
             if is_playing && hit.is_none() {
                 hit = self.breakpoints.hit(event, checks);
             }
         });
+        self.announce_from(first);
         self.after_move();
         let result_was_shown = self.is_result_shown;
         self.show_result();
         if let Some((breakpoint, event)) = hit {
             self.stop_at_breakpoint(&breakpoint, &event, result_was_shown);
+        }
+    }
+
+    /// Announces what has happened from this event on, if there is one.
+    fn announce_from(&mut self, first: Option<u64>) {
+        // The account says more than the messages of a log prove.
+        if let Some(seq) = first.filter(|_| self.run.message_log.is_none()) {
+            self.announcer.observe(self.run.account(), seq);
         }
     }
 

@@ -20,6 +20,7 @@ use mini_raft_course::experiments::Experiments;
 pub(super) use self::as_scenario::scenario_of;
 use self::branch_summary::BranchSummary;
 use self::history::{EventHistory, first_wanted};
+use crate::account::Account;
 use crate::model::Names;
 use crate::model::past_events::Past;
 use crate::model::{MessageLog, TimelineSummary};
@@ -176,6 +177,12 @@ impl ActiveRun {
     /// The remembered events up to the present moment.
     pub fn past(&self) -> Past<'_> {
         Past { events: self.history.past(), important: self.history.important() }
+    }
+
+    pub(super) fn account(&self) -> Account<'_> {
+        let run = self.present();
+        let move_began_at = run.journal().last().map(|(at, _)| *at).filter(|_| self.is_by_hand());
+        Account::new(run, self.past(), move_began_at)
     }
 
     /// The next known events after the present moment, as far as they are remembered.

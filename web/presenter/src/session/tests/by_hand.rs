@@ -80,13 +80,13 @@ fn the_caption_says_who_threatens_an_entry_and_who_refuses_a_vote() {
     let mut session = at_c();
     assert_eq!(
         caption(&session),
-        "Entry 2 of term 2 is on 3 of 5 servers, and S5 could still replace it once it is back."
+        "Entry 2 of term 2 is on 3 of 5 servers. S5 could still replace it once it is back."
     );
     make(&mut session, "lead 4");
     assert!(caption(&session).ends_with("S1, S2 and S3 refuse: their logs are more up-to-date. S5 is down."));
     assert_eq!((logs(&session).as_str(), session.run().moves().len()), (AT_C, 8));
     make(&mut session, "copy 2 3, copy 3 3");
-    assert_eq!(caption(&session), "Entry 3 of term 4 is on 3 of 5 servers, and it is committed.");
+    assert_eq!(caption(&session), "Entry 3 of term 4 is on 3 of 5 servers. It is committed.");
 }
 
 #[test]
@@ -163,8 +163,8 @@ fn a_screen_reader_hears_the_moves_and_not_the_commands_that_steer_them() {
     let heard = session.names().in_text(&session.player.announcer.take().join(" "));
     assert_eq!(
         heard,
-        "S1 is a candidate in term 2. S1 leads term 2. S1 crashes; all of its log was on disk. \
-         The link from S2 to S3 is cut."
+        "S1 times out and asks for votes: it has 0 and needs 3. S1 becomes the leader of term 2 with 3 votes, a majority. \
+         The leader, S1, has crashed, so its heartbeats stop. The link from S2 to S3 breaks, and nobody is told."
     );
 }
 

@@ -352,11 +352,37 @@ fn a_screen_reader_hears_of_links_and_commits_in_one_sentence_each() {
     session.update(PlaybackMsg::SetSpeed(1.0));
     session.player.announcer.take();
     session.update(ClusterMsg::Isolate(leader));
-    assert_eq!(session.player.announcer.take(), ["4 links are cut."]);
+    assert_eq!(
+        session.player.announcer.take(),
+        ["Several links break, and only a majority can still decide."]
+    );
     session.update(ClusterMsg::Rejoin(leader));
-    assert_eq!(session.player.announcer.take(), ["4 links work again."]);
+    assert_eq!(session.player.announcer.take(), ["The links heal, and the later term wins."]);
     session.advance(2_000.0, || false);
     let sentence = session.player.announcer.take_committed().unwrap_or_default();
-    assert!(sentence.starts_with("Entries ") && sentence.ends_with(" are committed."), "{sentence}");
+    assert!(sentence.starts_with(&format!("node-{leader} commits ")), "{sentence}");
     assert_eq!(session.player.announcer.take_committed(), None);
+}
+
+#[test]
+fn a_screen_reader_is_not_told_that_a_lost_majority_can_go_on() {
+    let (mut session, leader) = led();
+    session.player.announcer.take();
+    let others = [1, 2, 3].map(|step| (leader + step) % 5);
+    others.into_iter().for_each(|node| session.update(ClusterMsg::Crash(node)));
+    let heard = session.player.announcer.take();
+    assert_eq!(heard[1], format!("node-{} has crashed, but a majority is enough to go on.", others[1]));
+    assert_eq!(heard[2..], [format!("node-{} has crashed.", others[2])]);
+}
+
+#[test]
+fn a_screen_reader_hears_of_an_action_that_begins_a_branch() {
+    let (mut session, leader) = led();
+    let now = session.world().now();
+    session.update(PlaybackMsg::RunTo { at_us: now.0 + 100_000 });
+    session.update(PlaybackMsg::Seek { at_us: now.0 });
+    session.player.announcer.take();
+    session.update(ClusterMsg::Crash(leader));
+    let crash = format!("The leader, node-{leader}, has crashed, so its heartbeats stop.");
+    assert_eq!(session.player.announcer.take(), [&crash, text::branches::BEGUN]);
 }

@@ -38,13 +38,12 @@ pub(super) fn why_not_won(campaign: &Campaign) -> Option<Why> {
         (true, Some(_)) => format!("Why did {node} not stand for election in term {term}?"),
         (true, None) => format!("Why does {node} not stand for election in term {term} yet?"),
     };
-    let mut answer = match round {
+    let replies = match round {
         Some(round) => replies(round, *pre_vote),
         None => ended.map(|_| "The page no longer remembers the answers.".to_owned())?,
     };
-    if let Some(event) = ended {
-        answer += &format!(" Then {}", text::event(event));
-    }
+    let end = ended.map(|event| format!("Then: {}", text::event(event)));
+    let answer = text::sentences([replies].into_iter().chain(end));
     let event = round.as_ref().map_or(began.seq, |round| round.began.seq);
     Some(Why { event: Some(event), ..Why::new(question, answer, majority(*pre_vote)) })
 }
@@ -54,35 +53,44 @@ fn replies(round: &Round, pre_vote: bool) -> String {
     let at = text::moment(round.began.at);
     let counted = round.replies.iter().filter(|(_, reply)| *reply == Reply::Counted);
     let counted: Vec<NodeId> = counted.map(|(voter, _)| *voter).collect();
-    let asked = if pre_vote { "It asked whether it would win" } else { "It asked for votes" };
-    let mut text = match round.needed {
-        Some(needed) => {
-            format!(
-                "{asked} at {at}, and got {}; a majority is {needed}.",
-                text::tally::votes_of(&counted, pre_vote)
-            )
-        }
-        None => {
+    let (count, voters) = (counted.len(), text::names(&counted));
+    let mut all = vec![match (round.needed, pre_vote, count) {
+        (None, ..) => {
             format!("It stood at {at}. A candidate asks the others only once its own vote is on its disk.")
         }
-    };
-    if round.needed.is_some_and(|needed| counted.len() >= needed) {
-        text +=
-            " But during a change of members, only the votes of a majority of each set of voters are enough.";
+        (Some(needed), false, 1) => {
+            format!("It asked for votes at {at}, and got 1 vote ({voters}); a majority is {needed}.")
+        }
+        (Some(needed), false, _) => {
+            format!("It asked for votes at {at}, and got {count} votes ({voters}); a majority is {needed}.")
+        }
+        (Some(needed), true, 1) => {
+            format!(
+                "It asked whether it would win at {at}, and got 1 pre-vote ({voters}); a majority is {needed}."
+            )
+        }
+        (Some(needed), true, _) => format!(
+            "It asked whether it would win at {at}, and got {count} pre-votes ({voters}); a majority is {needed}."
+        ),
+    }];
+    if round.needed.is_some_and(|needed| count >= needed) {
+        let why =
+            "But during a change of members, only the votes of a majority of each set of voters are enough.";
+        all.push(why.to_owned());
     }
     for (voter, reply) in &round.replies {
-        text += &match reply {
+        all.push(match reply {
             Reply::Counted => continue,
-            Reply::Refused(why) => format!(" {}", text::vote::refused(*voter, why)),
-            Reply::Unanswered => format!(" {voter} has not answered."),
-            Reply::RequestLost(why) => format!(" The request did not reach {voter}, {}.", drop_reason(*why)),
-            Reply::GrantMissing => format!(" {voter} said yes, but that answer has not arrived."),
-            Reply::GrantLost(DropReason::Down) => format!(" It was down when the yes of {voter} arrived."),
-            Reply::GrantLost(why) => format!(" The yes of {voter} did not arrive, {}.", drop_reason(*why)),
-            Reply::GrantTooLate => format!(" The yes of {voter} arrived too late."),
-        };
+            Reply::Refused(why) => text::vote::refused(*voter, why),
+            Reply::Unanswered => format!("{voter} has not answered."),
+            Reply::RequestLost(why) => format!("The request did not reach {voter} ({}).", drop_reason(*why)),
+            Reply::GrantMissing => format!("{voter} said yes, but that answer has not arrived."),
+            Reply::GrantLost(DropReason::Down) => format!("It was down when the yes of {voter} arrived."),
+            Reply::GrantLost(why) => format!("The yes of {voter} did not arrive ({}).", drop_reason(*why)),
+            Reply::GrantTooLate => format!("The yes of {voter} arrived too late."),
+        });
     }
-    text
+    text::sentences(all)
 }
 
 /// Returns the rule by which a node wins an election or a pre-vote.
@@ -120,9 +128,10 @@ pub(super) fn why_follower(node: &Node<Switchable>, following: Following) -> Opt
         }
         Following::Leader { leader, silence: Some(why) } => {
             let answer = format!(
-                "It still follows {leader}, but {leader} {}. Its election timer is running out: after {} without a \
-                 message, it asks for votes itself.",
-                silence(why),
+                "{} {} still follows it, but its election timer is running out: after {} without a message, it asks \
+                 for votes itself.",
+                silence(leader, node.id(), why),
+                node.id(),
                 timeout?,
             );
             (answer, FOLLOWS)
@@ -131,15 +140,15 @@ pub(super) fn why_follower(node: &Node<Switchable>, following: Following) -> Opt
     Some(Why::new(format!("Why does {} not lead?", node.id()), answer, rule))
 }
 
-/// Returns the words that follow the name of a leader that its follower no longer hears.
-pub(super) fn silence(silence: Silence) -> &'static str {
+/// Says why a follower no longer hears its leader.
+pub(super) fn silence(leader: NodeId, follower: NodeId, silence: Silence) -> String {
     match silence {
-        Silence::Down => "is down",
-        Silence::Paused => "is paused",
-        Silence::SteppedDown => "has stepped down",
-        Silence::Reelected => "has stepped down and won another election",
-        Silence::Removed => "has removed it from the cluster",
-        Silence::CutOff => "can no longer reach it",
+        Silence::Down => format!("{leader} is down."),
+        Silence::Paused => format!("{leader} is paused."),
+        Silence::SteppedDown => format!("{leader} has stepped down."),
+        Silence::Reelected => format!("{leader} has stepped down and won another election."),
+        Silence::Removed => format!("{leader} has removed {follower} from the cluster."),
+        Silence::CutOff => format!("{leader} can no longer reach {follower}."),
     }
 }
 
@@ -169,8 +178,8 @@ mod tests {
             ),
             "It asked for votes at 3.482 s, and got 2 votes (node-2 and node-3); a majority is 3. \
              node-0 refused: it has already voted for node-1 in this term. \
-             The request did not reach node-1, since the link is cut. \
-             The yes of node-4 did not arrive, lost by chance."
+             The request did not reach node-1 (the link is cut). \
+             The yes of node-4 did not arrive (lost by chance)."
         );
     }
 }

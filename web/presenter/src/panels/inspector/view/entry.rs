@@ -58,7 +58,7 @@ pub(super) fn why_not_committed_by(world: &World, leader: &Node<Switchable>, id:
     Why::new(
         format!("Why does {} not know yet that entry {} is committed?", leader.id(), id.index),
         format!(
-            "It is: {}. {}",
+            "It is committed. {} {}",
             who_knows(known_by),
             if id.term == leader.current_term() {
                 "Another leader has committed it since, and this leader has not heard of that."
@@ -83,7 +83,7 @@ fn why(world: &World, id: EntryId, commit: &Commit) -> Why {
                 }
             };
             let answer = format!(
-                "It is committed: {}, and it is on the disk of {disks} of {} nodes. {promise}",
+                "It is committed. {} It is on the disk of {disks} of {} nodes. {promise}",
                 who_knows(known_by),
                 world.machines().len(),
             );
@@ -122,14 +122,11 @@ fn why(world: &World, id: EntryId, commit: &Commit) -> Why {
         Commit::LeaderPaused(leader) => {
             (format!("Its leader, {leader}, is paused and counts no answers."), MAJORITY)
         }
-        Commit::Counting(count) if count.awaited == id => {
-            (format!("Its leader counts it {}", holders(count)), MAJORITY)
-        }
+        Commit::Counting(count) if count.awaited == id => (holders(count), MAJORITY),
         Commit::Counting(count) => {
             let answer = format!(
                 "It is of term {term}, and {} leads term {}. So it does not matter how many nodes hold it: it is \
-                 committed together with the first entry of the leader's own term, entry {}. The leader counts that \
-                 one {}",
+                 committed together with the first entry of the leader's own term, entry {}. {}",
                 count.leader,
                 count.awaited.term,
                 count.awaited.index,
@@ -141,58 +138,68 @@ fn why(world: &World, id: EntryId, commit: &Commit) -> Why {
     Why::new(format!("Why is entry {index} not committed yet?"), answer, rule)
 }
 
-/// Says on which nodes a leader counts an entry, and what delays the others.
+/// Says on which nodes a leader counts the entry that it waits for, and what delays the others.
 fn holders(count: &Copies) -> String {
-    let Copies { holders, quorum, old_voters, missing, .. } = count;
-    let mut text = format!(
-        "on {} of {} nodes ({}); {}.",
-        holders.len(),
-        quorum.voters,
-        text::names(holders),
-        text::tally::enough(*quorum)
-    );
+    let Copies { awaited, holders, quorum, old_voters, missing, .. } = count;
+    let (index, copies, voters, names) = (awaited.index, holders.len(), quorum.voters, text::names(holders));
+    let mut all = vec![
+        format!("The leader counts entry {index} on {copies} of {voters} nodes ({names})."),
+        text::tally::enough(*quorum),
+    ];
     if let Some((old_voters, counted)) = old_voters {
-        text += &format!(
-            " The cluster is changing: a majority of the old voters ({}) is needed too, and it counts {counted} of them.",
+        all.push(format!(
+            "The cluster is changing: a majority of the old voters ({}) is needed too, and it counts {counted} of them.",
             text::names(old_voters),
-        );
+        ));
     }
     let mut missing = missing.clone();
     while let Some(first) = missing.iter().map(|(_, why)| *why).min() {
         let nodes: Vec<_> = missing.extract_if(.., |(_, why)| *why == first).map(|(node, _)| node).collect();
-        text += &format!(" {}.", not_counted(first, &nodes));
+        all.push(not_counted(first, &nodes));
     }
-    text
+    text::sentences(all)
 }
 
-/// Says why a leader does not count these nodes, as a sentence without its full stop.
+/// Says why a leader does not count these nodes.
 fn not_counted(why: NotCounted, nodes: &[NodeId]) -> String {
-    let names = text::names(nodes);
-    let one = nodes.len() == 1;
-    let (has, is) = if one { ("has", "is") } else { ("have", "are") };
+    let (is_one, names) = (nodes.len() == 1, text::names(nodes));
     match why {
-        NotCounted::Down => format!("{names} {is} down"),
-        NotCounted::Paused => format!("{names} {is} paused"),
-        NotCounted::LostDisk => format!("{names} {is} not counted since the loss of a disk"),
-        NotCounted::LinkCut if one => format!("The link to {names} is broken"),
-        NotCounted::LinkCut => format!("The links to {names} are broken"),
-        NotCounted::LaterTerm => format!("{names} {is} in a later term, and will refuse this leader"),
-        NotCounted::NotReached => format!("It has not reached {names} yet"),
-        NotCounted::InMemory => format!("{names} {has} it in memory, not yet on disk"),
-        NotCounted::LinkBackCut => format!("{names} {has} it, but the link back is broken"),
-        NotCounted::AnswerUnderWay => format!("{names} {has} it on disk, and the answer is on its way"),
-        NotCounted::Unheard => format!(
-            "{names} {has} it on disk; the leader learns this when {} its next message",
-            if one { "it answers" } else { "they answer" },
-        ),
+        NotCounted::Down if is_one => format!("{names} is down."),
+        NotCounted::Down => format!("{names} are down."),
+        NotCounted::Paused if is_one => format!("{names} is paused."),
+        NotCounted::Paused => format!("{names} are paused."),
+        NotCounted::LostDisk if is_one => format!("{names} is not counted since the loss of a disk."),
+        NotCounted::LostDisk => format!("{names} are not counted since the loss of a disk."),
+        NotCounted::LinkCut if is_one => format!("The link to {names} is broken."),
+        NotCounted::LinkCut => format!("The links to {names} are broken."),
+        NotCounted::LaterTerm if is_one => {
+            format!("{names} is in a later term, and will refuse this leader.")
+        }
+        NotCounted::LaterTerm => format!("{names} are in a later term, and will refuse this leader."),
+        NotCounted::NotReached => format!("It has not reached {names} yet."),
+        NotCounted::InMemory if is_one => format!("{names} has it in memory, not yet on disk."),
+        NotCounted::InMemory => format!("{names} have it in memory, not yet on disk."),
+        NotCounted::LinkBackCut if is_one => format!("{names} has it, but the link back is broken."),
+        NotCounted::LinkBackCut => format!("{names} have it, but the link back is broken."),
+        NotCounted::AnswerUnderWay if is_one => {
+            format!("{names} has it on disk, and the answer is on its way.")
+        }
+        NotCounted::AnswerUnderWay => format!("{names} have it on disk, and the answer is on its way."),
+        NotCounted::Unheard if is_one => {
+            format!("{names} has it on disk; the leader learns this when it answers its next message.")
+        }
+        NotCounted::Unheard => {
+            format!("{names} have it on disk; the leader learns this when they answer its next message.")
+        }
     }
 }
 
-/// Says which nodes know that an entry is committed, as a part of a sentence.
+/// Says which nodes know that an entry is committed.
 fn who_knows(nodes: &[NodeId]) -> String {
     match nodes {
-        [] => "the nodes that knew it have crashed since".to_owned(),
-        _ => format!("{} it", text::subject(nodes, "knows", "know")),
+        [] => "The nodes that knew it have crashed since.".to_owned(),
+        [node] => format!("{node} knows it."),
+        _ => format!("{} know it.", text::names(nodes)),
     }
 }
 
@@ -224,7 +231,7 @@ fn about(entry: &Entry) -> Section {
         fields.push(FieldView::new("client", &command.client));
         fields.push(FieldView::new("request", command.request));
     }
-    Section { title: "Entry", note: "the same in every log with this index and term", fields }
+    Section::new("Entry", "the same in every log with this index and term", fields)
 }
 
 /// Returns what each node has at this index. `id` is the entry there, unless it is in a snapshot.
@@ -244,11 +251,7 @@ fn entry_on_nodes(world: &World, index: Index, id: Option<EntryId>) -> Section {
         };
         FieldView::new(machine.id().to_string(), value)
     };
-    Section {
-        title: "Where it is",
-        note: "node by node",
-        fields: world.machines().iter().map(field).collect(),
-    }
+    Section::new("Where it is", "node by node", world.machines().iter().map(field).collect())
 }
 
 #[cfg(test)]

@@ -45,7 +45,7 @@ pub(super) fn view(past: Past, seq: u64) -> Option<InspectorView> {
         fields.push(FieldView::of_term("current_term", event.term));
     }
     fields.push(FieldView::new("number", event.seq));
-    let mut sections = vec![Section { title: "Event", note: "", fields }];
+    let mut sections = vec![Section::new("Event", "", fields)];
     sections.extend(message(&event.kind));
     Some(InspectorView {
         heading: match event.node {
@@ -98,7 +98,7 @@ fn message(kind: &EventKind) -> Option<Section> {
         return None;
     };
     let fields = message_fields(payload).into_iter().map(|(name, value)| FieldView::new(name, value));
-    Some(Section { title: "Message", note: "in the paper's words", fields: fields.collect() })
+    Some(Section::new("Message", "in the paper's words", fields.collect()))
 }
 
 fn chain_view(past: Past, event: &Event) -> ChainView {

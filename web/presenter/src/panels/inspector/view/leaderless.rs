@@ -5,6 +5,7 @@ use mini_raft_course::what_if::ballot::Ballot;
 
 use super::{InspectorView, Why, campaign};
 use crate::account::leaderless::{Outlook, Stuck};
+use crate::account::tally::Quorum;
 use crate::account::votes::Votes;
 use crate::text;
 
@@ -18,27 +19,22 @@ pub(super) fn view(outlook: &Outlook) -> InspectorView {
     let starts = Fact::ElectionTimedOut { leader: None }.clause();
     let (heading, question, answer, rule) = match outlook {
         Outlook::TooSlow(slow) => {
-            let times = text::capital(text::slow_votes(slow.round_trip, slow.timeout));
-            (
-                "Messages are too slow",
-                "Why do elections fail?",
-                format!("{times}. {}", text::SPEED_UP),
-                starts,
-            )
+            let (votes, timer) = (slow.round_trip.as_millis_f64(), slow.timeout.as_millis_f64());
+            let answer = format!(
+                "Votes take about {votes:.0} ms to arrive, but a timer runs out after about {timer:.0} ms. Lower the \
+                 latency, or make the timers longer."
+            );
+            ("Messages are too slow", "Why do elections fail?", answer, starts)
         }
         Outlook::Waiting { first } => {
-            let first = first.map(|first| format!("; that will probably be {first}")).unwrap_or_default();
-            let answer = format!(
-                "No node asks for votes yet. The first whose election timer runs out will do so{first}."
-            );
+            let waits = "No node asks for votes yet. The first whose election timer runs out will do so.";
+            let answer =
+                first.map_or(waits.to_owned(), |first| format!("{waits} That will probably be {first}."));
             ("Nobody leads at the moment", "What happens now?", answer, starts)
         }
         Outlook::Election(tallies) => {
-            let counts: Vec<String> = tallies.iter().map(vote_count).collect();
-            let answer = format!(
-                "{}. If nobody gets enough, they ask again once their timers run out.",
-                counts.join("; ")
-            );
+            let again = "If nobody gets enough, they ask again once their timers run out.".to_owned();
+            let answer = text::sentences(tallies.iter().map(vote_count).chain([again]));
             ("An election is under way", "Who will lead?", answer, campaign::majority(false))
         }
         Outlook::Stuck(stuck) => {
@@ -52,65 +48,71 @@ pub(super) fn view(outlook: &Outlook) -> InspectorView {
     }
 }
 
-/// Describes how many votes a candidate has.
+/// Says how many votes a candidate has.
 fn vote_count(tally: &Votes) -> String {
-    let (votes, goal) = if tally.pre_vote { ("pre-votes", "to stand in") } else { ("votes", "in") };
-    let count = match tally.is_joint {
-        true => format!(
-            "{votes} from {}, and needs a majority of the old and of the new voters",
-            text::names(&tally.counted())
+    let Votes { node, term, quorum: Quorum { needed, .. }, .. } = *tally;
+    let (count, voters) = (tally.counted().len(), text::names(&tally.counted()));
+    match (tally.pre_vote, tally.is_joint) {
+        (false, false) => format!("{node} has {count} of the {needed} votes that it needs in term {term}."),
+        (true, false) => {
+            format!("{node} has {count} of the {needed} pre-votes that it needs to stand in term {term}.")
+        }
+        (false, true) => {
+            format!(
+                "{node} has votes from {voters}, and needs a majority of the old and of the new voters in term {term}."
+            )
+        }
+        (true, true) => format!(
+            "{node} has pre-votes from {voters}, and needs a majority of the old and of the new voters to stand in \
+             term {term}."
         ),
-        false => text::of_needed(tally.counted().len(), tally.quorum.needed, votes),
-    };
-    format!("{} has {count} {goal} term {}", tally.node, tally.term)
+    }
 }
 
 fn why_nobody_can_win(stuck: &Stuck) -> String {
-    let mut answer =
-        stuck.best.as_ref().map_or_else(|| "No node may stand for election.".to_owned(), best_try);
-    let obstacles = obstacles(stuck);
-    if !stuck.is_final && !obstacles.is_empty() {
-        answer += &format!(" To get more votes, mend this: {}.", obstacles.join("; "));
+    let mut all =
+        stuck.best.as_ref().map_or_else(|| vec!["No node may stand for election.".to_owned()], best_try);
+    if !stuck.is_final {
+        all.extend(obstacles(stuck));
     }
-    if !stuck.lost_disks.is_empty() {
-        let (one, many) =
-            ("has no vote, since it lost its disk", "have no vote, since they lost their disks");
-        answer += &format!(" {}.", text::subject(&stuck.lost_disks, one, many));
+    match &stuck.lost_disks[..] {
+        [] => {}
+        [node] => all.push(format!("{node} has no vote, since it lost its disk.")),
+        nodes => all.push(format!("{} have no vote, since they lost their disks.", text::names(nodes))),
     }
     if stuck.is_final {
-        answer += " So no leader can ever be elected: go back to an earlier moment.";
+        all.push("So no leader can ever be elected: go back to an earlier moment.".to_owned());
     }
-    answer
+    text::sentences(all)
 }
 
 /// Explains why even the node with the most votes cannot win.
-fn best_try(ballot: &Ballot) -> String {
-    let granted = ballot.granted();
-    let mut answer = format!(
-        "No node can get more than {} ({}), and {} needs {}.",
-        text::plural(granted.len() as u64, "vote", "votes"),
-        text::names(&granted),
-        ballot.node,
-        ballot.needed,
-    );
-    if granted.len() >= ballot.needed {
-        answer += text::TWO_MAJORITIES;
-    }
-    for (voter, why) in ballot.refused().filter(|(_, why)| *why != VoteRefusal::LostDisk) {
-        answer += &format!(" {}", text::vote::would_refuse(voter, &why));
-    }
-    answer
+fn best_try(ballot: &Ballot) -> Vec<String> {
+    let (node, needed, granted) = (ballot.node, ballot.needed, ballot.granted());
+    let voters = text::names(&granted);
+    let mut all = vec![match granted.len() {
+        1 => format!("No node can get more than 1 vote ({voters}), and {node} needs {needed}."),
+        count => format!("No node can get more than {count} votes ({voters}), and {node} needs {needed}."),
+    }];
+    all.extend((granted.len() >= needed).then(|| text::TWO_MAJORITIES.to_owned()));
+    let refusals = ballot.refused().filter(|(_, why)| *why != VoteRefusal::LostDisk);
+    all.extend(refusals.map(|(voter, why)| text::vote::would_refuse(voter, &why)));
+    all
 }
 
-/// Lists what keeps nodes from voting, each with the action that ends it.
-fn obstacles(stuck: &Stuck) -> Vec<String> {
-    let mut parts = Vec::new();
-    for (nodes, state) in [(&stuck.down, "down (restart)"), (&stuck.paused, "paused (resume)")] {
-        if !nodes.is_empty() {
-            parts.push(format!("{} {state}", text::subject(nodes, "is", "are")));
-        }
-    }
-    parts.extend(stuck.has_cuts.then(|| "links are cut (heal)".to_owned()));
-    parts.extend(stuck.has_total_loss.then(|| "links lose every message (lower the loss)".to_owned()));
-    parts
+/// Says what keeps nodes from voting, each with the action that ends it.
+fn obstacles(stuck: &Stuck) -> impl Iterator<Item = String> {
+    let down = match &stuck.down[..] {
+        [] => None,
+        [node] => Some(format!("{node} is down: restart it.")),
+        nodes => Some(format!("{} are down: restart them.", text::names(nodes))),
+    };
+    let paused = match &stuck.paused[..] {
+        [] => None,
+        [node] => Some(format!("{node} is paused: resume it.")),
+        nodes => Some(format!("{} are paused: resume them.", text::names(nodes))),
+    };
+    let cuts = stuck.has_cuts.then(|| "Links are cut: heal them.".to_owned());
+    let loss = stuck.has_total_loss.then(|| "Links lose every message: lower the loss.".to_owned());
+    [down, paused, cuts, loss].into_iter().flatten()
 }

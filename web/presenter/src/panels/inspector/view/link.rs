@@ -16,8 +16,7 @@ pub(super) fn view(world: &World, from: NodeId, to: NodeId) -> Option<InspectorV
         .filter(|flight| flight.from == Endpoint::Node(from) && flight.to == Endpoint::Node(to))
         .map(|flight| FieldView::new(format!("message {}", flight.id), text::message_name(&flight.payload)))
         .collect::<Vec<_>>();
-    let section =
-        (!under_way.is_empty()).then_some(Section { title: "Under way", note: "", fields: under_way });
+    let section = (!under_way.is_empty()).then_some(Section::new("Under way", "", under_way));
     let state = match (link.cut, link.loss) {
         (true, _) => "cut, it drops everything",
         (false, 1.0..) => "it loses everything",

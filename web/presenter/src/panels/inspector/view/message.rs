@@ -50,8 +50,8 @@ pub(super) fn view(world: &World, past: Past, id: u64) -> Option<InspectorView> 
             event: sent.map(|event| event.seq),
         }),
         sections: vec![
-            Section { title: "Fields", note: "in the paper's words", fields },
-            Section { title: "On its way", note: "", fields: way },
+            Section::new("Fields", "in the paper's words", fields),
+            Section::new("On its way", "", way),
         ],
         ..InspectorView::default()
     })
@@ -64,7 +64,7 @@ fn state_of(flight: &Flight) -> String {
     } else if flight.waiting {
         format!("waits at {}, which is paused", flight.to)
     } else if let Some((_, why)) = flight.lost {
-        format!("will not arrive, {}", text::drop_reason(why))
+        format!("will not arrive ({})", text::drop_reason(why))
     } else {
         format!("arrives at {}", text::moment(flight.arrives_at))
     }
@@ -73,9 +73,11 @@ fn state_of(flight: &Flight) -> String {
 /// Explains why the message was sent.
 fn reason(past: Past, sent: &Event) -> Option<String> {
     let cause = cause_of(past, sent)?;
-    let ago: Micros = sent.at - cause.at;
-    let when = if ago == Micros::ZERO { String::new() } else { format!(" ({} before)", text::span(ago)) };
-    Some(format!("It was sent because of this{when}: {}", text::event(cause)))
+    let (ago, cause) = (sent.at - cause.at, text::event(cause));
+    Some(match ago {
+        Micros::ZERO => format!("It was sent because of this: {cause}"),
+        _ => format!("It was sent because of this ({} before): {cause}", text::span(ago)),
+    })
 }
 
 fn term_of(payload: &NetworkPayload) -> Option<u64> {

@@ -5,9 +5,7 @@ use mini_raft_core::raft::{
 };
 use mini_raft_core::sim::{Machine, Status, World};
 
-use super::{
-    FieldView, InspectorView, LEADER_STATE, Past, PeerRow, Section, Why, campaign, entry, event, what_if,
-};
+use super::{FieldView, InspectorView, Past, PeerRow, Section, Why, campaign, entry, event, what_if};
 use crate::account::Account;
 use crate::account::role::{Origin, following};
 use crate::model::related_events::{first_open, reason};
@@ -29,7 +27,7 @@ pub(super) fn view(account: Account, past: Past, id: NodeId) -> Option<Inspector
             view.heading = "Crashed: only its disk is left".to_owned();
             view.term = Some(current_term.0);
             let fields = persistent_fields(id, current_term, voted_for, machine.disk().log());
-            view.sections.push(Section { title: "Persistent state", note: "on disk", fields });
+            view.sections.push(Section::new("Persistent state", "on disk", fields));
         }
         Some(node) => {
             view.heading = heading(machine.status(), node);
@@ -38,11 +36,8 @@ pub(super) fn view(account: Account, past: Past, id: NodeId) -> Option<Inspector
             view.sections.push(volatile(account, node));
             if node.role() == RoleName::Leader {
                 view.peers = peers(node);
-                view.sections.push(Section {
-                    title: LEADER_STATE,
-                    note: "what it knows of the others",
-                    fields: Vec::new(),
-                });
+                let section = Section::new("Leader state", "what it knows of the others", Vec::new());
+                view.sections.push(Section { has_peers: true, ..section });
             }
             view.sections.push(state_machine(machine));
             view.more.extend(why_leader(account, past, machine));
@@ -98,7 +93,7 @@ fn persistent(world: &World, node: &Node<Switchable>) -> Section {
     if !configuration.learners().is_empty() {
         fields.push(FieldView::new("learners", text::names(configuration.learners())));
     }
-    Section { title: "Persistent state", note: "kept on disk", fields }
+    Section::new("Persistent state", "kept on disk", fields)
 }
 
 fn volatile(account: Account, node: &Node<Switchable>) -> Section {
@@ -111,14 +106,15 @@ fn volatile(account: Account, node: &Node<Switchable>) -> Section {
     ];
     if let RoleName::Candidate | RoleName::PreCandidate = node.role() {
         let votes = account.votes(node);
-        let counted = format!("{} ({})", text::names(&votes.counted()), text::tally::enough(votes.quorum));
-        fields.push(FieldView::new(if votes.pre_vote { "pre-votes" } else { "votes" }, counted));
+        let name = if votes.pre_vote { "pre-votes" } else { "votes" };
+        fields.push(FieldView::new(name, text::names(&votes.counted())));
+        fields.push(FieldView::new("needed", votes.quorum.needed));
         fields.push(FieldView::new("refused by", text::names(&Vec::from_iter(node.votes_denied()))));
     }
     if let Some(timer) = node.election_timer() {
         fields.push(FieldView::new("election timeout", text::span(timer.deadline - timer.started_at)));
     }
-    Section { title: "Volatile state", note: "in memory, lost in a crash", fields }
+    Section::new("Volatile state", "in memory, lost in a crash", fields)
 }
 
 fn peers(node: &Node<Switchable>) -> Vec<PeerRow> {
@@ -154,7 +150,7 @@ fn state_machine(machine: &Machine) -> Section {
         keys if keys > KEYS_MAX => fields.push(FieldView::new("more keys", keys - KEYS_MAX)),
         _ => {}
     }
-    Section { title: "State machine", note: "", fields }
+    Section::new("State machine", "", fields)
 }
 
 fn storage(world: &World, machine: &Machine) -> Section {
@@ -187,7 +183,7 @@ fn storage(world: &World, machine: &Machine) -> Section {
     if (min, max) != world.setup().disk.sync {
         fields.push(FieldView::new("a sync takes", format!("{} to {}", text::span(min), text::span(max))));
     }
-    Section { title: "Storage", note: "its disk", fields }
+    Section::new("Storage", "its disk", fields)
 }
 
 /// Formats the id of a log entry as a value: `17 (term 3)`, or `0` if there is none.
@@ -225,8 +221,15 @@ fn why_leader(account: Account, past: Past, machine: &Machine) -> Option<Why> {
 /// Explains the state of a node by the event that led to it.
 fn why_in_state(account: Account, past: Past, machine: &Machine) -> Why {
     let Origin { status, role, event } = account.origin(machine);
-    let state = if status == Status::Paused { "paused" } else { role.map_or("down", text::role) };
-    let question = format!("Why is {} {state}?", machine.id());
+    let id = machine.id();
+    let question = match role {
+        _ if status == Status::Paused => format!("Why is {id} paused?"),
+        None => format!("Why is {id} down?"),
+        Some(RoleName::Follower) => format!("Why is {id} a follower?"),
+        Some(RoleName::PreCandidate) => format!("Why is {id} a pre-candidate?"),
+        Some(RoleName::Candidate) => format!("Why is {id} a candidate?"),
+        Some(RoleName::Leader) => format!("Why is {id} the leader?"),
+    };
     match event {
         Some(event) => {
             let answer = format!("{} That was at {}.", text::event(event), text::moment(event.at));

@@ -54,8 +54,8 @@ fn follows(id: NodeId, following: Following) -> Option<String> {
             )
         }
         Following::Leader { leader, silence: Some(silence) } => format!(
-            "It has not noticed yet that {leader} {}. If its timer runs out, it will ask for votes.",
-            campaign::silence(silence)
+            "{} {id} has not noticed that yet. If its timer runs out, it will ask for votes.",
+            campaign::silence(leader, id, silence)
         ),
     })
 }

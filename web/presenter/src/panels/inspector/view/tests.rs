@@ -32,7 +32,7 @@ fn a_leader_shows_its_state_in_the_sections_of_figure_2() {
     assert_eq!(title(sample.world(), Selection::Node(leader.0)), leader.to_string());
     assert_eq!(view.heading, "Leader of term 1");
     let titles: Vec<&str> = view.sections.iter().map(|section| section.title).collect();
-    assert_eq!(titles, ["Persistent state", "Volatile state", LEADER_STATE, "State machine", "Storage"]);
+    assert_eq!(titles, ["Persistent state", "Volatile state", "Leader state", "State machine", "Storage"]);
     assert_eq!(value(&view, "Persistent state", "current_term").as_deref(), Some("1"));
     assert_eq!(value(&view, "Persistent state", "voted_for"), Some(leader.to_string()));
     assert_eq!(value(&view, "Persistent state", "log").as_deref(), Some("1 … 2"));
@@ -88,7 +88,7 @@ fn an_entry_says_why_it_is_not_committed_yet() {
     });
     assert!(
         why.answer
-            .starts_with(&format!("Its leader counts it on 2 of 5 nodes ({holders}); a majority is 3.")),
+            .starts_with(&format!("The leader counts entry 2 on 2 of 5 nodes ({holders}). A majority is 3.")),
         "{}",
         why.answer
     );
@@ -104,7 +104,7 @@ fn an_entry_says_why_it_is_not_committed_yet() {
 fn a_committed_entry_says_who_knows_it_and_where_it_is() {
     let (sample, leader) = TestRun::with_entry();
     let view = inspect(&sample, Selection::Entry { node: leader.0, index: 2 });
-    assert!(answer(&view).starts_with("It is committed: node-0, node-1, node-2, node-3 and node-4 know it"));
+    assert!(answer(&view).starts_with("It is committed. node-0, node-1, node-2, node-3 and node-4 know it"));
     assert_eq!(value(&view, "Entry", "command").as_deref(), Some("set “city” to “Oslo”"));
     for node in 0..5 {
         assert_eq!(value(&view, "Where it is", &format!("node-{node}")).as_deref(), Some("applied"));
@@ -150,7 +150,7 @@ fn a_candidate_says_whose_votes_it_has() {
     assert_eq!(view.heading, "Pre-candidate in term 0");
     assert!(
         answer(&view)
-            .starts_with(&format!("It has 1 pre-vote ({node}), and a majority is 3. No answer yet from")),
+            .starts_with(&format!("It has 1 pre-vote ({node}). A majority is 3. No answer yet from")),
         "{}",
         answer(&view)
     );
@@ -187,7 +187,7 @@ fn a_message_on_a_cut_link_is_not_said_to_arrive() {
     let from_leader = |world: &World| world.flights().find(|it| it.from == leader.into()).map(|it| it.id);
     sample.run_until(|world| from_leader(world).is_some());
     let view = inspect(&sample, Selection::Message(from_leader(sample.world()).expect("it was just sent")));
-    assert_eq!(value(&view, "On its way", "now").as_deref(), Some("will not arrive, since the link is cut"));
+    assert_eq!(value(&view, "On its way", "now").as_deref(), Some("will not arrive (the link is cut)"));
 }
 
 #[test]
@@ -300,8 +300,8 @@ fn a_candidate_that_is_behind_is_told_so_by_each_voter() {
     let why = why.unwrap_or_else(|| panic!("it stood: {:?}", view.more));
     assert!(why.question.starts_with(&format!("Why did {behind} not win the election of term 2")), "{why:?}");
     assert_eq!(why.answer.matches("its log is more up-to-date").count(), 3, "{}", why.answer);
-    assert!(why.answer.contains(&format!("{leader}, which is down")), "{}", why.answer);
-    assert!(why.answer.contains(" Then node-"), "{}", why.answer);
+    assert!(why.answer.contains(&format!("{leader} (the receiver is down)")), "{}", why.answer);
+    assert!(why.answer.contains(" Then: node-"), "{}", why.answer);
     assert_eq!(why.rule.map(|rule| rule.section), Some("§5.2"));
 }
 
@@ -409,7 +409,7 @@ fn a_new_leader_with_older_entries_says_what_it_waits_for() {
     let view = inspector_view(&figure_8_at(109), Parts::ALL);
     let text = answer(&view);
     assert!(text.contains("the first entry of the leader's own term, entry "), "{text}");
-    assert!(text.contains("counts that one on 2 of 5 nodes (node-0 and node-1); a majority is 3."), "{text}");
+    assert!(text.contains("counts entry 4 on 2 of 5 nodes (node-0 and node-1). A majority is 3."), "{text}");
     assert!(!text.contains("is down") && !text.contains("is broken"), "{text}");
 }
 

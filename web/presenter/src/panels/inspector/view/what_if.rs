@@ -20,7 +20,8 @@ const COMPLETE: Clause = Clause {
 
 /// Answers whether this node could win an election now.
 pub(super) fn could_win(world: &World, machine: &Machine) -> Why {
-    let answer = strings::ballot(&ballot(world, machine)) + strings::once_back(world, machine);
+    let answer =
+        text::sentences([strings::ballot(&ballot(world, machine)), strings::once_back(world, machine)]);
     Why::new(strings::could_win(machine.id()), answer, UP_TO_DATE)
 }
 

@@ -24,7 +24,7 @@ fn a_leader_that_cannot_be_heard_is_not_said_to_reset_the_timer() {
         (vec![Command::Crash { node }, Command::Restart { node }], "has stepped down"),
         (
             vec![Command::Cut { from: node, to: Target::Node(follower), both: false }],
-            "can no longer reach it",
+            &format!("can no longer reach {follower}"),
         ),
     ] {
         let (mut sample, _) = TestRun::with_leader();
@@ -79,7 +79,7 @@ fn a_campaign_that_a_crash_ended_is_over() {
 fn an_answer_says_when_a_node_would_get_more_votes_than_it_needs() {
     let (sample, leader) = TestRun::with_leader();
     let answer = answer_to(&sample, other_than(leader, 1), "win an election now").answer;
-    assert!(answer.contains("it would get 5 votes, more than the 3 that it needs"), "{answer}");
+    assert!(answer.contains("It would get 5 votes, more than the 3 that it needs"), "{answer}");
 }
 
 /// At this moment, the laboratory first asks why the leader's no-op is not committed.

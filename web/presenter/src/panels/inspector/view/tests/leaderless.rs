@@ -11,7 +11,7 @@ fn without_a_leader_the_real_situation_is_described() {
     let start = inspect(&sample, Selection::Nothing);
     assert_eq!(start.heading, "Nobody leads at the moment");
     assert!(answer(&start).starts_with("No node asks for votes yet."), "{}", answer(&start));
-    let first = answer(&start).split("that will probably be ").nth(1).expect("it names one").to_owned();
+    let first = answer(&start).split("That will probably be ").nth(1).expect("it names one").to_owned();
 
     sample.run_until(|world| candidates(world).any(|node| node.role() == RoleName::PreCandidate));
     let asking = inspect(&sample, Selection::Nothing);
@@ -49,7 +49,7 @@ fn without_the_votes_of_lost_disks_nobody_can_be_elected() {
     sample.run_for(2_000);
     let view = inspect(&sample, Selection::Nothing);
     assert_eq!(view.heading, "Nobody can be elected");
-    assert!(answer(&view).contains("mend this: node-"), "{}", answer(&view));
+    assert!(answer(&view).contains("are down: restart them."), "{}", answer(&view));
     let says = format!("{lost} has no vote, since it lost its disk.");
     assert!(answer(&view).ends_with(&says), "{}", answer(&view));
 
@@ -88,5 +88,5 @@ fn without_a_majority_it_says_who_could_restore_it() {
             sample.command(Command::Cut { from: link.0, to: link.1, both: false });
         }
     }
-    assert!(answer(&view_of(&sample)).contains("links are cut (heal)"), "one direction is not enough");
+    assert!(answer(&view_of(&sample)).contains("Links are cut: heal them."), "one direction is not enough");
 }
