@@ -15,7 +15,8 @@ import { choose, frame, nodes, send, speed, step, useTool } from "../tests/e2e/p
 import { serveSite } from "../tests/e2e/static-server.mjs";
 
 const WIDE = { viewport: { width: 1440, height: 900 } };
-const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
+const LAPTOP = { viewport: { width: 1366, height: 700 } };
+const PHONE = { viewport: { width: 360, height: 640 }, deviceScaleFactor: 1.5, hasTouch: true, isMobile: true };
 /** The default position of the speed slider. */
 const USUAL_SPEED = 27;
 /** Maximum number of steps for a picture. If a condition is not met by then, something is wrong. */
@@ -24,12 +25,12 @@ const STEPS_MAX = 3_000;
 const PICTURES = [
   { name: "wide", ...WIDE, colorScheme: "light", prepare: afterACrash },
   { name: "dark", ...WIDE, colorScheme: "dark", prepare: splitVote },
-  { name: "phone", ...PHONE, colorScheme: "light", prepare: replication },
 ];
 
 /** Pictures of what a link opens, each with an element that shows that the page is ready. */
 const LINKS = [
   { name: "lesson", fragment: "#lesson=3.4", ready: ".lesson-steps" },
+  { name: "phone", fragment: "#lesson=3.4", ready: ".lesson-steps", ...PHONE },
   { name: "logs", fragment: "#logs=3/3,3,4/3,3,5", ready: "text=Play the history" },
   { name: "lecture", fragment: "#s=paper_figure8_e&t=118000", ready: ".moves" },
   { name: "audit", fragment: "#messages=example", ready: "[data-rule]" },
@@ -40,10 +41,14 @@ await mkdir(folder, { recursive: true });
 const site = await serveSite();
 const browser = await launchBrowser();
 try {
+  const probe = await browser.newPage();
+  const hasFont = await probe.evaluate(() => new FontFace("Inter", "local('Inter'), local('Inter Regular')").load().then(() => true, () => false));
+  if (!hasFont) throw new Error("the pictures need the font Inter: install it, for example with `apt install fonts-inter`");
+  await probe.close();
   await animatePlay(join(folder, "play.gif"));
   for (const link of LINKS) await showLink(link);
   for (const { name, prepare, ...options } of PICTURES) {
-    const context = await browser.newContext({ reducedMotion: "reduce", ...options });
+    const context = await newContext(options);
     const page = await context.newPage();
     waitAfterInput(page);
     await page.goto(`${site.url}#view=laboratory`);
@@ -62,9 +67,16 @@ try {
   await site.close();
 }
 
+/** Returns a browser's context in which the page has the font Inter. Few visitors see the default font of Linux. */
+async function newContext(options) {
+  const context = await browser.newContext({ reducedMotion: "reduce", bypassCSP: true, ...options });
+  await context.addInitScript(() => addEventListener("DOMContentLoaded", () => document.documentElement.style.setProperty("--font", "Inter")));
+  return context;
+}
+
 /** Takes the picture of one of `LINKS`. */
-async function showLink({ name, fragment, ready }) {
-  const context = await browser.newContext({ viewport: { width: 1366, height: 700 }, reducedMotion: "reduce", bypassCSP: true });
+async function showLink({ name, fragment, ready, ...options }) {
+  const context = await newContext({ ...LAPTOP, ...options });
   const page = await context.newPage();
   await page.goto(`${site.url}${fragment}`);
   await page.locator(ready).first().waitFor({ timeout: 60_000 });
@@ -77,7 +89,7 @@ async function showLink({ name, fragment, ready }) {
 
 /** Shows Play: an election and a change, then the leader crashes, another commits a request, and the old one catches up. */
 async function animatePlay(path) {
-  const context = await browser.newContext({ viewport: { width: 1100, height: 620 }, reducedMotion: "reduce", colorScheme: "light" });
+  const context = await newContext({ viewport: { width: 1100, height: 620 }, colorScheme: "light" });
   const page = await context.newPage();
   await page.addInitScript(holdFrames);
   await page.goto(site.url);
@@ -129,16 +141,6 @@ async function splitVote(page) {
     return candidates.length >= 2 && (await under(page, "request-vote")) >= 4 && (await under(page, "request-vote-reply")) >= 1;
   });
   await page.getByRole("tab", { name: "Events" }).click();
-}
-
-/** Shows a leader that replicates entries to its followers, and their logs. */
-async function replication(page) {
-  await steadyLeader(page, 1);
-  await stepUntil(page, "entries are under way", async () => {
-    const all = await nodes(page);
-    return all.some(({ lastIndex }) => lastIndex >= 5) && (await under(page, "append-entries")) >= 4;
-  });
-  await stepUntil(page, "the first has arrived", async () => (await under(page, "append-entries")) < 4);
 }
 
 /** Steps until a leader of this term or a later one has committed its whole log. Returns this leader. */

@@ -29,9 +29,11 @@ for (const viewport of [LAPTOP, PHONE, PHONE_SIDEWAYS]) {
   pageTest(`Send and Play stay in sight when a server is selected, at ${viewport.width} pixels`, { viewport, fragment: "#s=default&t=3000000" }, async ({ page }) => {
     for (const [view, name] of [["Play", "node-0"], ["Laboratory", "node-1"]]) {
       await switchView(page, view);
+      const hasDrawer = viewport === PHONE && view === "Play";
+      if (hasDrawer) await page.getByRole("button", { name: "Send …" }).click();
       await send(page, "Set", { key: "city", value: "Amsterdam" });
       await select(page, name);
-      for (const name of ["Send", "Play"]) assert.ok(await isInSight(page.getByRole("button", { name, exact: true })), `${name} in ${view}`);
+      for (const name of [hasDrawer ? "Send …" : "Send", "Play"]) assert.ok(await isInSight(page.getByRole("button", { name, exact: true })), `${name} in ${view}`);
       await page.keyboard.press("Escape");
     }
   });

@@ -19,7 +19,7 @@ export const says = (page, text) => card(page).getByText(text).first().waitFor()
 export const pageIs = (page, kind) => page.locator(`.lesson[data-page="${kind}"]`).waitFor();
 
 /** Waits until the card has a task that is neither solved nor failed, and that the student does alone. */
-export const taskIsOpen = (page) => page.locator('.lesson-status[data-state="open"]').getByRole("button", { name: "Hint" }).waitFor();
+export const taskIsOpen = (page) => page.locator('.lesson-status[data-state="open"]').getByRole("button", { name: "Show me" }).waitFor();
 
 /** Presses the main button, and waits for as long as the run plays. */
 export async function proceed(page) {

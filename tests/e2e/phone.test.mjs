@@ -1,77 +1,78 @@
-// The page on a phone: one column in which every part is whole.
+// The page on a phone: one screen that has the servers, the logs, the words and the next action.
 
 import assert from "node:assert/strict";
 
-import { eventually, pageTest, sweep } from "./harness.mjs";
-import { pageIs, press } from "./lesson-actions.mjs";
-import { frame, paused, playing } from "./page-actions.mjs";
+import { installWalk } from "./course-walk.mjs";
+import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
+import { card, pageIs, press } from "./lesson-actions.mjs";
+import { holds, isInSight, leader, pause, play } from "./page-actions.mjs";
 
-const SIZES = [{ width: 390, height: 750 }, { width: 667, height: 375 }, { width: 360, height: 640 }];
+const PHONE = { viewport: { width: 360, height: 640 }, hasTouch: true, reducedMotion: "reduce" };
+const button = (page, name) => page.getByRole("button", { name, exact: true });
 
-/** Waits until these elements are wholly between the upper edge of the window and the buttons of the card. */
-const areWhole = (page, selector) =>
-  eventually(page, `${selector} is whole`, (selector) => {
-    const limit = document.querySelector(".lesson > footer").getBoundingClientRect().top;
-    const boxes = [...document.querySelectorAll(selector)].map((it) => it.getBoundingClientRect());
-    return boxes.length > 0 && boxes.every(({ top, bottom }) => top >= -1 && bottom <= limit + 1);
-  }, selector);
-
-/** Runs in the page. Returns the parts that hide some of their content, or lie over another. */
-function faults() {
-  const parts = [...document.querySelectorAll(".ring, .stage-actions, .replica-scroll, .requests, .lesson-say, .lesson-now, .foot")];
-  const overlap = (...pair) => {
-    const [a, b] = pair.map((it) => it.getBoundingClientRect());
-    return Math.min(a.right, b.right) - Math.max(a.left, b.left) > 1 && Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 1;
-  };
-  const isCut = (it) => getComputedStyle(it).overflowY !== "visible" && it.scrollHeight > it.clientHeight + 4;
-  const cut = [...document.querySelectorAll(".run, .beside, .summary, .lesson-say, .lesson-now")].filter(isCut);
-  return [
-    ...cut.map((it) => `${it.className} is cut`),
-    ...parts.flatMap((one, at) => parts.slice(0, at).filter((it) => overlap(one, it)).map((it) => `${one.className} meets ${it.className}`)),
-  ];
+async function assertWhole(page) {
+  await installWalk(page);
+  assert.deepEqual(await page.evaluate(() => window.look()), []);
 }
 
-for (const viewport of sweep(SIZES, 2)) {
-  // This lesson has logs, a question, a verdict on the run, and a task with the form.
-  const options = { viewport, hasTouch: true, reducedMotion: "reduce", fragment: "#lesson=15" };
-  pageTest(`Each step opens with its words in sight, and no part covers another, at ${viewport.width} pixels`, options, async ({ page }) => {
-    await pageIs(page, "card");
-    const steps = page.locator(".lesson-steps button");
-    for (const step of await steps.all()) {
-      // A real click would scroll.
-      await step.dispatchEvent("click");
-      await step.and(page.locator("[aria-current]")).waitFor();
-      await areWhole(page, ".lesson-say, .lesson-question");
-      if (viewport === SIZES[0]) await areWhole(page, ".ring, .replica-row");
-      assert.deepEqual(await page.evaluate(faults), [], await step.getAttribute("title"));
-    }
-    await press(page, "Back");
-    await pageIs(page, "task");
-    await page.getByRole("button", { name: "Hint", exact: true }).dispatchEvent("click");
-    await areWhole(page, ".lesson-hint");
-    await page.locator('[data-node="node-2"]').tap();
-    await areWhole(page, ".node-menu");
-  });
-}
+pageTest("Nothing in the course is cut or covered, with wrong and right answers and all hints", { ...PHONE, fragment: "#lesson=0" }, async ({ page, newProfile }) => {
+  const count = (verdicts, verdict) => verdicts.filter((it) => it === verdict).length;
+  await installWalk(page);
+  const careless = await page.evaluate(() => window.walk());
+  assert.deepEqual(careless.faults, []);
+  assert.ok(careless.pages > 250 && count(careless.verdicts, "false") > 30, `${careless.pages} pages: ${careless.verdicts}`);
+  await page.close();
 
-pageTest("A pause in a task leaves the stage where it is", { viewport: SIZES[2], reducedMotion: "reduce", fragment: "#lesson=3" }, async ({ page }) => {
-  // Waiting neither solves nor loses this task, so it plays until the pause.
-  await page.locator(".lesson-steps button").nth(-2).dispatchEvent("click");
-  await pageIs(page, "task");
-  await page.locator(".lesson-next").click();
-  await playing(page);
-  await frame(page);
-  await page.evaluate(() => scrollTo(0, 10));
-  await page.locator(".lesson-next").dispatchEvent("click");
-  await paused(page);
-  await frame(page);
-  assert.equal(await page.evaluate(() => scrollY), 10);
+  const second = await newProfile();
+  await second.openPage();
+  await installWalk(second.page);
+  const careful = await second.page.evaluate((answers) => window.walk(answers), careless.right);
+  assert.deepEqual(careful.faults, []);
+  assert.ok(count(careful.verdicts, "true") > 0.8 * careful.verdicts.length, `${careful.verdicts}`);
 });
 
-pageTest("The first request in Play brings the logs into sight", { viewport: SIZES[0], firstVisit: true }, async ({ page }) => {
-  await page.getByRole("button", { name: "Send", exact: true }).click();
-  await eventually(page, "a majority of the logs is above the form", () => {
-    const third = document.querySelectorAll(".replica-row")[2].getBoundingClientRect();
-    return third.bottom <= document.querySelector(".requests").getBoundingClientRect().top;
+pageTest("Play is one screen, and its form and controls wait behind buttons", { ...PHONE, firstVisit: true }, async ({ page }) => {
+  await play(page);
+  await leader(page);
+  await pause(page);
+  await assertWhole(page);
+  assert.deepEqual(await accessibilityFindings(page), []);
+  assert.equal(await page.getByRole("slider").count(), 0);
+
+  await button(page, "More controls").tap();
+  for (const slider of ["Speed", "Moment"]) assert.ok(await isInSight(page.getByRole("slider", { name: slider })), slider);
+  await button(page, "Send …").tap();
+  await page.getByRole("textbox", { name: "Value" }).fill("Lima");
+  assert.ok(await isInSight(page.locator(".replica-row").last()), "the form covers the logs");
+  await button(page, "Send").tap();
+  await button(page, "Send").waitFor({ state: "hidden" });
+  await play(page);
+  await holds(page, "city", "Lima");
+  await pause(page);
+  await assertWhole(page);
+
+  await button(page, "More controls").tap();
+  await button(page, "Teach by hand").tap();
+  await button(page, "Let it run").waitFor();
+  await assertWhole(page);
+});
+
+pageTest("The pages of a card keep its link, and the keyboard turns them too", { ...PHONE, fragment: "#lesson=6.2" }, async ({ page }) => {
+  await pageIs(page, "question");
+  const choice = card(page).getByLabel("node-1", { exact: true });
+  await press(page, "Read on");
+  assert.ok(await isInSight(choice));
+  assert.equal(await page.evaluate(() => location.hash), "#lesson=6.2");
+  await press(page, "Back");
+  assert.ok(!(await isInSight(choice)));
+  await choice.focus();
+  await button(page, "That is my prediction").waitFor();
+});
+
+pageTest("A phone held sideways has the arrangement of a laptop", { ...PHONE, viewport: { width: 667, height: 375 }, fragment: "#lesson=5.2" }, async ({ page }) => {
+  await eventually(page, "the logs are beside the stage, and the words below it", () => {
+    const [ring, logs, words] = [".ring", ".replicas", ".lesson-say"].map((it) => document.querySelector(it)?.getBoundingClientRect());
+    return words && logs.left >= ring.right && words.top >= ring.bottom && document.documentElement.scrollHeight <= innerHeight;
   });
+  assert.ok(await isInSight(page.locator(".lesson-next")));
 });

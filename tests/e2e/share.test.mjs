@@ -263,7 +263,7 @@ pageTest("The saved stage has the logs and the marks of What if", { fragment: "#
 const IN_PLAY = { fragment: "#s=initial_election&t=600000&view=play" };
 
 pageTest("In Play, the diagram is saved too, the stage has what moves on it, and a failure is shown", IN_PLAY, async ({ page }) => {
-  assert.match((await saved(page, "Diagram as SVG")).text.toString(), /T1 leader/);
+  assert.match((await saved(page, "Diagram as SVG")).text.toString(), /t1 leader/);
   const pictures = async () => [(await saved(page, "Stage as SVG")).text, (await saved(page, "Stage as PNG")).text];
   const whole = await pictures();
   await page.locator("canvas.animation").evaluate((canvas) => canvas.remove());

@@ -19,6 +19,7 @@ use crate::panels::compare::Compare;
 use crate::panels::connecting::Connecting;
 use crate::panels::counterexample::Counterexample;
 use crate::panels::course::{Course, CourseStart, LearnButton};
+use crate::panels::drawers::{DrawerButtons, OpenDrawer};
 use crate::panels::handout::Handout;
 use crate::panels::help::Help;
 use crate::panels::intro::Intro;
@@ -101,15 +102,25 @@ fn Page(news: RwSignal<String>) -> impl IntoView {
     let panels = move || if shared.shows(Part::Laboratory) { "all" } else { "few" };
     let subject =
         move || (shared.are_logs_the_subject.get() && !shared.shows(Part::Laboratory)).then_some("logs");
+    let drawer = OpenDrawer::default();
     view! {
         <Show when=move || is_known.get() fallback=Connecting>
-            <div class="page" data-panels=panels data-subject=subject data-message-log=move || shared.shows_message_log().then_some("")>
+            <div
+                class="page"
+                data-panels=panels
+                data-subject=subject
+                data-message-log=move || shared.shows_message_log().then_some("")
+                data-drawer=move || drawer.name()
+                on:click=move |click| drawer.close_after_click(&click)
+                on:submit:capture=move |_| drawer.close_form()
+            >
                 <TopBar/>
                 <Notice/>
                 <Cards/>
                 <Run/>
                 <div class="foot">
                     <Playback/>
+                    <DrawerButtons open=drawer/>
                     <Show when=move || has_moves() && !shared.shows(Part::Laboratory) fallback=Timeline><Moves/></Show>
                     <Show when=move || view.get() == PageView::Play && !has_moves() && !is_embedded.get()><ByHandButton/></Show>
                     <Show when=move || is_embedded.get()><FullPage/></Show>

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use anyhow::Result;
+use anyhow::{Result, ensure};
 
 use crate::files::{files_in, marked_as_utf8, read, write, write_named};
 use crate::html::insert_at;
@@ -12,7 +12,7 @@ const MARKER: &str = "<!-- The style sheet comes here";
 /// The sheets on which those of the panels build, and those that override them. Between equally specific rules, the
 /// later one wins.
 const FIRST: [&str; 4] = ["tokens.css", "base.css", "layout.css", "parts.css"];
-const LAST: [&str; 3] = ["embed.css", "projector.css", "handout.css"];
+const LAST: [&str; 4] = ["phone.css", "embed.css", "projector.css", "handout.css"];
 
 /// Writes the joined sheet into `folder`, and links it in the page there.
 pub(crate) fn add_style(root: &Path, folder: &Path) -> Result<()> {
@@ -31,7 +31,28 @@ fn joined(style: &Path) -> Result<String> {
     panels.retain(|sheet| !first.contains(sheet) && !last.contains(sheet));
     // As text, `stage.css` comes before `stage/menu.css`, which builds on it.
     panels.sort_by(|one, other| one.as_os_str().cmp(other.as_os_str()));
-    first.iter().chain(&panels).chain(&last).map(|sheet| Ok(compact(&read(sheet)?))).collect()
+    let sheets = first.iter().chain(&panels).chain(&last);
+    with_layouts(&sheets.map(|sheet| Ok(compact(&read(sheet)?))).collect::<Result<String>>()?)
+}
+
+/// Replaces the name of each layout by its query. Browsers do not know the standard's `@custom-media` yet.
+fn with_layouts(css: &str) -> Result<String> {
+    let layouts: Vec<(&str, &str)> = css
+        .lines()
+        .filter_map(|line| line.strip_prefix("@custom-media ")?.strip_suffix(';')?.split_once(' '))
+        .collect();
+    let mut rules = String::new();
+    for line in css.lines().filter(|line| !line.starts_with("@custom-media ")) {
+        let mut line = line.to_owned();
+        if line.starts_with("@media ") {
+            for (name, query) in &layouts {
+                line = line.replace(&format!("({name})"), &format!("({query})"));
+            }
+            ensure!(!line.contains("(--"), "style/layout.css does not name the layout in `{line}`");
+        }
+        rules += &(line + "\n");
+    }
+    Ok(rules)
 }
 
 /// Returns a style sheet without its comments, its indentation and its empty lines.
@@ -47,7 +68,14 @@ fn compact(css: &str) -> String {
 mod tests {
     use std::{env, fs, process};
 
-    use super::{FIRST, LAST, joined};
+    use super::{FIRST, LAST, joined, with_layouts};
+
+    #[test]
+    fn a_layout_is_named_once() {
+        let css = "@custom-media --low (height <= 560px);\n@media not (--low) {\ntop: var(--low);\n}\n";
+        assert_eq!(with_layouts(css).unwrap(), "@media not ((height <= 560px)) {\ntop: var(--low);\n}\n");
+        assert!(with_layouts("@media (--low) {\n}\n").is_err());
+    }
 
     #[test]
     fn the_sheets_of_panels_come_between_the_shared_ones_and_lose_their_comments() {

@@ -11,7 +11,6 @@ mod forms;
 mod http;
 mod image_export;
 mod input_method;
-mod lesson_scroll;
 mod message_log;
 mod node;
 mod one_file;
@@ -35,7 +34,6 @@ pub use self::focus::{catch_focus, focus, focus_beside, focus_once_drawn, follow
 pub use self::forms::submit_forms;
 pub use self::image_export::{PictureFormat, save_picture};
 pub use self::input_method::leave_keys_to_input_method;
-pub use self::lesson_scroll::scroll_lesson;
 pub use self::message_log::fetch_message_log;
 pub use self::node::{Connection, ServingNode, SignInError, once_node_is_known, use_connection};
 pub use self::one_file::save_page;

@@ -24,6 +24,7 @@ pub mod course;
 pub mod dashboard;
 pub mod decision;
 pub mod diagram;
+pub mod drawers;
 pub mod events;
 pub mod experiment;
 pub mod handout;

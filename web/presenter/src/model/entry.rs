@@ -43,7 +43,7 @@ pub struct EntryView {
     pub term: u64,
     /// Its content. Without one, the entry shows only its term.
     pub label: Arc<str>,
-    /// Whether it is a no-op. Scripts and screen readers get its label, but it shows only its term.
+    /// Whether it is a no-op. Scripts and screen readers get its label, but it shows a crown.
     pub is_noop: bool,
     /// Its border and fill.
     pub mark: Mark,
@@ -70,7 +70,7 @@ impl EntryView {
         match self.term {
             0 if self.label.is_empty() => "?".to_owned(),
             0 => String::new(),
-            term => term.to_string(),
+            term => crate::text::server::short_term(term),
         }
     }
 
@@ -78,7 +78,8 @@ impl EntryView {
         let mut attributes = vec![
             ("data-hue", hue(self.term).map(|hue| hue.to_string())),
             ("data-look", Some(self.mark.name().to_owned())),
-            ("data-empty", (self.is_noop || self.label.is_empty()).then(String::new)),
+            ("data-noop", self.is_noop.then(String::new)),
+            ("data-empty", (!self.is_noop && self.label.is_empty()).then(String::new)),
             ("data-unsynced", self.is_unsynced.then(String::new)),
             ("data-skipped", self.is_skipped.then(String::new)),
             ("data-safe", self.is_safe.map(|is_safe| if is_safe { "yes" } else { "no" }.to_owned())),

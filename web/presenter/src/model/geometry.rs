@@ -12,8 +12,16 @@ pub use super::plane::{LineSegment, Point, Rectangle, line, translate};
 pub const NODE_RADIUS: f64 = 54.0;
 /// The radius of the space that a node needs with its power button and its halo, in the same units.
 const NODE_REACH: f64 = 63.0;
+/// A narrow stage cannot spare the room of the halo.
+const NARROW_NODE_REACH: f64 = 57.0;
 /// The scale at which the words in a node can be read. A node is smaller only if the stage has no room.
 const SCALE_READABLE: f64 = 0.8;
+/// On a lower stage, as on a phone, the nodes shrink, so that their links keep room for messages.
+const LOW_STAGE: f64 = 304.0;
+/// The size of the words in a node can grow to this, in units of the drawing, while the node shrinks.
+const NODE_FONT_MAX: f64 = 26.0;
+/// The size of the line beside a node that gives its role and term, before [`Geometry::text_scale`].
+const ROLE_SIZE: (f64, f64) = (126.0, 15.0);
 /// Minimum distance between the centres of two nodes, in units of the drawing. The rest is room for their link.
 const NODES_APART: f64 = 2.55 * NODE_RADIUS;
 /// Nodes shrink no further, even if they then touch.
@@ -29,7 +37,7 @@ const BORDER_PIECES: u32 = 20;
 /// The distance of clients from the edge of the stage.
 const EDGE: f64 = 7.0;
 /// The usual ratio between the width and the height of the ring.
-const RING_RATIO: f64 = 1.3;
+const RING_RATIO: f64 = 1.44;
 /// On a low stage, the ring is flatter: it keeps this horizontal radius, so that labels fit on its links.
 const RING_RADIUS_X_MIN: f64 = 250.0;
 /// Equal angles crowd the nodes at both ends of a flat ring. They move away from there by up to this angle, in radians.
@@ -59,6 +67,8 @@ pub struct Geometry {
     pub arrangement: Arrangement,
     /// The lines between the groups of a partition, in short pieces.
     pub borders: Vec<LineSegment>,
+    /// The area beside each node for its role and term. Empty if they must stand inside the nodes.
+    pub roles: Vec<Rectangle>,
     centres: Vec<Point>,
     clients: Vec<Point>,
 }
@@ -73,10 +83,11 @@ impl Geometry {
     pub fn arranged(size: (f64, f64), nodes: u32, clients: usize, arrangement: Arrangement) -> Geometry {
         let (width, height) = (size.0.max(160.0), size.1.max(160.0));
         let share = if nodes <= 3 { 0.14 } else { 0.12 };
-        let scale = (share * height.min(0.88 * width) / NODE_RADIUS).max(SCALE_READABLE);
-        let (borders, centres) = Default::default();
+        let least = SCALE_READABLE * (height / LOW_STAGE).min(1.0);
+        let scale = (share * height.min(0.88 * width) / NODE_RADIUS).max(least);
+        let (borders, roles, centres, places) = Default::default();
         let mut geometry =
-            Geometry { width, height, nodes, scale, arrangement, borders, centres, clients: Vec::new() };
+            Geometry { width, height, nodes, scale, arrangement, borders, roles, centres, clients: places };
         while !geometry.place_seats() && geometry.scale > SCALE_MIN {
             geometry.scale *= 0.98;
         }
@@ -86,6 +97,7 @@ impl Geometry {
         }
         let enclosed = geometry.arrangement.enclosed().iter();
         geometry.borders = enclosed.flat_map(|group| geometry.border(&seating, group)).collect();
+        geometry.roles = geometry.role_places().unwrap_or_default();
         geometry.clients = geometry.client_places(clients);
         geometry
     }
@@ -93,7 +105,12 @@ impl Geometry {
     /// Returns this geometry while its nodes have come only this part of the way from another.
     pub fn coming_from(&self, start: &Geometry, part: f64) -> Geometry {
         let centres = (0..self.nodes).map(|node| start.node(node).towards(self.node(node), part)).collect();
-        Geometry { centres, borders: Vec::new(), ..self.clone() }
+        let follow = |(node, area): (u32, &Rectangle)| {
+            let way = start.node(node).moved(self.node(node), -1.0);
+            Rectangle { centre: area.centre.moved(way, 1.0 - part), ..*area }
+        };
+        let roles = (0..).zip(&self.roles).map(follow).collect();
+        Geometry { centres, roles, borders: Vec::new(), ..self.clone() }
     }
 
     /// Whether every node would keep its seat in that arrangement.
@@ -105,10 +122,10 @@ impl Geometry {
     pub fn pushed_in(&self, area: Rectangle) -> Rectangle {
         let centre = Point { x: self.width / 2.0, y: self.height / 2.0 };
         // The width of words is only an estimate, so the sides have a wider margin where there is room.
-        let margins = if self.is_narrow() { 0.0 } else { 3.0 * EDGE };
+        let (margins, edge) = if self.is_narrow() { (EDGE / 2.0, 0.5) } else { (3.0 * EDGE, EDGE / 2.0) };
         let centres =
             Rectangle { centre, width: self.width - area.width - margins, height: self.height - area.height };
-        Rectangle { centre: centres.grown(-EDGE / 2.0).nearest(area.centre), ..area }
+        Rectangle { centre: centres.grown(-edge).nearest(area.centre), ..area }
     }
 
     /// The scale of clients, headings and callouts. They shrink less than nodes, so that they can be read.
@@ -118,7 +135,7 @@ impl Geometry {
 
     /// The size of the small words in a node, in the units of its drawing. They shrink only when they fill the node.
     pub fn node_font(&self) -> f64 {
-        (FONT_MIN / self.scale).clamp(TEXT_SIZE, 18.0)
+        (FONT_MIN / self.scale).clamp(TEXT_SIZE, NODE_FONT_MAX)
     }
 
     pub fn node(&self, node: u32) -> Point {
@@ -138,9 +155,9 @@ impl Geometry {
 
     /// The area of a node's power button, as in `style/stage/badges.css`.
     pub fn power_button(&self, node: u32) -> Rectangle {
-        let offset = Point { x: (26.0 + 13.0 / self.scale).max(42.0), y: -40.0 };
+        let offset = Point { x: (28.0 + 12.0 / self.scale).max(42.0), y: (-27.0 / self.scale).min(-40.0) };
         Rectangle { centre: self.node(node).moved(offset, self.scale), ..Rectangle::default() }
-            .grown(13.5 * self.scale.max(1.0))
+            .grown((13.5 * self.scale).max(12.0))
     }
 
     /// Whether the ring leaves little room beside it, as on a phone.
@@ -148,10 +165,12 @@ impl Geometry {
         self.width < 560.0
     }
 
-    /// The area of the cluster's buttons, on a stage that is wide enough to have them in a corner.
-    pub fn corner_button(&self) -> Option<Rectangle> {
-        let centre = Point { x: 55.0, y: self.height - 50.0 };
-        (!self.is_narrow()).then_some(Rectangle { centre, width: 110.0, height: 100.0 })
+    /// The areas of the cluster's buttons, as in `style/stage.css`: one corner, or both lower ones on a narrow stage.
+    pub fn button_corners(&self) -> Vec<Rectangle> {
+        let (width, height) = if self.is_narrow() { (60.0, 42.0) } else { (110.0, 100.0) };
+        let corner = |x| Rectangle { centre: Point { x, y: self.height - height / 2.0 }, width, height };
+        let right = self.is_narrow().then(|| corner(self.width - width / 2.0));
+        [corner(width / 2.0)].into_iter().chain(right).collect()
     }
 
     /// Whether a node or a client is drawn in full, with its links and messages.
@@ -199,7 +218,7 @@ impl Geometry {
 
     /// The radius of the space that a node needs with its power button and its halo.
     pub fn node_reach(&self) -> f64 {
-        NODE_REACH * self.scale
+        self.scale * if self.is_narrow() { NARROW_NODE_REACH } else { NODE_REACH }
     }
 
     /// The centre of a node or a client.
@@ -237,14 +256,22 @@ impl Geometry {
 
     /// Places the seats at the present scale. Returns whether the nodes have enough room.
     fn place_seats(&mut self) -> bool {
-        self.centres = self.ring();
+        // Three servers would stand under the buttons, so their ring is narrower.
+        let (corners, radius) = (self.button_corners(), NODE_RADIUS * self.scale);
+        let is_clear =
+            |ring: &Vec<Point>| ring.iter().all(|seat| corners.iter().all(|it| it.distance(*seat) >= radius));
+        let mut rings = (0..=8).map(|step| self.ring(1.0 - 0.05 * f64::from(step)));
+        self.centres = rings.find(is_clear).unwrap_or_else(|| self.ring(1.0));
         (0..self.nodes)
             .all(|a| (0..a).all(|b| self.node(a).distance(self.node(b)) >= NODES_APART * self.scale))
     }
 
-    fn ring(&self) -> Vec<Point> {
-        let Geometry { width, height, nodes, .. } = *self;
-        let margin = self.node_reach() + 6.0;
+    /// Returns the seats of a ring that has this share of its usual width.
+    fn ring(&self, share: f64) -> Vec<Point> {
+        let Geometry { width, nodes, .. } = *self;
+        // The lowest nodes have their roles below them.
+        let height = self.height - if self.is_narrow() { 0.0 } else { ROLE_SIZE.1 * self.text_scale() };
+        let margin = NODE_REACH * self.scale + 4.0;
         // A pentagon extends further up than down from its centre, so the middle of its height is put in the middle of
         // the stage.
         let spread = if nodes > 6 && width > 2.2 * height { FLAT_RING_SPREAD } else { 0.0 };
@@ -252,13 +279,51 @@ impl Geometry {
         let (top, bottom) =
             directions().fold((0.0f64, 0.0f64), |(low, high), to| (low.min(to.y), high.max(to.y)));
         let radius_y = (height - 2.0 * margin) / (bottom - top).max(1.5);
-        let radius_x = (radius_y * RING_RATIO).max(RING_RADIUS_X_MIN).min(width / 2.0 - margin);
+        let widest = directions().map(|to| to.x).fold(0.9, f64::max);
+        let radius_x = (radius_y * RING_RATIO).max(RING_RADIUS_X_MIN).min((width / 2.0 - margin) / widest);
         // On a narrow stage, the ring is round instead of tall. That leaves room for callouts.
         let radius_y = radius_y.min(radius_x * if nodes <= 6 { 0.9 } else { 1.0 });
         let middle = height / 2.0 - radius_y * (top + bottom) / 2.0;
         directions()
-            .map(|to| Point { x: width / 2.0 + radius_x * to.x, y: middle + radius_y * to.y })
+            .map(|to| Point { x: width / 2.0 + share * radius_x * to.x, y: middle + radius_y * to.y })
             .collect()
+    }
+
+    /// Returns a place for the role of each node: below it or on its outer side, whichever fewer links cross. `None` if
+    /// one has no room.
+    fn role_places(&self) -> Option<Vec<Rectangle>> {
+        if self.is_narrow() {
+            return None;
+        }
+        let (width, height) = (ROLE_SIZE.0 * self.text_scale(), ROLE_SIZE.1 * self.text_scale());
+        let (reach, mut taken) = (self.node_reach(), self.button_corners());
+        let links: Vec<LineSegment> = self
+            .centres
+            .iter()
+            .flat_map(|&from| self.centres.iter().map(move |&to| LineSegment { from, to }))
+            .collect();
+        let mut place = |seat: &Point| {
+            let outward = if seat.x < self.width / 2.0 - 1.0 { -1.0 } else { 1.0 };
+            let below = reach + height / 2.0;
+            let ways = [(0.0, below), (0.3 * width, below), (0.5 * width, below), (reach + width / 2.0, 0.0)];
+            let areas = ways.map(|(x, y)| Rectangle {
+                centre: seat.moved(Point { x: outward * x, y }, 1.0),
+                width,
+                height,
+            });
+            let is_free = |area: &Rectangle| {
+                area.left() >= 0.0
+                    && area.right() <= self.width
+                    && area.bottom() <= self.height
+                    && self.centres.iter().all(|other| area.distance(*other) >= reach - 1.0)
+                    && !taken.iter().any(|other| other.overlaps(area))
+            };
+            let crossings = |area: &Rectangle| links.iter().filter(|link| area.is_crossed_by(link)).count();
+            let area = areas.into_iter().filter(is_free).min_by_key(crossings)?;
+            taken.push(area);
+            Some(area)
+        };
+        self.centres.iter().map(&mut place).collect()
     }
 
     /// Returns places for clients: first in the corners, then along the edges and further inward, where no node is near.
@@ -272,10 +337,11 @@ impl Geometry {
             let (right, bottom) = (self.width - x, self.height - y);
             [(x, y), (right, y), (right, bottom), (x, bottom)].map(|(x, y)| Point { x, y })
         });
+        let taken = [self.button_corners(), self.roles.clone()].concat();
         let is_free = |centre: &Point| {
             let area = self.client_area(*centre);
             self.centres.iter().all(|node| area.distance(*node) > self.node_reach())
-                && !self.corner_button().is_some_and(|button| button.overlaps(&area))
+                && !taken.iter().any(|other| other.overlaps(&area))
         };
         places.filter(is_free).take(count).collect()
     }
@@ -309,10 +375,10 @@ mod tests {
     /// Every node, with its ring and badge, is on the stage and touches no other, for every size of cluster.
     #[test]
     fn nodes_fit_and_stand_apart() {
-        for (width, height) in SIZES.into_iter().chain([(700.0, 280.0), (460.0, 180.0)]) {
+        for (width, height) in SIZES.into_iter().chain([(700.0, 280.0), (460.0, 180.0), (360.0, 228.0)]) {
             for nodes in 1..=9 {
                 let geometry = Geometry::new(width, height, nodes);
-                let reach = NODE_REACH * geometry.scale;
+                let reach = geometry.node_reach();
                 for node in 0..nodes {
                     let at = geometry.node(node);
                     assert!(at.x >= reach && at.x <= width - reach, "{nodes} on {width}: {at:?}");
@@ -323,6 +389,14 @@ mod tests {
                     }
                 }
             }
+        }
+    }
+
+    #[test]
+    fn roles_stand_beside_the_nodes_on_a_laptop_and_inside_them_on_a_phone() {
+        for nodes in 1..=7 {
+            assert_eq!(Geometry::new(820.0, 438.0, nodes).roles.len(), nodes as usize);
+            assert_eq!(Geometry::new(360.0, 228.0, nodes).roles, []);
         }
     }
 

@@ -1,7 +1,7 @@
 //! The colour of a term.
 
 /// Number of different colours. Later terms use them again.
-pub const HUES: u8 = 15;
+pub const HUES: u8 = 6;
 
 /// Returns the colour of a term, for `data-hue`. The page always shows the number of the term too. Term 0 has no
 /// colour.
@@ -41,24 +41,26 @@ mod tests {
         ),
     ];
 
-    /// Returns the colours of each hue for text (ink) and for backgrounds (wash), from the style sheet: first those of
-    /// the light theme, then those of the dark one.
-    fn colours() -> [Vec<[Light; 2]>; 2] {
-        let sheet = include_str!("../../../../style/tokens.css");
-        let pair = |name: char, hue: u8| {
-            let rule = format!("--{name}{hue}: light-dark(");
-            let (_, rest) = sheet.split_once(&rule).unwrap_or_else(|| panic!("there is no {rule}"));
-            let (both, _) = rest.split_once(')').expect("it is closed");
-            let (light, dark) = both.split_once(", ").expect("there are two");
-            [light, dark].map(light_of)
-        };
-        let of = |theme: usize| (0..HUES).map(|hue| ['t', 'w'].map(|name| pair(name, hue)[theme])).collect();
-        [of(0), of(1)]
+    const SHEET: &str = include_str!("../../../../style/tokens.css");
+
+    /// Returns the first colour of this name in these rules: in the light theme, and in the dark one.
+    fn colour(rules: &str, name: &str) -> [Light; 2] {
+        let (_, rest) = rules.split_once(&format!("--{name}: ")).expect("the sheet has that colour");
+        let (value, _) = rest.split_once(';').expect("it ends");
+        let all: Vec<Light> = value.match_indices('#').map(|(at, _)| light_of(&value[at..])).collect();
+        [all[0], all[all.len() - 1]]
+    }
+
+    fn of_term(term: u64, name: &str) -> [Light; 2] {
+        let rule = format!("[data-hue=\"{}\"]", hue(term).expect("it has one"));
+        colour(SHEET.split_once(&rule).expect("the sheet has that hue").1, name)
     }
 
     fn light_of(hex: &str) -> Light {
-        [1, 3, 5].map(|position| {
-            let part = u8::from_str_radix(&hex[position..position + 2], 16).expect("a colour of six digits");
+        let digits: Vec<u32> = hex.chars().skip(1).map_while(|it| it.to_digit(16)).collect();
+        let each = digits.len() / 3;
+        [0, 1, 2].map(|position| {
+            let part = 16 * digits[each * position] + digits[each * (position + 1) - 1];
             let part = f64::from(part) / 255.0;
             if part <= 0.04045 { part / 12.92 } else { ((part + 0.055) / 1.055).powf(2.4) }
         })
@@ -89,69 +91,41 @@ mod tests {
         one.max(other) / one.min(other)
     }
 
-    /// All eyes can tell the colours of any two terms apart, in the light and the dark theme.
+    /// The number of a term is always printed, so only neighbours must differ.
     #[test]
-    fn any_two_colours_differ_to_every_eye() {
-        for (theme, colours) in ["light", "dark"].into_iter().zip(colours()) {
-            for (name, eyes) in &EYES {
-                for (one, colour) in colours.iter().enumerate() {
-                    for (other, another) in colours.iter().enumerate().skip(one + 1) {
-                        let parts = colour.iter().zip(another).flat_map(|(one, other)| {
-                            let (one, other) = (seen(eyes, *one), seen(eyes, *other));
-                            [0, 1, 2].map(|axis| (one[axis] - other[axis]).powi(2))
-                        });
-                        let apart = parts.sum::<f64>().sqrt();
-                        // Two greys are 0.02 apart if one is 2 % lighter. The difference is just visible.
-                        assert!(apart > 0.07, "{theme}, {name}: {one} and {other} are {apart} apart");
-                    }
-                }
+    fn the_fills_of_consecutive_terms_differ_to_every_eye() {
+        for (name, eyes) in &EYES {
+            for term in 1..=u64::from(HUES) {
+                let [one, next] = [term, term + 1].map(|term| seen(eyes, of_term(term, "fill")[0]));
+                let apart = (one[0] - next[0]).hypot(one[1] - next[1]).hypot(one[2] - next[2]);
+                // Two greys are 0.02 apart if one is 2 % lighter. That difference is just visible.
+                assert!(apart > 0.1, "{name}: term {term} is {apart} from the next");
             }
         }
     }
 
     #[test]
-    fn the_ink_of_a_term_is_readable_on_its_wash_and_on_paper() {
-        let papers = [["#ffffff", "#faf9f6"], ["#1b1f25", "#14171b"]];
-        for (colours, papers) in colours().into_iter().zip(papers) {
-            for (hue, [ink, wash]) in colours.into_iter().enumerate() {
-                for behind in [wash, light_of(papers[0]), light_of(papers[1])] {
-                    assert!(contrast(ink, behind) >= 4.5, "{hue}: {}", contrast(ink, behind));
-                }
+    fn words_are_readable_on_a_fill_and_in_an_ink() {
+        for (term, theme) in (1..=u64::from(HUES)).flat_map(|term| [(term, 0), (term, 1)]) {
+            let [fill, ink, wash] = ["fill", "term", "wash"].map(|name| of_term(term, name)[theme]);
+            let [on_fill, paper, surface] =
+                ["on-fill", "paper", "surface"].map(|name| colour(SHEET, name)[theme]);
+            assert!(contrast(on_fill, fill) >= 6.0, "{term}: {}", contrast(on_fill, fill));
+            for behind in [wash, paper, surface] {
+                assert!(contrast(ink, behind) >= 4.5, "{term}: {}", contrast(ink, behind));
             }
         }
     }
 
-    /// A committed entry and a leader have only the ink, so the wash cannot help to tell them apart.
+    /// Red and green mean wrong and right, and grey is the colour of what has no term.
     #[test]
-    fn the_inks_of_consecutive_terms_differ_to_every_eye() {
-        for colours in colours() {
-            for (name, eyes) in &EYES {
-                for term in 1..=colours.len() {
-                    let [one, next] =
-                        [term, term + 1].map(|term| seen(eyes, colours[term % colours.len()][0]));
-                    let apart = (one[0] - next[0]).hypot(one[1] - next[1]).hypot(one[2] - next[2]);
-                    assert!(apart > 0.06, "{name}: term {term} is {apart} from the next");
-                }
-            }
-        }
-    }
-
-    /// Figure 7 of the paper has eight terms.
-    #[test]
-    fn the_first_eight_terms_are_neither_red_nor_green() {
-        let (reds, greens) = (-10.0..55.0, 115.0..180.0);
-        for [ink, _] in colours().iter().flat_map(|colours| &colours[1..=8]) {
-            let [_, red, yellow] = seen(&EYES[0].1, *ink);
+    fn no_term_is_red_green_or_grey() {
+        let (reds, greens) = (0.0..55.0, 115.0..180.0);
+        for fill in (1..=u64::from(HUES)).map(|term| of_term(term, "fill")[0]) {
+            let [_, red, yellow] = seen(&EYES[0].1, fill);
             let degrees = yellow.atan2(red).to_degrees();
-            assert!(!reds.contains(&degrees) && !greens.contains(&degrees), "{ink:?} is at {degrees}°");
-        }
-    }
-
-    #[test]
-    fn no_ink_looks_black_white_or_grey() {
-        for [ink, _] in colours().into_iter().flatten() {
-            let [lightness, red, yellow] = seen(&EYES[0].1, ink);
-            assert!((0.38..0.9).contains(&lightness) && red.hypot(yellow) > 0.075, "{ink:?}");
+            assert!(!reds.contains(&degrees) && !greens.contains(&degrees), "{fill:?} is at {degrees}°");
+            assert!(red.hypot(yellow) > 0.05, "{fill:?}");
         }
     }
 

@@ -51,3 +51,8 @@ pub fn offence(property: Property) -> &'static str {
         Property::Linearizability => "gave a wrong answer",
     }
 }
+
+/// Returns a term as it stands in an entry, or in a small server: `t2`.
+pub fn short_term(term: u64) -> String {
+    format!("t{term}")
+}

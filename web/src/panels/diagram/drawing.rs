@@ -169,8 +169,8 @@ fn band_words(view: &DiagramView, layout: &DiagramLayout) -> Vec<(Option<u8>, St
     let words = |band: &Band| {
         let line = Lifeline::Node(band.node);
         let top = layout.y(band.from_us).max(layout.top());
-        let whole = format!("T{} {}", band.term, band.state.name());
-        let text = if layout.has_room(line, &whole) { whole } else { format!("T{}", band.term) };
+        let whole = format!("t{} {}", band.term, band.state.name());
+        let text = if layout.has_room(line, &whole) { whole } else { format!("t{}", band.term) };
         let [x, y] = [layout.x(line) + BAND_PX + 3.0, top + 11.0].map(|number| format!("{number:.1}"));
         (layout.y(band.to_us) - top >= WORDS_PX).then_some((hue(band.term), x, y, text))
     };

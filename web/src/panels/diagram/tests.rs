@@ -23,7 +23,7 @@ async fn each_node_has_a_lifeline_and_the_keyboard_moves_through_time() {
     settled().await;
     assert_eq!((mounted.count(".diagram-lines path"), mounted.count(".diagram-names text")), (2, 2));
     assert_eq!(attribute(&mounted.find(".diagram-bands g"), "data-state"), "leader");
-    assert!(mounted.find(".diagram-words").text_content().is_some_and(|text| text.starts_with("T3")));
+    assert!(mounted.find(".diagram-words").text_content().is_some_and(|text| text.starts_with("t3")));
     assert_eq!(mounted.count(".diagram-arrows path"), 0);
 
     let window = |end_us, span_us| [Msg::View(ViewMsg::DiagramWindow(DiagramWindow { end_us, span_us }))];

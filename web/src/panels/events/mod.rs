@@ -86,7 +86,7 @@ fn Latest(#[prop(into)] lines: Signal<Vec<EventLine>>) -> impl IntoView {
     let key = |line: &EventLine| (line.event, line.at_us, line.text.clone());
     view! {
         <p class="note" hidden=move || !lines.read().is_empty()>"Nothing of this kind has happened lately."</p>
-        <Show when=move || !lines.read().is_empty()><p class="note">{explained("T2 means term 2.")}</p></Show>
+        <Show when=move || !lines.read().is_empty()><p class="note">{explained("t2 means term 2.")}</p></Show>
         <ol class="events-list" reversed="">
             <For each=move || lines.get() key let:line><Line line/></For>
         </ol>
@@ -105,7 +105,7 @@ fn Line(line: EventLine) -> impl IntoView {
         <li data-tone=tone.name() data-event=event data-cause=move || causes.read().mark(event)>
             <button aria-current=move || (causes.read().event == Some(event)).then_some("true") on:click=open>
                 <time>{moment(Micros(at_us))}</time>
-                <span class="events-term" data-hue=term.and_then(hue)>{term.map(|term| format!("T{term}"))}</span>
+                <span class="events-term" data-hue=term.and_then(hue)>{term.map(|term| format!("t{term}"))}</span>
                 <span>{sentence(text)}</span>
             </button>
         </li>

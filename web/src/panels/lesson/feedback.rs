@@ -1,7 +1,9 @@
 //! The two lists with a sign at each item: the choices of an answered question, and the parts of a task.
 
 use leptos::prelude::*;
+use mini_raft_presenter::model::hue;
 use mini_raft_presenter::msg::CourseMsg;
+use mini_raft_presenter::panels::course::view::AchievementView;
 use mini_raft_presenter::panels::lesson::checklist::{PartView, TaskState};
 use mini_raft_presenter::panels::lesson::view::{AnswerView, ChoiceSign, ChoiceView};
 
@@ -10,13 +12,27 @@ use super::use_send;
 use crate::panels::decision::Figure;
 use crate::ui::{Terms, explained, sentence};
 
-/// Whether the student was right.
+/// Whether the student was right, and the right answer.
 #[component]
 pub(super) fn Verdict(answer: AnswerView) -> impl IntoView {
-    let AnswerView { is_right, verdict, ask, can_show, .. } = answer;
+    let AnswerView { is_right, verdict, right, .. } = answer;
     view! {
         <div class="lesson-answer" data-right=is_right.map(|is_right| is_right.to_string())>
-            <strong>{sentence(verdict)}</strong> " " {paragraphs(&ask)} " " {can_show.then(|| show(CourseMsg::Show))}
+            <strong>{sentence(verdict)}</strong> " " {paragraphs(&right)} " "
+        </div>
+    }
+}
+
+/// A crown for each lesson that is done.
+#[component]
+pub(super) fn Achievement(achievement: AchievementView) -> impl IntoView {
+    let AchievementView { lessons, words, is_complete } = achievement;
+    let crown =
+        |(term, is_done): (u64, bool)| view! { <i class="crown" data-hue=hue(term).filter(|_| is_done)></i> };
+    view! {
+        <div class="achievement" data-complete=is_complete>
+            <div aria-hidden="true">{(1..).zip(lessons).map(crown).collect_view()}</div>
+            <p>{words}</p>
         </div>
     }
 }
@@ -24,7 +40,7 @@ pub(super) fn Verdict(answer: AnswerView) -> impl IntoView {
 /// Why each choice is right or wrong.
 #[component]
 pub(super) fn Answer(answer: AnswerView) -> impl IntoView {
-    let AnswerView { choices, are_logs, beside, case, .. } = answer;
+    let AnswerView { choices, are_logs, beside, case, ask, can_show, .. } = answer;
     let choice = move |choice: ChoiceView| {
         let name =
             if are_logs { view! { <Terms terms=choice.name/> }.into_any() } else { sentence(choice.name) };
@@ -43,6 +59,7 @@ pub(super) fn Answer(answer: AnswerView) -> impl IntoView {
         <ul class="lesson-list" aria-label="The choices" data-logs=are_logs.to_string()>
             {choices.into_iter().map(choice).collect_view()}
         </ul>
+        {(can_show || !ask.is_empty()).then(|| view! { <div class="lesson-rule lesson-asked">{paragraphs(&ask)} " " {can_show.then(|| show(CourseMsg::Show))}</div> })}
     }
 }
 

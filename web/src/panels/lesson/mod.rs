@@ -1,23 +1,26 @@
 //! The card of a lesson, below the stage: one page at a time, and one button that does what the page asks for.
 
 mod feedback;
+mod pages;
 mod question;
 mod text;
 
 use leptos::html;
 use leptos::prelude::*;
 use mini_raft_presenter::msg::{CourseMsg, Direction, Msg};
+use mini_raft_presenter::panels::course::view::achievement_view;
 use mini_raft_presenter::panels::lesson::checklist::TaskState;
 use mini_raft_presenter::panels::lesson::view::{
     ButtonKind, JudgementView, LessonView, QuestionFigure, StepView, lesson_view,
 };
-use web_sys::MouseEvent;
+use web_sys::{FocusEvent, MouseEvent};
 
-use self::feedback::{Answer, Checklist, Verdict};
+use self::feedback::{Achievement, Answer, Checklist, Verdict};
+use self::pages::{Pager, Pages};
 use self::question::Question;
 use crate::browser;
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run, use_shared};
-use crate::ui::{Glyph, Icon, SaveReminder, explained, meanings, sentence};
+use crate::ui::{Glyph, Icon, SaveReminder, explained, meanings, sentence, target_of, watch_size};
 
 /// The main button. It stays in the page, so it takes the focus from controls that disappear.
 const MAIN_BUTTON: &str = ".lesson-next";
@@ -42,6 +45,7 @@ pub fn Lesson() -> impl IntoView {
 fn Card(view: Memo<LessonView>) -> impl IntoView {
     let send = use_send();
     let course_open = use_preferences().course_open;
+    let pages = Pages::default();
     let shows_other_run = Memo::new(move |_| view.read().shows_other_run);
     let go_back = move |_| {
         send(CourseMsg::Return);
@@ -54,7 +58,7 @@ fn Card(view: Memo<LessonView>) -> impl IntoView {
         }
     };
     view! {
-        <section class="card lesson" aria-labelledby="lesson-title" data-page=move || view.read().kind data-figure=move || view.read().figure.map(QuestionFigure::name) data-short=move || view.read().is_short()>
+        <section class="card lesson" aria-labelledby="lesson-title" data-page=move || view.read().kind data-figure=move || view.read().figure.map(QuestionFigure::name)>
             <header>
                 <button
                     class="lesson-place link"
@@ -66,11 +70,11 @@ fn Card(view: Memo<LessonView>) -> impl IntoView {
                     {move || view.read().step_label.clone()}
                 </button>
                 <h2 id="lesson-title">{move || view.read().title.clone()}</h2>
-                <Show when=move || !shows_other_run.get()><Steps view/></Show>
+                <Show when=move || !shows_other_run.get()><Steps view/><Pager pages/></Show>
             </header>
             <Show when=move || !shows_other_run.get() fallback=back>
-                <Current view/>
-                <footer><MainButton view/><Links view/></footer>
+                <Current view pages/>
+                <footer><MainButton view pages/><Links view pages/></footer>
             </Show>
         </section>
     }
@@ -108,7 +112,7 @@ fn Steps(view: Memo<LessonView>) -> impl IntoView {
 
 /// The text of the current page, its question or its answer, and what the run says.
 #[component]
-fn Current(view: Memo<LessonView>) -> impl IntoView {
+fn Current(view: Memo<LessonView>, pages: Pages) -> impl IntoView {
     let say = Memo::new(move |_| view.read().say.clone());
     let question = Memo::new(move |_| view.read().question.clone());
     let answer = Memo::new(move |_| view.read().answer.clone());
@@ -116,33 +120,43 @@ fn Current(view: Memo<LessonView>) -> impl IntoView {
     let rule = Memo::new(move |_| view.read().rule.clone());
     let hint = Memo::new(move |_| view.read().hint.clone());
     let state = Memo::new(move |_| view.read().state.clone());
-    let ends_lesson = use_run().view(Refresh::Event, |session| session.course.is_at_end_of_lesson());
+    let achievement = use_run().view(Refresh::Event, achievement_view);
     let has_details =
         move || question.read().is_some() || answer.read().is_some() || !parts.read().is_empty();
     let (words, scrolled) = (NodeRef::<html::Div>::new(), NodeRef::<html::Div>::new());
-    let needed = Memo::new(move |_| needed_part(&view.read()));
-    // On a small screen the text scrolls. A page begins with its first line, and a hint is its last.
-    Effect::new(move |before: Option<(String, String)>| {
-        let (say, hint, needed) = (say.get(), hint.get(), needed.get());
-        let (say_before, hint_before) = before.unwrap_or_default();
-        let (has_hint, is_new) = (!hint.is_empty(), say != say_before || hint != hint_before);
-        let needed = if has_hint && hint != hint_before { ".lesson-now" } else { needed };
-        // A student pauses a task to act on the stage, which must then stay where it is.
-        let stays = !is_new && needed == LIST_START && !parts.read_untracked().is_empty();
+    // A step begins with its first line. A new hint or verdict comes into sight, on whichever page it stands.
+    Effect::new(move |before: Option<(String, String, Option<TaskState>)>| {
+        let (say, hint, state) = view.with(|it| (it.say.clone(), it.hint.clone(), it.state.state));
+        let (say_before, hint_before, state_before) = before.unwrap_or_default();
+        let is_new = say != say_before || (hint.is_empty() && !hint_before.is_empty());
+        let news = match state {
+            _ if is_new => None,
+            _ if hint != hint_before => Some(".lesson-hint"),
+            Some(TaskState::Done | TaskState::Failed) if state != state_before => Some(".lesson-state"),
+            _ => None,
+        };
         // The new lines are drawn in the next frame.
-        request_animation_frame(move || {
-            if let (true, Some(Some(words)), Some(Some(text))) =
-                (is_new, words.try_get_untracked(), scrolled.try_get_untracked())
-            {
-                words.set_scroll_top(0);
-                text.set_scroll_top(if has_hint { text.scroll_height() } else { 0 });
+        request_animation_frame(move || match news.and_then(|it| document().query_selector(it).ok()?) {
+            Some(news) => {
+                browser::reveal(&news);
+                pages.reveal(&news);
             }
-            if !stays {
-                browser::scroll_lesson(needed);
+            None if is_new => {
+                let boxes = [words, scrolled].into_iter().filter_map(|it| it.try_get_untracked()?);
+                boxes.for_each(|it| it.set_scroll_top(0));
+                pages.show(0);
             }
+            None => pages.measure(),
         });
-        (say, hint)
+        (say, hint, state)
     });
+    let follow_focus = move |event: FocusEvent| {
+        target_of(&event)
+            .iter()
+            .filter(|it| !it.has_attribute("data-scrolls"))
+            .for_each(|it| pages.reveal(it))
+    };
+    let resized = move |_, _| pages.measure();
     let line = |class: &'static str, words: String| {
         (!words.is_empty()).then(|| view! { <p class=class>{explained(words)}</p> })
     };
@@ -153,61 +167,69 @@ fn Current(view: Memo<LessonView>) -> impl IntoView {
     };
     // A screen reader announces only changes inside an element that already exists.
     view! {
-        <div class="lesson-say" role="status" tabindex="0" data-scrolls="" node_ref=words>
-            {move || answer.get().map(|answer| view! { <Verdict answer/> })}
-            {move || text::paragraphs(&say.read())}
-        </div>
-        <div class="lesson-now" tabindex=move || has_details().then_some("0") data-scrolls="" node_ref=scrolled>
-            <div aria-live="polite">{move || answer.get().map(|answer| view! { <Answer answer/> })}</div>
-            {move || question.get().map(|question| view! { <Question question/> })}
-            {move || view! { <Checklist parts=parts.get()/> }}
-            {move || line("lesson-rule", rule.get())}
-            <div aria-live="polite">{move || line("lesson-hint", hint.get())}</div>
-            <Show when=move || ends_lesson.get()><SaveReminder/></Show>
-            <div class="lesson-status" data-state=move || state.read().state.map_or("", TaskState::name)>
-                <div role="status">{judgement}</div>
-                <Show when=move || view.read().offers_help><Help/></Show>
+        <div class="lesson-body" use:watch_size=resized on:focusin=follow_focus>
+            <div class="lesson-say" role="status" tabindex="0" data-scrolls="" node_ref=words>
+                {move || answer.get().map(|answer| view! { <Verdict answer/> })}
+                {move || text::paragraphs(&say.read())}
+            </div>
+            <div class="lesson-now" tabindex=move || has_details().then_some("0") data-scrolls="" node_ref=scrolled>
+                <div aria-live="polite">{move || answer.get().map(|answer| view! { <Answer answer/> })}</div>
+                {move || question.get().map(|question| view! { <Question question/> })}
+                {move || view! { <Checklist parts=parts.get()/> }}
+                {move || line("lesson-rule", rule.get())}
+                <div aria-live="polite">{move || line("lesson-hint", hint.get())}</div>
+                {move || achievement.get().map(|achievement| view! { <Achievement achievement/><SaveReminder/> })}
+                <div class="lesson-status" data-state=move || state.read().state.map_or("", TaskState::name)>
+                    <div role="status">{judgement}</div>
+                    <Show when=move || view.read().offers_help><StartOver/><ShowMe/></Show>
+                </div>
             </div>
         </div>
     }
 }
 
-/// The first sign of a list, which shows that more follows.
-const LIST_START: &str = ".lesson-list i";
-
-/// Returns the selector of what the student must see now, if the window is too low for everything.
-fn needed_part(view: &LessonView) -> &'static str {
-    let is_judged = matches!(view.state.state, Some(TaskState::Done | TaskState::Failed));
-    let has_list = !view.parts.is_empty() || view.answer.as_ref().is_some_and(|it| !it.choices.is_empty());
-    match view.button.kind {
-        ButtonKind::Wait | ButtonKind::Pause => ".summary",
-        _ if view.question.is_some() || is_judged => ".lesson-now",
-        _ if has_list => LIST_START,
-        _ => ".lesson-say",
-    }
+#[component]
+fn StartOver() -> impl IntoView {
+    let send = use_send();
+    let again = move |_| {
+        send(CourseMsg::StartOver);
+        browser::catch_focus(MAIN_BUTTON);
+    };
+    view! { <button class="link" type="button" title="Begin this step again" on:click=again>"Start over"</button> }
 }
 
-/// The help with a task.
+/// Plays the solution of a task.
 #[component]
-fn Help() -> impl IntoView {
+fn ShowMe() -> impl IntoView {
     let send = use_send();
     let show = move |_| {
         send(CourseMsg::Show);
         browser::focus_once_drawn(MAIN_BUTTON);
     };
     view! {
-        <button type="button" on:click=move |_| send(CourseMsg::Hint)>"Hint"</button>
-        <button type="button" title="Begin the task again, and see how it is done" on:click=show>"Show me"</button>
+        <button class="link" type="button" title="Begin the task again, and see how it is done" on:click=show>"Show me"</button>
     }
 }
 
 /// The button that does what the page asks for.
 #[component]
-fn MainButton(view: Memo<LessonView>) -> impl IntoView {
+fn MainButton(view: Memo<LessonView>, pages: Pages) -> impl IntoView {
     let (send, course_open) = (use_send(), use_preferences().course_open);
     let kind = Memo::new(move |_| view.read().button.kind);
-    let name = Memo::new(move |_| view.read().button.name.clone());
+    // The student reads all pages of a step before it goes on. In a task, the run comes first.
+    let reads_on = Memo::new(move |_| {
+        pages.has_next()
+            && view.read().parts.is_empty()
+            && !matches!(kind.get(), ButtonKind::Wait | ButtonKind::Pause)
+    });
+    let name = Memo::new(
+        move |_| if reads_on.get() { "Read on".to_owned() } else { view.read().button.name.clone() },
+    );
     let press = move |event: MouseEvent| match kind.get_untracked() {
+        _ if reads_on.get_untracked() => {
+            event.prevent_default();
+            pages.turn(1);
+        }
         // A double click on the page before must not answer the question with nothing.
         ButtonKind::Answer if event.detail() > 1 => event.prevent_default(),
         ButtonKind::Answer | ButtonKind::Wait => {}
@@ -216,6 +238,7 @@ fn MainButton(view: Memo<LessonView>) -> impl IntoView {
     };
     let icon = move || {
         let glyph = match kind.get() {
+            _ if reads_on.get() => return None,
             ButtonKind::Play => Glyph::Play,
             ButtonKind::Pause => Glyph::Pause,
             ButtonKind::Wait | ButtonKind::Answer | ButtonKind::List | ButtonKind::Other => return None,
@@ -237,12 +260,16 @@ fn MainButton(view: Memo<LessonView>) -> impl IntoView {
     }
 }
 
-/// The quiet links beside the main button.
+/// The other buttons beside the main one. On a phone, the rare ones wait in a drawer.
 #[component]
-fn Links(view: Memo<LessonView>) -> impl IntoView {
+fn Links(view: Memo<LessonView>, pages: Pages) -> impl IntoView {
     let (send, shared) = (use_send(), use_shared());
     let turn = move |direction| {
-        send(CourseMsg::Turn(direction));
+        if direction == Direction::Previous && untrack(|| pages.has_previous()) {
+            pages.turn(-1);
+        } else {
+            send(CourseMsg::Turn(direction));
+        }
         // The link may disappear or be disabled.
         browser::catch_focus(MAIN_BUTTON);
     };
@@ -250,18 +277,19 @@ fn Links(view: Memo<LessonView>) -> impl IntoView {
     let toggle = move |_| send(CourseMsg::ShowEverything(!untrack(shows_everything)));
     let to_form = move |_| browser::focus(".request :is(select, input)");
     view! {
+        <Show when=move || view.read().offers_help>
+            <button type="button" on:click=move |_| send(CourseMsg::Hint)>"Hint"</button>
+        </Show>
+        <button
+            class="lesson-back"
+            type="button"
+            disabled=move || !view.read().can_go_back && !pages.has_previous()
+            on:click=move |_| turn(Direction::Previous)
+        >
+            "Back"
+        </button>
         <div class="lesson-links">
-            <button
-                class="link"
-                type="button"
-                disabled=move || !view.read().can_go_back
-                on:click=move |_| turn(Direction::Previous)
-            >
-                "Back"
-            </button>
-            <button class="link" type="button" title="Begin this step again" on:click=move |_| send(CourseMsg::StartOver)>
-                "Start over"
-            </button>
+            <Show when=move || !view.read().offers_help><StartOver/></Show>
             <Show when=move || view.read().can_skip>
                 <button class="link" type="button" on:click=move |_| turn(Direction::Next)>"Skip"</button>
             </Show>

@@ -41,10 +41,10 @@ pub fn SimpleLogs() -> impl IntoView {
         move |_, _| width_px.set(strip.get_untracked().map_or(0.0, |it| f64::from(it.client_width())));
     // A scenario of the library, such as Figure 8, is about its terms, also on a projector or in an embedded page.
     let is_from_library = use_run().view(Refresh::Event, |session| session.run().library_index.is_some());
-    let has_indexes =
+    let is_about_terms =
         move || shared.shows(Part::Indexes) || shared.are_logs_the_subject.get() || is_from_library.get();
     let fit =
-        Memo::new(move |_| fit(&view.read(), width_px.get(), has_indexes() && shared.shows(Part::Terms)));
+        Memo::new(move |_| fit(&view.read(), width_px.get(), is_about_terms() && shared.shows(Part::Terms)));
     let remark = Memo::new(move |_| view.read().remark.clone());
     let scrolled = move |event: Event| {
         let strip = event_target::<Element>(&event);
@@ -88,7 +88,6 @@ pub fn SimpleLogs() -> impl IntoView {
             hidden=move || !shared.shows(Part::Logs)
             data-disks=move || shared.are_disks_the_subject.get()
             data-terms=shows(Part::Terms)
-            data-indexes=move || has_indexes().to_string()
             data-marks=shows(Part::ReplicationMarks)
             data-selectable=shows(Part::Inspector)
             data-narrow=move || fit.get().is_narrow.then_some("")
@@ -115,7 +114,7 @@ pub fn SimpleLogs() -> impl IntoView {
                     style=("--fit", move || format!("{:.1}px", fit.get().font_px))
                 >
                     <div class="replica-indexes" class:highlighted=move || shared.highlights(Part::Indexes) role="row">
-                        <span class="replica-name" role="columnheader"><Term id="index"/></span>
+                        <span class="replica-name" role="columnheader"><Show when=move || shared.shows(Part::Indexes) fallback=|| "entry"><Term id="index"/></Show></span>
                         <i role="presentation"></i>
                         <For each=indexes key=|index| *index let:index><span role="columnheader">{mini_raft_presenter::text::short_index(index)}</span></For>
                     </div>
@@ -147,10 +146,10 @@ fn Key(view: Signal<LogView>) -> impl IntoView {
                 <i class="entry" data-hue=hue data-look="committed"></i><span>"known as "<Term id="commit">{word}</Term></span>
                 <i class="entry" data-hue=hue data-look="open"></i>"not yet"
             </li>
-            <li hidden=hides_terms data-unused=unless(|row| !row.cells.is_empty())>"number ="<Term id="term"/></li>
-            <li data-key="no-op" hidden=has_given data-unused=unless(|row| row.cells.iter().any(|cell| cell.label.is_empty()))>
-                <span>"no words ="</span><Term id="no-op">"a new leader began"</Term>
+            <li data-key="no-op" hidden=has_given data-unused=unless(|row| row.cells.iter().any(|cell| cell.is_noop))>
+                <i class="crown"></i><Term id="no-op">"a new leader"</Term>
             </li>
+            <li data-key="term" hidden=hides_terms data-unused=unless(|row| !row.cells.is_empty())>"t2:"<Term id="term">"term 2"</Term></li>
             <li hidden=hides_safety><i class="entry" data-safe="yes"></i>"safe"<i class="entry" data-safe="no"></i>"could be lost"</li>
             <li
                 translate="no"

@@ -4,7 +4,7 @@
 use leptos::prelude::*;
 use mini_raft_course::parts::{Part, Parts};
 use mini_raft_presenter::model::{
-    Geometry, MessageShape, MessageStyle, Motion, PlacedFlight, Point, Rectangle, RouteEnd,
+    Geometry, MessageShape, MessageStyle, Motion, PlacedFlight, Rectangle, RouteEnd,
 };
 use mini_raft_presenter::msg::Selection;
 use mini_raft_presenter::panels::stage::labels::{LABELS_MAX, Labels};
@@ -107,15 +107,24 @@ impl Animation {
             (self.frame / FRAMES_BETWEEN_BATCHES) as usize % self.shown.len().div_ceil(BATCH).max(1)
         });
         let with_words = self.shown.iter().filter_map(|shown| shown.style.as_ref()?.words.as_ref()).count();
-        let mut labels = (with_words <= LABELS_MAX).then(|| Labels::new(geometry, self.taken.get_value()));
+        let mut labels = Labels::new(geometry, self.taken.get_value());
         let scale = geometry.text_scale();
-        let mut on_top = Vec::new();
+        let (mut pills, mut on_top) = (Vec::new(), Vec::new());
         for flight in flights {
             let Ok(slot) = self.find(flight.id) else { continue };
             let shown = &mut self.shown[slot];
             let Some(style) = &shown.style else { continue };
-            let label = labels.as_mut().and_then(|labels| label(labels, flight, style, self.parts, scale));
+            let label = pill(style, self.parts, scale).and_then(|(pill, size)| {
+                // A snapshot is so rare that nobody knows its mark.
+                let is_rare = style.shape == MessageShape::Snapshot && flight.cut.is_none();
+                let has_room = || with_words <= LABELS_MAX && (is_rare || labels.has_room(flight, size));
+                if !shown.has_label.filter(|_| moves).unwrap_or_else(has_room) {
+                    return None;
+                }
+                Some((pill, labels.place(flight, size, moves || is_rare)?))
+            });
             let (has_label, hue) = (label.is_some(), style.hue);
+            shown.has_label = Some(has_label);
             let (shape, at) = label.unwrap_or_else(|| (style.shape.clone(), flight.at));
             let is_selected = selected == Some(flight.id);
             let changes =
@@ -134,14 +143,17 @@ impl Animation {
             if has_label {
                 canvas.draw_trail(geometry, sprite, at, flight.heading, hue);
             }
-            if has_label || is_selected || flight.motion == Motion::Held {
+            if is_selected || flight.motion == Motion::Held {
                 on_top.push((sprite.clone(), at));
+            } else if has_label {
+                pills.push((sprite.clone(), at));
             } else {
                 canvas.draw(sprite, at);
             }
         }
-        // Timers, marks and trails pass behind all words, unless the user has selected or held the message.
+        // A message passes behind the words of the stage, unless the user has selected or held it.
         if let Some(canvas) = &self.canvas {
+            pills.iter().for_each(|(sprite, at)| canvas.draw(sprite, *at));
             self.taken.read_value().iter().for_each(|area| canvas.erase(area));
             on_top.iter().for_each(|(sprite, at)| canvas.draw(sprite, *at));
         }
@@ -220,22 +232,10 @@ impl Animation {
     }
 }
 
-/// Returns the pill with a message's words and its position, if the message has words and there is room for them.
-fn label(
-    labels: &mut Labels,
-    flight: &PlacedFlight,
-    style: &MessageStyle,
-    parts: Parts,
-    scale: f64,
-) -> Option<(MessageShape, Point)> {
+/// Returns the pill with a message's words and its size, if the message has words.
+fn pill(style: &MessageStyle, parts: Parts, scale: f64) -> Option<(MessageShape, (f64, f64))> {
     let says = style.words.as_ref()?;
     let words = if parts.has(Part::Laboratory) { &says.paper } else { &says.plain };
-    // A snapshot is so rare that nobody knows its mark.
-    let place = if style.shape == MessageShape::Snapshot && flight.cut.is_none() {
-        Labels::place_near
-    } else {
-        Labels::place
-    };
-    let at = place(labels, flight, pill_width(words) * scale, PILL_HEIGHT * scale)?;
-    Some((MessageShape::Pill { words: words.clone(), request: says.request }, at))
+    let size = (pill_width(words) * scale, PILL_HEIGHT * scale);
+    Some((MessageShape::Pill { words: words.clone(), request: says.request }, size))
 }

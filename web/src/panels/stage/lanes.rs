@@ -179,6 +179,7 @@ fn Lane(
             on:focus=move |_| focused.set((from, to))
             on:contextmenu=look
         >
+            {leptos::svg::title().child(move || if cuts.get() == Cuts::None { "Click to cut this link" } else { "Click to heal this link" })}
             <rect class="lane-hit" width=move || format!("{:.1}", length()) height=HIT_WIDTH rx="3"></rect>
             <path class="lane-line" d=line></path>
             <path class="lane-arrow" d=move || format!("M{:.1} 0l-12 4.5v-9z", length() - 3.0)></path>

@@ -62,6 +62,8 @@ pub(super) struct MessageElement {
     pub(super) style: Option<MessageStyle>,
     /// The shape in the element: the message's mark, or a pill with its words.
     pub(super) shape: Option<MessageShape>,
+    /// Whether the message shows its words. That never changes while it moves.
+    pub(super) has_label: Option<bool>,
     /// The picture of the message for the canvas, or `None` until it is painted.
     pub(super) sprite: Option<Sprite>,
     /// The last frame in which the message was in flight.
@@ -85,6 +87,7 @@ impl MessageElement {
             element,
             shape: None,
             style: None,
+            has_label: None,
             sprite: None,
             frame: 0,
             motion: Motion::Flying,
@@ -95,7 +98,7 @@ impl MessageElement {
 
     pub(super) fn show(&mut self, id: u64, face: MessageStyle) {
         self.id = id;
-        self.sprite = None;
+        (self.has_label, self.sprite) = (None, None);
         set_attribute(&self.element, "data-hue", face.hue.map(|hue| hue.to_string()).as_deref());
         for (name, value) in [
             ("data-message", id.to_string().as_str()),

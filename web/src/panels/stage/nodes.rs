@@ -3,20 +3,23 @@
 use leptos::prelude::*;
 use mini_raft_course::glossary;
 use mini_raft_course::parts::{Part, Parts};
+use mini_raft_presenter::model::geometry::translate;
 use mini_raft_presenter::model::stage::MemberKind;
 use mini_raft_presenter::model::what_if::Chance;
-use mini_raft_presenter::model::{NodeState, NodeView, RouteEnd, StageView, hue};
+use mini_raft_presenter::model::{Geometry, NodeState, NodeView, Point, RouteEnd, StageView, hue};
 use mini_raft_presenter::msg::Selection;
 use mini_raft_presenter::panels::stage::scene::Scene;
 use mini_raft_presenter::panels::stage::servers::Face;
+use mini_raft_presenter::panels::stage::shapes::CROWN;
 use mini_raft_presenter::panels::stage::timers::timer_sentences;
 use mini_raft_presenter::panels::stage::values::{ValueView, WIDTH, fitted_name, term_label};
+use mini_raft_presenter::text::server::short_term;
 
 use crate::state::{Refresh, deduplicated, use_dispatcher, use_run, use_shared};
 use crate::ui::{For, Press, named, pressable};
 
-/// Minimum scale at which a node has room for its term.
-const TINY: f64 = 0.69;
+/// Minimum scale at which a node has room for three lines.
+const TINY: f64 = 0.52;
 
 /// All nodes. `focus_menu` is set to true when a menu is opened by keyboard.
 #[component]
@@ -53,7 +56,7 @@ pub(super) fn Nodes(
                     view! {
                         <g transform=move || transform(node) class:bystander=move || is_aside(node) class:receded=move || is_quiet(node)>
                             <Button view face node focus_menu/>
-                            <Words view face node/>
+                            <Words view face node geometry/>
                             // The ring itself is on the canvas, which a screen reader cannot see.
                             <circle r={51.5} fill="none" role=move || timer.read().as_ref().map(|_| "img") aria-label=move || timer.get()></circle>
                         </g>
@@ -138,20 +141,28 @@ fn Button(view: Signal<NodeView>, face: Memo<Face>, node: u32, focus_menu: RwSig
             <circle class="node-body" r={49}></circle>
             <circle class="node-hatch" r={49}></circle>
             <circle class="node-disk" r={46}></circle>
-            <path class="node-crown" d={"M-16 -43l-4 -18 11 8 9 -13 9 13 11 -8 -4 18z"}></path>
+            <path class="node-crown" d=CROWN></path>
             <path class="node-bars" d={"M-4.5 -37v13M4.5 -37v13"}></path>
             <path class="node-mute" d={"M-7 -30a7 7 0 1 0 14 0a7 7 0 1 0 -14 0M-5 -25L5 -35"}></path>
         </g>
     }
 }
 
-/// The text on a node. It stands beside the button, not in it: a button's text must be part of its accessible name,
-/// which says the same in other words.
+/// The text of a node: its name and its value inside, and its role and term beside it if the stage has room. It is not
+/// in the button, because a button's text must be part of its accessible name, which says the same in other words.
 #[component]
-fn Words(view: Signal<NodeView>, face: Memo<Face>, node: u32) -> impl IntoView {
+fn Words(view: Signal<NodeView>, face: Memo<Face>, node: u32, geometry: Signal<Geometry>) -> impl IntoView {
     let shared = use_shared();
     let word = Memo::new(move |_| state_word(&view.read(), shared.parts.get()));
-    let term = Memo::new(move |_| term_words(&view.read(), shared.parts.get()));
+    let beside = Memo::new(move |_| {
+        let geometry = geometry.read();
+        let way = geometry.roles.get(node as usize)?.centre.moved(geometry.node(node), -1.0);
+        Some(translate(Point::default().moved(way, 1.0 / geometry.scale)))
+    });
+    let term = Memo::new(move |_| {
+        let words = term_words(&view.read(), shared.parts.get())?;
+        Some(if beside.read().is_some() { words } else { short_term(view.read().term) })
+    });
     let is_highlighted = move |part| move || shared.highlights(part);
     let name = move || fitted_name(&shared.names.read().node(node));
     let is_role_inferred = Memo::new(move |_| view.read().is_role_inferred);
@@ -164,7 +175,6 @@ fn Words(view: Signal<NodeView>, face: Memo<Face>, node: u32) -> impl IntoView {
                 translate="no"
                 class="node-value"
                 class:highlighted=is_highlighted(Part::Data)
-                y="2"
                 font-size=value.size
                 textLength=value.is_condensed.then_some(WIDTH)
                 lengthAdjust="spacingAndGlyphs"
@@ -174,6 +184,28 @@ fn Words(view: Signal<NodeView>, face: Memo<Face>, node: u32) -> impl IntoView {
             </text>
         }
     };
+    let role = move || {
+        view! {
+            <tspan class="node-word" class:highlighted=is_highlighted(Part::Roles) font-style=slant(is_role_inferred)>
+                {move || word.get()} {mark(is_role_inferred)}
+            </tspan>
+        }
+    };
+    let term_span = move || {
+        view! {
+            <tspan class="node-term" class:highlighted=is_highlighted(Part::Terms) font-style=slant(is_term_inferred)>
+                {move || term.get()} {mark(is_term_inferred)}
+            </tspan>
+        }
+    };
+    // In a small server, the value takes the place of the role, which its shape shows too.
+    let has_role_inside = move || word.read().is_some() && face.read().value.is_none();
+    let inside = move || {
+        view! {
+            <Show when=has_role_inside><text class="node-middle">{role}</text></Show>
+            <Show when=move || term.read().is_some()><text class="node-last">{term_span}</text></Show>
+        }
+    };
     view! {
         <g
             class="node-text"
@@ -181,17 +213,15 @@ fn Words(view: Signal<NodeView>, face: Memo<Face>, node: u32) -> impl IntoView {
             data-hue=move || hue(view.read().term)
             data-agreement=move || face.read().value.as_ref().map(|value| value.agreement.name())
             data-word=move || word.get()
-            data-has-term=move || term.read().is_some().then_some("true")
         >
-            <text translate="no" class="node-name" y="-5" textLength=move || name().1 lengthAdjust="spacingAndGlyphs">{move || name().0}</text>
+            <text translate="no" class="node-name" textLength=move || name().1 lengthAdjust="spacingAndGlyphs">{move || name().0}</text>
             // A new value gets a new element, which starts its animation.
             <For each=move || face.get().value key=|value| (value.key.clone(), value.words.clone(), value.size, value.is_condensed) children=value/>
-            <text class="node-word" class:highlighted=is_highlighted(Part::Roles) y="13" font-style=slant(is_role_inferred)>
-                {move || word.get()} {mark(is_role_inferred)}
-            </text>
-            <text class="node-term" class:highlighted=is_highlighted(Part::Terms) y="29" font-style=slant(is_term_inferred)>
-                {move || term.get()} {mark(is_term_inferred)}
-            </text>
+            <Show when=move || beside.read().is_some() fallback=inside>
+                <text class="node-role" transform=move || beside.get()>
+                    {role} {move || (word.read().is_some() && term.read().is_some()).then_some(" · ")} {term_span}
+                </text>
+            </Show>
         </g>
     }
 }

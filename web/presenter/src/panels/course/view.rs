@@ -95,6 +95,28 @@ pub fn course_view(session: &PageSession) -> CourseView {
     }
 }
 
+/// What the student has reached, as the end of a lesson shows it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct AchievementView {
+    /// Whether each lesson is done.
+    pub lessons: Vec<bool>,
+    pub words: String,
+    pub is_complete: bool,
+}
+
+/// Returns `None` unless the student is at the end of a lesson of the course.
+pub fn achievement_view(session: &PageSession) -> Option<AchievementView> {
+    let items = session.course.is_at_end_of_lesson().then(|| course_view(session).items)?;
+    let lessons = items.iter().filter(|item| matches!(item.unit, Unit::Lesson(_)));
+    let lessons: Vec<bool> = lessons.map(|item| item.state == UnitState::Done).collect();
+    let (done, all) = (lessons.iter().filter(|is_done| **is_done).count(), lessons.len());
+    let words = match done == all {
+        true => format!("You have finished the course: all {all} lessons. Well done!"),
+        false => format!("Lessons done: {done} of {all}"),
+    };
+    Some(AchievementView { lessons, words, is_complete: done == all })
+}
+
 fn lesson_item(lesson: &Lesson, progress: &LessonProgress, unit: Unit, open: Option<Unit>) -> UnitView {
     let state = match progress.solved.len() {
         solved if solved >= lesson.tasks.len() => UnitState::Done,

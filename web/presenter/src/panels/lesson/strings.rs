@@ -100,6 +100,14 @@ pub(super) fn verdict(is_right: Option<bool>) -> &'static str {
     }
 }
 
+/// Gives the right choices.
+pub(super) fn right_answer(names: &[&str]) -> String {
+    match names {
+        [] => "**None** of the choices is right.".to_owned(),
+        _ => format!("The answer: **{answer}**.", answer = within_a_sentence(&names.join(", "))),
+    }
+}
+
 /// Repeats an answer that is none of today's choices.
 pub(super) fn earlier_verdict(answer: &str, is_right: bool) -> String {
     match (within_a_sentence(answer), is_right) {

@@ -240,6 +240,7 @@ fn the_advice_to_play_on_never_loses_a_task() {
 fn a_verdict_repeats_the_question_without_its_past_moment() {
     let answer =
         lesson_view(&answered("#lesson=2.2", &["4"])).and_then(|view| view.answer).expect("an answer");
+    assert_eq!(answer.right, "The answer: **2**.");
     assert!(answer.ask.starts_with("You were asked: “How many of the four"), "{}", answer.ask);
 }
 
@@ -301,7 +302,10 @@ fn an_answer_keeps_its_choices_with_a_mark_and_a_reason_at_each() {
             "{link}"
         );
         assert!(
-            !answer.ask.is_empty() && answer.choices.iter().all(|choice| !choice.why.is_empty()),
+            answer
+                .choices
+                .iter()
+                .all(|choice| !choice.why.is_empty() || matches!(choice.sign.name(), "right" | "missed")),
             "{link}"
         );
     }

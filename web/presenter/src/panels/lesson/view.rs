@@ -59,16 +59,6 @@ pub struct LessonView {
     pub shows_everything: Option<bool>,
 }
 
-impl LessonView {
-    /// Whether the words below the stage fit into three lines of large type.
-    pub fn is_short(&self) -> bool {
-        const LINE_EM: f64 = 37.0;
-        let verdict = self.answer.iter().map(|answer| text_width(&answer.verdict) + text_width(&answer.ask));
-        let paragraphs = self.say.lines().map(text_width).chain(verdict);
-        paragraphs.map(|width| (width / LINE_EM).ceil()).sum::<f64>() <= 3.0
-    }
-}
-
 /// A segment of the progress bar: a page, or a question of a sheet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StepView {
@@ -136,7 +126,10 @@ pub struct AnswerView {
     pub is_right: Option<bool>,
     /// That in words. They repeat an answer that is none of today's choices.
     pub verdict: String,
-    /// The question, without the paragraphs that describe the moment at which it was asked.
+    /// The right answer in words. Empty if only the list of choices can show it.
+    pub right: String,
+    /// The question, without the paragraphs that describe the moment at which it was asked. Empty if the choices are
+    /// clear without it.
     pub ask: String,
     pub choices: Vec<ChoiceView>,
     /// Whether the choices are logs.
@@ -262,9 +255,6 @@ pub fn lesson_view(session: &PageSession) -> Option<LessonView> {
                 format!("{}\n\n{}", decision::you(case), decision::message(case))
             }
             (Page::Question, _) => text::lesson::question(&attempt.lesson, session.world()),
-            (Page::Answer, _) if open.choices.iter().any(|choice| choice.why == attempt.text()) => {
-                String::new()
-            }
             (Page::Task(_), _) => format!("**Your task:** {}", attempt.text()),
             (Page::Idea, _) => format!("**The idea:** {}", attempt.text()),
             _ => attempt.text().to_owned(),
@@ -429,12 +419,31 @@ fn answer(open: &OpenLesson, session: &PageSession) -> AnswerView {
             Some(said) => strings::earlier_verdict(said, is_right == Some(true)),
             None => strings::verdict(is_right).to_owned(),
         },
-        ask: strings::asked(&text::lesson::question(lesson, session.world())),
+        right: right_answer(open),
+        ask: match question {
+            Question::Choices(_) | Question::Number { .. } => {
+                strings::asked(&text::lesson::question(lesson, session.world()))
+            }
+            _ => String::new(),
+        },
         choices: (0..open.choices.len()).map(|position| choice(open, position)).collect(),
         are_logs: matches!(question, Question::Logs(_)),
         beside: beside(question),
         can_show: lesson.cards.is_empty() && !lesson.steps.is_empty(),
         case: open.case.as_ref().map(CaseView::decided),
+    }
+}
+
+fn right_answer(open: &OpenLesson) -> String {
+    /// A longer list of marks is easier to read among the choices, in multiples of the font's size.
+    const MARKS_WIDTH_MAX: f64 = 36.0;
+    let right = open.choices.iter().filter(|choice| choice.is_right);
+    let names = Vec::from_iter(right.map(|choice| &*choice.name));
+    let is_long = names.len() > 1 && names.iter().map(|name| text_width(name)).sum::<f64>() > MARKS_WIDTH_MAX;
+    match open.attempt.lesson.prediction.answer {
+        Question::Logs(_) => String::new(),
+        _ if is_long => String::new(),
+        _ => strings::right_answer(&names),
     }
 }
 
@@ -452,7 +461,8 @@ fn choice(open: &OpenLesson, position: usize) -> ChoiceView {
         name: choice.name.clone(),
         sign,
         remark,
-        why: choice.why.clone(),
+        // The words of the card say it already.
+        why: if choice.why == open.attempt.text() { String::new() } else { choice.why.clone() },
         show,
         other_run: None,
     };

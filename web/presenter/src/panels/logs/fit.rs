@@ -10,9 +10,10 @@ const NAME_EM: f64 = 5.4;
 const NAME_TEXT_EM: f64 = 4.4;
 const SNAPSHOT_EM: f64 = 8.0;
 /// An entry that shows only its term.
-const TERM_EM: f64 = 1.9;
-/// The part of its estimated width that a label adds. The rest fits into the room that a term leaves.
-const LABEL_SHARE: f64 = 0.9;
+const TERM_EM: f64 = 2.0;
+/// What a crown adds, or the gap before a label.
+const CROWN_EM: f64 = 1.0;
+const GAP_EM: f64 = 0.4;
 /// The answer to a candidate.
 const VOTE_EM: f64 = 6.0;
 /// Longer labels are cut.
@@ -42,7 +43,8 @@ pub fn fit(view: &LogView, width_px: f64, may_drop_labels: bool) -> Fit {
         view.notes.iter().flat_map(|note| &note.below).map(|it| (*it.indexes.start(), &it.entry.label));
     for (index, label) in own.chain(below) {
         if let Some(most) = index.checked_sub(first).and_then(|column| labels_em.get_mut(column as usize)) {
-            *most = (LABEL_SHARE * text_width(label)).min(LABEL_EM_MAX).max(*most);
+            let width = if label.is_empty() { CROWN_EM } else { GAP_EM + text_width(label) };
+            *most = width.min(LABEL_EM_MAX).max(*most);
         }
     }
     let snapshot =

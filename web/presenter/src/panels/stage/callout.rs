@@ -147,8 +147,8 @@ impl Row {
         match self {
             Row::Title(_) => 19.0,
             Row::Status(..) | Row::Detail(_) => 17.0,
-            Row::Count(_) => 25.0,
-            Row::Bar(..) => 25.0,
+            Row::Count(_) => 22.0,
+            Row::Bar(..) => 24.0,
         }
     }
 
@@ -158,9 +158,9 @@ impl Row {
             Row::Title(words) => figures.push(Figure::text("subject", words, at(14.5), TITLE_SIZE)),
             Row::Status(words, tone) => figures.push(Figure::text(tone.class(), words, at(12.5), TEXT_SIZE)),
             Row::Detail(words) => figures.push(Figure::text("aside", words, at(12.5), TEXT_SIZE)),
-            Row::Count(count) => draw_count(count, Point { x: -self.width() / 2.0, ..at(12.5) }, figures),
+            Row::Count(count) => draw_count(count, Point { x: -self.width() / 2.0, ..at(11.5) }, figures),
             Row::Bar(words, left) => {
-                let track = Rectangle { centre: at(20.0), width, height: 8.0 };
+                let track = Rectangle { centre: at(19.5), width, height: 7.0 };
                 figures.push(Figure::text("aside", words, at(12.5), TEXT_SIZE));
                 figures.push(Figure::rounded("lease-track", track, 3.0));
                 let length = width * f64::from(*left) / 100.0;
@@ -177,7 +177,7 @@ impl Row {
 
 fn label_width(count: &Count) -> f64 {
     let label = text::tally::voters(count.of);
-    if label.is_empty() { 0.0 } else { label.len() as f64 * 6.0 + 9.0 }
+    if label.is_empty() { 0.0 } else { 0.9 * TEXT_SIZE * text_width(label) + 7.0 }
 }
 
 fn draw_count(count: &Count, mut at: Point, figures: &mut Vec<Figure>) {
@@ -198,7 +198,7 @@ fn draw_count(count: &Count, mut at: Point, figures: &mut Vec<Figure>) {
         figures.extend(sign.map(|(class, way)| Figure::Path(class, format!("M{centre}{way}"))));
         at.x += ANSWER_WIDTH;
         if number == count.needed {
-            figures.push(Figure::Path("threshold", format!("M{at}m4 -11v22")));
+            figures.push(Figure::Path("threshold", format!("M{at}m4 -10v20")));
             at.x += THRESHOLD_WIDTH;
         }
     }

@@ -1,23 +1,26 @@
-//! Finds room for the labels of messages. A message whose label has no room is shown as a small mark.
+//! Finds room for the labels of messages. A message keeps its shape on its way: if its link is too short for its
+//! label, or is cut, it is a small mark from the start.
 
 use crate::model::geometry::NODE_RADIUS;
-use crate::model::{Geometry, LineSegment, PlacedFlight, Point, Rectangle};
+use crate::model::{Geometry, PlacedFlight, Point, Rectangle};
 
 /// Maximum number of messages with words. If more are in flight, nobody could read them, and all are marks.
 pub const LABELS_MAX: usize = 20;
 /// The radius of the words in a node, in the units of its drawing. A label may cover a node's edge, but not this.
 const WORDS_RADIUS: f64 = 34.0;
+/// The same on a narrow stage, where the words fill a node.
+const NARROW_RADIUS: f64 = 52.0;
 /// The length of a step by which a label moves away from a node, in CSS pixels.
 const STEP: f64 = 1.0;
 
-/// Maximum number of steps by which a label avoids a badge.
-const DETOUR_STEPS_MAX: u32 = 36;
+/// Maximum number of steps by which a label avoids a badge or other words.
+const DETOUR_STEPS_MAX: u32 = 60;
 
 /// The labels of one frame.
 pub struct Labels {
     nodes: Vec<Point>,
     scale: f64,
-    borders: Vec<LineSegment>,
+    is_narrow: bool,
     /// The power buttons, which lie above the labels.
     buttons: Vec<Rectangle>,
     taken: Vec<Rectangle>,
@@ -28,51 +31,66 @@ impl Labels {
     pub fn new(geometry: &Geometry, taken: Vec<Rectangle>) -> Labels {
         let nodes = (0..geometry.nodes).map(|node| geometry.node(node)).collect();
         let buttons = (0..geometry.nodes).map(|node| geometry.power_button(node)).collect();
-        Labels { nodes, scale: geometry.scale, borders: geometry.borders.clone(), buttons, taken }
+        Labels { nodes, scale: geometry.scale, is_narrow: geometry.is_narrow(), buttons, taken }
     }
 
-    /// Returns the centre of this message's label, or `None` if it would cover other words or a power button, or
-    /// reach past a cut. At both ends of its way, a label waits at the edge of the node.
-    pub fn place(&mut self, flight: &PlacedFlight, width: f64, height: f64) -> Option<Point> {
-        let mut label = Rectangle { centre: flight.at, width, height };
+    /// Whether this message can have a label of this size on all of its way.
+    pub fn has_room(&self, flight: &PlacedFlight, (width, height): (f64, f64)) -> bool {
+        let label = self.between_nodes(Rectangle { centre: flight.at, width, height }, flight.heading);
+        // On a narrow stage, labels that start together would cover each other for most of their way.
+        let has_room = match self.is_narrow {
+            true => {
+                self.clearance(&label) >= NARROW_RADIUS && !self.taken.iter().any(|it| it.overlaps(&label))
+            }
+            false => self.clearance(&label) >= WORDS_RADIUS,
+        };
+        has_room && flight.cut.is_none()
+    }
+
+    /// Returns the centre of this message's label. It waits at the edge of a node, and before a power button. A label
+    /// that moves would have to jump past other words. One that stands still avoids them, and is `None` if it cannot.
+    pub fn place(
+        &mut self,
+        flight: &PlacedFlight,
+        (width, height): (f64, f64),
+        moves: bool,
+    ) -> Option<Point> {
+        let label = self.between_nodes(Rectangle { centre: flight.at, width, height }, flight.heading);
+        let clearance = self.clearance(&label).min(NODE_RADIUS);
+        let ways = (0..=DETOUR_STEPS_MAX).flat_map(|steps| [STEP, -STEP].map(|step| step * f64::from(steps)));
+        let avoiding = |words: &[Rectangle]| {
+            let mut places = ways
+                .clone()
+                .map(|way| Rectangle { centre: label.centre.moved(flight.heading, way), ..label });
+            places.find(|moved| {
+                !self.buttons.iter().chain(words).any(|it| it.overlaps(moved))
+                    && self.clearance(moved) >= clearance
+            })
+        };
+        let label = if moves { avoiding(&[]).unwrap_or(label) } else { avoiding(&self.taken)? };
+        self.taken.push(label);
+        Some(label.centre)
+    }
+
+    /// Moves a label along its way until it covers no node, or as little as it can. It may begin over a node's centre.
+    fn between_nodes(&self, mut label: Rectangle, heading: Point) -> Rectangle {
         for step in [STEP, -STEP] {
-            while self.clearance(&label) < NODE_RADIUS {
-                let next = Rectangle { centre: label.centre.moved(flight.heading, step), ..label };
-                if self.clearance(&next) <= self.clearance(&label) {
+            for _ in 0..(label.width / STEP) as u32 {
+                let next = Rectangle { centre: label.centre.moved(heading, step), ..label };
+                let (now, then) = (self.clearance(&label), self.clearance(&next));
+                let is_leaving =
+                    now == 0.0 && self.clearance_of(next.centre) > self.clearance_of(label.centre);
+                if now >= NODE_RADIUS || (then <= now && !is_leaving) {
                     break;
                 }
                 label = next;
             }
         }
-        let clearance = self.clearance(&label).min(NODE_RADIUS);
-        let label = (0..=DETOUR_STEPS_MAX)
-            .flat_map(|steps| [STEP, -STEP].map(|step| step * f64::from(steps)))
-            .map(|way| Rectangle { centre: label.centre.moved(flight.heading, way), ..label })
-            .find(|moved| !self.is_under_badge(moved) && self.clearance(moved) >= clearance)
-            .unwrap_or(label);
-        let beyond = |cut: Point| LineSegment { from: cut, to: cut.moved(flight.heading, 2.0 * width) };
-        if clearance < WORDS_RADIUS
-            || flight.cut.is_some_and(|cut| {
-                flight.at == cut
-                    || self.borders.iter().chain([&beyond(cut)]).any(|it| label.is_crossed_by(it))
-            })
-            || self.taken.iter().chain(&self.buttons).any(|other| other.overlaps(&label))
-        {
-            return None;
-        }
-        self.taken.push(label);
-        Some(label.centre)
+        label
     }
 
-    /// Like [`Labels::place`], but beside its link if that is too short for the label.
-    pub fn place_near(&mut self, flight: &PlacedFlight, width: f64, height: f64) -> Option<Point> {
-        let aside = Point { x: -flight.heading.y * height, y: flight.heading.x * height };
-        let mut places = [0.0, -1.0, 1.0, -2.0, 2.0].into_iter().map(|steps| flight.at.moved(aside, steps));
-        places.find_map(|at| self.place(&PlacedFlight { at, ..*flight }, width, height))
-    }
-
-    fn is_under_badge(&self, label: &Rectangle) -> bool {
-        self.buttons.iter().any(|badge| badge.overlaps(label))
+    fn clearance_of(&self, centre: Point) -> f64 {
+        self.clearance(&Rectangle { centre, ..Rectangle::default() })
     }
 
     /// Returns the distance from a label to the centre of the nearest node, in the units of a node's drawing.
@@ -92,58 +110,45 @@ mod tests {
     }
 
     #[test]
-    fn a_single_label_is_shown_all_the_way_and_covers_no_node() {
+    fn a_label_covers_no_node_and_no_power_button_on_its_way() {
         let geometry = Geometry::new(846.0, 540.0, 5);
         for to in [0, 2, 3, 4] {
             for step in 0..=20 {
-                let flight = flight(&geometry, to, f64::from(step) / 20.0);
-                let centre =
-                    Labels::new(&geometry, Vec::new()).place(&flight, 110.0, 28.0).expect("it has room");
-                let label = Rectangle { centre, width: 110.0, height: 28.0 };
+                let (flight, mut labels) =
+                    (flight(&geometry, to, f64::from(step) / 20.0), Labels::new(&geometry, Vec::new()));
+                assert!(labels.has_room(&flight, (110.0, 28.0)));
+                let label = Rectangle {
+                    centre: labels.place(&flight, (110.0, 28.0), true).unwrap(),
+                    width: 110.0,
+                    height: 28.0,
+                };
                 assert!((0..5).all(|node| label.distance(geometry.node(node)) > 50.0 * geometry.scale));
+                assert!((0..5).all(|node| !geometry.power_button(node).overlaps(&label)));
             }
         }
     }
 
     #[test]
-    fn a_label_waits_beside_the_power_button_of_its_receiver() {
-        let geometry = Geometry::new(830.0, 330.0, 5);
-        let mut labels = Labels::new(&geometry, Vec::new());
-        let centre = labels.place(&flight(&geometry, 2, 1.0), 60.0, 24.0).expect("it has room");
-        assert!(!labels.is_under_badge(&Rectangle { centre, width: 60.0, height: 24.0 }));
+    fn only_a_link_that_is_long_enough_and_whole_has_room_for_a_label() {
+        let geometry = Geometry::new(360.0, 228.0, 5);
+        let has_room = |flight| Labels::new(&geometry, Vec::new()).has_room(&flight, (90.0, 22.0));
+        assert!(has_room(flight(&geometry, 4, 0.0)));
+        assert!(!has_room(flight(&geometry, 0, 0.5)));
+        assert!(!has_room(PlacedFlight {
+            cut: Some(flight(&geometry, 4, 0.5).at),
+            ..flight(&geometry, 4, 0.0)
+        }));
     }
 
     #[test]
-    fn no_label_lies_under_a_power_button_on_a_small_stage() {
-        let geometry = Geometry::new(390.0, 340.0, 5);
-        let ways =
-            [0, 2, 3, 4].into_iter().flat_map(|to| (0..=20).map(move |step| (to, f64::from(step) / 20.0)));
-        let place =
-            |(to, part)| Labels::new(&geometry, Vec::new()).place(&flight(&geometry, to, part), 130.0, 24.0);
-        let centres: Vec<Point> = ways.filter_map(place).collect();
-        assert!(!centres.is_empty());
-        for centre in centres {
-            let label = Rectangle { centre, width: 130.0, height: 24.0 };
-            assert!((0..5).all(|node| !geometry.power_button(node).overlaps(&label)), "{centre}");
-        }
-    }
-
-    #[test]
-    fn a_label_never_reaches_past_a_cut() {
+    fn a_label_gives_way_to_an_earlier_one_only_while_the_run_stands_still() {
         let geometry = Geometry::new(846.0, 540.0, 5);
-        let cut = Some(flight(&geometry, 4, 0.5).at);
-        let is_shown = |part| {
-            let flight = PlacedFlight { cut, ..flight(&geometry, 4, part) };
-            Labels::new(&geometry, Vec::new()).place(&flight, 110.0, 28.0).is_some()
+        let apart = |moves| {
+            let mut labels = Labels::new(&geometry, Vec::new());
+            let [one, other] = [0.5, 0.6]
+                .map(|part| labels.place(&flight(&geometry, 4, part), (90.0, 28.0), moves).unwrap());
+            one.distance(other)
         };
-        assert_eq!([0.2, 0.45, 0.5].map(is_shown), [true, false, false]);
-    }
-
-    #[test]
-    fn a_label_gives_way_to_an_earlier_one() {
-        let geometry = Geometry::new(846.0, 540.0, 5);
-        let mut labels = Labels::new(&geometry, Vec::new());
-        let shown = [0.5, 0.55, 0.9].map(|part| labels.place(&flight(&geometry, 4, part), 110.0, 28.0));
-        assert_eq!(shown.map(|centre| centre.is_some()), [true, false, true]);
+        assert!(apart(true) < 90.0 && apart(false) >= 90.0);
     }
 }

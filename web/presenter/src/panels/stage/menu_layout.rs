@@ -29,7 +29,7 @@ pub struct MenuLayout {
 /// such place. The menu then opens below the ring.
 pub fn menu_layout(geometry: &Geometry, node: u32, items: usize, item_height: f64) -> Option<MenuLayout> {
     let nodes: Vec<Point> = (0..geometry.nodes).map(|node| geometry.node(node)).collect();
-    let (own, reach) = (geometry.node(node), geometry.node_reach() + STEP / 2.0);
+    let (own, reach) = (geometry.node(node), geometry.node_reach() + 0.5);
     let centres = |size: f64, room: f64| {
         let steps = (1..).map(move |step| size / 2.0 + STEP * f64::from(step));
         steps.take_while(move |centre| centre + size / 2.0 + STEP <= room)

@@ -59,7 +59,7 @@ impl Room<'_> {
             geometry,
             links,
             reserved: Vec::new(),
-            taken: Vec::from_iter(geometry.corner_button()),
+            taken: [geometry.button_corners(), geometry.roles.clone()].concat(),
             leaders: Vec::new(),
             crosses,
         }
@@ -87,7 +87,7 @@ impl Room<'_> {
                     }
                     _ => rows.insert(0, Row::Status(format!("{name}:"), Tone::Notable)),
                 }
-                for area in self.around(owner, size(&rows), &GAPS) {
+                for area in self.around(owner, size(&rows), &GAPS).chain(self.in_the_middle(size(&rows))) {
                     let cost = loss + self.cost(owner, &area) + self.callout_cost(owner, &area);
                     if cost < least && (is_named || self.is_nearest(&[owner], &area)) {
                         (best, least) = (Some((area, rows.clone())), cost);
@@ -144,6 +144,20 @@ impl Room<'_> {
         places.filter(move |area| self.is_free(area))
     }
 
+    /// Returns the free places of this size inside the flat ring of a phone, which has room for a large callout only there.
+    fn in_the_middle(&self, (width, height): (f64, f64)) -> impl Iterator<Item = Rectangle> {
+        let (geometry, unit) = (self.geometry, self.geometry.text_scale());
+        let offsets = (-8..=8)
+            .flat_map(|x| (-4..=8).map(move |y| Point { x: 5.0 * f64::from(x), y: 2.0 * f64::from(y) }));
+        let middle = Point { x: geometry.width / 2.0, y: geometry.height / 2.0 };
+        let places = offsets.map(move |offset| Rectangle {
+            centre: middle.moved(offset, 1.0),
+            width: width * unit,
+            height: height * unit,
+        });
+        places.filter(move |area| geometry.is_narrow() && self.is_free(area))
+    }
+
     /// Whether an area covers nothing.
     fn is_free(&self, area: &Rectangle) -> bool {
         let geometry = self.geometry;
@@ -157,7 +171,9 @@ impl Room<'_> {
     /// Whether no other server is clearly nearer to an area than one of its owners is.
     fn is_nearest(&self, owners: &[RouteEnd], area: &Rectangle) -> bool {
         let own = owners.iter().map(|owner| self.gap(*owner, area)).fold(f64::INFINITY, f64::min);
-        (0..self.geometry.nodes).all(|node| self.gap(RouteEnd::Node(node), area) > own - 3.0)
+        // In the middle of a narrow ring, all servers are near.
+        let clearly = if self.geometry.is_narrow() { TAIL } else { 3.0 };
+        (0..self.geometry.nodes).all(|node| self.gap(RouteEnd::Node(node), area) > own - clearly)
     }
 
     fn gap(&self, end: RouteEnd, area: &Rectangle) -> f64 {

@@ -8,6 +8,8 @@ use crate::model::{MessageShape, Point};
 const TICK: &str = r#"<path class="mark" d="M-3.6 0.2l2.6 2.8 4.8 -5.8"/>"#;
 const CROSS: &str = r#"<path class="mark" d="M-3 -3l6 6m0 -6l-6 6"/>"#;
 const LOSS: &str = r#"<path class="loss" d="M-6 -6L6 6M6 -6L-6 6"/>"#;
+/// The path of the crown on a leader, in the units of a node's drawing.
+pub const CROWN: &str = "M-14 -51l-3 -14 10 6 7 -9 7 9 10 -6 -3 14z";
 /// The height of a pill, the shape of a message with words.
 pub const PILL_HEIGHT: f64 = 24.0;
 /// The room on both sides of a pill's words.

@@ -1,9 +1,12 @@
 //! The logs as they stand beside the stage in a saved picture. Those on the page are HTML, which a picture cannot hold.
 
+use mini_raft_course::parts::Parts;
+
 use super::figure::{Figure, Picture};
 use crate::model::entry::EntryView;
 use crate::model::text_width::{fitted, text_width};
 use crate::model::{Point, Rectangle, hue};
+use crate::panels::logs::role::{role_word, without_vote};
 use crate::panels::logs::view::{LogView, logs_of};
 use crate::session::PageSession;
 use crate::text::labels::entry_words;
@@ -14,7 +17,7 @@ const COLUMNS_MAX: u64 = 12;
 /// With more columns than this, entries show only their terms.
 const LABELLED_MAX: u64 = 6;
 const NAME_WIDTH: f64 = 90.0;
-const LEGEND_WIDTH: f64 = 340.0;
+const LEGEND_WIDTH: f64 = 420.0;
 const CELL: f64 = 46.0;
 const FONT: f64 = 16.0;
 
@@ -37,16 +40,22 @@ pub fn slide_logs(session: &PageSession, safe: &[u64]) -> SlideLogs {
     let middle = |row: usize| CELL * (row as f64 + 1.5);
     let text =
         |class, words: &str, x, y: f64| Figure::text(class, words, Point { x, y: y + 0.35 * FONT }, FONT);
-    let name = |row| text("subject", &names.node(row as u32), NAME_WIDTH / 2.0, middle(row));
+    let stage = session.stage();
+    let name = |row: usize| {
+        let role = without_vote(&logs[row]).or_else(|| role_word(row as u32, &stage, Parts::ALL));
+        let below = Point { x: NAME_WIDTH / 2.0, y: middle(row) + 19.0 };
+        let role = role.map(|role| Figure::text("aside", role, below, 12.0));
+        [text("subject", &names.node(row as u32), NAME_WIDTH / 2.0, middle(row))].into_iter().chain(role)
+    };
     let (mut words, mut pictures, mut left) =
-        (Vec::from_iter((0..logs.len()).map(name)), Vec::new(), NAME_WIDTH);
+        (Vec::from_iter((0..logs.len()).flat_map(name)), Vec::new(), NAME_WIDTH);
     for index in first..=last {
         let labels = logs
             .iter()
             .filter_map(|log| log.picture_at(index))
             .map(|it| label(&it))
             .chain([short_index(index)]);
-        let width = labels.map(|it| FONT * text_width(&it) + 34.0).fold(CELL, f64::max);
+        let width = labels.map(|it| FONT * text_width(&it) + 42.0).fold(CELL, f64::max);
         let x = left + width / 2.0;
         words.push(text("aside", &short_index(index), x, 0.7 * CELL));
         for (row, log) in logs.iter().enumerate() {
@@ -68,8 +77,16 @@ pub fn slide_logs(session: &PageSession, safe: &[u64]) -> SlideLogs {
                 false => Figure::rounded("slide-unsafe", area, 6.0),
             }));
             let (content, term) = (label(&entry), entry.term_text());
-            let corner = Point { x: area.left() + 9.0, y: area.top() + 12.0 };
-            figures.push(text("slide-label", &content, x, y));
+            let corner = Point { x: area.left() + 11.0, y: area.top() + 12.0 };
+            if entry.is_noop && last <= LABELLED_MAX {
+                figures.push(Figure::Path(
+                    "slide-label",
+                    format!("M{}l-2 -10 6 4 4 -6 4 6 6 -4 -2 10z", Point { x: x - 1.0, y: y + 6.0 }),
+                ));
+                figures.push(Figure::text("slide-label", &term, corner, 11.0));
+            } else {
+                figures.push(text("slide-label", &content, x, y));
+            }
             figures.extend((content != term).then(|| Figure::text("slide-label", &term, corner, 11.0)));
             pictures.push(Picture {
                 kind: entry.mark.name(),
@@ -82,7 +99,7 @@ pub fn slide_logs(session: &PageSession, safe: &[u64]) -> SlideLogs {
     }
     let (width, bottom) = (left.max(LEGEND_WIDTH) + FONT, middle(logs.len()));
     let legend = |line, y| Figure::text("aside", line, Point { x: width / 2.0, y }, 13.0);
-    words.push(legend("number: term · filled: known as committed", bottom));
+    words.push(legend("t2: term 2 · crown: new leader · filled: known as committed", bottom));
     words.extend((!safe.is_empty()).then(|| legend("bar: safe · hatched: could be lost", bottom + 18.0)));
     pictures.push(Picture { kind: "logs", figures: words, ..Picture::default() });
     SlideLogs { size: (width.ceil(), bottom + CELL), pictures }

@@ -84,5 +84,5 @@ fn obstacle(moment: &Moment, node: &Node<Switchable>, tally: &Tally) -> Option<R
     first(Answer::No).filter(|_| moment.explains(Part::Roles))?;
     let mut reasons = moment.account.votes(node).missing().into_keys().filter(|why| why.is_refusal());
     let tag = vote::tag_at_candidate(reasons.next()?).filter(|_| reasons.next().is_none())?;
-    Some(Row::Status(tag.to_owned(), Tone::Bad))
+    Some(Row::Status(tag.to_owned(), Tone::Notable))
 }

@@ -13,14 +13,14 @@ use crate::text::is_you;
 
 /// The room for a value in a server, and the largest size of its font, in the units of the server's drawing.
 pub const WIDTH: f64 = 90.0;
-const SIZE_MAX: f64 = 23.0;
+const SIZE_MAX: f64 = 26.0;
 /// The room for a name, which stands above the middle.
 const NAME_ROOM: f64 = 76.0;
 /// The widths from which a name is narrowed and shortened, in multiples of its font's size.
 const NAME_WIDTH: f64 = 5.2;
 const NAME_WIDTH_MAX: f64 = 7.5;
-/// A value of up to this many letters is always whole.
-const WHOLE_LETTERS: usize = 12;
+/// The letters of a long value are narrowed to this share of their width. A longer one is shortened.
+const NARROWEST: f64 = 0.7;
 
 /// A value in a server.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -90,11 +90,7 @@ pub(super) fn value_view(moment: &Moment, machine: &Machine, key: &str) -> Optio
     let is_quoted = looks_like_label(words);
     let is_number = words.starts_with(|it: char| it.is_ascii_digit());
     let least = moment.geometry.node_font().ceil();
-    let words = if words.chars().nth(WHOLE_LETTERS).is_none() {
-        words.to_owned()
-    } else {
-        fitted(words, WIDTH / least)
-    };
+    let words = fitted(words, WIDTH / least / NARROWEST);
     let width = text_width(&words) + if is_quoted { text_width("“”") } else { 0.0 };
     let room_beside = |name: &str| WIDTH - 0.95 * least * text_width(name);
     let needs_key = has_others || has_traffic || is_quoted || is_number || !matches!(own, Some(Some(_)));
@@ -127,7 +123,7 @@ fn looks_like_label(value: &str) -> bool {
     labels.any(|label| first_word(label) == word)
 }
 
-/// Returns the line in a server that gives its term.
+/// Returns the words for a server's term.
 pub fn term_label(term: u64) -> String {
     format!("term {term}")
 }

@@ -89,7 +89,7 @@ pub fn paths(view: &TimelineView, width: f64) -> Vec<PathView> {
 pub fn labels(view: &TimelineView, width: f64) -> Vec<Label> {
     let axis = TimeAxis::new(view, width);
     let mut labels =
-        leadership_labels(view, axis, |node, term| [format!("T{term} {node}"), format!("T{term}")]);
+        leadership_labels(view, axis, |node, term| [format!("t{term} {node}"), format!("t{term}")]);
     let mut taken: Vec<(f64, f64)> = Vec::new();
     // The most serious kinds of marks get their labels first.
     for (kind, _, word) in KINDS.into_iter().rev() {
@@ -249,7 +249,7 @@ mod tests {
         TimelineView {
             to_us: 10_000_000,
             end_us: 8_000_000,
-            leaderships: vec![leadership(1, 1, 1_000_000, 4_000_000), leadership(2, 7, 5_000_000, 8_000_000)],
+            leaderships: vec![leadership(1, 1, 1_000_000, 4_000_000), leadership(2, 4, 5_000_000, 8_000_000)],
             marks: vec![
                 mark(TimelineMarkKind::Election, 3_990_000),
                 mark(TimelineMarkKind::Crash, 4_000_000),
@@ -277,7 +277,7 @@ mod tests {
     fn times_without_a_leader_are_drawn_as_gaps_up_to_the_end_of_the_run() {
         assert_eq!(d(&view(), "gap"), "M0.0 26.0H100.0M400.0 26.0H500.0");
         let bars = paths(&view(), 1_000.0).into_iter().filter(|path| path.look == "reign");
-        assert_eq!(bars.map(|path| path.hue).collect::<Vec<_>>(), [Some(1), Some(7)]);
+        assert_eq!(bars.map(|path| path.hue).collect::<Vec<_>>(), [Some(1), Some(4)]);
         assert_eq!(d(&view(), "commits").matches('M').count(), 2);
     }
 
@@ -302,11 +302,11 @@ mod tests {
     fn labels_do_not_cover_each_other_and_the_graver_one_stays() {
         let texts = |width| labels(&view(), width).into_iter().map(|label| label.text).collect::<Vec<_>>();
         let wide = texts(1_000.0);
-        assert!(wide.contains(&"T7 node-2".to_owned()) && wide.contains(&"crash 1".to_owned()), "{wide:?}");
+        assert!(wide.contains(&"t4 node-2".to_owned()) && wide.contains(&"crash 1".to_owned()), "{wide:?}");
         assert!(!wide.contains(&"election".to_owned()), "{wide:?}");
         assert!(wide.contains(&"2 s".to_owned()), "{wide:?}");
         let narrow = texts(120.0);
-        assert!(narrow.contains(&"T1".to_owned()) && !narrow.contains(&"T1 node-1".to_owned()), "{narrow:?}");
+        assert!(narrow.contains(&"t1".to_owned()) && !narrow.contains(&"t1 node-1".to_owned()), "{narrow:?}");
         for width in [90.0, 300.0, 1_400.0] {
             let times = labels(&view(), width).into_iter().filter(|label| label.about == "time");
             let positions: Vec<f64> = times.map(|label| label.x).collect();

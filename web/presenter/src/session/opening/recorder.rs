@@ -10,16 +10,17 @@ use std::{env, fs};
 
 use super::FRAME_MS;
 use crate::model::{Geometry, NodeState, PageView, Point, SPEED_DEFAULT, hue};
-use crate::panels::stage::shapes::figure;
+use crate::panels::stage::shapes::{CROWN, figure};
 use crate::panels::stage::timers::{TimerRing, timers};
+use crate::panels::stage::values::term_label;
 use crate::session::PageSession;
+use crate::text::server::short_term;
 
 const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../assets/opening.svg");
 /// The size of the stage on a student's laptop.
-const STAGE: (f64, f64) = (820.0, 442.0);
+const STAGE: (f64, f64) = (820.0, 438.0);
 const START: &str = r#"<svg class="opening" aria-hidden="true"><clipPath id="half"><path d="M0 -60h-60v120h60z"/></clipPath>"#;
 const ROTATE: &str = r#"animateTransform attributeName="transform" type="rotate""#;
-const CROWN: &str = r#"<path class="node-crown" d="M-16 -43l-4 -18 11 8 9 -13 9 13 11 -8 -4 18z"/>"#;
 
 /// What the stage shows in one frame.
 struct Frame {
@@ -99,7 +100,7 @@ fn svg(frames: &[Frame]) -> String {
         let (x, y) = percent(*centre);
         lines.push(format!(
             r#"<svg x="{x:.1}%" y="{y:.1}%">{}</svg>"#,
-            in_units_of_stage(&server(node, frames))
+            in_units_of_stage(&server(&geometry, node, frames))
         ));
     }
     lines.join("\n") + "\n</svg>\n"
@@ -109,8 +110,10 @@ fn in_units_of_stage(markup: &str) -> String {
     format!(r#"<svg x="-1em" y="-1em" width="2em" height="2em" viewBox="-54 -54 108 108">{markup}</svg>"#)
 }
 
-/// Returns a group for each look that a server has.
-fn server(node: usize, frames: &[Frame]) -> String {
+/// Returns a group for each look that a server has. The style sheet shows its role and term beside it or inside it.
+fn server(geometry: &Geometry, node: usize, frames: &[Frame]) -> String {
+    let way = geometry.roles[node].centre.moved(geometry.node(node as u32), -1.0);
+    let beside = Point::default().moved(way, 1.0 / geometry.scale);
     let states: Vec<_> = frames.iter().map(|frame| frame.servers[node]).collect();
     let (mut first, mut groups) = (0, String::new());
     for same in states.chunk_by(|one, other| one.0 == other.0) {
@@ -120,13 +123,19 @@ fn server(node: usize, frames: &[Frame]) -> String {
         let left: Vec<f64> = same.iter().map(|(_, timer)| timer.left).collect();
         let ring = timer.hue.map_or(String::new(), |hue| ring(hue, first, &left));
         let (shown, has_timer) = (during(first, same.len(), frames.len()), timer.hue.is_some());
-        let crown = if state == NodeState::Leader { CROWN } else { "" };
+        let crown = if state == NodeState::Leader {
+            format!(r#"<path class="node-crown" d="{CROWN}"/>"#)
+        } else {
+            String::new()
+        };
+        let (role, short, long) =
+            (format!(r#"<tspan class="node-word">{word}</tspan>"#), short_term(term), term_label(term));
         groups += &format!(
             "\n<g {shown}<g class=\"node\" data-shape=\"{word}\" data-timer=\"{has_timer}\"{hue}>\
              <circle class=\"node-track\" r=\"51.5\"/><circle class=\"node-body\" r=\"49\"/>{crown}</g>\
-             <g class=\"node-text\" data-word=\"{word}\" data-has-term=\"\"{hue}>\
-             <text class=\"node-name\" y=\"-5\">node-{node}</text>\
-             <text class=\"node-word\" y=\"13\">{word}</text><text class=\"node-term\" y=\"29\">term {term}</text></g>\
+             <g class=\"node-text\" data-word=\"{word}\"{hue}><text class=\"node-name\">node-{node}</text>\
+             <text class=\"node-middle\">{role}</text><text class=\"node-last\">{short}</text>\
+             <text class=\"node-role\" transform=\"translate({beside})\">{role} · {long}</text></g>\
              {ring}</g>"
         );
         first += same.len();

@@ -1,0 +1,99 @@
+// Goes through the whole course, and finds what a small window cuts or covers. These functions run in the page.
+
+/** Puts `look` and `walk` into the window of a page. */
+export const installWalk = (page) => page.evaluate(`window.look = ${look}; window.walk = ${walk}; 0`);
+
+/** Returns what is cut, covered, too small or out of sight, on an upright screen. */
+function look() {
+  const faults = [];
+  const all = (selector) => [...document.querySelectorAll(selector)].filter((it) => it.checkVisibility({ visibilityProperty: true }) && !it.closest("[inert], .for-screen-readers, .skip"));
+  const name = (it) => `${it.getAttribute("class") ?? it.localName} “${it.textContent.slice(0, 24)}”`;
+  const root = document.documentElement;
+  if (root.scrollHeight > innerHeight || root.scrollWidth > innerWidth) faults.push("the page scrolls");
+
+  const mayScroll = all("[data-node]").length > 5;
+  for (const run of all(".run")) if (!mayScroll && run.scrollHeight > run.clientHeight + 1) faults.push(`the run has ${run.scrollHeight - run.clientHeight} px too many`);
+  const inSight = all(`.node-body, .stage-actions > button, .lesson > footer > button, .foot button:not(li > *), .caption p, .experiment${mayScroll ? "" : ", .replica-row > .replica-name"}`);
+  for (const part of inSight) {
+    const { left, right, top, bottom } = part.getBoundingClientRect();
+    const onTop = document.elementFromPoint((left + right) / 2, (top + bottom) / 2);
+    if (left < -1 || top < -1 || right > innerWidth + 1 || bottom > innerHeight + 1) faults.push(`${name(part)} is off the screen`);
+    else if (!(part.closest(".node") ?? part).contains(onTop)) faults.push(`${name(part)} is under ${name(onTop)}`);
+    if (part.matches("button, p") && (part.scrollWidth > part.clientWidth + 1 || part.scrollHeight > part.clientHeight + 2)) faults.push(`${name(part)} is cut`);
+  }
+
+  const body = document.querySelector(".lesson-body");
+  const texts = document.createTreeWalker(document.querySelector(".page"), NodeFilter.SHOW_TEXT);
+  while (texts.nextNode()) {
+    const { currentNode: text, currentNode: { parentElement: owner } } = texts;
+    if (!text.data.trim() || !owner.checkVisibility() || owner.closest("[inert], title, .for-screen-readers, .message")) continue;
+    const scale = owner.getScreenCTM?.();
+    const size = parseFloat(getComputedStyle(owner).fontSize) * (scale ? Math.hypot(scale.c, scale.d) : 1);
+    if (size < 10.95) faults.push(`${name(owner)} has ${size.toFixed(1)} px`);
+    if (!body?.contains(owner)) continue;
+    const [range, box] = [new Range(), body.getBoundingClientRect()];
+    range.selectNode(text);
+    const pageOf = (x) => Math.floor((x - box.left + body.scrollLeft) / box.width);
+    const isCut = (line) => line.width > 1 && (line.bottom > box.bottom + 1 || pageOf(line.left + 0.5) !== pageOf(line.right - 0.5));
+    if ([...range.getClientRects()].some(isCut)) faults.push(`${name(owner)} is cut`);
+  }
+  return faults;
+}
+
+/**
+ * Shows every page of every step, and every hint. It answers as `answers` says, and otherwise marks everything. Returns the
+ * faults, the right answers, the verdicts, and the number of pages.
+ */
+async function walk(answers = {}) {
+  const found = { faults: [], right: {}, verdicts: [], pages: 0 };
+  const one = (selector) => document.querySelector(`.lesson ${selector}`);
+  const all = (selector) => [...document.querySelectorAll(`.lesson ${selector}`)];
+  const named = (name) => all("button").find((button) => button.textContent === name);
+  const frame = () => new Promise((drawn) => requestAnimationFrame(drawn));
+  const click = async (button) => {
+    const before = one("").outerHTML;
+    button.click();
+    while (one("").outerHTML === before) await frame();
+    // The card counts its pages in the next frame.
+    await frame();
+    await frame();
+  };
+  const check = async () => {
+    found.pages++;
+    found.faults.push(...window.look().map((fault) => `${location.hash} ${one("").dataset.page}: ${fault}`));
+    await window.onPage?.(`${location.hash} ${one("").dataset.page}`);
+  };
+  const isOnPage = (part) => Math.abs(part.getBoundingClientRect().left - one(".lesson-body").getBoundingClientRect().left) < 40;
+  const question = () => one("h2").textContent + one(".lesson-place").textContent.replace(/ · .*|Question.*/, "") + (found.asked ?? "");
+  for (;;) {
+    await check();
+    while (one(".lesson-next").textContent === "Read on") {
+      await click(one(".lesson-next"));
+      await check();
+    }
+    if (named("All lessons")) return found;
+    if (one("form")) {
+      found.asked = one(".lesson-say").textContent;
+      const right = answers[question()];
+      for (const [position, input] of all("input").entries()) {
+        if (input.type === "number") Object.assign(input, { value: right?.number ?? "9" }).dispatchEvent(new Event("input", { bubbles: true }));
+        else if (!right || (input.name === "prediction" && !one(".decision") ? right.marks[position] : input.type === "radio" && !one(`[name="${input.name}"]:checked`))) input.click();
+      }
+      await click(one(".lesson-next"));
+      continue;
+    }
+    const { page } = one("").dataset;
+    if (page === "answer") {
+      const isRight = (choice) => ["right", "missed"].includes(choice.dataset.sign);
+      found.right[question()] = { marks: all("[data-sign]").map(isRight), number: all("[data-sign]").find(isRight)?.querySelector("b").textContent };
+      found.verdicts.push(one(".lesson-answer").dataset.right);
+    }
+    while (page === "task" && !/(\d) of \1/.test(one(".lesson-hint")?.textContent)) {
+      await click(named("Hint"));
+      if (!isOnPage(one(".lesson-hint"))) found.faults.push(`${location.hash}: the hint is on another page`);
+      await check();
+    }
+    const next = one(".lesson-steps li:has([aria-current]) + li button");
+    await click(next && location.hash.startsWith("#lesson") ? next : one(".lesson-next"));
+  }
+}
