@@ -163,7 +163,7 @@ pub const GLOSSARY: &[Definition] = &[
     term(
         "no-op",
         &["no-op", "no-ops"],
-        "A no-op is an entry that changes no data, which a new leader adds so that it can commit the entries before it.",
+        "A no-op, drawn with a crown, is an entry that changes no data, which a new leader adds so that it can commit the entries before it.",
     ),
     term(
         "index",

@@ -95,8 +95,9 @@ fn the_pages_of_lessons_0_to_5_describe_the_run() {
     let world = world_at(2, "do not know of the commit");
     assert_eq!(indexes(&world, 0), (2, 2));
     assert!((1..5).all(|id| indexes(&world, id).0 == 1), "the followers do not know yet");
+    assert_eq!([1, 2, 3, 4].map(|id| indexes(&world, id).1), [2, 2, 1, 1], "two copies are late");
 
-    let world = world_at(3, "Two crowns");
+    let world = world_at(3, "Two leaders");
     assert_eq!((term(&world, 0), world.leading().map(|leader| leader.current_term().0)), (1, Some(2)));
 
     let world = world_at(4, "by bad luck");
@@ -165,8 +166,8 @@ fn a_page_has_messages_in_flight_only_if_it_talks_about_them() {
         (1, "asks the others", &[RequestVote]),
         (2, "its copies are on their way", &[AppendEntries]),
         (2, "will write its copy", &[AppendEntries]),
-        (2, "the other two answers", &[AppendEntriesReply, ClientReply]),
-        (2, "answer to the client is on its way", &[AppendEntriesReply, ClientReply]),
+        (2, "copies are still on their way", &[AppendEntries, AppendEntriesReply, ClientReply]),
+        (2, "answer to the client is on its way", &[AppendEntries, AppendEntriesReply, ClientReply]),
         (4, "The questions are on their way", &[RequestVote]),
         (5, "tries again", &[AppendEntries]),
         (6, "asks for votes", &[RequestVote]),
@@ -179,6 +180,7 @@ fn a_page_has_messages_in_flight_only_if_it_talks_about_them() {
         (14, "The late", &[InstallSnapshot]),
         // At these pages, heartbeats and their answers overlap, so some are always in flight.
         (0, "has caught up", &[AppendEntries]),
+        (2, "next message told them", &[AppendEntries, AppendEntriesReply]),
         (14, "still on its way", &[InstallSnapshot, AppendEntries]),
     ];
     for (number, (stem, lesson)) in lessons().into_iter().enumerate() {

@@ -53,8 +53,7 @@ fn last_hints() -> [Value; 16] {
         json!([on("timeout", 2)]),
         json!([isolate(1), link("heal", 0, 1, true), two_lead, heal]),
         json!([on("timeout", 1)]),
-        json!([on("crash", 0), on("restart", 4), heal, on("timeout", 4), on("timeout", 4), {"leader": "node-4"},
-               on("restart", 0)]),
+        json!([on("crash", 0), on("restart", 4), heal, on("timeout", 4), {"leader": "node-4"}, on("restart", 0)]),
         json!([isolate(1), link("heal", 0, 2, true)]),
         json!([
             members("remove", 4),
@@ -121,4 +120,21 @@ fn the_last_hint_solves_its_task_even_if_the_student_pauses_late() {
         }
     }
     assert_eq!(unsolved, []);
+}
+
+/// The cards play between their steps, and a student may miss that a button has ended a timer. The
+/// seed of the lesson gives node-4 the shortest one.
+#[test]
+fn what_lesson_7_shows_solves_its_task_with_or_without_a_time_out() {
+    let on = |act: &str, node: &str| json!({"do": act, "node": node});
+    let (attempt, start) = first_task(7);
+    for time_out in [json!([]), on("timeout", "node-4")] {
+        for late_ms in [0, 10, 30] {
+            let shown = json!([on("crash", "node-0"), 0, on("restart", "node-4"), {"do": "heal"}, 0, time_out,
+                               {"leader": "node-4"}, on("restart", "node-0"), 3_000]);
+            let mut run = start.clone();
+            follow(&shown, &mut run, late_ms);
+            assert!(matches!(attempt.standing(&run), Some(Standing::Met(_))), "{time_out}, {late_ms} ms");
+        }
+    }
 }

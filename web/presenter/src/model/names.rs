@@ -5,11 +5,12 @@
 
 use std::sync::Arc;
 
-use mini_raft_core::raft::NodeId;
+use mini_raft_core::raft::{NodeId, Payload};
 use mini_raft_core::scenario::Scenario;
 use mini_raft_core::sim::{Endpoint, World};
 use mini_raft_course::typed_logs::TypedNames;
 
+use crate::text::labels::{entry_words, numbered, numbered_entry_words};
 use crate::text::literals;
 
 /// Maximum number of characters of a name. A node on the stage has no room for more.
@@ -20,6 +21,8 @@ const LETTERS_MAX: usize = 8;
 pub struct Names {
     of_log: Option<Arc<[String]>>,
     typed: TypedNames,
+    /// Whether a request is called by its number too.
+    pub(crate) has_request_numbers: bool,
 }
 
 impl Names {
@@ -61,6 +64,16 @@ impl Names {
             ..=LETTERS_MAX => name.clone(),
             letters => ['…'].into_iter().chain(name.chars().skip(letters + 1 - LETTERS_MAX)).collect(),
         }
+    }
+
+    /// Returns the words of a request or of its answer, after its number if the run shows that.
+    pub(crate) fn request(&self, number: u64, words: String) -> String {
+        if self.has_request_numbers { numbered(number, &words) } else { words }
+    }
+
+    /// Returns the function that words an entry in the logs of Play and Learn.
+    pub(crate) fn entry_words(&self) -> fn(&Payload) -> String {
+        if self.has_request_numbers { numbered_entry_words } else { entry_words }
     }
 
     /// Returns the name of a node or a client.

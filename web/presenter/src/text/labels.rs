@@ -16,8 +16,10 @@ const LETTERS_MAX: usize = 18;
 pub fn plain_words(world: &World, names: &Names, payload: &NetworkPayload) -> String {
     let body = match payload {
         NetworkPayload::Peer(message) => &message.body,
-        NetworkPayload::Request { op, .. } => return shorten(op_words(op)),
-        NetworkPayload::Reply { answer, .. } => return answer_words(answer, names),
+        NetworkPayload::Request { request, op, .. } => return names.request(*request, shorten(op_words(op))),
+        NetworkPayload::Reply { request, answer, .. } => {
+            return names.request(*request, answer_words(answer, names));
+        }
     };
     let words = match body {
         Body::RequestVote(_) => "vote for me?",
@@ -25,7 +27,7 @@ pub fn plain_words(world: &World, names: &Names, payload: &NetworkPayload) -> St
         Body::RequestVoteReply(reply) if reply.vote_granted => super::vote::GRANTED,
         Body::PreVoteReply(reply) if reply.vote_granted => "I would",
         Body::RequestVoteReply(_) | Body::PreVoteReply(_) => super::vote::REFUSED,
-        Body::AppendEntries(append) => return entries_words(world, &append.entries),
+        Body::AppendEntries(append) => return entries_words(world, names, &append.entries),
         Body::AppendEntriesReply(reply) if matches!(reply.outcome, AppendOutcome::Failure { .. }) => {
             "refused"
         }
@@ -69,6 +71,16 @@ pub fn entry_words(payload: &Payload) -> String {
     }
 }
 
+/// The same with the number of its request, if it has one: `#7 city = Oslo`.
+pub(crate) fn numbered_entry_words(payload: &Payload) -> String {
+    let command = if let Payload::Command(bytes) = payload { KvCommand::decode(bytes).ok() } else { None };
+    command.map_or_else(|| entry_words(payload), |command| numbered(command.request, &op_words(&command.op)))
+}
+
+pub(crate) fn numbered(request: u64, words: &str) -> String {
+    format!("#{request} {words}")
+}
+
 /// Returns the word for a committed entry. The first lesson, which has no terms yet, says "final".
 pub fn committed_word(parts: Parts) -> &'static str {
     if parts.has(Part::Terms) { "committed" } else { "final" }
@@ -78,7 +90,7 @@ pub fn committed_word(parts: Parts) -> &'static str {
 pub(super) const NOOP_WORDS: &str = "I am the leader";
 
 /// Names the first change among these entries, and counts the others. A no-op changes nothing.
-fn entries_words(world: &World, entries: &[Entry]) -> String {
+fn entries_words(world: &World, names: &Names, entries: &[Entry]) -> String {
     if entries.len() > 1 && entries.iter().all(|entry| entry.payload == Payload::Noop) {
         return format!("{} entries", entries.len());
     }
@@ -86,7 +98,7 @@ fn entries_words(world: &World, entries: &[Entry]) -> String {
     let first =
         changes.next().map_or(NOOP_WORDS.to_owned(), |entry| match has_only_term(world, entry.id()) {
             true => format!("entry {}", entry.index),
-            false => shorten(entry_words(&entry.payload)),
+            false => shorten(names.entry_words()(&entry.payload)),
         });
     match changes.count() {
         0 => first,

@@ -87,8 +87,8 @@ pub fn simple_log_view(session: &PageSession, end: Option<u64>, columns: u64) ->
         let to = end.map_or(last, |end| end.min(last)) + 1;
         to.saturating_sub(columns)..to
     };
-    let mut view = logs_in(session.world(), session.selection.current(), window, text::labels::entry_words);
     let names = session.names();
+    let mut view = logs_in(session.world(), session.selection.current(), window, names.entry_words());
     let all_names = view.rows.iter().map(|row| names.node(row.node));
     view.widest_name = all_names.max_by(|a, b| text_width(a).total_cmp(&text_width(b))).unwrap_or_default();
     // Logs are compared by their terms, which the first lesson has not introduced.

@@ -50,6 +50,7 @@ pub(super) fn clients<'a>(moment: &Moment<'a>) -> Vec<ClientView> {
                     Op::Get { key } => format!("get {key}"),
                     op => op_words(op),
                 };
+                let title = moment.names.request(client.requests(), title);
                 let name = server.map(|server| moment.names.node(server.0));
                 let source =
                     request.flaw.and(name.as_ref()).map(|name| Row::Detail(format!("answered by {name}")));

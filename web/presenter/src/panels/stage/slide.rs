@@ -9,7 +9,6 @@ use crate::model::{Point, Rectangle, hue};
 use crate::panels::logs::role::{role_word, without_vote};
 use crate::panels::logs::view::{LogView, logs_of};
 use crate::session::PageSession;
-use crate::text::labels::entry_words;
 use crate::text::short_index;
 
 /// Of longer logs, only the end is shown.
@@ -31,7 +30,8 @@ pub struct SlideLogs {
 
 /// Draws the logs. `safe` has the last safe index of each, if *What if* asks for that.
 pub fn slide_logs(session: &PageSession, safe: &[u64]) -> SlideLogs {
-    let LogView { rows: logs, built: (first, last), .. } = logs_of(session, None, COLUMNS_MAX, entry_words);
+    let LogView { rows: logs, built: (first, last), .. } =
+        logs_of(session, None, COLUMNS_MAX, session.names().entry_words());
     let names = session.names();
     let label = |entry: &EntryView| match last > LABELLED_MAX || entry.label.is_empty() {
         true => entry.term_text(),

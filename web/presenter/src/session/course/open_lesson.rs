@@ -346,7 +346,10 @@ impl OpenLesson {
             is_paused: true,
             speed: None,
         };
-        let run = ActiveRun::new(run.scenario, run.timeline, run.events);
+        let mut run = ActiveRun::new(run.scenario, run.timeline, run.events);
+        // The numbers matter only to sessions. In other lessons, they would be one more thing to explain.
+        run.has_request_numbers =
+            self.attempt.lesson.guide.cards.iter().any(|page| page.introduces.terms.contains(&"session"));
         player.begin(if self.attempt.has_run_of_task() { run.with_moves() } else { run }, handover);
         player.run.credit_steps_to_lesson();
         (self.run_id, self.demo) = (Some(player.run.id()), None);

@@ -44,6 +44,8 @@ pub struct ActiveRun {
     pub(super) message_log: Option<Rc<MessageLog>>,
     /// Whether the run opened as one by hand.
     pub began_by_hand: bool,
+    /// Whether requests are drawn with their numbers.
+    pub(super) has_request_numbers: bool,
     branches: Branches,
     history: EventHistory,
     /// Events that are not in the history yet. The buffer is reused, to avoid allocations.
@@ -67,6 +69,7 @@ impl ActiveRun {
             library_index: None,
             message_log: None,
             began_by_hand: false,
+            has_request_numbers: false,
             branches: Branches::new(timeline),
             history: EventHistory::default(),
             pending: events,
@@ -171,7 +174,9 @@ impl ActiveRun {
 
     /// The names of the servers.
     pub fn names(&self) -> Names {
-        Names::of(self.world(), &self.scenario)
+        let mut names = Names::of(self.world(), &self.scenario);
+        names.has_request_numbers = self.has_request_numbers;
+        names
     }
 
     /// The remembered events up to the present moment.

@@ -159,7 +159,7 @@ fn a_lesson_has_the_form_only_where_the_student_sends_something() {
 fn the_form_begins_with_the_city_that_the_page_asks_for() {
     for (lesson, page, city) in [
         (0, Page::Card(0), None),
-        (0, Page::Card(9), Some("Paris")),
+        (0, Page::Card(12), Some("Paris")),
         (0, Page::Task(0), Some("Paris")),
         (2, Page::Task(0), Some("Rome")),
         (3, Page::Card(1), Some("Rome")),

@@ -5,6 +5,8 @@ use super::*;
 use crate::model::PageView::{Laboratory, Learn, Play};
 use crate::msg::{CourseMsg, Unit};
 use crate::panels::lesson::view::lesson_view;
+use crate::panels::logs::view::simple_log_view;
+use crate::panels::stage::scene::scene;
 
 fn go_to(session: &mut PageSession, wanted: Page) {
     let pages = &session.course.open().expect("a lesson is open").attempt.pages;
@@ -150,4 +152,29 @@ fn a_task_plays_quickly_through_the_timeout_of_a_client_unless_the_student_sets_
     };
     let (paced, chosen) = (seconds_beside_new_leader(None), seconds_beside_new_leader(Some(0.015)));
     assert!(paced <= 5 && chosen >= 15, "{paced} s, {chosen} s");
+}
+
+#[test]
+fn only_the_lesson_about_sessions_draws_the_number_of_a_request() {
+    let words_while_played = |mut session: PageSession| {
+        let (mut messages, mut clients) = (Vec::new(), Vec::new());
+        session.update(CourseMsg::Show);
+        while session.player.is_playing() {
+            session.advance(5.0 * FRAME_MS, || false);
+            let words = |payload| text::labels::plain_words(session.world(), &session.names(), payload);
+            messages.extend(session.world().flights().map(|flight| words(&flight.payload)));
+            let scene = scene(&session, session.course.parts().expect("a lesson is open"));
+            clients.extend(scene.clients.iter().filter_map(|it| Some(it.callout.as_ref()?.sentence())));
+        }
+        let logs = simple_log_view(&session, None, 40);
+        (messages, clients, Vec::from_iter(logs.rows[1].cells.iter().map(|cell| cell.label.to_string())))
+    };
+    let (messages, clients, entries) = words_while_played(at_task(12, 0));
+    assert!(["#7 door = open", "#7 done"].iter().all(|words| messages.iter().any(|it| it == words)));
+    assert!(clients.iter().any(|it| it.starts_with("guest: #7 door = open")));
+    let requests = Vec::from_iter(entries.iter().filter(|it| it.contains("door")));
+    assert_eq!(requests, ["#7 door = open", "#1 door = locked", "#7 door = open"]);
+
+    let (messages, clients, entries) = words_while_played(at_task(2, 0));
+    assert!(![messages, clients, entries].concat().concat().contains('#'));
 }
