@@ -98,6 +98,10 @@ fn advice(experiment: Experiment, experiments: Experiments, world: &World) -> &'
         }
         Experiment::WriteWithoutLeader if is_waiting => "Your city is on its way. Will it get through?",
         Experiment::WriteWithoutLeader => "The old leader is gone. Can you still send a new city?",
+        // Without a leader of its own, the small side would only refuse the write.
+        Experiment::WriteToBothSides if !is_split(world) && world.leader().is_none() => {
+            "All are on again. Wait until they have chosen a leader."
+        }
         Experiment::WriteToBothSides if !is_split(world) => "Split the network. Can both sides go on?",
         Experiment::WriteToBothSides if servers_to_ask(world).is_none() => {
             "The larger side has no leader. Watch it choose one."

@@ -138,6 +138,17 @@ fn the_card_says_what_stands_in_the_way() {
 }
 
 #[test]
+fn the_card_suggests_the_split_only_once_there_is_a_leader_to_cut_off() {
+    let (mut session, mut rng) = (after(12.0), Rng::new(1));
+    try_out(&mut session, 1, "Oslo", &mut rng);
+    nodes(&session, Status::Running).into_iter().for_each(|node| act(&mut session, ClusterMsg::Crash(node)));
+    mend(&mut session);
+    assert_eq!((card(&session).next, session.world().leader()), (Some(3), None));
+    play_until(&mut session, "the suggestion", |it| card(it).sentence.starts_with("Split"));
+    assert!(session.world().leader().is_some());
+}
+
+#[test]
 fn ticks_belong_to_the_moment_of_the_run() {
     let is_ticked = |session: &PageSession| card(session).done == [true, false, false, false, false];
     let mut session = after(12.0);
