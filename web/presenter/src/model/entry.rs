@@ -65,12 +65,12 @@ impl EntryView {
         EntryView { term, mark, ..EntryView::default() }
     }
 
-    /// The term as it is printed.
+    /// The number of the term. The style sheet puts a `t` before it.
     pub fn term_text(&self) -> String {
         match self.term {
             0 if self.label.is_empty() => "?".to_owned(),
             0 => String::new(),
-            term => crate::text::server::short_term(term),
+            term => term.to_string(),
         }
     }
 

@@ -9,6 +9,7 @@ use crate::model::{Point, Rectangle, hue};
 use crate::panels::logs::role::{role_word, without_vote};
 use crate::panels::logs::view::{LogView, logs_of};
 use crate::session::PageSession;
+use crate::text::server::short_term;
 use crate::text::short_index;
 
 /// Of longer logs, only the end is shown.
@@ -33,8 +34,10 @@ pub fn slide_logs(session: &PageSession, safe: &[u64]) -> SlideLogs {
     let LogView { rows: logs, built: (first, last), .. } =
         logs_of(session, None, COLUMNS_MAX, session.names().entry_words());
     let names = session.names();
+    let term_of =
+        |entry: &EntryView| if entry.term == 0 { entry.term_text() } else { short_term(entry.term) };
     let label = |entry: &EntryView| match last > LABELLED_MAX || entry.label.is_empty() {
-        true => entry.term_text(),
+        true => term_of(entry),
         false => fitted(&entry.label, 13.0),
     };
     let middle = |row: usize| CELL * (row as f64 + 1.5);
@@ -76,7 +79,7 @@ pub fn slide_logs(session: &PageSession, safe: &[u64]) -> SlideLogs {
                 ),
                 false => Figure::rounded("slide-unsafe", area, 6.0),
             }));
-            let (content, term) = (label(&entry), entry.term_text());
+            let (content, term) = (label(&entry), term_of(&entry));
             let corner = Point { x: area.left() + 11.0, y: area.top() + 12.0 };
             if entry.is_noop && last <= LABELLED_MAX {
                 figures.push(Figure::Path(
