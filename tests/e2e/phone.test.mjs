@@ -57,10 +57,10 @@ pageTest("Play is one screen, and its form and controls wait behind buttons", { 
   await assertWhole(page);
 });
 
-pageTest("The pages of a card keep its link, and the keyboard turns them too", { ...PHONE, fragment: "#lesson=6.2" }, async ({ page }) => {
+pageTest("The pages of a card keep its link, and the keyboard turns them too", { ...PHONE, viewport: { width: 360, height: 600 }, fragment: "#lesson=6.2" }, async ({ page }) => {
   await pageIs(page, "question");
-  const choice = card(page).getByLabel("node-1", { exact: true });
-  await press(page, "Read on");
+  const choice = card(page).getByLabel("node-6", { exact: true });
+  while (await button(page, "Read on").count()) await press(page, "Read on");
   assert.ok(await isInSight(choice));
   assert.equal(await page.evaluate(() => location.hash), "#lesson=6.2");
   await press(page, "Back");

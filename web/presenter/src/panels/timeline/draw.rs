@@ -129,7 +129,7 @@ pub fn leader_labels(view: &TimelineView, width: f64) -> Vec<Label> {
     };
     let x_max = width - text_width(&text) * FONT_PX;
     if x_max >= 0.0 {
-        labels.push(Label { about: "reign", x: axis.x(at_us).clamp(0.0, x_max), y: LABELS_Y, hue, text });
+        labels.push(Label { about: "change", x: axis.x(at_us).clamp(0.0, x_max), y: LABELS_Y, hue, text });
     }
     labels
 }
