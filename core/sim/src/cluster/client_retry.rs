@@ -26,8 +26,27 @@ impl World {
             Some(index) => index,
             None => self.add_client(Client::by_hand(self.seed, id.clone())),
         };
+        let waits = self.waits;
+        let open = self.client_mut(client).operation.as_mut();
+        if let Some(open) = open.filter(|open| waits && open.op == queued.op) {
+            // No timer lets the client ask again, so this command does.
+            (open.may_be_done, open.redirects) = (open.may_be_done || open.awaiting, 0);
+            let cause = open.invoked_by;
+            return self.attempt(client, queued.to, cause, events);
+        }
         self.client_mut(client).queue.push(queued);
         self.begin_next(client, events);
+    }
+
+    /// Starts the timers of all clients anew, or stops them if the world waits.
+    pub(super) fn arm_clients(&mut self, events: &mut Vec<Event>) {
+        for client in (0..self.clients.len()).map(ClientIndex) {
+            match &self.client_mut(client).operation {
+                Some(open) if open.once => self.retry_in(client, GIVE_UP_AFTER),
+                Some(_) => self.retry_in(client, ATTEMPT_MIN),
+                None => self.begin_next(client, events),
+            }
+        }
     }
 
     /// Begins the next operation of a client's schedule, which is due now.
@@ -143,7 +162,7 @@ impl World {
 
     /// Begins the next requested operation, or one of the client's schedule that is due, unless one is under way.
     fn begin_next(&mut self, client: ClientIndex, events: &mut Vec<Event>) {
-        let (now, nodes) = (self.now, self.servers());
+        let (now, nodes, waits) = (self.now, self.servers(), self.waits);
         let this = self.client_mut(client);
         if this.operation.is_some() {
             return;
@@ -152,7 +171,7 @@ impl World {
             let queued = this.queue.remove(0);
             return self.begin(client, queued, events);
         }
-        if this.next_own_at.is_none_or(|at| at > now) {
+        if waits || this.next_own_at.is_none_or(|at| at > now) {
             return;
         }
         this.next_own_at = None;
@@ -238,8 +257,10 @@ impl World {
         if let Some(slot) = before {
             self.queue.remove(slot);
         }
-        let at = (now + span).min(give_up_at).max(now);
-        self.client_mut(client).retry = Some(self.queue.add(at, Scheduled::Retry(client)));
+        if !self.waits {
+            let at = (now + span).min(give_up_at).max(now);
+            self.client_mut(client).retry = Some(self.queue.add(at, Scheduled::Retry(client)));
+        }
     }
 
     fn finish(

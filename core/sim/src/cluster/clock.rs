@@ -37,6 +37,10 @@ impl Clock {
         self.rate_ppm as f64 / TRUE_RATE as f64
     }
 
+    pub(super) fn put_forward(&mut self, by: Micros) {
+        self.local_base += by;
+    }
+
     /// Changes the clock's rate from `now` on. The rate is rounded to parts per million, and is at least one of them.
     pub(super) fn set_rate(&mut self, now: Micros, rate: f64) {
         self.local_base = self.local(now);

@@ -138,7 +138,7 @@ pub enum Command {
         /// Local seconds in a simulated second: 1.0 is accurate. Above 0, and at most 100.
         rate: f64,
     },
-    /// Lets a node's election timer run out now.
+    /// Lets a node's election timer run out now. In a world that [waits](Command::Hold), a leader sends its heartbeats.
     Timeout {
         /// The node whose election timer runs out.
         node: Target,
@@ -180,6 +180,9 @@ pub enum Command {
     /// Loses the next matching messages.
     Drop(MessageFilter),
     /// Holds the next matching messages back until they are released.
+    ///
+    /// With the count 0 and no other field, the world waits until the same [`Command::Release`]: it holds every message,
+    /// and no timer runs out by itself.
     Hold(MessageFilter),
     /// Lets held messages continue.
     Release(MessageFilter),
@@ -194,7 +197,8 @@ pub enum Command {
         #[serde(rename = "by_ms", serialize_with = "millis")]
         by: Micros,
     },
-    /// Lets a client send a request, with the usual retries. In the scenario format, `do` names the operation.
+    /// Lets a client send a request, with the usual retries. In the scenario format, `do` names the operation. In a world
+    /// that [waits](Command::Hold), a client for which this operation is still open sends the same request again.
     #[serde(untagged, serialize_with = "request")]
     Request {
         /// The client. It is created if no client has this name.

@@ -75,10 +75,10 @@ impl World {
         self.drive(id, Input::TimerCheck, None, events);
     }
 
-    /// Puts the node's deadline on the event queue, or removes it if the node is paused or crashed.
+    /// Puts the node's deadline on the event queue, or removes it if the node is paused or crashed, or the world waits.
     pub(super) fn arm_timer(&mut self, id: NodeId) {
         let machine = &self.machines[id.0 as usize];
-        let deadline = machine.node().filter(|_| self.runs(id)).map(|node| node.deadline());
+        let deadline = machine.node().filter(|_| self.runs(id) && !self.waits).map(|node| node.deadline());
         let due = deadline
             .filter(|deadline| *deadline < Micros::MAX)
             .map(|deadline| machine.to_world(deadline).max(self.now));

@@ -118,6 +118,14 @@ impl World {
                 let id = self.find(*node)?;
                 self.snapshot_now(id, events)
             }
+            Command::Hold(MessageFilter::UNLIMITED) => {
+                self.begin_waiting(events);
+                Ok(())
+            }
+            Command::Release(MessageFilter::UNLIMITED) => {
+                self.end_waiting(events);
+                Ok(())
+            }
             Command::Drop(filter) => self.handle_messages(Handling::Drop, filter, events),
             Command::Hold(filter) => self.handle_messages(Handling::Hold, filter, events),
             Command::Release(filter) => self.handle_messages(Handling::Release, filter, events),
@@ -239,6 +247,10 @@ impl World {
         if machine.status() != Status::Running {
             return Err(format!("{id} is not running"));
         }
+        if !has_timer && self.waits {
+            self.send_heartbeats(id, events);
+            return Ok(());
+        }
         if !has_timer {
             return Err(format!("{id} leads, and has no election timer"));
         }
@@ -249,7 +261,7 @@ impl World {
         Ok(())
     }
 
-    fn move_timers(&mut self, how: TimerMove, events: &mut Vec<Event>) -> Result<(), String> {
+    pub(super) fn move_timers(&mut self, how: TimerMove, events: &mut Vec<Event>) -> Result<(), String> {
         let with_timer: Vec<NodeId> = self
             .machines
             .iter()
@@ -423,7 +435,7 @@ impl World {
         }
     }
 
-    fn fault(&mut self, resolved: Command, id: Option<NodeId>, events: &mut Vec<Event>) -> u64 {
+    pub(super) fn fault(&mut self, resolved: Command, id: Option<NodeId>, events: &mut Vec<Event>) -> u64 {
         let origin = id.map_or_else(EventOrigin::default, |id| self.on(id, None));
         self.emit(origin, EventKind::Fault(resolved), events)
     }

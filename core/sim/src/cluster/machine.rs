@@ -197,6 +197,10 @@ impl Machine {
         self.clock.set_rate(now, rate);
     }
 
+    pub(super) fn put_clock_forward(&mut self, by: Micros) {
+        self.clock.put_forward(by);
+    }
+
     /// The incarnation of the last disk loss, if nothing has reached the disk since.
     fn lost_disk(&self) -> Option<Incarnation> {
         (self.wipes > 0 && self.disk.is_empty()).then_some(Incarnation(self.wipes))

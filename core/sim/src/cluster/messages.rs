@@ -68,7 +68,11 @@ impl World {
         if way.is_doubled {
             self.duplicate(message, origin, events);
         }
-        let Some(handling) = self.next_rule(message) else {
+        let handling = self.next_rule(message);
+        if self.waits && !matches!(handling, Some(Handling::Drop | Handling::Delay(_))) {
+            self.let_wait(message);
+        }
+        let Some(handling) = handling else {
             return;
         };
         match handling {
@@ -166,7 +170,7 @@ impl World {
     }
 
     /// Applies `handling` to `count` matching messages: first to those under way, the oldest first, then to the next
-    /// ones sent.
+    /// ones sent. In a world that waits, only a release applies to held messages.
     pub(super) fn handle(
         &mut self,
         handling: Handling,
@@ -179,6 +183,7 @@ impl World {
             .flights
             .values()
             .filter(|flight| handling.concerns(flight) && pattern.matches(flight))
+            .filter(|flight| !(self.waits && flight.held()) || handling == Handling::Release)
             .map(|flight| flight.id)
             .take(count as usize)
             .collect();
@@ -257,7 +262,7 @@ impl World {
         }
     }
 
-    fn hold(&mut self, message: u64) {
+    pub(super) fn hold(&mut self, message: u64) {
         let now = self.now;
         if let Some(flight) = self.flights.get_mut(&message) {
             flight.held_at.get_or_insert(now);
@@ -265,7 +270,7 @@ impl World {
         self.schedule(message);
     }
 
-    fn release(&mut self, message: u64) {
+    pub(super) fn release(&mut self, message: u64) {
         let now = self.now;
         if let Some(flight) = self.flights.get_mut(&message) {
             flight.go_on(now);
@@ -302,7 +307,10 @@ impl World {
             self.mark_outcome_unknown(&client, *request);
         }
         let origin = EventOrigin { cause: origin.cause.or(Some(copy.sent_by)), ..origin };
-        self.launch(copy, origin, events);
+        let copy = self.launch(copy, origin, events);
+        if self.waits {
+            self.let_wait(copy);
+        }
     }
 
     fn wait_at(&mut self, id: NodeId, message: u64) {

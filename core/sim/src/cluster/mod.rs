@@ -24,6 +24,7 @@ mod from_record;
 mod initial;
 mod messages;
 mod random_streams;
+mod waiting;
 
 pub use client::{Client, Finished, Operation};
 pub use command::{Command, Target};

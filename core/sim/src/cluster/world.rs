@@ -33,6 +33,8 @@ pub struct World {
     pub(super) next_message: u64,
     /// What commands will do to messages that are not sent yet.
     pub(super) message_rules: Vec<MessageRule>,
+    /// Whether messages and timers wait for commands.
+    pub(super) waits: bool,
     pub(super) clients: Vec<Client>,
     /// The seed of all random numbers: that of the setup, or of the last [`Command::Chance`].
     pub(super) seed: u64,
@@ -70,6 +72,7 @@ impl World {
             flights: SharedMap::default(),
             next_message: 0,
             message_rules: Vec::new(),
+            waits: false,
             clients: Vec::new(),
             seed: setup.seed,
             timers: random_streams::world(setup.seed, StreamPurpose::Timers),

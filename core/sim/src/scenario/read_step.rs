@@ -119,8 +119,8 @@ impl StepReader<'_, '_> {
             Action::Members => self.members()?,
             Action::Snapshot => Command::Snapshot { node: self.node("node")? },
             Action::Drop => Command::Drop(self.messages()?),
-            Action::Hold => Command::Hold(self.messages()?),
-            Action::Release => Command::Release(self.messages()?),
+            Action::Hold => Command::Hold(self.messages_or_all()?),
+            Action::Release => Command::Release(self.messages_or_all()?),
             Action::Duplicate => Command::Duplicate(self.messages()?),
             Action::Delay => {
                 let filter = self.messages();
@@ -215,6 +215,12 @@ impl StepReader<'_, '_> {
         }
         let change = network_change(&self.object);
         Some(Command::Network { from: from?, to: to?, change })
+    }
+
+    fn messages_or_all(&self) -> Option<MessageFilter> {
+        let is_unlimited = ["kind", "from", "to", "id"].iter().all(|name| self.object.given(name).is_none())
+            && self.object.optional("count").value.as_u64() == Some(0);
+        if is_unlimited { Some(MessageFilter::UNLIMITED) } else { self.messages() }
     }
 
     fn messages(&self) -> Option<MessageFilter> {

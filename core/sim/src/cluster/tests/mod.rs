@@ -10,4 +10,5 @@ mod messages;
 mod pauses;
 mod sessions;
 mod snapshots;
+mod waiting;
 mod world;

@@ -1,0 +1,75 @@
+//! A world that waits: every message is held, and no timer runs out by itself, until a command says so.
+//!
+//! `hold` with the count 0 begins this, and `release` with that count ends it. In between, the other commands make each
+//! thing happen: `release` delivers a message, `timeout` lets a leader send its heartbeat too, and a request that is still
+//! open is sent again.
+
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Input, NodeId};
+
+use super::command::{Command, MessageFilter, TimerMove};
+use super::event::Event;
+use super::world::World;
+
+impl MessageFilter {
+    /// Selects all messages, without a limit.
+    #[doc(hidden)] // For the page only; not promised.
+    pub const UNLIMITED: MessageFilter =
+        MessageFilter { kind: None, from: None, to: None, count: 0, id: None };
+}
+
+impl World {
+    /// Whether messages and timers wait for commands.
+    #[doc(hidden)] // For the page only; not promised.
+    pub fn waits(&self) -> bool {
+        self.waits
+    }
+
+    pub(super) fn begin_waiting(&mut self, events: &mut Vec<Event>) {
+        self.fault(Command::Hold(MessageFilter::UNLIMITED), None, events);
+        self.waits = true;
+        self.message_rules.clear();
+        let arriving = self.flights.values().filter(|flight| flight.under_way() && flight.lost.is_none());
+        for message in arriving.map(|flight| flight.id).collect::<Vec<_>>() {
+            self.hold(message);
+        }
+        self.arm_all_timers(events);
+    }
+
+    pub(super) fn end_waiting(&mut self, events: &mut Vec<Event>) {
+        self.fault(Command::Release(MessageFilter::UNLIMITED), None, events);
+        if !std::mem::take(&mut self.waits) {
+            return;
+        }
+        for message in self.flights.values().map(|flight| flight.id).collect::<Vec<_>>() {
+            self.release(message);
+        }
+        // All election timers that are overdue would run out together. It is no mistake if no server has one.
+        let _ = self.move_timers(TimerMove::Spread, events);
+        self.arm_all_timers(events);
+    }
+
+    /// Holds a message that was just sent, unless it will be lost.
+    pub(super) fn let_wait(&mut self, message: u64) {
+        let now = self.now;
+        if let Some(flight) = self.flights.get_mut(&message).filter(|flight| flight.lost.is_none()) {
+            // Half-way, so that a viewer sees on which link it waits.
+            let half = Micros((flight.arrives_at - now).0 / 2);
+            (flight.sent_at, flight.arrives_at) = (now - half, flight.arrives_at - half);
+            self.hold(message);
+        }
+    }
+
+    /// Puts a leader's clock forward until its heartbeats are due.
+    pub(super) fn send_heartbeats(&mut self, leader: NodeId, events: &mut Vec<Event>) {
+        let cause = self.fault(Command::Timeout { node: leader.into() }, Some(leader), events);
+        let interval = self.setup.config.heartbeat;
+        self.machine_mut(leader).put_clock_forward(interval);
+        self.drive(leader, Input::TimerCheck, Some(cause), events);
+    }
+
+    fn arm_all_timers(&mut self, events: &mut Vec<Event>) {
+        (0..self.machines.len() as u32).for_each(|id| self.arm_timer(NodeId(id)));
+        self.arm_clients(events);
+    }
+}
