@@ -1,4 +1,4 @@
-// Three lectures by hand on a projector. Each answers a question of the class, and its link is replayed elsewhere.
+// Lectures by hand on a projector. Each answers a question of the class, and its link is replayed elsewhere.
 
 import assert from "node:assert/strict";
 
@@ -37,6 +37,15 @@ class Teacher {
 
   elect(name) {
     return this.press(server(this.page, name), "Make it the leader");
+  }
+
+  choose(name, item) {
+    return this.press(server(this.page, name), item);
+  }
+
+  /** Delivers the latest message on each of these links: "S1 → S2". */
+  deliver(...links) {
+    return this.press(...links.map((link) => this.page.getByRole("button", { name: `${link}: deliver` }).last()));
   }
 
   copy(index, ...names) {
@@ -115,7 +124,7 @@ pageTest("An old leader in a minority loses its entry in 12 clicks", PROJECTOR, 
   const teacher = new Teacher(page);
   await button(page, "Teach by hand").click();
   await teacher.elect("S1");
-  await teacher.press(server(page, "S1"), "Isolate", "Send");
+  await teacher.press(server(page, "S1"), "Isolate", "Add an entry to S1");
   await teacher.elect("S3");
   await teacher.copy(2, "S4", "S5");
   // What if the old leader gets another request?
@@ -127,6 +136,55 @@ pageTest("An old leader in a minority loses its entry in 12 clicks", PROJECTOR, 
   await becomes(page, "node-0", { role: "follower", term: "3" });
   assert.equal(teacher.clicks, 12);
   await replay(page, newProfile, "1/1/1/1/1", "13/1/13/13/13");
+});
+
+pageTest("A split vote goes message by message, and prints as slides", PROJECTOR, async ({ page, newProfile }) => {
+  const teacher = new Teacher(page);
+  await button(page, "Teach by hand").click();
+  await teacher.press("Crash S5");
+  await teacher.choose("S1", "Time out");
+  await teacher.deliver("S1 → S2");
+  await teacher.choose("S3", "Time out");
+  await teacher.deliver("S3 → S2");
+  await says(page, "S2 refuses S3: it has already voted for S1 in term 2.");
+  await page.locator(".checked [aria-current]").getByText("it voted for S1").waitFor();
+  assert.deepEqual(await accessibilityFindings(page), []);
+  await teacher.press(page.getByRole("button", { name: "S1 → S4: all that waits" }), "Lose", "Deliver all");
+  await says(page, "nobody leads");
+  await teacher.choose("S3", "Time out");
+  await teacher.press("Deliver all");
+  await says(page, "S3 leads term 3");
+  assert.equal(teacher.clicks, 13);
+
+  await page.evaluate(() => dispatchEvent(new Event("beforeprint")));
+  await page.locator(".slide").nth(9).waitFor({ state: "attached" });
+  assert.equal(await page.locator(".slide").count(), 10);
+  await page.evaluate(() => dispatchEvent(new Event("afterprint")));
+
+  await switchView(page, "Laboratory");
+  await page.locator(":root:not([data-projector])").waitFor();
+  await switchView(page, "Play");
+  await page.locator(":root[data-projector]").waitFor();
+  await replay(page, newProfile, "1/1/1/1/1", "13/13/13/13/1");
+});
+
+pageTest("A client's answer is lost, and its append counts once", PROJECTOR, async ({ page }) => {
+  const teacher = new Teacher(page);
+  await button(page, "Teach by hand").click();
+  await teacher.elect("S1");
+  await page.getByLabel("Operation").selectOption("append");
+  await teacher.press("Send");
+  await teacher.deliver("c1 → S1");
+  await teacher.copy(3, "S2", "S3");
+  await teacher.press(page.getByRole("button", { name: "S1 → c1: all that waits" }), "Lose", "Crash S1");
+  await teacher.elect("S2");
+  await teacher.choose("S2", "Ask again here");
+  await page.getByRole("button", { name: "c1 → S2: deliver" }).press("Enter");
+  await says(page, "S2 appends the request as entry 5");
+  await teacher.choose("S2", "Heartbeat");
+  await page.locator(".waiting [data-latest]:focus").waitFor();
+  await teacher.press("Deliver all");
+  await says(page, "it counts once");
 });
 
 /** Returns the texts and the names of elements in which a server has its id, and not the name that the teacher knows. */
@@ -172,6 +230,7 @@ pageTest("Every part of the page calls a server by its typed name", { firstVisit
 const PHONE = { firstVisit: true, viewport: { width: 390, height: 844 }, hasTouch: true, reducedMotion: "reduce" };
 
 pageTest("Keys and touch make the moves, and the run goes on when it is let", PHONE, async ({ page }) => {
+  await button(page, "More controls").tap();
   await button(page, "Teach by hand").tap();
   await server(page, "S2").press("l");
   await button(page, "Add an entry to S2").press("Enter");

@@ -200,6 +200,13 @@ fn follow_view(run: RunHandle, prefs: Preferences) {
             prefs.view.set(view);
         }
     });
+    effect(move || {
+        // The view also changes if the user switches the projector on in the laboratory.
+        if prefs.view.get() != PageView::Laboratory && prefs.projector_returns.get_untracked() {
+            prefs.projector_returns.set(false);
+            prefs.projector.set(true);
+        }
+    });
 }
 
 /// Applies the layout that the fragment of the page's URL names, now and whenever the fragment changes.

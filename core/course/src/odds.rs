@@ -8,7 +8,14 @@ use mini_raft_protocol::{Index, Term};
 use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::{Command, Event, EventKind, World};
 
+use crate::moves::by_hand::END_WAITING;
 use crate::what_if::reach::{reaches, voting_node};
+
+/// Returns the commands with which a future begins. A world that waits would have none.
+#[doc(hidden)] // For the page only; not promised.
+pub fn commands_of_future(world: &World, seed: u64) -> Vec<Command> {
+    [Command::Chance { seed }].into_iter().chain(world.waits().then_some(END_WAITING)).collect()
+}
 
 /// A moment of a run, and what its futures are examined for.
 #[derive(Clone, Debug)]
@@ -69,8 +76,8 @@ impl Odds {
         let (now, mut run) = (self.present.now(), self.present.clone());
         let mut future = Future { seed, ..Future::default() };
         let mut events = Vec::new();
-        // This command is always possible.
-        let _ = run.command(Command::Chance { seed }, &mut events);
+        // These commands are always possible.
+        let _ = run.act(&commands_of_future(run.world(), seed), &mut events);
         let mut led_since = has_working_leader(run.world()).then_some(now);
         future.led_after = led_since.map(|_| Micros::ZERO);
         while run.next_at().is_some_and(|at| at <= now + self.span) {

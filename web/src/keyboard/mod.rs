@@ -99,7 +99,7 @@ pub fn listen() {
             }
             KeyAction::Toggle(overlay) => prefs.overlays.update(|shown| *shown = shown.toggled(overlay)),
             KeyAction::Breakpoints => {
-                prefs.projector.set(false);
+                prefs.suspend_projector();
                 if !parts.get_untracked().has(Part::Laboratory) {
                     dispatcher.send(Msg::SwitchView(PageView::Laboratory));
                 }

@@ -32,6 +32,8 @@ pub struct Preferences {
     pub letters: RwSignal<bool>,
     /// Whether the page has the layout for projectors, large and with few panels. Not stored.
     pub projector: RwSignal<bool>,
+    /// Whether that layout returns after a visit to the laboratory, which has none. Not stored.
+    pub projector_returns: RwSignal<bool>,
     /// Whether the page is embedded in another one. Not stored.
     pub embedded: RwSignal<bool>,
     /// Whether the screen is black, so that everybody looks at the speaker. Not stored.
@@ -143,6 +145,7 @@ impl Default for Preferences {
             progress_at_risk: RwSignal::default(),
             letters: RwSignal::new(true),
             projector: RwSignal::default(),
+            projector_returns: RwSignal::default(),
             embedded: RwSignal::default(),
             blank: RwSignal::default(),
             request: RequestFields::default(),
@@ -189,6 +192,14 @@ impl Preferences {
             prefs.speed.set(speed_at(step));
         }
         prefs
+    }
+
+    /// Leaves the layout for projectors for as long as the page shows the laboratory.
+    pub fn suspend_projector(self) {
+        if self.projector.get_untracked() {
+            self.projector.set(false);
+            self.projector_returns.set(true);
+        }
     }
 
     /// Stores every later change, and applies the view, the theme and the projector layout to the document.

@@ -80,8 +80,8 @@ const PLAY: &[Part] = &[
     Part::Checks,
 ];
 
-/// The parts that a run by hand lacks. No timer runs out in it, and a read would need heartbeats.
-const NOT_BY_HAND: &[Part] = &[Part::Timers, Part::Reads];
+/// The parts that a run by hand lacks. No timer runs out in it by itself.
+const NOT_BY_HAND: &[Part] = &[Part::Timers];
 
 /// The parts of the laboratory that a message log lacks: they change the run, or show what messages do not prove.
 const NOT_OF_LOG: &[Part] = &[Part::Timers, Part::Power, Part::Cuts, Part::Checks, Part::Experiments];
@@ -116,9 +116,10 @@ impl SharedViews {
                 parts.without(Parts::of(NOT_BY_HAND))
             }
             (Some(parts), _) => parts,
-            (None, PageView::Play) if is_by_hand.get() => {
-                Parts::of(PLAY).with(Part::Experiments).without(Parts::of(NOT_BY_HAND))
-            }
+            (None, PageView::Play) if is_by_hand.get() => Parts::of(PLAY)
+                .with(Part::Experiments)
+                .with(Part::RequestOptions)
+                .without(Parts::of(NOT_BY_HAND)),
             (None, PageView::Play) if prefs.projector.get() => Parts::of(PLAY).with(Part::Experiments),
             (None, PageView::Play | PageView::Learn) => Parts::of(PLAY),
             (None, PageView::Laboratory) => Parts::ALL,

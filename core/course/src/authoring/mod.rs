@@ -3,12 +3,12 @@
 
 mod form;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use mini_raft_protocol::NodeId;
 use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{EntryId, Index, NodeId};
 use mini_raft_sim::checked_run::Run;
-use mini_raft_sim::cluster::{Command, Target};
+use mini_raft_sim::cluster::{Command, Target, World};
 use mini_raft_sim::kv::Op;
 use mini_raft_sim::scenario::{Check, EntryIs, LeaderIs, Mistake, Scenario, Step};
 use mini_raft_sim::timeline::Timeline;
@@ -19,8 +19,9 @@ pub use self::form::{LessonForm, Suggestion, Suggestions, label};
 use crate::decision::Case;
 use crate::decision::situation::Situation;
 use crate::lesson::{Lesson, Mark, Question, RightAnswer, StartingPoint};
-use crate::moves::by_hand::opening;
+use crate::moves::by_hand::{WAIT, is_for_moves, next_rest, opening};
 use crate::typed_logs::TypedNames;
+use crate::what_if::logs::log_of;
 use crate::what_if::repair::repair_all;
 
 /// How long a lesson goes on after the last step of its solution.
@@ -107,7 +108,8 @@ impl Outline {
         let solved = self.start.play(&self.solution, Vec::new(), self.until)?;
         let mut goals: Vec<(String, Check)> = Vec::new();
         // This goal comes first, because it depends on chance who wins an election.
-        if let Some(first) = self.start.play(&[], Vec::new(), self.start.at)?.world().leader() {
+        let start = self.start.play(&[], Vec::new(), self.start.at)?;
+        if let Some(first) = start.world().leader() {
             let is_gone = Check::Not(Box::new(Check::Leader(LeaderIs::Node(first))));
             let is_replaced = Check::All(vec![Check::Leader(LeaderIs::Someone), is_gone]);
             goals.push((format!("another server than {first} leads"), is_replaced));
@@ -134,13 +136,21 @@ impl Outline {
             let name = format!("{key} = {value} is written to a log, and later vanishes from all logs");
             goals.push((name, Check::Then(vanishes)));
         }
+        let is_by_hand = !opening(&self.start.scenario).is_empty() && is_for_moves(start.world());
+        if let Some(last) = self.solution.last().filter(|_| is_by_hand) {
+            let mut moved = self.start.play(&self.solution, Vec::new(), last.at)?;
+            moved.run_until(next_rest(&moved), &mut Vec::new());
+            goals.extend(entry_goals(start.world(), moved.world()));
+        }
         for property in solved.checks().broken() {
             let broken = Check::Violations(vec![(*property).to_owned()]);
             goals.push((format!("{} is violated", property_name(property)), broken));
         }
         let checks: Vec<Check> = goals.iter().map(|(_, check)| check.clone()).collect();
         let solved = self.start.play(&self.solution, checks.clone(), self.until)?;
-        let idle = self.start.play(&[], checks, self.until)?;
+        // By hand, no timer runs out for a student who does nothing.
+        let nothing = is_by_hand.then_some(Step { at: self.start.at, command: WAIT });
+        let idle = self.start.play(nothing.as_slice(), checks, self.until)?;
         let is_met = |run: &Run, position: usize| run.judges()[position].met_at().is_some();
         let fits = |(position, _): &(usize, (String, Check))| {
             is_met(&solved, *position) && !is_met(&idle, *position)
@@ -258,6 +268,26 @@ impl Outline {
         file.push(("prediction", object(&prediction, "  ")));
         object(&file, "") + "\n"
     }
+}
+
+/// Returns a goal for each entry that is in another number of logs afterwards, the latest entry first.
+fn entry_goals(before: &World, after: &World) -> Vec<(String, Check)> {
+    let copies = |world: &World, id| world.machines().iter().filter(|it| log_of(it).holds(id)).count();
+    let logs = before.machines().iter().chain(after.machines()).map(log_of);
+    let all: BTreeSet<EntryId> =
+        logs.flat_map(|log| log.iter_from(Index(1))).map(|entry| entry.id()).collect();
+    let goal = |id: EntryId| {
+        let (EntryId { index, term }, on) = (id, copies(after, id));
+        let name = match on {
+            0 => format!("entry {index} of term {term} is in no log"),
+            1 => format!("entry {index} of term {term} is in one log"),
+            _ => format!("entry {index} of term {term} is in {on} logs"),
+        };
+        let is =
+            EntryIs { index: Some(index), term: Some(term), key: None, value: None, times: 1, on: on as _ };
+        (name, Check::Entry(is))
+    };
+    all.into_iter().rev().filter(|id| copies(before, *id) != copies(after, *id)).map(goal).collect()
 }
 
 /// Returns the start of a lesson in this run, after these steps.

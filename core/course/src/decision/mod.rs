@@ -57,6 +57,18 @@ pub struct Case {
     pub decision: Decision,
     /// The rules that the server applies, with their values.
     pub facts: Vec<Fact>,
+    /// The whole message, and all that it changes.
+    pub delivery: Delivery,
+}
+
+/// Any message between servers, and what its receiver makes of it.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Delivery {
+    pub message: Message,
+    pub before: Server,
+    pub after: Server,
+    /// The rules that the receiver applies, with their values.
+    pub facts: Vec<Fact>,
 }
 
 /// What a server knows.
@@ -71,6 +83,10 @@ pub struct Server {
     pub commit_index: Index,
     /// The `match_index` of each follower, if it leads.
     pub matches: Vec<(NodeId, Index)>,
+    /// The last entry in its snapshot, after which `log` begins.
+    pub snapshot: EntryId,
+    /// The number of voters that are a majority.
+    pub majority: usize,
 }
 
 /// The part of a message that the decision depends on.
@@ -94,9 +110,20 @@ pub enum Content {
     },
 }
 
+impl Delivery {
+    /// Lets a copy of the receiver handle a message at this moment. `None` if it is down.
+    pub fn of(world: &World, at: Micros, message: &Message) -> Option<Delivery> {
+        let machine = world.machine(message.to)?;
+        let (mut node, mut out) = (machine.node()?.clone(), Output::default());
+        let before = Server::of(&node);
+        node.step(machine.to_local(at), Input::Message(message.clone()), &mut out);
+        Some(Delivery { message: message.clone(), before, after: Server::of(&node), facts: out.facts })
+    }
+}
+
 impl Server {
     pub fn last(&self) -> EntryId {
-        self.log.last().copied().unwrap_or_default()
+        self.log.last().copied().unwrap_or(self.snapshot)
     }
 
     fn of(node: &Node<Switchable>) -> Server {
@@ -105,9 +132,11 @@ impl Server {
             role: node.role(),
             term: node.current_term(),
             voted_for: node.voted_for(),
-            log: node.log().iter_from(Index(1)).map(|entry| entry.id()).collect(),
+            log: node.log().iter_from(node.log().first_index()).map(|entry| entry.id()).collect(),
             commit_index: node.commit_index(),
             matches: node.progress().map(|(id, progress)| (id, progress.match_index)).collect(),
+            snapshot: node.log().snapshot_id(),
+            majority: node.configuration().quorum(),
         }
     }
 }
@@ -172,16 +201,14 @@ impl Case {
     /// Lets a copy of the receiver decide. `None` if that takes more than Figure 2 and what a case shows.
     fn of(world: &World, at: Micros, message: &Message) -> Option<Case> {
         let content = Content::of(&message.body)?;
-        let machine = world.machine(message.to)?;
-        let before = machine.node()?;
+        let before = world.machine(message.to)?.node()?;
         let log = before.log();
         if log.snapshot().is_some() || log.last().index.max(content.last_index()) > INDEX_MAX {
             return None;
         }
-        let (mut after, mut out) = (before.clone(), Output::default());
-        after.step(machine.to_local(at), Input::Message(message.clone()), &mut out);
-        let server = Server::of(before);
-        let decision = out.facts.iter().find_map(|fact| match fact {
+        let delivery = Delivery::of(world, at, message)?;
+        let Delivery { before: server, after, facts, .. } = delivery.clone();
+        let decision = facts.iter().find_map(|fact| match fact {
             Fact::VoteGranted { .. } => Some(Decision::GrantVote),
             Fact::VoteRefused {
                 why:
@@ -191,19 +218,19 @@ impl Case {
                 ..
             } => Some(Decision::RefuseVote),
             Fact::AppendAccepted { .. } => {
-                let gone = server.log.iter().filter(|entry| !after.log().holds(**entry));
+                let gone = server.log.iter().filter(|entry| !after.log.contains(entry));
                 Some(Decision::AcceptEntries { removed: gone.map(|entry| entry.index).collect() })
             }
             Fact::MatchAdvanced { .. } if counts_everybody(before) => {
-                Some(Decision::CommitIndex(after.commit_index()))
+                Some(Decision::CommitIndex(after.commit_index))
             }
             _ => None,
         });
         let is_refused =
             |fact: &Fact| matches!(fact, Fact::AppendRefused { .. } | Fact::StaleTermIgnored { .. });
-        let refusal = matches!(content, Content::Entries { .. }) && out.facts.iter().any(is_refused);
+        let refusal = matches!(content, Content::Entries { .. }) && facts.iter().any(is_refused);
         let decision = decision.or(refusal.then_some(Decision::RefuseEntries))?;
-        Some(Case { at, server, from: message.from, term: message.term, content, decision, facts: out.facts })
+        Some(Case { at, server, from: message.from, term: message.term, content, decision, facts, delivery })
     }
 
     /// The `match_index` of each follower, once the leader has read the message.

@@ -2,10 +2,13 @@
 //!
 //! It is an ordinary scenario with the paper's Raft, in a network so fast that a move ends before any election timer
 //! runs out. Its first key moment says where the moves begin, so links and files need no new field.
+//!
+//! With the first move that is about a single message, the world begins to [wait](WAIT). Runs from before that was
+//! possible so keep their steps, and can go on message by message too.
 
 use mini_raft_protocol::time::Micros;
 use mini_raft_sim::checked_run::Run;
-use mini_raft_sim::cluster::command::NetworkChange;
+use mini_raft_sim::cluster::command::{MessageFilter, NetworkChange};
 use mini_raft_sim::cluster::{Command, DiskSetup, Initial, NetworkSetup, NodeSetup, Setup, World};
 use mini_raft_sim::scenario::{KeyMoment, Scenario};
 
@@ -15,6 +18,10 @@ pub const OPENING: &str = "By hand: nothing happens until you say so";
 pub const GAP: Micros = Micros(1);
 /// The time that each message takes. Moves end at its multiples.
 pub const LATENCY: Micros = Micros::from_millis(1);
+/// The command from which on messages and timers wait.
+pub const WAIT: Command = Command::Hold(MessageFilter::UNLIMITED);
+/// The command that ends that.
+pub const END_WAITING: Command = Command::Release(MessageFilter::UNLIMITED);
 pub(crate) const SYNC: Micros = Micros(100);
 
 /// Returns the settings, which leave nothing to chance.
@@ -71,9 +78,23 @@ pub fn let_it_run() -> Command {
     Command::Network { from: None, to: None, change }
 }
 
+/// Returns the commands after which a run that was let run goes on by moves. The messages under way then wait.
+pub fn resume() -> Vec<Command> {
+    let NetworkSetup { latency, loss, duplicate } = network();
+    let change = NetworkChange { latency: Some(latency), loss: Some(loss), duplicate: Some(duplicate) };
+    vec![WAIT, Command::Network { from: None, to: None, change }]
+}
+
 /// Returns the moment at which the present move ends. Between two moves, that is the present.
 pub fn next_rest(run: &Run) -> Micros {
     let mut future = run.clone();
+    if run.world().waits() {
+        // No timer limits such a move, and nothing else is due after it.
+        while let Some(at) = future.world().next_at() {
+            future.run_until(at, &mut Vec::new());
+        }
+        return Micros(future.now().0.next_multiple_of(LATENCY.0));
+    }
     for tick in ticks(run.now()) {
         future.run_until(tick, &mut Vec::new());
         if is_at_rest(future.world()) {

@@ -3,11 +3,12 @@
 //! Nothing sets the state of a server. A move lets a timer run out or a client ask, and loses every message that does
 //! not belong to it. `Trial::make_leader` plays every election, and `Trial::replicate` every copy. The witnesses of
 //! *What if* call them in any run. Runs [`by_hand`] and the histories of typed logs call them in a `rehearsal`, which
-//! gives all commands of a move one time.
+//! gives all commands of a move one time. A [`SmallMove`] loses nothing: its messages wait.
 
 pub mod by_hand;
 pub(crate) mod election;
 mod rehearsal;
+mod small;
 mod split_vote;
 #[cfg(test)]
 mod tests;
@@ -18,26 +19,26 @@ use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::{Command, Machine, NetworkPayload, World};
 use mini_raft_sim::kv::{ClientId, Op};
 
-use self::by_hand::span_max;
+use self::by_hand::{GAP, WAIT, span_max};
 use self::election::leads;
+use self::rehearsal::RESTART_TIMERS;
+pub use self::small::SmallMove;
 pub use self::split_vote::split_vote;
 use crate::trial::Trial;
 use crate::what_if::ballot::{Ballot, ballot};
 use crate::what_if::logs::{log_of, running};
 use crate::what_if::reach::{are_connected, reaches};
 
+/// From this moment on, every move makes the world wait. A client would soon give up otherwise.
+const TIMERS_RUN_UNTIL: Micros = Micros::from_millis(9_000);
+
 /// What a teacher does in a run by hand.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Move {
     /// The server wins the next term that it can win. It appends the empty entry of §8, and no other log changes.
     Elect(NodeId),
-    /// A client's request reaches the disk of a leader, and no other.
-    Append {
-        /// The leader.
-        leader: NodeId,
-        /// The request. `None` sets `x` to the index of the entry.
-        op: Option<Op>,
-    },
+    /// A client's request reaches the disk of a leader, and no other. It sets `x` to the index of the entry.
+    Append { leader: NodeId },
     /// A log gets the entries of [its leader](leader_for), which commits what it may. If the server is in a later
     /// term, it refuses them, and that leader steps down.
     Copy {
@@ -48,6 +49,8 @@ pub enum Move {
     },
     /// Crashes, restarts, cuts or repairs, of which no server hears.
     Faults(Vec<Command>),
+    /// A step of one timer or one message. The other moves leave the messages alone that wait after it.
+    Small(SmallMove),
 }
 
 /// Why a move is impossible.
@@ -63,6 +66,8 @@ pub enum Refusal {
     NotReached(NodeId),
     /// The follower has the entry, or the leader does not.
     NothingToCopy,
+    /// The message does not wait, or none does.
+    NotWaiting,
     /// The simulator refuses a command, for this reason.
     Impossible(String),
     /// The move does not reach its goal before an election timer can run out.
@@ -77,6 +82,9 @@ impl Move {
     /// Returns why the move is impossible.
     pub fn commands(&self, run: &Run) -> Result<Vec<Command>, Refusal> {
         let mut trial = Trial::new(run.clone());
+        if !run.world().waits() && (matches!(self, Move::Small(_)) || run.now() + GAP > TIMERS_RUN_UNTIL) {
+            trial.try_command(WAIT);
+        }
         trial.make(self)?;
         Ok(trial.steps.into_iter().map(|step| step.command).collect())
     }
@@ -98,20 +106,24 @@ impl Trial {
         match *wanted {
             Move::Elect(node) if leads(world, node) => Err(Refusal::Leads(node)),
             Move::Elect(node) => {
+                // Votes that wait stay where they are, so they do not count.
+                let alone = self.without_messages();
+                let world = alone.run.world();
                 let ballot = ballot(world, world.machine(node).ok_or(Refusal::NotReached(node))?);
                 if !ballot.could_win {
                     return Err(Refusal::CannotWin(ballot));
                 }
                 let connected = running(world).filter(|it| are_connected(world, node, it.id()));
                 let term = connected.map(Node::current_term).max().unwrap_or_default().next();
-                self.perform(timeouts(world, node, term), &|trial| {
-                    trial.make_leader(node, &|it| it.term == term)
-                })
+                // A lone timeout would look like a heartbeat in the journal.
+                let commands =
+                    timeouts(world, node, term).into_iter().chain(world.waits().then_some(RESTART_TIMERS));
+                self.perform(commands.collect(), &|trial| trial.make_leader(node, &|it| it.term == term))
             }
-            Move::Append { leader, .. } if !leads(world, leader) => Err(Refusal::NotLeader(leader)),
-            Move::Append { leader, ref op } => {
+            Move::Append { leader } if !leads(world, leader) => Err(Refusal::NotLeader(leader)),
+            Move::Append { leader } => {
                 let index = last_index(world, leader).next();
-                let op = op.clone().unwrap_or(Op::Set { key: "x".into(), value: index.to_string().into() });
+                let op = Op::Set { key: "x".into(), value: index.to_string().into() };
                 let request =
                     Command::Request { client: idle_client(world), op, to: leader.into(), once: true };
                 let of_client = |_: &World, it: &NetworkPayload| !matches!(it, NetworkPayload::Peer(_));
@@ -123,11 +135,12 @@ impl Trial {
                 if term_of(world, to) <= term_of(world, leader) {
                     return self.copy(leader, &[(to, up_to)]);
                 }
-                self.perform(Vec::new(), &|trial| {
+                self.perform(heartbeat(world, leader), &|trial| {
                     trial.replicate(leader, span_max(), &|_, it| it == to, &|world| !leads(world, leader))
                 })
             }
             Move::Faults(ref commands) => self.perform(commands.clone(), &|_| true),
+            Move::Small(ref wanted) => self.make_small(wanted),
         }
     }
 
@@ -144,7 +157,8 @@ impl Trial {
             return Err(Refusal::NothingToCopy);
         }
         let receives = |world: &World, to| goals.iter().any(|goal| goal.0 == to && lacks(world, goal));
-        self.perform(Vec::new(), &|trial| trial.replicate(leader, span_max(), &receives, &is_done))
+        let commands = heartbeat(self.run.world(), leader);
+        self.perform(commands, &|trial| trial.replicate(leader, span_max(), &receives, &is_done))
     }
 
     /// Lets a leader send its log to some servers while all other messages are lost, until the goal is reached, the
@@ -173,6 +187,11 @@ impl Trial {
 /// Returns the timeouts that take a node to this term. Each begins a term, and ends the one before without a winner.
 pub(crate) fn timeouts(world: &World, node: NodeId, term: Term) -> Vec<Command> {
     (term_of(world, node).0..term.0).map(|_| Command::Timeout { node: node.into() }).collect()
+}
+
+/// Returns the commands without which a leader would send nothing: none while its timer runs.
+fn heartbeat(world: &World, leader: NodeId) -> Vec<Command> {
+    Vec::from_iter(world.waits().then_some(Command::Timeout { node: leader.into() }))
 }
 
 fn term_of(world: &World, node: NodeId) -> Term {

@@ -5,19 +5,21 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use mini_raft_protocol::NodeId;
 use mini_raft_protocol::time::Micros;
-use mini_raft_protocol::{Body, NodeId};
 use mini_raft_sim::cluster::command::{MessageFilter, TimerMove};
 use mini_raft_sim::cluster::event::MessageKind;
 use mini_raft_sim::cluster::{Command, DropReason, Endpoint, Event, EventKind, NetworkPayload, World};
+use mini_raft_sim::scenario::Step;
 
 use super::Refusal;
-use super::by_hand::{GAP, LATENCY, is_at_rest, next_rest, ticks};
+use super::by_hand::{GAP, LATENCY, is_at_rest, next_rest, span_max, ticks};
 use super::election::leads;
-use crate::trial::Trial;
+use super::small::let_through;
+use crate::trial::{Trial, only};
 
 /// Restarts the election timers, so that none runs out during the move. It is refused if no server has one.
-const RESTART_TIMERS: Command = Command::Timers { how: TimerMove::Spread };
+pub(super) const RESTART_TIMERS: Command = Command::Timers { how: TimerMove::Spread };
 
 impl Trial {
     /// Gives these commands, lets the same messages arrive as `play` does, and waits until the world is at rest. `play`
@@ -27,6 +29,9 @@ impl Trial {
         commands: Vec<Command>,
         play: &dyn Fn(&mut Trial) -> bool,
     ) -> Result<(), Refusal> {
+        if self.run.world().waits() {
+            return self.perform_among_waiting(commands, play);
+        }
         let mut rehearsal = Trial::new(self.run.clone());
         rehearsal.advance(GAP);
         rehearsal.run.act(&commands, &mut rehearsal.events).map_err(Refusal::Impossible)?;
@@ -50,19 +55,69 @@ impl Trial {
         Ok(())
     }
 
+    /// Does the same in a world that waits. The messages that wait already stay, and so do new answers to clients.
+    fn perform_among_waiting(
+        &mut self,
+        commands: Vec<Command>,
+        play: &dyn Fn(&mut Trial) -> bool,
+    ) -> Result<(), Refusal> {
+        use MessageKind::{AppendEntries, AppendEntriesReply, InstallSnapshot, InstallSnapshotReply};
+        use MessageKind::{RequestVote, RequestVoteReply};
+        let mut rehearsal = self.without_messages();
+        rehearsal.advance(GAP);
+        rehearsal.run.act(&commands, &mut rehearsal.events).map_err(Refusal::Impossible)?;
+        let given = rehearsal.steps.len();
+        let is_reached = play(&mut rehearsal);
+        rehearsal.play(span_max(), &ends_move, &|_| false);
+        let only_steers = |it: &Step| matches!(it.command, Command::Drop(_) | Command::Release(_));
+        if !is_reached || !rehearsal.steps[given..].iter().all(only_steers) {
+            return Err(Refusal::TooLong);
+        }
+
+        // These come first, because a heartbeat or a request leaves at once.
+        let kinds = [
+            AppendEntries,
+            AppendEntriesReply,
+            RequestVote,
+            RequestVoteReply,
+            InstallSnapshot,
+            InstallSnapshotReply,
+        ];
+        let mut all: Vec<Command> =
+            kinds.into_iter().flat_map(|it| in_advance(&rehearsal.events, it)).collect();
+        if matches!(commands[..], [Command::Request { .. }]) {
+            all.push(let_through(Some(MessageKind::ClientRequest), 1));
+        }
+        self.give([all, commands].concat())
+    }
+
+    /// Returns a copy of the run in which the waiting messages are lost.
+    pub(super) fn without_messages(&self) -> Trial {
+        let mut copy = Trial::new(self.run.clone());
+        copy.try_all(self.run.world().flights().map(|flight| Command::Drop(only(flight))).collect());
+        copy
+    }
+
     /// Plays the last answers of a move up to this moment. Returns false if more is under way, or the moment is past.
     fn comes_to_rest_at(&mut self, tick: Micros) -> bool {
         if tick < self.run.now() {
             return false;
         }
-        let arrives = |world: &World, payload: &NetworkPayload| match payload {
-            NetworkPayload::Peer(it) if matches!(it.body, Body::RequestVote(_)) => leads(world, it.from),
-            _ => payload.kind() != MessageKind::AppendEntries,
-        };
-        self.play(tick - self.run.now(), &arrives, &|_| false);
+        self.play(tick - self.run.now(), &ends_move, &|_| false);
         // A message that is dropped in advance still flies a part of its way.
         let is_flying = |it: &Event| matches!(it.kind, EventKind::Send { .. }) && it.at + LATENCY > tick;
         is_at_rest(self.run.world()) && !self.events.iter().any(is_flying)
+    }
+}
+
+/// Whether a message still arrives after a move has reached its goal.
+fn ends_move(world: &World, payload: &NetworkPayload) -> bool {
+    match payload.kind() {
+        MessageKind::RequestVote => matches!(payload, NetworkPayload::Peer(it) if leads(world, it.from)),
+        MessageKind::AppendEntries => false,
+        // These will wait, so nothing may follow from them.
+        MessageKind::ClientRequest | MessageKind::ReadIndex | MessageKind::ReadIndexReply => !world.waits(),
+        _ => true,
     }
 }
 

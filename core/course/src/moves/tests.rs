@@ -43,7 +43,7 @@ fn random_move(world: &World, rng: &mut Rng) -> Move {
     let fault = |command| Move::Faults(vec![command]);
     match rng.below(20) {
         0..4 => Move::Elect(node),
-        4..7 => Move::Append { leader, op: None },
+        4..7 => Move::Append { leader },
         7..14 => {
             Move::Copy { to: node, up_to: Index(last_index(world, leader).0.saturating_sub(rng.below(3))) }
         }
@@ -71,7 +71,7 @@ fn is_true(refusal: &Refusal, wanted: &Move, before: &Trial) -> bool {
     match (wanted, refusal) {
         (Move::Elect(node), Refusal::Leads(_)) => of(node).role == Some(RoleName::Leader),
         (Move::Elect(node), Refusal::CannotWin(_)) => !before.clone().make_leader(*node, &|_| true),
-        (Move::Append { leader, .. }, Refusal::NotLeader(_)) => of(leader).role != Some(RoleName::Leader),
+        (Move::Append { leader }, Refusal::NotLeader(_)) => of(leader).role != Some(RoleName::Leader),
         (Move::Copy { to, .. }, Refusal::NotReached(_)) => source(world, *to).is_none(),
         (Move::Copy { to, up_to }, Refusal::NothingToCopy) => source(world, *to).is_some_and(|at| {
             all[at].log.get(..up_to.0 as usize).is_none_or(|it| of(to).log.starts_with(it))
@@ -107,7 +107,7 @@ fn expected(
             all[own].log.push(term.0);
             own
         }
-        Move::Append { leader, .. } => {
+        Move::Append { leader } => {
             let own = &mut all[leader.0 as usize];
             own.log.push(own.term.0);
             leader.0 as usize
@@ -126,6 +126,7 @@ fn expected(
             matched.push((term, to, end));
             leader
         }
+        Move::Small(_) => unreachable!("the page's tests mix in small moves"),
         Move::Faults(ref commands) => {
             let mut world = before.clone();
             world.command(&commands[0], &mut Vec::new()).expect("the move was made");
@@ -181,7 +182,7 @@ fn each_move_has_its_effect_and_no_other_or_is_refused_with_a_true_reason() {
 #[test]
 fn a_copy_that_would_outlast_an_election_timer_is_refused() {
     let (mut trial, leader) = (begin("1 (leader)/1/1"), NodeId(0));
-    (0..80).for_each(|_| trial.make(&Move::Append { leader, op: None }).expect("it leads"));
+    (0..80).for_each(|_| trial.make(&Move::Append { leader }).expect("it leads"));
     let mut copy = |index| trial.make(&Move::Copy { to: NodeId(1), up_to: Index(index) });
     assert_eq!([copy(80), copy(40), copy(80)], [Err(Refusal::TooLong), Ok(()), Ok(())]);
 }

@@ -5,6 +5,7 @@
 //! - [`TypedLogs::outlook`] tells who could win an election, and which entries are safe.
 //! - [`TypedLogs::by_hand`] begins a run with them and their leaders, and [`TypedLogs::scenario`] that of their link.
 
+mod commands;
 mod existence;
 mod history;
 mod leaders;
@@ -24,6 +25,7 @@ use mini_raft_protocol::{EntryId, NodeId, Term};
 use mini_raft_sim::cluster::{Command, Initial, Setup};
 use mini_raft_sim::scenario::{Scenario, Step, limits};
 
+pub use self::commands::LostCommand;
 pub use self::existence::{BrokenRule, Existence};
 pub use self::history::{Election, History};
 pub use self::leaders::LeaderConflict;

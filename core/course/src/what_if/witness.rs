@@ -6,6 +6,7 @@ use mini_raft_protocol::{EntryId, NodeId, RoleName};
 use mini_raft_sim::cluster::{Command, Machine, Status, World};
 
 use super::logs::{log_of, running};
+use crate::moves::by_hand::END_WAITING;
 use crate::moves::election::{TRIES, could_win, end_loss, restart, round_trip, speed_up};
 use crate::trial::Trial;
 
@@ -75,6 +76,9 @@ fn lead(start: &Trial, node: NodeId) -> Option<Trial> {
 /// Returns a future in which all links work, and all nodes but the spared ones have started anew.
 fn with_all_nodes(present: &Trial, is_spared: &dyn Fn(&Machine) -> bool) -> Trial {
     let (mut trial, links) = (present.clone(), || present.run.world().network().links());
+    if present.run.world().waits() {
+        trial.try_command(END_WAITING);
+    }
     trial.try_all(
         links().filter(|(.., link)| link.loss >= 1.0).map(|(from, to, _)| end_loss(from, to)).collect(),
     );

@@ -16,6 +16,10 @@ pub enum ClusterMsg {
     Resume(u32),
     /// Lets the election timer of a node run out now.
     TimeOut(u32),
+    /// In a run by hand, lets a node win an election.
+    Elect(u32),
+    /// In a run by hand, lets a leader send its heartbeats.
+    Heartbeat(u32),
     /// Makes the leader transfer leadership to this node.
     TransferTo(u32),
     /// Makes a node take a snapshot.

@@ -1,19 +1,19 @@
 //! A run by hand: makes the teacher's moves, and goes back and forth by them.
 
-use mini_raft_core::kv::Op;
-use mini_raft_core::raft::NodeId;
+use mini_raft_core::raft::{Node, NodeId, RoleName};
 use mini_raft_core::run::Run;
-use mini_raft_core::sim::{Command, World};
+use mini_raft_core::sim::{Command, Status, World};
 use mini_raft_course::attempt::Action;
-use mini_raft_course::moves::Move;
-use mini_raft_course::moves::by_hand::{GAP, let_it_run};
+use mini_raft_course::moves::by_hand::{END_WAITING, GAP, let_it_run, resume};
+use mini_raft_course::moves::{Move, SmallMove};
 use mini_raft_course::typed_logs::TypedLogs;
 use mini_raft_course::what_if::ballot::ballot;
 
 use super::PageSession;
 use super::cluster::commands;
-use crate::model::MenuView;
+use crate::model::{MenuItem, MenuView};
 use crate::msg::{BranchMsg, ByHandMsg, ClusterMsg, CourseMsg, Direction, Msg, PlaybackMsg, Selection};
+use crate::panels::by_hand::made::is_main;
 use crate::panels::by_hand::strings;
 
 /// The logs with which Figure 8 begins.
@@ -22,6 +22,9 @@ const EQUAL_LOGS: &str = "1/1/1/1/1";
 impl PageSession {
     pub(super) fn update_by_hand(&mut self, msg: ByHandMsg) {
         match msg {
+            ByHandMsg::Begin if self.run().began_by_hand && !self.run().is_by_hand() => {
+                self.make_move(|_| Ok(resume()))
+            }
             ByHandMsg::Begin => {
                 let scenario = TypedLogs::from_link(EQUAL_LOGS).ok().and_then(|logs| logs.by_hand());
                 self.open_scenario(scenario.expect("equal logs can exist"));
@@ -29,7 +32,9 @@ impl PageSession {
             ByHandMsg::GoTo(count) => self.go_to_move(count),
             _ if !self.run().is_by_hand() => {}
             ByHandMsg::Make(wanted) => self.make_move(|run| wanted.commands(run).map_err(strings::refusal)),
-            ByHandMsg::LetItRun => self.make_move(|_| Ok(vec![let_it_run()])),
+            ByHandMsg::LetItRun => self.make_move(|run| {
+                Ok([let_it_run()].into_iter().chain(run.world().waits().then_some(END_WAITING)).collect())
+            }),
         }
     }
 
@@ -89,16 +94,47 @@ impl PageSession {
     /// Leaves only moves in the menu of a server.
     pub(super) fn keep_moves(&self, menu: &mut MenuView) {
         let world = self.world();
-        menu.items.retain(|item| move_of(&item.msg, world).is_ok());
-        let Some(at) = menu.items.iter().position(|it| matches!(it.msg, ClusterMsg::TimeOut(_))) else {
-            return;
+        let is_needless = |item: &MenuItem| matches!(item.msg, ClusterMsg::Resume(_)) && !item.applies;
+        menu.items.retain(|item| move_of(&item.msg, world).is_ok() && !is_needless(item));
+        let node = menu.node;
+        let Some(machine) = world.machine(NodeId(node)) else { return };
+        let item = |name, key, msg, applies| MenuItem {
+            name,
+            key,
+            msg,
+            applies,
+            enabled: applies,
+            why_not: String::new(),
         };
-        menu.items[..=at].rotate_right(1);
-        (menu.items[0].name, menu.items[0].key) = (strings::ELECT, 'L');
+        let (runs, leads) =
+            (machine.status() == Status::Running, machine.node().map(Node::role) == Some(RoleName::Leader));
+        let mut first = vec![item(strings::ELECT, 'L', ClusterMsg::Elect(node), runs && !leads)];
         // The item stays enabled, because a click on it shows who refuses.
-        if world.machine(NodeId(menu.node)).is_some_and(|machine| !ballot(world, machine).could_win) {
-            strings::WOULD_LOSE.clone_into(&mut menu.items[0].why_not);
+        if !ballot(world, machine).could_win {
+            strings::WOULD_LOSE.clone_into(&mut first[0].why_not);
         }
+        let timer = menu.items.iter().position(|it| matches!(it.msg, ClusterMsg::TimeOut(_)));
+        first.extend(timer.map(|at| menu.items.remove(at)).filter(|_| !leads));
+        first.extend(leads.then(|| item(strings::HEARTBEAT, 'T', ClusterMsg::Heartbeat(node), runs)));
+        // The clients of large moves ask only once.
+        let asked = self.run().present().journal().iter().rev().find_map(|(_, command)| match command {
+            Command::Request { client, op, once: false, .. } => {
+                world.clients().find(|it| it.id() == client)?.operation().filter(|it| it.op == *op)
+            }
+            _ => None,
+        });
+        first.extend(asked.map(|open| {
+            let request = ClusterMsg::Request { op: open.op.clone(), to: Some(node), once: false };
+            item(strings::ASK_AGAIN, 'A', request, runs)
+        }));
+        menu.items.splice(..0, first);
+    }
+
+    /// Returns another session with the moves of this run, in which slides can be made of them.
+    pub(crate) fn with_same_moves(&self) -> PageSession {
+        let mut other = PageSession::new(self.player.playback.speed());
+        other.update(Msg::OpenScenario(Box::new(self.run().to_scenario())));
+        other
     }
 
     /// Why the last move was refused, until the run leaves that moment.
@@ -111,7 +147,9 @@ impl PageSession {
         self.course.stop_demo();
         self.player.notices.clear_refusal();
         self.player.set_playing(false);
-        self.player.go_to(self.run().end_of_move());
+        if self.run().is_by_hand() {
+            self.player.go_to(self.run().end_of_move());
+        }
         self.selection.select(Selection::Nothing, &mut self.player);
         self.propagate();
         let player = &mut self.player;
@@ -119,7 +157,8 @@ impl PageSession {
         past.give_up_future();
         let made = plan(past.present()).and_then(|commands| {
             // The other commands only keep messages and timers out of the move.
-            if let Some(why) = commands.get(..1).and_then(|first| self.course.forbids(&player.run, first)) {
+            let main = commands.iter().find(|it| is_main(it)).map(std::slice::from_ref);
+            if let Some(why) = main.and_then(|main| self.course.forbids(&player.run, main)) {
                 return Err(why.to_owned());
             }
             if player.run.later_steps().is_empty() {
@@ -157,18 +196,27 @@ impl PageSession {
 
 fn move_of(msg: &ClusterMsg, world: &World) -> Result<Move, &'static str> {
     let is_fault = |command: &Command| {
-        use Command::{Crash, Cut, Heal, Partition, Restart};
-        matches!(command, Crash { .. } | Restart { .. } | Cut { .. } | Heal { .. } | Partition { .. })
+        use Command::{Crash, Cut, Heal, Partition, Restart, Resume};
+        matches!(
+            command,
+            Crash { .. } | Restart { .. } | Resume { .. } | Cut { .. } | Heal { .. } | Partition { .. }
+        )
     };
-    match msg {
-        ClusterMsg::TimeOut(node) => Ok(Move::Elect(NodeId(*node))),
-        ClusterMsg::Request { op, to, .. } if !matches!(op, Op::Get { .. }) => {
-            let leader = to.map(NodeId).or(world.leader()).ok_or(strings::NO_LEADER)?;
-            Ok(Move::Append { leader, op: Some(op.clone()) })
+    Ok(match *msg {
+        ClusterMsg::Elect(node) => Move::Elect(NodeId(node)),
+        ClusterMsg::TimeOut(node) | ClusterMsg::Heartbeat(node) => {
+            Move::Small(SmallMove::TimeOut(NodeId(node)))
+        }
+        ClusterMsg::Release(id) => Move::Small(SmallMove::Deliver(id)),
+        ClusterMsg::Drop(id) => Move::Small(SmallMove::Lose(id)),
+        ClusterMsg::Duplicate(id) => Move::Small(SmallMove::Duplicate(id)),
+        ClusterMsg::Request { ref op, to, .. } => {
+            let to = to.map(NodeId).or(world.leader()).ok_or(strings::NO_LEADER)?;
+            Move::Small(SmallMove::Ask { to, op: op.clone() })
         }
         _ => Some(commands(msg, world))
             .filter(|all| !all.is_empty() && all.iter().all(is_fault))
             .map(Move::Faults)
-            .ok_or(strings::NO_MOVE),
-    }
+            .ok_or(strings::NO_MOVE)?,
+    })
 }

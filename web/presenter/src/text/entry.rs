@@ -100,6 +100,14 @@ pub fn fate(fate: &Fate, servers: usize) -> String {
     }
 }
 
+/// Says that a leader does not commit an entry of an old term, although it knows of this many copies.
+pub fn not_counted(leader: NodeId, entry: EntryId, copies: usize) -> String {
+    let EntryId { index, term } = entry;
+    format!(
+        "{leader} knows of {copies} copies of entry {index}, and still does not commit it: it is of the old term {term}."
+    )
+}
+
 /// Answers whether an entry can still be lost.
 pub fn risk(fate: &Fate) -> String {
     let answer = match &fate.risk {

@@ -200,7 +200,7 @@ pub fn command(done: &Command) -> String {
         Command::Clock { node, rate } => {
             format!("the clock of {} runs {rate:.2} times as fast as true time", target(*node))
         }
-        Command::Timeout { node } => format!("the election timer of {} runs out", target(*node)),
+        Command::Timeout { node } => format!("the timer of {} runs out", target(*node)),
         Command::Timers { how: TimerMove::Spread } => "the election timers are set far apart".to_owned(),
         Command::Timers { how: TimerMove::Align } => "the election timers are set to one moment".to_owned(),
         Command::Chance { seed } => format!("random choices continue with seed {seed}"),
@@ -224,6 +224,8 @@ pub fn command(done: &Command) -> String {
         Command::Transfer { to } => format!("the leader is asked to hand leadership over to {}", target(*to)),
         Command::Snapshot { node } => format!("{} takes a snapshot", target(*node)),
         Command::Drop(filter) => format!("{} lost", messages(filter)),
+        Command::Hold(MessageFilter::UNLIMITED) => "messages and timers wait from now on".to_owned(),
+        Command::Release(MessageFilter::UNLIMITED) => "messages and timers no longer wait".to_owned(),
         Command::Hold(filter) => format!("{} held back", messages(filter)),
         Command::Release(filter) => format!("{} released", messages(filter)),
         Command::Duplicate(filter) => format!("{} sent twice", messages(filter)),

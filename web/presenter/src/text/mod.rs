@@ -8,6 +8,7 @@
 
 pub mod branches;
 pub mod breakpoints;
+pub mod checked;
 pub mod condition;
 pub mod decision;
 pub mod entry;

@@ -1,10 +1,11 @@
 //! A run by hand: the button that begins one, its caption, the list of its moves, and the places in its logs.
 
 use leptos::prelude::*;
-use mini_raft_course::moves::Move;
+use mini_raft_course::moves::{Move, SmallMove};
 use mini_raft_presenter::model::PageView;
 use mini_raft_presenter::msg::{ByHandMsg, Direction, Msg, PlaybackMsg};
-use mini_raft_presenter::panels::by_hand::view::Place;
+use mini_raft_presenter::panels::by_hand::view::{LogMark, Place};
+use mini_raft_presenter::text::checked::{Checked, Line};
 
 use crate::browser;
 use crate::state::{effect, use_dispatcher, use_shared};
@@ -17,15 +18,56 @@ pub fn ByHandButton() -> impl IntoView {
         dispatcher.send(ByHandMsg::Begin);
         browser::focus_once_drawn(".stage-svg");
     };
-    let title = "For a lecture: you choose each leader and copy each entry, and the run waits";
+    let title = "For a lecture: the run waits, and you choose each leader, or deliver each message";
     view! { <button class="by-hand-open" type="button" title=title on:click=begin>"Teach by hand"</button> }
 }
 
 #[component]
 pub fn MoveCaption() -> impl IntoView {
-    let view = use_shared().by_hand;
+    let (dispatcher, view) = (use_dispatcher(), use_shared().by_hand);
     let caption = Memo::new(move |_| view.read().caption.clone());
-    view! { <div class="caption"><p role="status">{move || sentence(caption.get())}</p></div> }
+    let hint = Memo::new(move |_| (view.read().hint.clone(), view.read().offer.clone()));
+    let offer = move |(name, wanted): (String, Move)| {
+        let make = move |_| {
+            dispatcher.send(ByHandMsg::Make(wanted.clone()));
+            browser::catch_focus(".stage-svg");
+        };
+        view! { " " <button type="button" on:click=make>{sentence(name)}</button> }
+    };
+    view! {
+        <div class="caption">
+            <p role="status">{move || sentence(caption.get())}</p>
+            <div class="move-hint">{move || sentence(hint.get().0)} {move || hint.get().1.map(offer)}</div>
+        </div>
+    }
+}
+
+/// What the receiver of the last message has checked.
+#[component]
+pub fn LastChecked() -> impl IntoView {
+    let view = use_shared().by_hand;
+    let checked = Memo::new(move |_| view.read().checked.clone());
+    move || checked.get().map(|checked| view! { <CheckedBox checked/> })
+}
+
+#[component]
+pub fn CheckedBox(checked: Checked) -> impl IntoView {
+    view! { <section class="checked"><h2>{sentence(&checked.title)}</h2>{checked_lines(checked)}</section> }
+}
+
+/// The lines of Figure 2, with the one in bold that has decided.
+pub fn checked_lines(Checked { lines, deciding, .. }: Checked) -> AnyView {
+    let line = |(position, Line { rule, values, sign }): (usize, Line)| {
+        let [name, picture, spoken] = sign.words();
+        let values = (!values.is_empty()).then(|| view! { ": " <span>{sentence(values)}</span> });
+        view! {
+            <li data-sign=name aria-current=(position == deciding).then_some("true")>
+                <i role="img" aria-label=spoken>{picture}</i><div>{rule}{values}</div>
+            </li>
+        }
+    };
+    view! { <ol class="checked-lines">{lines.into_iter().enumerate().map(line).collect_view()}</ol> }
+        .into_any()
 }
 
 /// The caption in the laboratory, whose logs have no places.
@@ -74,6 +116,10 @@ pub fn Moves() -> impl IntoView {
         dispatcher.send(PlaybackMsg::StepKeyMoment(Direction::Next));
         browser::catch_focus(".stage-svg");
     };
+    let deliver_all = move |_| {
+        dispatcher.send(ByHandMsg::Make(Move::Small(SmallMove::DeliverAll)));
+        browser::catch_focus(".stage-svg");
+    };
     let let_it_run = move |_| {
         dispatcher.send(ByHandMsg::LetItRun);
         browser::focus_once_drawn(".stage-svg");
@@ -86,12 +132,15 @@ pub fn Moves() -> impl IntoView {
             <Show when=move || { current.get() + 1 < view.read().moves.len() }>
                 <button type="button" title="Play the next move (Page Down)" on:click=next>"Next"</button>
             </Show>
+            <Show when=move || view.read().can_deliver>
+                <button type="button" on:click=deliver_all>"Deliver all"</button>
+            </Show>
             <button class="primary" type="button" on:click=let_it_run>"Let it run"</button>
         </div>
     }
 }
 
-/// The places in the log of a server. `column` returns the column of the grid for an index that is drawn.
+/// The places and the marks in the log of a server. `column` returns the column of the grid for an index that is drawn.
 pub fn places(node: u32, column: impl Fn(u64) -> Option<u64> + Copy + Send + Sync + 'static) -> AnyView {
     let (dispatcher, view) = (use_dispatcher(), use_shared().by_hand);
     let own =
@@ -108,5 +157,19 @@ pub fn places(node: u32, column: impl Fn(u64) -> Option<u64> + Copy + Send + Syn
             </span>
         }
     };
-    view! { <For each=own key=|it| (it.index, it.is_taken, it.label.clone()) children=button/> }.into_any()
+    let marks = move || view.get().marks.into_iter().filter(move |it| it.node == node);
+    let mark = move |LogMark { index, words, .. }| {
+        let arrow = move || {
+            let line = index.and_then(column)?;
+            Some(
+                view! { <i class="next-arrow" role="presentation" style:grid-column=format!("{line} / span 1")></i> },
+            )
+        };
+        view! { {arrow}<span class="log-mark" role="gridcell">{sentence(words)}</span> }
+    };
+    view! {
+        <For each=own key=|it| (it.index, it.is_taken, it.label.clone()) children=button/>
+        <For each=marks key=Clone::clone children=mark/>
+    }
+    .into_any()
 }

@@ -6,6 +6,7 @@ use mini_raft_presenter::model::entry::{EntryView, Mark};
 use mini_raft_presenter::panels::decision::view::CaseView;
 use mini_raft_presenter::panels::decision::view::{CellView, ChoiceView, FollowerView, RowView};
 
+use super::by_hand::checked_lines;
 use crate::ui::{Entry, Term, named, sentence};
 
 /// How the student marks entries.
@@ -62,13 +63,16 @@ pub fn Decide(
     }
 }
 
-/// The figure alone.
+/// The figure alone, and after the decision the lines of Figure 2.
 #[component]
 pub fn Figure(
     /// The case, before or after the decision.
     case: CaseView,
 ) -> impl IntoView {
-    figure(case, None)
+    let checked = case.checked.clone().map(|checked| {
+        view! { <details class="decision-checked"><summary>{sentence(&checked.title)}</summary>{checked_lines(checked)}</details> }
+    });
+    (figure(case, None), checked)
 }
 
 /// The marked indexes, and what marks or unmarks one.

@@ -1,14 +1,17 @@
-//! The run on paper: its name and moment, the logs, and the diagram or the open question. It exists only
-//! while the browser prints.
+//! The run on paper: its name and moment, the logs, and the diagram or the open question; of a lecture by
+//! hand, its slides. It exists only while the browser prints.
 
 use leptos::prelude::*;
 use mini_raft_presenter::model::entry::EntryView;
+use mini_raft_presenter::panels::handout::slides::{Slide, slides};
 use mini_raft_presenter::panels::handout::view::{BlockView, QuestionView, RowView, handout};
 
+use super::by_hand::CheckedBox;
 use super::decision::Figure;
 use super::diagram::PrintedDiagram;
+use super::stage::StillStage;
 use crate::state::{Refresh, use_preferences, use_run, use_shared};
-use crate::ui::{Entry, EntryKey, Terms, named};
+use crate::ui::{Entry, EntryKey, Terms, named, node_name, sentence};
 
 /// The handout, which the browser prints in place of the page.
 #[component]
@@ -23,6 +26,30 @@ pub fn Handout() -> impl IntoView {
 
 #[component]
 fn Sheets() -> impl IntoView {
+    let parts = use_shared().parts.get_untracked();
+    let slides = use_run().view(Refresh::Event, move |session| slides(session, parts)).get_untracked();
+    if slides.is_empty() {
+        return Moment().into_any();
+    }
+    let count = slides.len() - 1;
+    let slide = |(number, Slide { words, stage, scene, waiting, logs }): (usize, Slide)| {
+        let marks = words.marks.iter().map(|it| format!("{}: {}", node_name(it.node)(), it.words));
+        view! {
+            <section class="slide">
+                <h1>{sentence(&words.moves[words.current])} <small>{number} " / " {count}</small></h1>
+                <StillStage stage scene waiting logs/>
+                <ul>{marks.map(|mark| view! { <li>{sentence(mark)}</li> }).collect_view()}</ul>
+                {words.checked.map(|checked| view! { <CheckedBox checked/> })}
+                <p>{sentence(words.caption)}</p>
+            </section>
+        }
+    };
+    view! { <article class="handout">{slides.into_iter().enumerate().map(slide).collect_view()}</article> }
+        .into_any()
+}
+
+#[component]
+fn Moment() -> impl IntoView {
     let view = use_run().view(Refresh::Event, handout).get_untracked();
     let (has_diagram, has_logs) = (view.has_diagram, !view.blocks.is_empty());
     view! {

@@ -12,8 +12,10 @@ mod node_menu;
 mod nodes;
 mod pictures;
 mod sprite;
+mod still;
 #[cfg(test)]
 mod tests;
+mod waiting;
 mod what_if;
 
 use leptos::prelude::*;
@@ -24,6 +26,7 @@ use mini_raft_presenter::panels::stage::drawing::drawing;
 use mini_raft_presenter::panels::stage::scene::{Scene, scene, tick};
 use mini_raft_presenter::panels::stage::tags::tags;
 use mini_raft_presenter::panels::stage::view::{links_view, message_view};
+use mini_raft_presenter::panels::stage::waiting::{WaitingLink, stacks, waiting_links};
 use mini_raft_presenter::session::PageSession;
 use web_sys::Event;
 
@@ -39,6 +42,8 @@ use self::node_menu::NodeMenu;
 use self::nodes::Nodes;
 use self::pictures::Pictures;
 pub use self::pictures::SlideLogs;
+pub use self::still::StillStage;
+use self::waiting::{OpenMenu, Waiting, WaitingMenu};
 use crate::state::{Refresh, deduplicated, effect, use_dispatcher, use_run, use_shared};
 use crate::ui::{is_press, named, target_of, watch_size};
 
@@ -63,6 +68,7 @@ pub fn Stage() -> impl IntoView {
     });
     // Whether the menu takes the focus. It does so only if it was opened by keyboard.
     let focus_menu = RwSignal::new(false);
+    let (waiting, open) = (run.view(Refresh::Event, waiting_links), OpenMenu::default());
     let draws = RwSignal::new(false);
     effect(move || {
         if draws.get() && !stage.read().source.forbids(&ClusterMsg::Partition(Vec::new())).is_empty() {
@@ -73,11 +79,12 @@ pub fn Stage() -> impl IntoView {
     view! {
         <main class="stage">
             <div class="ring" use:watch_size=resized>
-                <Drawing stage scene focus_menu draws/>
+                <Drawing stage scene focus_menu draws waiting open/>
                 <canvas class="animation" id=CANVAS data-hue="0" aria-hidden="true"></canvas>
                 <Badges stage/>
                 <p class="refusal" role="status">{move || named(&refusal.read())}</p>
                 <NodeMenu menu=menu.into() stage focus_menu/>
+                <WaitingMenu links=waiting stage open/>
                 <MessageCard message=message.into() stage/>
             </div>
             <Footer stage draws/>
@@ -91,6 +98,8 @@ fn Drawing(
     scene: Signal<Scene>,
     focus_menu: RwSignal<bool>,
     draws: RwSignal<bool>,
+    waiting: Memo<Vec<WaitingLink>>,
+    open: OpenMenu,
 ) -> impl IntoView {
     let (dispatcher, shared) = (use_dispatcher(), use_shared());
     let lasso = Lasso::new(stage, draws);
@@ -104,9 +113,11 @@ fn Drawing(
         // In a paused run, the labels of messages would otherwise stay where they are.
         dispatcher.wake();
     });
+    let stacks = Memo::new(move |_| stacks(&waiting.read(), &scene.read().geometry, &drawing.read().taken));
     let clear = move |event: &Event| {
         if is_press(event) && target_of(event).is_some_and(|target| target.tag_name() == "svg") {
             dispatcher.select(Selection::Nothing);
+            open.set(None);
         }
     };
     let size = move || {
@@ -156,6 +167,7 @@ fn Drawing(
             <Messages/>
             <Nodes stage scene focus_menu/>
             <Pictures pictures=Signal::derive(move || drawing.read().tags.clone())/>
+            <Waiting stacks=stacks.into() open/>
             <path class="lasso" d=move || lasso.path()></path>
         </svg>
     }

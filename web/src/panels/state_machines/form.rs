@@ -136,7 +136,7 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
                 <label
                     class="request-once"
                     title="No other node is asked if this one refuses, or does not answer"
-                    hidden=move || shared.stage.read().source != RunSource::Simulation
+                    hidden=move || shared.stage.read().source != RunSource::Simulation || shared.is_by_hand.get()
                 >
                     <input
                         type="checkbox"

@@ -6,6 +6,7 @@ use mini_raft_presenter::model::PageView;
 use mini_raft_presenter::msg::LibraryMsg;
 use mini_raft_presenter::session::PageSession;
 
+use super::by_hand::LastChecked;
 use super::experiment::Experiment;
 use super::inspector::Inspector;
 use super::logs::SimpleLogs;
@@ -24,6 +25,7 @@ pub fn Summary() -> impl IntoView {
             <Show when=move || view.get() == PageView::Play><Headline/><Experiment/></Show>
             <Show when=move || shared.shows(Part::TimerSettings)><TimerSettings/></Show>
             <SimpleLogs/>
+            <LastChecked/>
             <SimpleData/>
             <Show when=move || shared.shows(Part::Inspector)><Inspector/></Show>
         </aside>

@@ -72,7 +72,7 @@ fn ViewSwitch() -> impl IntoView {
             }
             event.prevent_default();
             if view == PageView::Laboratory {
-                prefs.projector.set(false);
+                prefs.suspend_projector();
             }
             remember_view(view);
             dispatcher.send(Msg::SwitchView(view));

@@ -1,6 +1,8 @@
 //! Compares the commands that a text gives its entries. The answers depend on them in one way only: entries of the same
 //! index and term have the same command (Log Matching).
 
+use std::collections::BTreeMap;
+
 use mini_raft_protocol::{EntryId, NodeId};
 
 use super::tokens::{Gap, Kind, Token};
@@ -59,6 +61,11 @@ impl Commands {
 
     pub(super) fn place(&mut self, token: &Token, server: NodeId, entry: EntryId) {
         self.placed.extend(self.of(token).cloned().map(|command| (server, entry, command)));
+    }
+
+    /// Returns the command of each entry that has one, as it was first written.
+    pub(super) fn by_entry(&self) -> BTreeMap<EntryId, String> {
+        self.placed.iter().rev().map(|(_, entry, command)| (*entry, quoted(command))).collect()
     }
 
     /// Returns the first conflict. If there is one, the commands no longer count as skipped.

@@ -26,7 +26,10 @@ mod table;
 mod tokens;
 mod words;
 
+use std::collections::BTreeMap;
 use std::fmt;
+
+use mini_raft_protocol::EntryId;
 
 pub use self::commands::CommandConflict;
 use self::names::with_names;
@@ -64,6 +67,8 @@ pub struct Reading {
     pub ambiguities: Vec<Ambiguity>,
     /// An entry with two commands. The logs have only terms, so their own answers do not know of it.
     pub conflict: Option<CommandConflict>,
+    /// The commands that the text gives its entries.
+    pub commands: BTreeMap<EntryId, String>,
 }
 
 /// Why a text cannot be read.
@@ -121,7 +126,15 @@ impl TypedLogs {
         };
         let ambiguities = notes.choices.iter().filter_map(ambiguity).collect();
         let index_is_first = notes.choices.iter().find(|it| it.0 == Choice::IndexIsFirst).map(|it| it.1);
-        Ok(Reading { logs, first_index, index_is_first, skipped, ambiguities, conflict })
+        Ok(Reading {
+            logs,
+            first_index,
+            index_is_first,
+            skipped,
+            ambiguities,
+            conflict,
+            commands: notes.commands.by_entry(),
+        })
     }
 }
 

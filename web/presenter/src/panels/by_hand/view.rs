@@ -1,14 +1,19 @@
 //! The view of a run by hand.
 
 use mini_raft_core::raft::{Index, NodeId, RoleName};
-use mini_raft_core::sim::{Command, Machine, World};
+use mini_raft_core::sim::event::MessageKind;
+use mini_raft_core::sim::{Flight, Machine, World};
 use mini_raft_course::moves::{Move, leader_for};
-use mini_raft_course::what_if::logs::log_of;
+use mini_raft_course::what_if::logs::{log_of, running};
 
+use super::caption::{Ended, opening, under_way};
+use super::made::Made;
 use super::strings;
+use crate::account::logs::LogNews;
 use crate::panels::logs::notes::LogNote;
 use crate::panels::logs::view::LogView;
 use crate::session::{ActiveRun, PageSession};
+use crate::text::checked::Checked;
 
 /// The moves of a run, and those that are possible in its logs. Empty for a run that is not by hand.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -21,8 +26,27 @@ pub struct ByHandView {
     pub waits: bool,
     /// What the move does or has led to, or why it was refused.
     pub caption: String,
+    /// What is easily missed, or what the teacher can do now.
+    pub hint: String,
+    /// The move that the hint suggests, with its name.
+    pub offer: Option<(String, Move)>,
+    /// What the receiver of a message has checked, after it was delivered.
+    pub checked: Option<Checked>,
+    /// Whether a message waits.
+    pub can_deliver: bool,
     /// The places in all logs.
     pub places: Vec<Place>,
+    /// The votes of an election, or else what a leader that repairs logs will send next.
+    pub marks: Vec<LogMark>,
+}
+
+/// A few words after the log of a server.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct LogMark {
+    pub node: u32,
+    /// The index at which an arrow points, if they name one.
+    pub index: Option<u64>,
+    pub words: String,
 }
 
 /// A place in a log at which a click makes a move.
@@ -46,7 +70,8 @@ pub fn by_hand_view(session: &PageSession) -> ByHandView {
         return ByHandView::default();
     }
     let (moves, current) = (run.moves(), run.moves_begun());
-    let names = ["Start".to_owned()].into_iter().chain(moves.iter().map(|steps| strings::name(&steps[0].1)));
+    let names =
+        ["Start".to_owned()].into_iter().chain(moves.iter().map(|steps| strings::name(Made::of(steps))));
     let mut view = ByHandView { moves: names.collect(), current, ..ByHandView::default() };
     // A click completes the present move first, so the places are those after it.
     let mut ended = run.present().clone();
@@ -54,31 +79,84 @@ pub fn by_hand_view(session: &PageSession) -> ByHandView {
     view.places =
         ended.world().machines().iter().flat_map(|machine| places(ended.world(), machine)).collect();
     view.waits = ended.now() == run.now();
-    let last = moves[..current].last().map(|steps| &steps[0].1);
+    view.can_deliver = ended.world().flights().any(Flight::held);
+    match moves[..current].last() {
+        None => [view.caption, view.hint] = opening(run.world(), !moves.is_empty()),
+        Some(steps) if view.waits => {
+            let ended = Ended::new(run, steps);
+            (view.caption, view.checked) = ended.result();
+            let (hint, offer) = ended.unasked_follower().unzip();
+            (view.hint, view.offer) = (hint.unwrap_or_else(|| ended.hint()), offer);
+        }
+        Some(steps) => view.caption = under_way(Made::of(steps)),
+    }
+    view.marks = marks(run);
     let key_moment =
         run.scenario.key_moments.iter().skip(1).find(|it| it.at == run.now() && run.is_original_until(it.at));
-    view.caption = match (session.refused_move(), key_moment, last) {
-        (Some(why), ..) => why.to_owned(),
-        (_, Some(moment), _) => format!("{}.", moment.title),
-        (.., Some(last)) if view.waits => strings::result(last, run.world()),
-        (.., Some(last)) => strings::under_way(last),
-        (.., None) => strings::opening(run.world(), !moves.is_empty()),
-    };
+    if let Some(why) = session.refused_move() {
+        (view.caption, view.checked) = (why.to_owned(), None);
+    } else if let Some(moment) = key_moment {
+        view.caption = format!("{}.", moment.title);
+    }
     view
 }
 
 /// Adds a column for the leader's free place, and keeps only the notes on the present copy and on a broken promise.
 pub(crate) fn adapt_logs(logs: &mut LogView, run: &ActiveRun) {
     logs.built.1 += u64::from(logs.built.1 == logs.axis.last);
-    let receiver = match run.moves()[..run.moves_begun()].last().map(|steps| &steps[0].1) {
-        Some(Command::Delay { filter, .. }) => filter.to,
-        _ => None,
-    };
+    logs.has_marks = !marks(run).is_empty();
+    let made = last_move(run);
     for (node, note) in (0..).map(NodeId).zip(&mut logs.notes) {
-        if note.wrong.is_none() && (receiver != Some(node.into()) || note.vote.is_some()) {
+        let is_told = match made {
+            Some(Made::Copy { to, .. }) => to == node.into() && note.vote.is_none(),
+            // The checked lines tell the rest.
+            Some(Made::Deliver(_)) => matches!(note.news, Some(LogNews::Replaced { .. })),
+            _ => false,
+        };
+        if note.wrong.is_none() && !is_told {
             *note = LogNote::default();
         }
     }
+}
+
+fn last_move(run: &ActiveRun) -> Option<Made<'_>> {
+    run.moves()[..run.moves_begun()].last().map(|steps| Made::of(steps))
+}
+
+fn marks(run: &ActiveRun) -> Vec<LogMark> {
+    let of = |made| votes(run.world(), made).unwrap_or_else(|| next_indexes(run.world(), made));
+    last_move(run).map(of).unwrap_or_default()
+}
+
+/// Returns the vote of each server, while the latest election is open or has just been decided by a message.
+fn votes(world: &World, made: Made) -> Option<Vec<LogMark>> {
+    let states = || world.machines().iter().map(|it| (it.id(), it.disk().hard_state()));
+    let term = states().map(|(_, state)| state.current_term).max()?;
+    let is_open = running(world).any(|it| it.role() == RoleName::Candidate && it.current_term() == term)
+        && world.leading().is_none_or(|leader| leader.current_term() < term);
+    let is_about_votes = matches!(made, Made::Deliver(filter)
+        if matches!(filter.kind, Some(MessageKind::RequestVote | MessageKind::RequestVoteReply)));
+    let marks = states().map(|(node, state)| LogMark {
+        node: node.0,
+        index: None,
+        words: match state.voted_for {
+            Some(candidate) => format!("voted for {candidate} in t{}", state.current_term),
+            None => format!("no vote in t{}", state.current_term),
+        },
+    });
+    (world.waits() && (is_open || is_about_votes)).then(|| marks.collect())
+}
+
+/// Returns the latest leader's `next_index` for each follower that it does not know to be up to date.
+fn next_indexes(world: &World, made: Made) -> Vec<LogMark> {
+    let Some(leader) = world.leading().filter(|_| made.is_small()) else { return Vec::new() };
+    let behind = leader.progress().filter(|(_, progress)| progress.match_index < leader.log().last().index);
+    let mark = |(node, index): (NodeId, Index)| LogMark {
+        node: node.0,
+        index: Some(index.0),
+        words: format!("next_index {index}"),
+    };
+    behind.map(|(node, progress)| (node, progress.next_index)).map(mark).collect()
 }
 
 fn places(world: &World, machine: &Machine) -> Vec<Place> {
@@ -102,7 +180,7 @@ fn places(world: &World, machine: &Machine) -> Vec<Place> {
         offered.filter(|entry| !log.holds(entry.id())).map(|entry| copy(entry.index)).collect();
     let free = log.last().index.next();
     if own.is_some() && places.iter().all(|it| it.index != free.0) {
-        places.push(place(free, Move::Append { leader: node, op: None }, format!("Add an entry to {node}")));
+        places.push(place(free, Move::Append { leader: node }, format!("Add an entry to {node}")));
     }
     places
 }

@@ -4,6 +4,7 @@ use mini_raft_core::raft::{EntryId, Index};
 use mini_raft_course::decision::{Case, Content, Decision};
 
 use crate::model::entry::Mark;
+use crate::text::checked::{Checked, checked};
 use crate::text::{self, decision::answer};
 
 /// The logs of a case, index below index.
@@ -19,6 +20,8 @@ pub struct CaseView {
     pub followers: Vec<FollowerView>,
     /// The possible answers.
     pub choices: Vec<ChoiceView>,
+    /// What the server has checked, once it has decided.
+    pub checked: Option<Checked>,
 }
 
 /// Some entries of a log.
@@ -68,11 +71,12 @@ impl CaseView {
 
     /// The case with what the server has committed and removed.
     pub fn decided(case: &Case) -> CaseView {
-        match &case.decision {
+        let view = match &case.decision {
             Decision::CommitIndex(index) => CaseView::of(case, *index, &[]),
             Decision::AcceptEntries { removed } => CaseView::of(case, case.server.commit_index, removed),
             _ => CaseView::asked(case),
-        }
+        };
+        CaseView { checked: checked(&case.delivery), ..view }
     }
 
     /// The possible answers, for a handout.
@@ -150,6 +154,7 @@ impl CaseView {
             },
             message,
             choices: choices(case),
+            checked: None,
         }
     }
 }

@@ -1,3 +1,4 @@
 //! The run on paper: its name and moment, the logs, and the diagram or the open question.
 
+pub mod slides;
 pub mod view;

@@ -71,7 +71,10 @@ pub struct RowView {
 pub fn handout(session: &PageSession) -> HandoutView {
     let rows = log_rows(session.world(), 1..u64::MAX, text::payload_label);
     let last = rows.iter().map(|row| row.last).max().unwrap_or_default();
-    let first = (last.saturating_sub(COLUMNS * BLOCKS_MAX) / COLUMNS) * COLUMNS + 1;
+    // Of the indexes that only snapshots have, the last one is enough.
+    let first_entry = rows.iter().filter_map(|row| Some(row.cells.first()?.index)).min();
+    let first = ((last.saturating_sub(COLUMNS * BLOCKS_MAX) / COLUMNS) * COLUMNS + 1)
+        .max(first_entry.map_or(last, |index| index - 1));
     let states: Vec<String> =
         session.stage().nodes.iter().map(|node| format!("{}, term {}", node.word(), node.term)).collect();
     let columns = if last <= COLUMNS_MAX { COLUMNS_MAX } else { COLUMNS };
@@ -81,7 +84,7 @@ pub fn handout(session: &PageSession) -> HandoutView {
         let row = |(row, state): (&LogRow, &String)| RowView {
             name: names.node(row.node),
             state: state.clone(),
-            cells: indexes.iter().map(|index| cell(row, *index)).collect(),
+            cells: indexes.iter().map(|index| cell(row, *index, indexes.last() == Some(index))).collect(),
         };
         BlockView { rows: rows.iter().zip(&states).map(row).collect(), indexes }
     };
@@ -131,9 +134,13 @@ pub fn handout(session: &PageSession) -> HandoutView {
     }
 }
 
-fn cell(row: &LogRow, index: u64) -> Option<EntryView> {
-    if index <= row.snapshot {
-        return Some(EntryView { label: "in a snapshot".into(), ..EntryView::default() });
+/// A snapshot takes only its last cell in a block.
+fn cell(row: &LogRow, index: u64, ends_block: bool) -> Option<EntryView> {
+    if index == row.snapshot || (index < row.snapshot && ends_block) {
+        return Some(EntryView {
+            label: format!("snapshot 1–{}", row.snapshot).into(),
+            ..EntryView::default()
+        });
     }
     row.picture_at(index)
 }
@@ -150,6 +157,21 @@ mod tests {
             session.update(crate::msg::Msg::OpenLink(link.to_owned()));
             let view = handout(&session);
             assert_eq!((view.blocks.len(), view.has_diagram), (1, false), "{link}");
+        }
+    }
+
+    #[test]
+    fn a_snapshot_takes_one_cell_of_a_block() {
+        let mut session = PageSession::new(1.0);
+        session.update(PlaybackMsg::SkipAhead);
+        for taken in 1..=5 {
+            session.update(crate::msg::ClusterMsg::TakeSnapshot(taken - 1));
+            session.update(PlaybackMsg::RunTo { at_us: session.world().now().0 + 10_000 });
+            let view = handout(&session);
+            for row in view.blocks.iter().flat_map(|block| &block.rows) {
+                assert!(row.cells.iter().flatten().filter(|it| it.label.contains("snapshot")).count() <= 1);
+            }
+            assert_eq!(view.blocks.len() == 1, taken == 5, "{view:?}");
         }
     }
 

@@ -59,6 +59,10 @@ pub const LEGEND: &[(&str, &str)] = &[
         "who could win: a node that would get a majority if it asked now; a bar under an entry: whoever leads next has it, whatever crashes; hatched: it could still be lost",
     ),
     (
+        "Waiting message",
+        "by hand: a click or Enter delivers it, and ⋯ loses or duplicates it; filled: the last move has sent it; +2: two older ones wait on its link",
+    ),
+    (
         "] and [ in a log",
         "the last entry that the leader knows to be on the node (match_index), and the next one to send (next_index)",
     ),
@@ -76,7 +80,7 @@ pub const KEYS: &[(&[&str], &str)] = &[
     (&["0", "…", "8"], "select this node, and open its menu"),
     (&["C", "R"], "crash or restart the selected node, or the one that has the focus"),
     (&["P", "U"], "pause or resume it"),
-    (&["T"], "let its election timer run out"),
+    (&["T"], "let its election timer run out; by hand, a leader sends its heartbeats"),
     (&["L"], "transfer leadership to it; by hand, make it the leader"),
     (&["S"], "let it take a snapshot"),
     (&["W"], "wipe its disk, while it is down"),
@@ -85,7 +89,10 @@ pub const KEYS: &[(&[&str], &str)] = &[
     (&["G"], "jump ten simulated seconds beyond the end of the timeline"),
     (&["Ctrl Z", "Ctrl Shift Z"], "undo the last action; redo it"),
     (&["K", "O"], "make its clock fast, or accurate again; make its disk slow, or usual again"),
-    (&["A", "J"], "remove it from the cluster, or add it; make it a learner"),
+    (
+        &["A", "J"],
+        "remove it from the cluster, or add it; make it a learner. By hand, A lets a client ask it again",
+    ),
     (&["M", "Shift M"], "select the next message in flight, the one before"),
     (&["D"], "drop the selected message, and go on to the next"),
     (&["H", "U", "L"], "hold it or let it go on; duplicate it; delay it by the time in its card"),

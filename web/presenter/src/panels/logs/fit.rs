@@ -16,6 +16,8 @@ const CROWN_EM: f64 = 1.0;
 const GAP_EM: f64 = 0.4;
 /// The answer to a candidate.
 const VOTE_EM: f64 = 6.0;
+/// A vote or a `next_index` in a run by hand.
+const MARK_EM: f64 = 7.5;
 /// Longer labels are cut.
 const LABEL_EM_MAX: f64 = 9.0;
 /// The smallest fonts for labels and for terms, and the font of logs that scroll.
@@ -50,6 +52,7 @@ pub fn fit(view: &LogView, width_px: f64, may_drop_labels: bool) -> Fit {
     let snapshot =
         if view.rows.iter().any(|row| (1..=first).contains(&row.snapshot)) { SNAPSHOT_EM } else { 0.0 };
     let vote = if view.notes.iter().any(|note| note.vote.is_some()) { VOTE_EM } else { 1.0 };
+    let vote = if view.has_marks { MARK_EM } else { vote };
     let as_terms = NAME_EM
         + (text_width(&view.widest_name) - NAME_TEXT_EM).max(0.0)
         + snapshot

@@ -24,3 +24,4 @@ pub mod timers;
 mod truth_tests;
 pub mod values;
 pub mod view;
+pub mod waiting;

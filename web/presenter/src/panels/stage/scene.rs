@@ -13,7 +13,8 @@ use super::tags::TagText;
 use super::values::{shown_key, value_view};
 use crate::account::{Account, BRIEFLY};
 use crate::model::arrangement::Arrangement;
-use crate::model::{Geometry, Names};
+use crate::model::messages_in_flight::ends;
+use crate::model::{Geometry, Names, RouteEnd};
 use crate::session::PageSession;
 
 /// Maximum width of a request or an entry in a callout, in multiples of the font's size.
@@ -68,6 +69,7 @@ pub fn scene(session: &PageSession, parts: Parts) -> Scene {
     if matches!(stage.geometry.arrangement, Arrangement::Pair(..)) {
         (scene.callouts, scene.clients, scene.faces) = Default::default();
     }
+    make_room(session, &mut scene);
     for node in session.course.possible_winners(session.run()) {
         if let Some(face) = scene.faces.get_mut(node as usize) {
             face.tag = Some(TagText::new("could win", Tone::Good));
@@ -75,6 +77,23 @@ pub fn scene(session: &PageSession, parts: Parts) -> Scene {
     }
     focus(&moment, &mut scene);
     scene
+}
+
+/// Removes the callouts that would stand where messages wait. The logs show what a server counts, and a client's message
+/// says what it asks.
+fn make_room(session: &PageSession, Scene { geometry, callouts, clients, .. }: &mut Scene) {
+    let world = session.world();
+    for flight in world.flights().filter(|_| world.waits()) {
+        callouts.retain(|_| !geometry.is_narrow());
+        if let Some((RouteEnd::Client(position), server) | (server, RouteEnd::Client(position))) =
+            ends(world, geometry, &flight.from, &flight.to)
+        {
+            callouts.retain(|it| it.owner != server || it.is_wrong);
+            if let Some(client) = clients.get_mut(position as usize) {
+                client.callout.take_if(|it| !it.is_wrong);
+            }
+        }
+    }
 }
 
 /// Returns a number that changes whenever time alone may have changed the scene: all the time while the bar of a lease

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use mini_raft_core::raft::{EntryId, NodeId, Term};
 use mini_raft_core::sim::InitialError;
 use mini_raft_course::typed_logs::{
-    BrokenRule, CommandConflict, Election, Existence, Fate, LeaderConflict, LostElection, Outlook, STEPS_MAX,
-    Server, Threat, TypedLogs,
+    BrokenRule, CommandConflict, Election, Existence, Fate, LeaderConflict, LostCommand, LostElection,
+    Outlook, STEPS_MAX, Server, Threat, TypedLogs,
 };
 use mini_raft_course::what_if::ballot::{Ballot, Eligibility};
 use mini_raft_course::what_if::repair::Back;
@@ -29,6 +29,24 @@ pub const EXAMPLES: [(&str, &str); 3] = [
     ("Figure 8", "S1: 1 2 4\nS2: 1 2\nS3: 1 2\nS4: 1\nS5: 1 3\n"),
     ("Impossible logs", "S1 has 1 2, S2 has 1 3, and S3 has 1 4.\n"),
 ];
+
+/// Says why a run cannot keep these commands.
+pub(super) fn lost_commands(lost: &[LostCommand]) -> Vec<String> {
+    let (mut sentences, mut others) = (Vec::new(), Vec::new());
+    for command in lost {
+        match command {
+            LostCommand::BeginsTerm(EntryId { term, index }, command) => sentences.push(format!(
+                "In the run, entry {index} is empty instead of “{command}”, because the leader of term {term} must begin with an empty entry (§8)."
+            )),
+            LostCommand::NoAssignment(command) => others.push(format!("“{command}”")),
+        }
+    }
+    if !others.is_empty() {
+        sentences
+            .push(format!("The run replaces {}: it keeps only commands such as x=3.", others.join(", ")));
+    }
+    sentences
+}
 
 pub(super) fn grid_note(first_index: Option<u64>) -> String {
     match first_index.filter(|first| *first != 1) {

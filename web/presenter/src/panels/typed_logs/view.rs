@@ -132,7 +132,10 @@ pub fn typed_view(text: &str) -> Result<TypedView, String> {
     }
     if let Some(outlook) = outlook {
         view.election = strings::election(logs.servers.len());
-        view.start = names.start(&existence);
+        let run = if reading.commands.is_empty() { None } else { logs.by_hand() };
+        let lost = run.map(|mut run| reading.put_commands_into(&mut run)).unwrap_or_default();
+        let notes = [names.start(&existence)].into_iter().chain(strings::lost_commands(&lost));
+        view.start = notes.filter(|note| !note.is_empty()).collect::<Vec<_>>().join(" ");
         view.safety = names.safety(&outlook);
         let candidates = outlook.ballots.iter().map(|ballot| {
             let later = outlook.wins_once_back.iter().find(|(_, later)| later.node == ballot.node);
@@ -154,12 +157,14 @@ pub fn typed_view(text: &str) -> Result<TypedView, String> {
 
 /// Returns the scenario for the logs of a text, if there is one.
 pub fn scenario(text: &str, start: Start) -> Option<Scenario> {
-    let logs = TypedLogs::read(text).ok()?.logs;
-    match (start, logs.existence()) {
-        (Start::Logs, _) => logs.by_hand(),
+    let reading = TypedLogs::read(text).ok()?;
+    let mut scenario = match (start, reading.logs.existence()) {
+        (Start::Logs, _) => reading.logs.by_hand(),
         (Start::Empty, Existence::Yes(history)) => history.scenario(),
         (Start::Empty, _) => None,
-    }
+    }?;
+    reading.put_commands_into(&mut scenario);
+    Some(scenario)
 }
 
 fn rows(logs: &TypedLogs, existence: &Existence, outlook: Option<&Outlook>) -> Vec<RowView> {

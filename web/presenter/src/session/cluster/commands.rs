@@ -21,7 +21,9 @@ pub(in crate::session) fn commands(msg: &ClusterMsg, world: &World) -> Vec<Comma
         ClusterMsg::Restart(node) => one(Command::Restart { node: target(node) }),
         ClusterMsg::Pause(node) => one(Command::Pause { node: target(node) }),
         ClusterMsg::Resume(node) => one(Command::Resume { node: target(node) }),
-        ClusterMsg::TimeOut(node) => one(Command::Timeout { node: target(node) }),
+        ClusterMsg::TimeOut(node) | ClusterMsg::Elect(node) | ClusterMsg::Heartbeat(node) => {
+            one(Command::Timeout { node: target(node) })
+        }
         ClusterMsg::TransferTo(node) => one(Command::Transfer { to: target(node) }),
         ClusterMsg::TakeSnapshot(node) => one(Command::Snapshot { node: target(node) }),
         ClusterMsg::WipeDisk(node) => one(Command::Wipe { node: target(node) }),

@@ -5,6 +5,7 @@ use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::authoring::{LessonForm, Outline, Suggestions};
 
 use super::answers::in_words;
+use crate::panels::by_hand::made::Made;
 use crate::panels::by_hand::strings;
 use crate::session::run::ActiveRun;
 use crate::text;
@@ -16,7 +17,7 @@ pub fn lesson_suggestions(run: &ActiveRun) -> Suggestions {
     let moves = run.moves();
     let steps = run.timeline().journal().iter().rev().zip(offered.steps.drain(..).rev()).rev();
     let words = steps.filter_map(|(step, words)| match moves.iter().find(|it| it[0].0 == step.0) {
-        Some(it) => std::ptr::eq(step, &it[0]).then(|| strings::name(&step.1)),
+        Some(it) => std::ptr::eq(step, &it[0]).then(|| strings::name(Made::of(it))),
         None => Some(words),
     });
     Suggestions { steps: words.collect(), ..offered }

@@ -2,9 +2,9 @@
 
 mod worker_protocol;
 
-use mini_raft_core::odds::Awaited;
+use mini_raft_core::odds::{Awaited, commands_of_future};
 use mini_raft_core::raft::{Index, NodeId};
-use mini_raft_core::sim::{Command, Machine, World};
+use mini_raft_core::sim::{Machine, World};
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::{BranchId, Timeline};
 use mini_raft_course::what_if::logs::running;
@@ -97,10 +97,8 @@ impl OddsState {
     fn open_future(&self, seed: u64, player: &mut Player) {
         let Some((past, branch)) = self.origin.clone() else { return };
         player.set_playing(false);
-        match player
-            .run
-            .edit(|branches, events| branches.act_in(past, branch, &[Command::Chance { seed }], events))
-        {
+        let commands = commands_of_future(past.present().world(), seed);
+        match player.run.edit(|branches, events| branches.act_in(past, branch, &commands, events)) {
             Ok(()) => {
                 player.enter_other_past(player.run.last_command_at());
                 player.set_playing(true);

@@ -21,6 +21,9 @@ impl Player {
         if self.run.is_by_hand() {
             return Some(self.run.end_of_move());
         }
+        if let Some(resumed) = self.run.moves().get(self.run.moves_begun()) {
+            return Some(resumed[0].0);
+        }
         let (now, seen) = (self.run.now(), &self.key_moments.seen);
         // The comparison with the scenario is the expensive part, so only the next moment is compared.
         let moments = self.run.scenario.key_moments.iter().map(|moment| moment.at);

@@ -5,7 +5,7 @@
 
 use mini_raft_core::kv::KvCommand;
 use mini_raft_core::raft::{Body, Entry, Node, Payload, RoleName, Switchable};
-use mini_raft_core::sim::{Client, Flight, NetworkPayload, World};
+use mini_raft_core::sim::{Client, DropReason, Flight, NetworkPayload, World};
 use mini_raft_core::time::Micros;
 use mini_raft_course::moves::by_hand::LATENCY;
 use mini_raft_course::what_if::reach::are_connected;
@@ -44,10 +44,8 @@ const LAST_MESSAGES: f64 = 3.0;
 impl Player {
     /// Plays a frame of a run that consists of moves, and pauses at `end`. Only messages that arrive take time.
     pub(in crate::session) fn play_moves(&mut self, end: Micros, wall_ms: f64) {
-        while self.is_playing()
-            && self.run.now() < end
-            && self.run.world().flights().all(|it| it.lost.is_some())
-        {
+        let is_still = |world: &World| !world.flights().any(|it| flies_in_move(world, it));
+        while self.is_playing() && self.run.now() < end && is_still(self.run.world()) {
             self.play_to(self.run.present().next_at().map_or(end, |next| next.min(end)));
         }
         let messages = (end - self.run.now()).0 as f64 / LATENCY.0 as f64;
@@ -60,6 +58,12 @@ impl Player {
             self.pause_at_key_moment();
         }
     }
+}
+
+/// Whether a message of a run by hand is seen to fly. A large move loses all that does not belong to it, which would
+/// distract from it.
+pub(super) fn flies_in_move(world: &World, flight: &Flight) -> bool {
+    !flight.held() && flight.lost.is_none_or(|(_, why)| why == DropReason::Cut && world.waits())
 }
 
 /// Returns the pace at the present moment.

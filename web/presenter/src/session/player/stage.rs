@@ -5,6 +5,7 @@ use mini_raft_core::sim::{Event, World};
 use mini_raft_course::moves::by_hand::is_for_moves;
 
 use super::fading_messages::FadingMessages;
+use super::pace::flies_in_move;
 use crate::model::arrangement::Arrangement;
 use crate::model::{Geometry, MessageStyle, PlacedFlight, message_style, place_flights};
 use crate::session::ActiveRun;
@@ -117,8 +118,7 @@ impl StageLayout {
         self.placed.clear();
         place_flights(world, &self.geometry, &mut self.placed);
         if is_for_moves(world) {
-            // All that does not belong to a move is lost, and would distract from it.
-            self.placed.retain(|it| world.flight(it.id).is_some_and(|flight| flight.lost.is_none()));
+            self.placed.retain(|it| world.flight(it.id).is_some_and(|flight| flies_in_move(world, flight)));
             self.clear_fading();
         }
         self.fading.place(world, &self.geometry, &mut self.placed);

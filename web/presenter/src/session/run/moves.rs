@@ -41,17 +41,22 @@ impl ActiveRun {
         self
     }
 
-    /// Whether the run waits after each move: it began so, and nobody has let it run before the present moment.
+    /// Whether the run waits after each move: it began so, and is not being let run.
     pub fn is_by_hand(&self) -> bool {
         self.began_by_hand && by_hand::is_for_moves(self.world())
     }
 
-    /// The past and future moves. Letting it run is the last.
+    /// The past and future moves. What is done while it runs is no move.
     pub fn moves(&self) -> Vec<&MoveSteps> {
         let journal = if self.began_by_hand { self.timeline().journal() } else { &[] };
         let own = &journal[journal.partition_point(|(at, _)| *at <= self.earliest)..];
-        let end = own.iter().position(|(_, it)| *it == by_hand::let_it_run()).map_or(own.len(), |at| at + 1);
-        own[..end].chunk_by(|one, next| one.0 == next.0).collect()
+        let mut runs = false;
+        let is_move = |steps: &&MoveSteps| {
+            let is_move = !runs || steps[0].1 == by_hand::WAIT;
+            runs = !is_move || steps.iter().any(|(_, it)| *it == by_hand::let_it_run());
+            is_move
+        };
+        own.chunk_by(|one, next| one.0 == next.0).filter(is_move).collect()
     }
 
     /// The number of moves that have begun.

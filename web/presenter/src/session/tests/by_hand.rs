@@ -20,21 +20,21 @@ use crate::panels::typed_logs::strings::EXAMPLES;
 use crate::panels::typed_logs::view::{Start, scenario, typed_view};
 
 /// Figure 8 up to (c).
-const TO_C: &str = "lead 1, copy 2 2, crash 1, lead 5, crash 5, restart 1, lead 1, copy 3 2";
+pub(super) const TO_C: &str = "lead 1, copy 2 2, crash 1, lead 5, crash 5, restart 1, lead 1, copy 3 2";
 const AT_C: &str = "124/12/12/1/13";
 
-fn typed(text: &str) -> PageSession {
+pub(super) fn typed(text: &str) -> PageSession {
     opened(Msg::OpenScenario(Box::new(scenario(text, Start::Logs).expect(text))))
 }
 
-fn opened(msg: impl Into<Msg>) -> PageSession {
+pub(super) fn opened(msg: impl Into<Msg>) -> PageSession {
     let mut session = session();
     session.update(msg);
     session
 }
 
 /// Makes moves without waiting between them. Servers count from 1, as in the paper.
-fn make(session: &mut PageSession, moves: &str) {
+pub(super) fn make(session: &mut PageSession, moves: &str) {
     for words in moves.split(", ") {
         let words: Vec<&str> = words.split(' ').collect();
         let number = |at: usize| words[at].parse::<u32>().expect("a number");
@@ -49,27 +49,27 @@ fn make(session: &mut PageSession, moves: &str) {
     wait(session);
 }
 
-fn wait(session: &mut PageSession) {
+pub(super) fn wait(session: &mut PageSession) {
     play_until(session, "the end of the move", |session| !session.player.is_playing());
 }
 
-fn after(session: &mut PageSession, msg: impl Into<Msg>) -> String {
+pub(super) fn after(session: &mut PageSession, msg: impl Into<Msg>) -> String {
     session.update(msg);
     wait(session);
     logs(session)
 }
 
-fn logs(session: &PageSession) -> String {
+pub(super) fn logs(session: &PageSession) -> String {
     let log =
         |it: &Machine| log_of(it).iter_from(Index(1)).map(|entry| entry.term.to_string()).collect::<String>();
     session.world().machines().iter().map(log).collect::<Vec<_>>().join("/")
 }
 
-fn caption(session: &PageSession) -> String {
+pub(super) fn caption(session: &PageSession) -> String {
     session.names().in_text(&by_hand_view(session).caption)
 }
 
-fn at_c() -> PageSession {
+pub(super) fn at_c() -> PageSession {
     let mut session = opened(ByHandMsg::Begin);
     make(&mut session, TO_C);
     session
@@ -300,7 +300,7 @@ fn a_server_shows_only_a_value_that_an_entry_shows() {
     };
     let mut session = typed("1/1/1");
     make(&mut session, "lead 1, copy 2 2");
-    after(&mut session, ByHandMsg::Make(Move::Append { leader: NodeId(0), op: None }));
+    after(&mut session, ByHandMsg::Make(Move::Append { leader: NodeId(0) }));
     assert_eq!(values(&session), ["–", "–"]);
     make(&mut session, "copy 2 3");
     assert_eq!(values(&session), ["3", "–"]);

@@ -1,0 +1,94 @@
+//! The small moves: a timer runs out, a client asks, or a waiting message is delivered, lost or duplicated.
+
+use mini_raft_protocol::NodeId;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::cluster::command::MessageFilter;
+use mini_raft_sim::cluster::event::MessageKind;
+use mini_raft_sim::cluster::{Client, Command, Endpoint, EventKind, World};
+use mini_raft_sim::kv::Op;
+use mini_raft_sim::scenario::limits;
+
+use super::by_hand::{GAP, next_rest};
+use super::election::leads;
+use super::rehearsal::RESTART_TIMERS;
+use super::{Refusal, idle_client};
+use crate::trial::{Trial, only};
+
+/// A move after which the messages that it causes wait. A message is named by its id.
+#[derive(Clone, Debug, PartialEq)]
+pub enum SmallMove {
+    /// The server asks for votes in a new term. If it leads, it sends its heartbeats.
+    TimeOut(NodeId),
+    /// A client sends this request. If one is still waiting for the answer to it, that client sends it again.
+    Ask {
+        to: NodeId,
+        op: Op,
+    },
+    Deliver(u64),
+    Lose(u64),
+    Duplicate(u64),
+    /// All messages arrive, and all that they cause, until none waits.
+    DeliverAll,
+}
+
+impl Trial {
+    pub(super) fn make_small(&mut self, wanted: &SmallMove) -> Result<(), Refusal> {
+        let world = self.run.world();
+        let commands = match *wanted {
+            SmallMove::TimeOut(node) if leads(world, node) => vec![Command::Timeout { node: node.into() }],
+            // The second command has no effect while timers wait. It tells this move from a heartbeat in the journal.
+            SmallMove::TimeOut(node) => vec![Command::Timeout { node: node.into() }, RESTART_TIMERS],
+            SmallMove::Ask { to, ref op } => {
+                let asks = |client: &&Client| client.operation().is_some_and(|it| it.op == *op);
+                let client =
+                    world.clients().find(asks).map_or_else(|| idle_client(world), |it| it.id().clone());
+                vec![Command::Request { client, op: op.clone(), to: to.into(), once: false }]
+            }
+            SmallMove::Deliver(id) => vec![Command::Release(waiting(world, id)?)],
+            SmallMove::Lose(id) => vec![Command::Drop(waiting(world, id)?)],
+            SmallMove::Duplicate(id) => vec![Command::Duplicate(waiting(world, id)?)],
+            SmallMove::DeliverAll => self.deliver_all()?,
+        };
+        self.give(commands)
+    }
+
+    /// Gives these commands at one moment, and waits until the world is at rest. After a refusal, nothing has changed.
+    pub(super) fn give(&mut self, commands: Vec<Command>) -> Result<(), Refusal> {
+        self.run.clone().act(&commands, &mut Vec::new()).map_err(Refusal::Impossible)?;
+        self.advance(GAP);
+        self.try_all(commands);
+        self.advance(next_rest(&self.run) - self.run.now());
+        Ok(())
+    }
+
+    /// Counts in a copy of the run how many messages must be let through.
+    fn deliver_all(&self) -> Result<Vec<Command>, Refusal> {
+        let count = self.run.world().flights().filter(|flight| flight.held()).count() as u32;
+        if count == 0 {
+            return Err(Refusal::NotWaiting);
+        }
+        let release = Command::Release(MessageFilter { count, ..MessageFilter::UNLIMITED });
+        let mut rehearsal = Trial::new(self.run.clone());
+        rehearsal.give(vec![let_through(None, limits::COUNT as u32), release.clone()])?;
+        let sent =
+            rehearsal.events.iter().filter(|it| matches!(it.kind, EventKind::Send { .. })).count() as u64;
+        match sent {
+            0 => Ok(vec![release]),
+            1..=limits::COUNT => Ok(vec![let_through(None, sent as u32), release]),
+            _ => Err(Refusal::TooLong),
+        }
+    }
+}
+
+/// Returns the command that spares the next messages from waiting.
+pub(super) fn let_through(kind: Option<MessageKind>, count: u32) -> Command {
+    Command::Delay { filter: MessageFilter { kind, count, ..MessageFilter::UNLIMITED }, by: Micros::ZERO }
+}
+
+/// Selects a waiting message by its id. The other fields tell a reader of the steps which one that is.
+fn waiting(world: &World, id: u64) -> Result<MessageFilter, Refusal> {
+    let flight = world.flight(id).filter(|flight| flight.held()).ok_or(Refusal::NotWaiting)?;
+    let server = |end: &Endpoint| if let Endpoint::Node(node) = end { Some((*node).into()) } else { None };
+    let (kind, from, to) = (Some(flight.payload.kind()), server(&flight.from), server(&flight.to));
+    Ok(MessageFilter { kind, from, to, ..only(flight) })
+}

@@ -1,0 +1,75 @@
+//! Tells from the steps of a move which move it is, so that links and files need not store that.
+
+use mini_raft_core::sim::command::MessageFilter;
+use mini_raft_core::sim::event::MessageKind;
+use mini_raft_core::sim::{Command, Target};
+use mini_raft_core::time::Micros;
+use mini_raft_course::moves::by_hand::{WAIT, let_it_run};
+
+/// A move that was made.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum Made<'a> {
+    Elect(Target),
+    Append(Target),
+    Copy {
+        from: Target,
+        to: Target,
+    },
+    TimeOut(Target),
+    Heartbeat(Target),
+    Ask(&'a Command),
+    Deliver(&'a MessageFilter),
+    Lose(&'a MessageFilter),
+    Duplicate(&'a MessageFilter),
+    DeliverAll,
+    /// The run goes on by itself.
+    LetRun,
+    /// It goes on by moves again.
+    Resume,
+    /// Its first command.
+    Fault(&'a Command),
+}
+
+impl Made<'_> {
+    /// `steps` is not empty.
+    pub(crate) fn of(steps: &[(Micros, Command)]) -> Made<'_> {
+        let commands = || steps.iter().map(|(_, command)| command);
+        let copy = commands().find_map(|command| match command {
+            Command::Delay { filter, .. } if filter.kind == Some(MessageKind::AppendEntries) => {
+                Some(Made::Copy { from: filter.from?, to: filter.to? })
+            }
+            _ => None,
+        });
+        let is_large = commands().any(steers);
+        let main = commands().find(|it| is_main(it)).unwrap_or(&steps[0].1);
+        copy.unwrap_or_else(|| match main {
+            _ if commands().any(|it| *it == let_it_run()) => Made::LetRun,
+            Command::Timeout { node } if is_large => Made::Elect(*node),
+            Command::Timeout { node } if commands().next_back() == Some(main) => Made::Heartbeat(*node),
+            Command::Timeout { node } => Made::TimeOut(*node),
+            Command::Request { to, once: true, .. } => Made::Append(*to),
+            Command::Request { .. } => Made::Ask(main),
+            Command::Release(filter) if filter.id.is_some() => Made::Deliver(filter),
+            Command::Release(_) => Made::DeliverAll,
+            Command::Drop(filter) if filter.id.is_some() => Made::Lose(filter),
+            Command::Duplicate(filter) => Made::Duplicate(filter),
+            Command::Network { .. } => Made::Resume,
+            _ => Made::Fault(main),
+        })
+    }
+
+    /// Whether it is about one timer or one message.
+    pub(crate) fn is_small(self) -> bool {
+        use Made::{Ask, Deliver, Duplicate, Heartbeat, Lose, TimeOut};
+        matches!(self, TimeOut(_) | Heartbeat(_) | Ask(_) | Deliver(_) | Lose(_) | Duplicate(_))
+    }
+}
+
+/// Whether a command is what the teacher has asked for. The others only decide which messages arrive.
+pub(crate) fn is_main(command: &Command) -> bool {
+    *command != WAIT && !steers(command)
+}
+
+fn steers(command: &Command) -> bool {
+    matches!(command, Command::Delay { .. } | Command::Drop(MessageFilter { id: None, .. }))
+}

@@ -1,0 +1,329 @@
+//! Lectures that go message by message, given with what the page offers: menus, waiting messages and buttons.
+
+use mini_raft_core::raft::RoleName;
+use mini_raft_course::authoring::LessonForm;
+use mini_raft_course::moves::by_hand::{GAP, next_rest};
+use mini_raft_course::moves::{Move, SmallMove};
+use mini_raft_course::parts::Parts;
+use mini_raft_course::what_if::logs::log_of;
+
+use super::by_hand::{TO_C, after, at_c, caption, logs, make, opened, typed, wait};
+use super::*;
+use crate::model::{Geometry, RouteEnd};
+use crate::msg::{BranchMsg, ByHandMsg, ShareMsg};
+use crate::panels::by_hand::view::by_hand_view;
+use crate::panels::handout::slides::slides;
+use crate::panels::stage::waiting::{stacks, waiting_links};
+use crate::panels::typed_logs::view::typed_view;
+use crate::text::labels::entry_words;
+
+/// Chooses an item in the menu of a server, which counts from 1.
+fn choose(session: &mut PageSession, server: u32, name: &str) {
+    session.update(SelectionMsg::Select(Selection::Node(server - 1)));
+    let items = session.menu().expect("it is open").items;
+    let item = items.into_iter().find(|it| it.name == name && it.enabled).expect(name);
+    after(session, item.msg);
+}
+
+/// Returns the messages that wait on a link, the oldest first.
+fn waiting(session: &PageSession, link: &str) -> Vec<u64> {
+    let on_link = waiting_links(session).into_iter().filter(|it| it.name == link);
+    on_link.flat_map(|it| it.messages).map(|it| it.id).collect()
+}
+
+/// Delivers the latest message of each of these links. Returns the last caption.
+fn deliver(session: &mut PageSession, links: &str) -> String {
+    for link in links.split(", ") {
+        let id = waiting(session, link).pop().expect(link);
+        after(session, ClusterMsg::Release(id));
+    }
+    caption(session)
+}
+
+fn deliver_all(session: &mut PageSession) -> String {
+    after(session, ByHandMsg::Make(Move::Small(SmallMove::DeliverAll)));
+    assert_eq!(session.world().flights().count(), 0);
+    caption(session)
+}
+
+fn signs(session: &PageSession) -> String {
+    by_hand_view(session).checked.expect("a delivery").lines.iter().map(|line| line.sign.words()[1]).collect()
+}
+
+fn marks(session: &PageSession) -> String {
+    let marks = by_hand_view(session).marks.into_iter().map(|it| format!("{} {}", NodeId(it.node), it.words));
+    session.names().in_text(&marks.collect::<Vec<_>>().join(", "))
+}
+
+fn role(session: &PageSession, server: u32) -> (RoleName, u64) {
+    let node = session.account().node(NodeId(server - 1)).expect("it runs");
+    (node.role(), node.current_term().0)
+}
+
+fn split_vote() -> PageSession {
+    let mut session = opened(ByHandMsg::Begin);
+    make(&mut session, "crash 5");
+    choose(&mut session, 1, "Time out");
+    choose(&mut session, 3, "Time out");
+    assert_eq!(deliver(&mut session, "S1 → S2, S3 → S4"), "S4 votes for S3 in term 2.");
+    assert_eq!(deliver(&mut session, "S3 → S2"), "S2 refuses S3: it has already voted for S1 in term 2.");
+    session
+}
+
+#[test]
+fn two_candidates_split_the_votes_and_one_wins_the_next_term() {
+    let mut session = split_vote();
+    assert_eq!(signs(&session), "✓✕–");
+    assert_eq!(
+        marks(&session),
+        "S1 voted for S1 in t2, S2 voted for S1 in t2, S3 voted for S3 in t2, S4 voted for S3 in t2, S5 no vote in t1"
+    );
+    assert_eq!(deliver_all(&mut session), "All messages have arrived, and nobody leads.");
+    choose(&mut session, 3, "Time out");
+    assert_eq!(deliver_all(&mut session), "All messages have arrived. S3 leads term 3.");
+}
+
+#[test]
+fn a_follower_that_was_cut_off_unseats_the_leader_but_cannot_win() {
+    let mut session = opened(ByHandMsg::Begin);
+    choose(&mut session, 5, "Isolate");
+    choose(&mut session, 1, "Time out");
+    deliver_all(&mut session);
+    (0..3).for_each(|_| choose(&mut session, 5, "Time out"));
+    assert_eq!((role(&session, 5), session.world().flights().count()), ((RoleName::Candidate, 4), 0));
+    after(&mut session, ClusterMsg::HealAll);
+    choose(&mut session, 5, "Time out");
+    assert_eq!(
+        deliver(&mut session, "S5 → S1"),
+        "S1 steps down for term 5, but refuses S5: its own log is more up-to-date."
+    );
+    assert_eq!(signs(&session), "✓✓✕");
+    assert_eq!(deliver_all(&mut session), "All messages have arrived, and nobody leads.");
+}
+
+#[test]
+fn a_new_leader_repairs_a_log_one_refusal_at_a_time() {
+    let mut session = typed("S1: 4 5 5\nS2: 4 6 6 6\nS3: 4 6 6 6");
+    choose(&mut session, 2, "Make it the leader");
+    choose(&mut session, 2, "Heartbeat");
+    assert_eq!(marks(&session), "S1 next_index 5, S3 next_index 5");
+    assert_eq!(deliver(&mut session, "S2 → S1"), "S1 refuses S2: it does not have entry 4 of term 6.");
+    assert_eq!(deliver(&mut session, "S1 → S2"), "S1 has refused, so S2 steps back to entry 4.");
+    assert_eq!(
+        deliver(&mut session, "S2 → S1, S1 → S2"),
+        "S2 has no entry of term 5, so it jumps over all that S1 has of it, to entry 2."
+    );
+    assert_eq!(marks(&session), "S1 next_index 2, S3 next_index 5");
+    assert_eq!(deliver(&mut session, "S2 → S1"), "S1 removes its entries 2 to 3, and takes entry 2 of S2.");
+    assert_eq!((signs(&session).as_str(), logs(&session).as_str()), ("✓✓✕✓✓", "46/46667/4666"));
+    deliver_all(&mut session);
+    assert_eq!(logs(&session), "46667/46667/46667");
+}
+
+/// Returns the run just after the late duplicate has arrived.
+fn late_duplicate(mut session: PageSession) -> PageSession {
+    make(&mut session, "lead 1");
+    choose(&mut session, 1, "Heartbeat");
+    let old = waiting(&session, "S1 → S2")[0];
+    after(&mut session, ClusterMsg::Duplicate(old));
+    deliver(&mut session, "S1 → S2");
+    after(&mut session, ByHandMsg::Make(Move::Append { leader: NodeId(0) }));
+    make(&mut session, "copy 2 3");
+    assert_eq!((logs(&session).as_str(), waiting(&session, "S1 → S2")), ("122/122/1/1/1", vec![old]));
+    deliver(&mut session, "S1 → S2");
+    session
+}
+
+fn without(rule: &str) -> PageSession {
+    let mut session = opened(ByHandMsg::Begin);
+    session.update(Msg::ApplySettings([session.settings.values.clone(), vec![rule.to_owned()]].concat()));
+    session
+}
+
+#[test]
+fn a_late_duplicate_cuts_nothing_off_unless_that_rule_is_left_out() {
+    let session = late_duplicate(opened(ByHandMsg::Begin));
+    assert_eq!(caption(&session), "S2 finds nothing new and no conflict, so it keeps entry 3.");
+    assert_eq!(logs(&session), "122/122/1/1/1");
+    let session = late_duplicate(without("matching-kept"));
+    assert_eq!((signs(&session).as_str(), logs(&session).as_str()), ("✓✓!✓✓", "122/12/1/1/1"));
+}
+
+#[test]
+fn an_old_leader_sends_a_heartbeat_is_refused_and_steps_down() {
+    let mut session = opened(ByHandMsg::Begin);
+    make(&mut session, "lead 1");
+    choose(&mut session, 1, "Isolate");
+    make(&mut session, "lead 2");
+    after(&mut session, ClusterMsg::HealAll);
+    choose(&mut session, 1, "Heartbeat");
+    assert_eq!(
+        deliver(&mut session, "S1 → S3"),
+        "S3 refuses S1: the message is of term 2, and it is in term 3."
+    );
+    assert_eq!((signs(&session).as_str(), role(&session, 1)), ("✕––––", (RoleName::Leader, 2)));
+    assert_eq!(deliver(&mut session, "S3 → S1"), "S1 learns from S3 of term 3, and steps down.");
+    assert_eq!(role(&session, 1), (RoleName::Follower, 3));
+}
+
+#[test]
+fn an_append_counts_once_although_its_client_asks_two_leaders() {
+    let mut session = opened(ByHandMsg::Begin);
+    make(&mut session, "lead 1");
+    let op = Op::Append { key: "k".into(), value: "a".into() };
+    after(&mut session, ClusterMsg::Request { op, to: None, once: false });
+    deliver(&mut session, "c1 → S1");
+    make(&mut session, "copy 2 3, copy 3 3");
+    let answer = waiting(&session, "S1 → c1")[0];
+    after(&mut session, ClusterMsg::Drop(answer));
+    make(&mut session, "crash 1, lead 2");
+    choose(&mut session, 2, "Ask again here");
+    assert_eq!(caption(&session), "The client c1 sends the same request again, to S2.");
+    deliver(&mut session, "c1 → S2");
+    make(&mut session, "copy 3 5, copy 4 5");
+    assert_eq!(by_hand_view(&session).hint, "Entry 5 repeats a request, so node-1 skips it: it counts once.");
+    deliver(&mut session, "S2 → c1");
+
+    after(&mut session, ClusterMsg::Request { op: Op::Get { key: "k".into() }, to: Some(2), once: false });
+    assert_eq!(deliver(&mut session, "c1 → S3"), "S3 asks S2 from which index it may read.");
+    deliver_all(&mut session);
+    let read = session.world().clients().next().and_then(|it| it.last()).map(|it| it.result.clone());
+    assert_eq!(read, Some(Ok(mini_raft_core::kv::Outcome::Value(Some("a".into())))));
+}
+
+#[test]
+fn links_undo_and_page_down_go_by_small_moves() {
+    let mut teacher = split_vote();
+    teacher.update(ShareMsg::Refresh);
+    let mut student = opened(Msg::OpenLink(teacher.share.fragment.clone()));
+    assert_eq!(
+        student.names().in_text(&by_hand_view(&student).moves.join(", ")),
+        "Start, S5 crashes, S1 times out, S3 times out, S1 asks S2, S3 asks S4, S3 asks S2"
+    );
+    student.update(ByHandMsg::GoTo(0));
+    (0..6).for_each(|_| _ = after(&mut student, PlaybackMsg::StepKeyMoment(Direction::Next)));
+    assert_eq!(by_hand_view(&student), by_hand_view(&teacher));
+    after(&mut teacher, BranchMsg::Undo);
+    assert_eq!(
+        (caption(&teacher).as_str(), waiting(&teacher, "S3 → S2").len()),
+        ("S4 votes for S3 in term 2.", 1)
+    );
+}
+
+#[test]
+fn a_lecture_goes_on_from_the_screen_after_it_was_let_run() {
+    for mut session in [split_vote(), at_c()] {
+        let before = session.run().moves().len();
+        session.update(ByHandMsg::LetItRun);
+        play_until(&mut session, "a leader at work", |it| {
+            it.world().committed().index.0 > 0 && it.world().flights().any(|flight| flight.lost.is_none())
+        });
+        session.update(ClusterMsg::Crash(3));
+        let on_screen = logs(&session);
+        assert_eq!(after(&mut session, ByHandMsg::Begin), on_screen);
+        assert!(by_hand_view(&session).can_deliver);
+        deliver_all(&mut session);
+        make(&mut session, "restart 4");
+        assert_eq!(
+            by_hand_view(&session).moves[before + 1..],
+            ["it runs", "by hand", "all arrive", "node-3 restarts"]
+        );
+        session.update(ShareMsg::Refresh);
+        assert_eq!(
+            by_hand_view(&opened(Msg::OpenLink(session.share.fragment.clone()))),
+            by_hand_view(&session)
+        );
+    }
+}
+
+#[test]
+fn no_client_gives_up_however_many_moves_are_made() {
+    let mut run = typed("1 (leader)/1/1").run().present().clone();
+    let mut make = |wanted: Move| {
+        let commands = wanted.commands(&run).expect("it is possible");
+        run.run_until(run.now() + GAP, &mut Vec::new());
+        run.act(&commands, &mut Vec::new()).expect("it was planned");
+        run.run_until(next_rest(&run), &mut Vec::new());
+    };
+    make(Move::Append { leader: NodeId(0) });
+    make(Move::Faults(vec![Command::Crash { node: NodeId(0).into() }]));
+    make(Move::Elect(NodeId(1)));
+    // While timers run, each copy waits for a heartbeat. So many would take longer than a client waits.
+    for index in 3..230 {
+        make(Move::Append { leader: NodeId(1) });
+        make(Move::Copy { to: NodeId(2), up_to: mini_raft_core::raft::Index(index) });
+    }
+    assert!(run.next_at().is_none() && run.world().clients().next().is_some_and(|it| it.last().is_none()));
+}
+
+#[test]
+fn figure_8_offers_the_move_after_which_the_leader_knows_of_three_copies() {
+    let mut broken = without("commit-only-current-term");
+    make(&mut broken, TO_C);
+    let linked = opened(Msg::OpenLink("#s=paper_figure8_e&t=118000".to_owned()));
+    let not_yet = "S1 knows of 3 copies of entry 2, and still does not commit it: it is of the old term 2.";
+    let too_early = "S1 knows of 3 copies of entry 2, and commits it. This rule is missing: A leader counts replicas \
+                     only of entries of its own term.";
+    for (mut session, expected) in [(at_c(), not_yet), (linked, not_yet), (broken, too_early)] {
+        let view = by_hand_view(&session);
+        assert_eq!(view.hint, "node-0 has not asked node-1 yet, so it knows of only 2 copies of entry 2.");
+        after(&mut session, ByHandMsg::Make(view.offer.expect("a move").1));
+        assert_eq!((caption(&session).as_str(), by_hand_view(&session).offer), (expected, None));
+    }
+}
+
+#[test]
+fn typed_commands_are_kept_or_the_dialog_says_why_not() {
+    let commands = |text| {
+        let session = typed(text);
+        let log = log_of(&session.world().machines()[0]);
+        log.iter_from(log.first_index()).map(|entry| entry_words(&entry.payload)).collect::<Vec<_>>()
+    };
+    let text = "S1 (leader, term 2): 1:x=3 2:y=1 2:z=7\nS2: 1:x=3\nS3: 1:x=3";
+    assert_eq!(commands(text), ["x = 3", "", "z = 7"]);
+    assert!(typed_view(text).expect(text).start.contains("entry 2 is empty instead of “y=1”"));
+    let text = "S1: 1:x=3 2:y=1 2:jmp\nS2: 1:x=3\nS3: 1";
+    assert_eq!(commands(text)[..2], ["x = 3", "y = 1"]);
+    assert!(typed_view(text).expect(text).start.starts_with("The run replaces “jmp”"));
+}
+
+#[test]
+fn figure_8_d_makes_a_lesson_with_a_goal_about_entries() {
+    let mut session = typed("S1: 1 2 4 (down)\nS2: 1 2\nS3: 1 2\nS4: 1\nS5: 1 3");
+    make(&mut session, "lead 5, copy 2 3, copy 3 3");
+    let goals = lesson_suggestions(session.run()).goals;
+    for name in ["entry 3 of term 5 is in 3 logs", "entry 2 of term 2 is in one log"] {
+        let goal = goals.iter().find(|it| it.name == name).expect(name).json.clone();
+        assert_eq!(lesson_draft(session.run(), &LessonForm { goal, ..LessonForm::sample() }).1, [""; 0]);
+    }
+}
+
+#[test]
+fn a_handout_has_a_slide_for_each_move() {
+    let session = split_vote();
+    let slides = slides(&session, Parts::ALL);
+    let waiting = slides.iter().map(|slide| slide.waiting.iter().map(|it| it.messages.len()).sum::<usize>());
+    assert_eq!(waiting.collect::<Vec<_>>(), [0, 0, 4, 8, 8, 8, 8]);
+    assert_eq!(slides[6].words, by_hand_view(&session));
+}
+
+#[test]
+fn twenty_waiting_messages_cover_neither_a_server_nor_each_other() {
+    for servers in [[1, 2, 3, 4, 5], [1, 1, 1, 1, 1], [1, 3, 1, 3, 4]] {
+        let mut session = opened(ByHandMsg::Begin);
+        servers.into_iter().for_each(|server| choose(&mut session, server, "Time out"));
+        for (width, height) in [(820.0, 440.0), (1150.0, 760.0)] {
+            session.update(Msg::StageSize { width, height });
+            wait(&mut session);
+            let geometry: &Geometry = &session.player.stage.geometry;
+            let stacks = stacks(&waiting_links(&session), geometry, &[]);
+            assert_eq!(stacks.iter().map(|it| it.link.messages.len()).sum::<usize>(), 20);
+            for (position, stack) in stacks.iter().enumerate() {
+                let is_clear =
+                    |node| stack.area.distance(geometry.node(node)) >= geometry.reach(RouteEnd::Node(node));
+                assert!((0..5).all(is_clear), "{} on {width}", stack.link.name);
+                assert!(stacks[..position].iter().all(|other| !other.area.overlaps(&stack.area)));
+            }
+        }
+    }
+}

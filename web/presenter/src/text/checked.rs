@@ -1,0 +1,348 @@
+//! What the receiver of a message has checked, line by line as in Figure 2, for a lecture and for *Be the server*.
+//!
+//! The facts of the core say where the receiver stopped. The values say whether a line holds. Where it went on although
+//! a line does not hold, the run leaves out a rule.
+
+use mini_raft_core::raft::{
+    AppendEntries, AppendOutcome, Body, EntryId, Fact, Index, NodeId, RoleName, VoteRefusal, VoteReply,
+};
+use mini_raft_course::decision::Delivery;
+
+use super::{entries, log_end, role};
+
+/// The checks of one receiver.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Checked {
+    pub title: String,
+    pub lines: Vec<Line>,
+    /// The position of the line that has decided.
+    pub deciding: usize,
+    /// What the receiver has done, and why, in a sentence or two.
+    pub outcome: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Line {
+    pub rule: &'static str,
+    /// What the receiver has compared. Empty if it did not get here.
+    pub values: String,
+    pub sign: Sign,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Sign {
+    Holds,
+    Fails,
+    /// It fails, but this run leaves out its rule.
+    LeftOut,
+    /// An earlier line has decided.
+    NotReached,
+}
+
+impl Sign {
+    /// Returns its name for styles, its picture, and its words for a screen reader.
+    pub fn words(self) -> [&'static str; 3] {
+        match self {
+            Sign::Holds => ["holds", "✓", "yes"],
+            Sign::Fails => ["fails", "✕", "no"],
+            Sign::LeftOut => ["left-out", "!", "no, but the rule is left out"],
+            Sign::NotReached => ["not-reached", "–", "not checked"],
+        }
+    }
+}
+
+impl Checked {
+    pub(crate) fn by(receiver: NodeId) -> Checked {
+        Checked { title: format!("What {receiver} checked"), ..Checked::default() }
+    }
+
+    /// Adds a line. `stop` is the outcome if the receiver has stopped here, because the line fails.
+    pub(crate) fn check(&mut self, rule: &'static str, holds: bool, values: String, stop: Option<String>) {
+        let (sign, values) = match &stop {
+            _ if !self.outcome.is_empty() => (Sign::NotReached, String::new()),
+            Some(_) => (Sign::Fails, values),
+            None if holds => (Sign::Holds, values),
+            None => (Sign::LeftOut, format!("{values} (rule left out)")),
+        };
+        self.lines.push(Line { rule, values, sign });
+        if let Some(outcome) = stop {
+            self.decide(self.lines.len() - 1, outcome);
+        }
+    }
+
+    /// Adds a line that no run leaves out.
+    fn require(&mut self, rule: &'static str, holds: bool, values: String, otherwise: String) {
+        self.check(rule, holds, values, (!holds).then_some(otherwise));
+    }
+
+    /// Sets the outcome, unless a line has failed.
+    pub(crate) fn decide(&mut self, line: usize, outcome: String) {
+        if self.outcome.is_empty() {
+            (self.deciding, self.outcome) = (line, outcome);
+        }
+    }
+}
+
+/// Returns the checks for a message. `None` if Figure 2 does not have it.
+pub fn checked(delivery: &Delivery) -> Option<Checked> {
+    let mut checked = Checked::by(delivery.message.to);
+    match &delivery.message.body {
+        Body::RequestVote(request) => vote_request(&mut checked, delivery, request.last_log),
+        Body::RequestVoteReply(reply) => vote_reply(&mut checked, delivery, reply),
+        Body::AppendEntries(request) => append_request(&mut checked, delivery, request),
+        Body::AppendEntriesReply(reply) => append_reply(&mut checked, delivery, reply.outcome),
+        _ => return None,
+    }
+    Some(checked)
+}
+
+fn term_of_request(
+    checked: &mut Checked,
+    Delivery { message, before, after, .. }: &Delivery,
+    is_refused: bool,
+) {
+    let (sender, receiver, theirs, ours) = (message.from, message.to, message.term, before.term);
+    let values = match theirs.cmp(&ours) {
+        std::cmp::Ordering::Less => format!("{theirs} < {ours}"),
+        _ if before.role != after.role => format!("{theirs} ≥ {ours}, so it becomes a follower"),
+        std::cmp::Ordering::Equal => format!("{theirs} = {ours}"),
+        std::cmp::Ordering::Greater => format!("{theirs} > {ours}, so it moves to term {theirs}"),
+    };
+    let refusal =
+        format!("{receiver} refuses {sender}: the message is of term {theirs}, and it is in term {ours}.");
+    checked.check("The term is not older", theirs >= ours, values, is_refused.then_some(refusal));
+}
+
+fn term_of_reply(checked: &mut Checked, Delivery { message, before, after, facts }: &Delivery) {
+    let (sender, receiver, theirs, ours) = (message.from, message.to, message.term, before.term);
+    let is_counted = facts.iter().any(|fact| matches!(fact, Fact::VoteCounted { .. }));
+    let (values, stop) = match theirs.cmp(&ours) {
+        std::cmp::Ordering::Equal => (format!("{theirs} = {ours}"), None),
+        std::cmp::Ordering::Less => (
+            format!("{theirs} < {ours}"),
+            (!is_counted)
+                .then(|| format!("{receiver} ignores this answer of term {theirs}: it is in term {ours}.")),
+        ),
+        std::cmp::Ordering::Greater => (
+            format!("{theirs} > {ours}"),
+            Some(match before.role {
+                _ if after.term == ours => {
+                    format!("{receiver} ignores the later term {theirs}: a rule is left out.")
+                }
+                RoleName::Leader => {
+                    format!("{receiver} learns from {sender} of term {theirs}, and steps down.")
+                }
+                _ => format!("{receiver} learns from {sender} of term {theirs}, and is a follower in it."),
+            }),
+        ),
+    };
+    checked.check("The answer is of its own term", theirs == ours, values, stop);
+}
+
+fn vote_request(checked: &mut Checked, delivery: &Delivery, theirs: EntryId) {
+    let Delivery { message, before, after, facts } = delivery;
+    let (candidate, voter, term, ours) = (message.from, message.to, message.term, before.last());
+    let refusal = facts.iter().find_map(|fact| match fact {
+        Fact::VoteRefused { why, .. } => Some(*why),
+        _ => None,
+    });
+    term_of_request(checked, delivery, matches!(refusal, Some(VoteRefusal::StaleTerm { .. })));
+
+    let vote = before.voted_for.filter(|_| before.term == term);
+    let values = match vote {
+        Some(vote) if vote == voter => "it voted for itself".to_owned(),
+        Some(vote) => format!("it voted for {vote}"),
+        None if refusal == Some(VoteRefusal::LostDisk) => "it lost its disk, and cannot know".to_owned(),
+        None => format!("its vote of term {term} is free"),
+    };
+    let stop = refusal.and_then(|why| match why {
+        VoteRefusal::LogNotUpToDate { .. } => None,
+        VoteRefusal::AlreadyVoted { voted_for } if voted_for == voter => {
+            Some(format!("{voter} refuses {candidate}: it has already voted for itself in term {term}."))
+        }
+        VoteRefusal::AlreadyVoted { voted_for } => {
+            Some(format!("{voter} refuses {candidate}: it has already voted for {voted_for} in term {term}."))
+        }
+        _ => Some(super::vote::refused(voter, &why)),
+    });
+    checked.check("It has not voted for another", vote.is_none_or(|it| it == candidate), values, stop);
+
+    let sign = ["<", "=", ">"][(theirs.cmp(&ours) as isize + 1) as usize];
+    let values = match theirs.term == ours.term {
+        true => format!("same last term, length {} {sign} {}", theirs.index, ours.index),
+        false => format!("last term {} {sign} {}", theirs.term, ours.term),
+    };
+    let is_unseated = before.role == RoleName::Leader && after.role != RoleName::Leader;
+    let stop = refusal.map(|_| match is_unseated {
+        true => format!(
+            "{voter} steps down for term {term}, but refuses {candidate}: its own log is more up-to-date."
+        ),
+        false => format!("{voter} refuses {candidate}: its own log is more up-to-date."),
+    });
+    checked.check("The log is at least as up-to-date", theirs >= ours, values, stop);
+    checked.decide(2, format!("{voter} votes for {candidate} in term {term}."));
+}
+
+fn vote_reply(checked: &mut Checked, delivery: &Delivery, reply: &VoteReply) {
+    let Delivery { message, before, after, facts } = delivery;
+    let (voter, candidate, term) = (message.from, message.to, before.term);
+    term_of_reply(checked, delivery);
+    let late = format!("{candidate} is no candidate any more, so the answer of {voter} changes nothing.");
+    let is_candidate = before.role == RoleName::Candidate;
+    checked.require("It is still a candidate", is_candidate, format!("it is {}", role(before.role)), late);
+
+    let count = facts.iter().find_map(|fact| match fact {
+        Fact::VoteCounted { votes, needed, .. } => Some((*votes, *needed)),
+        _ => None,
+    });
+    let (values, otherwise) = match reply.vote_granted {
+        false => (format!("{voter} says no"), format!("{candidate} does not get the vote of {voter}.")),
+        true if count.is_some() => (format!("{voter} says yes"), String::new()),
+        true => (
+            format!("{voter} is counted already"),
+            format!("{candidate} counts the vote of {voter} only once."),
+        ),
+    };
+    checked.require("It gets a new vote", count.is_some(), values, otherwise);
+
+    let ((votes, needed), majority) = (count.unwrap_or_default(), before.majority);
+    let stop = (after.role != RoleName::Leader)
+        .then(|| format!("{candidate} counts the vote of {voter}. It has {votes}, and needs {needed}."));
+    let values = format!("it has {votes}, and needs {majority}");
+    checked.check("A majority has voted for it", votes as usize >= majority, values, stop);
+    checked.decide(3, format!("{candidate} has {votes} votes, and leads term {term}."));
+}
+
+fn append_request(checked: &mut Checked, delivery: &Delivery, request: &AppendEntries) {
+    let Delivery { message, before, after, facts } = delivery;
+    let (leader, follower, previous) = (message.from, message.to, request.prev_log);
+    let is_accepted = facts.iter().any(|fact| matches!(fact, Fact::AppendAccepted { .. }));
+    let is_refused = facts.iter().any(|fact| matches!(fact, Fact::AppendRefused { .. }));
+    term_of_request(checked, delivery, message.term < before.term && !is_accepted && !is_refused);
+
+    let own = |index: Index| before.log.iter().find(|entry| entry.index == index).copied();
+    let differs = |ours: EntryId, theirs: EntryId| {
+        format!("its entry {} is t{}, not t{}", ours.index, ours.term, theirs.term)
+    };
+    let matches = previous.index <= before.snapshot.index || own(previous.index) == Some(previous);
+    let values = match own(previous.index) {
+        _ if previous.index == Index::ZERO => "every log fits at its start".to_owned(),
+        _ if matches => format!("both have entry {} of t{}", previous.index, previous.term),
+        Some(ours) => differs(ours, previous),
+        None => format!("it has no entry {}", previous.index),
+    };
+    let stop =
+        is_refused.then(|| format!("{follower} refuses {leader}: it does not have {}.", log_end(previous)));
+    checked.check("The entry before matches", matches, values, stop);
+    if !is_accepted {
+        // It leads this term too, or would have to remove a committed entry.
+        checked.decide(
+            1,
+            format!("{follower} ignores {leader}: with all rules of Raft, no such message exists."),
+        );
+    }
+
+    let sent = || request.entries.iter().map(|entry| entry.id());
+    let conflict = sent().find_map(|theirs| Some((own(theirs.index).filter(|it| *it != theirs)?, theirs)));
+    let removed = before.log.iter().find(|entry| !after.log.contains(entry));
+    let removed = removed.map(|first| entries(first.index, before.last().index));
+    let values = match (conflict, &removed) {
+        (Some((ours, theirs)), _) => differs(ours, theirs),
+        (None, Some(removed)) => format!("none does, but it removes {removed}"),
+        (None, None) => "it removes nothing".to_owned(),
+    };
+    checked.check("No entry conflicts", conflict.is_none() && removed.is_none(), values.clone(), None);
+    if let Some(line) = checked.lines.last_mut().filter(|_| conflict.is_some() && removed.is_some()) {
+        // Unlike other lines that fail, this one lets the follower go on.
+        (line.sign, line.values) = (Sign::Fails, values);
+    }
+
+    let new: Vec<EntryId> = sent().filter(|it| !before.log.contains(it) && after.log.contains(it)).collect();
+    let new = new.first().zip(new.last()).map(|(first, last)| entries(first.index, last.index));
+    checked.check("It appends what is new", true, new.clone().unwrap_or("nothing".to_owned()), None);
+    let (was, is) = (before.commit_index, after.commit_index);
+    let values = if is > was { format!("{was} → {is}") } else { format!("it stays {is}") };
+    checked.check("Its commit index follows", true, values, None);
+
+    let (end, last) = (previous.index.plus(request.entries.len() as u64), before.last().index);
+    let (line, outcome) = match (removed, new) {
+        (Some(removed), Some(new)) => {
+            (2, format!("{follower} removes its {removed}, and takes {new} of {leader}."))
+        }
+        (Some(removed), None) => (2, format!("{follower} removes its {removed}.")),
+        (None, Some(new)) => (3, format!("{follower} accepts {new} from {leader}.")),
+        _ if request.entries.is_empty() => (1, format!("{follower} accepts the heartbeat of {leader}.")),
+        _ if end < last => (
+            2,
+            format!(
+                "{follower} finds nothing new and no conflict, so it keeps {}.",
+                entries(end.next(), last)
+            ),
+        ),
+        _ => (3, format!("{follower} finds nothing new in the message of {leader}, and accepts it.")),
+    };
+    checked.decide(line, outcome);
+}
+
+fn append_reply(checked: &mut Checked, delivery: &Delivery, outcome: AppendOutcome) {
+    let Delivery { message, before, after, facts } = delivery;
+    let (follower, leader) = (message.from, message.to);
+    term_of_reply(checked, delivery);
+    let late = format!("{leader} does not lead, so the answer of {follower} changes nothing.");
+    let leads = before.role == RoleName::Leader;
+    checked.require("It still leads", leads, format!("it is {}", role(before.role)), late);
+
+    let (values, stop) = facts.iter().find_map(|fact| progress(delivery, fact)).unwrap_or_else(|| {
+        let values = match outcome {
+            AppendOutcome::Success { match_index } => format!("it knew of index {match_index} already"),
+            AppendOutcome::Failure { .. } => "it refuses an earlier message".to_owned(),
+        };
+        (values, Some(format!("{leader} learns nothing new from this answer of {follower}.")))
+    });
+    checked.check("The follower has more", true, values, stop);
+
+    let (committed, is) = (before.commit_index, after.commit_index);
+    let old = facts.iter().find_map(|fact| match fact {
+        Fact::OldTermNotCounted { entry, .. } => Some(entry.index),
+        _ => None,
+    });
+    let confirmed = after.matches.iter().find(|it| it.0 == follower).map(|it| it.1).unwrap_or_default();
+    let index = old.unwrap_or(if is > committed { is } else { confirmed });
+    let (copies, majority) = (1 + after.matches.iter().filter(|it| it.1 >= index).count(), before.majority);
+    let values = match index <= committed {
+        true => format!("entry {index} is committed already"),
+        false => format!("entry {index} on {copies} of {}", after.matches.len() + 1),
+    };
+    let stop = (old.is_none() && is == committed)
+        .then(|| format!("{leader} learns that {follower} has its log up to entry {index}."));
+    checked.check("A majority has a new entry", copies >= majority, values, stop);
+
+    let term = before.log.iter().find(|it| it.index == index).map(|it| it.term).unwrap_or_default();
+    let values = format!("t{term} {} t{}", if term == before.term { '=' } else { '≠' }, before.term);
+    let stop = old.map(|_| super::entry::not_counted(leader, EntryId { term, index }, copies));
+    checked.check("That entry is of its own term", term == before.term, values, stop);
+    checked.decide(4, format!("{leader} knows of {copies} copies of entry {index}, and commits it."));
+}
+
+/// Returns the values with which a leader updates what it knows of a follower, and after a refusal the outcome.
+fn progress(Delivery { message, before, .. }: &Delivery, fact: &Fact) -> Option<(String, Option<String>)> {
+    let leader = message.to;
+    let (follower, from, to, conflict_term) = match *fact {
+        Fact::MatchAdvanced { from, to, .. } => return Some((format!("match_index {from} → {to}"), None)),
+        Fact::NextIndexBacked { follower, from, to, conflict_term } => (follower, from, to, conflict_term),
+        _ => return None,
+    };
+    let outcome = match conflict_term {
+        _ if from <= to.next() => format!("{follower} has refused, so {leader} steps back to entry {to}."),
+        None => format!("The log of {follower} is shorter, so {leader} jumps back to entry {to}."),
+        Some(term) if before.log.iter().any(|entry| entry.term == term) => format!(
+            "{follower} has entries of term {term} there, so {leader} jumps back to entry {to}, after its own of that term."
+        ),
+        Some(term) => {
+            format!(
+                "{leader} has no entry of term {term}, so it jumps over all that {follower} has of it, to entry {to}."
+            )
+        }
+    };
+    Some((format!("no, next_index {from} → {to}"), Some(outcome)))
+}

@@ -1,0 +1,38 @@
+//! The stage of another moment, for a slide.
+
+use leptos::prelude::*;
+use mini_raft_presenter::model::StageView;
+use mini_raft_presenter::panels::stage::drawing::{Drawing, drawing};
+use mini_raft_presenter::panels::stage::scene::Scene;
+use mini_raft_presenter::panels::stage::slide::SlideLogs;
+use mini_raft_presenter::panels::stage::view::links_view;
+use mini_raft_presenter::panels::stage::waiting::{WaitingLink, stacks};
+
+use super::lanes::Lanes;
+use super::nodes::Nodes;
+use super::pictures::Pictures;
+use super::waiting::Waiting;
+
+/// The stage and, beside it, the logs.
+#[component]
+pub fn StillStage(
+    stage: StageView,
+    scene: Scene,
+    waiting: Vec<WaitingLink>,
+    logs: SlideLogs,
+) -> impl IntoView {
+    let Drawing { background, callouts, taken, .. } = drawing(&scene, &[]);
+    let stacks = Signal::stored(stacks(&waiting, &stage.geometry, &taken));
+    let (links, size) = (Signal::stored(links_view(&stage)), (stage.geometry.width, stage.geometry.height));
+    let view_box = |(width, height): (f64, f64)| format!("0 0 {width:.0} {height:.0}");
+    view! {
+        <svg class="stage-svg" viewBox=view_box(size)>
+            <Pictures pictures=Signal::stored(background)/>
+            <Lanes view=links/>
+            <Pictures pictures=Signal::stored(callouts)/>
+            <Nodes stage=Signal::stored(stage) scene=Signal::stored(scene) focus_menu=RwSignal::new(false)/>
+            <Waiting stacks open=RwSignal::new(None)/>
+        </svg>
+        <svg class="slide-logs" viewBox=view_box(logs.size)><Pictures pictures=Signal::stored(logs.pictures)/></svg>
+    }
+}
