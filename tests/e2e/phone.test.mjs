@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 
 import { installWalk } from "./course-walk.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
-import { card, pageIs, press } from "./lesson-actions.mjs";
-import { holds, isInSight, leader, pause, play } from "./page-actions.mjs";
+import { card, pageIs, press, proceed, says } from "./lesson-actions.mjs";
+import { choose, holds, isInSight, leader, pause, play } from "./page-actions.mjs";
 
 const PHONE = { viewport: { width: 360, height: 640 }, hasTouch: true, reducedMotion: "reduce" };
 const button = (page, name) => page.getByRole("button", { name, exact: true });
@@ -42,12 +42,12 @@ pageTest("Play is one screen, and its form and controls wait behind buttons", { 
   await button(page, "More controls").tap();
   for (const slider of ["Speed", "Moment"]) assert.ok(await isInSight(page.getByRole("slider", { name: slider })), slider);
   await button(page, "Send …").tap();
-  await page.getByRole("textbox", { name: "Value" }).fill("Lima");
+  await page.getByRole("textbox", { name: "Value" }).fill("Bergen");
   assert.ok(await isInSight(page.locator(".replica-row").last()), "the form covers the logs");
   await button(page, "Send").tap();
   await button(page, "Send").waitFor({ state: "hidden" });
   await play(page);
-  await holds(page, "city", "Lima");
+  await holds(page, "city", "Bergen");
   await pause(page);
   await assertWhole(page);
 
@@ -57,7 +57,7 @@ pageTest("Play is one screen, and its form and controls wait behind buttons", { 
   await assertWhole(page);
 });
 
-pageTest("The pages of a card keep its link, and the keyboard turns them too", { ...PHONE, viewport: { width: 360, height: 600 }, fragment: "#lesson=6.2" }, async ({ page }) => {
+pageTest("The pages of a card keep its link, and follow the focus", { ...PHONE, viewport: { width: 360, height: 600 }, fragment: "#lesson=6.2" }, async ({ page }) => {
   await pageIs(page, "question");
   const choice = card(page).getByLabel("node-6", { exact: true });
   while (await button(page, "Read on").count()) await press(page, "Read on");
@@ -67,6 +67,21 @@ pageTest("The pages of a card keep its link, and the keyboard turns them too", {
   assert.ok(!(await isInSight(choice)));
   await choice.focus();
   await button(page, "That is my prediction").waitFor();
+});
+
+pageTest("A server's menu and the verdicts on a task are in sight", { ...PHONE, fragment: "#lesson=1.5" }, async ({ page }) => {
+  await page.locator('[data-node="node-2"]').tap();
+  assert.ok(await isInSight(page.locator(".node-menu")));
+  await page.keyboard.press("Escape");
+  for (const [node, verdict] of [["node-0", "It cannot be done"], ["node-3", "Solved."]]) {
+    await press(page, "Start over");
+    await choose(page, node, "Time out");
+    await page.locator(".lesson-next").tap();
+    await says(page, verdict);
+    assert.ok(await isInSight(page.locator(".lesson-state")), verdict);
+    await assertWhole(page);
+    if (node === "node-0") await proceed(page);
+  }
 });
 
 pageTest("A phone held sideways has the arrangement of a laptop", { ...PHONE, viewport: { width: 667, height: 375 }, fragment: "#lesson=5.2" }, async ({ page }) => {

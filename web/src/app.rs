@@ -112,7 +112,8 @@ fn Page(news: RwSignal<String>) -> impl IntoView {
                 data-message-log=move || shared.shows_message_log().then_some("")
                 data-drawer=move || drawer.name()
                 on:click=move |click| drawer.close_after_click(&click)
-                on:submit:capture=move |_| drawer.close_form()
+                on:submit:capture=move |_| drawer.close()
+                on:keydown=move |key| if key.key() == "Escape" { drawer.close() }
             >
                 <TopBar/>
                 <Notice/>

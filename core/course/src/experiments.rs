@@ -58,7 +58,8 @@ impl Experiment {
                 json!({ "while": { "not": fault("heal") }, "then": [guest_writes, written] })
             }
             Experiment::Heal => {
-                json!({ "then": [{ "any": [fault("partition"), guest_writes] }, fault("heal")] })
+                // While each side has a leader, some other link has been healed.
+                json!({ "then": [{ "any": [fault("partition"), guest_writes] }, fault("heal"), { "leaders": 1 }] })
             }
         };
         let file = json!({ "version": 1, "nodes": NODES, "until_ms": 1, "expect": [condition] });
@@ -164,5 +165,16 @@ mod tests {
         assert_eq!(done(&[heal.clone(), split.clone(), you.clone()]), []);
         assert_eq!(done(&[split.clone(), guest.clone(), you.clone()]), [WriteToBothSides]);
         assert_eq!(done(&[split, guest, heal, you]), [Heal]);
+    }
+
+    #[test]
+    fn a_link_that_heals_within_one_side_does_not_end_a_split() {
+        let split =
+            json!({ "do": "partition", "groups": [["node-0", "node-1"], ["node-2", "node-3", "node-4"]] });
+        let inside = |act| json!({ "do": act, "from": "node-0", "to": "node-1" });
+        let mut steps = vec![split, inside("cut"), inside("heal")];
+        assert_eq!(done(&steps), []);
+        steps.push(json!({ "do": "heal" }));
+        assert_eq!(done(&steps), [Heal]);
     }
 }

@@ -37,11 +37,11 @@ impl OpenDrawer {
         }
     }
 
-    /// Closes the form after a request, so that the visitor sees what becomes of it.
-    pub fn close_form(self) {
-        if self.0.get_untracked() == Some(Drawer::Form) {
+    /// Closes the drawer, and gives the focus back to its button.
+    pub fn close(self) {
+        if self.0.get_untracked().is_some() {
+            browser::focus(".drawer-open[aria-expanded=true]");
             self.0.set(None);
-            browser::focus(".drawer-open.opens-form");
         }
     }
 }

@@ -1,7 +1,6 @@
 //! The two lists with a sign at each item: the choices of an answered question, and the parts of a task.
 
 use leptos::prelude::*;
-use mini_raft_presenter::model::hue;
 use mini_raft_presenter::msg::CourseMsg;
 use mini_raft_presenter::panels::course::view::AchievementView;
 use mini_raft_presenter::panels::lesson::checklist::{PartView, TaskState};
@@ -23,15 +22,14 @@ pub(super) fn Verdict(answer: AnswerView) -> impl IntoView {
     }
 }
 
-/// A crown for each lesson that is done.
+/// A dot for each lesson, filled if it is done.
 #[component]
 pub(super) fn Achievement(achievement: AchievementView) -> impl IntoView {
     let AchievementView { lessons, words, is_complete } = achievement;
-    let crown =
-        |(term, is_done): (u64, bool)| view! { <i class="crown" data-hue=hue(term).filter(|_| is_done)></i> };
+    let dot = |is_done: bool| view! { <i class:done=is_done></i> };
     view! {
         <div class="achievement" data-complete=is_complete>
-            <div aria-hidden="true">{(1..).zip(lessons).map(crown).collect_view()}</div>
+            <div aria-hidden="true">{lessons.into_iter().map(dot).collect_view()}</div>
             <p>{words}</p>
         </div>
     }

@@ -168,7 +168,7 @@ fn Current(view: Memo<LessonView>, pages: Pages) -> impl IntoView {
     // A screen reader announces only changes inside an element that already exists.
     view! {
         <div class="lesson-body" use:watch_size=resized on:focusin=follow_focus>
-            <div class="lesson-say" role="status" tabindex="0" data-scrolls="" node_ref=words>
+            <div class="lesson-say" role="status" tabindex="0" data-scrolls="" node_ref=words use:watch_size=resized>
                 {move || answer.get().map(|answer| view! { <Verdict answer/> })}
                 {move || text::paragraphs(&say.read())}
             </div>

@@ -66,7 +66,7 @@ pub(super) fn Footer(stage: Signal<StageView>, draws: RwSignal<bool>) -> impl In
                     type="button"
                     title=move || meanings(draw())
                     data-on=move || draws.get().to_string()
-                    hidden=move || is_play() || !may_split()
+                    hidden=move || !may_split()
                     on:click=move |_| draws.update(|on| *on = !*on)
                 >
                     {draw}

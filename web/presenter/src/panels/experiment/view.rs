@@ -2,7 +2,7 @@
 
 use mini_raft_core::sim::{Status, World};
 use mini_raft_core::time::Micros;
-use mini_raft_course::experiments::{Experiment, Experiments};
+use mini_raft_course::experiments::{Experiment, Experiments, GUESTS};
 use mini_raft_course::what_if::reach;
 
 use crate::model::split::{is_split, servers_to_ask};
@@ -80,6 +80,8 @@ fn advice(experiment: Experiment, experiments: Experiments, world: &World) -> &'
     let are_all_on = machines.iter().all(|machine| machine.status() == Status::Running);
     let has_majority = machines.iter().any(|machine| reach::reaches_majority(world, machine.id()));
     let is_waiting = world.clients().any(|client| is_you(client.id()) && client.operation().is_some());
+    let has_guest =
+        world.clients().any(|client| GUESTS.contains(&&*client.id().0) && client.operation().is_some());
     match experiment {
         Experiment::CrashLeader if world.leader().is_some() => {
             "Switch off the leader: the server with the crown."
@@ -106,7 +108,7 @@ fn advice(experiment: Experiment, experiments: Experiments, world: &World) -> &'
         Experiment::WriteToBothSides if servers_to_ask(world).is_none() => {
             "The larger side has no leader. Watch it choose one."
         }
-        Experiment::WriteToBothSides if is_waiting => "Watch closely: which side will answer?",
-        Experiment::WriteToBothSides => "Now write to both sides. Which city wins?",
+        Experiment::WriteToBothSides if is_waiting && has_guest => "Watch closely: which side will answer?",
+        Experiment::WriteToBothSides => "Send a city with “Write to both sides”. Which side takes it?",
     }
 }

@@ -41,8 +41,10 @@ impl ClientView {
 pub(super) fn clients<'a>(moment: &Moment<'a>) -> Vec<ClientView> {
     let are_few = moment.account.world.clients().count() <= SPEAKERS_MAX;
     let view = |(position, client): (u32, &'a Client)| {
-        let request =
-            moment.account.request(client).filter(|_| !is_left_over(client, moment.account.world.now()));
+        let request = moment
+            .account
+            .request(client)
+            .filter(|_| !(moment.is_example && is_left_over(client, moment.account.world.now())));
         let server = request.as_ref().and_then(|request| request.server);
         let callout =
             request.filter(|it| are_few || it.flaw.is_some() || is_you(client.id())).map(|request| {

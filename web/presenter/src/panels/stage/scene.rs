@@ -40,6 +40,8 @@ pub(super) struct Moment<'a> {
     pub(super) names: Names,
     pub(super) parts: Parts,
     pub(super) geometry: &'a Geometry,
+    /// Whether the run is the example of Play.
+    pub(super) is_example: bool,
     subject: Option<Vec<String>>,
     is_described: bool,
     is_asked: bool,
@@ -123,6 +125,7 @@ impl<'a> Moment<'a> {
             names: session.names(),
             parts,
             geometry: &session.player.stage.geometry,
+            is_example: session.shows_example(),
             subject: subject(session),
             is_described: session.course.describes_present(session.run()),
             is_asked: session.asks_question(),

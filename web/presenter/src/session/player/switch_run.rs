@@ -106,8 +106,9 @@ impl Player {
         seed: u64,
         branches: &str,
     ) -> Option<()> {
-        // Another version of a lesson may have saved a run from other logs, which the cards and tasks do not fit.
-        if scenario.setup.initial != self.run.scenario.setup.initial {
+        // Another version of a lesson may have saved a run with other logs or steps, which its pages do not fit.
+        let own = &self.run.scenario;
+        if scenario.setup.initial != own.setup.initial || scenario.steps != own.steps {
             return None;
         }
         let run = self.run.restored(scenario, seed, branches, SIMULATE_EVENTS_MAX)?;
