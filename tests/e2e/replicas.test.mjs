@@ -67,8 +67,8 @@ pageTest("On a phone, an answer leaves both sides of a broken promise in sight",
 });
 
 pageTest("On a phone, Send and the servers are in sight together", { viewport: PHONE, fragment: "#s=default&t=900000&view=play" }, async ({ page }) => {
-  await page.getByRole("button", { name: "Send", exact: true }).scrollIntoViewIfNeeded();
-  await areInSight(page, "[data-node]");
+  await page.getByRole("button", { name: "Send …" }).click();
+  await areInSight(page, "[data-node], .request");
 });
 
 pageTest("On a projector, the repair of Figure 7 keeps the replaced entries in sight", { viewport: { width: 1280, height: 720 }, fragment: "#s=replicate_figure7_logs_converge&t=375000&projector" }, async ({ page }) => {

@@ -167,7 +167,7 @@ impl Geometry {
 
     /// The areas of the cluster's buttons, as in `style/stage.css`: one corner, or both lower ones on a narrow stage.
     pub fn button_corners(&self) -> Vec<Rectangle> {
-        let (width, height) = if self.is_narrow() { (60.0, 42.0) } else { (110.0, 100.0) };
+        let (width, height) = if self.is_narrow() { (63.0, 42.0) } else { (110.0, 100.0) };
         let corner = |x| Rectangle { centre: Point { x, y: self.height - height / 2.0 }, width, height };
         let right = self.is_narrow().then(|| corner(self.width - width / 2.0));
         [corner(width / 2.0)].into_iter().chain(right).collect()
@@ -258,6 +258,9 @@ impl Geometry {
     fn place_seats(&mut self) -> bool {
         // Three servers would stand under the buttons, so their ring is narrower.
         let (corners, radius) = (self.button_corners(), NODE_RADIUS * self.scale);
+        // A second row of buttons is rare, and may cover words, but no server.
+        let corners =
+            Vec::from_iter(corners.into_iter().map(|it| Rectangle { height: it.height.max(82.0), ..it }));
         let is_clear =
             |ring: &Vec<Point>| ring.iter().all(|seat| corners.iter().all(|it| it.distance(*seat) >= radius));
         let mut rings = (0..=8).map(|step| self.ring(1.0 - 0.05 * f64::from(step)));
