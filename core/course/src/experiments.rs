@@ -58,8 +58,11 @@ impl Experiment {
                 json!({ "while": { "not": fault("heal") }, "then": [guest_writes, written] })
             }
             Experiment::Heal => {
-                // While each side has a leader, some other link has been healed.
-                json!({ "then": [{ "any": [fault("partition"), guest_writes] }, fault("heal"), { "leaders": 1 }] })
+                // A single link may lie within one side.
+                let nodes = Vec::from_iter((0..NODES).map(|node| NodeId(node).to_string()));
+                let one_link = json!({ "event": { "ev": "fault", "do": "heal", "from": nodes } });
+                let all_links = json!({ "while": { "not": one_link }, "all": [fault("heal")] });
+                json!({ "then": [{ "any": [fault("partition"), guest_writes] }, all_links] })
             }
         };
         let file = json!({ "version": 1, "nodes": NODES, "until_ms": 1, "expect": [condition] });
