@@ -167,7 +167,7 @@ impl Geometry {
 
     /// The areas of the cluster's buttons, as in `style/stage.css`: one corner, or both lower ones on a narrow stage.
     pub fn button_corners(&self) -> Vec<Rectangle> {
-        let (width, height) = if self.is_narrow() { (63.0, 42.0) } else { (110.0, 100.0) };
+        let (width, height) = if self.is_narrow() { (61.0, 42.0) } else { (110.0, 100.0) };
         let corner = |x| Rectangle { centre: Point { x, y: self.height - height / 2.0 }, width, height };
         let right = self.is_narrow().then(|| corner(self.width - width / 2.0));
         [corner(width / 2.0)].into_iter().chain(right).collect()

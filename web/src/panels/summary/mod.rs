@@ -48,7 +48,7 @@ fn Headline() -> impl IntoView {
         view! {
             <h2>{name}</h2>
             <p class="other-run">
-                <Show when=move || !is_by_hand.get()>"Raft keeps the same data on several servers, even when some of them fail. "</Show>
+                <Show when=move || !is_by_hand.get()><span>"Raft keeps the same data on several servers, even when some of them fail. "</span></Show>
                 <button class="link" type="button" on:click=go_back>"Back to the first example"</button>
             </p>
             <Show when=move || is_by_hand.get()><TypeLogsButton class="other-logs"/></Show>

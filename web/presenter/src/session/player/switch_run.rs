@@ -108,7 +108,9 @@ impl Player {
     ) -> Option<()> {
         // Another version of a lesson may have saved a run with other logs or steps, which its pages do not fit.
         let own = &self.run.scenario;
-        if scenario.setup.initial != own.setup.initial || scenario.steps != own.steps {
+        // The run that shows a wrong decision leaves out a rule, and has steps of its own.
+        let has_other_steps = scenario.setup.without == own.setup.without && scenario.steps != own.steps;
+        if scenario.setup.initial != own.setup.initial || has_other_steps {
             return None;
         }
         let run = self.run.restored(scenario, seed, branches, SIMULATE_EVENTS_MAX)?;

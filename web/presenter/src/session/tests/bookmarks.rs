@@ -160,3 +160,14 @@ fn after_a_reload_the_page_asks_to_open_the_recording_again() {
     before.read_recording(|| false);
     assert!(reloaded(&mut before).notice().title.contains("Open night.jsonl again"));
 }
+
+#[test]
+fn a_run_that_another_form_of_a_lesson_has_saved_is_not_restored() {
+    let mut before = session();
+    before.update(Msg::OpenLink("#lesson=12.5".to_owned()));
+    let text = serde_json::to_string(&Bookmark::of(&before)).expect("it can be written");
+    let restores =
+        |text: &str| serde_json::from_str::<Bookmark>(text).expect("it can be read").restore(&mut session());
+    assert!(restores(&text));
+    assert!(!restores(&text.replace("door", "gate")));
+}
