@@ -12,6 +12,8 @@ pub use super::plane::{LineSegment, Point, Rectangle, line, translate};
 pub const NODE_RADIUS: f64 = 54.0;
 /// The radius of the space that a node needs with its power button and its halo, in the same units.
 const NODE_REACH: f64 = 63.0;
+/// How far a crown reaches above the centre.
+const CROWN_REACH: f64 = 66.0;
 /// A narrow stage cannot spare the room of the halo.
 const NARROW_NODE_REACH: f64 = 57.0;
 /// The scale at which the words in a node can be read. A node is smaller only if the stage has no room.
@@ -122,7 +124,7 @@ impl Geometry {
     pub fn pushed_in(&self, area: Rectangle) -> Rectangle {
         let centre = Point { x: self.width / 2.0, y: self.height / 2.0 };
         // The width of words is only an estimate, so the sides have a wider margin where there is room.
-        let (margins, edge) = if self.is_narrow() { (EDGE / 2.0, 0.5) } else { (3.0 * EDGE, EDGE / 2.0) };
+        let (margins, edge) = if self.is_narrow() { (EDGE, 0.5) } else { (3.0 * EDGE, EDGE / 2.0) };
         let centres =
             Rectangle { centre, width: self.width - area.width - margins, height: self.height - area.height };
         Rectangle { centre: centres.grown(-edge).nearest(area.centre), ..area }
@@ -167,7 +169,9 @@ impl Geometry {
 
     /// The areas of the cluster's buttons, as in `style/stage.css`: one corner, or both lower ones on a narrow stage.
     pub fn button_corners(&self) -> Vec<Rectangle> {
-        let (width, height) = if self.is_narrow() { (61.0, 42.0) } else { (110.0, 100.0) };
+        // A projector magnifies the buttons about as much as the stage.
+        let unit = self.text_scale().max(1.0);
+        let (width, height) = if self.is_narrow() { (61.0, 42.0) } else { (116.0 * unit, 104.0 * unit) };
         let corner = |x| Rectangle { centre: Point { x, y: self.height - height / 2.0 }, width, height };
         let right = self.is_narrow().then(|| corner(self.width - width / 2.0));
         [corner(width / 2.0)].into_iter().chain(right).collect()
@@ -274,7 +278,7 @@ impl Geometry {
         let Geometry { width, nodes, .. } = *self;
         // The lowest nodes have their roles below them.
         let height = self.height - if self.is_narrow() { 0.0 } else { ROLE_SIZE.1 * self.text_scale() };
-        let margin = NODE_REACH * self.scale + 4.0;
+        let margin = CROWN_REACH * self.scale + 2.0;
         // A pentagon extends further up than down from its centre, so the middle of its height is put in the middle of
         // the stage.
         let spread = if nodes > 6 && width > 2.2 * height { FLAT_RING_SPREAD } else { 0.0 };

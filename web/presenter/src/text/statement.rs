@@ -71,9 +71,8 @@ pub fn state(state: &State, world: &World) -> String {
             format!("{} ask for votes, and at most one can win.", names(nodes))
         }
         State::Rivals { ref nodes, .. } => format!("{} ask for votes.", names(nodes)),
-        State::SplitVote { ref nodes, .. } => {
-            let count = nodes.len();
-            format!("A split vote: none of the {count} candidates has a majority, so they wait for a timer.")
+        State::SplitVote { term, .. } => {
+            format!("A split vote: no candidate of term {term} has a majority, so they wait for a timer.")
         }
         State::Refused { node } => vote::too_many_refuse(node),
         State::Copying { leader, ref op, quorum: Quorum { needed, voters } } => match voters {

@@ -38,8 +38,12 @@ pub(super) fn Achievement(achievement: AchievementView) -> impl IntoView {
 /// Why each choice is right or wrong.
 #[component]
 pub(super) fn Answer(answer: AnswerView) -> impl IntoView {
-    let AnswerView { choices, are_logs, beside, case, ask, can_show, .. } = answer;
+    let AnswerView { choices, are_logs, beside, case, ask, can_show, right, .. } = answer;
     let choice = move |choice: ChoiceView| {
+        let repeats = choice.sign == ChoiceSign::Right
+            && !right.is_empty()
+            && choice.why.is_empty()
+            && choice.show.is_none();
         let name =
             if are_logs { view! { <Terms terms=choice.name/> }.into_any() } else { sentence(choice.name) };
         let remark = (!choice.remark.is_empty()).then(|| view! { <em>{choice.remark}</em> });
@@ -49,7 +53,7 @@ pub(super) fn Answer(answer: AnswerView) -> impl IntoView {
             ChoiceSign::Right | ChoiceSign::Missed => "right",
             ChoiceSign::Wrong | ChoiceSign::Mistaken => "wrong",
         };
-        item(choice.sign.name(), spoken, name, note.into_any())
+        item(choice.sign.name(), spoken, name, note.into_any(), repeats)
     };
     view! {
         {case.map(|case| view! { <Figure case/> })}
@@ -69,7 +73,7 @@ pub(super) fn Checklist(parts: Vec<PartView>) -> impl IntoView {
             TaskState::Done => "done",
             TaskState::Failed => "failed",
         };
-        item(state.name(), spoken, explained(name).into_any(), sentence(note))
+        item(state.name(), spoken, explained(name).into_any(), sentence(note), false)
     };
     (!parts.is_empty()).then(|| {
         view! { <ol class="lesson-list" aria-label="The parts of the task">{parts.into_iter().map(part).collect_view()}</ol> }
@@ -81,7 +85,8 @@ fn show(msg: CourseMsg) -> impl IntoView {
     view! { <button class="link" type="button" on:click=move |_| send(msg.clone())>"Show it"</button> }
 }
 
-fn item(sign: &'static str, spoken: &'static str, name: AnyView, note: AnyView) -> AnyView {
-    view! { <li data-sign=sign><i role="img" aria-label=spoken></i><b>{name}</b> " " <div>{note}</div></li> }
+/// `repeats` says that the item adds nothing to the words of the card.
+fn item(sign: &'static str, spoken: &'static str, name: AnyView, note: AnyView, repeats: bool) -> AnyView {
+    view! { <li data-sign=sign class:repeats=repeats><i role="img" aria-label=spoken></i><b>{name}</b> " " <div>{note}</div></li> }
         .into_any()
 }

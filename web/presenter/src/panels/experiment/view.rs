@@ -69,7 +69,7 @@ fn success(experiment: Experiment) -> &'static str {
     match experiment {
         Experiment::CrashLeader => "The leader is off.",
         Experiment::WriteWithoutLeader => "It works without the old leader.",
-        Experiment::CrashThree => "Two of five can change nothing.",
+        Experiment::CrashThree => "Two of five are no majority.",
         Experiment::WriteToBothSides => "Only the majority said yes.",
         Experiment::Heal => "The two sides meet again.",
     }
@@ -87,7 +87,7 @@ fn advice(experiment: Experiment, experiments: Experiments, world: &World) -> &'
             "Switch off the leader: the server with the crown."
         }
         Experiment::CrashThree => "Switch servers off until only two are left.",
-        Experiment::Heal if is_split(world) => "Heal the network with “Heal all”. Which city stays?",
+        Experiment::Heal if is_split(world) => "Heal the network with “Heal all”, and watch the logs.",
         Experiment::Heal => "Split the network, and then heal it.",
         Experiment::WriteToBothSides if !are_all_on && servers_to_ask(world).is_none() => {
             "Switch all servers on again, for the next test."

@@ -91,7 +91,10 @@ fn tag(
         Some((text::server::LOST_DISK, Tone::Notable))
     } else if is_leaving(world, machine.id()) {
         Some((text::server::LEAVING, Tone::Notable))
-    } else if shows_logs && let Some(repeat) = moment.account.latest_repeat(machine) {
+    } else if shows_logs
+        && !moment.is_example
+        && let Some(repeat) = moment.account.latest_repeat(machine)
+    {
         Some((text::server::repeat(repeat), if repeat == Repeat::Skipped { Tone::Quiet } else { Tone::Bad }))
     } else if shows_logs && matches!(news, Some(LogNews::Installed(_))) {
         Some((text::server::GOT_SNAPSHOT, Tone::Quiet))
