@@ -102,6 +102,14 @@ pageTest("Figure 8 takes 11 clicks to (c), and 23 through both ends", PROJECTOR,
   await replay(page, newProfile, "1/1/1/1/1", "124/124/124/1/13");
 });
 
+pageTest("Break it leaves a rule out of the lecture at Figure 8 (c)", { ...PROJECTOR, fragment: "#s=paper_figure8_e&t=118000&projector" }, async ({ page }) => {
+  const teacher = new Teacher(page);
+  await teacher.press("Let it ask S2, with entry 3");
+  await says(page, "still does not commit it");
+  await teacher.press("Break it …", page.locator('[data-rule="commit-only-current-term"]'), "Let it ask S2, with entry 3");
+  await says(page, "and commits it. This rule is missing");
+});
+
 pageTest("The repair of Figure 7 takes 8 clicks", PROJECTOR, async ({ page, newProfile }) => {
   const teacher = new Teacher(page);
   await chooseScenario(page, { label: "Figure 7, move by move" });
@@ -124,7 +132,7 @@ pageTest("An old leader in a minority loses its entry in 12 clicks", PROJECTOR, 
   const teacher = new Teacher(page);
   await button(page, "Teach by hand").click();
   await teacher.elect("S1");
-  await teacher.press(server(page, "S1"), "Isolate", "Add an entry to S1");
+  await teacher.press(server(page, "S1"), "Isolate", "Send");
   await teacher.elect("S3");
   await teacher.copy(2, "S4", "S5");
   // What if the old leader gets another request?
@@ -149,8 +157,9 @@ pageTest("A split vote goes message by message, and prints as slides", PROJECTOR
   await says(page, "S2 refuses S3: it has already voted for S1 in term 2.");
   await page.locator(".checked [aria-current]").getByText("it voted for S1").waitFor();
   assert.deepEqual(await accessibilityFindings(page), []);
+  assert.equal(await page.locator('[data-message][data-kind][data-from][data-to][data-motion="held"]').count(), 8);
   await teacher.press(page.getByRole("button", { name: "S1 → S4: all that waits" }), "Lose", "Deliver all");
-  await says(page, "nobody leads");
+  await says(page, "Nobody leads");
   await teacher.choose("S3", "Time out");
   await teacher.press("Deliver all");
   await says(page, "S3 leads term 3");
@@ -173,6 +182,7 @@ pageTest("A client's answer is lost, and its append counts once", PROJECTOR, asy
   await button(page, "Teach by hand").click();
   await teacher.elect("S1");
   await page.getByLabel("Operation").selectOption("append");
+  await page.getByLabel("Ask", { exact: true }).selectOption({ label: "S1" });
   await teacher.press("Send");
   await teacher.deliver("c1 → S1");
   await teacher.copy(3, "S2", "S3");

@@ -10,7 +10,7 @@ use mini_raft_protocol::time::Micros;
 use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::command::{MessageFilter, NetworkChange};
 use mini_raft_sim::cluster::{Command, DiskSetup, Initial, NetworkSetup, NodeSetup, Setup, World};
-use mini_raft_sim::scenario::{KeyMoment, Scenario};
+use mini_raft_sim::scenario::{KeyMoment, Scenario, limits};
 
 /// The title of the key moment at which the moves begin. Links depend on it.
 pub const OPENING: &str = "By hand: nothing happens until you say so";
@@ -22,6 +22,8 @@ pub const LATENCY: Micros = Micros::from_millis(1);
 pub const WAIT: Command = Command::Hold(MessageFilter::UNLIMITED);
 /// The command that ends that.
 pub const END_WAITING: Command = Command::Release(MessageFilter::UNLIMITED);
+/// The most arrivals and syncs of a move. *Deliver all* lets at most [`limits::COUNT`] messages through.
+const ITEMS_MAX: u64 = 4 * limits::COUNT;
 pub(crate) const SYNC: Micros = Micros(100);
 
 /// Returns the settings, which leave nothing to chance.
@@ -89,9 +91,12 @@ pub fn resume() -> Vec<Command> {
 pub fn next_rest(run: &Run) -> Micros {
     let mut future = run.clone();
     if run.world().waits() {
-        // No timer limits such a move, and nothing else is due after it.
-        while let Some(at) = future.world().next_at() {
-            future.run_until(at, &mut Vec::new());
+        // No timer limits such a move, and nothing else is due after it. But a link may have any later steps.
+        for _ in 0..ITEMS_MAX {
+            if !future.world().waits() || future.world().next_at().is_none() {
+                break;
+            }
+            future.step(&mut Vec::new());
         }
         return Micros(future.now().0.next_multiple_of(LATENCY.0));
     }

@@ -22,7 +22,7 @@ use mini_raft_sim::kv::{ClientId, Op};
 use self::by_hand::{GAP, WAIT, span_max};
 use self::election::leads;
 use self::rehearsal::RESTART_TIMERS;
-pub use self::small::SmallMove;
+pub use self::small::{SmallMove, unanswered_client};
 pub use self::split_vote::split_vote;
 use crate::trial::Trial;
 use crate::what_if::ballot::{Ballot, ballot};
@@ -37,8 +37,12 @@ const TIMERS_RUN_UNTIL: Micros = Micros::from_millis(9_000);
 pub enum Move {
     /// The server wins the next term that it can win. It appends the empty entry of §8, and no other log changes.
     Elect(NodeId),
-    /// A client's request reaches the disk of a leader, and no other. It sets `x` to the index of the entry.
-    Append { leader: NodeId },
+    /// A client's request reaches the disk of a leader, and no other.
+    Append {
+        leader: NodeId,
+        /// The request. `None` sets `x` to the index of the entry.
+        op: Option<Op>,
+    },
     /// A log gets the entries of [its leader](leader_for), which commits what it may. If the server is in a later
     /// term, it refuses them, and that leader steps down.
     Copy {
@@ -70,7 +74,7 @@ pub enum Refusal {
     NotWaiting,
     /// The simulator refuses a command, for this reason.
     Impossible(String),
-    /// The move does not reach its goal before an election timer can run out.
+    /// The move does not reach its goal within the time or the messages of one move.
     TooLong,
 }
 
@@ -120,10 +124,10 @@ impl Trial {
                     timeouts(world, node, term).into_iter().chain(world.waits().then_some(RESTART_TIMERS));
                 self.perform(commands.collect(), &|trial| trial.make_leader(node, &|it| it.term == term))
             }
-            Move::Append { leader } if !leads(world, leader) => Err(Refusal::NotLeader(leader)),
-            Move::Append { leader } => {
+            Move::Append { leader, .. } if !leads(world, leader) => Err(Refusal::NotLeader(leader)),
+            Move::Append { leader, ref op } => {
                 let index = last_index(world, leader).next();
-                let op = Op::Set { key: "x".into(), value: index.to_string().into() };
+                let op = op.clone().unwrap_or(Op::Set { key: "x".into(), value: index.to_string().into() });
                 let request =
                     Command::Request { client: idle_client(world), op, to: leader.into(), once: true };
                 let of_client = |_: &World, it: &NetworkPayload| !matches!(it, NetworkPayload::Peer(_));

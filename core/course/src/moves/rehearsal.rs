@@ -9,7 +9,9 @@ use mini_raft_protocol::NodeId;
 use mini_raft_protocol::time::Micros;
 use mini_raft_sim::cluster::command::{MessageFilter, TimerMove};
 use mini_raft_sim::cluster::event::MessageKind;
-use mini_raft_sim::cluster::{Command, DropReason, Endpoint, Event, EventKind, NetworkPayload, World};
+use mini_raft_sim::cluster::{
+    Client, Command, DropReason, Endpoint, Event, EventKind, NetworkPayload, Operation, World,
+};
 use mini_raft_sim::scenario::Step;
 
 use super::Refusal;
@@ -55,7 +57,8 @@ impl Trial {
         Ok(())
     }
 
-    /// Does the same in a world that waits. The messages that wait already stay, and so do new answers to clients.
+    /// Does the same in a world that waits. The messages that wait already stay, and so do new answers to the requests of
+    /// small moves.
     fn perform_among_waiting(
         &mut self,
         commands: Vec<Command>,
@@ -88,6 +91,7 @@ impl Trial {
         if matches!(commands[..], [Command::Request { .. }]) {
             all.push(let_through(Some(MessageKind::ClientRequest), 1));
         }
+        all.extend(answers_in_advance(&rehearsal.events, self.run.world()));
         self.give([all, commands].concat())
     }
 
@@ -119,6 +123,26 @@ fn ends_move(world: &World, payload: &NetworkPayload) -> bool {
         MessageKind::ClientRequest | MessageKind::ReadIndex | MessageKind::ReadIndexReply => !world.waits(),
         _ => true,
     }
+}
+
+/// Returns the commands after which the answers in these events arrive, except those for which the client of a small
+/// move is waiting in this world. No filter names a client, so they go by their order.
+fn answers_in_advance(events: &[Event], world: &World) -> Vec<Command> {
+    let arrives = |event: &Event| {
+        let EventKind::Send { to: Endpoint::Client(client), .. } = &event.kind else { return None };
+        let open = world.clients().find(|it| it.id() == client).and_then(Client::operation);
+        Some(open.is_none_or(Operation::is_asked_once))
+    };
+    let arrivals: Vec<bool> = events.iter().filter_map(arrives).collect();
+    let end = arrivals.iter().rposition(|arrives| *arrives).map_or(0, |last| last + 1);
+    let command = |alike: &[bool]| {
+        let (kind, count) = (Some(MessageKind::ClientReply), alike.len() as u32);
+        match alike[0] {
+            true => let_through(kind, count),
+            false => Command::Hold(MessageFilter { kind, count, ..MessageFilter::UNLIMITED }),
+        }
+    };
+    arrivals[..end].chunk_by(bool::eq).map(command).collect()
 }
 
 fn drops_vote_request(event: &Event) -> bool {

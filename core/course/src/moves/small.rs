@@ -4,8 +4,8 @@ use mini_raft_protocol::NodeId;
 use mini_raft_protocol::time::Micros;
 use mini_raft_sim::cluster::command::MessageFilter;
 use mini_raft_sim::cluster::event::MessageKind;
-use mini_raft_sim::cluster::{Client, Command, Endpoint, EventKind, World};
-use mini_raft_sim::kv::Op;
+use mini_raft_sim::cluster::{Command, Endpoint, EventKind, Operation, World};
+use mini_raft_sim::kv::{ClientId, Op};
 use mini_raft_sim::scenario::limits;
 
 use super::by_hand::{GAP, next_rest};
@@ -19,16 +19,24 @@ use crate::trial::{Trial, only};
 pub enum SmallMove {
     /// The server asks for votes in a new term. If it leads, it sends its heartbeats.
     TimeOut(NodeId),
-    /// A client sends this request. If one is still waiting for the answer to it, that client sends it again.
+    /// A client that has no open request sends this one.
     Ask {
         to: NodeId,
         op: Op,
     },
+    /// The [client without an answer](unanswered_client) sends its request again, to this server.
+    AskAgain(NodeId),
     Deliver(u64),
     Lose(u64),
     Duplicate(u64),
     /// All messages arrive, and all that they cause, until none waits.
     DeliverAll,
+}
+
+/// Returns the client that can ask again: the latest one without an answer, and that of a short cut only if no other is.
+pub fn unanswered_client(world: &World) -> Option<(&ClientId, &Operation)> {
+    let open = world.clients().filter_map(|client| Some((client.id(), client.operation()?)));
+    open.max_by_key(|(_, it)| (!it.is_asked_once(), it.started_at))
 }
 
 impl Trial {
@@ -39,10 +47,21 @@ impl Trial {
             // The second command has no effect while timers wait. It tells this move from a heartbeat in the journal.
             SmallMove::TimeOut(node) => vec![Command::Timeout { node: node.into() }, RESTART_TIMERS],
             SmallMove::Ask { to, ref op } => {
-                let asks = |client: &&Client| client.operation().is_some_and(|it| it.op == *op);
-                let client =
-                    world.clients().find(asks).map_or_else(|| idle_client(world), |it| it.id().clone());
-                vec![Command::Request { client, op: op.clone(), to: to.into(), once: false }]
+                vec![Command::Request {
+                    client: idle_client(world),
+                    op: op.clone(),
+                    to: to.into(),
+                    once: false,
+                }]
+            }
+            SmallMove::AskAgain(to) => {
+                let (client, open) = unanswered_client(world).ok_or(Refusal::NotWaiting)?;
+                vec![Command::Request {
+                    client: client.clone(),
+                    op: open.op.clone(),
+                    to: to.into(),
+                    once: false,
+                }]
             }
             SmallMove::Deliver(id) => vec![Command::Release(waiting(world, id)?)],
             SmallMove::Lose(id) => vec![Command::Drop(waiting(world, id)?)],

@@ -3,6 +3,8 @@
 use std::collections::BTreeSet;
 
 use mini_raft_protocol::rng::Rng;
+use mini_raft_sim::cluster::Initial;
+use mini_raft_sim::cluster::command::MessageFilter;
 use mini_raft_sweep::short_or_full;
 
 use super::*;
@@ -43,7 +45,7 @@ fn random_move(world: &World, rng: &mut Rng) -> Move {
     let fault = |command| Move::Faults(vec![command]);
     match rng.below(20) {
         0..4 => Move::Elect(node),
-        4..7 => Move::Append { leader },
+        4..7 => Move::Append { leader, op: None },
         7..14 => {
             Move::Copy { to: node, up_to: Index(last_index(world, leader).0.saturating_sub(rng.below(3))) }
         }
@@ -71,7 +73,7 @@ fn is_true(refusal: &Refusal, wanted: &Move, before: &Trial) -> bool {
     match (wanted, refusal) {
         (Move::Elect(node), Refusal::Leads(_)) => of(node).role == Some(RoleName::Leader),
         (Move::Elect(node), Refusal::CannotWin(_)) => !before.clone().make_leader(*node, &|_| true),
-        (Move::Append { leader }, Refusal::NotLeader(_)) => of(leader).role != Some(RoleName::Leader),
+        (Move::Append { leader, .. }, Refusal::NotLeader(_)) => of(leader).role != Some(RoleName::Leader),
         (Move::Copy { to, .. }, Refusal::NotReached(_)) => source(world, *to).is_none(),
         (Move::Copy { to, up_to }, Refusal::NothingToCopy) => source(world, *to).is_some_and(|at| {
             all[at].log.get(..up_to.0 as usize).is_none_or(|it| of(to).log.starts_with(it))
@@ -107,7 +109,7 @@ fn expected(
             all[own].log.push(term.0);
             own
         }
-        Move::Append { leader } => {
+        Move::Append { leader, .. } => {
             let own = &mut all[leader.0 as usize];
             own.log.push(own.term.0);
             leader.0 as usize
@@ -182,7 +184,7 @@ fn each_move_has_its_effect_and_no_other_or_is_refused_with_a_true_reason() {
 #[test]
 fn a_copy_that_would_outlast_an_election_timer_is_refused() {
     let (mut trial, leader) = (begin("1 (leader)/1/1"), NodeId(0));
-    (0..80).for_each(|_| trial.make(&Move::Append { leader }).expect("it leads"));
+    (0..80).for_each(|_| trial.make(&Move::Append { leader, op: None }).expect("it leads"));
     let mut copy = |index| trial.make(&Move::Copy { to: NodeId(1), up_to: Index(index) });
     assert_eq!([copy(80), copy(40), copy(80)], [Err(Refusal::TooLong), Ok(()), Ok(())]);
 }
@@ -213,4 +215,18 @@ fn a_typed_state_that_moves_have_reached_begins_with_its_logs_and_leaders() {
         }
     }
     assert!(with_leaders > 40, "{with_leaders}");
+}
+
+/// A link may end the waiting while a message is still on a long way. Then timers run, and something is always due.
+#[test]
+fn a_move_ends_although_a_later_step_lets_the_timers_run() {
+    let filter = MessageFilter { count: 1, ..MessageFilter::UNLIMITED };
+    let late = Command::Delay { filter, by: Micros::from_millis(60_000) };
+    let steps = [WAIT, late, Command::Timeout { node: NodeId(0).into() }];
+    let end = Micros::from_millis(20);
+    let steps = steps.into_iter().map(|it| (GAP, it)).chain([(end, by_hand::END_WAITING)]);
+    let setup = by_hand::setup(3, Initial::default());
+    let mut run = Run::new(setup, steps.collect(), &mut Vec::new());
+    run.run_until(GAP, &mut Vec::new());
+    assert_eq!(by_hand::next_rest(&run), end);
 }

@@ -126,7 +126,7 @@ impl History {
         let first = last - appends.saturating_sub(1);
         for index in first..=last {
             if index > first {
-                trial.make(&Move::Append { leader }).ok()?;
+                trial.make(&Move::Append { leader, op: None }).ok()?;
             }
             let goal = |to: &NodeId| (*to, Index(lengths[to.0 as usize].min(index) as u64));
             let copied = trial.copy(leader, &receivers.iter().map(goal).collect::<Vec<_>>());

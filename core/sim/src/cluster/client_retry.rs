@@ -31,6 +31,7 @@ impl World {
         if let Some(open) = open.filter(|open| waits && open.op == queued.op) {
             // No timer lets the client ask again, so this command does.
             (open.may_be_done, open.redirects) = (open.may_be_done || open.awaiting, 0);
+            open.once &= queued.once;
             let cause = open.invoked_by;
             return self.attempt(client, queued.to, cause, events);
         }

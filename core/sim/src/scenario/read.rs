@@ -40,7 +40,8 @@ fn whole(object: &Object<'_>) -> Option<Scenario> {
     let steps = object.optional("steps");
     let bounds = Bounds { nodes: if grows(steps.value) { limits::NODES } else { nodes }, until };
     let setup = setup(object, nodes);
-    let steps = read_step::steps(&steps, &bounds);
+    let (field, steps) = (&steps, read_step::steps(&steps, &bounds));
+    read_step::refuse_waiting(field, &setup, &steps);
     read_initial::refuse_namesake(&object.optional("initial"), &setup, &steps);
     let expect = read_expect::expectations(&object.optional("expect"), &bounds);
     let key_moments = key_moments(&object.optional("moments"), until);

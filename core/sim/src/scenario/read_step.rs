@@ -8,9 +8,9 @@ use mini_raft_protocol::time::Micros;
 use super::fields::{Field, Object, quote};
 use super::read::{ANY_SPAN, Bounds, PROBABILITY, client_id};
 use super::{Action, Step, limits};
-use crate::cluster::Target;
 use crate::cluster::command::{Command, LinkTargets, MessageFilter, NetworkChange, TimerMove};
 use crate::cluster::event::MessageKind;
+use crate::cluster::{Setup, Target};
 use crate::kv::Op;
 
 /// The fields with settings of the network.
@@ -250,5 +250,18 @@ impl StepReader<'_, '_> {
 
     fn value(&self) -> Option<Arc<str>> {
         self.object.required("value").text(0..=limits::VALUE_BYTES).map(Arc::from)
+    }
+}
+
+/// Refuses the count 0 where it would have no effect.
+pub(super) fn refuse_waiting(field: &Field<'_>, setup: &Setup, steps: &[Step]) {
+    let waits = |step: &Step| {
+        matches!(
+            step.command,
+            Command::Hold(MessageFilter::UNLIMITED) | Command::Release(MessageFilter::UNLIMITED)
+        )
+    };
+    if !setup.may_wait() && steps.iter().any(waits) {
+        field.refuse("a count must be at least 1, unless the run has the settings of a lecture by hand");
     }
 }

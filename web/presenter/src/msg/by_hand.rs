@@ -11,6 +11,8 @@ pub enum ByHandMsg {
     Make(Move),
     /// Goes to the moment after this many moves.
     GoTo(usize),
+    /// Leaves out the rule with this name, or puts it back, and keeps the moves for which that makes no difference.
+    SwitchRule(&'static str),
     /// Lets the ordinary simulation go on from here.
     LetItRun,
 }

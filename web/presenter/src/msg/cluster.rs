@@ -20,6 +20,8 @@ pub enum ClusterMsg {
     Elect(u32),
     /// In a run by hand, lets a leader send its heartbeats.
     Heartbeat(u32),
+    /// In a run by hand, lets a client send its open request again, to this node.
+    AskAgain(u32),
     /// Makes the leader transfer leadership to this node.
     TransferTo(u32),
     /// Makes a node take a snapshot.

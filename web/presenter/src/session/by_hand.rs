@@ -1,16 +1,17 @@
 //! A run by hand: makes the teacher's moves, and goes back and forth by them.
 
+use mini_raft_core::kv::Op;
 use mini_raft_core::raft::{Node, NodeId, RoleName};
 use mini_raft_core::run::Run;
 use mini_raft_core::sim::{Command, Status, World};
 use mini_raft_course::attempt::Action;
 use mini_raft_course::moves::by_hand::{END_WAITING, GAP, let_it_run, resume};
-use mini_raft_course::moves::{Move, SmallMove};
+use mini_raft_course::moves::{Move, SmallMove, unanswered_client};
 use mini_raft_course::typed_logs::TypedLogs;
 use mini_raft_course::what_if::ballot::ballot;
 
-use super::PageSession;
 use super::cluster::commands;
+use super::{NoticeView, PageSession, Tone};
 use crate::model::{MenuItem, MenuView};
 use crate::msg::{BranchMsg, ByHandMsg, ClusterMsg, CourseMsg, Direction, Msg, PlaybackMsg, Selection};
 use crate::panels::by_hand::made::is_main;
@@ -23,7 +24,10 @@ impl PageSession {
     pub(super) fn update_by_hand(&mut self, msg: ByHandMsg) {
         match msg {
             ByHandMsg::Begin if self.run().began_by_hand && !self.run().is_by_hand() => {
-                self.make_move(|_| Ok(resume()))
+                match self.run().has_time_for_moves() {
+                    true => self.make_move(|_| Ok(resume())),
+                    false => self.player.notices.refuse(strings::TOO_LATE),
+                }
             }
             ByHandMsg::Begin => {
                 let scenario = TypedLogs::from_link(EQUAL_LOGS).ok().and_then(|logs| logs.by_hand());
@@ -32,6 +36,7 @@ impl PageSession {
             ByHandMsg::GoTo(count) => self.go_to_move(count),
             _ if !self.run().is_by_hand() => {}
             ByHandMsg::Make(wanted) => self.make_move(|run| wanted.commands(run).map_err(strings::refusal)),
+            ByHandMsg::SwitchRule(name) => name.parse().into_iter().for_each(|rule| self.switch_rule(rule)),
             ByHandMsg::LetItRun => self.make_move(|run| {
                 Ok([let_it_run()].into_iter().chain(run.world().waits().then_some(END_WAITING)).collect())
             }),
@@ -116,17 +121,8 @@ impl PageSession {
         let timer = menu.items.iter().position(|it| matches!(it.msg, ClusterMsg::TimeOut(_)));
         first.extend(timer.map(|at| menu.items.remove(at)).filter(|_| !leads));
         first.extend(leads.then(|| item(strings::HEARTBEAT, 'T', ClusterMsg::Heartbeat(node), runs)));
-        // The clients of large moves ask only once.
-        let asked = self.run().present().journal().iter().rev().find_map(|(_, command)| match command {
-            Command::Request { client, op, once: false, .. } => {
-                world.clients().find(|it| it.id() == client)?.operation().filter(|it| it.op == *op)
-            }
-            _ => None,
-        });
-        first.extend(asked.map(|open| {
-            let request = ClusterMsg::Request { op: open.op.clone(), to: Some(node), once: false };
-            item(strings::ASK_AGAIN, 'A', request, runs)
-        }));
+        let asks_again = |_| item(strings::ASK_AGAIN, 'A', ClusterMsg::AskAgain(node), runs);
+        first.extend(unanswered_client(world).filter(|_| world.waits()).map(asks_again));
         menu.items.splice(..0, first);
     }
 
@@ -142,7 +138,7 @@ impl PageSession {
         self.refused_move.as_deref()
     }
 
-    /// Completes the present move, and plays a new one in place of those that followed.
+    /// Completes the present move, and plays a new one in place of those that followed, unless it is the next of them.
     fn make_move(&mut self, plan: impl FnOnce(&Run) -> Result<Vec<Command>, String>) {
         self.course.stop_demo();
         self.player.notices.clear_refusal();
@@ -155,11 +151,18 @@ impl PageSession {
         let player = &mut self.player;
         let (mut past, at) = (player.run.timeline().clone(), player.run.now() + GAP);
         past.give_up_future();
+        let next = player.run.moves().get(player.run.moves_begun()).map(|steps| steps.to_vec());
+        let mut replaces = next.is_some();
         let made = plan(past.present()).and_then(|commands| {
             // The other commands only keep messages and timers out of the move.
             let main = commands.iter().find(|it| is_main(it)).map(std::slice::from_ref);
             if let Some(why) = main.and_then(|main| self.course.forbids(&player.run, main)) {
                 return Err(why.to_owned());
+            }
+            if let Some(next) = next.filter(|next| next.iter().map(|(_, it)| it).eq(&commands)) {
+                replaces = false;
+                player.go_to(next[0].0);
+                return Ok(());
             }
             if player.run.later_steps().is_empty() {
                 player.go_to(at);
@@ -174,6 +177,9 @@ impl PageSession {
         });
         player.notices.dismiss();
         player.set_playing(made.is_ok());
+        if replaces && made.is_ok() {
+            player.notices.show(NoticeView::short(Tone::Plain, strings::REPLACED));
+        }
         self.refused_move = made.err();
         // The card of a lesson takes the place of the caption.
         if let Some(why) = self.refused_move.as_ref().filter(|_| self.shows_lesson()) {
@@ -181,7 +187,7 @@ impl PageSession {
         }
     }
 
-    fn go_to_move(&mut self, count: usize) {
+    pub(super) fn go_to_move(&mut self, count: usize) {
         let run = self.run();
         let start = run.moves().iter().take(count).next_back().map_or(run.earliest, |steps| steps[0].0);
         self.player.set_playing(false);
@@ -210,6 +216,11 @@ fn move_of(msg: &ClusterMsg, world: &World) -> Result<Move, &'static str> {
         ClusterMsg::Release(id) => Move::Small(SmallMove::Deliver(id)),
         ClusterMsg::Drop(id) => Move::Small(SmallMove::Lose(id)),
         ClusterMsg::Duplicate(id) => Move::Small(SmallMove::Duplicate(id)),
+        ClusterMsg::AskAgain(node) => Move::Small(SmallMove::AskAgain(NodeId(node))),
+        // A write to "the leader" is a short cut until the lecture goes message by message.
+        ClusterMsg::Request { ref op, to: None, .. } if !world.waits() && !matches!(op, Op::Get { .. }) => {
+            Move::Append { leader: world.leader().ok_or(strings::NO_LEADER)?, op: Some(op.clone()) }
+        }
         ClusterMsg::Request { ref op, to, .. } => {
             let to = to.map(NodeId).or(world.leader()).ok_or(strings::NO_LEADER)?;
             Move::Small(SmallMove::Ask { to, op: op.clone() })

@@ -13,6 +13,7 @@ mod cluster;
 pub mod counterexample;
 mod course;
 mod example;
+mod lecture_rules;
 mod library;
 mod live;
 mod message_log;

@@ -48,7 +48,7 @@ pub(super) fn settings_view(scenario: &Scenario) -> SettingsView {
 }
 
 /// Returns the scenario with the typed settings, or the form with an error message for each wrong one.
-fn with_settings(scenario: &Scenario, typed: Vec<String>) -> Result<Scenario, SettingsView> {
+pub(super) fn with_settings(scenario: &Scenario, typed: Vec<String>) -> Result<Scenario, SettingsView> {
     let paths = SETTINGS.iter().map(|setting| setting.path);
     match scenario.with_values(paths.zip(typed.iter().map(String::as_str))) {
         Ok(mut other) => {

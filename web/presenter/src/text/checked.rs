@@ -4,7 +4,7 @@
 //! a line does not hold, the run leaves out a rule.
 
 use mini_raft_core::raft::{
-    AppendEntries, AppendOutcome, Body, EntryId, Fact, Index, NodeId, RoleName, VoteRefusal, VoteReply,
+    AppendEntries, AppendOutcome, Body, EntryId, Fact, Index, RoleName, VoteRefusal, VoteReply,
 };
 use mini_raft_course::decision::Delivery;
 
@@ -23,6 +23,7 @@ pub struct Checked {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Line {
+    /// A question, so that it does not read as a false statement where the answer is no.
     pub rule: &'static str,
     /// What the receiver has compared. Empty if it did not get here.
     pub values: String,
@@ -52,7 +53,7 @@ impl Sign {
 }
 
 impl Checked {
-    pub(crate) fn by(receiver: NodeId) -> Checked {
+    pub(crate) fn by(receiver: impl std::fmt::Display) -> Checked {
         Checked { title: format!("What {receiver} checked"), ..Checked::default() }
     }
 
@@ -96,21 +97,32 @@ pub fn checked(delivery: &Delivery) -> Option<Checked> {
     Some(checked)
 }
 
+/// Returns the sign that stands between two values.
+pub(crate) fn sign<T: Ord + Copy>(left: T, right: T) -> char {
+    match left.cmp(&right) {
+        std::cmp::Ordering::Less => '<',
+        std::cmp::Ordering::Equal => '=',
+        std::cmp::Ordering::Greater => '>',
+    }
+}
+
 fn term_of_request(
     checked: &mut Checked,
     Delivery { message, before, after, .. }: &Delivery,
     is_refused: bool,
 ) {
     let (sender, receiver, theirs, ours) = (message.from, message.to, message.term, before.term);
-    let values = match theirs.cmp(&ours) {
-        std::cmp::Ordering::Less => format!("{theirs} < {ours}"),
-        _ if before.role != after.role => format!("{theirs} ≥ {ours}, so it becomes a follower"),
-        std::cmp::Ordering::Equal => format!("{theirs} = {ours}"),
-        std::cmp::Ordering::Greater => format!("{theirs} > {ours}, so it moves to term {theirs}"),
+    let sign = sign(theirs, ours);
+    let values = if before.role != after.role {
+        format!("{theirs} {sign} {ours}, so it becomes a follower")
+    } else if after.term != ours {
+        format!("{theirs} {sign} {ours}, so it moves to term {theirs}")
+    } else {
+        format!("{theirs} {sign} {ours}")
     };
     let refusal =
         format!("{receiver} refuses {sender}: the message is of term {theirs}, and it is in term {ours}.");
-    checked.check("The term is not older", theirs >= ours, values, is_refused.then_some(refusal));
+    checked.check("Is the term new enough?", theirs >= ours, values, is_refused.then_some(refusal));
 }
 
 fn term_of_reply(checked: &mut Checked, Delivery { message, before, after, facts }: &Delivery) {
@@ -124,7 +136,10 @@ fn term_of_reply(checked: &mut Checked, Delivery { message, before, after, facts
                 .then(|| format!("{receiver} ignores this answer of term {theirs}: it is in term {ours}.")),
         ),
         std::cmp::Ordering::Greater => (
-            format!("{theirs} > {ours}"),
+            match after.term == ours {
+                true => format!("{theirs} > {ours}"),
+                false => format!("{theirs} > {ours}, so it is a follower in that term"),
+            },
             Some(match before.role {
                 _ if after.term == ours => {
                     format!("{receiver} ignores the later term {theirs}: a rule is left out.")
@@ -136,7 +151,7 @@ fn term_of_reply(checked: &mut Checked, Delivery { message, before, after, facts
             }),
         ),
     };
-    checked.check("The answer is of its own term", theirs == ours, values, stop);
+    checked.check("Is the term its own?", theirs == ours, values, stop);
 }
 
 fn vote_request(checked: &mut Checked, delivery: &Delivery, theirs: EntryId) {
@@ -165,9 +180,9 @@ fn vote_request(checked: &mut Checked, delivery: &Delivery, theirs: EntryId) {
         }
         _ => Some(super::vote::refused(voter, &why)),
     });
-    checked.check("It has not voted for another", vote.is_none_or(|it| it == candidate), values, stop);
+    checked.check("May it still give its vote?", vote.is_none_or(|it| it == candidate), values, stop);
 
-    let sign = ["<", "=", ">"][(theirs.cmp(&ours) as isize + 1) as usize];
+    let sign = sign(theirs, ours);
     let values = match theirs.term == ours.term {
         true => format!("same last term, length {} {sign} {}", theirs.index, ours.index),
         false => format!("last term {} {sign} {}", theirs.term, ours.term),
@@ -179,7 +194,7 @@ fn vote_request(checked: &mut Checked, delivery: &Delivery, theirs: EntryId) {
         ),
         false => format!("{voter} refuses {candidate}: its own log is more up-to-date."),
     });
-    checked.check("The log is at least as up-to-date", theirs >= ours, values, stop);
+    checked.check("Is the log up-to-date enough?", theirs >= ours, values, stop);
     checked.decide(2, format!("{voter} votes for {candidate} in term {term}."));
 }
 
@@ -189,13 +204,18 @@ fn vote_reply(checked: &mut Checked, delivery: &Delivery, reply: &VoteReply) {
     term_of_reply(checked, delivery);
     let late = format!("{candidate} is no candidate any more, so the answer of {voter} changes nothing.");
     let is_candidate = before.role == RoleName::Candidate;
-    checked.require("It is still a candidate", is_candidate, format!("it is {}", role(before.role)), late);
+    checked.require("Is it still a candidate?", is_candidate, format!("it is {}", role(before.role)), late);
 
     let count = facts.iter().find_map(|fact| match fact {
         Fact::VoteCounted { votes, needed, .. } => Some((*votes, *needed)),
         _ => None,
     });
+    let asked_in = reply.campaign_term;
     let (values, otherwise) = match reply.vote_granted {
+        _ if count.is_none() && asked_in != term => (
+            format!("{voter} answers its request of term {asked_in}"),
+            format!("{candidate} ignores {voter}: this answers its earlier request, of term {asked_in}."),
+        ),
         false => (format!("{voter} says no"), format!("{candidate} does not get the vote of {voter}.")),
         true if count.is_some() => (format!("{voter} says yes"), String::new()),
         true => (
@@ -203,13 +223,13 @@ fn vote_reply(checked: &mut Checked, delivery: &Delivery, reply: &VoteReply) {
             format!("{candidate} counts the vote of {voter} only once."),
         ),
     };
-    checked.require("It gets a new vote", count.is_some(), values, otherwise);
+    checked.require("Is it a new vote?", count.is_some(), values, otherwise);
 
     let ((votes, needed), majority) = (count.unwrap_or_default(), before.majority);
     let stop = (after.role != RoleName::Leader)
         .then(|| format!("{candidate} counts the vote of {voter}. It has {votes}, and needs {needed}."));
     let values = format!("it has {votes}, and needs {majority}");
-    checked.check("A majority has voted for it", votes as usize >= majority, values, stop);
+    checked.check("Is that a majority?", votes as usize >= majority, values, stop);
     checked.decide(3, format!("{candidate} has {votes} votes, and leads term {term}."));
 }
 
@@ -233,7 +253,7 @@ fn append_request(checked: &mut Checked, delivery: &Delivery, request: &AppendEn
     };
     let stop =
         is_refused.then(|| format!("{follower} refuses {leader}: it does not have {}.", log_end(previous)));
-    checked.check("The entry before matches", matches, values, stop);
+    checked.check("Does the entry before match?", matches, values, stop);
     if !is_accepted {
         // It leads this term too, or would have to remove a committed entry.
         checked.decide(
@@ -247,11 +267,17 @@ fn append_request(checked: &mut Checked, delivery: &Delivery, request: &AppendEn
     let removed = before.log.iter().find(|entry| !after.log.contains(entry));
     let removed = removed.map(|first| entries(first.index, before.last().index));
     let values = match (conflict, &removed) {
-        (Some((ours, theirs)), _) => differs(ours, theirs),
-        (None, Some(removed)) => format!("none does, but it removes {removed}"),
+        (Some((ours, theirs)), Some(_)) => {
+            format!(
+                "its entry {} is t{}, not t{}, so it removes all from there",
+                ours.index, ours.term, theirs.term
+            )
+        }
+        (Some((ours, theirs)), None) => differs(ours, theirs),
+        (None, Some(removed)) => format!("none conflicts, but it removes {removed}"),
         (None, None) => "it removes nothing".to_owned(),
     };
-    checked.check("No entry conflicts", conflict.is_none() && removed.is_none(), values.clone(), None);
+    checked.check("Can it keep its entries?", conflict.is_none() && removed.is_none(), values.clone(), None);
     if let Some(line) = checked.lines.last_mut().filter(|_| conflict.is_some() && removed.is_some()) {
         // Unlike other lines that fail, this one lets the follower go on.
         (line.sign, line.values) = (Sign::Fails, values);
@@ -259,10 +285,10 @@ fn append_request(checked: &mut Checked, delivery: &Delivery, request: &AppendEn
 
     let new: Vec<EntryId> = sent().filter(|it| !before.log.contains(it) && after.log.contains(it)).collect();
     let new = new.first().zip(new.last()).map(|(first, last)| entries(first.index, last.index));
-    checked.check("It appends what is new", true, new.clone().unwrap_or("nothing".to_owned()), None);
+    checked.check("What does it append?", true, new.clone().unwrap_or("nothing".to_owned()), None);
     let (was, is) = (before.commit_index, after.commit_index);
     let values = if is > was { format!("{was} → {is}") } else { format!("it stays {is}") };
-    checked.check("Its commit index follows", true, values, None);
+    checked.check("How far does it commit?", true, values, None);
 
     let (end, last) = (previous.index.plus(request.entries.len() as u64), before.last().index);
     let (line, outcome) = match (removed, new) {
@@ -290,7 +316,7 @@ fn append_reply(checked: &mut Checked, delivery: &Delivery, outcome: AppendOutco
     term_of_reply(checked, delivery);
     let late = format!("{leader} does not lead, so the answer of {follower} changes nothing.");
     let leads = before.role == RoleName::Leader;
-    checked.require("It still leads", leads, format!("it is {}", role(before.role)), late);
+    checked.require("Does it still lead?", leads, format!("it is {}", role(before.role)), late);
 
     let (values, stop) = facts.iter().find_map(|fact| progress(delivery, fact)).unwrap_or_else(|| {
         let values = match outcome {
@@ -299,7 +325,7 @@ fn append_reply(checked: &mut Checked, delivery: &Delivery, outcome: AppendOutco
         };
         (values, Some(format!("{leader} learns nothing new from this answer of {follower}.")))
     });
-    checked.check("The follower has more", true, values, stop);
+    checked.check("Has the follower taken more?", true, values, stop);
 
     let (committed, is) = (before.commit_index, after.commit_index);
     let old = facts.iter().find_map(|fact| match fact {
@@ -315,12 +341,12 @@ fn append_reply(checked: &mut Checked, delivery: &Delivery, outcome: AppendOutco
     };
     let stop = (old.is_none() && is == committed)
         .then(|| format!("{leader} learns that {follower} has its log up to entry {index}."));
-    checked.check("A majority has a new entry", copies >= majority, values, stop);
+    checked.check("Is a new entry on a majority?", copies >= majority, values, stop);
 
     let term = before.log.iter().find(|it| it.index == index).map(|it| it.term).unwrap_or_default();
     let values = format!("t{term} {} t{}", if term == before.term { '=' } else { '≠' }, before.term);
     let stop = old.map(|_| super::entry::not_counted(leader, EntryId { term, index }, copies));
-    checked.check("That entry is of its own term", term == before.term, values, stop);
+    checked.check("Is that entry of its own term?", term == before.term, values, stop);
     checked.decide(4, format!("{leader} knows of {copies} copies of entry {index}, and commits it."));
 }
 
@@ -332,6 +358,11 @@ fn progress(Delivery { message, before, .. }: &Delivery, fact: &Fact) -> Option<
         Fact::NextIndexBacked { follower, from, to, conflict_term } => (follower, from, to, conflict_term),
         _ => return None,
     };
+    if to.0 > 1 && before.matches.contains(&(follower, Index(to.0 - 1))) {
+        // Figure 2's value has not moved: only the core counts the entries that are still on their way.
+        let outcome = format!("{follower} has refused, so {leader} sends entry {to} again.");
+        return Some((format!("no, next_index is {to}"), Some(outcome)));
+    }
     let outcome = match conflict_term {
         _ if from <= to.next() => format!("{follower} has refused, so {leader} steps back to entry {to}."),
         None => format!("The log of {follower} is shorter, so {leader} jumps back to entry {to}."),

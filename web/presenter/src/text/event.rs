@@ -200,7 +200,7 @@ pub fn command(done: &Command) -> String {
         Command::Clock { node, rate } => {
             format!("the clock of {} runs {rate:.2} times as fast as true time", target(*node))
         }
-        Command::Timeout { node } => format!("the timer of {} runs out", target(*node)),
+        Command::Timeout { node } => format!("the election timer of {} runs out", target(*node)),
         Command::Timers { how: TimerMove::Spread } => "the election timers are set far apart".to_owned(),
         Command::Timers { how: TimerMove::Align } => "the election timers are set to one moment".to_owned(),
         Command::Chance { seed } => format!("random choices continue with seed {seed}"),

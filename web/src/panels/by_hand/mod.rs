@@ -26,7 +26,10 @@ pub fn ByHandButton() -> impl IntoView {
 pub fn MoveCaption() -> impl IntoView {
     let (dispatcher, view) = (use_dispatcher(), use_shared().by_hand);
     let caption = Memo::new(move |_| view.read().caption.clone());
-    let hint = Memo::new(move |_| (view.read().hint.clone(), view.read().offer.clone()));
+    let hint = Memo::new(move |_| {
+        let view = view.read();
+        (if view.remark.is_empty() { view.hint.clone() } else { view.remark.clone() }, view.offer.clone())
+    });
     let offer = move |(name, wanted): (String, Move)| {
         let make = move |_| {
             dispatcher.send(ByHandMsg::Make(wanted.clone()));
@@ -59,7 +62,7 @@ pub fn CheckedBox(checked: Checked) -> impl IntoView {
 pub fn checked_lines(Checked { lines, deciding, .. }: Checked) -> AnyView {
     let line = |(position, Line { rule, values, sign }): (usize, Line)| {
         let [name, picture, spoken] = sign.words();
-        let values = (!values.is_empty()).then(|| view! { ": " <span>{sentence(values)}</span> });
+        let values = (!values.is_empty()).then(|| view! { " " <span>{sentence(values)}</span> });
         view! {
             <li data-sign=name aria-current=(position == deciding).then_some("true")>
                 <i role="img" aria-label=spoken>{picture}</i><div>{rule}{values}</div>

@@ -40,7 +40,7 @@ fn Sheets() -> impl IntoView {
                 <StillStage stage scene waiting logs/>
                 <ul>{marks.map(|mark| view! { <li>{sentence(mark)}</li> }).collect_view()}</ul>
                 {words.checked.map(|checked| view! { <CheckedBox checked/> })}
-                <p>{sentence(words.caption)}</p>
+                <p>{sentence(words.caption)} " " <small>{sentence(words.remark)}</small></p>
             </section>
         }
     };

@@ -2,15 +2,18 @@
 //! see `panels::counterexample`.
 
 use leptos::prelude::*;
-use mini_raft_presenter::msg::CounterexampleMsg;
+use mini_raft_presenter::model::PageView;
+use mini_raft_presenter::msg::{ByHandMsg, CounterexampleMsg};
 use mini_raft_presenter::panels::rules::view::{RuleGroupView, RuleView, groups};
 
 use crate::browser;
-use crate::state::{use_dispatcher, use_preferences};
+use crate::state::{use_dispatcher, use_preferences, use_shared};
 use crate::ui::{Modal, explained};
 
 /// What the student does here.
 const ABOUT: &str = "Take a rule of Raft away, and see a small run that goes wrong without it.";
+/// What a teacher does here.
+const IN_LECTURE: &str = "Choose a rule, and your lecture goes on without it. “Example” shows another run that goes wrong without it.";
 
 /// The dialog. It is open while `prefs.rules_open` is true.
 #[component]
@@ -22,11 +25,12 @@ pub fn Rules() -> impl IntoView {
 fn Contents() -> impl IntoView {
     let ticked = RwSignal::new(Vec::<&'static str>::new());
     let open = use_open();
+    let is_lecture = use_is_lecture();
     let count = move || ticked.read().len();
     let search = move |_| open(&ticked.read_untracked());
     view! {
         <div class="help-scroll" tabindex="0" data-scrolls="">
-            <p>{ABOUT}</p>
+            <p>{move || if is_lecture() { IN_LECTURE } else { ABOUT }}</p>
             <p class="files">
                 <button type="button" disabled=move || count() < 2 on:click=search>
                     {move || if count() < 2 { "Leave out several".to_owned() } else { format!("Leave out these {}", count()) }}
@@ -55,6 +59,18 @@ fn Group(group: RuleGroupView, ticked: RwSignal<Vec<&'static str>>) -> impl Into
 fn Item(item: RuleView, ticked: RwSignal<Vec<&'static str>>) -> impl IntoView {
     let open = use_open();
     let RuleView { name, question, about, section } = item;
+    let (dispatcher, is_open, lecture) =
+        (use_dispatcher(), use_preferences().rules_open, use_shared().by_hand);
+    let is_lecture = use_is_lecture();
+    let is_left_out = move || is_lecture() && lecture.read().without.contains(&name);
+    let choose = move |_| {
+        if !untrack(is_lecture) {
+            return open(&[name]);
+        }
+        dispatcher.send(ByHandMsg::SwitchRule(name));
+        is_open.set(false);
+        browser::focus_once_drawn(".stage-svg");
+    };
     let tick = move |event| {
         ticked.update(|ticked| {
             ticked.retain(|other| *other != name);
@@ -66,13 +82,25 @@ fn Item(item: RuleView, ticked: RwSignal<Vec<&'static str>>) -> impl IntoView {
     view! {
         <li>
             <input type="checkbox" aria-label=format!("Leave out, with others: {about}") on:change=tick/>
-            <button type="button" data-rule=name on:click=move |_| open(&[name])>
+            <button type="button" data-rule=name on:click=choose>
                 <b>{question}</b>
                 <small>{section}</small>
                 <span class="note">{about}</span>
+                <Show when=is_left_out><b class="left-out">"Left out now. Click to put it back."</b></Show>
             </button>
+            <Show when=is_lecture>
+                <button type="button" class="example" aria-description=question on:click=move |_| open(&[name])>
+                    "Example"
+                </button>
+            </Show>
         </li>
     }
+}
+
+/// Returns a function that says whether a chosen rule is left out of the run on the screen.
+fn use_is_lecture() -> impl Fn() -> bool + Copy + Send + Sync + 'static {
+    let (is_by_hand, view) = (use_shared().is_by_hand, use_preferences().view);
+    move || is_by_hand.get() && view.get() == PageView::Play
 }
 
 /// Returns a function that shows a run without these rules and closes the dialog.

@@ -46,6 +46,7 @@ pub(super) fn Waiting(stacks: Signal<Vec<Stack>>, open: OpenMenu) -> impl IntoVi
                     data-kind=style.kind
                     data-from=style.from
                     data-to=style.to
+                    data-motion="held"
                     data-hue=style.hue
                     data-latest=is_latest.then_some("")
                     use:pressable=deliver
@@ -58,6 +59,24 @@ pub(super) fn Waiting(stacks: Signal<Vec<Stack>>, open: OpenMenu) -> impl IntoVi
         let menu = StoredValue::new((link.name.clone(), area.centre));
         let is_open = move || open.read().as_ref().is_some_and(|it| it.0 == menu.read_value().0);
         let toggle = move |_: Press| open.set((!untrack(is_open)).then(|| menu.get_value()));
+        // Scripts find every message, also one for which the button of the menu stands.
+        let stacked = link.messages[..link.messages.len() - pills.len()].iter().cloned();
+        let stacked = stacked.map(|WaitingMessage { id, style, .. }| {
+            view! {
+                <rect
+                    x={area.centre.x - area.width / 2.0}
+                    y={area.centre.y - area.height / 2.0}
+                    width=area.width
+                    height=area.height
+                    data-message=id
+                    data-kind=style.kind
+                    data-from=style.from
+                    data-to=style.to
+                    data-motion="held"
+                ></rect>
+            }
+        });
+        let stacked = stacked.collect_view();
         let latest = link.messages.last().filter(|_| is_alone);
         view! {
             <g font-size=font>
@@ -73,6 +92,7 @@ pub(super) fn Waiting(stacks: Signal<Vec<Stack>>, open: OpenMenu) -> impl IntoVi
                     use:pressable=toggle
                 >
                     {face(words.clone(), area, (form == Form::Word).then_some(angle))}
+                    {stacked}
                 </g>
             </g>
         }

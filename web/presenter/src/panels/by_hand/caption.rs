@@ -1,19 +1,22 @@
-//! What the page says about a move: its caption, what a receiver has checked, and a hint below.
+//! What the page says about a move: its caption, what a receiver has checked, and a remark or a hint below.
+
+use std::collections::BTreeSet;
 
 use mini_raft_core::kv::Op;
-use mini_raft_core::raft::{EntryId, Fact, Index, NodeId, RoleName, Rule};
+use mini_raft_core::raft::{EntryId, Fact, Index, Node, NodeId, RoleName, Rule};
 use mini_raft_core::sim::command::MessageFilter;
 use mini_raft_core::sim::{
-    Command, DropReason, Event, EventKind, Flight, Machine, NetworkPayload, Target, World,
+    Command, DropReason, Endpoint, Event, EventKind, Flight, Machine, NetworkPayload, Target, World,
 };
 use mini_raft_core::time::Micros;
 use mini_raft_course::decision::Delivery;
-use mini_raft_course::moves::Move;
+use mini_raft_course::moves::{Move, SmallMove, unanswered_client};
 use mini_raft_course::what_if::ballot::ballot;
-use mini_raft_course::what_if::logs::log_of;
+use mini_raft_course::what_if::logs::{log_of, running};
 use mini_raft_course::what_if::reach::reaches;
 
 use super::made::Made;
+use super::requests::Arrival;
 use super::strings::name;
 use crate::account::commit::fate;
 use crate::account::data::{Repeat, repeat};
@@ -54,9 +57,10 @@ pub(super) fn under_way(made: Made) -> String {
         Made::Heartbeat(node) => {
             format!("The heartbeat timer of {node} runs out, and it sends to all followers.")
         }
+        Made::Deliver(_) => "The message travels to its receiver.".to_owned(),
         Made::Lose(_) => "The message is lost, and nobody is told.".to_owned(),
         Made::Duplicate(_) => "The network duplicates the message. Both copies wait.".to_owned(),
-        Made::DeliverAll => "All messages arrive, and so do their answers.".to_owned(),
+        Made::DeliverAll => "All messages travel on, and so do their answers.".to_owned(),
         Made::Resume => "The run waits again, and so do the messages that were under way.".to_owned(),
         Made::Fault(Command::Cut { .. } | Command::Partition { .. }) => {
             "The network breaks, and nobody is told.".to_owned()
@@ -83,8 +87,8 @@ impl<'a> Ended<'a> {
         (self.caption().unwrap_or_else(|| under_way(self.made)), None)
     }
 
-    /// Returns what is easily missed, or else what the teacher can do.
-    pub(super) fn hint(&self) -> String {
+    /// Returns what a class easily misses.
+    pub(super) fn remark(&self) -> Option<String> {
         let world = self.run.world();
         let repeated = self.events().find_map(|event| {
             let (EventKind::Apply { entry, .. }, Some(node)) = (&event.kind, event.node) else { return None };
@@ -99,17 +103,48 @@ impl<'a> Ended<'a> {
             })
         });
         let is_cut = |event: &Event| matches!(event.kind, EventKind::Drop { why: DropReason::Cut, .. });
-        let hint = match world.flights().any(Flight::held) {
+        let is_all_lost = world.waits() && !world.flights().any(Flight::held) && self.events().any(is_cut);
+        let read = self.events().find(|it| matches!(it.kind, EventKind::Fact(Fact::ReadConfirmed { .. })));
+        (repeated.or_else(|| read.map(text::event)))
+            .or_else(|| lost_election(world).filter(|_| self.made == Made::DeliverAll))
+            .or_else(|| is_all_lost.then(|| "The cut has lost the messages.".to_owned()))
+    }
+
+    /// Says that a client waits in vain, and returns the move with which it asks the leader, with its name.
+    pub(super) fn retry(&self) -> Option<(String, (String, Move))> {
+        let world = self.run.world();
+        let ((client, open), leader) = (unanswered_client(world)?, world.leader()?);
+        let end = Endpoint::Client(client.clone());
+        let is_lost = matches!(self.made, Made::Lose(it) if it.from.is_none() || it.to.is_none());
+        let is_down = world.machine(open.to)?.node().is_none();
+        // A follower answers a read itself.
+        let asks_other = open.to != leader && (is_down || !matches!(open.op, Op::Get { .. }));
+        let is_in_vain = is_lost || (!open.is_asked_once() && (asks_other || !open.awaiting));
+        (is_in_vain && world.flights().all(|it| it.from != end && it.to != end)).then(|| {
+            let offer = (format!("Let it ask {leader}"), Move::Small(SmallMove::AskAgain(leader)));
+            (format!("The client {client} has no answer."), offer)
+        })
+    }
+
+    /// Returns what the teacher can do next.
+    pub(super) fn hint(&self) -> &'static str {
+        let world = self.run.world();
+        let is_uncounted = |it: &Event| matches!(it.kind, EventKind::Fact(Fact::OldTermNotCounted { .. }));
+        match (self.made, world.flights().any(Flight::held)) {
+            (Made::Copy { .. }, _) if self.events().any(is_uncounted) => {
+                "Break it … can leave this rule out of the lecture."
+            }
+            (Made::Append(_), _) if !world.waits() => {
+                "To send a request as a message, choose a server under Ask."
+            }
             _ if !world.waits() => "",
-            true if matches!(self.made, Made::Deliver(_)) => "",
-            true => "Click a message to deliver it. One that you leave can arrive late.",
-            false if self.events().any(is_cut) => "The cut has lost the messages.",
-            false if world.leader().is_some() => {
+            (Made::Deliver(_), true) => "",
+            (_, true) => "Click a message to deliver it; a small one asks first. Others can arrive late.",
+            _ if world.leader().is_some() => {
                 "No message waits. The leader sends again with Heartbeat, in its menu."
             }
-            false => "No message waits. Click a server to let its timer run out.",
-        };
-        repeated.unwrap_or_else(|| hint.to_owned())
+            _ => "No message waits. Click a server to let its timer run out.",
+        }
     }
 
     /// After Figure 8 (c): says that a leader knows of fewer copies of an old entry than there are, and returns the move
@@ -133,7 +168,7 @@ impl<'a> Ended<'a> {
             let hint = format!(
                 "{leader} has not asked {to} yet, so it knows of only {known} copies of entry {index}."
             );
-            (hint, (format!("Let it ask {to}"), Move::Copy { to, up_to }))
+            (hint, (format!("Let it ask {to}, with entry {up_to}"), Move::Copy { to, up_to }))
         })
     }
 
@@ -168,11 +203,10 @@ impl<'a> Ended<'a> {
                 }
             }
             Made::DeliverAll => match world.leading() {
-                Some(it) => {
-                    format!("All messages have arrived. {} leads term {}.", it.id(), it.current_term())
-                }
-                None => "All messages have arrived, and nobody leads.".to_owned(),
+                Some(it) => format!("{} {} leads term {}.", self.arrivals(), it.id(), it.current_term()),
+                None => format!("{} Nobody leads.", self.arrivals()),
             },
+            Made::Resume if world.flights().next().is_none() => "The run waits again.".to_owned(),
             Made::Fault(_) if world.leader().is_none() => {
                 let winners = world.machines().iter().filter(|it| ballot(world, it).could_win);
                 match listed(winners.map(|it| it.id().to_string()).collect()).as_str() {
@@ -208,23 +242,23 @@ impl<'a> Ended<'a> {
 
     fn delivery(&self, id: u64) -> Option<(String, Option<Checked>)> {
         let end = self.run.past().end_of(id)?;
-        let payload = match &end.kind {
-            EventKind::Deliver { payload, .. } => payload,
+        let (from, to, payload) = match &end.kind {
+            EventKind::Deliver { from, to, payload, .. } => (from, to, payload),
             EventKind::Drop { to, .. } => {
                 return Some((format!("{to} is down, so the message is lost."), None));
             }
             _ => return None,
         };
-        let checked = match &**payload {
+        let before = self.run.timeline().at(self.began_at);
+        let arrival =
+            Arrival { before: before.world(), after: self.run.world(), events: self.events().collect() };
+        let checked = arrival.checked(from, to, payload).or_else(|| match &**payload {
             NetworkPayload::Peer(message) => {
-                let before = self.run.timeline().at(self.began_at);
                 Delivery::of(before.world(), end.at, message).as_ref().and_then(checked)
             }
-            NetworkPayload::Request { op: Op::Get { .. }, .. } => Some(self.read(end.node?)),
-            NetworkPayload::Request { .. } => Some(self.write(end.node?)),
-            NetworkPayload::Reply { .. } => None,
-        };
-        let told = self.events().find(|it| matches!(it.kind, EventKind::Fact(_) | EventKind::Return { .. }));
+            _ => None,
+        });
+        let told = self.events().find(|it| matches!(it.kind, EventKind::Fact(_)));
         let caption = match (&checked, told) {
             (Some(checked), _) => checked.outcome.clone(),
             (None, Some(event)) => text::capital(text::event(event)),
@@ -233,56 +267,19 @@ impl<'a> Ended<'a> {
         Some((caption, checked))
     }
 
-    fn write(&self, server: NodeId) -> Checked {
-        let mut checked = Checked::by(server);
-        let index = self.events().find_map(|event| match event.kind {
-            EventKind::Fact(Fact::Proposed { first, .. }) => Some(first),
+    /// Says whether the messages of *Deliver all* have arrived.
+    fn arrivals(&self) -> String {
+        let lost = self.events().filter_map(|event| match &event.kind {
+            EventKind::Drop { to, .. } => Some(to),
             _ => None,
         });
-        let stop = index.is_none().then(|| format!("{server} does not lead, and refuses the request."));
-        checked.check("It is the leader", true, self.role_of(server), stop);
-        let index = index.unwrap_or_default();
-        checked.decide(
-            0,
-            format!("{server} appends the request as entry {index}. It answers once that is committed."),
-        );
-        checked
-    }
-
-    fn read(&self, server: NodeId) -> Checked {
-        let mut checked = Checked::by(server);
-        let find = |words: &dyn Fn(&Fact) -> Option<String>| {
-            self.events().find_map(|it| if let EventKind::Fact(fact) = &it.kind { words(fact) } else { None })
-        };
-        let stop = find(&|fact| match fact {
-            Fact::ReadRefused { .. } => Some(format!("{server} knows no leader, and refuses the read.")),
-            Fact::ReadIndexAsked { leader } => {
-                Some(format!("{server} asks {leader} from which index it may read."))
-            }
-            _ => None,
-        });
-        checked.check("It is the leader", true, self.role_of(server), stop);
-        let stop = find(&|fact| {
-            matches!(fact, Fact::ReadWaitsForCommit { .. })
-                .then(|| format!("{server} lets the read wait until it has committed an entry of its term."))
-        });
-        let node = self.run.world().machine(server).and_then(Machine::node);
-        let holds = node.is_some_and(|it| it.log().term_at(it.commit_index()) == Some(it.current_term()));
-        let values = format!("its commit index is {}", node.map_or(Index::ZERO, |it| it.commit_index()));
-        checked.check("It has committed in its own term", holds, values, stop);
-        let answers = |it: &Event| matches!(&it.kind, EventKind::Send { payload, .. } if matches!(**payload, NetworkPayload::Reply { .. }));
-        let outcome = match self.events().any(answers) {
-            true => format!("{server} answers the read at once."),
-            false => format!("{server} answers the read once a majority has confirmed that it still leads."),
-        };
-        checked.decide(1, outcome);
-        checked
-    }
-
-    fn role_of(&self, server: NodeId) -> String {
-        let node = self.run.world().machine(server).and_then(Machine::node);
-        node.map(|it| format!("it is {} in term {}", text::role(it.role()), it.current_term()))
-            .unwrap_or_default()
+        // These lie at a paused server.
+        let unread = self.run.world().flights().map(|flight| &flight.to);
+        let missed: BTreeSet<String> = lost.chain(unread).map(ToString::to_string).collect();
+        match listed(missed.into_iter().collect()).as_str() {
+            "" => "All messages have arrived.".to_owned(),
+            missed => format!("Messages to {missed} did not arrive; all others did."),
+        }
     }
 
     /// The events of the move, the latest first.
@@ -290,6 +287,29 @@ impl<'a> Ended<'a> {
         let began_at = self.began_at;
         self.run.past().events.iter().rev().take_while(move |event| event.at >= began_at)
     }
+}
+
+/// Says why the candidates of the latest term have not won, once all answers are in.
+fn lost_election(world: &World) -> Option<String> {
+    let term = running(world).map(Node::current_term).max()?;
+    let latest = || running(world).filter(|it| it.current_term() == term);
+    if latest().any(|it| it.role() == RoleName::Leader) {
+        return None;
+    }
+    let candidates: Vec<_> = latest().filter(|it| it.role() == RoleName::Candidate).collect();
+    let first = candidates.first()?;
+    let (id, votes, needed) = (first.id(), first.votes_granted().count(), first.configuration().quorum());
+    let is_ahead =
+        |voter: &NodeId| world.machine(*voter).is_some_and(|it| log_of(it).last() > first.log().last());
+    let ahead = listed(first.votes_denied().filter(is_ahead).map(|it| it.to_string()).collect());
+    Some(if candidates.len() > 1 {
+        let names = listed(candidates.iter().map(|it| it.id().to_string()).collect());
+        format!("The vote is split: {names} each have fewer than {needed} votes.")
+    } else if ahead.is_empty() {
+        format!("{id} needs {needed} votes, and has only {votes}.")
+    } else {
+        format!("The log of {id} is too old, so {ahead} refused it.")
+    })
 }
 
 /// Returns the number of copies of an entry that a leader knows of, with its own.

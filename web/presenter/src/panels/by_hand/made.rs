@@ -72,4 +72,5 @@ pub(crate) fn is_main(command: &Command) -> bool {
 
 fn steers(command: &Command) -> bool {
     matches!(command, Command::Delay { .. } | Command::Drop(MessageFilter { id: None, .. }))
+        || matches!(command, Command::Hold(MessageFilter { kind: Some(_), id: None, .. }))
 }

@@ -2,5 +2,6 @@
 
 mod caption;
 pub(crate) mod made;
+mod requests;
 pub mod strings;
 pub mod view;

@@ -1,5 +1,6 @@
 //! The names of the moves, and why one is refused.
 
+use mini_raft_core::raft::Rule;
 use mini_raft_core::sim::Command;
 use mini_raft_core::sim::command::MessageFilter;
 use mini_raft_core::sim::event::MessageKind;
@@ -15,6 +16,26 @@ pub(crate) const LET_IT_RUN: &str = "Let it run";
 pub(crate) const WOULD_LOSE: &str = "it would lose: see why";
 pub(crate) const NO_LEADER: &str = "Nobody leads. Choose the server to ask, or make one the leader.";
 pub(crate) const NO_MOVE: &str = "That is no move of a run by hand. Let it run first.";
+
+pub(crate) const REPLACED: &str = "This move replaces the later ones. Undo brings them back.";
+pub(crate) const TOO_LATE: &str =
+    "a link could not replay so long a run by hand; go back to an earlier moment first";
+
+/// `is_shorter` says whether moves are gone.
+pub(crate) fn rule_switched(rule: Rule, is_back: bool, is_shorter: bool) -> String {
+    let switched = match is_back {
+        true => format!("This rule holds again: {}", rule.about()),
+        false => left_out(rule),
+    };
+    match is_shorter {
+        true => format!("{switched} The lecture ends before the first move in which that matters."),
+        false => switched,
+    }
+}
+
+pub(crate) fn left_out(rule: Rule) -> String {
+    format!("This lecture leaves out a rule: {}", rule.about())
+}
 
 pub(crate) fn name(made: Made) -> String {
     match made {
@@ -33,7 +54,7 @@ pub(crate) fn name(made: Made) -> String {
         },
         Made::Lose(_) => "lose".to_owned(),
         Made::Duplicate(_) => "duplicate".to_owned(),
-        Made::DeliverAll => "all arrive".to_owned(),
+        Made::DeliverAll => "all delivered".to_owned(),
         Made::Resume => "by hand".to_owned(),
         Made::Fault(Command::Crash { node }) => format!("{node} crashes"),
         Made::Fault(Command::Restart { node }) => format!("{node} restarts"),
@@ -61,8 +82,6 @@ pub(crate) fn refusal(refusal: Refusal) -> String {
         Refusal::NothingToCopy => "The leader has nothing new for that place.".to_owned(),
         Refusal::NotWaiting => "No such message waits.".to_owned(),
         Refusal::Impossible(why) => format!("{}.", capital(why)),
-        Refusal::TooLong => {
-            "That does not succeed before a timer runs out. Take a smaller step, or let it run.".to_owned()
-        }
+        Refusal::TooLong => "That is too much for one move. Take a smaller step, or let it run.".to_owned(),
     }
 }

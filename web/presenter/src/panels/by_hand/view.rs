@@ -1,6 +1,6 @@
 //! The view of a run by hand.
 
-use mini_raft_core::raft::{Index, NodeId, RoleName};
+use mini_raft_core::raft::{Index, NodeId, Progress, ProgressState, RoleName};
 use mini_raft_core::sim::event::MessageKind;
 use mini_raft_core::sim::{Flight, Machine, World};
 use mini_raft_course::moves::{Move, leader_for};
@@ -14,6 +14,7 @@ use crate::panels::logs::notes::LogNote;
 use crate::panels::logs::view::LogView;
 use crate::session::{ActiveRun, PageSession};
 use crate::text::checked::Checked;
+use crate::text::sentences;
 
 /// The moves of a run, and those that are possible in its logs. Empty for a run that is not by hand.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -26,9 +27,13 @@ pub struct ByHandView {
     pub waits: bool,
     /// What the move does or has led to, or why it was refused.
     pub caption: String,
-    /// What is easily missed, or what the teacher can do now.
+    /// What a class easily misses. Unlike the hint, it belongs on a slide.
+    pub remark: String,
+    /// What the teacher can do now. The page shows it if there is no remark.
     pub hint: String,
-    /// The move that the hint suggests, with its name.
+    /// The names of the rules that the lecture leaves out.
+    pub without: Vec<&'static str>,
+    /// The move that the remark or the hint suggests, with its name.
     pub offer: Option<(String, Move)>,
     /// What the receiver of a message has checked, after it was delivered.
     pub checked: Option<Checked>,
@@ -80,13 +85,22 @@ pub fn by_hand_view(session: &PageSession) -> ByHandView {
         ended.world().machines().iter().flat_map(|machine| places(ended.world(), machine)).collect();
     view.waits = ended.now() == run.now();
     view.can_deliver = ended.world().flights().any(Flight::held);
+    let without = &run.world().setup().without;
+    view.without = without.iter().map(|rule| rule.name()).collect();
     match moves[..current].last() {
-        None => [view.caption, view.hint] = opening(run.world(), !moves.is_empty()),
+        None => {
+            [view.caption, view.hint] = opening(run.world(), !moves.is_empty());
+            view.remark = sentences(without.iter().copied().map(strings::left_out));
+        }
         Some(steps) if view.waits => {
             let ended = Ended::new(run, steps);
             (view.caption, view.checked) = ended.result();
-            let (hint, offer) = ended.unasked_follower().unzip();
-            (view.hint, view.offer) = (hint.unwrap_or_else(|| ended.hint()), offer);
+            let (remark, offer) = ended.unasked_follower().unzip();
+            (view.remark, view.offer) = (remark.or_else(|| ended.remark()).unwrap_or_default(), offer);
+            match ended.retry().filter(|_| view.remark.is_empty()) {
+                Some((hint, offer)) => (view.hint, view.offer) = (hint, Some(offer)),
+                None => ended.hint().clone_into(&mut view.hint),
+            }
         }
         Some(steps) => view.caption = under_way(Made::of(steps)),
     }
@@ -156,7 +170,12 @@ fn next_indexes(world: &World, made: Made) -> Vec<LogMark> {
         index: Some(index.0),
         words: format!("next_index {index}"),
     };
-    behind.map(|(node, progress)| (node, progress.next_index)).map(mark).collect()
+    // Once the logs match, the core advances its value when it sends. Figure 2 does so when the answer arrives.
+    let of_paper = |progress: &Progress| match progress.state {
+        ProgressState::Replicate { .. } => progress.match_index.next(),
+        _ => progress.next_index,
+    };
+    behind.map(|(node, progress)| (node, of_paper(progress))).map(mark).collect()
 }
 
 fn places(world: &World, machine: &Machine) -> Vec<Place> {
@@ -180,7 +199,7 @@ fn places(world: &World, machine: &Machine) -> Vec<Place> {
         offered.filter(|entry| !log.holds(entry.id())).map(|entry| copy(entry.index)).collect();
     let free = log.last().index.next();
     if own.is_some() && places.iter().all(|it| it.index != free.0) {
-        places.push(place(free, Move::Append { leader: node }, format!("Add an entry to {node}")));
+        places.push(place(free, Move::Append { leader: node, op: None }, format!("Add an entry to {node}")));
     }
     places
 }

@@ -23,10 +23,10 @@ pub struct Slide {
     pub logs: SlideLogs,
 }
 
-/// Returns a slide for the start and for each move, with these parts. None unless the page shows a lecture with moves.
+/// Returns a slide for the start and for each move, with these parts. None unless the run began as a lecture, and has moves.
 pub fn slides(session: &PageSession, parts: Parts) -> Vec<Slide> {
     let moves = session.run().moves().len();
-    if moves == 0 || !session.run().is_by_hand() || session.has_open_question() {
+    if moves == 0 || session.has_open_question() {
         return Vec::new();
     }
     let mut lecture = session.with_same_moves();

@@ -56,8 +56,10 @@ pub(super) fn clients<'a>(moment: &Moment<'a>) -> Vec<ClientView> {
                 let name = server.map(|server| moment.names.node(server.0));
                 let source =
                     request.flaw.and(name.as_ref()).map(|name| Row::Detail(format!("answered by {name}")));
+                let next =
+                    if moment.account.world.waits() { "can ask again" } else { "waits for its timeout" };
                 let wait = (request.progress == Progress::WaitsInVain)
-                    .then(|| Row::Status("waits for its timeout".to_owned(), Tone::Quiet));
+                    .then(|| Row::Status(next.to_owned(), Tone::Quiet));
                 let queue = (client.queued() > 0)
                     .then(|| Row::Status(format!("then {} more", client.queued()), Tone::Quiet));
                 Callout {

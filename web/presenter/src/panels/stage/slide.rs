@@ -91,6 +91,8 @@ pub fn slide_logs(session: &PageSession, safe: &[u64]) -> SlideLogs {
                 figures.push(text("slide-label", &content, x, y));
             }
             figures.extend((content != term).then(|| Figure::text("slide-label", &term, corner, 11.0)));
+            let above = Point { x: area.right() - 26.0, y: area.top() + 10.0 };
+            figures.extend(entry.is_skipped.then(|| Figure::text("slide-label", "skipped", above, 11.0)));
             pictures.push(Picture {
                 kind: entry.mark.name(),
                 hue: hue(entry.term),

@@ -77,7 +77,8 @@ pub fn waiting_links(session: &PageSession) -> Vec<WaitingLink> {
     let mut links: Vec<WaitingLink> = Vec::new();
     for flight in world.flights().filter(|flight| flight.held() && is_for_moves(world)) {
         let Some((from, to)) = ends(world, geometry, &flight.from, &flight.to) else { continue };
-        let (words, short) = words(flight, plain_words(world, &names, &flight.payload));
+        let (words, short) =
+            words(flight, &names.endpoint(&flight.from), plain_words(world, &names, &flight.payload));
         let style = message_style(world, &names, &flight.from, &flight.to, &flight.payload);
         let message =
             WaitingMessage { id: flight.id, style, words, short, is_latest: flight.held_at >= began_at };
@@ -201,11 +202,15 @@ impl Stack {
 }
 
 /// Returns what a message says, and the same in a word. Unlike one that flies by, it must differ from its neighbours.
-fn words(flight: &Flight, plain: String) -> (String, String) {
+fn words(flight: &Flight, sender: &str, plain: String) -> (String, String) {
     let short = fitted(&plain, 5.0);
     let NetworkPayload::Peer(message) = &*flight.payload else { return (plain, short) };
     let (words, short) = match &message.body {
-        Body::RequestVote(_) => (plain, "vote?".to_owned()),
+        Body::RequestVote(_) => {
+            // Candidates ask at the same time, on links that cross.
+            let sender = fitted(sender, 4.0);
+            (format!("vote for {sender}?"), format!("for {sender}?"))
+        }
         Body::AppendEntries(append) => match append.entries.first().map(|entry| entry.index) {
             Some(index) if index.0 == 1 => ("entry 1".to_owned(), "entry 1".to_owned()),
             Some(index) => {

@@ -30,6 +30,17 @@ pub const EXAMPLES: [(&str, &str); 3] = [
     ("Impossible logs", "S1 has 1 2, S2 has 1 3, and S3 has 1 4.\n"),
 ];
 
+/// Names the commands that the history cannot keep, apart from those that are `told` already.
+pub(super) fn lost_in_history(lost: &[LostCommand], told: &[LostCommand]) -> Option<String> {
+    let commands = lost.iter().filter(|it| !told.contains(it)).map(|it| match it {
+        LostCommand::BeginsTerm(_, command) | LostCommand::NoAssignment(command) => format!("“{command}”"),
+    });
+    let commands = Some(listed(commands.collect())).filter(|it| !it.is_empty())?;
+    Some(format!(
+        "The history lacks {commands}, because each leader begins its term with an empty entry (§8)."
+    ))
+}
+
 /// Says why a run cannot keep these commands.
 pub(super) fn lost_commands(lost: &[LostCommand]) -> Vec<String> {
     let (mut sentences, mut others) = (Vec::new(), Vec::new());

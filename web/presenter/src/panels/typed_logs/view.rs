@@ -132,9 +132,12 @@ pub fn typed_view(text: &str) -> Result<TypedView, String> {
     }
     if let Some(outlook) = outlook {
         view.election = strings::election(logs.servers.len());
-        let run = if reading.commands.is_empty() { None } else { logs.by_hand() };
-        let lost = run.map(|mut run| reading.put_commands_into(&mut run)).unwrap_or_default();
+        let [lost, lost_in_history] = [Start::Logs, Start::Empty].map(|start| {
+            let run = if reading.commands.is_empty() { None } else { run_of(logs, start) };
+            run.map(|mut run| reading.put_commands_into(&mut run)).unwrap_or_default()
+        });
         let notes = [names.start(&existence)].into_iter().chain(strings::lost_commands(&lost));
+        let notes = notes.chain(strings::lost_in_history(&lost_in_history, &lost));
         view.start = notes.filter(|note| !note.is_empty()).collect::<Vec<_>>().join(" ");
         view.safety = names.safety(&outlook);
         let candidates = outlook.ballots.iter().map(|ballot| {
@@ -158,13 +161,17 @@ pub fn typed_view(text: &str) -> Result<TypedView, String> {
 /// Returns the scenario for the logs of a text, if there is one.
 pub fn scenario(text: &str, start: Start) -> Option<Scenario> {
     let reading = TypedLogs::read(text).ok()?;
-    let mut scenario = match (start, reading.logs.existence()) {
-        (Start::Logs, _) => reading.logs.by_hand(),
-        (Start::Empty, Existence::Yes(history)) => history.scenario(),
-        (Start::Empty, _) => None,
-    }?;
+    let mut scenario = run_of(&reading.logs, start)?;
     reading.put_commands_into(&mut scenario);
     Some(scenario)
+}
+
+fn run_of(logs: &TypedLogs, start: Start) -> Option<Scenario> {
+    match (start, logs.existence()) {
+        (Start::Logs, _) => logs.by_hand(),
+        (Start::Empty, Existence::Yes(history)) => history.scenario(),
+        (Start::Empty, _) => None,
+    }
 }
 
 fn rows(logs: &TypedLogs, existence: &Existence, outlook: Option<&Outlook>) -> Vec<RowView> {

@@ -39,8 +39,8 @@ pub(in crate::session) fn commands(msg: &ClusterMsg, world: &World) -> Vec<Comma
         ClusterMsg::HealBoth(a, b) => one(heal(target(a), target(b), true)),
         ClusterMsg::HealAll => one(Command::Heal { link: None }),
         ClusterMsg::SpreadTimers => one(Command::Timers { how: TimerMove::Spread }),
-        // Its commands depend on the future of the run.
-        ClusterMsg::SplitVote => Vec::new(),
+        // Their commands come from a trial of the run.
+        ClusterMsg::SplitVote | ClusterMsg::AskAgain(_) => Vec::new(),
         ClusterMsg::Drop(id) => one(Command::Drop(exactly(id))),
         ClusterMsg::Hold(id) => one(Command::Hold(exactly(id))),
         ClusterMsg::Release(id) => one(Command::Release(exactly(id))),

@@ -11,6 +11,9 @@ use super::ActiveRun;
 /// A scenario with later steps opens as an ordinary run, because it would have to be played to its end first.
 const REPLAY_MAX: Micros = Micros::from_millis(300_000);
 
+/// The time that a run needs for moves after it was let run. Most take a millisecond or two.
+const MOVES_SPAN: Micros = Micros::from_millis(60_000);
+
 /// The commands of one move, each with the same time.
 type MoveSteps = [(Micros, Command)];
 
@@ -44,6 +47,11 @@ impl ActiveRun {
     /// Whether the run waits after each move: it began so, and is not being let run.
     pub fn is_by_hand(&self) -> bool {
         self.began_by_hand && by_hand::is_for_moves(self.world())
+    }
+
+    /// Whether a link could replay the moves that begin now.
+    pub(in crate::session) fn has_time_for_moves(&self) -> bool {
+        self.now() + MOVES_SPAN <= REPLAY_MAX
     }
 
     /// The past and future moves. What is done while it runs is no move.

@@ -14,7 +14,7 @@ use crate::msg::{BranchMsg, ByHandMsg, ShareMsg};
 use crate::panels::by_hand::view::by_hand_view;
 use crate::panels::handout::slides::slides;
 use crate::panels::stage::waiting::{stacks, waiting_links};
-use crate::panels::typed_logs::view::typed_view;
+use crate::panels::typed_logs::view::{Start, scenario, typed_view};
 use crate::text::labels::entry_words;
 
 /// Chooses an item in the menu of a server, which counts from 1.
@@ -50,6 +50,10 @@ fn signs(session: &PageSession) -> String {
     by_hand_view(session).checked.expect("a delivery").lines.iter().map(|line| line.sign.words()[1]).collect()
 }
 
+fn remark(session: &PageSession) -> String {
+    session.names().in_text(&by_hand_view(session).remark)
+}
+
 fn marks(session: &PageSession) -> String {
     let marks = by_hand_view(session).marks.into_iter().map(|it| format!("{} {}", NodeId(it.node), it.words));
     session.names().in_text(&marks.collect::<Vec<_>>().join(", "))
@@ -78,9 +82,10 @@ fn two_candidates_split_the_votes_and_one_wins_the_next_term() {
         marks(&session),
         "S1 voted for S1 in t2, S2 voted for S1 in t2, S3 voted for S3 in t2, S4 voted for S3 in t2, S5 no vote in t1"
     );
-    assert_eq!(deliver_all(&mut session), "All messages have arrived, and nobody leads.");
+    assert_eq!(deliver_all(&mut session), "Messages to S5 did not arrive; all others did. Nobody leads.");
+    assert_eq!(remark(&session), "The vote is split: S1 and S3 each have fewer than 3 votes.");
     choose(&mut session, 3, "Time out");
-    assert_eq!(deliver_all(&mut session), "All messages have arrived. S3 leads term 3.");
+    assert_eq!(deliver_all(&mut session), "Messages to S5 did not arrive; all others did. S3 leads term 3.");
 }
 
 #[test]
@@ -98,7 +103,8 @@ fn a_follower_that_was_cut_off_unseats_the_leader_but_cannot_win() {
         "S1 steps down for term 5, but refuses S5: its own log is more up-to-date."
     );
     assert_eq!(signs(&session), "✓✓✕");
-    assert_eq!(deliver_all(&mut session), "All messages have arrived, and nobody leads.");
+    assert_eq!(deliver_all(&mut session), "All messages have arrived. Nobody leads.");
+    assert_eq!(remark(&session), "The log of S5 is too old, so S1, S2, S3 and S4 refused it.");
 }
 
 #[test]
@@ -116,6 +122,8 @@ fn a_new_leader_repairs_a_log_one_refusal_at_a_time() {
     assert_eq!(marks(&session), "S1 next_index 2, S3 next_index 5");
     assert_eq!(deliver(&mut session, "S2 → S1"), "S1 removes its entries 2 to 3, and takes entry 2 of S2.");
     assert_eq!((signs(&session).as_str(), logs(&session).as_str()), ("✓✓✕✓✓", "46/46667/4666"));
+    deliver(&mut session, "S1 → S2");
+    assert_eq!(marks(&session), "S1 next_index 3, S3 next_index 5");
     deliver_all(&mut session);
     assert_eq!(logs(&session), "46667/46667/46667");
 }
@@ -127,7 +135,7 @@ fn late_duplicate(mut session: PageSession) -> PageSession {
     let old = waiting(&session, "S1 → S2")[0];
     after(&mut session, ClusterMsg::Duplicate(old));
     deliver(&mut session, "S1 → S2");
-    after(&mut session, ByHandMsg::Make(Move::Append { leader: NodeId(0) }));
+    after(&mut session, ByHandMsg::Make(Move::Append { leader: NodeId(0), op: None }));
     make(&mut session, "copy 2 3");
     assert_eq!((logs(&session).as_str(), waiting(&session, "S1 → S2")), ("122/122/1/1/1", vec![old]));
     deliver(&mut session, "S1 → S2");
@@ -171,24 +179,144 @@ fn an_append_counts_once_although_its_client_asks_two_leaders() {
     let mut session = opened(ByHandMsg::Begin);
     make(&mut session, "lead 1");
     let op = Op::Append { key: "k".into(), value: "a".into() };
-    after(&mut session, ClusterMsg::Request { op, to: None, once: false });
+    after(&mut session, ClusterMsg::Request { op, to: Some(0), once: false });
     deliver(&mut session, "c1 → S1");
     make(&mut session, "copy 2 3, copy 3 3");
     let answer = waiting(&session, "S1 → c1")[0];
     after(&mut session, ClusterMsg::Drop(answer));
     make(&mut session, "crash 1, lead 2");
-    choose(&mut session, 2, "Ask again here");
+    let retry = by_hand_view(&session).offer.expect("the client waits in vain").1;
+    after(&mut session, ByHandMsg::Make(retry));
     assert_eq!(caption(&session), "The client c1 sends the same request again, to S2.");
     deliver(&mut session, "c1 → S2");
     make(&mut session, "copy 3 5, copy 4 5");
-    assert_eq!(by_hand_view(&session).hint, "Entry 5 repeats a request, so node-1 skips it: it counts once.");
+    assert_eq!(
+        by_hand_view(&session).remark,
+        "Entry 5 repeats a request, so node-1 skips it: it counts once."
+    );
+    let printed = slides(&session, Parts::ALL).pop().expect("slides").words.remark;
+    assert!(printed.ends_with("it counts once."), "{printed}");
     deliver(&mut session, "S2 → c1");
+    assert_eq!(signs(&session), "✓✓");
 
     after(&mut session, ClusterMsg::Request { op: Op::Get { key: "k".into() }, to: Some(2), once: false });
     assert_eq!(deliver(&mut session, "c1 → S3"), "S3 asks S2 from which index it may read.");
+    assert_eq!(signs(&session), "✓");
     deliver_all(&mut session);
     let read = session.world().clients().next().and_then(|it| it.last()).map(|it| it.result.clone());
     assert_eq!(read, Some(Ok(mini_raft_core::kv::Outcome::Value(Some("a".into())))));
+}
+
+fn send(session: &mut PageSession, op: Op, to: Option<u32>) -> String {
+    after(session, ClusterMsg::Request { op, to, once: false })
+}
+
+fn append() -> Op {
+    Op::Append { key: "k".into(), value: "a".into() }
+}
+
+#[test]
+fn a_refusal_of_an_earlier_request_for_a_vote_says_nothing_about_this_term() {
+    let mut session = opened(ByHandMsg::Begin);
+    (0..2).for_each(|_| choose(&mut session, 1, "Time out"));
+    assert_eq!(
+        deliver(&mut session, "S1 → S2, S1 → S2, S2 → S1"),
+        "S1 ignores S2: this answers its earlier request, of term 2."
+    );
+    assert_eq!(deliver(&mut session, "S2 → S1"), "S1 counts the vote of S2. It has 2, and needs 3.");
+}
+
+#[test]
+fn send_is_a_short_cut_until_messages_wait_and_then_each_request_has_its_own_client() {
+    let mut session = typed("1 (leader)/1/1");
+    assert_eq!((send(&mut session, append(), None).as_str(), session.world().waits()), ("11/1/1", false));
+    choose(&mut session, 1, "Heartbeat");
+    (0..2).for_each(|_| assert_eq!(send(&mut session, append(), None), "11/1/1"));
+    assert_eq!(["c2 → S1", "c3 → S1"].map(|link| waiting(&session, link).len()), [1, 1]);
+    choose(&mut session, 2, "Ask again here");
+    assert_eq!(waiting(&session, "c3 → S2").len(), 1);
+}
+
+#[test]
+fn a_short_cut_gets_its_answer_while_that_to_a_small_move_waits() {
+    let mut session = typed("1 (leader)/1/1");
+    send(&mut session, append(), Some(0));
+    deliver(&mut session, "c1 → S1");
+    for index in 3..6 {
+        after(&mut session, ByHandMsg::Make(Move::Append { leader: NodeId(0), op: None }));
+        make(&mut session, &format!("copy 2 {index}"));
+    }
+    let open = session.world().clients().map(|it| it.operation().is_some());
+    assert_eq!(Vec::from_iter(open), [true, false]);
+    assert_eq!(["S1 → c1", "S1 → c2"].map(|link| waiting(&session, link).len()), [1, 0]);
+}
+
+#[test]
+fn each_message_of_a_read_at_a_follower_has_its_lines() {
+    let mut session = typed("1/1/1");
+    make(&mut session, "lead 1, copy 2 2");
+    send(&mut session, Op::Get { key: "k".into() }, Some(1));
+    assert_eq!(
+        deliver(&mut session, "c1 → S2, S2 → S1"),
+        "S1 holds the read back until a majority confirms that it still leads."
+    );
+    assert_eq!(signs(&session), "✓✓✓✕");
+    deliver(&mut session, "S1 → S2, S2 → S1");
+    assert!(by_hand_view(&session).remark.contains("confirmed that it still leads"));
+    let reply = *waiting(&session, "S1 → S2").last().expect("the index");
+    after(&mut session, ClusterMsg::Duplicate(reply));
+    assert_eq!(deliver(&mut session, "S1 → S2"), "S2 has applied entry 2, and answers the read itself.");
+    deliver(&mut session, "S1 → S2");
+    assert_eq!(signs(&session), "✕––");
+
+    send(&mut session, append(), Some(1));
+    assert_eq!(
+        deliver(&mut session, "c2 → S2, S2 → c2"),
+        "The client c2 gets no result from S2, and asks S1."
+    );
+    assert_eq!(signs(&session), "✓✕");
+}
+
+#[test]
+fn a_rule_is_left_out_in_the_middle_of_a_lecture_and_put_back() {
+    let mut session = at_c();
+    let ask = |session: &mut PageSession| {
+        let offer = by_hand_view(session).offer.expect("it stands at (c)").1;
+        after(session, ByHandMsg::Make(offer));
+        session.world().committed().index.0
+    };
+    assert_eq!(ask(&mut session), 0);
+    for committed in [2, 0] {
+        assert_eq!(after(&mut session, ByHandMsg::SwitchRule("commit-only-current-term")), "124/12/12/1/13");
+        assert_eq!(ask(&mut session), committed);
+    }
+}
+
+#[test]
+fn undo_brings_back_the_moves_that_a_new_one_has_replaced() {
+    // In (e), the offered move is the next one anyway.
+    for (figure, replaces) in [('d', true), ('e', false)] {
+        let mut session = opened(Msg::OpenLink(format!("#s=paper_figure8_{figure}&t=118000")));
+        let before = by_hand_view(&session);
+        let asked = after(&mut session, ByHandMsg::Make(before.offer.clone().expect("it stands at (c)").1));
+        assert_eq!(
+            (asked.as_str(), by_hand_view(&session).moves != before.moves),
+            ("124/124/12/1/13", replaces)
+        );
+        if replaces {
+            after(&mut session, BranchMsg::Undo);
+            assert_eq!(by_hand_view(&session), before);
+        }
+    }
+}
+
+#[test]
+fn a_run_too_long_for_a_link_does_not_go_on_by_hand() {
+    let mut session = typed("1");
+    session.update(ByHandMsg::LetItRun);
+    assert!(session.player.simulate_to(Micros::from_millis(301_000)));
+    session.update(ByHandMsg::Begin);
+    assert!(session.run().began_by_hand && !session.run().is_by_hand() && !session.world().waits());
 }
 
 #[test]
@@ -226,7 +354,7 @@ fn a_lecture_goes_on_from_the_screen_after_it_was_let_run() {
         make(&mut session, "restart 4");
         assert_eq!(
             by_hand_view(&session).moves[before + 1..],
-            ["it runs", "by hand", "all arrive", "node-3 restarts"]
+            ["it runs", "by hand", "all delivered", "node-3 restarts"]
         );
         session.update(ShareMsg::Refresh);
         assert_eq!(
@@ -245,12 +373,12 @@ fn no_client_gives_up_however_many_moves_are_made() {
         run.act(&commands, &mut Vec::new()).expect("it was planned");
         run.run_until(next_rest(&run), &mut Vec::new());
     };
-    make(Move::Append { leader: NodeId(0) });
+    make(Move::Append { leader: NodeId(0), op: None });
     make(Move::Faults(vec![Command::Crash { node: NodeId(0).into() }]));
     make(Move::Elect(NodeId(1)));
     // While timers run, each copy waits for a heartbeat. So many would take longer than a client waits.
     for index in 3..230 {
-        make(Move::Append { leader: NodeId(1) });
+        make(Move::Append { leader: NodeId(1), op: None });
         make(Move::Copy { to: NodeId(2), up_to: mini_raft_core::raft::Index(index) });
     }
     assert!(run.next_at().is_none() && run.world().clients().next().is_some_and(|it| it.last().is_none()));
@@ -266,7 +394,7 @@ fn figure_8_offers_the_move_after_which_the_leader_knows_of_three_copies() {
                      only of entries of its own term.";
     for (mut session, expected) in [(at_c(), not_yet), (linked, not_yet), (broken, too_early)] {
         let view = by_hand_view(&session);
-        assert_eq!(view.hint, "node-0 has not asked node-1 yet, so it knows of only 2 copies of entry 2.");
+        assert_eq!(view.remark, "node-0 has not asked node-1 yet, so it knows of only 2 copies of entry 2.");
         after(&mut session, ByHandMsg::Make(view.offer.expect("a move").1));
         assert_eq!((caption(&session).as_str(), by_hand_view(&session).offer), (expected, None));
     }
@@ -285,6 +413,15 @@ fn typed_commands_are_kept_or_the_dialog_says_why_not() {
     let text = "S1: 1:x=3 2:y=1 2:jmp\nS2: 1:x=3\nS3: 1";
     assert_eq!(commands(text)[..2], ["x = 3", "y = 1"]);
     assert!(typed_view(text).expect(text).start.starts_with("The run replaces “jmp”"));
+
+    let text = "S1: 1:x=3 1:y=1 2:z=7 2:w=5\nS2: 1:x=3 1:y=1\nS3: 1:x=3";
+    let history = scenario(text, Start::Empty).expect(text);
+    let mut run = mini_raft_core::run::Run::new(history.setup.clone(), history.moments(), &mut Vec::new());
+    run.run_until(history.until, &mut Vec::new());
+    let log = log_of(&run.world().machines()[0]);
+    let played = Vec::from_iter(log.iter_from(log.first_index()).map(|entry| entry_words(&entry.payload)));
+    assert_eq!(played, ["", "y = 1", "", "w = 5"]);
+    assert!(typed_view(text).expect(text).start.starts_with("The history lacks “x=3” and “z=7”"));
 }
 
 #[test]
@@ -300,11 +437,14 @@ fn figure_8_d_makes_a_lesson_with_a_goal_about_entries() {
 
 #[test]
 fn a_handout_has_a_slide_for_each_move() {
-    let session = split_vote();
+    let mut session = split_vote();
+    let last = by_hand_view(&session);
+    session.update(ByHandMsg::LetItRun);
+    play_until(&mut session, "a leader", |it| it.world().leader().is_some());
     let slides = slides(&session, Parts::ALL);
     let waiting = slides.iter().map(|slide| slide.waiting.iter().map(|it| it.messages.len()).sum::<usize>());
     assert_eq!(waiting.collect::<Vec<_>>(), [0, 0, 4, 8, 8, 8, 8]);
-    assert_eq!(slides[6].words, by_hand_view(&session));
+    assert_eq!((&slides[6].words.caption, &slides[6].words.checked), (&last.caption, &last.checked));
 }
 
 #[test]

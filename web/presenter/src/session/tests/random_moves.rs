@@ -3,14 +3,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use mini_raft_core::raft::{AppendOutcome, Body, Index, Message, RoleName};
+use mini_raft_core::raft::{AppendEntries, AppendOutcome, Body, Index, Message, RoleName};
 use mini_raft_core::rng::Rng;
 use mini_raft_core::run::Run;
 use mini_raft_core::sim::event::MessageKind;
-use mini_raft_core::sim::{Endpoint, Flight, Machine, NetworkPayload, World};
+use mini_raft_core::sim::{
+    DropReason, Endpoint, Event, EventKind, Flight, Machine, NetworkPayload, Target, World,
+};
 use mini_raft_course::decision::Delivery;
 use mini_raft_course::moves::by_hand::{GAP, next_rest};
-use mini_raft_course::moves::{Move, Refusal, SmallMove, leader_for};
+use mini_raft_course::moves::{Move, Refusal, SmallMove};
 use mini_raft_course::what_if::logs::log_of;
 use mini_raft_sweep::short_or_full;
 
@@ -47,32 +49,46 @@ impl State {
         index.checked_sub(1).map_or(Some(0), |at| self.log.get(at).copied())
     }
 
-    /// Handles a message by Figure 2. Returns the signs of the lines that it reaches, or `None` for another message.
-    fn receive(&mut self, message: &Message, servers: usize) -> Option<String> {
+    /// Handles a message by Figure 2. Returns the lines that it reaches, or `None` for another message.
+    fn receive(&mut self, message: &Message, servers: usize) -> Option<Lines> {
         let (from, term, own) = (message.from, message.term.0, self.term);
+        let (mut lines, terms) = (Lines::default(), compared(term, own));
+        // A follower's line also names the term that it moves to.
+        let moves = term > own && self.role == Some(RoleName::Follower);
+        let request_terms = if moves { format!("{terms} {term}") } else { terms.clone() };
         if term > own {
             self.follow(term);
         }
-        let mut signs = String::new();
-        let mut line = |holds: bool| {
-            signs.push(if holds { '✓' } else { '✕' });
-            holds
-        };
         match &message.body {
             Body::RequestVote(request) => {
                 let ours = (self.log.last().copied().unwrap_or(0), self.log.len() as u64);
-                if line(term >= own)
-                    && line(self.voted_for.is_none_or(|it| it == from))
-                    && line((request.last_log.term.0, request.last_log.index.0) >= ours)
+                let theirs = (request.last_log.term.0, request.last_log.index.0);
+                let logs =
+                    if theirs.0 == ours.0 { compared(theirs.1, ours.1) } else { compared(theirs.0, ours.0) };
+                let vote = match self.voted_for {
+                    Some(vote) if vote == message.to => String::new(),
+                    Some(vote) => vote.0.to_string(),
+                    None => term.to_string(),
+                };
+                if lines.add(term >= own, request_terms)
+                    && lines.add(self.voted_for.is_none_or(|it| it == from), vote)
+                    && lines.add(theirs >= ours, logs)
                 {
                     self.voted_for = Some(from);
                 }
             }
             Body::RequestVoteReply(reply) => {
-                if line(term == own)
-                    && line(self.role == Some(RoleName::Candidate))
-                    && line(reply.vote_granted && self.votes.insert(from))
-                    && line(2 * self.votes.len() > servers)
+                let voter = match reply.campaign_term.0 {
+                    earlier if earlier < own => format!("{} {earlier}", from.0),
+                    _ => from.0.to_string(),
+                };
+                if lines.add(term == own, terms)
+                    && lines.add(self.role == Some(RoleName::Candidate), "")
+                    && lines.add(reply.vote_granted && self.votes.insert(from), voter)
+                    && lines.add(
+                        2 * self.votes.len() > servers,
+                        format!("{} {}", self.votes.len(), servers / 2 + 1),
+                    )
                 {
                     let others = (0..servers as u32).map(NodeId).filter(|it| *it != message.to);
                     (self.role, self.votes) = (Some(RoleName::Leader), BTreeSet::new());
@@ -80,43 +96,115 @@ impl State {
                     self.log.push(term);
                 }
             }
-            Body::AppendEntries(request) if line(term >= own) => {
-                self.follow(term);
-                let previous = request.prev_log.index.0 as usize;
-                if line(self.term_at(previous) == Some(request.prev_log.term.0)) {
-                    let sent = || (previous..).zip(request.entries.iter().map(|entry| entry.term.0));
-                    let conflict = sent().find(|(at, term)| self.log.get(*at).is_some_and(|it| it != term));
-                    line(conflict.is_none());
-                    self.log.truncate(conflict.map_or(usize::MAX, |it| it.0));
-                    let length = self.log.len();
-                    self.log.extend(sent().filter(|it| it.0 >= length).map(|it| it.1));
-                    let end = previous + request.entries.len();
-                    self.commit = self.commit.max(end.min(request.leader_commit.0 as usize));
-                    signs.push_str("✓✓");
+            Body::AppendEntries(request) => {
+                if lines.add(term >= own, request_terms) {
+                    self.follow(term);
+                    self.append(request, &mut lines);
                 }
             }
-            Body::AppendEntries(_) => {}
             Body::AppendEntriesReply(reply) => {
-                let index = match reply.outcome {
-                    AppendOutcome::Success { match_index } => match_index.0 as usize,
-                    AppendOutcome::Failure { .. } => 0,
-                };
-                if line(term == own)
-                    && line(self.role == Some(RoleName::Leader))
-                    && line(index > self.matches[&from])
-                {
-                    self.matches.insert(from, index);
-                    let copies = |index: usize| 1 + self.matches.values().filter(|it| **it >= index).count();
-                    let open = (self.commit + 1..=self.log.len()).rfind(|index| 2 * copies(*index) > servers);
-                    if line(open.is_some()) && line(self.term_at(open?) == Some(term)) {
-                        self.commit = open?;
-                    }
+                if lines.add(term == own, terms) && lines.add(self.role == Some(RoleName::Leader), "") {
+                    self.count(from, reply.outcome, servers, &mut lines);
                 }
             }
             _ => return None,
         }
-        Some(signs)
+        Some(lines)
     }
+
+    fn append(&mut self, request: &AppendEntries, lines: &mut Lines) {
+        let (previous, term) = (request.prev_log.index.0 as usize, request.prev_log.term.0);
+        let values = match self.term_at(previous) {
+            _ if previous == 0 => String::new(),
+            Some(ours) if ours == term => format!("{previous} {term}"),
+            Some(ours) => format!("{previous} {ours} {term}"),
+            None => previous.to_string(),
+        };
+        if !lines.add(self.term_at(previous) == Some(term), values) {
+            return;
+        }
+        assert!(request.entries.len() <= 1);
+        let sent = request.entries.first().map(|entry| entry.term.0);
+        let conflict = self.log.get(previous).copied().zip(sent).filter(|(ours, theirs)| ours != theirs);
+        let values = conflict.map(|(ours, theirs)| format!("{} {ours} {theirs}", previous + 1));
+        if !lines.add(conflict.is_none(), values.unwrap_or_default()) {
+            self.log.truncate(previous);
+        }
+        let new = sent.filter(|_| self.log.len() == previous);
+        self.log.extend(new);
+        lines.add(true, new.map(|_| self.log.len().to_string()).unwrap_or_default());
+        let (end, was) = (previous + request.entries.len(), self.commit);
+        self.commit = was.max(end.min(request.leader_commit.0 as usize));
+        lines.add(true, if self.commit > was { format!("{was} {}", self.commit) } else { was.to_string() });
+        // A heartbeat only tests the entry before, and an old message matters by what it does not cut off.
+        lines.deciding = match sent {
+            None => 1,
+            Some(_) if conflict.is_some() || end < self.log.len() => 2,
+            Some(_) => 3,
+        };
+    }
+
+    fn count(&mut self, from: NodeId, outcome: AppendOutcome, servers: usize, lines: &mut Lines) {
+        let AppendOutcome::Success { match_index } = outcome else {
+            // How far a leader goes back is not in Figure 2. The lecture with the repair tests that.
+            return lines.push(false, None);
+        };
+        let (index, known) = (match_index.0 as usize, self.matches[&from]);
+        if !lines
+            .add(index > known, if index > known { format!("{known} {index}") } else { index.to_string() })
+        {
+            return;
+        }
+        self.matches.insert(from, index);
+        let copies = |index: usize| 1 + self.matches.values().filter(|it| **it >= index).count();
+        let open = (self.commit + 1..=self.log.len()).rfind(|index| 2 * copies(*index) > servers);
+        let values = match open.unwrap_or(index) {
+            index if index <= self.commit => index.to_string(),
+            index => format!("{index} {} {servers}", copies(index)),
+        };
+        lines.add(open.is_some(), values);
+        let Some(open) = open else { return };
+        let (term, own) = (self.log[open - 1], self.term);
+        if lines.add(term == own, format!("{term} {} {own}", if term == own { '=' } else { '≠' })) {
+            self.commit = open;
+        }
+    }
+}
+
+/// The lines that a receiver reaches.
+#[derive(Debug, Default)]
+struct Lines {
+    signs: String,
+    /// The numbers and signs of comparison in each line, if Figure 2 fixes them.
+    values: Vec<Option<String>>,
+    deciding: usize,
+}
+
+impl Lines {
+    fn add(&mut self, holds: bool, values: impl Into<String>) -> bool {
+        self.push(holds, Some(values.into()));
+        holds
+    }
+
+    fn push(&mut self, holds: bool, values: Option<String>) {
+        self.signs.push(if holds { '✓' } else { '✕' });
+        self.deciding = self.values.len();
+        self.values.push(values);
+    }
+
+    fn assert_shown(&self, shown: &Checked) {
+        let signs = shown.lines.iter().map(|line| line.sign.words()[1]).filter(|sign| *sign != "–");
+        assert_eq!((&signs.collect::<String>(), shown.deciding), (&self.signs, self.deciding), "{shown:?}");
+        for (line, expected) in shown.lines.iter().zip(&self.values) {
+            let parts = line.values.split(|it: char| !it.is_ascii_digit() && !"<=>≠≤≥".contains(it));
+            let values = parts.filter(|part| !part.is_empty()).collect::<Vec<_>>().join(" ");
+            assert!(expected.as_ref().is_none_or(|it| *it == values), "{expected:?}: {shown:?}");
+        }
+    }
+}
+
+fn compared(left: u64, right: u64) -> String {
+    format!("{left} {} {right}", ["<", "=", ">"][usize::from(left >= right) + usize::from(left > right)])
 }
 
 fn states(world: &World) -> Vec<State> {
@@ -152,81 +240,167 @@ fn random_move(world: &World, rng: &mut Rng) -> Move {
         9 | 10 => SmallMove::Duplicate(id),
         11 => SmallMove::DeliverAll,
         12 | 13 => return Move::Elect(node),
-        14 => return Move::Append { leader },
+        14 => return Move::Append { leader, op: None },
         15..18 => return Move::Copy { to: node, up_to: Index(last.0.saturating_sub(rng.below(2))) },
         18 => return fault(Command::Crash { node: leader.into() }),
         19 | 20 => return fault(Command::Restart { node: node.into() }),
         21 => return fault(Command::Cut { from: node.into(), to: leader.into(), both: rng.chance(0.5) }),
         22 => return fault(Command::Heal { link: None }),
+        23 => SmallMove::AskAgain(node),
         _ => SmallMove::Deliver(id),
     })
 }
 
-fn signs(checked: &Checked) -> String {
-    checked.lines.iter().map(|line| line.sign.words()[1]).filter(|sign| *sign != "–").collect()
-}
-
-/// Asserts that a move has had its effect on the servers and no other. After a delivery, returns the kind of the
-/// message and the signs of Figure 2.
-fn check_servers(made: &Move, before: &World, after: &World) -> Option<(MessageKind, String)> {
-    let (mut expected, found, mut lines) = (states(before), states(after), None);
-    let at = |node: NodeId| node.0 as usize;
-    let logs = |states: &[State]| Vec::from_iter(states.iter().map(|it| it.log.clone()));
-    match *made {
-        Move::Small(SmallMove::TimeOut(node)) if expected[at(node)].role != Some(RoleName::Leader) => {
-            let own = &mut expected[at(node)];
-            own.follow(own.term + 1);
-            (own.role, own.voted_for, own.votes) = (Some(RoleName::Candidate), Some(node), [node].into());
-        }
-        Move::Small(SmallMove::Deliver(id)) => {
-            let flight = before.flight(id).expect("it has waited");
-            let Endpoint::Node(to) = flight.to else { return assert_same(&found, &expected, made) };
-            let own = &mut expected[at(to)];
-            match &*flight.payload {
-                NetworkPayload::Peer(message) if own.role.is_some() => {
-                    lines = own.receive(message, found.len()).map(|signs| (flight.payload.kind(), signs));
+/// Follows the timeouts and the deliveries of a move by Figure 2, and asserts that the servers have come to the same.
+/// Returns the kind and the lines of each message that Figure 2 has.
+fn check_servers(made: &Move, before: &World, events: &[Event], after: &World) -> Vec<(MessageKind, Lines)> {
+    let (mut all, servers, mut lines) = (states(before), before.machines().len(), Vec::new());
+    for event in events {
+        let Some(node) = event.node else { continue };
+        let own = &mut all[node.0 as usize];
+        match &event.kind {
+            EventKind::Fault(Command::Timeout { .. }) if own.role != Some(RoleName::Leader) => {
+                own.follow(own.term + 1);
+                (own.role, own.voted_for, own.votes) = (Some(RoleName::Candidate), Some(node), [node].into());
+            }
+            EventKind::Crash { .. } => {
+                own.follow(own.term);
+                (own.role, own.commit) = (None, 0);
+            }
+            EventKind::Restart { .. } => own.follow(own.term),
+            EventKind::Deliver { payload, .. } => match &**payload {
+                NetworkPayload::Peer(message) => {
+                    lines.extend(own.receive(message, servers).map(|it| (payload.kind(), it)));
                 }
                 NetworkPayload::Request { op, .. } if !matches!(op, Op::Get { .. }) => {
                     own.log.extend((own.role == Some(RoleName::Leader)).then_some(own.term));
                 }
                 _ => {}
-            }
+            },
+            _ => {}
         }
-        Move::Small(SmallMove::DeliverAll) => return None,
+    }
+    assert_eq!(states(after), all, "{made:?}");
+    check_effect(made, before, events, &all);
+    lines
+}
+
+/// Asserts that a move has had its effect on the servers, and no other.
+fn check_effect(made: &Move, before: &World, events: &[Event], found: &[State]) {
+    let mut expected = states(before);
+    let at = |node: NodeId| node.0 as usize;
+    let logs = |states: &[State]| Vec::from_iter(states.iter().map(|it| it.log.clone()));
+    let delivered = Vec::from_iter(events.iter().filter_map(|event| match event.kind {
+        EventKind::Deliver { message, .. } => Some(message),
+        _ => None,
+    }));
+    let is_up =
+        |flight: &&Flight| !matches!(flight.to, Endpoint::Node(to) if expected[at(to)].role.is_none());
+    match *made {
+        Move::Small(SmallMove::Deliver(id)) => {
+            return assert_eq!(delivered, Vec::from_iter(before.flight(id).filter(is_up).map(|it| it.id)));
+        }
+        Move::Small(SmallMove::DeliverAll) => {
+            assert!(before.flights().filter(is_up).all(|it| delivered.contains(&it.id)));
+            let is_forced = |it: &Event| {
+                matches!(
+                    it.kind,
+                    EventKind::Drop { why: DropReason::ByHand, .. }
+                        | EventKind::Fault(Command::Timeout { .. })
+                )
+            };
+            return assert!(!events.iter().any(is_forced));
+        }
+        Move::Small(SmallMove::TimeOut(node)) if expected[at(node)].role != Some(RoleName::Leader) => {
+            let own = &mut expected[at(node)];
+            own.follow(own.term + 1);
+            (own.role, own.voted_for, own.votes) = (Some(RoleName::Candidate), Some(node), [node].into());
+        }
         Move::Small(_) => {}
-        Move::Append { leader } => {
+        Move::Append { leader, .. } => {
             let own = &mut expected[at(leader)];
             own.log.push(own.term);
         }
         Move::Elect(node) => {
             expected[at(node)].log.push(found[at(node)].term);
-            assert_eq!((found[at(node)].role, logs(&found)), (Some(RoleName::Leader), logs(&expected)));
-            return None;
+            return assert_eq!(
+                (found[at(node)].role, logs(found)),
+                (Some(RoleName::Leader), logs(&expected))
+            );
         }
         Move::Copy { to, up_to } => {
-            let leader = at(leader_for(before, to).expect("it has copied").id());
-            if expected[at(to)].term > expected[leader].term {
-                let later = expected[at(to)].term;
+            let (leader, end) = (source(before, to).expect("it has copied"), up_to.0 as usize);
+            let (term, later) = (expected[leader].term, expected[at(to)].term);
+            if later > term {
                 expected[leader].follow(later);
             } else {
-                assert_eq!(found[at(to)].log, expected[leader].log[..up_to.0 as usize]);
-                assert_eq!(found[leader].matches[&to], up_to.0 as usize);
-                assert_eq!(found[leader].log, expected[leader].log);
-                (expected[leader], expected[at(to)]) = (found[leader].clone(), found[at(to)].clone());
+                expected[at(to)].follow(term);
+                expected[at(to)].log = expected[leader].log[..end].to_vec();
+                expected[leader].matches.insert(to, end);
+                // Figure 2 has fixed these, message by message.
+                (expected[leader].commit, expected[at(to)].commit) =
+                    (found[leader].commit, found[at(to)].commit);
             }
         }
-        Move::Faults(ref commands) => {
-            let mut world = before.clone();
-            world.command(&commands[0], &mut Vec::new()).expect("the move was made");
-            expected = states(&world);
-        }
+        Move::Faults(ref commands) => match commands[0] {
+            Command::Crash { node: Target::Node(node) } => {
+                let own = &mut expected[at(node)];
+                own.follow(own.term);
+                (own.role, own.commit) = (None, 0);
+            }
+            Command::Restart { node: Target::Node(node) } => {
+                expected[at(node)].role = Some(RoleName::Follower)
+            }
+            _ => {}
+        },
     }
-    assert_same(&found, &expected, made).or(lines)
+    assert_eq!(found, expected, "{made:?}");
 }
 
-fn assert_same<T>(found: &[State], expected: &[State], made: &Move) -> Option<T> {
-    assert_eq!(found, expected, "{made:?}");
-    None
+/// Returns the running servers that can exchange messages with a running server, itself included.
+fn peers(world: &World, node: NodeId) -> Vec<usize> {
+    let (all, network) = (states(world), world.network());
+    let runs = |id: NodeId| all[id.0 as usize].role.is_some();
+    let is_peer =
+        |id: NodeId| runs(id) && (id == node || !(network.is_cut(node, id) || network.is_cut(id, node)));
+    (0..all.len()).filter(|at| runs(node) && is_peer(NodeId(*at as u32))).collect()
+}
+
+/// Returns the latest other leader among the peers of a server.
+fn source(world: &World, to: NodeId) -> Option<usize> {
+    let all = states(world);
+    let leads = |at: &usize| *at != to.0 as usize && all[*at].role == Some(RoleName::Leader);
+    peers(world, to).into_iter().filter(leads).max_by_key(|at| all[*at].term)
+}
+
+fn is_true(refusal: &Refusal, wanted: &Move, world: &World) -> bool {
+    use SmallMove::{AskAgain, Deliver, DeliverAll, Duplicate, Lose, TimeOut};
+    let all = states(world);
+    let of = |node: &NodeId| &all[node.0 as usize];
+    let end = |state: &State| (state.log.last().copied(), state.log.len());
+    match (wanted, refusal) {
+        (Move::Elect(node), Refusal::Leads(_)) => of(node).role == Some(RoleName::Leader),
+        (Move::Elect(node), Refusal::CannotWin(_)) => {
+            2 * peers(world, *node).iter().filter(|at| end(&all[**at]) <= end(of(node))).count() <= all.len()
+        }
+        (Move::Append { leader, .. }, Refusal::NotLeader(_)) => of(leader).role != Some(RoleName::Leader),
+        (Move::Copy { to, .. }, Refusal::NotReached(_)) => source(world, *to).is_none(),
+        (Move::Copy { to, up_to }, Refusal::NothingToCopy) => source(world, *to).is_some_and(|at| {
+            all[at].log.get(..up_to.0 as usize).is_none_or(|it| of(to).log.starts_with(it))
+        }),
+        (Move::Faults(commands), Refusal::Impossible(_)) => match &commands[0] {
+            Command::Crash { node: Target::Node(node) } => of(node).role.is_none(),
+            Command::Restart { node: Target::Node(node) } => of(node).role.is_some(),
+            command => matches!(command, Command::Cut { from, to, .. } if from == to),
+        },
+        (Move::Small(TimeOut(node)), Refusal::Impossible(_)) => of(node).role.is_none(),
+        (Move::Small(Deliver(id) | Lose(id) | Duplicate(id)), Refusal::NotWaiting) => {
+            world.flight(*id).is_none()
+        }
+        (Move::Small(DeliverAll), Refusal::NotWaiting) => world.flights().next().is_none(),
+        (Move::Small(AskAgain(_)), Refusal::NotWaiting) => world.clients().all(|it| it.operation().is_none()),
+        _ => false,
+    }
 }
 
 /// Asserts that all messages wait, and that only those of the move have come or gone.
@@ -250,13 +424,18 @@ fn check_messages(made: &Move, before: &World, after: &World) {
             let to_servers = new.iter().map(|it| it.to.clone()).filter(|to| matches!(to, Endpoint::Node(_)));
             to_servers.eq(links.map(|it| it.1.into())) && new.iter().all(|it| it.from == (*node).into())
         }
-        Move::Small(SmallMove::Ask { to, .. }) => matches!(new[..], [only] if only.to == (*to).into()),
+        Move::Small(SmallMove::Ask { to, .. } | SmallMove::AskAgain(to)) => {
+            matches!(new[..], [only] if only.to == (*to).into())
+        }
         Move::Small(SmallMove::Deliver(id)) => new.iter().all(|it| it.from == old(id).to),
         Move::Small(SmallMove::Duplicate(id)) => matches!(new[..], [copy] if copy.payload == old(id).payload),
         Move::Small(SmallMove::Lose(_) | SmallMove::DeliverAll) | Move::Faults(_) => new.is_empty(),
-        _ => new
-            .iter()
-            .all(|it| matches!(it.payload.kind(), MessageKind::ClientReply | MessageKind::ReadIndexReply)),
+        _ => new.iter().all(|it| match &it.to {
+            Endpoint::Client(id) => before.clients().any(|client| {
+                client.id() == id && client.operation().is_some_and(|open| !open.is_asked_once())
+            }),
+            Endpoint::Node(_) => it.payload.kind() == MessageKind::ReadIndexReply,
+        }),
     };
     assert!(is_right, "{made:?}: {new:?}");
 }
@@ -267,7 +446,7 @@ fn is_named_as(named: Made, made: &Move, before: &World) -> bool {
             matches!(named, Made::Heartbeat(_))
                 == (states(before)[node.0 as usize].role == Some(RoleName::Leader))
         }
-        (Made::Ask(_), Move::Small(SmallMove::Ask { .. }))
+        (Made::Ask(_), Move::Small(SmallMove::Ask { .. } | SmallMove::AskAgain(_)))
         | (Made::Deliver(_), Move::Small(SmallMove::Deliver(_)))
         | (Made::Lose(_), Move::Small(SmallMove::Lose(_)))
         | (Made::Duplicate(_), Move::Small(SmallMove::Duplicate(_)))
@@ -290,30 +469,27 @@ fn each_move_has_its_effect_and_no_other_and_the_lines_are_those_of_figure_2() {
             let wanted = random_move(run.world(), &mut rng);
             let commands = match wanted.commands(&run) {
                 Ok(commands) => commands,
-                Err(Refusal::TooLong) => panic!("seed {seed}: {wanted:?} does not end"),
-                Err(_) => continue,
+                Err(why) => {
+                    assert!(is_true(&why, &wanted, run.world()), "seed {seed}: {wanted:?}: {why:?}");
+                    continue;
+                }
             };
-            let (before, steps) = (run.world().clone(), run.journal().len());
-            run.run_until(run.now() + GAP, &mut Vec::new());
-            run.act(&commands, &mut Vec::new()).expect("the move was planned");
-            run.run_until(next_rest(&run), &mut Vec::new());
+            let (before, steps, mut events) = (run.world().clone(), run.journal().len(), Vec::new());
+            run.run_until(run.now() + GAP, &mut events);
+            run.act(&commands, &mut events).expect("the move was planned");
+            run.run_until(next_rest(&run), &mut events);
             assert!(
                 is_named_as(Made::of(&run.journal()[steps..]), &wanted, &before),
                 "seed {seed}: {commands:?}"
             );
             check_messages(&wanted, &before, run.world());
             if let (Some((kind, expected)), Move::Small(SmallMove::Deliver(id))) =
-                (check_servers(&wanted, &before, run.world()), &wanted)
+                (check_servers(&wanted, &before, &events, run.world()).pop(), &wanted)
                 && let Some(NetworkPayload::Peer(message)) = before.flight(*id).map(|it| &*it.payload)
             {
-                let shown =
-                    Delivery::of(&before, before.now(), message).as_ref().and_then(checked).expect("lines");
-                assert_eq!(signs(&shown), expected, "seed {seed}: {shown:?}");
-                assert_eq!(
-                    expected.chars().position(|it| it == '✕').unwrap_or(shown.deciding),
-                    shown.deciding
-                );
-                seen.insert((kind.as_str(), expected));
+                let shown = Delivery::of(&before, before.now(), message).as_ref().and_then(checked);
+                expected.assert_shown(&shown.expect("lines"));
+                seen.insert((kind.as_str(), expected.signs));
             }
         }
         let mut replay = Run::new(run.world().setup().clone(), run.journal().to_vec(), &mut Vec::new());
@@ -334,10 +510,18 @@ fn the_page_shows_these_lines_after_each_delivery() {
             after(&mut session, ByHandMsg::Make(wanted.clone()));
             let view = by_hand_view(&session);
             assert!(view.waits && !view.caption.is_empty(), "seed {seed}: {wanted:?}");
-            if session.refused_move().is_none()
-                && let Some((_, expected)) = check_servers(&wanted, &before, session.world())
-            {
-                assert_eq!(view.checked.as_ref().map(signs), Some(expected), "seed {seed}");
+            if session.refused_move().is_some() {
+                assert_eq!(states(session.world()), states(&before), "seed {seed}");
+                continue;
+            }
+            let events = session.past().events.iter().filter(|it| it.at > before.now());
+            let events: Vec<Event> = events.cloned().collect();
+            let lines = check_servers(&wanted, &before, &events, session.world()).pop();
+            let arrives = events.iter().any(|it| matches!(it.kind, EventKind::Deliver { .. }));
+            let is_delivery = arrives && matches!(wanted, Move::Small(SmallMove::Deliver(_)));
+            assert_eq!(view.checked.is_some(), is_delivery, "seed {seed}: {wanted:?}");
+            if let Some((shown, (_, expected))) = view.checked.zip(lines) {
+                expected.assert_shown(&shown);
             }
         }
     }
