@@ -24,6 +24,7 @@ function look() {
 
   const body = document.querySelector(".lesson-body");
   const texts = document.createTreeWalker(document.querySelector(".page"), NodeFilter.SHOW_TEXT);
+  let isBlank = body !== null;
   while (texts.nextNode()) {
     const { currentNode: text, currentNode: { parentElement: owner } } = texts;
     if (!text.data.trim() || !owner.checkVisibility() || owner.closest("[inert], title, .for-screen-readers, .message")) continue;
@@ -36,7 +37,9 @@ function look() {
     const pageOf = (x) => Math.floor((x - box.left + body.scrollLeft) / box.width);
     const isCut = (line) => line.width > 1 && (line.bottom > box.bottom + 1 || pageOf(line.left + 0.5) !== pageOf(line.right - 0.5));
     if ([...range.getClientRects()].some(isCut)) faults.push(`${name(owner)} is cut`);
+    isBlank &&= ![...range.getClientRects()].some((line) => line.left >= box.left && line.right <= box.right);
   }
+  if (isBlank) faults.push("the page of the card is blank");
   return faults;
 }
 
