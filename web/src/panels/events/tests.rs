@@ -35,7 +35,7 @@ async fn choosing_an_event_jumps_to_it_and_opens_the_inspector() {
     settled().await;
     let item = mounted.find(".events-list li");
     assert_eq!((attribute(&item, "data-event"), attribute(&item, "data-tone")), ("7".into(), "good".into()));
-    mounted.button("0.243 sT1node-3 becomes the leader of term 1.").click();
+    mounted.button("0.243 st1node-3 becomes the leader of term 1.").click();
     let jump = Msg::Selection(SelectionMsg::JumpToEvent { at_us: 243_000, event: 7 });
     assert_eq!(mounted.dispatcher.take(), [jump, Msg::Selection(SelectionMsg::Select(Selection::Event(7)))]);
     assert_eq!(open.get_value().map(|open| open.get_untracked()), Some(tab::INSPECTOR.to_owned()));
