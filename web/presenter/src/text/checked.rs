@@ -116,7 +116,7 @@ fn term_of_request(
     let values = if before.role != after.role {
         format!("{theirs} {sign} {ours}, so it becomes a follower")
     } else if after.term != ours {
-        format!("{theirs} {sign} {ours}, so it moves to term {theirs}")
+        format!("{theirs} {sign} {ours}, so it takes term {theirs}")
     } else {
         format!("{theirs} {sign} {ours}")
     };
@@ -253,7 +253,7 @@ fn append_request(checked: &mut Checked, delivery: &Delivery, request: &AppendEn
     };
     let stop =
         is_refused.then(|| format!("{follower} refuses {leader}: it does not have {}.", log_end(previous)));
-    checked.check("Does the entry before match?", matches, values, stop);
+    checked.check("Same entry before?", matches, values, stop);
     if !is_accepted {
         // It leads this term too, or would have to remove a committed entry.
         checked.decide(
@@ -325,7 +325,7 @@ fn append_reply(checked: &mut Checked, delivery: &Delivery, outcome: AppendOutco
         };
         (values, Some(format!("{leader} learns nothing new from this answer of {follower}.")))
     });
-    checked.check("Has the follower taken more?", true, values, stop);
+    checked.check("Is more accepted?", true, values, stop);
 
     let (committed, is) = (before.commit_index, after.commit_index);
     let old = facts.iter().find_map(|fact| match fact {
@@ -341,7 +341,7 @@ fn append_reply(checked: &mut Checked, delivery: &Delivery, outcome: AppendOutco
     };
     let stop = (old.is_none() && is == committed)
         .then(|| format!("{leader} learns that {follower} has its log up to entry {index}."));
-    checked.check("Is a new entry on a majority?", copies >= majority, values, stop);
+    checked.check("New on a majority?", copies >= majority, values, stop);
 
     let term = before.log.iter().find(|it| it.index == index).map(|it| it.term).unwrap_or_default();
     let values = format!("t{term} {} t{}", if term == before.term { '=' } else { '≠' }, before.term);

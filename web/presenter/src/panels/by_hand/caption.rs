@@ -139,7 +139,7 @@ impl<'a> Ended<'a> {
             }
             _ if !world.waits() => "",
             (Made::Deliver(_), true) => "",
-            (_, true) => "Click a message to deliver it; a small one asks first. Others can arrive late.",
+            (_, true) => "Click a message to deliver it, now or later. One without ⋯ opens its menu first.",
             _ if world.leader().is_some() => {
                 "No message waits. The leader sends again with Heartbeat, in its menu."
             }

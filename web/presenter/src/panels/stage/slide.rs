@@ -1,8 +1,10 @@
 //! The logs as they stand beside the stage in a saved picture. Those on the page are HTML, which a picture cannot hold.
 
+use mini_raft_core::raft::Index;
 use mini_raft_course::parts::Parts;
 
 use super::figure::{Figure, Picture};
+use crate::account::data::{Repeat, repeat};
 use crate::model::entry::EntryView;
 use crate::model::text_width::{fitted, text_width};
 use crate::model::{Point, Rectangle, hue};
@@ -91,8 +93,10 @@ pub fn slide_logs(session: &PageSession, safe: &[u64]) -> SlideLogs {
                 figures.push(text("slide-label", &content, x, y));
             }
             figures.extend((content != term).then(|| Figure::text("slide-label", &term, corner, 11.0)));
-            let above = Point { x: area.right() - 26.0, y: area.top() + 10.0 };
-            figures.extend(entry.is_skipped.then(|| Figure::text("slide-label", "skipped", above, 11.0)));
+            let repeated = session.world().machines().get(row).and_then(|it| repeat(it, Index(index)));
+            let below = Point { x, y: area.bottom() + 8.5 };
+            let is_skipped = matches!(repeated, Some(Repeat::Skipped));
+            words.extend(is_skipped.then(|| Figure::text("aside", "skipped", below, 11.0)));
             pictures.push(Picture {
                 kind: entry.mark.name(),
                 hue: hue(entry.term),

@@ -194,8 +194,9 @@ fn an_append_counts_once_although_its_client_asks_two_leaders() {
         by_hand_view(&session).remark,
         "Entry 5 repeats a request, so node-1 skips it: it counts once."
     );
-    let printed = slides(&session, Parts::ALL).pop().expect("slides").words.remark;
-    assert!(printed.ends_with("it counts once."), "{printed}");
+    let printed = slides(&session, Parts::ALL).pop().expect("slides");
+    assert!(printed.words.remark.ends_with("it counts once."), "{printed:?}");
+    assert_eq!(format!("{:?}", printed.logs).matches("\"skipped\"").count(), 1);
     deliver(&mut session, "S2 → c1");
     assert_eq!(signs(&session), "✓✓");
 
