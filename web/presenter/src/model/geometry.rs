@@ -312,7 +312,14 @@ impl Geometry {
         let mut place = |seat: &Point| {
             let outward = if seat.x < self.width / 2.0 - 1.0 { -1.0 } else { 1.0 };
             let below = reach + height / 2.0;
-            let ways = [(0.0, below), (0.3 * width, below), (0.5 * width, below), (reach + width / 2.0, 0.0)];
+            let ways = [
+                (0.0, below),
+                (0.3 * width, below),
+                (0.5 * width, below),
+                (reach + width / 2.0, 0.0),
+                (-0.15 * width, below),
+                (-0.3 * width, below),
+            ];
             let areas = ways.map(|(x, y)| Rectangle {
                 centre: seat.moved(Point { x: outward * x, y }, 1.0),
                 width,
@@ -404,6 +411,15 @@ mod tests {
         for nodes in 1..=7 {
             assert_eq!(Geometry::new(820.0, 438.0, nodes).roles.len(), nodes as usize);
             assert_eq!(Geometry::new(360.0, 228.0, nodes).roles, []);
+        }
+    }
+
+    #[test]
+    fn five_roles_find_room_on_the_usual_laptops_and_projectors() {
+        for (width, height) in
+            [(864.0, 663.0), (768.0, 460.0), (1152.0, 728.0), (1152.0, 822.0), (922.0, 500.0)]
+        {
+            assert_eq!(Geometry::new(width, height, 5).roles.len(), 5, "{width} × {height}");
         }
     }
 
