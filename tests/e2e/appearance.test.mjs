@@ -108,7 +108,8 @@ pageTest("With reduced motion, the page waits for Play, and runs no animations a
 
 /**
  * Finds a flying message that is not close to a node or to words. Returns the colours that the canvas shows there, and whether a
- * click there would hit a message. Returns null if there is no such message, or if it has one of `oldColours`.
+ * click there would hit a message. Returns null if there is no such message, or if it still has all of
+ * `oldColours`. Its fill is the same in both themes.
  */
 function drawnMessage(oldColours = []) {
   const middle = (element) => {
@@ -128,7 +129,7 @@ function drawnMessage(oldColours = []) {
   const { data } = canvas.getContext("2d").getImageData(x - left - 8, y - top - 8, 16, 16);
   const colours = new Set();
   for (let at = 0; at < data.length; at += 4) if (data[at + 3] === 255) colours.add(data.slice(at, at + 3).join());
-  if (oldColours.some((colour) => colours.has(colour))) return null;
+  if (oldColours.length > 0 && oldColours.every((colour) => colours.has(colour))) return null;
   return { colours: [...colours], isPointedAt: !!document.elementFromPoint(x, y).closest("[data-message]") };
 }
 
