@@ -114,11 +114,13 @@ impl Animation {
             let Ok(slot) = self.find(flight.id) else { continue };
             let shown = &mut self.shown[slot];
             let Some(style) = &shown.style else { continue };
-            let label = pill(style, self.parts, scale).and_then(|(pill, size)| {
+            let decided = shown.has_label.filter(|_| moves);
+            // To measure the words of hundreds of marks would slow down every frame.
+            let words = decided.unwrap_or(with_words <= LABELS_MAX).then(|| pill(style, self.parts, scale));
+            let label = words.flatten().and_then(|(pill, size)| {
                 // A snapshot is so rare that nobody knows its mark.
                 let is_rare = style.shape == MessageShape::Snapshot && flight.cut.is_none();
-                let has_room = || with_words <= LABELS_MAX && (is_rare || labels.has_room(flight, size));
-                if !shown.has_label.filter(|_| moves).unwrap_or_else(has_room) {
+                if decided.is_none() && !is_rare && !labels.has_room(flight, size) {
                     return None;
                 }
                 Some((pill, labels.place(flight, size, moves || is_rare)?))
