@@ -24,6 +24,7 @@
 //!   skips the missed events, and the timeline shows a gap. If it does not read for a second, the node ends the stream.
 
 pub mod account;
+pub mod i18n;
 pub mod keyboard;
 pub mod model;
 pub mod msg;

@@ -1,6 +1,7 @@
 //! The data for components, which derive their views from the session.
 
 use leptos::prelude::*;
+use mini_raft_presenter::i18n;
 use mini_raft_presenter::session::PageSession;
 
 /// When a view is computed again.
@@ -21,6 +22,8 @@ pub struct RunHandle {
     frame: Trigger,
     event: Trigger,
     text: Trigger,
+    /// Whether its views are English in every language.
+    is_english: bool,
 }
 
 impl RunHandle {
@@ -30,7 +33,18 @@ impl RunHandle {
             frame: Trigger::new(),
             event: Trigger::new(),
             text: Trigger::new(),
+            is_english: false,
         }
+    }
+
+    /// Returns a handle for a panel that is not translated.
+    pub fn in_english(self) -> RunHandle {
+        RunHandle { is_english: true, ..self }
+    }
+
+    fn compute<T>(self, of: impl Fn(&PageSession) -> T) -> T {
+        let view = || self.session.with_value(of);
+        if self.is_english { i18n::in_english(view) } else { view() }
     }
 
     /// Returns a memo of a function of the session. The page computes it only while a component uses it, and notifies
@@ -41,7 +55,7 @@ impl RunHandle {
     {
         Memo::new(move |_| {
             self.trigger(pace).track();
-            self.session.with_value(&of)
+            self.compute(&of)
         })
     }
 
@@ -59,7 +73,7 @@ impl RunHandle {
         Memo::new(move |_| {
             // The memo must be read: `track` alone does not compute it, so its changes would go unnoticed.
             key.with(|_| ());
-            self.session.with_value(&of)
+            self.compute(&of)
         })
     }
 

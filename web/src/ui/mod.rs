@@ -2,6 +2,7 @@
 
 pub mod close_button;
 pub mod copy_field;
+pub mod english;
 pub mod entry;
 pub mod focus;
 pub mod icon;
@@ -22,6 +23,7 @@ pub mod wheel;
 
 pub use close_button::CloseButton;
 pub use copy_field::CopyField;
+pub use english::{EnglishNote, InEnglish};
 pub use entry::{Entry, EntryKey, Terms};
 pub use focus::{
     Press, catch_focus, focus_by_digit, focus_node, is_press, pressable, shows_focus, target_of,

@@ -43,7 +43,8 @@ fn letter_width(letter: char) -> f64 {
     }
 }
 
-fn is_wide(letter: char) -> bool {
+/// Whether a letter or a sign fills a square, as those of Chinese do.
+pub fn is_wide(letter: char) -> bool {
     letter.width() > Some(1)
 }
 

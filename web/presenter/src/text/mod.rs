@@ -44,6 +44,9 @@ use mini_raft_core::raft::{EntryId, Index, NodeId, Payload, RoleName};
 use mini_raft_core::sim::command::Target;
 use mini_raft_core::time::Micros;
 
+use crate::model::text_width::is_wide;
+use crate::{t, tr, trn};
+
 /// The client id of the requests that the user sends with the form.
 pub const YOU: &str = "you";
 
@@ -98,12 +101,25 @@ pub fn count(number: u64) -> String {
 }
 
 /// Joins whole sentences. Empty ones are left out.
-pub fn sentences(all: impl IntoIterator<Item = String>) -> String {
-    Vec::from_iter(all.into_iter().filter(|sentence| !sentence.is_empty())).join(" ")
+pub fn sentences(all: impl IntoIterator<Item = impl AsRef<str>>) -> String {
+    let mut text = String::new();
+    for sentence in all {
+        // The full stop of Chinese and Japanese includes its space.
+        if text.ends_with(|last| !is_wide(last)) && !sentence.as_ref().is_empty() {
+            text.push(' ');
+        }
+        text.push_str(sentence.as_ref());
+    }
+    text
 }
 
-/// Formats a number with its noun, as a label that stands alone: `1 vote`, `3 votes`. A sentence with a number is
-/// written twice instead, because other languages change more words than the noun.
+/// Joins the parts of a description, each of which could stand alone: `leader, term 3, paused`.
+pub fn clauses(all: impl IntoIterator<Item = impl ToString>) -> String {
+    let all = all.into_iter().map(|clause| clause.to_string());
+    Vec::from_iter(all).join(t!("between the parts of a description" => ", "))
+}
+
+/// Formats a number with its noun, for a panel that is not translated: `1 vote`, `3 votes`.
 pub fn plural(number: u64, one: &str, many: &str) -> String {
     format!("{} {}", count(number), if number == 1 { one } else { many })
 }
@@ -127,8 +143,11 @@ pub fn number_word(number: usize) -> String {
 /// Lists nodes in a sentence: `node-0`, `node-0 and node-2`, `node-0, node-1 and node-2`, or `nobody`.
 pub fn names(nodes: &[NodeId]) -> String {
     match nodes {
-        [] => "nobody".to_owned(),
-        _ if nodes.len() > NAMES_MAX => format!("{} and {} others", nodes[0], nodes.len() - 1),
+        [] => tr!("nobody"),
+        _ if nodes.len() > NAMES_MAX => {
+            let (first, count) = (nodes[0], nodes.len() - 1);
+            trn!("{first} and 1 other", "{first} and {count} others", count)
+        }
         _ => listed(nodes.iter().map(NodeId::to_string).collect()),
     }
 }
@@ -136,7 +155,9 @@ pub fn names(nodes: &[NodeId]) -> String {
 /// Lists items in a sentence: `a, b and c`.
 pub fn listed(items: Vec<String>) -> String {
     match &items[..] {
-        [most @ .., last] if !most.is_empty() => format!("{} and {last}", most.join(", ")),
+        [most @ .., last] if !most.is_empty() => {
+            tr!("{most} and {last}", most = most.join(t!("between the items of a list" => ", ")))
+        }
         _ => items.concat(),
     }
 }
@@ -144,7 +165,7 @@ pub fn listed(items: Vec<String>) -> String {
 /// Formats a range of the log, including both ends: `9 … 14`, `14`, or `empty`.
 pub fn range(first: Index, last: Index) -> String {
     match last.0.cmp(&first.0) {
-        std::cmp::Ordering::Less => "empty".to_owned(),
+        std::cmp::Ordering::Less => tr!("range of a log" => "empty"),
         std::cmp::Ordering::Equal => last.to_string(),
         std::cmp::Ordering::Greater => format!("{first} … {last}"),
     }
@@ -152,15 +173,15 @@ pub fn range(first: Index, last: Index) -> String {
 
 /// Formats a range of the log for a sentence: `entry 14`, `entries 12 to 14`.
 pub fn entries(first: Index, last: Index) -> String {
-    if first == last { format!("entry {first}") } else { format!("entries {first} to {last}") }
+    if first == last { tr!("entry {first}") } else { tr!("entries {first} to {last}") }
 }
 
 /// Describes the last entry of a log: `entry 17 of term 3`, or `nothing` for an empty log.
 pub fn log_end(id: EntryId) -> String {
     if id.index == Index::ZERO {
-        "nothing".to_owned()
+        tr!("end of an empty log" => "nothing")
     } else {
-        format!("entry {} of term {}", id.index, id.term)
+        tr!("entry {index} of term {term}", index = id.index, term = id.term)
     }
 }
 
@@ -181,16 +202,16 @@ pub fn capital(sentence: String) -> String {
 
 /// Formats a value, or returns `none`.
 pub fn or_none(value: Option<impl ToString>) -> String {
-    value.map_or_else(|| "none".to_owned(), |value| value.to_string())
+    value.map_or_else(|| tr!("none"), |value| value.to_string())
 }
 
 /// Returns a role for use after "becomes" or "is": `a follower`, `the leader`.
 pub fn role(role: RoleName) -> &'static str {
     match role {
-        RoleName::Follower => "a follower",
-        RoleName::PreCandidate => "a pre-candidate",
-        RoleName::Candidate => "a candidate",
-        RoleName::Leader => "the leader",
+        RoleName::Follower => t!("a follower"),
+        RoleName::PreCandidate => t!("a pre-candidate"),
+        RoleName::Candidate => t!("a candidate"),
+        RoleName::Leader => t!("the leader"),
     }
 }
 
@@ -203,9 +224,9 @@ pub fn is_you(client: &ClientId) -> bool {
 pub fn target(target: Target) -> String {
     match target {
         Target::Node(id) => id.to_string(),
-        Target::Leader => "the leader".to_owned(),
-        Target::Follower => "a follower".to_owned(),
-        Target::Candidate => "a candidate".to_owned(),
+        Target::Leader => tr!("the leader"),
+        Target::Follower => tr!("a follower"),
+        Target::Candidate => tr!("a candidate"),
     }
 }
 
@@ -223,16 +244,16 @@ pub fn op_label(op: &Op) -> String {
 /// Describes an operation in words: `set “city” to “Oslo”`.
 pub fn op(op: &Op) -> String {
     match op {
-        Op::Get { key } => format!("get “{key}”"),
-        Op::Set { key, value } => format!("set “{key}” to “{value}”"),
-        Op::Delete { key } => format!("delete “{key}”"),
+        Op::Get { key } => tr!("get “{key}”"),
+        Op::Set { key, value } => tr!("set “{key}” to “{value}”"),
+        Op::Delete { key } => tr!("delete “{key}”"),
         Op::Cas { key, expected: Some(expected), value } => {
-            format!("set “{key}” to “{value}” if it is “{expected}”")
+            tr!("set “{key}” to “{value}” if it is “{expected}”")
         }
         Op::Cas { key, expected: None, value } => {
-            format!("set “{key}” to “{value}” if there is none")
+            tr!("set “{key}” to “{value}” if there is none")
         }
-        Op::Append { key, value } => format!("append “{value}” to “{key}”"),
+        Op::Append { key, value } => tr!("append “{value}” to “{key}”"),
     }
 }
 

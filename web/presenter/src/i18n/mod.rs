@@ -1,0 +1,115 @@
+//! Translates the page's words, by the conventions of gettext. English stays in the source, and is the key.
+//!
+//! | Macro | Result | For |
+//! |---|---|---|
+//! | `t!("Next")` | `&'static str` | words without values |
+//! | `tr!("{server} leads term {term}.", term = entry.term)` | `String` | named values, as with `format!` |
+//! | `trn!("1 vote", "{count} votes", count)` | `String` | words that depend on a number, the third argument |
+//! | `phrase!("Next")` | [`Phrase`] | constants |
+//!
+//! A context tells equal words apart: `t!("view" => "Play")`. A comment that begins with `Translators:` on the lines
+//! above becomes a note in the catalogues. [`translate`] is for English from `core` and from the lessons' files.
+//!
+//! The language belongs to the thread, so tests can use two side by side.
+
+mod catalogue;
+mod macros;
+#[cfg(test)]
+mod tests;
+
+use std::cell::Cell;
+use std::fmt::{self, Display, Write};
+
+pub use catalogue::Catalogue;
+#[doc(hidden)]
+pub use mini_raft_macros::values;
+
+/// Stands between a context and its words in a key, as in gettext.
+const CONTEXT_END: char = '\u{4}';
+
+thread_local! {
+    /// `None` is English.
+    static CATALOGUE: Cell<Option<&'static Catalogue>> = const { Cell::new(None) };
+}
+
+/// Chooses the language of this thread. `None` is English.
+pub fn set_catalogue(catalogue: Option<&'static Catalogue>) {
+    CATALOGUE.set(catalogue);
+}
+
+/// Whether this thread has another language than English.
+pub fn is_translated() -> bool {
+    CATALOGUE.get().is_some()
+}
+
+/// Words something that is not translated, or is stored. Otherwise, the parts that it shares with translated
+/// sentences would be in another language.
+pub fn in_english<T>(words: impl FnOnce() -> T) -> T {
+    let catalogue = CATALOGUE.take();
+    let result = words();
+    CATALOGUE.set(catalogue);
+    result
+}
+
+/// Returns the translation of a key, or else its English. Never pass it what a user has written.
+pub fn translate(key: &str) -> &str {
+    CATALOGUE.get().and_then(|catalogue| catalogue.get(key)).unwrap_or_else(|| english(key))
+}
+
+/// Returns the translation of words in a context, if there is one.
+pub fn translation_in(context: &str, words: &str) -> Option<&'static str> {
+    CATALOGUE.get()?.get(&format!("{context}{CONTEXT_END}{words}"))
+}
+
+fn english(key: &str) -> &str {
+    key.split_once(CONTEXT_END).map_or(key, |(_, words)| words)
+}
+
+/// Constant words, which are translated when they are used.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Phrase(#[doc(hidden)] pub &'static str);
+
+impl Phrase {
+    /// Returns them in the language of this thread.
+    pub fn get(self) -> &'static str {
+        translate(self.0)
+    }
+}
+
+impl Display for Phrase {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str(self.get())
+    }
+}
+
+#[doc(hidden)]
+pub fn format(key: &str, values: &[&dyn Display]) -> String {
+    fill(translate(key), &[english(key)], values)
+}
+
+#[doc(hidden)]
+pub fn format_plural(key: &str, many: &str, number: u64, values: &[&dyn Display]) -> String {
+    let translation = CATALOGUE.get().and_then(|catalogue| catalogue.get_plural(key, many, number));
+    fill(translation.unwrap_or(if number == 1 { english(key) } else { many }), &[english(key), many], values)
+}
+
+/// Puts values into a sentence. They are in the order in which its originals first name them.
+fn fill(sentence: &str, originals: &[&str], values: &[&dyn Display]) -> String {
+    let mut names = Vec::new();
+    for rest in originals.iter().flat_map(|original| original.split('{').skip(1)) {
+        names.extend(rest.split('}').next().filter(|name| !names.contains(name)));
+    }
+    let mut pieces = sentence.split('{');
+    let mut text = pieces.next().unwrap_or_default().to_owned();
+    for piece in pieces {
+        let value = piece.split_once('}').and_then(|(name, rest)| {
+            Some((values.get(names.iter().position(|other| *other == name)?)?, rest))
+        });
+        // Writing to a string cannot fail.
+        let _ = match value {
+            Some((value, rest)) => write!(text, "{value}{rest}"),
+            None => write!(text, "{{{piece}"),
+        };
+    }
+    text
+}
