@@ -192,11 +192,11 @@ impl<'a> Screen<'a> {
     fn compare_news(&mut self, node: NodeId) {
         let face = self.scene.faces.get(node.0 as usize).and_then(|face| face.sentence()).unwrap_or_default();
         let note = self.logs.notes.get(node.0 as usize).cloned().unwrap_or_default();
-        if face.contains(text::server::OLD_LEADER) && self.runs(node) {
+        if face.contains(text::server::OLD_LEADER.get()) && self.runs(node) {
             let word = role_word(node.0, &self.session.stage(), self.parts);
-            self.agree("old leader", word == Some(text::server::OLD_LEADER), &word);
+            self.agree("old leader", word == Some(text::server::OLD_LEADER.get()), &word);
         }
-        if face.contains(text::server::GOT_SNAPSHOT) && !self.session.run().is_by_hand() {
+        if face.contains(text::server::GOT_SNAPSHOT.get()) && !self.session.run().is_by_hand() {
             self.agree("snapshot", note.sentence.contains("snapshot"), &note);
         }
         let is_accused =

@@ -24,9 +24,9 @@ pub fn plain_words(world: &World, names: &Names, payload: &NetworkPayload) -> St
     let words = match body {
         Body::RequestVote(_) => "vote for me?",
         Body::PreVote(_) => "would you vote?",
-        Body::RequestVoteReply(reply) if reply.vote_granted => super::vote::GRANTED,
+        Body::RequestVoteReply(reply) if reply.vote_granted => super::vote::GRANTED.get(),
         Body::PreVoteReply(reply) if reply.vote_granted => "I would",
-        Body::RequestVoteReply(_) | Body::PreVoteReply(_) => super::vote::REFUSED,
+        Body::RequestVoteReply(_) | Body::PreVoteReply(_) => super::vote::REFUSED.get(),
         Body::AppendEntries(append) => return entries_words(world, names, &append.entries),
         Body::AppendEntriesReply(reply) if matches!(reply.outcome, AppendOutcome::Failure { .. }) => {
             "refused"

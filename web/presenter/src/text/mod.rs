@@ -44,8 +44,9 @@ use mini_raft_core::raft::{EntryId, Index, NodeId, Payload, RoleName};
 use mini_raft_core::sim::command::Target;
 use mini_raft_core::time::Micros;
 
+use crate::i18n::Phrase;
 use crate::model::text_width::is_wide;
-use crate::{t, tr, trn};
+use crate::{phrase, t, tr, trn};
 
 /// The client id of the requests that the user sends with the form.
 pub const YOU: &str = "you";
@@ -54,16 +55,21 @@ pub const YOU: &str = "you";
 pub const UNREACHABLE_KEY: &str = "A browser cannot ask for the keys . and .., so use another one.";
 
 /// The reason why a membership change is refused: it would change nothing, or leave no voters.
-pub const BAD_CHANGE: &str = "this would change nothing, or leave no server that votes";
+pub const BAD_CHANGE: Phrase = phrase!("this would change nothing, or leave no server that votes");
 /// The reason why a membership change is refused: the new configuration would have no majority that can vote.
-pub const NO_MAJORITY: &str = "the new members would have no majority: too many of them are down or have lost their \
-     disks. Start them first, or remove them instead";
+pub const NO_MAJORITY: Phrase = phrase!(
+    "the new members would have no majority: too many of them are down or have lost their \
+     disks. Start them first, or remove them instead"
+);
 /// The reason why a membership change has to wait.
-pub const CHANGE_UNDER_WAY: &str = "the leader changes the cluster one step at a time: wait until the last change, and its own first entry, are committed";
+pub const CHANGE_UNDER_WAY: Phrase = phrase!(
+    "the leader changes the cluster one step at a time: wait until the last change, and its own first entry, are committed"
+);
 
 /// The sentence after a count of votes in a joint configuration.
-pub const TWO_MAJORITIES: &str =
-    "But the cluster is changing, so it needs a majority of the old voters and a majority of the new ones.";
+pub const TWO_MAJORITIES: Phrase = phrase!(
+    "But the cluster is changing, so it needs a majority of the old voters and a majority of the new ones."
+);
 
 /// Maximum number of nodes that a list names. A longer list names only the first node and counts the others.
 const NAMES_MAX: usize = 5;

@@ -4,14 +4,16 @@ use mini_raft_core::check::Property;
 
 use crate::account::data::Repeat;
 use crate::account::news::News;
+use crate::i18n::Phrase;
 use crate::model::Names;
+use crate::phrase;
 
-pub const OLD_LEADER: &str = "old leader";
-pub const LOST_DISK: &str = "lost its disk";
-pub const LEAVING: &str = "leaving";
-pub const BEHIND: &str = "behind";
-pub const GOT_SNAPSHOT: &str = "got a snapshot";
-pub const SKIPPED_SNAPSHOT: &str = "late snapshot skipped";
+pub const OLD_LEADER: Phrase = phrase!("old leader");
+pub const LOST_DISK: Phrase = phrase!("lost its disk");
+pub const LEAVING: Phrase = phrase!("leaving");
+pub const BEHIND: Phrase = phrase!("behind");
+pub const GOT_SNAPSHOT: Phrase = phrase!("got a snapshot");
+pub const SKIPPED_SNAPSHOT: Phrase = phrase!("late snapshot skipped");
 
 /// Tells the server that counts answers why one does not count.
 pub fn lost_disk(voter: &str) -> String {

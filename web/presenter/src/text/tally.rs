@@ -58,7 +58,7 @@ pub fn votes(votes: &Votes) -> String {
         (_, true) => format!("It has {count} pre-votes ({voters})."),
     };
     let mut all = vec![has, enough(votes.quorum)];
-    all.extend(votes.is_joint.then(|| TWO_MAJORITIES.to_owned()));
+    all.extend(votes.is_joint.then(|| TWO_MAJORITIES.to_string()));
     if votes.votes.contains(&(votes.node, Vote::NotOnDisk)) {
         all.push("Its own vote is not on its disk yet.".to_owned());
     }

@@ -5,12 +5,14 @@ use mini_raft_core::raft::{EntryId, NodeId, Term, VoteRefusal};
 use super::sentence::{Sentence, detailed, plain};
 use super::{log_end, names};
 use crate::account::votes::{Missing, NoVote};
+use crate::i18n::Phrase;
+use crate::phrase;
 
 /// The tag of a voter that has given its vote.
-pub const GRANTED: &str = "yes";
+pub const GRANTED: Phrase = phrase!("vote" => "yes");
 
 /// The label of the message with a refusal.
-pub(super) const REFUSED: &str = "no";
+pub(super) const REFUSED: Phrase = phrase!("vote" => "no");
 
 /// The rule about logs, for somebody who has typed them.
 pub const RULE_FOR_LOGS: &str =

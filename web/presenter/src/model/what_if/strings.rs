@@ -88,7 +88,7 @@ pub fn ballot(ballot: &Ballot) -> String {
         false => format!("It would get {count} of the {needed} votes that it needs ({voters})."),
     };
     let mut all = vec![answer.to_owned(), votes];
-    all.extend((!ballot.could_win && count >= needed).then(|| TWO_MAJORITIES.to_owned()));
+    all.extend((!ballot.could_win && count >= needed).then(|| TWO_MAJORITIES.to_string()));
     all.extend(ballot.refused().map(|(voter, why)| vote::would_refuse(voter, &why)));
     if let Some((term, refused)) = &ballot.first_try {
         all.push(format!("But not at its first try, in term {term}."));

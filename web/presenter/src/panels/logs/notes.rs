@@ -181,7 +181,9 @@ pub(super) fn note(account: Account, node: NodeId, news: &LogNews) -> LogNote {
                 });
             }
         }
-        LogNews::Voted { is_granted: true, .. } => (note.vote, note.is_bad) = (Some(vote::GRANTED), false),
+        LogNews::Voted { is_granted: true, .. } => {
+            (note.vote, note.is_bad) = (Some(vote::GRANTED.get()), false)
+        }
         LogNews::Voted { .. } => note.vote = vote::tag(NoVote::MoreUpToDate),
         LogNews::Skipped(last) => {
             (note.name, note.is_bad) = ("came late".to_owned(), false);

@@ -17,7 +17,7 @@ pub fn role_word(node: u32, stage: &StageView, parts: Parts) -> Option<&'static 
     let own = stage.nodes.iter().find(|it| it.node == node).filter(|_| parts.has(Part::Roles))?;
     match own.state {
         NodeState::Follower => None,
-        NodeState::Leader if own.is_deposed => Some(OLD_LEADER),
+        NodeState::Leader if own.is_deposed => Some(OLD_LEADER.get()),
         NodeState::PreCandidate if !parts.has(Part::PreCandidates) => Some("candidate"),
         _ => Some(own.word()),
     }

@@ -63,7 +63,7 @@ pub(super) fn describe(
     rows.extend(lease.unwrap_or_default());
     let tag = match agreement {
         Agreement::Disagrees(other) => Some(TagText::unequal(moment.names.node(other.0))),
-        _ if is_deposed => Some(TagText::new(text::server::OLD_LEADER, Tone::Notable)),
+        _ if is_deposed => Some(TagText::new(text::server::OLD_LEADER.get(), Tone::Notable)),
         _ => tag(moment, machine, news, agreement).map(|(words, tone)| TagText::new(words, tone)),
     };
     let callout = (!rows.is_empty()).then(|| Callout {
@@ -88,18 +88,18 @@ fn tag(
 ) -> Option<(&'static str, Tone)> {
     let (world, shows_logs) = (moment.account.world, moment.parts.has(Part::Logs));
     if has_lost_disk(world, machine) {
-        Some((text::server::LOST_DISK, Tone::Notable))
+        Some((text::server::LOST_DISK.get(), Tone::Notable))
     } else if is_leaving(world, machine.id()) {
-        Some((text::server::LEAVING, Tone::Notable))
+        Some((text::server::LEAVING.get(), Tone::Notable))
     } else if shows_logs
         && !moment.is_example
         && let Some(repeat) = moment.account.latest_repeat(machine)
     {
         Some((text::server::repeat(repeat), if repeat == Repeat::Skipped { Tone::Quiet } else { Tone::Bad }))
     } else if shows_logs && matches!(news, Some(LogNews::Installed(_))) {
-        Some((text::server::GOT_SNAPSHOT, Tone::Quiet))
+        Some((text::server::GOT_SNAPSHOT.get(), Tone::Quiet))
     } else if agreement == Agreement::Behind && moment.is_about(&machine.id().to_string()) {
-        Some((text::server::BEHIND, Tone::Quiet))
+        Some((text::server::BEHIND.get(), Tone::Quiet))
     } else {
         None
     }
@@ -123,7 +123,7 @@ fn role_rows(moment: &Moment, node: &Node<Switchable>, news: Option<&LogNews>, i
     {
         add("gave up its crown", why);
     } else if let Some(LogNews::Skipped(last)) = news {
-        add(text::server::SKIPPED_SNAPSHOT, format!("already has entries 1–{last}"));
+        add(text::server::SKIPPED_SNAPSHOT.get(), format!("already has entries 1–{last}"));
     }
     // A majority is in a later term, and refuses whatever this leader adds from now on.
     if is_deposed && !may_commit && moment.explains(Part::Roles) && world.setup().without.is_empty() {

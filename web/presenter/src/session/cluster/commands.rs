@@ -90,9 +90,11 @@ pub(super) fn refused_change(commands: &[Command], world: &World) -> Option<&'st
     let change = MembershipChange { add: ids(add), remove: ids(remove), learners: ids(learners) };
     let input = Input::ChangeMembership { id: ProposalId(u64::MAX), change };
     leader.would_do(world.now(), input)?.answers.iter().find_map(|answer| match answer {
-        Answer::ProposalRefused { refusal: Refusal::BadChange, .. } => Some(text::BAD_CHANGE),
-        Answer::ProposalRefused { refusal: Refusal::MajorityMissing { .. }, .. } => Some(text::NO_MAJORITY),
-        Answer::ProposalRefused { .. } => Some(text::CHANGE_UNDER_WAY),
+        Answer::ProposalRefused { refusal: Refusal::BadChange, .. } => Some(text::BAD_CHANGE.get()),
+        Answer::ProposalRefused { refusal: Refusal::MajorityMissing { .. }, .. } => {
+            Some(text::NO_MAJORITY.get())
+        }
+        Answer::ProposalRefused { .. } => Some(text::CHANGE_UNDER_WAY.get()),
         _ => None,
     })
 }

@@ -339,11 +339,11 @@ fn a_change_of_the_cluster_that_comes_too_early_is_refused() {
     assert_eq!(session.refusal(), None);
     let steps = session.run().timeline().journal().len();
     session.update(remove(others[1]));
-    assert_eq!(session.refusal(), Some(text::CHANGE_UNDER_WAY));
+    assert_eq!(session.refusal(), Some(text::CHANGE_UNDER_WAY.get()));
     assert_eq!(session.run().timeline().journal().len(), steps);
     session.advance(1_000.0, || false);
     session.update(remove(others[0]));
-    assert_eq!(session.refusal(), Some(text::BAD_CHANGE));
+    assert_eq!(session.refusal(), Some(text::BAD_CHANGE.get()));
     session.update(remove(others[1]));
     assert_eq!(session.refusal(), None);
 }

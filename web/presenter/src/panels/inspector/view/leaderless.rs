@@ -94,7 +94,7 @@ fn best_try(ballot: &Ballot) -> Vec<String> {
         1 => format!("No node can get more than 1 vote ({voters}), and {node} needs {needed}."),
         count => format!("No node can get more than {count} votes ({voters}), and {node} needs {needed}."),
     }];
-    all.extend((granted.len() >= needed).then(|| text::TWO_MAJORITIES.to_owned()));
+    all.extend((granted.len() >= needed).then(|| text::TWO_MAJORITIES.to_string()));
     let refusals = ballot.refused().filter(|(_, why)| *why != VoteRefusal::LostDisk);
     all.extend(refusals.map(|(voter, why)| text::vote::would_refuse(voter, &why)));
     all
