@@ -7,6 +7,7 @@ use mini_raft_presenter::model::{PageView, fragment};
 use mini_raft_presenter::msg::Msg;
 use mini_raft_presenter::panels::lesson::view::{QuestionFigure, figure};
 use mini_raft_presenter::session::PageSession;
+use mini_raft_presenter::t;
 
 use crate::browser::{self, Connection, ServingNode, use_connection};
 use crate::frame_loop;
@@ -41,16 +42,21 @@ use crate::panels::timeline::Timeline;
 use crate::panels::top_bar::TopBar;
 use crate::panels::typed_logs::TypedLogs;
 use crate::state::{
-    Dispatcher, Preferences, Refresh, RunHandle, SharedViews, effect, keep_progress, set_root_attribute,
-    use_dispatcher, use_preferences, use_run, use_shared,
+    Dispatcher, LanguageChoice, Preferences, Refresh, RunHandle, SharedViews, effect, keep_progress,
+    set_root_attribute, use_dispatcher, use_preferences, use_run, use_shared,
 };
+use crate::ui::{For, InEnglish};
 
 /// Mounts the page in the document's body, once it is known whether a cluster node has served it. That decides what the
 /// page shows.
 pub fn start() {
     console_error_panic_hook::set_once();
     browser::leave_keys_to_input_method();
-    browser::once_node_is_known(mount);
+    // Leptos can run tasks only after it has mounted something.
+    js_sys::futures::spawn_local(async {
+        browser::take_first_language().await;
+        browser::once_node_is_known(mount);
+    });
 }
 
 fn mount(node: RwSignal<Option<ServingNode>>) {
@@ -70,6 +76,7 @@ fn mount(node: RwSignal<Option<ServingNode>>) {
         provide_context(dispatcher);
         provide_context(connection);
         provide_context(run);
+        provide_context(LanguageChoice::new(run, dispatcher));
         provide_context(SharedViews::new(run, prefs));
         let played_ms = browser::end_loading();
         run.update(|session| session.continue_opening(played_ms));
@@ -85,7 +92,7 @@ fn mount(node: RwSignal<Option<ServingNode>>) {
     });
 }
 
-/// The whole page. Screen readers announce each new text in `news`.
+/// The whole page. Its components word their labels once, so it makes them anew for another language.
 #[component]
 fn Page(news: RwSignal<String>) -> impl IntoView {
     let is_awaited =
@@ -97,6 +104,19 @@ fn Page(news: RwSignal<String>) -> impl IntoView {
         is_known || before == Some(&true)
     });
     open_files(is_known);
+    let language = expect_context::<LanguageChoice>().shown;
+    view! {
+        <For each=move || [language.get()] key=String::clone let:_>
+            <Show when=move || is_known.get() fallback=Connecting><Panels news/></Show>
+        </For>
+    }
+}
+
+/// All panels. Screen readers announce each new text in `news`.
+#[component]
+fn Panels(news: RwSignal<String>) -> impl IntoView {
+    // The last announcement may be in another language.
+    news.set(String::new());
     let (shared, Preferences { view, embedded: is_embedded, .. }) = (use_shared(), use_preferences());
     let has_moves = move || shared.is_by_hand.get();
     let panels = move || if shared.shows(Part::Laboratory) { "all" } else { "few" };
@@ -104,43 +124,41 @@ fn Page(news: RwSignal<String>) -> impl IntoView {
         move || (shared.are_logs_the_subject.get() && !shared.shows(Part::Laboratory)).then_some("logs");
     let drawer = OpenDrawer::default();
     view! {
-        <Show when=move || is_known.get() fallback=Connecting>
-            <div
-                class="page"
-                data-panels=panels
-                data-subject=subject
-                data-message-log=move || shared.shows_message_log().then_some("")
-                data-drawer=move || drawer.name()
-                on:click=move |click| drawer.close_after_click(&click)
-                on:submit:capture=move |_| drawer.close()
-                on:keydown=move |key| if key.key() == "Escape" { drawer.close() }
-            >
-                <TopBar/>
-                <Notice/>
-                <Cards/>
-                <Run/>
-                <div class="foot">
-                    <Playback/>
-                    <DrawerButtons open=drawer/>
-                    <Show when=move || has_moves() && !shared.shows(Part::Laboratory) fallback=Timeline><Moves/></Show>
-                    <Show when=move || view.get() == PageView::Play && !has_moves() && !is_embedded.get()><ByHandButton/></Show>
-                    <Show when=move || is_embedded.get()><FullPage/></Show>
-                    <Show when=move || view.get() == PageView::Play><LearnButton/></Show>
-                </div>
-                <Author/>
-                <Compare/>
-                <Course/>
-                <Help/>
-                <Odds/>
-                <Rules/>
-                <Scenarios/>
-                <Share/>
-                <SignIn/>
-                <TypedLogs/>
-                <Handout/>
-                <p class="for-screen-readers" aria-live="polite">{news}</p>
+        <div
+            class="page"
+            data-panels=panels
+            data-subject=subject
+            data-message-log=move || shared.shows_message_log().then_some("")
+            data-drawer=move || drawer.name()
+            on:click=move |click| drawer.close_after_click(&click)
+            on:submit:capture=move |_| drawer.close()
+            on:keydown=move |key| if key.key() == "Escape" { drawer.close() }
+        >
+            <TopBar/>
+            <Notice/>
+            <Cards/>
+            <Run/>
+            <div class="foot">
+                <Playback/>
+                <DrawerButtons open=drawer/>
+                <Show when=move || has_moves() && !shared.shows(Part::Laboratory) fallback=Timeline><Moves/></Show>
+                <Show when=move || view.get() == PageView::Play && !has_moves() && !is_embedded.get()><ByHandButton/></Show>
+                <Show when=move || is_embedded.get()><FullPage/></Show>
+                <Show when=move || view.get() == PageView::Play><LearnButton/></Show>
             </div>
-        </Show>
+            <Author/>
+            <Compare/>
+            <Course/>
+            <Help/>
+            <Odds/>
+            <Rules/>
+            <Scenarios/>
+            <Share/>
+            <SignIn/>
+            <TypedLogs/>
+            <Handout/>
+            <p class="for-screen-readers" aria-live="polite">{news}</p>
+        </div>
     }
 }
 
@@ -176,14 +194,14 @@ fn Run() -> impl IntoView {
             <div class="words">{words}</div>
             <div class="beside" inert=move || figure.get().is_some()>
                 <Show when=has_all fallback=Summary>
-                    <Logs/>
+                    <InEnglish><Logs/></InEnglish>
                     <Show when=move || shared.shows_message_log() fallback=Sidebar><MessageLogSide/></Show>
                 </Show>
                 <div class="requests">
                     <Show when=move || !shared.shows_message_log()><RequestForm/></Show>
                     <Show when=move || !has_all()><Checks/></Show>
                 </div>
-                <button class="skip" type="button" on:click=|_| browser::focus(".lesson-next")>"To the lesson"</button>
+                <button class="skip" type="button" on:click=|_| browser::focus(".lesson-next")>{t!("To the lesson")}</button>
             </div>
         </div>
     }

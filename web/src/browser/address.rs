@@ -1,13 +1,20 @@
 //! The page's URL, and its entries in the browser's history.
 
+use std::cell::RefCell;
+
 use js_sys::{Date, Math};
 use leptos::prelude::window;
-use mini_raft_presenter::model::fragment::as_meant;
+use mini_raft_presenter::model::fragment::{as_meant, split_language, with_language};
 
-use super::is_in_frame;
+use super::{is_in_frame, listen};
 
 /// How the links to the parts of the course begin.
 const LESSON_LINKS: [&str; 5] = ["#lesson=", "#questions=", "#practice=", "#decide=", "#own="];
+
+thread_local! {
+    /// The language that the URL names. It stays there as the page goes on, so that a reload keeps it.
+    static LINKED_LANGUAGE: RefCell<Option<String>> = RefCell::new(fragment_and_language().1);
+}
 
 /// Returns the page's URL without its fragment.
 pub fn address() -> String {
@@ -15,18 +22,56 @@ pub fn address() -> String {
     address.split('#').next().unwrap_or_default().to_owned()
 }
 
-/// Returns the fragment of the page's URL, with its `#`, and without what a chat program has added. Empty if there is
-/// none.
+/// Returns the fragment of the page's URL, with its `#`, and without its language or what a chat program has added. Empty
+/// if there is none.
 pub fn fragment() -> String {
-    as_meant(&window().location().hash().unwrap_or_default())
+    fragment_and_language().0
+}
+
+fn fragment_and_language() -> (String, Option<String>) {
+    split_language(&as_meant(&window().location().hash().unwrap_or_default()))
+}
+
+/// Returns the language that the page's URL names.
+pub fn linked_language() -> Option<String> {
+    LINKED_LANGUAGE.with_borrow(Option::clone)
+}
+
+/// Makes the page's URL name this language, or none.
+pub fn link_language(tag: Option<&str>) {
+    LINKED_LANGUAGE.set(tag.map(str::to_owned));
+    let (fragment, named) = fragment_and_language();
+    if named.as_deref() != tag {
+        show_fragment(&fragment);
+    }
+}
+
+/// Calls `chosen` with the language of each link that the user follows. Back and Forward change no language.
+pub fn follow_linked_language(chosen: impl Fn(String) + 'static) {
+    let follow = move |_| {
+        let named = fragment_and_language().1.filter(|_| entry_id().is_none());
+        link_language(named.clone().or_else(linked_language).as_deref());
+        named.into_iter().for_each(&chosen);
+    };
+    listen(&window(), "popstate", Box::new(follow));
 }
 
 /// Makes this link to a lesson the page's address. An empty text removes such a link. This opens nothing.
 pub fn show_link(link: &str) {
-    if let (Some(fragment), Ok(history)) = (with_link(&fragment(), link), window().history()) {
-        let state = history.state().unwrap_or_default();
-        let _ = history.replace_state_with_url(&state, "", Some(&(address() + &fragment)));
+    if let Some(fragment) = with_link(&fragment(), link) {
+        show_fragment(&fragment);
     }
+}
+
+fn show_fragment(fragment: &str) {
+    if let Ok(history) = window().history() {
+        let state = history.state().unwrap_or_default();
+        let _ = history.replace_state_with_url(&state, "", Some(&url(fragment)));
+    }
+}
+
+fn url(fragment: &str) -> String {
+    address() + &with_language(fragment, linked_language().as_deref())
 }
 
 /// Returns the id of the current history entry. `None` if the browser has just made the entry, for a link.
@@ -47,7 +92,7 @@ pub fn push_entry(link: &str) -> String {
     if is_in_frame() {
         return replace_entry(link);
     }
-    let (id, url) = (new_entry_id(), address() + &with_layout(&fragment(), link));
+    let (id, url) = (new_entry_id(), url(&with_layout(&fragment(), link)));
     let _ = window()
         .history()
         .and_then(|history| history.push_state_with_url(&id.as_str().into(), "", Some(&url)));
@@ -56,7 +101,7 @@ pub fn push_entry(link: &str) -> String {
 
 /// Replaces the current history entry by one with this link, and returns its id.
 pub fn replace_entry(link: &str) -> String {
-    let (id, url) = (new_entry_id(), address() + &with_layout(&fragment(), link));
+    let (id, url) = (new_entry_id(), url(&with_layout(&fragment(), link)));
     let _ = window()
         .history()
         .and_then(|history| history.replace_state_with_url(&id.as_str().into(), "", Some(&url)));

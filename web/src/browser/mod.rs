@@ -11,6 +11,7 @@ mod forms;
 mod http;
 mod image_export;
 mod input_method;
+mod language;
 mod message_log;
 mod node;
 mod one_file;
@@ -27,13 +28,20 @@ use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 use web_sys::{Element, Event, EventTarget, HtmlElement};
 
-pub use self::address::{address, entry_id, fragment, name_entry, push_entry, replace_entry, show_link};
+pub use self::address::{
+    address, entry_id, follow_linked_language, fragment, link_language, linked_language, name_entry,
+    push_entry, replace_entry, show_link,
+};
 pub use self::clipboard::copy;
 pub use self::files::{download, on_file};
 pub use self::focus::{catch_focus, focus, focus_beside, focus_once_drawn, follow_focus};
 pub use self::forms::submit_forms;
 pub use self::image_export::{PictureFormat, save_picture};
 pub use self::input_method::leave_keys_to_input_method;
+pub use self::language::{
+    ENGLISH, Language, language, languages, load_catalogue, preferred_language, set_language,
+    take_first_language, with_language,
+};
 pub use self::message_log::fetch_message_log;
 pub use self::node::{Connection, ServingNode, SignInError, once_node_is_known, use_connection};
 pub use self::one_file::save_page;

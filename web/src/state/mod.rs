@@ -1,10 +1,11 @@
-//! Signals, which connect the session with the components. The page provides four contexts: [`RunHandle`] and
-//! [`SharedViews`] give components data, [`Dispatcher`] takes the user's requests, and [`Preferences`] holds the user's
-//! preferences.
+//! Signals, which connect the session with the components. The page provides these contexts: [`RunHandle`] and
+//! [`SharedViews`] give components data, [`Dispatcher`] takes the user's requests, and [`Preferences`] and
+//! [`LanguageChoice`] hold what the user has chosen.
 
 mod deduplicated;
 pub mod dispatcher;
 mod effect;
+mod language;
 pub mod preferences;
 mod progress;
 mod run_handle;
@@ -14,6 +15,7 @@ pub use deduplicated::deduplicated;
 pub(crate) use dispatcher::use_inspect;
 pub use dispatcher::{Dispatcher, use_dispatcher};
 pub use effect::effect;
+pub use language::LanguageChoice;
 pub use mini_raft_presenter::model::PageView;
 pub use preferences::{
     ColourTheme, Preferences, RequestFields, is_small_window, remember_view, set_root_attribute, tab,

@@ -22,6 +22,7 @@ pub struct RunHandle {
     frame: Trigger,
     event: Trigger,
     text: Trigger,
+    language: Trigger,
     /// Whether its views are English in every language.
     is_english: bool,
 }
@@ -33,6 +34,7 @@ impl RunHandle {
             frame: Trigger::new(),
             event: Trigger::new(),
             text: Trigger::new(),
+            language: Trigger::new(),
             is_english: false,
         }
     }
@@ -73,6 +75,7 @@ impl RunHandle {
         Memo::new(move |_| {
             // The memo must be read: `track` alone does not compute it, so its changes would go unnoticed.
             key.with(|_| ());
+            self.language.track();
             self.compute(&of)
         })
     }
@@ -103,6 +106,11 @@ impl RunHandle {
     /// Updates the views with this pace.
     pub(crate) fn refresh(self, pace: Refresh) {
         self.trigger(pace).notify();
+    }
+
+    /// Updates all views, because the language has changed.
+    pub(super) fn reword(self) {
+        [self.language, self.frame, self.event, self.text].iter().for_each(Trigger::notify);
     }
 
     fn trigger(self, pace: Refresh) -> Trigger {

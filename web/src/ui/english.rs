@@ -4,6 +4,7 @@ use leptos::context::Provider;
 use leptos::prelude::*;
 use mini_raft_presenter::{i18n, t};
 
+use crate::browser;
 use crate::state::use_run;
 
 /// Makes the views of the panels inside English, also where they share words with translated panels. The outermost
@@ -16,9 +17,8 @@ pub fn InEnglish(children: Children) -> impl IntoView {
 /// The line that says, in the page's language, that what follows is English.
 #[component]
 pub fn EnglishNote() -> impl IntoView {
-    let tag = document().document_element().and_then(|root| root.get_attribute("lang"));
-    move || {
-        let words = t!("This part is available only in English.");
-        i18n::is_translated().then(|| view! { <p class="english-note" lang=tag.clone()>{words}</p> })
-    }
+    // Inside `InEnglish`, the words must wait until that has ended.
+    let words = || t!("This part is available only in English.");
+    let tag = browser::language();
+    (tag != browser::ENGLISH).then(|| view! { <p class="english-note" lang=tag>{words}</p> })
 }

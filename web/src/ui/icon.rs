@@ -17,6 +17,8 @@ pub enum Glyph {
     Projector,
     /// Opens the share dialog.
     Share,
+    /// Opens the menu of languages.
+    Language,
 }
 
 /// An icon in the colour of the surrounding text. Screen readers ignore it, so its button needs a name.
@@ -30,6 +32,10 @@ pub fn Icon(glyph: Glyph) -> impl IntoView {
         Glyph::Again => (false, "M13 8a5 5 0 1 1-1.6-3.7M13 2v3h-3"),
         Glyph::Projector => (false, "M1.5 2.5h13M2.5 2.5v8h11v-8M8 10.5V13M5.5 14.5L8 12.5l2.5 2"),
         Glyph::Share => (false, "M8 10V2M5 4.5L8 1.5l3 3M5 7H3v7h10V7h-2"),
+        Glyph::Language => (
+            false,
+            "M1 3.5h8M5 1.5v2M7.5 3.5C7 7 4.5 9.5 1.5 10.5M2.8 5.5C3.5 7.5 5 9 7 10M8.5 14.5l3.2-8 3.2 8M9.6 12h4.2",
+        ),
     };
     view! {
         <svg class="icon" class:icon-fill=fill viewBox="0 0 16 16" width="16" height="16" aria-hidden="true">

@@ -105,6 +105,21 @@ pub fn as_meant(fragment: &str) -> String {
     if link.is_empty() { String::new() } else { format!("#{link}") }
 }
 
+/// Takes the part `lang=zh-Hans` out of a fragment, and returns the rest and the tag. No run depends on the language,
+/// so [`parse`] gets only the rest.
+pub fn split_language(fragment: &str) -> (String, Option<String>) {
+    let parts = || fragment.trim_start_matches('#').split('&');
+    let tag = parts().find_map(|part| part.strip_prefix("lang=")).map(str::to_owned);
+    let rest = Vec::from_iter(parts().filter(|part| !part.starts_with("lang="))).join("&");
+    (if rest.is_empty() { rest } else { format!("#{rest}") }, tag)
+}
+
+/// Adds that part to a link, which may lack a fragment.
+pub fn with_language(link: &str, tag: Option<&str>) -> String {
+    let sign = if link.contains('#') { '&' } else { '#' };
+    tag.map_or_else(|| link.to_owned(), |tag| format!("{link}{sign}lang={tag}"))
+}
+
 /// Replaces each `%XX` by its byte. Any other `%` stays.
 fn percent_decoded(text: &str) -> String {
     let mut pieces = text.split('%');
@@ -188,7 +203,7 @@ fn parts(text: &str) -> Result<Fragment<'_>, String> {
             "play" => fragment.plays = true,
             "projector" => fragment.projector = true,
             _ => {
-                let known = "s, demo, app, t, lesson, questions, practice, decide, own, step, break, logs, messages, view, embed, play and projector";
+                let known = "s, demo, app, t, lesson, questions, practice, decide, own, step, break, logs, messages, view, embed, play, projector and lang";
                 return Err(format!("it has a part that this page does not know (it knows {known})"));
             }
         }
@@ -365,5 +380,21 @@ mod tests {
             let fault = parse(fragment).expect("it is ours").expect_err("it is wrong");
             assert!(fault.starts_with(expected), "{fragment}: {fault}");
         }
+    }
+
+    #[test]
+    fn the_language_is_no_part_of_what_a_link_opens() {
+        for rest in ["", "#lesson=3.2", "#s=default&projector"] {
+            for tag in [None, Some("zh-Hans")] {
+                assert_eq!(
+                    split_language(&with_language(rest, tag)),
+                    (rest.to_owned(), tag.map(str::to_owned))
+                );
+            }
+        }
+        assert_eq!(
+            split_language("#lang=de&lesson=1&lang=fr"),
+            ("#lesson=1".to_owned(), Some("de".to_owned()))
+        );
     }
 }

@@ -2,6 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::t;
+
 /// One of the three views of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum PageView {
@@ -28,9 +30,10 @@ impl PageView {
 
     pub fn label(self) -> &'static str {
         match self {
-            PageView::Play => "Play",
-            PageView::Learn => "Learn",
-            PageView::Laboratory => "Laboratory",
+            // Translators: the three views share one row on a phone.
+            PageView::Play => t!("view" => "Play"),
+            PageView::Learn => t!("view" => "Learn"),
+            PageView::Laboratory => t!("view" => "Laboratory"),
         }
     }
 

@@ -1,5 +1,6 @@
-//! The top bar: the name, the views, share and help. The laboratory adds the scenario, the checks and a menu of tools.
+//! The top bar: the name, the views, the language, share and help. The laboratory adds the scenario, the checks and a menu of tools.
 
+mod language;
 #[cfg(test)]
 mod tests;
 mod tools;
@@ -8,8 +9,10 @@ use leptos::prelude::*;
 use mini_raft_course::parts::Part;
 use mini_raft_presenter::model::PageView;
 use mini_raft_presenter::msg::Msg;
+use mini_raft_presenter::t;
 use web_sys::MouseEvent;
 
+use self::language::{LanguageMenu, LanguageOffer};
 use self::tools::Tools;
 use super::checks::Checks;
 use super::scenarios::ScenarioMenu;
@@ -33,23 +36,25 @@ pub fn TopBar() -> impl IntoView {
                 <Show when=move || has_all() && shared.shows(Part::Checks)><Checks/></Show>
                 <Show when=has_all><Tools/></Show>
             </div>
+            <Show when=move || !prefs.embedded.get()><LanguageOffer/></Show>
             <div class="top-end">
                 <Show when=move || prefs.projector.get()><ProjectorButton/></Show>
+                <LanguageMenu/>
                 <button
                     class="share-open"
                     type="button"
-                    aria-label="Share and save"
+                    aria-label=t!("Share and save")
                     aria-haspopup="dialog"
                     on:click=move |_| prefs.share_open.set(true)
                 >
                     <Icon glyph=Glyph::Share/>
-                    <span>"Share"</span>
+                    <span>{t!("Share")}</span>
                 </button>
                 <button
                     class="square"
                     type="button"
-                    aria-label="Help"
-                    title="Help (?)"
+                    aria-label=t!("Help")
+                    title=t!("Help (?)")
                     aria-haspopup="dialog"
                     on:click=move |_| prefs.help_open.set(true)
                 >
@@ -87,7 +92,7 @@ fn ViewSwitch() -> impl IntoView {
             </a>
         }
     };
-    view! { <nav class="views" aria-label="Views">{PageView::ALL.map(link)}</nav> }
+    view! { <nav class="views" aria-label=t!("Views")>{PageView::ALL.map(link)}</nav> }
 }
 
 #[component]
@@ -97,8 +102,8 @@ fn ProjectorButton() -> impl IntoView {
         <button
             class="square projector"
             type="button"
-            aria-label="Projector"
-            title="For a projector: large, with few panels (Z)"
+            aria-label=t!("Projector")
+            title=t!("For a projector: large, with few panels (Z)")
             aria-pressed=move || projector.get().to_string()
             on:click=move |_| projector.update(|on| *on = !*on)
         >

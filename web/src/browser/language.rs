@@ -1,0 +1,121 @@
+//! The languages that the page has. `web/assets/start.js` lists and downloads them.
+
+use std::cell::RefCell;
+
+use js_sys::Promise;
+use leptos::prelude::{document, window};
+use mini_raft_presenter::i18n::{self, Catalogue};
+use mini_raft_presenter::model::fragment;
+use mini_raft_presenter::phrase;
+use wasm_bindgen::JsCast;
+use wasm_bindgen::prelude::{JsValue, wasm_bindgen};
+
+/// The tag of the language that needs no catalogue.
+pub const ENGLISH: &str = "en";
+
+#[wasm_bindgen]
+extern "C" {
+    #[derive(Clone)]
+    type Loader;
+    /// There is none if the browser cannot show the page.
+    #[wasm_bindgen(thread_local_v2, js_name = languages)]
+    static LOADER: Option<Loader>;
+    #[wasm_bindgen(method, getter)]
+    fn list(this: &Loader) -> Vec<Language>;
+    /// The [`Download`] that the link or the user's earlier choice has asked for, or `undefined`.
+    #[wasm_bindgen(method, getter)]
+    fn first(this: &Loader) -> Promise;
+    /// The text of a catalogue, or `undefined`.
+    #[wasm_bindgen(method)]
+    fn load(this: &Loader, tag: &str) -> Promise;
+
+    type Download;
+    #[wasm_bindgen(method, getter)]
+    fn tag(this: &Download) -> String;
+    #[wasm_bindgen(method, getter)]
+    fn text(this: &Download) -> String;
+
+    /// A language other than English. Its words are in that language.
+    pub type Language;
+    #[wasm_bindgen(method, getter)]
+    pub fn tag(this: &Language) -> String;
+    #[wasm_bindgen(method, getter)]
+    pub fn name(this: &Language) -> String;
+    /// Invites a visitor to switch to it.
+    #[wasm_bindgen(method, getter)]
+    pub fn offer(this: &Language) -> String;
+    /// Says who has translated it.
+    #[wasm_bindgen(method, getter)]
+    pub fn remark(this: &Language) -> String;
+
+    #[wasm_bindgen(js_namespace = Intl)]
+    type Locale;
+    #[wasm_bindgen(catch, constructor, js_namespace = Intl)]
+    fn new(tag: &str) -> Result<Locale, JsValue>;
+    #[wasm_bindgen(method)]
+    fn maximize(this: &Locale) -> Locale;
+    #[wasm_bindgen(method, getter)]
+    fn language(this: &Locale) -> String;
+    #[wasm_bindgen(method, getter)]
+    fn script(this: &Locale) -> Option<String>;
+}
+
+thread_local! {
+    /// `<html lang>` has it too, but a browser that translates the page changes that.
+    static TAG: RefCell<String> = RefCell::new(ENGLISH.to_owned());
+}
+
+/// Returns the tag of the page's language.
+pub fn language() -> String {
+    TAG.with_borrow(String::clone)
+}
+
+/// Returns the languages that the page has besides English.
+pub fn languages() -> Vec<Language> {
+    LOADER.with(|loader| loader.as_ref().map(Loader::list)).unwrap_or_default()
+}
+
+/// Returns the language that the user of this browser reads best, unless that is English. `zh-CN` finds `zh-Hans`.
+pub fn preferred_language() -> Option<Language> {
+    let writing =
+        |tag: &str| Locale::new(tag).ok().map(|it| it.maximize()).map(|it| (it.language(), it.script()));
+    let wanted = window().navigator().languages().into_iter().filter_map(|tag| tag.as_string());
+    wanted.take_while(|tag| writing(tag) != writing(ENGLISH)).find_map(|tag| {
+        let fitting = languages().into_iter().filter(|language| writing(&language.tag()) == writing(&tag));
+        fitting.min_by_key(|language| language.tag() != tag)
+    })
+}
+
+/// Takes over the language of the loading screen, once it has arrived or failed.
+pub async fn take_first_language() {
+    let Some(first) = LOADER.with(|loader| loader.as_ref().map(Loader::first)) else { return };
+    let download = first.await.ok().filter(JsValue::is_object).map(JsCast::unchecked_into::<Download>);
+    match download.and_then(|download| Some((download.tag(), Catalogue::read(&download.text())?))) {
+        Some((tag, catalogue)) => set_language(&tag, Some(catalogue)),
+        None => set_language(ENGLISH, None),
+    }
+}
+
+/// Downloads the catalogue of a language. `None` if it does not arrive.
+pub async fn load_catalogue(tag: &str) -> Option<&'static Catalogue> {
+    let text = LOADER.with(|loader| loader.as_ref().map(|loader| loader.load(tag)))?.await.ok()?;
+    Catalogue::read(&text.as_string()?)
+}
+
+/// Makes all new words those of this language, and tells the browser.
+pub fn set_language(tag: &str, catalogue: Option<&'static Catalogue>) {
+    let title = phrase!("Mini-Raft: five Raft nodes in your browser");
+    // A saved file has a title of its own.
+    let has_title = document().title() == title.get();
+    i18n::set_catalogue(catalogue);
+    if has_title {
+        document().set_title(title.get());
+    }
+    TAG.set(tag.to_owned());
+    let _ = document().document_element().map(|root| root.set_attribute("lang", tag));
+}
+
+/// Makes a link to the page, which may lack a fragment, open in the language that the page has now.
+pub fn with_language(link: &str) -> String {
+    fragment::with_language(link, Some(&*language()).filter(|tag| *tag != ENGLISH))
+}

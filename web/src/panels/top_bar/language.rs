@@ -1,0 +1,72 @@
+//! The menu of languages, and the offer of the browser's language.
+
+use leptos::prelude::*;
+use mini_raft_presenter::t;
+
+use crate::browser::{self, ENGLISH, Language};
+use crate::state::LanguageChoice;
+use crate::ui::{CloseButton, Glyph, Icon};
+
+/// The button and its menu, if there is anything to choose.
+#[component]
+pub(super) fn LanguageMenu() -> impl IntoView {
+    let choice = use_context::<LanguageChoice>()?;
+    let item = move |tag: String, name: String, remark: String| {
+        let is_shown = tag == *choice.shown.read_untracked();
+        let choose = choose(choice, &tag);
+        view! {
+            <li lang=tag.clone()>
+                <button
+                    type="button"
+                    translate="no"
+                    popovertarget="language-menu"
+                    aria-current=is_shown.then_some("true")
+                    on:click=move |_| choose()
+                >
+                    {name}
+                </button>
+                {(!remark.is_empty()).then(|| view! { <p>{remark}</p> })}
+            </li>
+        }
+    };
+    let others = Vec::from_iter(browser::languages().iter().map(|it| item(it.tag(), it.name(), it.remark())));
+    (!others.is_empty()).then(|| {
+        view! {
+            <button
+                class="square language-open"
+                type="button"
+                popovertarget="language-menu"
+                aria-label=t!("Language")
+                title=t!("Language")
+                aria-busy=move || choice.awaited.read().is_some().then_some("true")
+            >
+                <Icon glyph=Glyph::Language/>
+            </button>
+            <div class="language-menu" id="language-menu" popover="auto" role="dialog" aria-label=t!("Language")>
+                <header><h2>{t!("Language")}</h2><CloseButton popover="language-menu"/></header>
+                <ul>{item(ENGLISH.to_owned(), "English".to_owned(), String::new())}{others}</ul>
+            </div>
+        }
+    })
+}
+
+/// One line in the browser's language, until somebody has chosen a language.
+#[component]
+pub(super) fn LanguageOffer() -> impl IntoView {
+    let choice = use_context::<LanguageChoice>();
+    let offer = |choice, language: Language| {
+        let (accept, decline) = (choose(choice, &language.tag()), choose(choice, ENGLISH));
+        view! {
+            <p class="language-offer">
+                <button type="button" lang=language.tag() on:click=move |_| accept()>{language.offer()}</button>
+                <button class="square" type="button" aria-label="Keep English" on:click=move |_| decline()>"✕"</button>
+            </p>
+        }
+    };
+    move || Some(offer(choice.filter(|choice| !choice.is_made.get())?, browser::preferred_language()?))
+}
+
+fn choose(choice: LanguageChoice, tag: &str) -> impl Fn() + use<> {
+    let tag = tag.to_owned();
+    move || choice.choose(tag.clone())
+}

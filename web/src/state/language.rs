@@ -1,0 +1,91 @@
+//! The choice of the page's language.
+
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+use mini_raft_presenter::msg::Msg;
+use mini_raft_presenter::t;
+
+use super::{Dispatcher, RunHandle};
+use crate::browser::{self, ENGLISH, Storage};
+
+/// The name in the storage, where `web/assets/start.js` reads it.
+const STORED: &str = "language";
+
+/// The language of the page. It changes only if the user or a link asks for that, because scripts rely on English names.
+#[derive(Clone, Copy)]
+pub struct LanguageChoice {
+    /// The tag of the language on the screen.
+    pub shown: RwSignal<String>,
+    /// The tag of the language that is on its way.
+    pub awaited: RwSignal<Option<String>>,
+    /// Whether the user or a link has chosen one.
+    pub is_made: RwSignal<bool>,
+    run: RunHandle,
+    dispatcher: Dispatcher,
+}
+
+impl LanguageChoice {
+    /// Begins with the language of the loading screen, and follows later links.
+    pub fn new(run: RunHandle, dispatcher: Dispatcher) -> LanguageChoice {
+        let (shown, linked) = (browser::language(), browser::linked_language());
+        if linked.as_ref().is_some_and(|tag| !tag.eq_ignore_ascii_case(&shown)) {
+            warn(dispatcher);
+        }
+        let is_made = RwSignal::new(linked.or_else(|| Storage::Local.get(STORED)).is_some());
+        let choice = LanguageChoice {
+            shown: RwSignal::new(shown),
+            awaited: RwSignal::new(None),
+            is_made,
+            run,
+            dispatcher,
+        };
+        browser::follow_linked_language(move |tag| {
+            let known =
+                browser::languages().into_iter().map(|language| language.tag()).chain([ENGLISH.to_owned()]);
+            let tag = known.into_iter().find(|known| known.eq_ignore_ascii_case(&tag)).unwrap_or(tag);
+            choice.switch(tag, |_| ());
+        });
+        choice
+    }
+
+    /// Switches to the user's own choice, and remembers it. A link's choice is not remembered.
+    pub fn choose(self, tag: String) {
+        self.switch(tag, |tag| {
+            // Without a storage, the address keeps the language for a reload.
+            browser::link_language(Some(tag).filter(|tag| !Storage::Local.set(STORED, tag)));
+            browser::focus_once_drawn(".language-open");
+        });
+    }
+
+    fn switch(self, tag: String, then: fn(&str)) {
+        self.awaited.set(Some(tag.clone()));
+        spawn_local(async move {
+            let is_new = tag != *self.shown.read_untracked();
+            let needs_catalogue = is_new && tag != ENGLISH;
+            let catalogue = if needs_catalogue { browser::load_catalogue(&tag).await } else { None };
+            // A later choice has taken its place.
+            if self.awaited.read_untracked().as_ref() != Some(&tag) {
+                return;
+            }
+            self.awaited.set(None);
+            if needs_catalogue && catalogue.is_none() {
+                return warn(self.dispatcher);
+            }
+            if is_new {
+                browser::set_language(&tag, catalogue);
+                self.run.reword();
+                self.shown.set(tag.clone());
+                // The canvas of the new stage is empty until the next frame.
+                request_animation_frame(move || self.dispatcher.wake());
+            }
+            self.is_made.set(true);
+            then(&tag);
+        });
+    }
+}
+
+fn warn(dispatcher: Dispatcher) {
+    dispatcher.send(Msg::Warn(t!(
+        "That language has not arrived: the page lacks it, or the connection has failed."
+    )));
+}
