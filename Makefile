@@ -86,6 +86,11 @@ build: ## Build the page as a static site in dist/, which works under any path
 	@scripts/setup.sh build
 	$(RUN) $(PAGE) build dist $(if $(QUICK),quick)
 
+.PHONY: translations
+translations: ## Update the catalogues in po/ with the page's words (NEW=de: add a language)
+	@scripts/setup.sh rust
+	$(PAGE) translations $(if $(filter command line,$(origin NEW)),$(NEW))
+
 .PHONY: trunk
 trunk: ## Build the page with trunk in target/trunk-release, and check that it has the same files as dist/
 	@scripts/setup.sh build trunk
@@ -175,7 +180,7 @@ optimised-test: ## Build the page as it is published, in target/optimised, and t
 # --- Checks, runs and measurements -----------------------------------------------------------------------
 
 .PHONY: lint
-lint: ## Check format, clippy (natively and for wasm), documentation, the released interface, scripts, YAML and the Dockerfile
+lint: ## Check format, clippy (natively and for wasm), documentation, the released interface, translations, scripts, YAML and the Dockerfile
 	@scripts/setup.sh lint
 	cargo fmt --all --check
 	cargo fmt --manifest-path web/builder/Cargo.toml --check
@@ -191,6 +196,7 @@ lint: ## Check format, clippy (natively and for wasm), documentation, the releas
 	$(WASM_ENV) cargo clippy -p mini-raft-web --all-targets $(WASM) --profile quick --locked -- -D warnings
 	RUSTDOCFLAGS="-D warnings" $(WASM_ENV) cargo doc -p mini-raft-web $(WASM) --profile quick --no-deps --locked
 	cargo test --locked --manifest-path tests/interface/Cargo.toml --target-dir "$${CARGO_TARGET_DIR:-target}/interface"
+	$(PAGE) check-translations
 	@$(RUN) scripts/lint-scripts.sh
 
 .PHONY: cross-check

@@ -17,7 +17,7 @@ use crate::effort::Effort;
 use crate::files::{create_empty, fingerprint, read, write, write_named};
 use crate::finish::finish;
 use crate::html::{Tag, replace, tags};
-use crate::rustflags;
+use crate::{languages, rustflags};
 
 /// The name of the page's program.
 const PROGRAM: &str = "mini-raft-web";
@@ -50,6 +50,8 @@ pub(crate) fn build_local(root: &Path) -> Result<PathBuf> {
 
 /// Builds the page into `folder`, and deletes everything that was in it before.
 fn build(root: &Path, folder: &Path, effort: Effort) -> Result<()> {
+    // A broken catalogue is reported before the long wait for the compiler.
+    languages::read_all(root)?;
     let program = compile(root, effort)?;
     create_empty(folder)?;
     let html = read(&root.join("index.html"))?;

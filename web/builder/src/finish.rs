@@ -122,6 +122,7 @@ mod tests {
             .unwrap()
             .map(|entry| entry.unwrap().file_name().into_string().unwrap())
             .collect();
+        names.retain(|name| !name.starts_with("language-"));
         names.sort();
         let [_, _, _, _, _, style, worker] = &names[..] else { panic!("{names:?}") };
         assert_eq!(worker, "sw.js");

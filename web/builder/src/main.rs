@@ -1,10 +1,13 @@
-//! Builds the page without trunk, and finishes a page that trunk has built.
+//! Builds the page without trunk, finishes a page that trunk has built, and keeps the catalogues of its languages.
 //!
 //! ```text
 //! mini-raft-page-builder build FOLDER [quick]   builds the page into FOLDER (`quick`: in less time, but larger and slower)
 //! mini-raft-page-builder local                  builds the quick page, without compression, into target/serve
 //! mini-raft-page-builder serve PORT             builds that page, and serves it on 127.0.0.1
 //! mini-raft-page-builder trunk-hook             completes the page that trunk has built
+//! mini-raft-page-builder translations [TAG]     updates the catalogues in po/, and adds one for the language TAG
+//! mini-raft-page-builder check-translations     checks them, and counts the messages that each lacks
+//! mini-raft-page-builder messages               prints all messages to translate, as JSON
 //! ```
 
 #[cfg(feature = "build")]
@@ -14,6 +17,7 @@ mod effort;
 mod files;
 mod finish;
 mod html;
+mod languages;
 mod preview;
 mod program;
 mod rustflags;
@@ -45,7 +49,18 @@ fn main() -> Result<()> {
             let server = serve::listen(port)?;
             serve::serve(&server, &build::build_local(&root())?)
         }
-        _ => bail!("usage: mini-raft-page-builder build FOLDER [quick] | local | serve PORT | trunk-hook"),
+        #[cfg(feature = "build")]
+        ["translations"] => languages::update_all(&root()),
+        #[cfg(feature = "build")]
+        ["translations", tag] => languages::add(&root(), tag),
+        #[cfg(feature = "build")]
+        ["check-translations"] => languages::check_all(&root()),
+        #[cfg(feature = "build")]
+        ["messages"] => languages::print_messages(&root()),
+        _ => bail!(
+            "usage: mini-raft-page-builder build FOLDER [quick] | local | serve PORT | trunk-hook \
+             | translations [TAG] | check-translations | messages"
+        ),
     }
 }
 

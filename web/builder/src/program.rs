@@ -1,4 +1,5 @@
-//! Adds the scripts that download and start the page's wasm program, and the recording that plays meanwhile.
+//! Adds the scripts that download and start the page's wasm program, its languages, and the recording that plays
+//! meanwhile.
 
 use std::fs;
 use std::path::Path;
@@ -7,6 +8,7 @@ use anyhow::{Context, Result};
 
 use crate::files::{files_in, integrity, marked_as_utf8, read, write};
 use crate::html::{insert_at, tags};
+use crate::languages::compile_all;
 
 /// The comments in `index.html` that mark the places of the scripts and of the recording.
 const SCRIPTS_MARKER: &str = "<!-- The scripts that start the program come here";
@@ -29,8 +31,10 @@ pub(crate) fn add_program(root: &Path, folder: &Path) -> Result<()> {
     let mut html = read(&page)?;
     let start = read(&root.join("web/assets/start.js"))?;
     let parts = parts(&html, name, &start, folder)?;
+    let languages = compile_all(root, folder)?;
     let scripts = format!(
-        "<script id=\"starter\" data-program=\"./{name}{WASM_ENDING}\" data-bytes=\"{bytes}\">{start}</script>\n    \
+        "<script id=\"languages\" type=\"application/json\">{languages}</script>\n    \
+         <script id=\"starter\" data-program=\"./{name}{WASM_ENDING}\" data-bytes=\"{bytes}\">{start}</script>\n    \
          <script id=\"parts\" type=\"application/json\">{parts}</script>\n    \
          <link rel=\"modulepreload\" href=\"./{name}.js\" crossorigin />\n    \
          <script type=\"module\">import init from \"./{name}.js\"; window.program?.start(init);</script>"

@@ -1,0 +1,132 @@
+//! Reads the catalogues, and refuses broken ones.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::{fs, panic, slice};
+
+use anyhow::{Context, Result, anyhow, bail, ensure};
+use rspolib::prelude::*;
+use rspolib::{POEntry, POFile};
+
+use super::plurals::Plurals;
+use crate::files::files_in;
+
+/// A language whose translations the page can show.
+pub(crate) struct Catalogue {
+    pub(super) tag: String,
+    pub(super) file: POFile,
+    pub(super) plurals: Plurals,
+}
+
+/// Reads all catalogues, in the order of their tags.
+pub(crate) fn read_all(root: &Path) -> Result<Vec<Catalogue>> {
+    let mut files = files_in(&root.join("po"))?;
+    files.retain(|file| file.extension().is_some_and(|ending| ending == "po"));
+    files.sort();
+    let read = |file: &Path| {
+        let tag = file.file_stem().unwrap_or_default().to_string_lossy();
+        Catalogue::parse(&tag, &fs::read(file)?).with_context(|| format!("po/{tag}.po is broken"))
+    };
+    files.iter().map(|file| read(file)).collect()
+}
+
+impl Catalogue {
+    /// The error lists all broken messages.
+    pub(super) fn parse(tag: &str, bytes: &[u8]) -> Result<Catalogue> {
+        check_tag(tag)?;
+        let file = parse_po(str::from_utf8(bytes).context("it is not UTF-8: save it in that encoding")?)?;
+        let plurals = Plurals::parse(file.metadata.get("Plural-Forms").map_or("", String::as_str))?;
+        let mut seen = BTreeSet::new();
+        let mut mistakes = Vec::new();
+        for entry in &file.entries {
+            let checked = match seen.insert(identity(entry)) {
+                true => check(entry, &plurals),
+                false => Err(anyhow!("the file has this message twice: delete one")),
+            };
+            mistakes.extend(checked.err().map(|mistake| format!("msgid {:?}: {mistake}", entry.msgid)));
+        }
+        ensure!(mistakes.is_empty(), mistakes.join("\n"));
+        Ok(Catalogue { tag: tag.to_owned(), file, plurals })
+    }
+
+    /// The messages that the page shows: none that is empty, fuzzy or obsolete.
+    pub(super) fn translated(&self) -> impl Iterator<Item = &POEntry> {
+        self.file.entries.iter().filter(|entry| entry.translated())
+    }
+}
+
+/// What tells a message from all others in gettext: its context and its first English form.
+pub(super) fn identity(entry: &POEntry) -> (Option<&str>, &str) {
+    (entry.msgctxt.as_deref(), &entry.msgid)
+}
+
+/// The translation of a message, or each of its plural forms.
+pub(super) fn forms(entry: &POEntry) -> &[String] {
+    entry.msgstr.as_ref().map_or(&entry.msgstr_plural, slice::from_ref)
+}
+
+/// Accepts a tag of BCP 47 only in its usual case, so that no two files name the same language.
+pub(super) fn check_tag(tag: &str) -> Result<()> {
+    let shape = tag
+        .replace(|sign: char| sign.is_ascii_lowercase(), "a")
+        .replace(|sign: char| sign.is_ascii_uppercase(), "A")
+        .replace(|sign: char| sign.is_ascii_digit(), "0");
+    let mut parts = shape.split('-');
+    let is_tag =
+        matches!(parts.next(), Some("aa" | "aaa")) && parts.all(|part| matches!(part, "Aaaa" | "AA" | "000"));
+    ensure!(is_tag, "{tag:?} is no language tag: use one such as de, pt-BR or zh-Hans");
+    ensure!(tag != "en", "English needs no catalogue: change its words in the source");
+    Ok(())
+}
+
+fn parse_po(text: &str) -> Result<POFile> {
+    // Where a quotation mark is missing, the library may drop a letter instead.
+    for (line, number) in text.lines().map(str::trim).zip(1..) {
+        let string = match line.starts_with("msg") {
+            true => line.split_once(char::is_whitespace).unwrap_or_default().1.trim(),
+            false if line.starts_with('"') => line,
+            false => continue,
+        };
+        let is_quoted = string.strip_prefix('"').is_some_and(|rest| rest.ends_with('"'));
+        ensure!(is_quoted, "line {number}: put the text between two straight quotation marks: {line}");
+    }
+    match panic::catch_unwind(|| rspolib::pofile(text)) {
+        Ok(file) => file.context("it does not parse: mend this place, or the lines before it"),
+        Err(_) => bail!(
+            "a line is out of place: each message is comments, msgctxt, msgid and msgstr, in that order"
+        ),
+    }
+}
+
+fn check(entry: &POEntry, plurals: &Plurals) -> Result<()> {
+    if entry.obsolete || entry.fuzzy() || forms(entry).iter().all(String::is_empty) {
+        return Ok(());
+    }
+    let expected = if entry.msgid_plural.is_some() { plurals.count } else { 1 };
+    let found = entry.msgstr.iter().chain(&entry.msgstr_plural).count();
+    ensure!(
+        found == expected,
+        "it has {found} forms: give it {expected}, or mend Plural-Forms in the header"
+    );
+    let (one, many) = (values(&entry.msgid), values(entry.msgid_plural.as_ref().unwrap_or(&entry.msgid)));
+    for (index, form) in forms(entry).iter().enumerate().filter(|(_, form)| !form.is_empty()) {
+        // A form for a single number may spell it out, where English does.
+        let needed = if plurals.is_for_one_number(index) { &one & &many } else { many.clone() };
+        if let Some(value) = values(form).difference(&(&one | &many)).next() {
+            bail!("{form:?} has {{{value}, which the English lacks: copy the names in braces unchanged");
+        }
+        if let Some(value) = needed.difference(&values(form)).next() {
+            bail!("{form:?} lacks {{{value}: put it in");
+        }
+        ensure!(
+            form.matches("**").count() % 2 == 0,
+            "{form:?} has a ** without its partner: add or remove one"
+        );
+    }
+    Ok(())
+}
+
+/// Returns what follows each opening brace, up to and including the closing one.
+fn values(text: &str) -> BTreeSet<&str> {
+    text.split('{').skip(1).map(|rest| rest.split_inclusive('}').next().unwrap_or_default()).collect()
+}

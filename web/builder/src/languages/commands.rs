@@ -1,0 +1,85 @@
+//! The commands that update and check the catalogues.
+
+use std::collections::BTreeMap;
+use std::io::{self, Write};
+use std::path::Path;
+
+use anyhow::{Result, ensure};
+use rspolib::POEntry;
+use rspolib::prelude::*;
+use serde_json::{Value, json};
+
+use super::catalogue::{Catalogue, check_tag, read_all};
+use super::compile::key;
+use super::extract::extract;
+use super::merge::merge;
+use super::write::to_text;
+use crate::files::write;
+
+/// Adds an empty catalogue for a language.
+pub(crate) fn add(root: &Path, tag: &str) -> Result<()> {
+    check_tag(tag)?;
+    let file = root.join(format!("po/{tag}.po"));
+    ensure!(!file.exists(), "po/{tag}.po exists already: `make translations` updates it");
+    let header = format!(
+        r#"msgid ""
+msgstr ""
+"Project-Id-Version: Mini-Raft\n"
+"PO-Revision-Date: \n"
+"Last-Translator: \n"
+"Language-Team: \n"
+"Language: {tag}\n"
+"MIME-Version: 1.0\n"
+"Content-Transfer-Encoding: 8bit\n"
+"Plural-Forms: nplurals=2; plural=(n != 1);\n"
+"#
+    );
+    update(root, Catalogue::parse(tag, header.as_bytes())?, &extract(root)?)?;
+    println!("it has the Plural-Forms of English: if yours differ, change them, and run `make translations`");
+    Ok(())
+}
+
+pub(crate) fn update_all(root: &Path) -> Result<()> {
+    let messages = extract(root)?;
+    read_all(root)?.into_iter().try_for_each(|catalogue| update(root, catalogue, &messages))
+}
+
+fn update(root: &Path, mut catalogue: Catalogue, messages: &[POEntry]) -> Result<()> {
+    catalogue.file.entries = merge(messages, catalogue.file.entries, catalogue.plurals.count);
+    catalogue.file.metadata.insert("Content-Type".to_owned(), "text/plain; charset=UTF-8".to_owned());
+    write(&root.join(format!("po/{}.po", catalogue.tag)), &to_text(&catalogue.file))?;
+    println!("{}", progress(&catalogue, messages));
+    Ok(())
+}
+
+/// Fails for a broken catalogue, but not for one that is incomplete or out of date.
+pub(crate) fn check_all(root: &Path) -> Result<()> {
+    let messages = extract(root)?;
+    for catalogue in read_all(root)? {
+        println!("{}", progress(&catalogue, &messages));
+    }
+    Ok(())
+}
+
+pub(super) fn progress(catalogue: &Catalogue, messages: &[POEntry]) -> String {
+    let current = catalogue.file.entries.iter().filter(|entry| !entry.obsolete);
+    let entries: BTreeMap<_, _> = current.map(|entry| (key(entry), entry)).collect();
+    let found: Vec<_> = messages.iter().filter_map(|message| entries.get(&key(message))).collect();
+    let translated = found.iter().filter(|entry| entry.translated()).count();
+    let fuzzy = found.iter().filter(|entry| entry.fuzzy()).count();
+    let missing = messages.len() - translated - fuzzy;
+    format!("po/{}.po: {translated} translated, {fuzzy} fuzzy, {missing} missing", catalogue.tag)
+}
+
+pub(crate) fn print_messages(root: &Path) -> Result<()> {
+    let describe = |message: &POEntry| {
+        json!({
+            "context": message.msgctxt,
+            "id": message.msgid,
+            "plural": message.msgid_plural,
+            "notes": Vec::from_iter(message.comment.iter().flat_map(|notes| notes.lines())),
+            "files": Vec::from_iter(message.occurrences.iter().map(|(file, _)| file)),
+        })
+    };
+    Ok(writeln!(io::stdout(), "{}", Value::from_iter(extract(root)?.iter().map(describe)))?)
+}

@@ -1,0 +1,43 @@
+//! Turns the catalogues into the JSON that `web/presenter/src/i18n/catalogue.rs` reads.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use anyhow::Result;
+use rspolib::POEntry;
+use serde_json::{Value, json};
+
+use super::catalogue::{Catalogue, forms, identity, read_all};
+use super::{ABOUT, NAME, OFFER, REMARK};
+use crate::files::{integrity, write_named};
+
+/// Writes a file for each language into `folder`. Returns their list, as JSON that may stand in a script element.
+pub(crate) fn compile_all(root: &Path, folder: &Path) -> Result<String> {
+    let list: Result<Value> = read_all(root)?.iter().map(|catalogue| compile(catalogue, folder)).collect();
+    Ok(list?.to_string().replace('<', "\\u003c"))
+}
+
+fn compile(catalogue: &Catalogue, folder: &Path) -> Result<Value> {
+    let messages: BTreeMap<_, _> = catalogue.translated().map(|entry| (key(entry), forms(entry))).collect();
+    let text = json!({ "plurals": catalogue.plurals.table, "messages": messages }).to_string();
+    let file = write_named(folder, &format!("language-{}", catalogue.tag), "json", &text)?;
+    let about = |english| {
+        catalogue.translated().find(|entry| identity(entry) == (Some(ABOUT), english))?.msgstr.as_deref()
+    };
+    let name = about(NAME).unwrap_or(&catalogue.tag);
+    Ok(json!({
+        "tag": catalogue.tag,
+        "name": name,
+        "offer": about(OFFER).unwrap_or(name),
+        "remark": about(REMARK).unwrap_or_default(),
+        "url": format!("./{file}"),
+        "hash": integrity(&text),
+    }))
+}
+
+/// The key of a message, as in gettext's compiled files.
+pub(super) fn key(entry: &POEntry) -> String {
+    let context = entry.msgctxt.as_ref().map(|context| format!("{context}\u{4}")).unwrap_or_default();
+    let plural = entry.msgid_plural.as_ref().map(|plural| format!("\0{plural}")).unwrap_or_default();
+    format!("{context}{}{plural}", entry.msgid)
+}

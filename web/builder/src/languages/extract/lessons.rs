@@ -1,0 +1,75 @@
+//! Finds the prose in a lesson's file.
+
+use anyhow::{Result, bail};
+use rspolib::POEntry;
+use serde_json::Value;
+
+use super::message;
+
+/// The keys that have or hold prose, in the order in which a learner reads it.
+const ORDER: [&str; 16] = [
+    "title",
+    "cards",
+    "say",
+    "button",
+    "then",
+    "prediction",
+    "ask",
+    "answer",
+    "why",
+    "because",
+    "idea",
+    "tasks",
+    "parts",
+    "hints",
+    "forbid",
+    "questions",
+];
+/// The keys whose values describe runs and events, which are the same in each language.
+const DATA: [&str; 8] = ["scenario", "steps", "solution", "wrong", "when", "before", "count", "nodes"];
+
+pub(super) fn prose(source: &str) -> Result<Vec<POEntry>> {
+    let mut messages = Vec::new();
+    collect(&serde_json::from_str(source)?, "", "", &mut messages)?;
+    Ok(messages)
+}
+
+fn collect(value: &Value, parent: &str, key: &str, messages: &mut Vec<POEntry>) -> Result<()> {
+    match value {
+        Value::Array(items) => items.iter().try_for_each(|item| collect(item, parent, key, messages))?,
+        Value::Object(fields) => {
+            let mut fields = Vec::from_iter(fields.iter().filter(|(name, _)| !DATA.contains(&name.as_str())));
+            fields.sort_by_key(|(name, _)| ORDER.iter().position(|other| other == name));
+            fields.into_iter().try_for_each(|(name, field)| collect(field, key, name, messages))?;
+        }
+        Value::String(text) if !text.is_empty() => match note(parent, key) {
+            Some(note) => messages.push(message(None, text, Some(note))),
+            // Names and ids are one word in lower case.
+            None if text.contains(|sign: char| sign.is_whitespace() || sign.is_uppercase()) => {
+                bail!("{key:?} has {text:?}: say in web/builder/{} whether that is prose or data", file!())
+            }
+            None => {}
+        },
+        _ => {}
+    }
+    Ok(())
+}
+
+/// Tells a translator what kind of prose a key has. `None` if it has none.
+fn note(parent: &str, key: &str) -> Option<&'static str> {
+    Some(match (parent, key) {
+        (_, "title") => "A title.",
+        ("tasks", "say") => "A task.",
+        ("choices" | "several", "say") => "An answer that the learner can choose.",
+        (_, "say") => "A card of a lesson. Keep it about as short as the English.",
+        (_, "button") => "A button on a card: little room.",
+        (_, "ask") => "A question.",
+        ("forbid", "why") => "Why a task does not allow an action.",
+        (_, "why") => "What the learner reads after choosing the answer above.",
+        (_, "because") => "The explanation of the right answer.",
+        (_, "idea") => "The idea of a lesson.",
+        (_, "parts") => "An item on the checklist of a task.",
+        (_, "hints") => "A hint for a task.",
+        _ => return None,
+    })
+}

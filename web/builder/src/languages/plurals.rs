@@ -1,0 +1,51 @@
+//! Evaluates a catalogue's `Plural-Forms`, so that the page needs only a table.
+
+use std::panic;
+
+use anyhow::{Context, Result};
+use rspolib::prelude::*;
+use rspolib::{POEntry, POFile};
+use tr::{MoTranslator, Translator};
+
+/// The most forms that a language has. Arabic has them.
+const FORMS_MAX: usize = 6;
+
+pub(super) struct Plurals {
+    pub(super) count: usize,
+    /// The form of each number below 200.
+    pub(super) table: Vec<usize>,
+}
+
+impl Plurals {
+    pub(super) fn parse(header: &str) -> Result<Plurals> {
+        // The library panics if a rule divides by zero.
+        panic::catch_unwind(|| evaluate(header)).ok().flatten().with_context(|| {
+            format!(
+                "the header's Plural-Forms is {header:?}: expected a rule that gives each number one of the \
+                 language's forms, as in \"nplurals=2; plural=(n != 1);\""
+            )
+        })
+    }
+
+    pub(super) fn is_for_one_number(&self, form: usize) -> bool {
+        self.table.iter().filter(|other| **other == form).count() <= 1
+    }
+}
+
+/// The library keeps its evaluator private. So this lets it translate a message whose forms are their own indexes.
+fn evaluate(header: &str) -> Option<Plurals> {
+    let header: String = header.split_whitespace().collect();
+    let field = |name| header.split(';').find_map(|field| field.strip_prefix(name));
+    let count = field("nplurals=")?.parse().ok().filter(|count| (1..=FORMS_MAX).contains(count))?;
+    let mut file = POFile::new("".into());
+    file.metadata.insert("Plural-Forms".to_owned(), format!("plural={}", field("plural=")?));
+    file.entries.push(POEntry {
+        msgid_plural: Some("many".to_owned()),
+        msgstr_plural: (0..FORMS_MAX).map(|form| form.to_string()).collect(),
+        ..POEntry::from("one")
+    });
+    let translator = MoTranslator::from_vec_u8(file.as_bytes().into_owned()).ok()?;
+    let form =
+        |number| translator.ntranslate(number, "one", "many", None).parse().ok().filter(|form| *form < count);
+    Some(Plurals { count, table: (0..200).map(form).collect::<Option<_>>()? })
+}
