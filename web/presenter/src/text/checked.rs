@@ -9,6 +9,7 @@ use mini_raft_core::raft::{
 use mini_raft_course::decision::Delivery;
 
 use super::{entries, log_end, role};
+use crate::{t, tr};
 
 /// The checks of one receiver.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -44,17 +45,17 @@ impl Sign {
     /// Returns its name for styles, its picture, and its words for a screen reader.
     pub fn words(self) -> [&'static str; 3] {
         match self {
-            Sign::Holds => ["holds", "✓", "yes"],
-            Sign::Fails => ["fails", "✕", "no"],
-            Sign::LeftOut => ["left-out", "!", "no, but the rule is left out"],
-            Sign::NotReached => ["not-reached", "–", "not checked"],
+            Sign::Holds => ["holds", "✓", t!("check" => "yes")],
+            Sign::Fails => ["fails", "✕", t!("check" => "no")],
+            Sign::LeftOut => ["left-out", "!", t!("no, but the rule is left out")],
+            Sign::NotReached => ["not-reached", "–", t!("not checked")],
         }
     }
 }
 
 impl Checked {
     pub(crate) fn by(receiver: impl std::fmt::Display) -> Checked {
-        Checked { title: format!("What {receiver} checked"), ..Checked::default() }
+        Checked { title: tr!("What {receiver} checked"), ..Checked::default() }
     }
 
     /// Adds a line. `stop` is the outcome if the receiver has stopped here, because the line fails.
@@ -63,7 +64,7 @@ impl Checked {
             _ if !self.outcome.is_empty() => (Sign::NotReached, String::new()),
             Some(_) => (Sign::Fails, values),
             None if holds => (Sign::Holds, values),
-            None => (Sign::LeftOut, format!("{values} (rule left out)")),
+            None => (Sign::LeftOut, tr!("{values} (rule left out)")),
         };
         self.lines.push(Line { rule, values, sign });
         if let Some(outcome) = stop {
@@ -114,15 +115,16 @@ fn term_of_request(
     let (sender, receiver, theirs, ours) = (message.from, message.to, message.term, before.term);
     let sign = sign(theirs, ours);
     let values = if before.role != after.role {
-        format!("{theirs} {sign} {ours}, so it becomes a follower")
+        // Translators: {sign} is <, = or >. Such values stand beside their question, and have little room.
+        tr!("{theirs} {sign} {ours}, so it becomes a follower")
     } else if after.term != ours {
-        format!("{theirs} {sign} {ours}, so it takes term {theirs}")
+        tr!("{theirs} {sign} {ours}, so it takes term {theirs}")
     } else {
         format!("{theirs} {sign} {ours}")
     };
     let refusal =
-        format!("{receiver} refuses {sender}: the message is of term {theirs}, and it is in term {ours}.");
-    checked.check("Is the term new enough?", theirs >= ours, values, is_refused.then_some(refusal));
+        tr!("{receiver} refuses {sender}: the message is of term {theirs}, and it is in term {ours}.");
+    checked.check(t!("Is the term new enough?"), theirs >= ours, values, is_refused.then_some(refusal));
 }
 
 fn term_of_reply(checked: &mut Checked, Delivery { message, before, after, facts }: &Delivery) {
@@ -133,25 +135,25 @@ fn term_of_reply(checked: &mut Checked, Delivery { message, before, after, facts
         std::cmp::Ordering::Less => (
             format!("{theirs} < {ours}"),
             (!is_counted)
-                .then(|| format!("{receiver} ignores this answer of term {theirs}: it is in term {ours}.")),
+                .then(|| tr!("{receiver} ignores this answer of term {theirs}: it is in term {ours}.")),
         ),
         std::cmp::Ordering::Greater => (
             match after.term == ours {
                 true => format!("{theirs} > {ours}"),
-                false => format!("{theirs} > {ours}, so it is a follower in that term"),
+                false => tr!("{theirs} > {ours}, so it is a follower in that term"),
             },
             Some(match before.role {
                 _ if after.term == ours => {
-                    format!("{receiver} ignores the later term {theirs}: a rule is left out.")
+                    tr!("{receiver} ignores the later term {theirs}: a rule is left out.")
                 }
                 RoleName::Leader => {
-                    format!("{receiver} learns from {sender} of term {theirs}, and steps down.")
+                    tr!("{receiver} learns from {sender} of term {theirs}, and steps down.")
                 }
-                _ => format!("{receiver} learns from {sender} of term {theirs}, and is a follower in it."),
+                _ => tr!("{receiver} learns from {sender} of term {theirs}, and is a follower in it."),
             }),
         ),
     };
-    checked.check("Is the term its own?", theirs == ours, values, stop);
+    checked.check(t!("Is the term its own?"), theirs == ours, values, stop);
 }
 
 fn vote_request(checked: &mut Checked, delivery: &Delivery, theirs: EntryId) {
@@ -165,46 +167,53 @@ fn vote_request(checked: &mut Checked, delivery: &Delivery, theirs: EntryId) {
 
     let vote = before.voted_for.filter(|_| before.term == term);
     let values = match vote {
-        Some(vote) if vote == voter => "it voted for itself".to_owned(),
-        Some(vote) => format!("it voted for {vote}"),
-        None if refusal == Some(VoteRefusal::LostDisk) => "it lost its disk, and cannot know".to_owned(),
-        None => format!("its vote of term {term} is free"),
+        Some(vote) if vote == voter => tr!("it voted for itself"),
+        Some(vote) => tr!("it voted for {vote}"),
+        None if refusal == Some(VoteRefusal::LostDisk) => tr!("it lost its disk, and cannot know"),
+        None => tr!("its vote of term {term} is free"),
     };
     let stop = refusal.and_then(|why| match why {
         VoteRefusal::LogNotUpToDate { .. } => None,
         VoteRefusal::AlreadyVoted { voted_for } if voted_for == voter => {
-            Some(format!("{voter} refuses {candidate}: it has already voted for itself in term {term}."))
+            Some(tr!("{voter} refuses {candidate}: it has already voted for itself in term {term}."))
         }
         VoteRefusal::AlreadyVoted { voted_for } => {
-            Some(format!("{voter} refuses {candidate}: it has already voted for {voted_for} in term {term}."))
+            Some(tr!("{voter} refuses {candidate}: it has already voted for {voted_for} in term {term}."))
         }
         _ => Some(super::vote::refused(voter, &why)),
     });
-    checked.check("May it still give its vote?", vote.is_none_or(|it| it == candidate), values, stop);
+    checked.check(t!("May it still give its vote?"), vote.is_none_or(|it| it == candidate), values, stop);
 
     let sign = sign(theirs, ours);
     let values = match theirs.term == ours.term {
-        true => format!("same last term, length {} {sign} {}", theirs.index, ours.index),
-        false => format!("last term {} {sign} {}", theirs.term, ours.term),
+        true => {
+            tr!("same last term, length {theirs} {sign} {ours}", theirs = theirs.index, ours = ours.index)
+        }
+        false => tr!("last term {theirs} {sign} {ours}", theirs = theirs.term, ours = ours.term),
     };
     let is_unseated = before.role == RoleName::Leader && after.role != RoleName::Leader;
     let stop = refusal.map(|_| match is_unseated {
-        true => format!(
+        true => tr!(
             "{voter} steps down for term {term}, but refuses {candidate}: its own log is more up-to-date."
         ),
-        false => format!("{voter} refuses {candidate}: its own log is more up-to-date."),
+        false => tr!("{voter} refuses {candidate}: its own log is more up-to-date."),
     });
-    checked.check("Is the log up-to-date enough?", theirs >= ours, values, stop);
-    checked.decide(2, format!("{voter} votes for {candidate} in term {term}."));
+    checked.check(t!("Is the log up-to-date enough?"), theirs >= ours, values, stop);
+    checked.decide(2, tr!("{voter} votes for {candidate} in term {term}."));
 }
 
 fn vote_reply(checked: &mut Checked, delivery: &Delivery, reply: &VoteReply) {
     let Delivery { message, before, after, facts } = delivery;
     let (voter, candidate, term) = (message.from, message.to, before.term);
     term_of_reply(checked, delivery);
-    let late = format!("{candidate} is no candidate any more, so the answer of {voter} changes nothing.");
+    let late = tr!("{candidate} is no candidate any more, so the answer of {voter} changes nothing.");
     let is_candidate = before.role == RoleName::Candidate;
-    checked.require("Is it still a candidate?", is_candidate, format!("it is {}", role(before.role)), late);
+    checked.require(
+        t!("Is it still a candidate?"),
+        is_candidate,
+        tr!("it is {role}", role = role(before.role)),
+        late,
+    );
 
     let count = facts.iter().find_map(|fact| match fact {
         Fact::VoteCounted { votes, needed, .. } => Some((*votes, *needed)),
@@ -213,24 +222,21 @@ fn vote_reply(checked: &mut Checked, delivery: &Delivery, reply: &VoteReply) {
     let asked_in = reply.campaign_term;
     let (values, otherwise) = match reply.vote_granted {
         _ if count.is_none() && asked_in != term => (
-            format!("{voter} answers its request of term {asked_in}"),
-            format!("{candidate} ignores {voter}: this answers its earlier request, of term {asked_in}."),
+            tr!("{voter} answers its request of term {asked_in}"),
+            tr!("{candidate} ignores {voter}: this answers its earlier request, of term {asked_in}."),
         ),
-        false => (format!("{voter} says no"), format!("{candidate} does not get the vote of {voter}.")),
-        true if count.is_some() => (format!("{voter} says yes"), String::new()),
-        true => (
-            format!("{voter} is counted already"),
-            format!("{candidate} counts the vote of {voter} only once."),
-        ),
+        false => (tr!("{voter} says no"), tr!("{candidate} does not get the vote of {voter}.")),
+        true if count.is_some() => (tr!("{voter} says yes"), String::new()),
+        true => (tr!("{voter} is counted already"), tr!("{candidate} counts the vote of {voter} only once.")),
     };
-    checked.require("Is it a new vote?", count.is_some(), values, otherwise);
+    checked.require(t!("Is it a new vote?"), count.is_some(), values, otherwise);
 
     let ((votes, needed), majority) = (count.unwrap_or_default(), before.majority);
     let stop = (after.role != RoleName::Leader)
-        .then(|| format!("{candidate} counts the vote of {voter}. It has {votes}, and needs {needed}."));
-    let values = format!("it has {votes}, and needs {majority}");
-    checked.check("Is that a majority?", votes as usize >= majority, values, stop);
-    checked.decide(3, format!("{candidate} has {votes} votes, and leads term {term}."));
+        .then(|| tr!("{candidate} counts the vote of {voter}. It has {votes}, and needs {needed}."));
+    let values = tr!("it has {votes}, and needs {majority}");
+    checked.check(t!("Is that a majority?"), votes as usize >= majority, values, stop);
+    checked.decide(3, tr!("{candidate} has {votes} votes, and leads term {term}."));
 }
 
 fn append_request(checked: &mut Checked, delivery: &Delivery, request: &AppendEntries) {
@@ -242,24 +248,29 @@ fn append_request(checked: &mut Checked, delivery: &Delivery, request: &AppendEn
 
     let own = |index: Index| before.log.iter().find(|entry| entry.index == index).copied();
     let differs = |ours: EntryId, theirs: EntryId| {
-        format!("its entry {} is t{}, not t{}", ours.index, ours.term, theirs.term)
+        tr!(
+            "its entry {index} is t{own_term}, not t{other_term}",
+            index = ours.index,
+            own_term = ours.term,
+            other_term = theirs.term
+        )
     };
     let matches = previous.index <= before.snapshot.index || own(previous.index) == Some(previous);
     let values = match own(previous.index) {
-        _ if previous.index == Index::ZERO => "every log fits at its start".to_owned(),
-        _ if matches => format!("both have entry {} of t{}", previous.index, previous.term),
+        _ if previous.index == Index::ZERO => tr!("every log fits at its start"),
+        _ if matches => {
+            tr!("both have entry {index} of t{term}", index = previous.index, term = previous.term)
+        }
         Some(ours) => differs(ours, previous),
-        None => format!("it has no entry {}", previous.index),
+        None => tr!("it has no entry {index}", index = previous.index),
     };
-    let stop =
-        is_refused.then(|| format!("{follower} refuses {leader}: it does not have {}.", log_end(previous)));
-    checked.check("Same entry before?", matches, values, stop);
+    let stop = is_refused
+        .then(|| tr!("{follower} refuses {leader}: it does not have {entry}.", entry = log_end(previous)));
+    checked.check(t!("Same entry before?"), matches, values, stop);
     if !is_accepted {
         // It leads this term too, or would have to remove a committed entry.
-        checked.decide(
-            1,
-            format!("{follower} ignores {leader}: with all rules of Raft, no such message exists."),
-        );
+        checked
+            .decide(1, tr!("{follower} ignores {leader}: with all rules of Raft, no such message exists."));
     }
 
     let sent = || request.entries.iter().map(|entry| entry.id());
@@ -268,16 +279,23 @@ fn append_request(checked: &mut Checked, delivery: &Delivery, request: &AppendEn
     let removed = removed.map(|first| entries(first.index, before.last().index));
     let values = match (conflict, &removed) {
         (Some((ours, theirs)), Some(_)) => {
-            format!(
-                "its entry {} is t{}, not t{}, so it removes all from there",
-                ours.index, ours.term, theirs.term
+            tr!(
+                "its entry {index} is t{own_term}, not t{other_term}, so it removes all from there",
+                index = ours.index,
+                own_term = ours.term,
+                other_term = theirs.term
             )
         }
         (Some((ours, theirs)), None) => differs(ours, theirs),
-        (None, Some(removed)) => format!("none conflicts, but it removes {removed}"),
-        (None, None) => "it removes nothing".to_owned(),
+        (None, Some(removed)) => tr!("none conflicts, but it removes {removed}"),
+        (None, None) => tr!("it removes nothing"),
     };
-    checked.check("Can it keep its entries?", conflict.is_none() && removed.is_none(), values.clone(), None);
+    checked.check(
+        t!("Can it keep its entries?"),
+        conflict.is_none() && removed.is_none(),
+        values.clone(),
+        None,
+    );
     if let Some(line) = checked.lines.last_mut().filter(|_| conflict.is_some() && removed.is_some()) {
         // Unlike other lines that fail, this one lets the follower go on.
         (line.sign, line.values) = (Sign::Fails, values);
@@ -285,27 +303,32 @@ fn append_request(checked: &mut Checked, delivery: &Delivery, request: &AppendEn
 
     let new: Vec<EntryId> = sent().filter(|it| !before.log.contains(it) && after.log.contains(it)).collect();
     let new = new.first().zip(new.last()).map(|(first, last)| entries(first.index, last.index));
-    checked.check("What does it append?", true, new.clone().unwrap_or("nothing".to_owned()), None);
+    checked.check(
+        t!("What does it append?"),
+        true,
+        new.clone().unwrap_or_else(|| tr!("appended" => "nothing")),
+        None,
+    );
     let (was, is) = (before.commit_index, after.commit_index);
-    let values = if is > was { format!("{was} → {is}") } else { format!("it stays {is}") };
-    checked.check("How far does it commit?", true, values, None);
+    let values = if is > was { format!("{was} → {is}") } else { tr!("it stays {is}") };
+    checked.check(t!("How far does it commit?"), true, values, None);
 
     let (end, last) = (previous.index.plus(request.entries.len() as u64), before.last().index);
     let (line, outcome) = match (removed, new) {
         (Some(removed), Some(new)) => {
-            (2, format!("{follower} removes its {removed}, and takes {new} of {leader}."))
+            (2, tr!("{follower} removes its {removed}, and takes {new} of {leader}."))
         }
-        (Some(removed), None) => (2, format!("{follower} removes its {removed}.")),
-        (None, Some(new)) => (3, format!("{follower} accepts {new} from {leader}.")),
-        _ if request.entries.is_empty() => (1, format!("{follower} accepts the heartbeat of {leader}.")),
+        (Some(removed), None) => (2, tr!("{follower} removes its {removed}.")),
+        (None, Some(new)) => (3, tr!("{follower} accepts {new} from {leader}.")),
+        _ if request.entries.is_empty() => (1, tr!("{follower} accepts the heartbeat of {leader}.")),
         _ if end < last => (
             2,
-            format!(
-                "{follower} finds nothing new and no conflict, so it keeps {}.",
-                entries(end.next(), last)
+            tr!(
+                "{follower} finds nothing new and no conflict, so it keeps {entries}.",
+                entries = entries(end.next(), last)
             ),
         ),
-        _ => (3, format!("{follower} finds nothing new in the message of {leader}, and accepts it.")),
+        _ => (3, tr!("{follower} finds nothing new in the message of {leader}, and accepts it.")),
     };
     checked.decide(line, outcome);
 }
@@ -314,18 +337,18 @@ fn append_reply(checked: &mut Checked, delivery: &Delivery, outcome: AppendOutco
     let Delivery { message, before, after, facts } = delivery;
     let (follower, leader) = (message.from, message.to);
     term_of_reply(checked, delivery);
-    let late = format!("{leader} does not lead, so the answer of {follower} changes nothing.");
+    let late = tr!("{leader} does not lead, so the answer of {follower} changes nothing.");
     let leads = before.role == RoleName::Leader;
-    checked.require("Does it still lead?", leads, format!("it is {}", role(before.role)), late);
+    checked.require(t!("Does it still lead?"), leads, tr!("it is {role}", role = role(before.role)), late);
 
     let (values, stop) = facts.iter().find_map(|fact| progress(delivery, fact)).unwrap_or_else(|| {
         let values = match outcome {
-            AppendOutcome::Success { match_index } => format!("it knew of index {match_index} already"),
-            AppendOutcome::Failure { .. } => "it refuses an earlier message".to_owned(),
+            AppendOutcome::Success { match_index } => tr!("it knew of index {match_index} already"),
+            AppendOutcome::Failure { .. } => tr!("it refuses an earlier message"),
         };
-        (values, Some(format!("{leader} learns nothing new from this answer of {follower}.")))
+        (values, Some(tr!("{leader} learns nothing new from this answer of {follower}.")))
     });
-    checked.check("Is more accepted?", true, values, stop);
+    checked.check(t!("Is more accepted?"), true, values, stop);
 
     let (committed, is) = (before.commit_index, after.commit_index);
     let old = facts.iter().find_map(|fact| match fact {
@@ -336,18 +359,18 @@ fn append_reply(checked: &mut Checked, delivery: &Delivery, outcome: AppendOutco
     let index = old.unwrap_or(if is > committed { is } else { confirmed });
     let (copies, majority) = (1 + after.matches.iter().filter(|it| it.1 >= index).count(), before.majority);
     let values = match index <= committed {
-        true => format!("entry {index} is committed already"),
-        false => format!("entry {index} on {copies} of {}", after.matches.len() + 1),
+        true => tr!("entry {index} is committed already"),
+        false => tr!("entry {index} on {copies} of {servers}", servers = after.matches.len() + 1),
     };
     let stop = (old.is_none() && is == committed)
-        .then(|| format!("{leader} learns that {follower} has its log up to entry {index}."));
-    checked.check("New on a majority?", copies >= majority, values, stop);
+        .then(|| tr!("{leader} learns that {follower} has its log up to entry {index}."));
+    checked.check(t!("New on a majority?"), copies >= majority, values, stop);
 
     let term = before.log.iter().find(|it| it.index == index).map(|it| it.term).unwrap_or_default();
     let values = format!("t{term} {} t{}", if term == before.term { '=' } else { '≠' }, before.term);
     let stop = old.map(|_| super::entry::not_counted(leader, EntryId { term, index }, copies));
-    checked.check("Is that entry of its own term?", term == before.term, values, stop);
-    checked.decide(4, format!("{leader} knows of {copies} copies of entry {index}, and commits it."));
+    checked.check(t!("Is that entry of its own term?"), term == before.term, values, stop);
+    checked.decide(4, tr!("{leader} knows of {copies} copies of entry {index}, and commits it."));
 }
 
 /// Returns the values with which a leader updates what it knows of a follower, and after a refusal the outcome.
@@ -360,20 +383,20 @@ fn progress(Delivery { message, before, .. }: &Delivery, fact: &Fact) -> Option<
     };
     if to.0 > 1 && before.matches.contains(&(follower, Index(to.0 - 1))) {
         // Figure 2's value has not moved: only the core counts the entries that are still on their way.
-        let outcome = format!("{follower} has refused, so {leader} sends entry {to} again.");
-        return Some((format!("no, next_index is {to}"), Some(outcome)));
+        let outcome = tr!("{follower} has refused, so {leader} sends entry {to} again.");
+        return Some((tr!("no, next_index is {to}"), Some(outcome)));
     }
     let outcome = match conflict_term {
-        _ if from <= to.next() => format!("{follower} has refused, so {leader} steps back to entry {to}."),
-        None => format!("The log of {follower} is shorter, so {leader} jumps back to entry {to}."),
-        Some(term) if before.log.iter().any(|entry| entry.term == term) => format!(
+        _ if from <= to.next() => tr!("{follower} has refused, so {leader} steps back to entry {to}."),
+        None => tr!("The log of {follower} is shorter, so {leader} jumps back to entry {to}."),
+        Some(term) if before.log.iter().any(|entry| entry.term == term) => tr!(
             "{follower} has entries of term {term} there, so {leader} jumps back to entry {to}, after its own of that term."
         ),
         Some(term) => {
-            format!(
+            tr!(
                 "{leader} has no entry of term {term}, so it jumps over all that {follower} has of it, to entry {to}."
             )
         }
     };
-    Some((format!("no, next_index {from} → {to}"), Some(outcome)))
+    Some((tr!("no, next_index {from} → {to}"), Some(outcome)))
 }

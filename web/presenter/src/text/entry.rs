@@ -4,61 +4,63 @@ use mini_raft_core::raft::{EntryId, NodeId};
 use mini_raft_course::what_if::repair::Back;
 use mini_raft_course::what_if::risk::{Risk, Rival};
 
-use super::{entries, listed, log_end, names, vote};
+use super::{clauses, entries, listed, log_end, names, sentences, vote};
 use crate::account::commit::Fate;
 use crate::account::difference::Difference;
 use crate::account::logs::LogNews;
 use crate::model::entry::{EntryView, Mark};
+use crate::{t, tr, trn};
 
 /// Reads out what the picture of an entry in a server's log says. `committed` is the word of the legend.
 pub fn state(picture: &EntryView, committed: &str) -> String {
     let known = match picture.mark {
-        Mark::Committed => format!("known as {committed}"),
-        _ => format!("not yet known as {committed}"),
+        // Translators: Here and below, {committed} is the word of the legend: "committed" or "final".
+        Mark::Committed => tr!("known as {committed}"),
+        _ => tr!("not yet known as {committed}"),
     };
     let marks = [
         Some(&*known),
-        picture.is_unsynced.then_some("not on disk yet"),
-        picture.is_safe.map(|is_safe| if is_safe { "safe" } else { "could be lost" }),
-        picture.is_skipped.then_some("skipped as a repeat"),
+        picture.is_unsynced.then_some(t!("not on disk yet")),
+        picture.is_safe.map(|is_safe| if is_safe { t!("safe") } else { t!("could be lost") }),
+        picture.is_skipped.then_some(t!("skipped as a repeat")),
     ];
-    Vec::from_iter(marks.into_iter().flatten()).join(", ")
+    clauses(marks.into_iter().flatten())
 }
 
 /// Tells the news of a server's log in a sentence. `name` names an entry.
 pub fn news(node: NodeId, news: &LogNews, name: &dyn Fn(EntryId) -> String) -> String {
     match *news {
-        LogNews::Refused { leader, .. } => format!("{node} lacks this entry of {leader}, and refuses."),
-        LogNews::Matched { leader, .. } => format!("{node} agrees with {leader} here, and accepts."),
-        LogNews::Replaced { leader, .. } => format!("{node} took the entries of {leader} instead."),
+        LogNews::Refused { leader, .. } => tr!("{node} lacks this entry of {leader}, and refuses."),
+        LogNews::Matched { leader, .. } => tr!("{node} agrees with {leader} here, and accepts."),
+        LogNews::Replaced { leader, .. } => tr!("{node} took the entries of {leader} instead."),
         LogNews::Voted { candidate, is_granted, pre_vote, .. } => {
             vote::comparison(node, candidate, is_granted, pre_vote)
         }
         LogNews::UnsyncedVote(candidate) => {
-            format!("{node} votes for {candidate}, but that is not on disk yet.")
+            tr!("{node} votes for {candidate}, but that is not on disk yet.")
         }
-        LogNews::Installed(last) => format!("{node} caught up with the leader’s snapshot 1–{last}."),
-        LogNews::Skipped(_) => format!("{node} skips this snapshot: it brings nothing new."),
+        LogNews::Installed(last) => tr!("{node} caught up with the leader’s snapshot 1–{last}."),
+        LogNews::Skipped(_) => tr!("{node} skips this snapshot: it brings nothing new."),
         LogNews::CommittedLate { entry, successor } => {
-            format!("{node} committed {}, after {successor} was elected.", name(entry))
+            tr!("{node} committed {entry}, after {successor} was elected.", entry = name(entry))
         }
         LogNews::Uncounted { entry, copies } => {
-            format!(
-                "{node} cannot commit {} yet: it is in {copies} logs, but from the old term {}.",
-                name(entry),
-                entry.term
+            tr!(
+                "{node} cannot commit {entry} yet: it is in {copies} logs, but from the old term {term}.",
+                entry = name(entry),
+                term = entry.term
             )
         }
         LogNews::Rival { entry, back } => match (name(entry), back) {
-            (entry, None) => format!("{node} could still replace {entry}."),
-            (entry, Some(Back::Itself)) => format!("{node} could still replace {entry} once it is back."),
-            (entry, Some(Back::All)) => format!("{node} could still replace {entry} once all are back."),
+            (entry, None) => tr!("{node} could still replace {entry}."),
+            (entry, Some(Back::Itself)) => tr!("{node} could still replace {entry} once it is back."),
+            (entry, Some(Back::All)) => tr!("{node} could still replace {entry} once all are back."),
         },
-        LogNews::LostDisk => format!("{node} lost its disk: its copies do not count."),
-        LogNews::Lacks { by: Some(by), .. } => format!("{node} lacks the entry that {by} committed."),
-        LogNews::Lacks { by: None, .. } => format!("{node} lacks the entry that a leader committed."),
+        LogNews::LostDisk => tr!("{node} lost its disk: its copies do not count."),
+        LogNews::Lacks { by: Some(by), .. } => tr!("{node} lacks the entry that {by} committed."),
+        LogNews::Lacks { by: None, .. } => tr!("{node} lacks the entry that a leader committed."),
         LogNews::Mismatched(entry) => {
-            format!("{node} shares entry {} with a log that differs up to there.", entry.index)
+            tr!("{node} shares entry {index} with a log that differs up to there.", index = entry.index)
         }
     }
 }
@@ -67,12 +69,14 @@ pub fn news(node: NodeId, news: &LogNews, name: &dyn Fn(EntryId) -> String) -> S
 pub fn news_details(news: &LogNews) -> Option<String> {
     Some(match *news {
         LogNews::Refused { ref tries, .. } => {
-            format!("It lacks {}.", listed(tries.iter().map(|id| log_end(*id)).collect()))
+            tr!("It lacks {entries}.", entries = listed(tries.iter().map(|id| log_end(*id)).collect()))
         }
-        LogNews::Matched { at, .. } => format!("Both have {}.", log_end(at)),
-        LogNews::Replaced { first, last, .. } => format!("It has removed {}.", entries(first.index, last)),
+        LogNews::Matched { at, .. } => tr!("Both have {entry}.", entry = log_end(at)),
+        LogNews::Replaced { first, last, .. } => {
+            tr!("It has removed {entries}.", entries = entries(first.index, last))
+        }
         LogNews::Voted { ours, theirs, .. } => vote::log_ends(ours, theirs),
-        LogNews::Lacks { entry, .. } => format!("That is {}.", log_end(entry)),
+        LogNews::Lacks { entry, .. } => tr!("That is {entry}.", entry = log_end(entry)),
         _ => return None,
     })
 }
@@ -80,30 +84,32 @@ pub fn news_details(news: &LogNews) -> Option<String> {
 /// Says why a difference between servers does no harm.
 pub fn difference(difference: Difference) -> String {
     match difference {
-        Difference::OldLeader(node) => format!("{node} leads an old term: no new request commits there."),
-        Difference::Conflict(node) => format!("{node} has entries that conflict, but were never committed."),
-        Difference::Behind(node) => format!("{node} is only behind: it has committed nothing different."),
+        Difference::OldLeader(node) => tr!("{node} leads an old term: no new request commits there."),
+        Difference::Conflict(node) => tr!("{node} has entries that conflict, but were never committed."),
+        Difference::Behind(node) => tr!("{node} is only behind: it has committed nothing different."),
     }
 }
 
 /// Says on how many of the servers an entry is, and what may yet become of it.
 pub fn fate(fate: &Fate, servers: usize) -> String {
     let (EntryId { index, term }, copies) = (fate.entry, fate.copies);
-    let place = match servers {
-        1 => format!("Entry {index} of term {term} is on {copies} of 1 server."),
-        _ => format!("Entry {index} of term {term} is on {copies} of {servers} servers."),
+    let place = trn!(
+        "Entry {index} of term {term} is on {copies} of 1 server.",
+        "Entry {index} of term {term} is on {copies} of {servers} servers.",
+        servers
+    );
+    let future = match &fate.risk {
+        Risk::Rival(rival) => threat(rival.node, fate.back),
+        _ if fate.is_committed => tr!("It is committed."),
+        _ => tr!("No leader of this run has committed it."),
     };
-    match &fate.risk {
-        Risk::Rival(rival) => format!("{place} {}", threat(rival.node, fate.back)),
-        _ if fate.is_committed => format!("{place} It is committed."),
-        _ => format!("{place} No leader of this run has committed it."),
-    }
+    sentences([place, future])
 }
 
 /// Says that a leader does not commit an entry of an old term, although it knows of this many copies.
 pub fn not_counted(leader: NodeId, entry: EntryId, copies: usize) -> String {
     let EntryId { index, term } = entry;
-    format!(
+    tr!(
         "{leader} knows of {copies} copies of entry {index}, and still does not commit it: it is of the old term {term}."
     )
 }
@@ -112,33 +118,42 @@ pub fn not_counted(leader: NodeId, entry: EntryId, copies: usize) -> String {
 pub fn risk(fate: &Fate) -> String {
     let answer = match &fate.risk {
         Risk::Safe => {
-            "No, whatever crashes, as long as no disk is lost: every majority has a server with this entry, which \
+            t!(
+                "No, whatever crashes, as long as no disk is lost: every majority has a server with this entry, which \
              votes for no log without it. So whoever is elected has it."
+            )
         }
         Risk::NotGuaranteed => {
-            "By the rules of Raft, no. But this run leaves out a rule, has lost a disk, or began in a state that \
+            t!(
+                "By the rules of Raft, no. But this run leaves out a rule, has lost a disk, or began in a state that \
              cannot exist. So nothing is certain."
+            )
         }
         Risk::Hidden => {
-            "An entry is already committed at this index, but the recording does not show which one."
+            t!("An entry is already committed at this index, but the recording does not show which one.")
         }
         Risk::Rival(Rival { node, voters, .. }) => {
             let threat = threat(*node, fate.back);
             return match voters.len() {
-                0 => format!("Yes: {threat} It does not have the entry, and its own vote is enough."),
-                _ => format!(
-                    "Yes: {threat} It does not have the entry, and {} would vote for it.",
-                    names(voters)
+                // Translators: Here and below, {threat} is a whole sentence: "node-2 could still replace it."
+                0 => tr!("Yes: {threat} It does not have the entry, and its own vote is enough."),
+                _ => tr!(
+                    "Yes: {threat} It does not have the entry, and {voters} would vote for it.",
+                    voters = names(voters)
                 ),
             };
         }
         Risk::Undecided => {
-            "Perhaps. The page cannot decide it while the servers disagree on the members, after the loss of a disk, \
-             or in a run that breaks a rule."
+            t!(
+                "Perhaps. The page cannot decide it while the servers disagree on the members, after the loss of a \
+                 disk, or in a run that breaks a rule."
+            )
         }
         Risk::Unproven => {
-            "Yes: a node without it may yet be elected, since too few disks hold it, or a log without it is as \
+            t!(
+                "Yes: a node without it may yet be elected, since too few disks hold it, or a log without it is as \
              up-to-date as theirs."
+            )
         }
     };
     answer.to_owned()
@@ -147,15 +162,15 @@ pub fn risk(fate: &Fate) -> String {
 /// Like [`risk`], for the card of a lesson.
 pub fn risk_briefly(fate: &Fate) -> String {
     match &fate.risk {
-        Risk::Safe => "Every server that can still win has it.".to_owned(),
+        Risk::Safe => tr!("Every server that can still win has it."),
         Risk::Rival(rival) => threat(rival.node, fate.back),
         // A lesson asks about such an entry only if a run shows its loss.
-        Risk::Undecided => "A server without it can still be elected, and replace it.".to_owned(),
+        Risk::Undecided => tr!("A server without it can still be elected, and replace it."),
         _ => risk(fate),
     }
 }
 
-/// Returns the tag of a server that could win only after a repair.
+/// Returns the tag of a server that could win only after a repair, for the English dialog of typed logs.
 pub fn once(back: Back) -> &'static str {
     match back {
         Back::Itself => "once it is back",
@@ -166,8 +181,8 @@ pub fn once(back: Back) -> &'static str {
 /// Says that a rival could replace the entry of which the sentence before speaks.
 fn threat(rival: NodeId, back: Option<Back>) -> String {
     match back {
-        None => format!("{rival} could still replace it."),
-        Some(Back::Itself) => format!("{rival} could still replace it once it is back."),
-        Some(Back::All) => format!("{rival} could still replace it once all are back."),
+        None => tr!("{rival} could still replace it."),
+        Some(Back::Itself) => tr!("{rival} could still replace it once it is back."),
+        Some(Back::All) => tr!("{rival} could still replace it once all are back."),
     }
 }

@@ -9,13 +9,22 @@ use mini_raft_core::sim::{Command, DropReason, Endpoint, Event, EventKind, Targe
 use super::fact::fact;
 use super::sentence::{Sentence, detailed, plain};
 use super::{
-    capital, entries, is_you, log_end, message_name, op, payload_label, percent, property, span, target,
+    capital, clauses, entries, is_you, log_end, message_name, op, payload_label, percent, property, refusal,
+    span, target,
 };
+use crate::i18n::is_translated;
 use crate::released::finding;
+use crate::{t, tr, trn};
 
 /// Describes an event in a sentence.
 pub fn event(event: &Event) -> String {
-    sentence(event).whole()
+    match &event.kind {
+        // The details of a violation exist only in English. In other languages, only the checks show them.
+        EventKind::Violation(violation) if !is_translated() => {
+            format!("{}: {}", brief_event(event), finding(&violation.detail))
+        }
+        _ => sentence(event).whole(),
+    }
 }
 
 /// Describes an event without the values behind it, and without a full stop.
@@ -24,131 +33,135 @@ pub(crate) fn brief_event(event: &Event) -> String {
 }
 
 fn sentence(event: &Event) -> Sentence {
-    let node = event.node.map_or_else(|| "The world".to_owned(), |node| node.to_string());
+    let node = event.node.map_or_else(|| tr!("The world"), |node| node.to_string());
     match &event.kind {
         EventKind::Fact(reported) => fact(event.node.unwrap_or(NodeId(0)), reported),
         EventKind::Vote { candidate, term } => {
-            plain(format!("{node} has its vote for {candidate} in term {term} on disk"))
+            plain(tr!("{node} has its vote for {candidate} in term {term} on disk"))
         }
         EventKind::Append { entries: appended } => match &appended[..] {
-            [] => plain(format!("{node} appends nothing")),
-            [one] => plain(format!(
-                "{node} puts entry {} ({}) into its log",
-                one.index,
-                payload_label(&one.payload)
+            [] => plain(tr!("{node} appends nothing")),
+            [one] => plain(tr!(
+                "{node} puts entry {index} ({content}) into its log",
+                index = one.index,
+                content = payload_label(&one.payload)
             )),
             [first, .., last] => {
-                plain(format!("{node} puts {} into its log", entries(first.index, last.index)))
+                plain(tr!("{node} puts {entries} into its log", entries = entries(first.index, last.index)))
             }
         },
-        EventKind::Truncate { from } => plain(format!("{node} removes entry {from} and all after it")),
-        EventKind::Sync { last } => plain(format!("{node} has its log on disk up to {}", last.index)),
-        EventKind::Commit { index } => {
-            plain(format!("{node} knows that entries up to {index} are committed"))
+        EventKind::Truncate { from } => plain(tr!("{node} removes entry {from} and all after it")),
+        EventKind::Sync { last } => {
+            plain(tr!("{node} has its log on disk up to {index}", index = last.index))
         }
-        EventKind::Apply { entry, outcome: None, .. } => {
-            plain(format!("{node} applies entry {} ({})", entry.index, payload_label(&entry.payload)))
-        }
+        EventKind::Commit { index } => plain(tr!("{node} knows that entries up to {index} are committed")),
+        EventKind::Apply { entry, outcome: None, .. } => plain(tr!(
+            "{node} applies entry {index} ({content})",
+            index = entry.index,
+            content = payload_label(&entry.payload)
+        )),
         EventKind::Apply { entry, outcome: Some(came_to), .. } => detailed(
-            format!("{node} applies entry {} ({})", entry.index, payload_label(&entry.payload)),
-            format!("{}.", outcome(came_to)),
+            tr!(
+                "{node} applies entry {index} ({content})",
+                index = entry.index,
+                content = payload_label(&entry.payload)
+            ),
+            outcome(came_to),
         ),
         EventKind::Snapshot { last_included, origin } => match origin {
             SnapshotOrigin::Taken => {
-                plain(format!("{node} takes a snapshot up to {}", log_end(*last_included)))
+                plain(tr!("{node} takes a snapshot up to {entry}", entry = log_end(*last_included)))
             }
-            SnapshotOrigin::Installed => {
-                plain(format!("{node} installs the leader's snapshot up to {}", log_end(*last_included)))
-            }
+            SnapshotOrigin::Installed => plain(tr!(
+                "{node} installs the leader's snapshot up to {entry}",
+                entry = log_end(*last_included)
+            )),
         },
         EventKind::Send { from, to, payload, .. } => detailed(
-            if is_user(from) {
-                format!("You send {to} a message")
-            } else {
-                format!("{from} sends {to} a message")
-            },
-            format!("{}.", message_name(payload)),
+            if is_user(from) { tr!("You send {to} a message") } else { tr!("{from} sends {to} a message") },
+            message_name(payload),
         ),
         EventKind::Deliver { from, to, payload, .. } => detailed(
             if is_user(from) {
-                format!("Your message reaches {to}")
+                tr!("Your message reaches {to}")
             } else {
-                format!("A message of {from} reaches {to}")
+                tr!("A message of {from} reaches {to}")
             },
-            format!("{}.", message_name(payload)),
+            message_name(payload),
         ),
         EventKind::Drop { from, to, payload, why, .. } => detailed(
             match (is_user(from), drop_reason(*why)) {
-                (true, why) => format!("Your message does not reach {to} ({why})"),
-                (false, why) => format!("A message of {from} does not reach {to} ({why})"),
+                (true, why) => tr!("Your message does not reach {to} ({why})"),
+                (false, why) => tr!("A message of {from} does not reach {to} ({why})"),
             },
-            format!("{}.", message_name(payload)),
+            message_name(payload),
         ),
-        EventKind::Crash { lost: None } => plain(format!("{node} crashes; all of its log was on disk")),
-        EventKind::Crash { lost: Some(first) } => detailed(
-            format!("{node} crashes, and loses what was not on disk"),
-            format!("its log from {first} on."),
-        ),
+        EventKind::Crash { lost: None } => plain(tr!("{node} crashes; all of its log was on disk")),
+        EventKind::Crash { lost: Some(first) } => {
+            detailed(tr!("{node} crashes, and loses what was not on disk"), tr!("its log from {first} on"))
+        }
         EventKind::Restart { hard_state, last, snapshot_index } => detailed(
-            format!("{node} restarts with what its disk holds"),
+            tr!("{node} restarts with what its disk holds"),
             match (hard_state.current_term, *snapshot_index, last.index) {
-                (term, Index::ZERO, last) => format!("term {term}, a log up to {last}."),
+                (term, Index::ZERO, last) => tr!("term {term}, a log up to {last}"),
                 (term, snapshot, last) => {
-                    format!("term {term}, a snapshot up to {snapshot}, a log up to {last}.")
+                    tr!("term {term}, a snapshot up to {snapshot}, a log up to {last}")
                 }
             },
         ),
         EventKind::Sight { node: seen, .. } => detailed(
-            format!(
-                "{node} is {} in term {}, with a log up to {}",
-                super::role(seen.role),
-                seen.hard_state.current_term,
-                seen.last_log().index
+            tr!(
+                "{node} is {role} in term {term}, with a log up to {index}",
+                role = super::role(seen.role),
+                term = seen.hard_state.current_term,
+                index = seen.last_log().index
             ),
-            "it reports its state at first, and after a gap.",
+            t!("it reports its state at first, and after a gap"),
         ),
-        EventKind::Wipe => plain(format!("{node} loses its disk")),
-        EventKind::Pause => plain(format!("{node} is paused, and loses nothing")),
-        EventKind::Resume => plain(format!("{node} goes on")),
+        EventKind::Wipe => plain(tr!("{node} loses its disk")),
+        EventKind::Pause => plain(tr!("{node} is paused, and loses nothing")),
+        EventKind::Resume => plain(tr!("{node} goes on")),
         EventKind::Fault(Command::Partition { groups }) => {
-            detailed("The network is split".to_owned(), format!("{}.", sides(groups)))
+            detailed(tr!("The network is split"), sides(groups))
         }
         EventKind::Fault(done) => plain(capital(command(done))),
         EventKind::Invoke { client, op: asked, .. } => plain(match is_you(client) {
-            true => format!("You want to {}", op(asked)),
-            false => format!("{client} wants to {}", op(asked)),
+            true => tr!("You want to {operation}", operation = op(asked)),
+            false => tr!("{client} wants to {operation}", operation = op(asked)),
         }),
         EventKind::Return { client, op: asked, result, served_by, .. } => {
             let brief = match (result, served_by, is_you(client)) {
-                (Ok(_), Some((by, index)), true) => format!("You are answered, by {by} at index {index}"),
+                (Ok(_), Some((by, index)), true) => tr!("You are answered, by {by} at index {index}"),
                 (Ok(_), Some((by, index)), false) => {
-                    format!("{client} is answered, by {by} at index {index}")
+                    tr!("{client} is answered, by {by} at index {index}")
                 }
-                (Ok(_), None, true) => "You are answered".to_owned(),
-                (Ok(_), None, false) => format!("{client} is answered"),
+                (Ok(_), None, true) => tr!("You are answered"),
+                (Ok(_), None, false) => tr!("{client} is answered"),
                 (Err(ClientError::Rejected), Some((by, index)), true) => {
-                    format!("You are refused, by {by} at index {index}")
+                    tr!("You are refused, by {by} at index {index}")
                 }
                 (Err(ClientError::Rejected), Some((by, index)), false) => {
-                    format!("{client} is refused, by {by} at index {index}")
+                    tr!("{client} is refused, by {by} at index {index}")
                 }
-                (Err(ClientError::Rejected), None, true) => "You are refused".to_owned(),
-                (Err(ClientError::Rejected), None, false) => format!("{client} is refused"),
-                (Err(ClientError::Unknown), _, true) => "You give up".to_owned(),
-                (Err(ClientError::Unknown), _, false) => format!("{client} gives up"),
+                (Err(ClientError::Rejected), None, true) => tr!("You are refused"),
+                (Err(ClientError::Rejected), None, false) => tr!("{client} is refused"),
+                (Err(ClientError::Unknown), _, true) => tr!("You give up"),
+                (Err(ClientError::Unknown), _, false) => tr!("{client} gives up"),
             };
             let details = match result {
-                Ok(came_to) => format!("{}, {}.", op(asked), outcome(came_to)),
-                Err(ClientError::Rejected) => format!("{}. It was not done.", op(asked)),
-                Err(ClientError::Unknown) => format!("{}. It may or may not have been done.", op(asked)),
+                Ok(came_to) => clauses([op(asked), outcome(came_to)]),
+                Err(ClientError::Rejected) => tr!("{operation}. It was not done", operation = op(asked)),
+                Err(ClientError::Unknown) => {
+                    tr!("{operation}. It may or may not have been done", operation = op(asked))
+                }
             };
             detailed(brief, details)
         }
         EventKind::Skipped { step, why } => {
-            detailed(format!("Step {} of the scenario is skipped", step + 1), format!("{why}."))
+            detailed(tr!("Step {step} of the scenario is skipped", step = step + 1), refusal::of_command(why))
         }
         EventKind::Violation(violation) => {
-            detailed(format!("{} is violated", property(violation.property)), finding(&violation.detail))
+            plain(tr!("{property} is violated", property = property(violation.property)))
         }
     }
 }
@@ -156,81 +169,124 @@ fn sentence(event: &Event) -> Sentence {
 /// Describes a command of the user or of a scenario as a clause: `the link from node-1 to node-3 is cut`.
 pub fn command(done: &Command) -> String {
     match done {
-        Command::Crash { node } => format!("{} crashes", target(*node)),
-        Command::Restart { node } => format!("{} restarts", target(*node)),
-        Command::Wipe { node } => format!("{} loses its disk", target(*node)),
-        Command::Pause { node } => format!("{} is paused", target(*node)),
-        Command::Resume { node } => format!("{} goes on", target(*node)),
+        Command::Crash { node } => tr!("{node} crashes", node = target(*node)),
+        Command::Restart { node } => tr!("{node} restarts", node = target(*node)),
+        Command::Wipe { node } => tr!("{node} loses its disk", node = target(*node)),
+        Command::Pause { node } => tr!("{node} is paused", node = target(*node)),
+        Command::Resume { node } => tr!("{node} goes on", node = target(*node)),
         Command::Cut { from, to, both: true } => {
-            format!("the link between {} and {} is cut", target(*from), target(*to))
+            tr!("the link between {from} and {to} is cut", from = target(*from), to = target(*to))
         }
         Command::Cut { from, to, both: false } => {
-            format!("the link from {} to {} is cut", target(*from), target(*to))
+            tr!("the link from {from} to {to} is cut", from = target(*from), to = target(*to))
         }
-        Command::Heal { link: None } => "all links work again".to_owned(),
+        Command::Heal { link: None } => tr!("all links work again"),
         Command::Heal { link: Some(link) } => match (target(link.from), target(link.to), link.both) {
-            (one, other, true) => format!("the link between {one} and {other} works again"),
-            (from, to, false) => format!("the link from {from} to {to} works again"),
+            (one, other, true) => tr!("the link between {one} and {other} works again"),
+            (from, to, false) => tr!("the link from {from} to {to} works again"),
         },
-        Command::Partition { groups } => format!("the network is split: {}", sides(groups)),
+        Command::Partition { groups } => tr!("the network is split: {sides}", sides = sides(groups)),
         Command::Network { from, to, change } => {
-            let position = match (from, to) {
-                (None, None) => "on all links".to_owned(),
-                (Some(from), Some(to)) => format!("from {} to {}", target(*from), target(*to)),
-                (Some(from), None) => format!("from {}", target(*from)),
-                (None, Some(to)) => format!("to {}", target(*to)),
-            };
             let mut changes = Vec::new();
             if let Some((min, max)) = change.latency {
-                changes.push(format!("latency is {} to {}", span(min), span(max)));
+                changes.push(tr!("latency is {min} to {max}", min = span(min), max = span(max)));
             }
             if let Some(loss) = change.loss {
-                changes.push(format!("{} of messages are lost", percent(loss)));
+                changes.push(tr!("{share} of messages are lost", share = percent(loss)));
             }
             if let Some(duplicate) = change.duplicate {
-                changes.push(format!("{} of messages arrive twice", percent(duplicate)));
+                changes.push(tr!("{share} of messages arrive twice", share = percent(duplicate)));
             }
-            format!("{position}, {}", changes.join(", "))
+            let changes = clauses(changes);
+            match (from.map(target), to.map(target)) {
+                // Translators: Here and below, {changes} lists clauses such as "7 % of messages are lost".
+                (None, None) => tr!("on all links, {changes}"),
+                (Some(from), Some(to)) => tr!("from {from} to {to}, {changes}"),
+                (Some(from), None) => tr!("from {from}, {changes}"),
+                (None, Some(to)) => tr!("to {to}, {changes}"),
+            }
         }
-        Command::Disk { node, fails: true, .. } => format!("the next write of {} fails", target(*node)),
+        Command::Disk { node, fails: true, .. } => {
+            tr!("the next write of {node} fails", node = target(*node))
+        }
         Command::Disk { node, sync, .. } => match sync {
-            Some((min, max)) => format!("a sync of {} takes {} to {}", target(*node), span(*min), span(*max)),
-            None => format!("the disk of {} stays as it is", target(*node)),
+            Some((min, max)) => tr!(
+                "a sync of {node} takes {min} to {max}",
+                node = target(*node),
+                min = span(*min),
+                max = span(*max)
+            ),
+            None => tr!("the disk of {node} stays as it is", node = target(*node)),
         },
         Command::Clock { node, rate } => {
-            format!("the clock of {} runs {rate:.2} times as fast as true time", target(*node))
+            let rate = format!("{rate:.2}");
+            tr!("the clock of {node} runs {rate} times as fast as true time", node = target(*node))
         }
-        Command::Timeout { node } => format!("the election timer of {} runs out", target(*node)),
-        Command::Timers { how: TimerMove::Spread } => "the election timers are set far apart".to_owned(),
-        Command::Timers { how: TimerMove::Align } => "the election timers are set to one moment".to_owned(),
-        Command::Chance { seed } => format!("random choices continue with seed {seed}"),
+        Command::Timeout { node } => tr!("the election timer of {node} runs out", node = target(*node)),
+        Command::Timers { how: TimerMove::Spread } => tr!("the election timers are set far apart"),
+        Command::Timers { how: TimerMove::Align } => tr!("the election timers are set to one moment"),
+        Command::Chance { seed } => tr!("random choices continue with seed {seed}"),
         Command::Request { client, op: asked, to, once } => {
             let (to, asked) = (target(*to), op(asked));
             match (is_you(client), once) {
-                (true, true) => format!("You ask {to} alone to {asked}"),
-                (true, false) => format!("You ask {to} to {asked}"),
-                (false, true) => format!("{client} asks {to} alone to {asked}"),
-                (false, false) => format!("{client} asks {to} to {asked}"),
+                (true, true) => tr!("You ask {to} alone to {asked}"),
+                (true, false) => tr!("You ask {to} to {asked}"),
+                (false, true) => tr!("{client} asks {to} alone to {asked}"),
+                (false, false) => tr!("{client} asks {to} to {asked}"),
             }
         }
         Command::Members { add, remove, learners } => {
-            let part = |verb: &str, nodes: &[Target]| {
-                (!nodes.is_empty()).then(|| format!("{verb} {}", targets(nodes)))
-            };
-            let parts = [part("add", add), part("remove", remove), part("make a learner of", learners)];
-            let parts: Vec<String> = parts.into_iter().flatten().collect();
-            format!("the leader is asked to {}", parts.join(" and "))
+            let parts = [
+                (add, tr!("add {servers}", servers = targets(add))),
+                (remove, tr!("remove {servers}", servers = targets(remove))),
+                (learners, tr!("make a learner of {servers}", servers = targets(learners))),
+            ];
+            let parts = parts.into_iter().filter(|(nodes, _)| !nodes.is_empty()).map(|(_, part)| part);
+            let changes = parts.reduce(|most, last| tr!("{most} and {last}")).unwrap_or_default();
+            // Translators: {changes} lists "add …", "remove …" and "make a learner of …".
+            tr!("the leader is asked to {changes}")
         }
-        Command::Transfer { to } => format!("the leader is asked to hand leadership over to {}", target(*to)),
-        Command::Snapshot { node } => format!("{} takes a snapshot", target(*node)),
-        Command::Drop(filter) => format!("{} lost", messages(filter)),
-        Command::Hold(MessageFilter::UNLIMITED) => "messages and timers wait from now on".to_owned(),
-        Command::Release(MessageFilter::UNLIMITED) => "messages and timers no longer wait".to_owned(),
-        Command::Hold(filter) => format!("{} held back", messages(filter)),
-        Command::Release(filter) => format!("{} released", messages(filter)),
-        Command::Duplicate(filter) => format!("{} sent twice", messages(filter)),
-        Command::Delay { filter, by } if by.0 == 0 => format!("{} let through", messages(filter)),
-        Command::Delay { filter, by } => format!("{} delayed by {}", messages(filter), span(*by)),
+        Command::Transfer { to } => {
+            tr!("the leader is asked to hand leadership over to {to}", to = target(*to))
+        }
+        Command::Snapshot { node } => tr!("{node} takes a snapshot", node = target(*node)),
+        // Translators: Here and below, {messages} is "message 7" or "the next 2 messages from node-1".
+        Command::Drop(filter) => {
+            trn!("{messages} is lost", "{messages} are lost", number(filter), messages = messages(filter))
+        }
+        Command::Hold(MessageFilter::UNLIMITED) => tr!("messages and timers wait from now on"),
+        Command::Release(MessageFilter::UNLIMITED) => tr!("messages and timers no longer wait"),
+        Command::Hold(filter) => trn!(
+            "{messages} is held back",
+            "{messages} are held back",
+            number(filter),
+            messages = messages(filter)
+        ),
+        Command::Release(filter) => trn!(
+            "{messages} is released",
+            "{messages} are released",
+            number(filter),
+            messages = messages(filter)
+        ),
+        Command::Duplicate(filter) => trn!(
+            "{messages} is sent twice",
+            "{messages} are sent twice",
+            number(filter),
+            messages = messages(filter)
+        ),
+        Command::Delay { filter, by } if by.0 == 0 => trn!(
+            "{messages} is let through",
+            "{messages} are let through",
+            number(filter),
+            messages = messages(filter)
+        ),
+        Command::Delay { filter, by } => trn!(
+            "{messages} is delayed by {time}",
+            "{messages} are delayed by {time}",
+            number(filter),
+            messages = messages(filter),
+            time = span(*by)
+        ),
     }
 }
 
@@ -240,8 +296,7 @@ fn sides(groups: &[Vec<Target>]) -> String {
 }
 
 fn targets(nodes: &[Target]) -> String {
-    let names: Vec<String> = nodes.iter().map(|node| target(*node)).collect();
-    names.join(", ")
+    Vec::from_iter(nodes.iter().copied().map(target)).join(t!("between the items of a list" => ", "))
 }
 
 fn is_user(sender: &Endpoint) -> bool {
@@ -251,39 +306,47 @@ fn is_user(sender: &Endpoint) -> bool {
 /// Describes the outcome of an operation as a clause.
 pub fn outcome(came_to: &Outcome) -> String {
     match came_to {
-        Outcome::Done => "done".to_owned(),
-        Outcome::Value(Some(value)) => format!("the value is “{value}”"),
-        Outcome::Value(None) => "there is no such key".to_owned(),
-        Outcome::Swapped(true) => "the value was as expected, and is set".to_owned(),
-        Outcome::Swapped(false) => "the value was not as expected, and stays".to_owned(),
-        Outcome::Stale => "the request is older than the client's last one; nothing changes".to_owned(),
-        Outcome::Expired(_) => "its session has expired; nothing changes".to_owned(),
-        Outcome::Malformed => "not a command; nothing changes".to_owned(),
-        Outcome::TooLong => "the value would be too long; nothing changes".to_owned(),
+        Outcome::Done => tr!("outcome" => "done"),
+        Outcome::Value(Some(value)) => tr!("the value is “{value}”"),
+        Outcome::Value(None) => tr!("there is no such key"),
+        Outcome::Swapped(true) => tr!("the value was as expected, and is set"),
+        Outcome::Swapped(false) => tr!("the value was not as expected, and stays"),
+        Outcome::Stale => tr!("the request is older than the client's last one; nothing changes"),
+        Outcome::Expired(_) => tr!("its session has expired; nothing changes"),
+        Outcome::Malformed => tr!("not a command; nothing changes"),
+        Outcome::TooLong => tr!("the value would be too long; nothing changes"),
     }
 }
 
+/// Returns how many messages a command is about.
+fn number(filter: &MessageFilter) -> u32 {
+    if filter.id.is_some() { 1 } else { filter.count }
+}
+
+/// Names these messages, as the subject of a sentence.
 fn messages(filter: &MessageFilter) -> String {
-    if let Some(id) = filter.id {
-        return format!("message {id} is");
-    }
-    let kind = filter.kind.map_or_else(String::new, |kind| format!("{} ", kind.as_str()));
-    let from = filter.from.map_or_else(String::new, |from| format!(" from {}", target(from)));
-    let to = filter.to.map_or_else(String::new, |to| format!(" to {}", target(to)));
-    match filter.count {
-        1 => format!("the next {kind}message{from}{to} is"),
-        count => format!("the next {count} {kind}messages{from}{to} are"),
+    let count = filter.count;
+    let messages = match (filter.id, filter.kind.map(|kind| kind.as_str())) {
+        (Some(id), _) => return tr!("message {id}"),
+        (None, Some(kind)) => trn!("the next {kind} message", "the next {count} {kind} messages", count),
+        (None, None) => trn!("the next message", "the next {count} messages", count),
+    };
+    match (filter.from.map(target), filter.to.map(target)) {
+        (Some(from), Some(to)) => tr!("{messages} from {from} to {to}"),
+        (Some(from), None) => tr!("{messages} from {from}"),
+        (None, Some(to)) => tr!("{messages} to {to}"),
+        (None, None) => messages,
     }
 }
 
 /// Says why a message is lost, as a remark that stands alone.
 pub(crate) fn drop_reason(why: DropReason) -> &'static str {
     match why {
-        DropReason::Lost => "lost by chance",
-        DropReason::Cut => "the link is cut",
-        DropReason::Down => "the receiver is down",
-        DropReason::ByHand => "dropped on purpose",
-        DropReason::Full => "the link is full",
+        DropReason::Lost => t!("lost by chance"),
+        DropReason::Cut => t!("the link is cut"),
+        DropReason::Down => t!("the receiver is down"),
+        DropReason::ByHand => t!("dropped on purpose"),
+        DropReason::Full => t!("the link is full"),
     }
 }
 

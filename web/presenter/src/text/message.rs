@@ -5,19 +5,22 @@ use mini_raft_core::sim::NetworkPayload;
 use mini_raft_core::sim::event::ClientAnswer;
 
 use super::{entries, is_you, log_end, op, outcome, vote};
+use crate::{tr, trn};
 
 /// Returns the short name of a message: `AppendEntries with 2 entries`, `heartbeat`, `vote granted`.
 pub fn message_name(payload: &NetworkPayload) -> String {
     match payload {
         NetworkPayload::Peer(message) => peer_name(message),
         NetworkPayload::Request { client, op: asked, .. } if is_you(client) => {
-            format!("your request: {}", op(asked))
+            tr!("your request: {operation}", operation = op(asked))
         }
-        NetworkPayload::Request { client, op: asked, .. } => format!("request of {client}: {}", op(asked)),
+        NetworkPayload::Request { client, op: asked, .. } => {
+            tr!("request of {client}: {operation}", operation = op(asked))
+        }
         NetworkPayload::Reply { client, answer, .. } => match answer {
-            ClientAnswer::Done { .. } => format!("answer to {client}"),
-            ClientAnswer::NotLeader { .. } => format!("“not the leader” to {client}"),
-            ClientAnswer::Unknown => format!("“cannot tell” to {client}"),
+            ClientAnswer::Done { .. } => tr!("answer to {client}"),
+            ClientAnswer::NotLeader { .. } => tr!("“not the leader” to {client}"),
+            ClientAnswer::Unknown => tr!("“cannot tell” to {client}"),
         },
     }
 }
@@ -27,20 +30,22 @@ pub fn message(payload: &NetworkPayload) -> String {
     match payload {
         NetworkPayload::Peer(message) => peer(message),
         NetworkPayload::Request { client, op: asked, .. } if is_you(client) => {
-            format!("You ask to {}.", op(asked))
+            tr!("You ask to {operation}.", operation = op(asked))
         }
-        NetworkPayload::Request { client, op: asked, .. } => format!("{client} asks to {}.", op(asked)),
+        NetworkPayload::Request { client, op: asked, .. } => {
+            tr!("{client} asks to {operation}.", operation = op(asked))
+        }
         NetworkPayload::Reply { client, answer, .. } => match answer {
             ClientAnswer::Done { outcome: came_to, index } => {
-                format!("Tells {client} that it is done at index {index}: {}.", outcome(came_to))
+                tr!("Tells {client} that it is done at index {index}: {outcome}.", outcome = outcome(came_to))
             }
             ClientAnswer::NotLeader { leader: Some(leader) } => {
-                format!("Tells {client} to ask {leader}, the leader.")
+                tr!("Tells {client} to ask {leader}, the leader.")
             }
             ClientAnswer::NotLeader { leader: None } => {
-                format!("Tells {client} that no leader is known.")
+                tr!("Tells {client} that no leader is known.")
             }
-            ClientAnswer::Unknown => format!(
+            ClientAnswer::Unknown => tr!(
                 "Tells {client} that leadership was lost before the entry was committed: it may or may not be applied."
             ),
         },
@@ -54,69 +59,69 @@ fn peer_name(message: &Message) -> String {
         Body::PreVote(_) => "PreVote".to_owned(),
         Body::PreVoteReply(reply) => vote::reply_name(reply.vote_granted, true).to_owned(),
         Body::AppendEntries(append) => match append.entries.len() {
-            0 => "heartbeat".to_owned(),
-            1 => "AppendEntries with 1 entry".to_owned(),
-            count => format!("AppendEntries with {count} entries"),
+            0 => tr!("heartbeat"),
+            count => trn!("AppendEntries with 1 entry", "AppendEntries with {count} entries", count),
         },
         Body::AppendEntriesReply(reply) => match reply.outcome {
-            AppendOutcome::Success { .. } => "AppendEntries accepted".to_owned(),
-            AppendOutcome::Failure { .. } => "AppendEntries refused".to_owned(),
+            AppendOutcome::Success { .. } => tr!("AppendEntries accepted"),
+            AppendOutcome::Failure { .. } => tr!("AppendEntries refused"),
         },
         Body::InstallSnapshot(_) => "InstallSnapshot".to_owned(),
-        Body::InstallSnapshotReply(_) => "InstallSnapshot answered".to_owned(),
+        Body::InstallSnapshotReply(_) => tr!("InstallSnapshot answered"),
         Body::TimeoutNow => "TimeoutNow".to_owned(),
         Body::ReadIndex(_) => "ReadIndex".to_owned(),
-        Body::ReadIndexReply(_) => "index to read at".to_owned(),
+        Body::ReadIndexReply(_) => tr!("index to read at"),
     }
 }
 
 fn peer(message: &Message) -> String {
     let from = message.from;
     match &message.body {
-        Body::RequestVote(request) => format!(
-            "{from} asks for a vote in term {}; its log ends with {}.",
-            request.campaign_term,
-            log_end(request.last_log),
+        Body::RequestVote(request) => tr!(
+            "{from} asks for a vote in term {term}; its log ends with {entry}.",
+            term = request.campaign_term,
+            entry = log_end(request.last_log)
         ),
-        Body::PreVote(request) => format!(
-            "{from} asks whether it would get a vote in term {}; its log ends with {}.",
-            request.campaign_term,
-            log_end(request.last_log),
+        Body::PreVote(request) => tr!(
+            "{from} asks whether it would get a vote in term {term}; its log ends with {entry}.",
+            term = request.campaign_term,
+            entry = log_end(request.last_log)
         ),
         Body::RequestVoteReply(reply) => vote::reply(from, reply.campaign_term, reply.vote_granted, false),
         Body::PreVoteReply(reply) => vote::reply(from, reply.campaign_term, reply.vote_granted, true),
         Body::AppendEntries(append) => match (append.entries.first(), append.entries.last()) {
-            (Some(first), Some(last)) => format!(
-                "{from} sends {}, to follow {}.",
-                entries(first.index, last.index),
-                log_end(append.prev_log),
+            (Some(first), Some(last)) => tr!(
+                "{from} sends {entries}, to follow {entry}.",
+                entries = entries(first.index, last.index),
+                entry = log_end(append.prev_log)
             ),
-            _ => format!(
-                "{from} says that it leads term {} and has committed {}.",
-                message.term, append.leader_commit
+            _ => tr!(
+                "{from} says that it leads term {term} and has committed {index}.",
+                term = message.term,
+                index = append.leader_commit
             ),
         },
         Body::AppendEntriesReply(reply) => match reply.outcome {
             AppendOutcome::Success { match_index } => {
-                format!("{from} holds the leader's log on disk up to {match_index}.")
+                tr!("{from} holds the leader's log on disk up to {match_index}.")
             }
-            AppendOutcome::Failure { prev_log_index, conflict_index, .. } => format!(
+            AppendOutcome::Failure { prev_log_index, conflict_index, .. } => tr!(
                 "The log of {from} does not match at {prev_log_index}: the leader should try from {conflict_index}."
             ),
         },
-        Body::InstallSnapshot(install) => format!(
-            "{from} sends its state up to {}, in place of entries that it no longer has.",
-            log_end(install.last_included),
+        Body::InstallSnapshot(install) => tr!(
+            "{from} sends its state up to {entry}, in place of entries that it no longer has.",
+            entry = log_end(install.last_included)
         ),
         Body::InstallSnapshotReply(reply) => {
-            format!("{from} holds the leader's log on disk up to {}.", reply.match_index)
+            tr!("{from} holds the leader's log on disk up to {index}.", index = reply.match_index)
         }
-        Body::ReadIndex(_) => format!("{from} asks its leader for an index to read at."),
+        Body::ReadIndex(_) => tr!("{from} asks its leader for an index to read at."),
         Body::ReadIndexReply(reply) => match reply.read_index {
-            Some(index) => format!("{from} still leads: read at {index} or later."),
-            None => format!("{from} does not lead: ask another."),
+            Some(index) => tr!("{from} still leads: read at {index} or later."),
+            None => tr!("{from} does not lead: ask another."),
         },
-        Body::TimeoutNow => format!("{from} hands leadership over: start an election at once."),
+        Body::TimeoutNow => tr!("{from} hands leadership over: start an election at once."),
     }
 }
 

@@ -18,6 +18,7 @@ pub mod live;
 pub mod message_log;
 pub mod moments;
 pub mod record;
+pub mod refusal;
 pub mod request;
 pub mod rules;
 pub mod server;
@@ -39,12 +40,13 @@ pub use event::{command, event, outcome};
 pub use literals::literals;
 pub use message::{message, message_name};
 
+use mini_raft_core::check::Property;
 use mini_raft_core::kv::{ClientId, KvCommand, Op};
 use mini_raft_core::raft::{EntryId, Index, NodeId, Payload, RoleName};
 use mini_raft_core::sim::command::Target;
 use mini_raft_core::time::Micros;
 
-use crate::i18n::Phrase;
+use crate::i18n::{Phrase, is_translated};
 use crate::model::text_width::is_wide;
 use crate::{phrase, t, tr, trn};
 
@@ -130,20 +132,14 @@ pub fn plural(number: u64, one: &str, many: &str) -> String {
     format!("{} {}", count(number), if number == 1 { one } else { many })
 }
 
-/// Returns the name of a scenario for the beginning of a sentence.
+/// Returns the name of a scenario for the beginning of a description. That is stored, and so English.
 pub fn scenario(name: &str) -> String {
     if name.is_empty() { "The scenario".to_owned() } else { format!("“{name}”") }
 }
 
 /// Returns the name of a scenario for a list.
 pub fn scenario_name(name: &str) -> String {
-    if name.is_empty() { "A scenario without a name".to_owned() } else { name.to_owned() }
-}
-
-/// Returns a number as a word, if it is below ten.
-pub fn number_word(number: usize) -> String {
-    let words = ["no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"];
-    words.get(number).map_or_else(|| number.to_string(), |word| (*word).to_owned())
+    if name.is_empty() { tr!("A scenario without a name") } else { name.to_owned() }
 }
 
 /// Lists nodes in a sentence: `node-0`, `node-0 and node-2`, `node-0, node-1 and node-2`, or `nobody`.
@@ -193,14 +189,32 @@ pub fn log_end(id: EntryId) -> String {
 
 /// Returns the readable name of a property: `Election safety` for `election-safety`.
 pub fn property(name: &str) -> String {
-    capital(name.replace('-', " "))
+    let Some(property) = Property::ALL.iter().find(|property| property.name() == name) else {
+        return capital(name.replace('-', " "));
+    };
+    match property {
+        Property::ElectionSafety => tr!("Election safety"),
+        Property::LeaderAppendOnly => tr!("Leader append only"),
+        Property::LogMatching => tr!("Log matching"),
+        Property::LeaderCompleteness => tr!("Leader completeness"),
+        Property::StateMachineSafety => tr!("State machine safety"),
+        Property::VoteOnce => tr!("Vote once"),
+        Property::TermMonotonic => tr!("Term monotonic"),
+        Property::CommitMonotonic => tr!("Commit monotonic"),
+        Property::Durability => tr!("Durability"),
+        Property::Linearizability => tr!("Linearizability"),
+        Property::ExactlyOnce => tr!("Exactly once"),
+    }
 }
 
 /// Capitalizes the first letter of a sentence. The name of a server keeps its spelling, so that it stays one of the
-/// [`literals()`].
+/// [`literals()`]. A translation may begin with any literal, and in Chinese, only names have Latin letters.
 pub fn capital(sentence: String) -> String {
+    let begins_with_name =
+        || sentence.contains(is_wide) || literals(&sentence).first().is_some_and(|first| first.start == 0);
+    let stays = sentence.starts_with("node-") || (is_translated() && begins_with_name());
     let mut letters = sentence.chars();
-    match letters.next().filter(|_| !sentence.starts_with("node-")) {
+    match letters.next().filter(|_| !stays) {
         Some(first) => first.to_uppercase().chain(letters).collect(),
         None => sentence,
     }
@@ -266,11 +280,13 @@ pub fn op(op: &Op) -> String {
 /// Describes the content of a log entry in a few characters: `no-op`, `city=Oslo`.
 pub fn payload_label(payload: &Payload) -> String {
     match payload {
-        Payload::Noop => "no-op".to_owned(),
-        Payload::Configuration(_) => "config".to_owned(),
-        Payload::Command(bytes) if are_addresses(bytes) => "addresses".to_owned(),
-        Payload::Command(bytes) => KvCommand::decode(bytes)
-            .map_or_else(|_| plural(bytes.len() as u64, "byte", "bytes"), |command| op_label(&command.op)),
+        Payload::Noop => tr!("no-op"),
+        // Translators: In a small cell of the log, like "no-op" and "addresses": an entry with the list of members.
+        Payload::Configuration(_) => tr!("content of an entry" => "config"),
+        Payload::Command(bytes) if are_addresses(bytes) => tr!("content of an entry" => "addresses"),
+        Payload::Command(bytes) => {
+            KvCommand::decode(bytes).map_or_else(|_| byte_count(bytes), |command| op_label(&command.op))
+        }
     }
 }
 
@@ -278,13 +294,18 @@ pub fn payload_label(payload: &Payload) -> String {
 pub fn payload(payload: &Payload) -> String {
     match payload {
         Payload::Configuration(configuration) => {
-            format!("configuration: {} vote", names(configuration.voters()))
+            tr!("configuration: {voters} vote", voters = names(configuration.voters()))
         }
-        Payload::Noop => "no-op".to_owned(),
-        Payload::Command(bytes) if are_addresses(bytes) => "the addresses of the nodes".to_owned(),
-        Payload::Command(bytes) => KvCommand::decode(bytes)
-            .map_or_else(|_| plural(bytes.len() as u64, "byte", "bytes"), |command| op(&command.op)),
+        Payload::Noop => tr!("no-op"),
+        Payload::Command(bytes) if are_addresses(bytes) => tr!("the addresses of the nodes"),
+        Payload::Command(bytes) => {
+            KvCommand::decode(bytes).map_or_else(|_| byte_count(bytes), |command| op(&command.op))
+        }
     }
+}
+
+fn byte_count(bytes: &[u8]) -> String {
+    trn!("1 byte", "{count} bytes", bytes.len(), count = count(bytes.len() as u64))
 }
 
 /// Whether a command has the addresses of a real cluster's nodes. A node reports that command without its content.
@@ -329,6 +350,13 @@ mod tests {
         assert_eq!(property("leader-completeness"), "Leader completeness");
         assert_eq!(capital("él".to_owned()), "Él");
         assert_eq!(capital("node-1 leads".to_owned()), "node-1 leads");
+    }
+
+    #[test]
+    fn each_property_is_named_as_in_its_files() {
+        for name in Property::ALL.iter().map(|property| property.name()) {
+            assert_eq!(property(name), capital(name.replace('-', " ")));
+        }
     }
 
     #[test]

@@ -1,17 +1,22 @@
 //! A sentence about an event, whose details can be left out.
 
+use crate::tr;
+
+/// Neither part has a full stop, because the language chooses the punctuation.
 pub(super) struct Sentence {
-    /// What happened, without a full stop.
+    /// What happened.
     pub(super) brief: String,
-    /// The values behind it. They follow a colon, and bring their own full stop.
+    /// The values behind it.
     details: Option<String>,
 }
 
 impl Sentence {
     pub(super) fn whole(self) -> String {
+        let event = self.brief;
         match self.details {
-            Some(details) => format!("{}: {details}", self.brief),
-            None => self.brief + ".",
+            // Translators: For example, "node-1 starts no election" and "it has no vote". Both lack a full stop.
+            Some(details) => tr!("{event}: {details}."),
+            None => tr!("{event}."),
         }
     }
 }

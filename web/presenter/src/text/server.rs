@@ -6,33 +6,34 @@ use crate::account::data::Repeat;
 use crate::account::news::News;
 use crate::i18n::Phrase;
 use crate::model::Names;
-use crate::phrase;
+use crate::{phrase, t, tr};
 
+// Translators: The tags in this file stand at a server, and have little room.
 pub const OLD_LEADER: Phrase = phrase!("old leader");
 pub const LOST_DISK: Phrase = phrase!("lost its disk");
-pub const LEAVING: Phrase = phrase!("leaving");
-pub const BEHIND: Phrase = phrase!("behind");
+pub const LEAVING: Phrase = phrase!("server" => "leaving");
+pub const BEHIND: Phrase = phrase!("server" => "behind");
 pub const GOT_SNAPSHOT: Phrase = phrase!("got a snapshot");
 pub const SKIPPED_SNAPSHOT: Phrase = phrase!("late snapshot skipped");
 
 /// Tells the server that counts answers why one does not count.
 pub fn lost_disk(voter: &str) -> String {
-    format!("{voter} lost its disk")
+    tr!("{voter} lost its disk")
 }
 
 pub fn repeat(repeat: Repeat) -> &'static str {
     match repeat {
-        Repeat::Skipped => "repeat skipped",
-        Repeat::AppliedTwice => "applied twice",
+        Repeat::Skipped => t!("repeat skipped"),
+        Repeat::AppliedTwice => t!("applied twice"),
     }
 }
 
 /// Says why a leader has stepped down. `None` for other news.
 pub fn step_down(news: &News, names: &Names) -> Option<String> {
     match news {
-        News::Deposed { by, term, .. } => Some(format!("{} has term {term}", names.node(by.0))),
-        News::Resigned { .. } => Some("it hears no majority".to_owned()),
-        News::Retired { .. } => Some("its removal is committed".to_owned()),
+        News::Deposed { by, term, .. } => Some(tr!("{server} has term {term}", server = names.node(by.0))),
+        News::Resigned { .. } => Some(tr!("it hears no majority")),
+        News::Retired { .. } => Some(tr!("its removal is committed")),
         _ => None,
     }
 }
@@ -40,17 +41,17 @@ pub fn step_down(news: &News, names: &Names) -> Option<String> {
 /// Says what a server did to break a property.
 pub fn offence(property: Property) -> &'static str {
     match property {
-        Property::ElectionSafety => "won the same term",
-        Property::VoteOnce => "voted twice in a term",
-        Property::StateMachineSafety => "applied something else",
-        Property::LeaderCompleteness => "lacked a committed entry",
-        Property::ExactlyOnce => "not exactly once",
-        Property::LeaderAppendOnly => "overwrote its own log",
-        Property::LogMatching => "its log did not match",
-        Property::CommitMonotonic => "left the order of commits",
-        Property::TermMonotonic => "its term went back",
-        Property::Durability => "promised, but not on disk",
-        Property::Linearizability => "gave a wrong answer",
+        Property::ElectionSafety => t!("won the same term"),
+        Property::VoteOnce => t!("voted twice in a term"),
+        Property::StateMachineSafety => t!("applied something else"),
+        Property::LeaderCompleteness => t!("lacked a committed entry"),
+        Property::ExactlyOnce => t!("not exactly once"),
+        Property::LeaderAppendOnly => t!("overwrote its own log"),
+        Property::LogMatching => t!("its log did not match"),
+        Property::CommitMonotonic => t!("left the order of commits"),
+        Property::TermMonotonic => t!("its term went back"),
+        Property::Durability => t!("promised, but not on disk"),
+        Property::Linearizability => t!("gave a wrong answer"),
     }
 }
 

@@ -2,26 +2,28 @@
 
 use mini_raft_course::what_if::ballot::Ballot;
 
-use super::{TWO_MAJORITIES, names, sentences, vote};
+use super::{TWO_MAJORITIES, clauses, names, sentences, vote};
 use crate::account::sides::Power;
 use crate::account::tally::{Answer, Count, Quorum, Voters};
 use crate::account::votes::{Elected, Vote, Votes, would_miss};
+use crate::{t, tr, trn};
 
 /// Returns the tag that tells the two counts of a change of members apart.
 pub fn voters(of: Voters) -> &'static str {
     match of {
         Voters::All => "",
-        Voters::Old => "old",
-        Voters::New => "new",
+        Voters::Old => t!("voters" => "old"),
+        Voters::New => t!("voters" => "new"),
     }
 }
 
 /// Returns the tag of a side of a partition.
 pub fn power(power: Power) -> &'static str {
     match power {
-        Power::CanDecide => "can decide",
-        Power::NoCommitYet => "no commit yet",
-        Power::CannotDecide => "cannot decide",
+        // Translators: These three are tags on a side of a split network. They have little room.
+        Power::CanDecide => t!("can decide"),
+        Power::NoCommitYet => t!("no commit yet"),
+        Power::CannotDecide => t!("cannot decide"),
     }
 }
 
@@ -29,38 +31,37 @@ pub fn power(power: Power) -> &'static str {
 pub fn spoken(count: &Count) -> String {
     let (yes, all, needed) = (count.those(Answer::Yes).len(), count.answers.len(), count.needed);
     let share = match count.of {
-        Voters::All => format!("{yes} of {all}, where {needed} would do"),
-        Voters::Old => format!("old {yes} of {all}, where {needed} would do"),
-        Voters::New => format!("new {yes} of {all}, where {needed} would do"),
+        // Translators: A screen reader says this of a count of votes or copies. {needed} of them are enough.
+        Voters::All => tr!("{yes} of {all}, where {needed} would do"),
+        Voters::Old => tr!("old {yes} of {all}, where {needed} would do"),
+        Voters::New => tr!("new {yes} of {all}, where {needed} would do"),
     };
     let named =
         |answer| Some(count.those(answer)).filter(|those| !those.is_empty()).map(|those| names(&those));
-    let refused = named(Answer::No).map(|voters| format!("refused by {voters}"));
-    let uncounted = named(Answer::Uncounted).map(|voters| format!("not counting {voters}"));
-    Vec::from_iter([Some(share), refused, uncounted].into_iter().flatten()).join(", ")
+    let refused = named(Answer::No).map(|voters| tr!("refused by {voters}"));
+    let uncounted = named(Answer::Uncounted).map(|voters| tr!("not counting {voters}"));
+    clauses([Some(share), refused, uncounted].into_iter().flatten())
 }
 
 /// Says how many are enough.
 pub fn enough(Quorum { needed, voters }: Quorum) -> String {
     match needed > voters / 2 {
-        true => format!("A majority is {needed}."),
-        false => format!("This run needs only {needed}."),
+        true => tr!("A majority is {needed}."),
+        false => tr!("This run needs only {needed}."),
     }
 }
 
 /// Says which votes a candidate has, and why it lacks the others.
 pub fn votes(votes: &Votes) -> String {
     let (count, voters) = (votes.counted().len(), names(&votes.counted()));
-    let has = match (count, votes.pre_vote) {
-        (1, false) => format!("It has 1 vote ({voters})."),
-        (_, false) => format!("It has {count} votes ({voters})."),
-        (1, true) => format!("It has 1 pre-vote ({voters})."),
-        (_, true) => format!("It has {count} pre-votes ({voters})."),
+    let has = match votes.pre_vote {
+        false => trn!("It has 1 vote ({voters}).", "It has {count} votes ({voters}).", count),
+        true => trn!("It has 1 pre-vote ({voters}).", "It has {count} pre-votes ({voters}).", count),
     };
     let mut all = vec![has, enough(votes.quorum)];
     all.extend(votes.is_joint.then(|| TWO_MAJORITIES.to_string()));
     if votes.votes.contains(&(votes.node, Vote::NotOnDisk)) {
-        all.push("Its own vote is not on its disk yet.".to_owned());
+        all.push(tr!("Its own vote is not on its disk yet."));
     }
     sentences(all.into_iter().chain(vote::missing(&votes.missing())))
 }
@@ -68,11 +69,17 @@ pub fn votes(votes: &Votes) -> String {
 /// Says with which votes a leader has won.
 pub fn elected(Elected { voters, needed, is_majority }: &Elected) -> String {
     let (count, voters) = (voters.len(), names(voters));
-    match (count, is_majority) {
-        (1, true) => format!("It won with 1 vote ({voters}), and a majority is {needed}."),
-        (_, true) => format!("It won with {count} votes ({voters}), and a majority is {needed}."),
-        (1, false) => format!("It won with 1 vote ({voters}). This run needs only {needed}."),
-        (_, false) => format!("It won with {count} votes ({voters}). This run needs only {needed}."),
+    match is_majority {
+        true => trn!(
+            "It won with 1 vote ({voters}), and a majority is {needed}.",
+            "It won with {count} votes ({voters}), and a majority is {needed}.",
+            count
+        ),
+        false => trn!(
+            "It won with 1 vote ({voters}). This run needs only {needed}.",
+            "It won with {count} votes ({voters}). This run needs only {needed}.",
+            count
+        ),
     }
 }
 
@@ -80,8 +87,8 @@ pub fn elected(Elected { voters, needed, is_majority }: &Elected) -> String {
 pub fn ballot(ballot: &Ballot) -> String {
     let (node, count, needed) = (ballot.node, ballot.granted().len(), ballot.needed);
     let gets = match count > needed {
-        true => format!("{node} would get {count} votes, more than the {needed} that it needs."),
-        false => format!("{node} would get {count} of the {needed} votes that it needs."),
+        true => tr!("{node} would get {count} votes, more than the {needed} that it needs."),
+        false => tr!("{node} would get {count} of the {needed} votes that it needs."),
     };
     sentences([gets].into_iter().chain(vote::missing(&would_miss(ballot))))
 }

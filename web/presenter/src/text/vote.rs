@@ -3,10 +3,10 @@
 use mini_raft_core::raft::{EntryId, NodeId, Term, VoteRefusal};
 
 use super::sentence::{Sentence, detailed, plain};
-use super::{log_end, names};
+use super::{log_end, names, sentences};
 use crate::account::votes::{Missing, NoVote};
 use crate::i18n::Phrase;
-use crate::phrase;
+use crate::{phrase, t, tr, trn};
 
 /// The tag of a voter that has given its vote.
 pub const GRANTED: Phrase = phrase!("vote" => "yes");
@@ -34,12 +34,13 @@ pub fn tag_at_candidate(why: NoVote) -> Option<&'static str> {
 
 fn tags(why: NoVote) -> Option<(&'static str, &'static str)> {
     match why {
-        NoVote::MoreUpToDate => Some(("no: more up-to-date", "voter more up-to-date")),
-        NoVote::AlreadyVoted => Some(("no: already voted", "voter already voted")),
-        NoVote::LaterTerm => Some(("no: in a later term", "voter in a later term")),
-        NoVote::HasLeader => Some(("no: has a leader", "voter has a leader")),
-        NoVote::KeepsLease => Some(("no: keeps a lease", "voter keeps a lease")),
-        NoVote::LostDisk => Some(("no: lost its disk", "voter lost its disk")),
+        // Translators: Tags with little room. The first of each pair stands at the voter, the second at the candidate.
+        NoVote::MoreUpToDate => Some((t!("no: more up-to-date"), t!("voter more up-to-date"))),
+        NoVote::AlreadyVoted => Some((t!("no: already voted"), t!("voter already voted"))),
+        NoVote::LaterTerm => Some((t!("no: in a later term"), t!("voter in a later term"))),
+        NoVote::HasLeader => Some((t!("no: has a leader"), t!("voter has a leader"))),
+        NoVote::KeepsLease => Some((t!("no: keeps a lease"), t!("voter keeps a lease"))),
+        NoVote::LostDisk => Some((t!("no: lost its disk"), t!("voter lost its disk"))),
         NoVote::Refused | NoVote::Awaited | NoVote::Down | NoVote::Paused | NoVote::CutOff => None,
     }
 }
@@ -47,28 +48,41 @@ fn tags(why: NoVote) -> Option<(&'static str, &'static str)> {
 /// Says why a candidate lacks votes, in one sentence for each reason.
 pub fn missing(missing: &Missing) -> Vec<String> {
     let sentence = |(why, voters): (&NoVote, &Vec<NodeId>)| {
-        let (is_one, voters) = (voters.len() == 1, names(voters));
+        let (count, servers) = (voters.len(), names(voters));
         match why {
-            NoVote::MoreUpToDate if is_one => format!("{voters} refuses: its log is more up-to-date."),
-            NoVote::MoreUpToDate => format!("{voters} refuse: their logs are more up-to-date."),
-            NoVote::AlreadyVoted if is_one => format!("{voters} refuses: it has already voted."),
-            NoVote::AlreadyVoted => format!("{voters} refuse: they have already voted."),
-            NoVote::LaterTerm if is_one => format!("{voters} refuses: it is in a later term."),
-            NoVote::LaterTerm => format!("{voters} refuse: they are in a later term."),
-            NoVote::HasLeader if is_one => format!("{voters} refuses: it has a leader."),
-            NoVote::HasLeader => format!("{voters} refuse: they have a leader."),
-            NoVote::KeepsLease if is_one => format!("{voters} refuses: it keeps a leader's lease."),
-            NoVote::KeepsLease => format!("{voters} refuse: they keep a leader's lease."),
-            NoVote::LostDisk if is_one => format!("{voters} refuses: it lost its disk."),
-            NoVote::LostDisk => format!("{voters} refuse: they lost their disks."),
-            NoVote::Refused => format!("Refused by {voters}."),
-            NoVote::Awaited => format!("No answer yet from {voters}."),
-            NoVote::Down if is_one => format!("{voters} is down."),
-            NoVote::Down => format!("{voters} are down."),
-            NoVote::Paused if is_one => format!("{voters} is paused."),
-            NoVote::Paused => format!("{voters} are paused."),
-            NoVote::CutOff if is_one => format!("{voters} is cut off from it."),
-            NoVote::CutOff => format!("{voters} are cut off from it."),
+            NoVote::MoreUpToDate => trn!(
+                "{servers} refuses: its log is more up-to-date.",
+                "{servers} refuse: their logs are more up-to-date.",
+                count
+            ),
+            NoVote::AlreadyVoted => trn!(
+                "{servers} refuses: it has already voted.",
+                "{servers} refuse: they have already voted.",
+                count
+            ),
+            NoVote::LaterTerm => trn!(
+                "{servers} refuses: it is in a later term.",
+                "{servers} refuse: they are in a later term.",
+                count
+            ),
+            NoVote::HasLeader => {
+                trn!("{servers} refuses: it has a leader.", "{servers} refuse: they have a leader.", count)
+            }
+            NoVote::KeepsLease => trn!(
+                "{servers} refuses: it keeps a leader's lease.",
+                "{servers} refuse: they keep a leader's lease.",
+                count
+            ),
+            NoVote::LostDisk => trn!(
+                "{servers} refuses: it lost its disk.",
+                "{servers} refuse: they lost their disks.",
+                count
+            ),
+            NoVote::Refused => tr!("Refused by {servers}."),
+            NoVote::Awaited => tr!("No answer yet from {servers}."),
+            NoVote::Down => trn!("{servers} is down.", "{servers} are down.", count),
+            NoVote::Paused => trn!("{servers} is paused.", "{servers} are paused.", count),
+            NoVote::CutOff => trn!("{servers} is cut off from it.", "{servers} are cut off from it.", count),
         }
     };
     missing.iter().map(sentence).collect()
@@ -77,10 +91,10 @@ pub fn missing(missing: &Missing) -> Vec<String> {
 /// Like [`missing`], for a card that has room for counts but not for names. It gives only the reasons that last.
 pub fn missing_briefly(missing: &Missing) -> Vec<String> {
     let sentence = |(why, voters): (&NoVote, &Vec<NodeId>)| match (why, voters.len()) {
-        (NoVote::MoreUpToDate, 1) => Some("1 voter is more up-to-date.".to_owned()),
-        (NoVote::MoreUpToDate, count) => Some(format!("{count} voters are more up-to-date.")),
-        (NoVote::CutOff, 1) => Some("1 server is cut off.".to_owned()),
-        (NoVote::CutOff, count) => Some(format!("{count} servers are cut off.")),
+        (NoVote::MoreUpToDate, count) => {
+            Some(trn!("1 voter is more up-to-date.", "{count} voters are more up-to-date.", count))
+        }
+        (NoVote::CutOff, count) => Some(trn!("1 server is cut off.", "{count} servers are cut off.", count)),
         _ => None,
     };
     missing.iter().filter_map(sentence).collect()
@@ -88,12 +102,12 @@ pub fn missing_briefly(missing: &Missing) -> Vec<String> {
 
 /// Says that one voter has refused, and why.
 pub fn refused(voter: NodeId, why: &VoteRefusal) -> String {
-    format!("{voter} refused: {}.", reason(why))
+    tr!("{voter} refused: {reason}.", reason = reason(why))
 }
 
 /// Says that one voter would refuse, and why.
 pub fn would_refuse(voter: NodeId, why: &VoteRefusal) -> String {
-    format!("{voter} would refuse: {}.", reason(why))
+    tr!("{voter} would refuse: {reason}.", reason = reason(why))
 }
 
 /// Describes the event in which a voter refuses.
@@ -105,42 +119,42 @@ pub(super) fn event(
     why: &VoteRefusal,
 ) -> Sentence {
     let brief = match pre_vote {
-        true => format!("{voter} would not vote for {candidate} in term {term}"),
-        false => format!("{voter} does not vote for {candidate} in term {term}"),
+        true => tr!("{voter} would not vote for {candidate} in term {term}"),
+        false => tr!("{voter} does not vote for {candidate} in term {term}"),
     };
-    detailed(brief, reason(why) + ".")
+    detailed(brief, reason(why))
 }
 
 /// Describes the event in which a candidate gets a refusal.
 pub(super) fn denied(candidate: NodeId, voter: NodeId, pre_vote: bool) -> Sentence {
     plain(match pre_vote {
-        true => format!("{candidate} does not get the pre-vote of {voter}"),
-        false => format!("{candidate} does not get the vote of {voter}"),
+        true => tr!("{candidate} does not get the pre-vote of {voter}"),
+        false => tr!("{candidate} does not get the vote of {voter}"),
     })
 }
 
 /// Describes the message with a voter's answer.
 pub(super) fn reply(voter: NodeId, term: Term, is_granted: bool, pre_vote: bool) -> String {
     match (is_granted, pre_vote) {
-        (true, false) => format!("{voter} gives its vote of term {term}."),
-        (false, false) => format!("{voter} does not give its vote of term {term}."),
-        (true, true) => format!("{voter} would give its vote of term {term}."),
-        (false, true) => format!("{voter} would not give its vote of term {term}."),
+        (true, false) => tr!("{voter} gives its vote of term {term}."),
+        (false, false) => tr!("{voter} does not give its vote of term {term}."),
+        (true, true) => tr!("{voter} would give its vote of term {term}."),
+        (false, true) => tr!("{voter} would not give its vote of term {term}."),
     }
 }
 
 /// Returns the name of that message.
 pub(super) fn reply_name(is_granted: bool, pre_vote: bool) -> &'static str {
     match (is_granted, pre_vote) {
-        (true, false) => "vote granted",
-        (false, false) => "vote refused",
-        (true, true) => "pre-vote granted",
-        (false, true) => "pre-vote refused",
+        (true, false) => t!("vote granted"),
+        (false, false) => t!("vote refused"),
+        (true, true) => t!("pre-vote granted"),
+        (false, true) => t!("pre-vote refused"),
     }
 }
 
 pub(super) fn too_many_refuse(candidate: NodeId) -> String {
-    format!("Too many servers refuse to vote for {candidate}.")
+    tr!("Too many servers refuse to vote for {candidate}.")
 }
 
 /// Says why nobody can have won a past election. `examples` lists voters with their logs.
@@ -153,54 +167,59 @@ fn reason(why: &VoteRefusal) -> String {
     match why {
         VoteRefusal::LogNotUpToDate { ours, theirs } => {
             let (ours, theirs) = (log_end(*ours), log_end(*theirs));
-            format!("its log is more up-to-date (it ends with {ours}, the candidate's with {theirs})")
+            tr!("its log is more up-to-date (it ends with {ours}, the candidate's with {theirs})")
         }
         VoteRefusal::AlreadyVoted { voted_for } => {
-            format!("it has already voted for {voted_for} in this term")
+            tr!("it has already voted for {voted_for} in this term")
         }
-        VoteRefusal::StaleTerm { current_term } => format!("it is in a later term, {current_term}"),
+        VoteRefusal::StaleTerm { current_term } => tr!("it is in a later term, {current_term}"),
         VoteRefusal::LeaderAlive { leader } => {
-            format!("it has a leader, {leader}, and heard from it just now")
+            tr!("it has a leader, {leader}, and heard from it just now")
         }
         VoteRefusal::LeaseKept { .. } => {
-            "it keeps the lease of a leader, which may rely on it to ignore candidates for now".to_owned()
+            tr!("it keeps the lease of a leader, which may rely on it to ignore candidates for now")
         }
-        VoteRefusal::LostDisk => "it lost its disk and may have voted for somebody else".to_owned(),
+        VoteRefusal::LostDisk => tr!("it lost its disk and may have voted for somebody else"),
     }
 }
 
 /// Says what a voter has answered after it compared two logs. The winner's log may have grown since.
 pub fn comparison(voter: NodeId, candidate: NodeId, is_granted: bool, pre_vote: bool) -> String {
     match (is_granted, pre_vote) {
-        (false, _) => format!("{voter} refused {candidate}: its own log was more up-to-date."),
-        (true, false) => format!("{voter} voted for {candidate}, whose log was at least as up-to-date."),
-        (true, true) => format!("{voter} would vote for {candidate}, whose log was at least as up-to-date."),
+        (false, _) => tr!("{voter} refused {candidate}: its own log was more up-to-date."),
+        (true, false) => tr!("{voter} voted for {candidate}, whose log was at least as up-to-date."),
+        (true, true) => tr!("{voter} would vote for {candidate}, whose log was at least as up-to-date."),
     }
 }
 
 /// Gives the values of that comparison.
 pub fn log_ends(ours: EntryId, theirs: EntryId) -> String {
-    format!("Its own log ended with {}, the candidate's with {}.", log_end(ours), log_end(theirs))
+    tr!(
+        "Its own log ended with {ours}, the candidate's with {theirs}.",
+        ours = log_end(ours),
+        theirs = log_end(theirs)
+    )
 }
 
 /// Tells a student who is the voter the rule about logs, with the ends of the two logs.
 pub(super) fn rule_for_you(candidate: NodeId, ours: EntryId, theirs: EntryId) -> String {
-    let rule = "Vote only for a log that is at least as up-to-date as yours.";
-    match (ours, theirs) {
-        (EntryId::ZERO, _) => format!("{rule} Yours is empty, so every log is."),
-        (_, EntryId::ZERO) => format!("{rule} That of {candidate} is empty, and yours is not."),
-        _ if ours.term == theirs.term => match (ours.term, theirs.index.0, ours.index) {
-            (term, 1, own) => format!(
-                "{rule} Both end in term {term}, so the length decides: {candidate} has 1 entry, and you have {own}."
-            ),
-            (term, length, own) => format!(
-                "{rule} Both end in term {term}, so the length decides: {candidate} has {length} entries, and you have \
-                 {own}."
-            ),
-        },
-        _ => format!(
-            "{rule} The last terms decide, not the lengths: that of {candidate} is {}, and yours is {}.",
-            theirs.term, ours.term
+    let comparison = match (ours, theirs) {
+        // Translators: These follow "Vote only for a log that is at least as up-to-date as yours."
+        (EntryId::ZERO, _) => tr!("Yours is empty, so every log is."),
+        (_, EntryId::ZERO) => tr!("That of {candidate} is empty, and yours is not."),
+        _ if ours.term == theirs.term => {
+            let (term, length, own) = (ours.term, theirs.index.0, ours.index);
+            trn!(
+                "Both end in term {term}, so the length decides: {candidate} has 1 entry, and you have {own}.",
+                "Both end in term {term}, so the length decides: {candidate} has {length} entries, and you have {own}.",
+                length
+            )
+        }
+        _ => tr!(
+            "The last terms decide, not the lengths: that of {candidate} is {other_term}, and yours is {own_term}.",
+            other_term = theirs.term,
+            own_term = ours.term
         ),
-    }
+    };
+    sentences([tr!("Vote only for a log that is at least as up-to-date as yours."), comparison])
 }

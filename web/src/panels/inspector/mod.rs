@@ -10,6 +10,7 @@ use mini_raft_presenter::msg::{ClusterMsg, Selection, SelectionMsg};
 use mini_raft_presenter::panels::inspector::view;
 use mini_raft_presenter::panels::inspector::view::{InspectorView, LinkSettings, Why, inspector_view};
 use mini_raft_presenter::session::PageSession;
+use mini_raft_presenter::{i18n, t};
 
 use self::fields::{Fields, Peers};
 use crate::state::{Refresh, use_dispatcher, use_inspect, use_run, use_shared};
@@ -170,7 +171,7 @@ fn Link(view: Signal<InspectorView>, from: u32, to: u32) -> impl IntoView {
     let values = Signal::derive(move || sliders().unwrap_or_default());
     view! {
         <section class="inspector-section sliders">
-            <CutButton from to is_cut/>
+            <CutButton from to is_cut words=i18n::in_english(cut_or_heal)/>
             <Show when=move || sliders().is_some()><LinkSliders link=Some((from, to)) values/></Show>
         </section>
     }
@@ -184,10 +185,12 @@ fn Directions(view: Signal<InspectorView>) -> impl IntoView {
             Signal::derive(move || view.read().directions.get(position).is_some_and(|link| link.cut));
         let name = named(&format!("node-{from} → node-{to}"));
         let words = sentence(&name);
+        // Translators: The state of a link, after its name: "node-1 → node-2".
+        let (cut, not_cut) = (t!("link" => "is cut"), t!("link" => "is not cut"));
         view! {
             <div role="group" aria-label=name>
-                <p><b>{words}</b>" "<span>{move || if is_cut.get() { "is cut" } else { "is not cut" }}</span></p>
-                <CutButton from to is_cut/>
+                <p><b>{words}</b>" "<span>{move || if is_cut.get() { cut } else { not_cut }}</span></p>
+                <CutButton from to is_cut words=cut_or_heal()/>
             </div>
         }
     };
@@ -196,10 +199,14 @@ fn Directions(view: Signal<InspectorView>) -> impl IntoView {
     view! { <div class="directions" use:scroll_into_view>{directions}</div> }
 }
 
+fn cut_or_heal() -> (&'static str, &'static str) {
+    (t!("Cut this direction"), t!("Heal this direction"))
+}
+
 /// A button that cuts or heals one direction of a link.
 #[component]
-fn CutButton(from: u32, to: u32, is_cut: Signal<bool>) -> impl IntoView {
-    let dispatcher = use_dispatcher();
+fn CutButton(from: u32, to: u32, is_cut: Signal<bool>, words: (&'static str, &'static str)) -> impl IntoView {
+    let (dispatcher, (cut, heal)) = (use_dispatcher(), words);
     let toggle = move |_| {
         dispatcher.send(if is_cut.get_untracked() {
             ClusterMsg::Heal { from, to }
@@ -207,11 +214,7 @@ fn CutButton(from: u32, to: u32, is_cut: Signal<bool>) -> impl IntoView {
             ClusterMsg::Cut { from, to }
         })
     };
-    view! {
-        <button on:click=toggle>
-            {move || if is_cut.get() { "Heal this direction" } else { "Cut this direction" }}
-        </button>
-    }
+    view! { <button on:click=toggle>{move || if is_cut.get() { heal } else { cut }}</button> }
 }
 
 /// The events that are related to the selected item, such as its causes and effects.

@@ -10,6 +10,7 @@ use mini_raft_course::what_if::repair::{Back, win_once_back};
 use mini_raft_course::what_if::safety::safe_up_to;
 
 use crate::account::crash::crash_loss;
+use crate::text::clauses;
 
 /// The choice of the overlays that are shown.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -107,7 +108,8 @@ impl NodeNote {
     pub fn spoken(&self) -> String {
         let chance = self.chance.filter(|chance| *chance != Chance::Leads).map(strings::chance);
         let loss = self.loss.as_ref().filter(|loss| loss.any).map(|loss| loss.words.as_str());
-        chance.into_iter().chain(loss).map(|words| format!(", {words}")).collect()
+        // The empty part stands for the name.
+        clauses([""].into_iter().chain(chance).chain(loss))
     }
 }
 

@@ -9,6 +9,7 @@ use crate::account::commit::fate;
 use crate::account::votes::would_miss;
 use crate::text::entry::risk_briefly;
 use crate::text::{TWO_MAJORITIES, sentences, vote};
+use crate::{tr, trn};
 
 /// Returns everything that a student can mark, each with its reason. This plays the lesson's run.
 pub fn reasons(lesson: &Lesson) -> Vec<(Mark, String)> {
@@ -32,18 +33,22 @@ pub fn reasons(lesson: &Lesson) -> Vec<(Mark, String)> {
         }
         (Question::CouldBeLost(node), Mark::Entry(entry)) => risk_briefly(&fate(world, *node, entry)),
         (Question::Removed(node), _) if is_right(mark) => {
-            format!("{node} removes it to match a leader's log.")
+            tr!("{node} removes it to match a leader's log.")
         }
-        (Question::Removed(node), _) => format!("{node} keeps it."),
+        (Question::Removed(node), _) => tr!("{node} keeps it."),
         (Question::Nodes(event), _) if event.fields().get("role").is_some_and(|role| role == "leader") => {
-            if is_right(mark) { "It wins the election." } else { "It is not elected." }.to_owned()
+            if is_right(mark) {
+                tr!("It wins the election.")
+            } else {
+                tr!("It is not elected.")
+            }
         }
-        (_, Mark::Node(_)) if is_right(mark) => "It does so in this run.".to_owned(),
-        (_, Mark::Node(_)) => "It does not in this run.".to_owned(),
-        (_, Mark::CommitIndex(_)) if is_right(mark) => "The commit index is only in memory.".to_owned(),
-        (_, Mark::CommitIndex(_)) => "The snapshot on its disk ends there.".to_owned(),
-        _ if is_right(mark) => "It is not on the disk yet.".to_owned(),
-        _ => "It is on the disk.".to_owned(),
+        (_, Mark::Node(_)) if is_right(mark) => tr!("It does so in this run."),
+        (_, Mark::Node(_)) => tr!("It does not in this run."),
+        (_, Mark::CommitIndex(_)) if is_right(mark) => tr!("The commit index is only in memory."),
+        (_, Mark::CommitIndex(_)) => tr!("The snapshot on its disk ends there."),
+        _ if is_right(mark) => tr!("It is not on the disk yet."),
+        _ => tr!("It is on the disk."),
     };
     question.marks(world).into_iter().map(|mark| (mark, reason(mark))).collect()
 }
@@ -54,13 +59,9 @@ fn of_ballot(ballot: &Ballot) -> String {
     }
     let count = ballot.granted().len();
     if ballot.could_win || count >= ballot.needed {
-        let votes = if count == 1 {
-            "It would get 1 vote.".to_owned()
-        } else {
-            format!("It would get {count} votes.")
-        };
-        return if ballot.could_win { votes } else { format!("{votes} {TWO_MAJORITIES}") };
+        let votes = trn!("It would get 1 vote.", "It would get {count} votes.", count);
+        return if ballot.could_win { votes } else { sentences([&votes, TWO_MAJORITIES.get()]) };
     }
-    let only = if count == 1 { "Only 1 vote.".to_owned() } else { format!("Only {count} votes.") };
+    let only = trn!("Only 1 vote.", "Only {count} votes.", count);
     sentences([only].into_iter().chain(vote::missing_briefly(&would_miss(ballot))))
 }

@@ -9,13 +9,14 @@ use super::{Chance, Overlay};
 use crate::account::crash::CrashLoss;
 use crate::account::votes::would_miss;
 use crate::text::{TWO_MAJORITIES, entries, names, sentences, vote};
+use crate::{t, tr};
 
 /// Returns the name of an overlay, for its switch.
 pub fn overlay(overlay: Overlay) -> &'static str {
     match overlay {
-        Overlay::Elections => "Who could win an election",
-        Overlay::Entries => "Which entries are safe",
-        Overlay::Crashes => "What a crash would lose",
+        Overlay::Elections => t!("Who could win an election"),
+        Overlay::Entries => t!("Which entries are safe"),
+        Overlay::Crashes => t!("What a crash would lose"),
     }
 }
 
@@ -23,77 +24,80 @@ pub fn overlay(overlay: Overlay) -> &'static str {
 pub fn about(overlay: Overlay) -> &'static str {
     match overlay {
         Overlay::Elections => {
-            "if it asked for votes now, in a new term, and the voters ignored the present leader"
+            t!("if it asked for votes now, in a new term, and the voters ignored the present leader")
         }
-        Overlay::Entries => "every later leader has them, whatever crashes; the others could still be lost",
-        Overlay::Crashes => "the state of each node that is not on its disk yet",
+        Overlay::Entries => {
+            t!("every later leader has them, whatever crashes; the others could still be lost")
+        }
+        Overlay::Crashes => t!("the state of each node that is not on its disk yet"),
     }
 }
 
 /// Returns the text of a badge: whether the node could win an election.
 pub fn chance(chance: Chance) -> &'static str {
     match chance {
-        Chance::Leads => "leads",
-        Chance::Yes => "✓ could win",
-        Chance::OnceBack(Back::All) => "could win once all are back",
-        Chance::OnceBack(Back::Itself) => "could win once it is back",
-        Chance::No => "✕ could not win",
+        Chance::Leads => t!("badge" => "leads"),
+        Chance::Yes => t!("✓ could win"),
+        Chance::OnceBack(Back::All) => t!("could win once all are back"),
+        Chance::OnceBack(Back::Itself) => t!("could win once it is back"),
+        Chance::No => t!("✕ could not win"),
     }
 }
 
 /// Returns the text of a badge: what a crash would lose.
 pub fn loss_note(node: Option<&Node<Switchable>>, loss: &CrashLoss) -> String {
-    let Some(_) = node else { return "is down".to_owned() };
+    let Some(_) = node else { return tr!("badge" => "is down") };
     let entries = loss.entries.map(|(first, last)| match first == last {
-        true => format!("entry {first}"),
-        false => format!("{first} to {last}"),
+        true => tr!("entry {first}"),
+        false => tr!("entries" => "{first} to {last}"),
     });
     match (entries, loss.vote, loss.term) {
-        (Some(entries), Some(_), _) => format!("loses {entries}, its vote"),
-        (Some(entries), None, Some(_)) => format!("loses {entries}, its term"),
-        (Some(entries), None, None) => format!("loses {entries}"),
-        (None, Some(_), _) => "loses its vote".to_owned(),
-        (None, None, Some(_)) => "loses its term".to_owned(),
-        (None, None, None) if loss.returns.is_some() => "old entries return".to_owned(),
-        (None, None, None) => "loses nothing".to_owned(),
+        // Translators: Badges with little room: what a server loses if it crashes. {entries} is "entry 4" or "4 to 6".
+        (Some(entries), Some(_), _) => tr!("loses {entries}, its vote"),
+        (Some(entries), None, Some(_)) => tr!("loses {entries}, its term"),
+        (Some(entries), None, None) => tr!("loses {entries}"),
+        (None, Some(_), _) => tr!("loses its vote"),
+        (None, None, Some(_)) => tr!("loses its term"),
+        (None, None, None) if loss.returns.is_some() => tr!("old entries return"),
+        (None, None, None) => tr!("loses nothing"),
     }
 }
 
 /// Returns the question that [`ballot`] answers.
 pub fn could_win(node: NodeId) -> String {
-    format!("Could {node} win an election now?")
+    tr!("Could {node} win an election now?")
 }
 
 /// Describes who would vote for a node, and who would refuse and why.
 pub fn ballot(ballot: &Ballot) -> String {
     match ballot.standing {
-        Eligibility::Down => return "No: it is down.".to_owned(),
-        Eligibility::Paused => return "No: it is paused.".to_owned(),
+        Eligibility::Down => return tr!("No: it is down."),
+        Eligibility::Paused => return tr!("No: it is paused."),
         Eligibility::NoVoter => {
-            return "No: it has no vote in the configuration that it uses, so it does not stand.".to_owned();
+            return tr!("No: it has no vote in the configuration that it uses, so it does not stand.");
         }
-        Eligibility::LostDisk => return "No: it lost its disk, and does not stand.".to_owned(),
+        Eligibility::LostDisk => return tr!("No: it lost its disk, and does not stand."),
         Eligibility::Stands | Eligibility::Leads => {}
     }
     let granted = ballot.granted();
     let answer = match (ballot.standing, ballot.could_win) {
-        (Eligibility::Leads, true) => "It leads, and could do so again.",
-        (Eligibility::Leads, false) => "It leads, and would not be elected again.",
-        (_, true) => "Yes, if it asked now and the voters ignored any present leader.",
-        (_, false) => "No.",
+        (Eligibility::Leads, true) => t!("It leads, and could do so again."),
+        (Eligibility::Leads, false) => t!("It leads, and would not be elected again."),
+        (_, true) => t!("Yes, if it asked now and the voters ignored any present leader."),
+        (_, false) => t!("No."),
     };
     let (count, needed, voters) = (granted.len(), ballot.needed, names(&granted));
     let votes = match count > needed {
-        true => format!("It would get {count} votes, more than the {needed} that it needs ({voters})."),
-        false => format!("It would get {count} of the {needed} votes that it needs ({voters})."),
+        true => tr!("It would get {count} votes, more than the {needed} that it needs ({voters})."),
+        false => tr!("It would get {count} of the {needed} votes that it needs ({voters})."),
     };
     let mut all = vec![answer.to_owned(), votes];
     all.extend((!ballot.could_win && count >= needed).then(|| TWO_MAJORITIES.to_string()));
     all.extend(ballot.refused().map(|(voter, why)| vote::would_refuse(voter, &why)));
     if let Some((term, refused)) = &ballot.first_try {
-        all.push(format!("But not at its first try, in term {term}."));
+        all.push(tr!("But not at its first try, in term {term}."));
         all.extend(refused.iter().map(|(voter, why)| vote::would_refuse(*voter, why)));
-        all.push("In a new term, it would win.".to_owned());
+        all.push(tr!("In a new term, it would win."));
     }
     let mut absent = would_miss(ballot);
     absent.retain(|why, _| !why.is_refusal());
@@ -103,13 +107,13 @@ pub fn ballot(ballot: &Ballot) -> String {
 /// Says that a node could win once it is back. Empty if it could win now, or not even then.
 pub fn once_back(world: &World, machine: &Machine) -> String {
     match win_once_back(world, machine) {
-        Some((Back::Itself, _)) => "It could win once it is back.".to_owned(),
-        Some((Back::All, _)) => "It could win once all are back.".to_owned(),
+        Some((Back::Itself, _)) => tr!("It could win once it is back."),
+        Some((Back::All, _)) => tr!("It could win once all are back."),
         None => String::new(),
     }
 }
 
-/// Describes what a crash would lose of the state that a node must not forget.
+/// Describes what a crash would lose of the state that a node must not forget, for the English laboratory.
 pub fn crash_loss(loss: &CrashLoss) -> String {
     let mut all = Vec::new();
     if let Some((first, last)) = loss.entries {

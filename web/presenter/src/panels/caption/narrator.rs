@@ -11,12 +11,15 @@ use crate::account::election::slow_network;
 use crate::account::news::{Importance, News};
 use crate::account::states::State;
 use crate::model::RunSource;
+use crate::model::text_width::is_wide;
 use crate::session::PageSession;
 use crate::text::statement::obstacle;
 
 /// The time to notice a new sentence, and to read each of its characters, in real milliseconds.
 const NOTICE_MS: f64 = 500.0;
 const CHARACTER_MS: f64 = 38.0;
+/// A Chinese character says as much as about three letters.
+const WIDE_CHARACTER_MS: f64 = 3.0 * CHARACTER_MS;
 /// The time after which a statement gives way to something new, even if it has not been read to its end.
 const GLANCE_MS: f64 = 1_200.0;
 /// How long news may wait for its turn to be read, in real milliseconds.
@@ -135,8 +138,9 @@ impl Narrator {
     }
 
     fn show(&mut self, statement: Statement, news_from: u64, session: &PageSession, now_ms: f64) -> Line {
-        let length = statement.sentence(session.world()).chars().count();
-        self.read_at_ms = now_ms + NOTICE_MS + CHARACTER_MS * length as f64;
+        let time_ms = |letter| if is_wide(letter) { WIDE_CHARACTER_MS } else { CHARACTER_MS };
+        let reading_ms: f64 = statement.sentence(session.world()).chars().map(time_ms).sum();
+        self.read_at_ms = now_ms + NOTICE_MS + reading_ms;
         self.glanced_at_ms = now_ms + GLANCE_MS;
         match &statement {
             Statement::State(state) if self.is_known(state) => self.read_at_ms = self.glanced_at_ms,

@@ -1,5 +1,7 @@
 //! The view model of the inspector: the fields of the selected item, in groups like those of Figure 2, and the reasons
 //! for its state.
+//!
+//! Only what `for_lesson` keeps is translated. The rest stands only in the laboratory's sidebar, which is English.
 
 mod campaign;
 mod entry;
@@ -21,7 +23,7 @@ use crate::model::past_events::Past;
 use crate::model::related_events::{Relation, related};
 use crate::msg::{FieldName, NodeField, Selection};
 use crate::session::PageSession;
-use crate::text;
+use crate::{t, text, tr};
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct InspectorView {
@@ -172,7 +174,7 @@ impl InspectorView {
         let world = account.world;
         let in_plain_words = match self.subject {
             Subject::Nothing | Subject::Leader(_) => {
-                let heading = "Click a server to see why it has its role.".to_owned();
+                let heading = tr!("Click a server to see why it has its role.");
                 return InspectorView { heading, ..InspectorView::default() };
             }
             Subject::Selected(Selection::Link { from, to }) if parts.has(Part::Cuts) => {
@@ -183,7 +185,7 @@ impl InspectorView {
                 plain::why_old_entry_waits(world, NodeId(node), Index(index))
             }
             Subject::Selected(Selection::Message(_)) => self.why.clone().map(|why| Why {
-                question: "What does this message say?".to_owned(),
+                question: tr!("What does this message say?"),
                 answer: why.question,
                 ..why
             }),
@@ -203,7 +205,7 @@ impl InspectorView {
     fn without_reasons(self) -> InspectorView {
         let answer = text::lesson::ANSWER_FIRST.to_owned();
         let is_asked_for = matches!(self.subject, Subject::Selected(_)) && self.directions.is_empty();
-        let why = is_asked_for.then(|| Why { question: "Why?".to_owned(), answer, ..Why::default() });
+        let why = is_asked_for.then(|| Why { question: tr!("Why?"), answer, ..Why::default() });
         InspectorView { why, more: Vec::new(), related: Vec::new(), chain: None, ..self }
     }
 }
@@ -295,11 +297,11 @@ pub fn inspector_view_of(account: Account, past: Past, selection: Selection) -> 
 
 fn missing_view(selection: Selection) -> InspectorView {
     let heading = match selection {
-        Selection::Message(_) => "It has arrived, or is lost",
-        Selection::Event(_) => "It is too long ago: no longer remembered",
-        Selection::Entry { .. } => "It is not in this log any more",
+        Selection::Message(_) => t!("It has arrived, or is lost"),
+        Selection::Event(_) => t!("It is too long ago: no longer remembered"),
+        Selection::Entry { .. } => t!("It is not in this log any more"),
         Selection::Node(_) | Selection::Link { .. } | Selection::Nothing => {
-            "There is no such thing in this world"
+            t!("There is no such thing in this world")
         }
     };
     InspectorView {

@@ -7,7 +7,7 @@ use mini_raft_core::time::Micros;
 use super::{NoticeView, Player, Tone};
 use crate::msg::Direction;
 use crate::session::run::ActiveRun;
-use crate::text;
+use crate::{text, tr};
 
 /// The key moments at which playback has paused. It does not pause there again.
 #[derive(Default)]
@@ -44,7 +44,7 @@ impl Player {
         self.set_playing(false);
         // The panels must show the notice even if no event happened at this moment.
         self.revision += 1;
-        let line = format!("A key moment, at {}. Press play to go on.", text::moment(now));
+        let line = tr!("A key moment, at {time}. Press play to go on.", time = text::moment(now));
         self.notices.show_pause_reason(NoticeView::new(Tone::Moment, title, vec![line]));
     }
 

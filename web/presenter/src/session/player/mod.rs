@@ -30,7 +30,7 @@ use self::switch_run::PreviousRun;
 use super::run::ActiveRun;
 use crate::account::news::only_steers_move;
 use crate::msg::{BreakCondition, Breakpoint, PlaybackMsg};
-use crate::text;
+use crate::{text, tr};
 
 /// Simulated time that playback advances between two checks of the frame's time budget.
 pub(super) const SLICE: Micros = Micros::from_millis(4);
@@ -230,7 +230,9 @@ impl Player {
     /// command is impossible.
     pub(super) fn execute(&mut self, commands: &[Command]) -> Result<bool, String> {
         let branch = self.run.branches().current().id;
-        self.run.edit(|branches, events| branches.act(commands, events))?;
+        self.run
+            .edit(|branches, events| branches.act(commands, events))
+            .map_err(|why| text::refusal::of_command(&why))?;
         let begins_branch = self.run.branches().current().id != branch;
         if begins_branch {
             let first = self.run.pending().first().map(|event| event.seq);
@@ -400,8 +402,14 @@ impl Player {
     fn stop_at_breakpoint(&mut self, breakpoint: &Breakpoint, event: &Event, result_was_shown: bool) {
         self.stop_after(event);
         self.is_result_shown = result_was_shown;
-        let tone = if breakpoint.when == BreakCondition::Broken { Tone::Bad } else { Tone::Plain };
-        let title = format!("Paused by a break-point: when {}.", text::breakpoints::label(breakpoint));
+        let (tone, title) = match breakpoint.when {
+            BreakCondition::Broken => (Tone::Bad, tr!("Paused by a break-point: when any check fails.")),
+            // Only the laboratory sets other break-points.
+            _ => (
+                Tone::Plain,
+                format!("Paused by a break-point: when {}.", text::breakpoints::label(breakpoint)),
+            ),
+        };
         self.notices.show_pause_reason(NoticeView::new(tone, title, vec![text::event(event)]));
     }
 
@@ -434,7 +442,7 @@ impl Player {
         if self.run.is_recording() {
             // Playback pauses each time it reaches the end of the recording.
             self.set_playing(false);
-            let title = format!("The recording ends here, at {}.", text::moment(until));
+            let title = tr!("The recording ends here, at {time}.", time = text::moment(until));
             return self.notices.show_pause_reason(NoticeView::short(Tone::Plain, title));
         }
         self.is_result_shown = true;

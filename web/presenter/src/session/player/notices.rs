@@ -3,7 +3,7 @@
 use mini_raft_core::play::Verdict;
 
 use crate::msg::Msg;
-use crate::text;
+use crate::{text, tr};
 
 /// How long a notice is shown, in milliseconds. Bad news and the reason for a pause stay longer.
 const SHOWN_MS: f64 = 10_000.0;
@@ -11,8 +11,6 @@ const SHOWN_MS: f64 = 10_000.0;
 const REFUSAL_MS: f64 = 8_000.0;
 /// Maximum number of lines in a notice.
 const LINES_MAX: usize = 6;
-/// Says what the user can do at the end of a scenario.
-const WHAT_NEXT: &str = "You can let the cluster run on, go back to any moment, or choose another scenario.";
 
 /// The current notice and the current refusal, and when they disappear.
 #[derive(Clone, Default)]
@@ -72,7 +70,7 @@ impl Notices {
 
     /// Shows why a file cannot be opened.
     pub(in crate::session) fn show_file_error(&mut self, name: &str, why: Vec<String>) {
-        let title = format!("{name} cannot be opened. The run goes on as it was.");
+        let title = tr!("{name} cannot be opened. The run goes on as it was.");
         self.show(NoticeView::new(Tone::Bad, title, why));
     }
 
@@ -177,7 +175,7 @@ impl NoticeView {
         let count = lines.len();
         if count > LINES_MAX {
             lines.truncate(LINES_MAX - 1);
-            lines.push(format!("… and {} more", count - lines.len()));
+            lines.push(tr!("… and {count} more", count = count - lines.len()));
         }
         NoticeView { tone, title: title.into(), lines, offers: Vec::new() }
     }
@@ -205,11 +203,11 @@ impl NoticeView {
     pub fn of_end(end: String, verdicts: &[Verdict]) -> NoticeView {
         let unmet = verdicts.iter().filter(|verdict| verdict.result.is_err()).count();
         let (tone, title) = match (verdicts.len(), unmet) {
-            (0, _) => (Tone::Plain, format!("The scenario ends at {end}.")),
-            (_, 0) => (Tone::Good, format!("The scenario ends at {end}.")),
+            (0, _) => (Tone::Plain, tr!("The scenario ends at {end}.")),
+            (_, 0) => (Tone::Good, tr!("The scenario ends at {end}.")),
             (all, unmet) => (
                 Tone::Bad,
-                format!("The scenario ends at {end}: {unmet} of {all} expectations did not come true."),
+                tr!("The scenario ends at {end}: {unmet} of {all} expectations did not come true."),
             ),
         };
         // Fulfilled expectations are the scenario's own tests, and tell the user nothing new.
@@ -219,7 +217,9 @@ impl NoticeView {
         });
         let mut lines: Vec<String> = failed.collect();
         if lines.is_empty() {
-            lines.push(WHAT_NEXT.to_owned());
+            lines.push(tr!(
+                "You can let the cluster run on, go back to any moment, or choose another scenario."
+            ));
         }
         NoticeView::new(tone, title, lines)
     }

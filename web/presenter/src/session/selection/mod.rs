@@ -11,19 +11,20 @@ use self::find_event::find_event;
 use self::last_change::last_change;
 use super::player::{Changes, NoticeView, Player, Tone};
 use super::run::ActiveRun;
+use crate::i18n::Phrase;
 use crate::model::is_listed;
 use crate::model::past_events::Past;
 use crate::model::related_events::{Relation, reason, related};
 use crate::msg::{Direction, EventFilter, Follow, Selection, SelectionMsg};
-use crate::text;
+use crate::{phrase, text};
 
 /// Maximum number of selections to which the user can go back.
 const TRAIL_MAX: usize = 100;
 /// Number of known future events among which effects are searched.
 const EFFECTS_WITHIN: usize = 500;
 
-pub(super) const NO_CAUSE: &str = "Nothing that is remembered led to it: it begins here.";
-const NO_EFFECT: &str = "Nothing has come of it yet.";
+pub(super) const NO_CAUSE: Phrase = phrase!("Nothing that is remembered led to it: it begins here.");
+const NO_EFFECT: Phrase = phrase!("Nothing has come of it yet.");
 pub(super) const FORGOTTEN_FIELD: &str =
     "This changed last longer ago than is remembered, or has not changed since the beginning.";
 
@@ -188,8 +189,10 @@ impl SelectionState {
     fn follow(&mut self, follow: Follow, player: &mut Player) {
         player.notices.clear_refusal();
         let found = match follow {
-            Follow::Cause => self.find_from_its_moment(player, SelectionState::cause).ok_or(NO_CAUSE),
-            Follow::Effect => self.find_from_its_moment(player, SelectionState::effect).ok_or(NO_EFFECT),
+            Follow::Cause => self.find_from_its_moment(player, SelectionState::cause).ok_or(NO_CAUSE.get()),
+            Follow::Effect => {
+                self.find_from_its_moment(player, SelectionState::effect).ok_or(NO_EFFECT.get())
+            }
             Follow::Field(field) => {
                 let event = last_change(player.run.world(), player.run.past(), field);
                 event.map(|event| event.seq).ok_or(FORGOTTEN_FIELD)

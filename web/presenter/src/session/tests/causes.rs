@@ -35,7 +35,7 @@ fn a_key_follows_the_causes_back_and_another_returns() {
         }
         way.push(selected_event(&session));
     }
-    assert_eq!(session.refusal(), Some(NO_CAUSE));
+    assert_eq!(session.refusal(), Some(NO_CAUSE.get()));
     assert!(way.len() > 10 && way.windows(2).all(|pair| pair[1] < pair[0]), "{way:?}");
     let first = session.past().event(selected_event(&session)).expect("it is remembered");
     assert_eq!(chain(session.past(), first).root, RootCause::Timer);

@@ -8,6 +8,7 @@ use crate::account::campaign::{Campaign, Reply, Round};
 use crate::account::role::{Following, Silence};
 use crate::account::votes::Votes;
 use crate::text::{self, drop_reason};
+use crate::tr;
 
 const FOLLOWS: Clause = Clause {
     section: "§5.2",
@@ -143,12 +144,12 @@ pub(super) fn why_follower(node: &Node<Switchable>, following: Following) -> Opt
 /// Says why a follower no longer hears its leader.
 pub(super) fn silence(leader: NodeId, follower: NodeId, silence: Silence) -> String {
     match silence {
-        Silence::Down => format!("{leader} is down."),
-        Silence::Paused => format!("{leader} is paused."),
-        Silence::SteppedDown => format!("{leader} has stepped down."),
-        Silence::Reelected => format!("{leader} has stepped down and won another election."),
-        Silence::Removed => format!("{leader} has removed {follower} from the cluster."),
-        Silence::CutOff => format!("{leader} can no longer reach {follower}."),
+        Silence::Down => tr!("{leader} is down."),
+        Silence::Paused => tr!("{leader} is paused."),
+        Silence::SteppedDown => tr!("{leader} has stepped down."),
+        Silence::Reelected => tr!("{leader} has stepped down and won another election."),
+        Silence::Removed => tr!("{leader} has removed {follower} from the cluster."),
+        Silence::CutOff => tr!("{leader} can no longer reach {follower}."),
     }
 }
 

@@ -8,7 +8,7 @@ use mini_raft_course::what_if::safety::is_durability_guaranteed;
 
 use super::{FieldView, InspectorView, Section, Why, what_if};
 use crate::account::commit::{Commit, Copies, NotCounted, Replica, commit_of, replica};
-use crate::text;
+use crate::{t, text, tr, trn};
 
 const MAJORITY: Clause = Clause {
     section: "§5.3, §5.4.2",
@@ -76,66 +76,63 @@ fn why(world: &World, id: EntryId, commit: &Commit) -> Why {
     let (answer, rule) = match commit {
         Commit::Committed { known_by, disks } => {
             let promise = match is_durability_guaranteed(world) {
-                true => "Whoever leads next has it.",
+                true => t!("Whoever leads next has it."),
                 false => {
-                    "By the rules of Raft, the next leader has it. But here, a rule is left out, the first state \
+                    t!(
+                        "By the rules of Raft, the next leader has it. But here, a rule is left out, the first state \
                      cannot exist, or a disk was lost."
+                    )
                 }
             };
-            let answer = format!(
-                "It is committed. {} It is on the disk of {disks} of {} nodes. {promise}",
-                who_knows(known_by),
-                world.machines().len(),
-            );
-            return Why::new(format!("Is entry {index} safe?"), answer, STAYS);
+            let servers = world.machines().len();
+            let copies = tr!("It is on the disk of {disks} of {servers} nodes.");
+            let answer = text::sentences([t!("It is committed."), &who_knows(known_by), &copies, promise]);
+            return Why::new(tr!("Is entry {index} safe?"), answer, STAYS);
         }
         Commit::Superseded => {
             return Why::new(
-                format!("Why is entry {index} of term {term} not committed?"),
-                "Another entry is committed at this index, so this one never will be. A leader removes it when it \
-                 makes this log like its own.",
+                tr!("Why is entry {index} of term {term} not committed?"),
+                t!(
+                    "Another entry is committed at this index, so this one never will be. A leader removes it when it \
+                 makes this log like its own."
+                ),
                 FORCED,
             );
         }
         Commit::Hidden => {
             return Why::new(
-                format!("Is entry {index} of term {term} committed?"),
-                "An entry is committed at this index, but the recording does not show which one.",
+                tr!("Is entry {index} of term {term} committed?"),
+                t!("An entry is committed at this index, but the recording does not show which one."),
                 COMPACTED,
             );
         }
         Commit::NoLeader { outdated: None } => {
-            ("There is no leader at the moment, and only a leader can commit.".to_owned(), MAJORITY)
+            (tr!("There is no leader at the moment, and only a leader can commit."), MAJORITY)
         }
         Commit::NoLeader { outdated: Some(leader) } => (
-            format!(
-                "{leader} still leads an earlier term than this entry's. Only a new leader can commit it."
-            ),
+            tr!("{leader} still leads an earlier term than this entry's. Only a new leader can commit it."),
             MAJORITY,
         ),
         Commit::NotWithLeader { leader, term } => (
-            format!(
+            tr!(
                 "The leader of term {term}, {leader}, does not have it: unless another one is elected, it will be removed."
             ),
             FORCED,
         ),
         Commit::LeaderPaused(leader) => {
-            (format!("Its leader, {leader}, is paused and counts no answers."), MAJORITY)
+            (tr!("Its leader, {leader}, is paused and counts no answers."), MAJORITY)
         }
         Commit::Counting(count) if count.awaited == id => (holders(count), MAJORITY),
         Commit::Counting(count) => {
-            let answer = format!(
-                "It is of term {term}, and {} leads term {}. So it does not matter how many nodes hold it: it is \
-                 committed together with the first entry of the leader's own term, entry {}. {}",
-                count.leader,
-                count.awaited.term,
-                count.awaited.index,
-                holders(count),
+            let (leader, EntryId { index: own_index, term: own_term }) = (count.leader, count.awaited);
+            let answer = tr!(
+                "It is of term {term}, and {leader} leads term {own_term}. So it does not matter how many nodes \
+                 hold it: it is committed together with the first entry of the leader's own term, entry {own_index}."
             );
-            (answer, OWN_TERM)
+            (text::sentences([answer, holders(count)]), OWN_TERM)
         }
     };
-    Why::new(format!("Why is entry {index} not committed yet?"), answer, rule)
+    Why::new(tr!("Why is entry {index} not committed yet?"), answer, rule)
 }
 
 /// Says on which nodes a leader counts the entry that it waits for, and what delays the others.
@@ -143,13 +140,14 @@ fn holders(count: &Copies) -> String {
     let Copies { awaited, holders, quorum, old_voters, missing, .. } = count;
     let (index, copies, voters, names) = (awaited.index, holders.len(), quorum.voters, text::names(holders));
     let mut all = vec![
-        format!("The leader counts entry {index} on {copies} of {voters} nodes ({names})."),
+        tr!("The leader counts entry {index} on {copies} of {voters} nodes ({names})."),
         text::tally::enough(*quorum),
     ];
     if let Some((old_voters, counted)) = old_voters {
-        all.push(format!(
-            "The cluster is changing: a majority of the old voters ({}) is needed too, and it counts {counted} of them.",
-            text::names(old_voters),
+        all.push(tr!(
+            "The cluster is changing: a majority of the old voters ({old_voters}) is needed too, and it counts \
+             {counted} of them.",
+            old_voters = text::names(old_voters),
         ));
     }
     let mut missing = missing.clone();
@@ -162,44 +160,52 @@ fn holders(count: &Copies) -> String {
 
 /// Says why a leader does not count these nodes.
 fn not_counted(why: NotCounted, nodes: &[NodeId]) -> String {
-    let (is_one, names) = (nodes.len() == 1, text::names(nodes));
+    let (count, servers) = (nodes.len(), text::names(nodes));
     match why {
-        NotCounted::Down if is_one => format!("{names} is down."),
-        NotCounted::Down => format!("{names} are down."),
-        NotCounted::Paused if is_one => format!("{names} is paused."),
-        NotCounted::Paused => format!("{names} are paused."),
-        NotCounted::LostDisk if is_one => format!("{names} is not counted since the loss of a disk."),
-        NotCounted::LostDisk => format!("{names} are not counted since the loss of a disk."),
-        NotCounted::LinkCut if is_one => format!("The link to {names} is broken."),
-        NotCounted::LinkCut => format!("The links to {names} are broken."),
-        NotCounted::LaterTerm if is_one => {
-            format!("{names} is in a later term, and will refuse this leader.")
+        NotCounted::Down => trn!("{servers} is down.", "{servers} are down.", count),
+        NotCounted::Paused => trn!("{servers} is paused.", "{servers} are paused.", count),
+        NotCounted::LostDisk => trn!(
+            "{servers} is not counted since the loss of a disk.",
+            "{servers} are not counted since the loss of a disk.",
+            count
+        ),
+        NotCounted::LinkCut => {
+            trn!("The link to {servers} is broken.", "The links to {servers} are broken.", count)
         }
-        NotCounted::LaterTerm => format!("{names} are in a later term, and will refuse this leader."),
-        NotCounted::NotReached => format!("It has not reached {names} yet."),
-        NotCounted::InMemory if is_one => format!("{names} has it in memory, not yet on disk."),
-        NotCounted::InMemory => format!("{names} have it in memory, not yet on disk."),
-        NotCounted::LinkBackCut if is_one => format!("{names} has it, but the link back is broken."),
-        NotCounted::LinkBackCut => format!("{names} have it, but the link back is broken."),
-        NotCounted::AnswerUnderWay if is_one => {
-            format!("{names} has it on disk, and the answer is on its way.")
-        }
-        NotCounted::AnswerUnderWay => format!("{names} have it on disk, and the answer is on its way."),
-        NotCounted::Unheard if is_one => {
-            format!("{names} has it on disk; the leader learns this when it answers its next message.")
-        }
-        NotCounted::Unheard => {
-            format!("{names} have it on disk; the leader learns this when they answer its next message.")
-        }
+        NotCounted::LaterTerm => trn!(
+            "{servers} is in a later term, and will refuse this leader.",
+            "{servers} are in a later term, and will refuse this leader.",
+            count
+        ),
+        NotCounted::NotReached => tr!("It has not reached {servers} yet."),
+        NotCounted::InMemory => trn!(
+            "{servers} has it in memory, not yet on disk.",
+            "{servers} have it in memory, not yet on disk.",
+            count
+        ),
+        NotCounted::LinkBackCut => trn!(
+            "{servers} has it, but the link back is broken.",
+            "{servers} have it, but the link back is broken.",
+            count
+        ),
+        NotCounted::AnswerUnderWay => trn!(
+            "{servers} has it on disk, and the answer is on its way.",
+            "{servers} have it on disk, and the answer is on its way.",
+            count
+        ),
+        NotCounted::Unheard => trn!(
+            "{servers} has it on disk; the leader learns this when it answers its next message.",
+            "{servers} have it on disk; the leader learns this when they answer its next message.",
+            count
+        ),
     }
 }
 
 /// Says which nodes know that an entry is committed.
 fn who_knows(nodes: &[NodeId]) -> String {
     match nodes {
-        [] => "The nodes that knew it have crashed since.".to_owned(),
-        [node] => format!("{node} knows it."),
-        _ => format!("{} know it.", text::names(nodes)),
+        [] => tr!("The nodes that knew it have crashed since."),
+        _ => trn!("{servers} knows it.", "{servers} know it.", nodes.len(), servers = text::names(nodes)),
     }
 }
 
@@ -207,8 +213,8 @@ fn compacted(world: &World, node: NodeId, index: Index) -> InspectorView {
     InspectorView {
         heading: format!("In the snapshot of {node}"),
         why: Some(Why::new(
-            format!("Where is entry {index}?"),
-            "It is committed and applied; a snapshot of the state machine stands for it now.",
+            tr!("Where is entry {index}?"),
+            t!("It is committed and applied; a snapshot of the state machine stands for it now."),
             COMPACTED,
         )),
         sections: vec![entry_on_nodes(world, index, None)],

@@ -6,7 +6,7 @@ use mini_raft_core::sim::{Endpoint, World};
 use super::{FieldView, InspectorView, LinkSettings, Section};
 use crate::model::RunSource;
 use crate::msg::{ClusterMsg, NetworkUpdate};
-use crate::text;
+use crate::{text, tr};
 
 /// Returns the view of a link, or `None` if there is no link between these nodes.
 pub(super) fn view(world: &World, from: NodeId, to: NodeId) -> Option<InspectorView> {
@@ -17,15 +17,15 @@ pub(super) fn view(world: &World, from: NodeId, to: NodeId) -> Option<InspectorV
         .map(|flight| FieldView::new(format!("message {}", flight.id), text::message_name(&flight.payload)))
         .collect::<Vec<_>>();
     let section = (!under_way.is_empty()).then_some(Section::new("Under way", "", under_way));
-    let state = match (link.cut, link.loss) {
-        (true, _) => "cut, it drops everything",
-        (false, 1.0..) => "it loses everything",
-        (false, _) => "works",
+    let heading = match (link.cut, link.loss) {
+        (true, _) => tr!("{from} → {to}: cut, it drops everything"),
+        (false, 1.0..) => tr!("{from} → {to}: it loses everything"),
+        (false, _) => tr!("{from} → {to}: works"),
     };
     let (least, most) = link.latency;
     let sliders = Some([least.as_millis_f64(), most.as_millis_f64(), link.loss, link.duplicate]);
     Some(InspectorView {
-        heading: format!("{from} → {to}: {state}"),
+        heading,
         link: Some(LinkSettings { from: from.0, to: to.0, cut: link.cut, sliders }),
         sections: section.into_iter().collect(),
         ..InspectorView::default()

@@ -10,7 +10,7 @@ use crate::account::Account;
 use crate::account::role::{Origin, following};
 use crate::model::related_events::{first_open, reason};
 use crate::msg::FieldName;
-use crate::text;
+use crate::{t, text, tr};
 
 /// Maximum number of listed keys of the state machine. Any others are only counted.
 const KEYS_MAX: usize = 8;
@@ -221,27 +221,30 @@ fn why_leader(account: Account, past: Past, machine: &Machine) -> Option<Why> {
 /// Explains the state of a node by the event that led to it.
 fn why_in_state(account: Account, past: Past, machine: &Machine) -> Why {
     let Origin { status, role, event } = account.origin(machine);
-    let id = machine.id();
+    let server = machine.id();
     let question = match role {
-        _ if status == Status::Paused => format!("Why is {id} paused?"),
-        None => format!("Why is {id} down?"),
-        Some(RoleName::Follower) => format!("Why is {id} a follower?"),
-        Some(RoleName::PreCandidate) => format!("Why is {id} a pre-candidate?"),
-        Some(RoleName::Candidate) => format!("Why is {id} a candidate?"),
-        Some(RoleName::Leader) => format!("Why is {id} the leader?"),
+        _ if status == Status::Paused => tr!("Why is {server} paused?"),
+        None => tr!("Why is {server} down?"),
+        Some(RoleName::Follower) => tr!("Why is {server} a follower?"),
+        Some(RoleName::PreCandidate) => tr!("Why is {server} a pre-candidate?"),
+        Some(RoleName::Candidate) => tr!("Why is {server} a candidate?"),
+        Some(RoleName::Leader) => tr!("Why is {server} the leader?"),
     };
     match event {
         Some(event) => {
-            let answer = format!("{} That was at {}.", text::event(event), text::moment(event.at));
+            let answer = text::sentences([
+                text::event(event),
+                tr!("That was at {time}.", time = text::moment(event.at)),
+            ]);
             Why { question, answer, rule: event::rule(past, event), event: Some(event.seq) }
         }
         None if (status, role) == (Status::Running, Some(RoleName::Follower)) => Why::new(
             question,
-            "Every server starts as a follower, and waits for a leader to speak.",
+            t!("Every server starts as a follower, and waits for a leader to speak."),
             event::STARTS,
         ),
         None => {
-            let answer = "That began too long ago to be shown from here.".to_owned();
+            let answer = tr!("That began too long ago to be shown from here.");
             Why { question, answer, ..Why::default() }
         }
     }
@@ -249,9 +252,11 @@ fn why_in_state(account: Account, past: Past, machine: &Machine) -> Why {
 
 fn why_no_vote(node: &Node<Switchable>) -> Why {
     Why::new(
-        format!("Why does {} not vote?", node.id()),
-        "It lost its disk, and no longer knows its votes and what it acknowledged. It gets the log again, but its \
-         vote counts only after it was removed from the cluster and added again.",
+        tr!("Why does {node} not vote?", node = node.id()),
+        t!(
+            "It lost its disk, and no longer knows its votes and what it acknowledged. It gets the log again, but its \
+         vote counts only after it was removed from the cluster and added again."
+        ),
         VoteRefusal::LostDisk.clause(),
     )
 }
