@@ -314,11 +314,11 @@ async function* memory() {
   await page.context().close();
 }
 
-/** Measures what a visitor downloads from a static host, which compresses each file with gzip. */
+/** Measures what an English visitor downloads from a static host, which compresses each file with gzip. */
 async function* weight() {
   const entries = await readdir(folders[turn], { recursive: true, withFileTypes: true });
   const paths = entries.filter((entry) => entry.isFile()).map(({ parentPath, name }) => join(parentPath, name));
-  const files = await Promise.all(paths.filter((path) => !/\.(br|gz)$/.test(path)).map((path) => readFile(path)));
+  const files = await Promise.all(paths.filter((path) => !/\.(br|gz)$|language-[\w-]+\.json$/.test(path)).map((path) => readFile(path)));
   const total = (buffers) => buffers.reduce((sum, { length }) => sum + length, 0);
   note("weight with gzip", total(files.map((file) => gzipSync(file))), kilobytes);
   note("  uncompressed", total(files), kilobytes);

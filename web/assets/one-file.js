@@ -13,7 +13,8 @@
   window.oneFile = { save };
   if (isSaved) {
     // An entry of the history that the page has named shows what the user did there.
-    if (!location.hash && history.state === null && page.link) location.hash = page.link;
+    const opensNothing = /^(#lang=[^&]*)?$/.test(location.hash);
+    if (opensNothing && history.state === null && page.link) location.hash = page.link + location.hash.replace("#", "&");
     if (window.program) unpack();
   }
 
@@ -46,8 +47,11 @@
     });
   }
 
-  /** Returns the file, which has this title and opens this link. Fails if a part does not arrive whole. */
+  /** Returns the file, which has this title and the page's language, and opens this link. Fails if a part does not arrive whole. */
   async function save(title, link) {
+    const { list, translate: t } = window.languages;
+    const language = list.find(({ tag, text }) => text && tag === document.documentElement.lang);
+    const opening = t("Opening. If this text stays, save the file on a computer, and open it there in a browser.");
     const parts = isSaved ? page.parts : await Promise.all(page.parts.map(packed));
     const own = isSaved ? OWN_SCRIPT.text : await (await whole({ url: OWN_SCRIPT.src, hash: page.ownHash })).text();
     const policy = [
@@ -60,26 +64,27 @@
       "form-action 'none'",
     ];
     // Without a `<`, no text can end its element.
-    const data = JSON.stringify({ ...page, parts, link }).replaceAll("<", "\\u003c");
-    const name = title.replaceAll("&", "&amp;").replaceAll("<", "&lt;");
+    const asJson = (value) => JSON.stringify(value).replaceAll("<", "\\u003c");
+    const asText = (text) => text.replaceAll("&", "&amp;").replaceAll("<", "&lt;");
     // The byte order mark overrides the encoding that a host declares.
     const html = `\ufeff<!doctype html>
-<html lang="en">
+<html lang="${language?.tag ?? "en"}">
 <head>
 <meta charset="utf-8">
 <meta http-equiv="Content-Security-Policy" content="${policy.join("; ")}">
-<title>${name}</title>
+<title>${asText(title)}</title>
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="color-scheme" content="light dark">
 <meta name="referrer" content="no-referrer">
+<script id="languages" type="application/json">${asJson(language ? [language] : [])}<\/script>
 <script id="starter">${document.getElementById("starter").text}<\/script>
 </head>
 <body>
 <main id="start" class="start">
-<h1>${name}</h1>
-<p id="start-status" role="status">Opening. If this text stays, save the file on a computer, and open it there in a browser.</p>
+<h1>${asText(title)}</h1>
+<p id="start-status" role="status">${asText(opening)}</p>
 </main>
-<script id="parts" type="application/json">${data}<\/script>
+<script id="parts" type="application/json">${asJson({ ...page, parts, link })}<\/script>
 <script>${own}<\/script>
 </body>
 </html>

@@ -1,20 +1,31 @@
-// Downloads and starts the wasm program, shows the progress, and says why if the page cannot start or has crashed. The
-// script is separate from the wasm, because the wasm may be what fails. It uses only syntax that old browsers
-// understand. web/builder/src/program.rs puts it into the head of the page, and one-file.js into that of a saved file.
+// Downloads the wasm program and the language, starts the program, shows the progress, and says why if the page cannot
+// start or has crashed. The script is separate from the wasm, because the wasm may be what fails. It uses only syntax
+// that old browsers understand. web/builder/src/program.rs puts it into the head of the page, and one-file.js into that
+// of a saved file.
 
 (function () {
   /** The URL and the size of the program. A saved file has neither: one-file.js unpacks its program. */
   var file = document.currentScript.dataset;
+  var root = document.documentElement;
+  /** The languages besides English. Each gets the `text` of its catalogue when that arrives. A saved file has it. */
+  var languages = JSON.parse(document.getElementById("languages").text);
+  /** How long the page waits for its language when it waits for nothing else, in milliseconds. */
+  var LANGUAGE_TIMEOUT_MS = 5000;
+  var startLanguageTimeout = function () {};
   var started = false;
   var complaint = "";
-  /** The title and the advice of the message, if there is one. */
+  /** The message, if there is one: its title and its advice in English, and the reason of a crash. */
   var problem = obstacle();
   /** The part of the program that has arrived, from 0 to 1. */
   var progress = 0;
   /** Called once if the program cannot start. */
   var giveUp = function () {};
 
-  if (!problem) {
+  // The oldest browsers get their advice in English.
+  if (window.fetch) window.languages = { list: languages, first: firstLanguage(), load: load, translate: translate };
+  if (problem) {
+    startLanguageTimeout();
+  } else {
     window.program = prepare();
     window.firstRequest = askWhoServes();
     window.firstRequest.response.then(playOpening);
@@ -25,19 +36,22 @@
   function obstacle() {
     if (file.program && location.protocol === "file:") {
       return [
-        "The page was opened as a file.",
-        "This one needs a web server. Start one in its folder, for example with “python3 -m http.server”, and open the address that it names. There, Share makes a file that needs none.",
+        phrase("The page was opened as a file."),
+        phrase("This one needs a web server. Start one in its folder, for example with “python3 -m http.server”, and open the address that it names. There, Share makes a file that needs none."),
       ];
     }
     // Of all features that the page needs, browsers got these two last.
     if (!window.CSS || !CSS.supports("color", "light-dark(red, red)") || !("popover" in HTMLElement.prototype)) {
       return [
-        "This browser is too old for the page.",
-        "It needs Chrome or Edge 123, Firefox 125, or Safari 17.5 (iOS 17.5), or a later version.",
+        phrase("This browser is too old for the page."),
+        phrase("It needs Chrome or Edge 123, Firefox 125, or Safari 17.5 (iOS 17.5), or a later version."),
       ];
     }
     if (typeof WebAssembly !== "object") {
-      return ["This browser does not run the page.", "The page is a WebAssembly program: allow WebAssembly, and load the page again."];
+      return [
+        phrase("This browser does not run the page."),
+        phrase("The page is a WebAssembly program: allow WebAssembly, and load the page again."),
+      ];
     }
   }
 
@@ -56,6 +70,7 @@
     });
     giveUp = function (error) {
       onSettled();
+      startLanguageTimeout();
       // The host may have sent a wrong file, which the browser's own cache would keep for the next visit.
       var module = document.querySelector("link[rel=modulepreload]");
       var suspect = error instanceof WebAssembly.CompileError ? file.program : module && module.href;
@@ -70,6 +85,7 @@
         init({ module_or_path: unpacked || response }).then(function (wasm) {
           started = true;
           onSettled(copy);
+          startLanguageTimeout();
           dispatchEvent(new CustomEvent("TrunkApplicationStarted", { detail: { wasm: wasm } }));
         });
       },
@@ -108,7 +124,8 @@
   function playOpening(response) {
     if (document.readyState === "loading") return document.addEventListener("readystatechange", playOpening.bind(null, response), { once: true });
     var recording = document.getElementById("recording");
-    var view = location.hash ? location.hash.replace(/^#view=/, "") : stored("view") || "play";
+    var link = location.hash.replace(/[#&]lang=[^&]*/, "");
+    var view = link ? link.replace(/^[#&]view=/, "") : stored("view") || "play";
     var isOfNode = response && response.headers.has("served-by");
     // After a reload or Back, the entry of the history has a name, and the program restores its run.
     var isNew = history.state === null;
@@ -116,6 +133,80 @@
       // Firefox starts the clock of a copy, but not that of the elements that it has parsed.
       recording.previousElementSibling.replaceWith(document.importNode(recording.content, true));
     }
+  }
+
+  /** Resolves with the tag and the text of the language in which the page begins, or with nothing for English. */
+  function firstLanguage() {
+    var language = wantedLanguage();
+    if (!language) return Promise.resolve();
+    root.setAttribute("data-awaits-language", "");
+    var late = new Promise(function (resolve) {
+      startLanguageTimeout = function () {
+        setTimeout(resolve, LANGUAGE_TIMEOUT_MS);
+      };
+    });
+    return Promise.race([load(language.tag), late]).then(function (text) {
+      root.lang = text ? language.tag : "en";
+      // A saved file has a title of its own.
+      if (file.program) document.title = translate(document.title);
+      showLanguage();
+      return text && { tag: language.tag, text: text };
+    });
+  }
+
+  /** The link comes first, then the user's choice, then the language in which a file was saved. */
+  function wantedLanguage() {
+    // Chat and mail programs escape the signs of a link.
+    var linked = /(?:[#&;]|%(?:25)?26)lang(?:=|%(?:25)?3[Dd])([\w-]*)/.exec(location.hash);
+    if (linked) return languageWith(linked[1]);
+    var chosen = stored("language") || "";
+    return chosen === "en" ? undefined : languageWith(chosen) || languageWith(root.lang);
+  }
+
+  function languageWith(tag) {
+    return languages.filter(function (language) {
+      return language.tag.toLowerCase() === tag.toLowerCase();
+    })[0];
+  }
+
+  /** Resolves with the text of a catalogue, or with nothing if it does not arrive whole. */
+  function load(tag) {
+    var language = languageWith(tag);
+    if (!language || language.text) return Promise.resolve(language && language.text);
+    // The host may have sent a wrong file, which the browser's own cache would give out again.
+    return fetch(language.url, { integrity: language.hash, cache: language.hasFailed ? "reload" : "default" })
+      .then(function (response) {
+        return response.text();
+      })
+      .then(function (text) {
+        language.text = text;
+        dispatchEvent(new Event("LanguageLoaded"));
+        return text;
+      })
+      .catch(function () {
+        language.hasFailed = true;
+      });
+  }
+
+  /** Marks English for `make translations`. */
+  function phrase(english) {
+    return english;
+  }
+
+  /** Returns words in the language that the page has now. */
+  function translate(english) {
+    var language = languageWith(root.lang);
+    var forms = language && language.text && JSON.parse(language.text).messages[english];
+    return forms ? forms[0] : english;
+  }
+
+  function showLanguage() {
+    if (document.readyState === "loading") return document.addEventListener("readystatechange", showLanguage, { once: true });
+    Array.prototype.forEach.call(document.querySelectorAll("#start [translate=yes]"), function (element) {
+      element.textContent = translate(element.textContent);
+    });
+    root.removeAttribute("data-awaits-language");
+    showProblem();
   }
 
   function stored(name) {
@@ -128,7 +219,6 @@
 
   /** Sets the attributes that the program will set, so that colours and layout do not jump when it starts. */
   function anticipateLook() {
-    var root = document.documentElement;
     if (/[#&]embed=\w/.test(location.hash)) root.setAttribute("data-embed", "");
     root.setAttribute("data-theme", stored("theme") || "auto");
   }
@@ -150,24 +240,26 @@
       document.body.appendChild(notice);
     }
     var strong = document.createElement("strong");
-    strong.textContent = problem[0];
+    strong.textContent = translate(problem[0]);
     notice.textContent = "";
     notice.appendChild(strong);
-    notice.appendChild(document.createTextNode(" " + problem[1]));
+    notice.appendChild(document.createTextNode(" " + translate(problem[1]).split("{reason}").join(problem[2])));
   }
 
   function failed(error) {
     if (!started && !problem) {
-      var advice = file.program ? "Check your connection, and load the page again." : "The file may be damaged: get it again.";
       problem = [
-        "The page could not start.",
-        advice + " If that does not help, use a current version of Firefox, Chrome, Edge or Safari.",
+        phrase("The page could not start."),
+        file.program
+          ? phrase("Check your connection, and load the page again. If that does not help, use a current version of Firefox, Chrome, Edge or Safari.")
+          : phrase("The file may be damaged: get it again. If that does not help, use a current version of Firefox, Chrome, Edge or Safari."),
       ];
       giveUp(error);
     } else if (started && error instanceof WebAssembly.RuntimeError) {
       problem = [
-        "The page has stopped.",
-        "That is a mistake in it, not in what you did. Load it again to go on. If you report it, add this: " + complaint,
+        phrase("The page has stopped."),
+        phrase("That is a mistake in it, not in what you did. Load it again to go on. If you report it, add this: {reason}"),
+        complaint,
       ];
     }
     showProblem();

@@ -9,10 +9,13 @@
 /** The files to cache, relative to this file, with their hashes. web/builder/src/finish.rs writes them, and their fingerprint. */
 const FILES = [];
 const FINGERPRINT = "";
+/** The same for the catalogues of the languages. The worker caches only those that the user has wanted. */
+const LANGUAGES = [];
 
 const prefix = `mini-raft ${registration.scope} `;
 const cacheName = prefix + FINGERPRINT;
-const kept = new Map(FILES.map(([file, hash]) => [new URL(file, registration.scope).href, hash]));
+const urlOf = (file) => new URL(file, registration.scope).href;
+const kept = new Map([...FILES, ...LANGUAGES].map(([file, hash]) => [urlOf(file), hash]));
 /** The name of the cache in which register.js leaves the program, and of the lock that it holds until then. */
 const DOWNLOAD = `mini-raft download ${registration.scope}`;
 
@@ -26,6 +29,11 @@ addEventListener("install", () => skipWaiting());
 
 addEventListener("activate", (event) => {
   event.waitUntil(forgetOlderVersions());
+});
+
+// register.js hands over a catalogue that the page has downloaded.
+addEventListener("message", (event) => {
+  event.waitUntil(keepText(urlOf(event.data.url), event.data.text));
 });
 
 addEventListener("fetch", (event) => {
@@ -48,8 +56,23 @@ function isNamedByContent(url) {
 }
 
 async function keepFiles() {
-  await Promise.all([...kept.keys()].map(keep));
+  await Promise.all(FILES.map(([file]) => keep(urlOf(file))));
+  // The page works without them, in English.
+  await Promise.allSettled((await wantedLanguages()).map(keep));
   await caches.delete(DOWNLOAD);
+}
+
+/** Returns this version's catalogues of the languages that any version has cached. */
+async function wantedLanguages() {
+  const withoutHash = (url) => url.replace(/-[0-9a-f]+\.json$/, "");
+  const names = (await caches.keys()).filter((name) => name.startsWith(prefix));
+  const requests = await Promise.all(names.map(async (name) => (await caches.open(name)).keys()));
+  const cached = new Set(requests.flat().map(({ url }) => withoutHash(url)));
+  return LANGUAGES.map(([file]) => urlOf(file)).filter((url) => cached.has(withoutHash(url)));
+}
+
+async function keepText(url, text) {
+  if (await isWhole(url, new Response(text))) await (await caches.open(cacheName)).put(url, new Response(text));
 }
 
 /** Returns a whole copy of a file of this version, which is in its cache afterwards. Downloads only what no cache has. */

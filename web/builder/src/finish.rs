@@ -8,6 +8,7 @@ use anyhow::{Context, Result};
 
 use crate::files::{files_in, fingerprint, integrity, read, write, write_named};
 use crate::html::{insert_at, tags, without_comments};
+use crate::languages::FILE_PREFIX;
 use crate::preview::{ADDRESS, PICTURE, add_picture};
 use crate::program::add_program;
 use crate::style::add_style;
@@ -72,24 +73,26 @@ fn add_policy(mut html: String) -> Result<String> {
     Ok(html)
 }
 
-/// Writes `sw.js`, the worker that caches all files that are in the folder at this point.
+/// Writes `sw.js`, the worker that caches the files that are in the folder at this point.
 fn write_offline_worker(root: &Path, folder: &Path) -> Result<()> {
     let mut files = files_in(folder)?;
     // Only chat programs fetch that picture.
     files.retain(|file| !file.ends_with(PICTURE));
     files.sort();
     let mut contents = Vec::new();
-    let mut names = Vec::new();
+    let (mut names, mut languages) = (Vec::new(), Vec::new());
     for file in &files {
         let content = fs::read(file)?;
         let name = file.strip_prefix(folder)?.to_str().context("a file's name is not UTF-8")?;
         // Browsers request the folder, not index.html by name.
         let name = if name == "index.html" { "" } else { name };
-        names.push(format!("[\"./{name}\",\"{}\"]", integrity(&content)));
+        let list = if name.starts_with(FILE_PREFIX) { &mut languages } else { &mut names };
+        list.push(format!("[\"./{name}\",\"{}\"]", integrity(&content)));
         contents.extend(content);
     }
     let worker = read(&root.join("web/offline/sw.js"))?
         .replace("const FILES = []", &format!("const FILES = [{}]", names.join(",")))
+        .replace("const LANGUAGES = []", &format!("const LANGUAGES = [{}]", languages.join(",")))
         .replace("const FINGERPRINT = \"\"", &format!("const FINGERPRINT = \"{}\"", fingerprint(&contents)));
     write(&folder.join("sw.js"), &worker)
 }
@@ -122,7 +125,7 @@ mod tests {
             .unwrap()
             .map(|entry| entry.unwrap().file_name().into_string().unwrap())
             .collect();
-        names.retain(|name| !name.starts_with("language-"));
+        let languages = Vec::from_iter(names.extract_if(.., |name| name.starts_with("language-")));
         names.sort();
         let [_, _, _, _, _, style, worker] = &names[..] else { panic!("{names:?}") };
         assert_eq!(worker, "sw.js");
@@ -142,6 +145,14 @@ mod tests {
             worker.contains("1.js\",\"sha256-DIm7WJS6ZKDYe5qFLPy+h4JFI9Bol5QmYC57mt3Fb00=\"]"),
             "{worker}"
         );
+        let (in_advance, on_demand) = worker.split_once("const LANGUAGES").unwrap();
+        assert!(!languages.is_empty());
+        for name in languages {
+            assert!(
+                html.contains(&name) && on_demand.contains(&name) && !in_advance.contains(&name),
+                "{name}"
+            );
+        }
         assert!(!worker.contains("FINGERPRINT = \"\""), "{worker}");
         fs::remove_dir_all(folder).unwrap();
     }

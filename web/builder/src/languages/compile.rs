@@ -11,6 +11,9 @@ use super::catalogue::{Catalogue, forms, identity, read_all};
 use super::{ABOUT, NAME, OFFER, REMARK};
 use crate::files::{integrity, write_named};
 
+/// How the name of a compiled catalogue begins.
+pub(crate) const FILE_PREFIX: &str = "language-";
+
 /// Writes a file for each language into `folder`. Returns their list, as JSON that may stand in a script element.
 pub(crate) fn compile_all(root: &Path, folder: &Path) -> Result<String> {
     let list: Result<Value> = read_all(root)?.iter().map(|catalogue| compile(catalogue, folder)).collect();
@@ -20,7 +23,7 @@ pub(crate) fn compile_all(root: &Path, folder: &Path) -> Result<String> {
 fn compile(catalogue: &Catalogue, folder: &Path) -> Result<Value> {
     let messages: BTreeMap<_, _> = catalogue.translated().map(|entry| (key(entry), forms(entry))).collect();
     let text = json!({ "plurals": catalogue.plurals.table, "messages": messages }).to_string();
-    let file = write_named(folder, &format!("language-{}", catalogue.tag), "json", &text)?;
+    let file = write_named(folder, &format!("{FILE_PREFIX}{}", catalogue.tag), "json", &text)?;
     let about = |english| {
         catalogue.translated().find(|entry| identity(entry) == (Some(ABOUT), english))?.msgstr.as_deref()
     };

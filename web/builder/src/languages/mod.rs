@@ -18,7 +18,7 @@ mod write;
 pub(crate) use catalogue::read_all;
 #[cfg(feature = "build")]
 pub(crate) use commands::{add, check_all, print_messages, update_all};
-pub(crate) use compile::compile_all;
+pub(crate) use compile::{FILE_PREFIX, compile_all};
 
 /// The context of the messages in which a language describes itself, and their English.
 const ABOUT: &str = "language";

@@ -1,0 +1,196 @@
+// How a language arrives: only when it is wanted, before the program, without a network, and in a saved file.
+
+import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
+import { cp, mkdtemp, readFile, readdir, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after } from "node:test";
+import { pathToFileURL } from "node:url";
+
+import { eventually, eventuallyAsync, pageTest } from "./harness.mjs";
+import { DIST, serveSite } from "./static-server.mjs";
+
+const FILES = await readdir(DIST);
+const CATALOGUE = FILES.find((name) => name.startsWith("language-zh-Hans-") && name.endsWith(".json"));
+const TEXT = await readFile(join(DIST, CATALOGUE), "utf8");
+const chinese = (english) => JSON.parse(TEXT).messages[english][0];
+const HEADING = "Five servers keep the same data, even when some of them fail.";
+
+const NO_WORKER = { open: false, serviceWorkers: "block" };
+const OWN_SERVER = { open: false, allow: [/^other host: http:\/\/127\.0\.0\.1:/, /ERR_CONNECTION_(REFUSED|RESET)|ERR_EMPTY_RESPONSE/] };
+
+const folder = await mkdtemp(join(tmpdir(), "mini-raft-language-"));
+after(() => rm(folder, { recursive: true }));
+
+/** Opens an address in a new document, even if only its fragment is new. */
+async function visit(page, url) {
+  await page.goto("about:blank");
+  await page.goto(url);
+}
+
+async function speaks(page, tag) {
+  await page.locator("nav.views").getByText(tag === "en" ? "Learn" : "学习", { exact: true }).waitFor();
+  assert.equal(await page.locator("html").getAttribute("lang"), tag);
+}
+
+/** Holds the requests for these files back. Returns the function that lets them arrive. */
+async function holdBack(page, files) {
+  let arrive;
+  const arrived = new Promise((resolve) => (arrive = resolve));
+  await page.route(files, (route) => arrived.then(() => route.continue()));
+  return arrive;
+}
+
+/** Waits until the newest worker is active, and a cache has this file. */
+async function isKept(page, url) {
+  await page.evaluate((url) => (window.awaitedFile = url), url);
+  await eventuallyAsync(page, `${url} is kept`, async () => {
+    const isCached = await caches.match(window.awaitedFile, { ignoreVary: true });
+    const { installing, waiting, active } = (await navigator.serviceWorker.getRegistration()) ?? {};
+    return Boolean(isCached) && !installing && !waiting && active?.state === "activated";
+  });
+}
+
+const catalogues = (site) => site.requests.filter((path) => path.includes("/language-"));
+
+pageTest("Nobody downloads a language that only the browser prefers", { ...OWN_SERVER, locale: "zh-CN" }, async ({ page }) => {
+  const site = await serveSite();
+  try {
+    await page.goto(site.url);
+    await speaks(page, "en");
+    await isKept(page, site.url);
+    assert.deepEqual(catalogues(site), []);
+  } finally {
+    await site.close();
+  }
+});
+
+pageTest("A link's language comes before the remembered one", NO_WORKER, async ({ page, url }) => {
+  for (const [remembered, fragment, tag] of [
+    ["zh-Hans", "", "zh-Hans"],
+    ["zh-Hans", "#lang=en", "en"],
+    ["en", "#view=laboratory&lang=ZH-hans", "zh-Hans"],
+    ["tlh", "", "en"],
+  ]) {
+    await visit(page, `${url}favicon.svg`);
+    await page.evaluate((tag) => localStorage.setItem("mini-raft.language", tag), remembered);
+    await visit(page, url + fragment);
+    await speaks(page, tag);
+  }
+});
+
+for (const fragment of ["#lang=zh-Hans", "#lang=zh-Hans&view=play"]) {
+  pageTest(`At ${fragment}, the loading screen plays and shows no English`, { ...NO_WORKER, firstVisit: true }, async ({ page, url }) => {
+    const [program, language] = [await holdBack(page, /\.wasm$/), await holdBack(page, /\/language-/)];
+    await page.goto(url + fragment);
+    await page.locator(".opening").waitFor();
+    assert.doesNotMatch(await page.locator("#start-status").innerText(), /\w/);
+    assert.ok(await page.getByText(HEADING).isHidden());
+    language();
+    await page.getByRole("heading", { name: chinese(HEADING) }).waitFor();
+    await page.getByText(chinese("Loading"), { exact: true }).waitFor();
+    assert.equal(await page.title(), chinese("Mini-Raft: five Raft nodes in your browser"));
+    assert.equal(await page.locator(".opening .node-word:visible").count(), 0);
+    program();
+    await speaks(page, "zh-Hans");
+  });
+}
+
+pageTest("A page that cannot start says so in its language", { ...NO_WORKER, allow: [/ERR_|^exception: /] }, async ({ page, url }) => {
+  await page.route(/\.wasm$/, (route) => route.abort());
+  await page.goto(`${url}#lang=zh-Hans`);
+  await page.getByText(chinese("The page could not start.")).waitFor();
+});
+
+pageTest("A language that never arrives leaves the page in English", NO_WORKER, async ({ page, url }) => {
+  await holdBack(page, /\/language-/);
+  await page.goto(`${url}#lang=zh-Hans`);
+  await speaks(page, "en");
+  await eventually(page, "the wait is over", () => !document.documentElement.hasAttribute("data-awaits-language"));
+});
+
+const WRONG = { ...NO_WORKER, allow: [...OWN_SERVER.allow, /integrity|ERR_/] };
+
+pageTest("Half of a language is not used, and a second try gets all of it", WRONG, async ({ page }) => {
+  const site = await serveSite({ lasting: true });
+  try {
+    site.answerOnce(CATALOGUE, TEXT.slice(0, TEXT.length / 2));
+    await page.goto(`${site.url}#lang=zh-Hans`);
+    await speaks(page, "en");
+    assert.equal(await page.evaluate(() => window.languages.first), undefined);
+    assert.equal(await page.evaluate(() => window.languages.load("zh-Hans")), TEXT);
+  } finally {
+    await site.close();
+  }
+});
+
+for (const [when, fragment] of [["at the start", "#lang=zh-Hans"], ["in the course", ""]]) {
+  pageTest(`A language that is wanted ${when} of the first visit is downloaded once, and works offline`, OWN_SERVER, async ({ page }) => {
+    const site = await serveSite();
+    try {
+      await page.goto(site.url + fragment);
+      await isKept(page, site.url);
+      if (!fragment) await page.evaluate(() => window.languages.load("zh-Hans"));
+      await isKept(page, site.url + CATALOGUE);
+    } finally {
+      await site.close();
+    }
+    assert.equal(catalogues(site).length, 1);
+    await visit(page, `${site.url}#lang=zh-Hans`);
+    await speaks(page, "zh-Hans");
+  });
+}
+
+pageTest("A new version keeps the language that an earlier visit has wanted", OWN_SERVER, async ({ page }) => {
+  const host = join(folder, "host");
+  await cp(DIST, host, { recursive: true });
+  const site = await serveSite({ folder: host });
+  const hash = (text) => createHash("sha256").update(text).digest("base64");
+  const wasm = FILES.find((name) => name.endsWith(".wasm"));
+  const next = { wasm: wasm.replace(/[0-9a-f]+_bg/, `${"1".repeat(16)}_bg`), catalogue: `language-zh-Hans-${"1".repeat(16)}.json`, text: `${TEXT} ` };
+  try {
+    await page.goto(`${site.url}#lang=zh-Hans`);
+    await isKept(page, site.url + CATALOGUE);
+
+    await cp(join(host, wasm), join(host, next.wasm));
+    await writeFile(join(host, next.catalogue), next.text);
+    for (const file of ["index.html", "sw.js"].map((name) => join(host, name))) {
+      const text = (await readFile(file, "utf8")).replaceAll(wasm, next.wasm).replace(/FINGERPRINT = "\w+"/, 'FINGERPRINT = "next"');
+      await writeFile(file, text.replace(CATALOGUE, next.catalogue).replace(hash(TEXT), hash(next.text)));
+    }
+    await visit(page, `${site.url}#lang=en`);
+    await isKept(page, site.url + next.catalogue);
+  } finally {
+    await site.close();
+  }
+  await visit(page, `${site.url}#lang=zh-Hans`);
+  await speaks(page, "zh-Hans");
+  assert.equal(await page.evaluate(async () => (await window.languages.first).text), next.text);
+});
+
+pageTest("A saved file has the page's language and no other, and makes no request", NO_WORKER, async ({ page, url, newProfile }) => {
+  const { page: opened } = await newProfile();
+  const requests = [];
+  opened.on("request", (request) => request.url().startsWith("blob:") || request.isNavigationRequest() || requests.push(request.url()));
+  const save = async (tag) => {
+    await visit(page, `${url}#lang=${tag}`);
+    await speaks(page, tag);
+    const path = join(folder, `${tag}.html`);
+    await writeFile(path, await page.evaluate(async () => (await window.oneFile.save("Saved", "#lesson=3.3")).text()));
+    return pathToFileURL(path).href;
+  };
+  const opens = async (address, tag, packed) => {
+    await visit(opened, address);
+    await speaks(opened, tag);
+    await opened.locator(".lesson-place").waitFor();
+    assert.deepEqual(await opened.evaluate(() => window.languages.list.map(({ tag }) => tag)), packed);
+  };
+  await opens(await save("en"), "en", []);
+  const file = await save("zh-Hans");
+  await opens(file, "zh-Hans", ["zh-Hans"]);
+  await opens(`${file}#lang=en`, "en", ["zh-Hans"]);
+  await opened.evaluate(() => localStorage.setItem("mini-raft.language", "en"));
+  await opens(file, "en", ["zh-Hans"]);
+  assert.deepEqual(requests, []);
+});
