@@ -85,7 +85,7 @@ fn text_of(bytes: &[u8]) -> Result<String, String> {
 pub fn download(name: &str, kind: &str, text: &str) {
     if blob(kind, text).and_then(|blob| save(name, &blob)).is_err() {
         // The dialog with the button would cover a notice.
-        let _ = window().alert_with_message(NOT_SAVED);
+        let _ = window().alert_with_message(NOT_SAVED.get());
     }
 }
 

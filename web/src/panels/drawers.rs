@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
+use mini_raft_presenter::t;
 use web_sys::Event;
 
 use crate::browser;
@@ -66,7 +67,7 @@ pub fn DrawerButtons(open: OpenDrawer) -> impl IntoView {
         <button
             class="drawer-open"
             type="button"
-            aria-label="More controls"
+            aria-label=t!("More controls")
             aria-expanded=is_open(Drawer::Controls)
             on:click=move |_| toggle(Drawer::Controls)
         >
@@ -74,7 +75,8 @@ pub fn DrawerButtons(open: OpenDrawer) -> impl IntoView {
         </button>
         <Show when=move || shared.has_form.get()>
             <button class="drawer-open opens-form" class:highlighted=introduces_form type="button" aria-expanded=is_open(Drawer::Form) on:click=toggle_form>
-                "Send …"
+                // Translators: opens the form for requests on a phone. There is room for eight Latin letters.
+                {t!("Send …")}
             </button>
         </Show>
     }

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use mini_raft_presenter::msg::Msg;
-use mini_raft_presenter::t;
+use mini_raft_presenter::phrase;
 
 use super::{Dispatcher, RunHandle};
 use crate::browser::{self, ENGLISH, Storage};
@@ -85,7 +85,7 @@ impl LanguageChoice {
 }
 
 fn warn(dispatcher: Dispatcher) {
-    dispatcher.send(Msg::Warn(t!(
+    dispatcher.send(Msg::Warn(phrase!(
         "That language has not arrived: the page lacks it, or the connection has failed."
     )));
 }

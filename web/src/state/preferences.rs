@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use mini_raft_course::authoring::LessonForm;
 use mini_raft_presenter::model::{Overlays, PageView, SPEED_DEFAULT, speed_at, step_of};
 use mini_raft_presenter::panels::state_machines::form::Operation;
+use mini_raft_presenter::t;
 
 use super::effect;
 use crate::browser::{self, Storage};
@@ -125,9 +126,9 @@ impl ColourTheme {
 
     pub fn label(self) -> &'static str {
         match self {
-            ColourTheme::Auto => "Auto",
-            ColourTheme::Light => "Light",
-            ColourTheme::Dark => "Dark",
+            ColourTheme::Auto => t!("colours" => "Auto"),
+            ColourTheme::Light => t!("colours" => "Light"),
+            ColourTheme::Dark => t!("colours" => "Dark"),
         }
     }
 }

@@ -1,7 +1,6 @@
 //! The data for components, which derive their views from the session.
 
 use leptos::prelude::*;
-use mini_raft_presenter::i18n;
 use mini_raft_presenter::session::PageSession;
 
 /// When a view is computed again.
@@ -23,8 +22,6 @@ pub struct RunHandle {
     event: Trigger,
     text: Trigger,
     language: Trigger,
-    /// Whether its views are English in every language.
-    is_english: bool,
 }
 
 impl RunHandle {
@@ -35,18 +32,7 @@ impl RunHandle {
             event: Trigger::new(),
             text: Trigger::new(),
             language: Trigger::new(),
-            is_english: false,
         }
-    }
-
-    /// Returns a handle for a panel that is not translated.
-    pub fn in_english(self) -> RunHandle {
-        RunHandle { is_english: true, ..self }
-    }
-
-    fn compute<T>(self, of: impl Fn(&PageSession) -> T) -> T {
-        let view = || self.session.with_value(of);
-        if self.is_english { i18n::in_english(view) } else { view() }
     }
 
     /// Returns a memo of a function of the session. The page computes it only while a component uses it, and notifies
@@ -57,7 +43,7 @@ impl RunHandle {
     {
         Memo::new(move |_| {
             self.trigger(pace).track();
-            self.compute(&of)
+            self.session.with_value(&of)
         })
     }
 
@@ -76,7 +62,7 @@ impl RunHandle {
             // The memo must be read: `track` alone does not compute it, so its changes would go unnoticed.
             key.with(|_| ());
             self.language.track();
-            self.compute(&of)
+            self.session.with_value(&of)
         })
     }
 

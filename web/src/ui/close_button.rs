@@ -1,6 +1,7 @@
 //! The button that closes a popover.
 
 use leptos::prelude::*;
+use mini_raft_presenter::t;
 
 /// Closes a popover. Every popover needs this button, because before iOS 18.3, a touch outside does not close it.
 #[component]
@@ -14,7 +15,7 @@ pub fn CloseButton(
             type="button"
             popovertarget=popover
             popovertargetaction="hide"
-            aria-label="Close"
+            aria-label=t!("Close")
         >
             "✕"
         </button>

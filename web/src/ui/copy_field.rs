@@ -3,6 +3,7 @@
 use leptos::html;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
+use mini_raft_presenter::t;
 
 use crate::browser;
 
@@ -22,10 +23,11 @@ pub fn CopyField(
         let Some(field) = field.get_untracked() else { return };
         // So that screen readers announce the same result again.
         status.set(String::new());
+        // The task does not know whether the field is in an English part.
+        let (done, refused) = (t!("Copied."), t!("Press Ctrl+C (⌘C) to copy it."));
         spawn_local(async move {
-            let result =
-                if browser::copy(&field).await { "Copied." } else { "Press Ctrl+C (⌘C) to copy it." };
-            status.set(result.to_owned());
+            let result = if browser::copy(&field).await { done } else { refused };
+            status.try_set(result.to_owned());
         });
     };
     view! {

@@ -1,24 +1,37 @@
 //! The parts of the page that stay English in every language.
 
+#[cfg(test)]
+mod tests;
+
 use leptos::context::Provider;
 use leptos::prelude::*;
 use mini_raft_presenter::{i18n, t};
 
 use crate::browser;
-use crate::state::use_run;
 
-/// Makes the views of the panels inside English, also where they share words with translated panels. The outermost
-/// element of each needs `lang="en"`.
+/// The context that says whether the components below it stay English.
+#[derive(Clone, Copy, PartialEq)]
+struct StaysEnglish(bool);
+
+/// Makes all words inside English, also those of shared components, and those that a memo or a closure makes later.
+/// Only a memo from outside keeps the page's language. The outermost element needs `lang="en"`.
 #[component]
 pub fn InEnglish(children: Children) -> impl IntoView {
-    view! { <Provider value=use_run().in_english()>{i18n::in_english(children)}</Provider> }
+    i18n::set_english_parts(stays_english);
+    view! { <Provider value=StaysEnglish(true)>{children()}</Provider> }
+}
+
+/// Whether the running code belongs to a component inside [`InEnglish`].
+pub(super) fn stays_english() -> bool {
+    use_context() == Some(StaysEnglish(true))
 }
 
 /// The line that says, in the page's language, that what follows is English.
 #[component]
 pub fn EnglishNote() -> impl IntoView {
-    // Inside `InEnglish`, the words must wait until that has ended.
-    let words = || t!("This part is available only in English.");
-    let tag = browser::language();
-    (tag != browser::ENGLISH).then(|| view! { <p class="english-note" lang=tag>{words}</p> })
+    let note = || {
+        let words = t!("This part is available only in English.");
+        i18n::is_translated().then(|| view! { <p class="english-note" lang=browser::language()>{words}</p> })
+    };
+    view! { <Provider value=StaysEnglish(false)>{note()}</Provider> }
 }

@@ -2,8 +2,10 @@
 
 use leptos::html;
 use leptos::prelude::*;
+use mini_raft_presenter::t;
 use web_sys::MouseEvent;
 
+use super::english::stays_english;
 use crate::state::effect;
 
 /// Returns the node of a dialog that opens and closes with `is_open`.
@@ -50,6 +52,7 @@ pub fn Modal(
         <dialog
             class="help"
             id=name
+            lang=stays_english().then_some("en")
             aria-labelledby=labelled_by
             node_ref=dialog
             on:close=move |_| open.set(false)
@@ -58,7 +61,7 @@ pub fn Modal(
             <div class="help-box">
                 <header>
                     <h2 id=title_id>{title}</h2>
-                    <button class="square" type="button" aria-label="Close" on:click=move |_| open.set(false)>
+                    <button class="square" type="button" aria-label=t!("Close") on:click=move |_| open.set(false)>
                         "✕"
                     </button>
                 </header>

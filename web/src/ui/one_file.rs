@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use leptos::task::spawn_local;
 use mini_raft_presenter::model::address::works_for_others;
 use mini_raft_presenter::session::PageFile;
-use mini_raft_presenter::text;
+use mini_raft_presenter::{t, text};
 
 use crate::browser;
 
@@ -17,20 +17,22 @@ pub fn SaveOneFile(file: Signal<PageFile>, is_primary: bool) -> impl IntoView {
             return;
         }
         is_busy.set(true);
-        status.set(text::share::PACKING.to_owned());
+        status.set(text::share::PACKING.to_string());
         let PageFile { name, title, link } = file.get_untracked();
+        let link = browser::with_language(&link);
+        // The task does not know whether the button is in an English part.
+        let (done, failed) =
+            (text::share::saved_as(&name, browser::is_in_frame()), text::share::PARTS_MISSING.to_string());
         spawn_local(async move {
             let result = browser::save_page(&name, &title, &link).await;
             // The dialog may be closed meanwhile.
-            status.try_set(result.map_or(text::share::PARTS_MISSING.to_owned(), |()| {
-                text::share::saved_as(&name, browser::is_in_frame())
-            }));
+            status.try_set(result.map_or(failed, |()| done));
             is_busy.try_set(false);
         });
     };
     view! {
         <p class="files">
-            <button class:primary=is_primary type="button" on:click=save>"Save as one file"</button>
+            <button class:primary=is_primary type="button" on:click=save>{t!("Save as one file")}</button>
             <span class="note" role="status">{status}</span>
         </p>
     }
@@ -40,5 +42,5 @@ pub fn SaveOneFile(file: Signal<PageFile>, is_primary: bool) -> impl IntoView {
 #[component]
 pub fn LocalLinkWarning() -> impl IntoView {
     (!works_for_others(&browser::address()))
-        .then(|| view! { <p class="warning">{text::share::LOCAL_LINK}</p> })
+        .then(|| view! { <p class="warning">{text::share::LOCAL_LINK.get()}</p> })
 }

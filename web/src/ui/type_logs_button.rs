@@ -1,6 +1,7 @@
 //! The way to the dialog for typed logs.
 
 use leptos::prelude::*;
+use mini_raft_presenter::t;
 
 use crate::state::use_preferences;
 
@@ -13,5 +14,5 @@ pub fn TypeLogsButton(#[prop(optional)] class: &'static str) -> impl IntoView {
         prefs.scenarios_open.set(false);
         prefs.typed_logs_open.set(true);
     };
-    view! { <button class=class type="button" aria-haspopup="dialog" on:click=open>"Type logs …"</button> }
+    view! { <button class=class type="button" aria-haspopup="dialog" on:click=open>{t!("Type logs …")}</button> }
 }

@@ -30,6 +30,7 @@ const CONTEXT_END: char = '\u{4}';
 thread_local! {
     /// `None` is English.
     static CATALOGUE: Cell<Option<&'static Catalogue>> = const { Cell::new(None) };
+    static IS_IN_ENGLISH_PART: Cell<fn() -> bool> = const { Cell::new(|| false) };
 }
 
 /// Chooses the language of this thread. `None` is English.
@@ -37,9 +38,18 @@ pub fn set_catalogue(catalogue: Option<&'static Catalogue>) {
     CATALOGUE.set(catalogue);
 }
 
-/// Whether this thread has another language than English.
+/// Sets the function that says whether the running code belongs to a part of the page that stays English.
+pub fn set_english_parts(is_in_one: fn() -> bool) {
+    IS_IN_ENGLISH_PART.set(is_in_one);
+}
+
+fn catalogue() -> Option<&'static Catalogue> {
+    CATALOGUE.get().filter(|_| !IS_IN_ENGLISH_PART.get()())
+}
+
+/// Whether words are in another language than English here.
 pub fn is_translated() -> bool {
-    CATALOGUE.get().is_some()
+    catalogue().is_some()
 }
 
 /// Words something that is not translated, or is stored. Otherwise, the parts that it shares with translated
@@ -53,12 +63,12 @@ pub fn in_english<T>(words: impl FnOnce() -> T) -> T {
 
 /// Returns the translation of a key, or else its English. Never pass it what a user has written.
 pub fn translate(key: &str) -> &str {
-    CATALOGUE.get().and_then(|catalogue| catalogue.get(key)).unwrap_or_else(|| english(key))
+    catalogue().and_then(|catalogue| catalogue.get(key)).unwrap_or_else(|| english(key))
 }
 
 /// Returns the translation of words in a context, if there is one.
 pub fn translation_in(context: &str, words: &str) -> Option<&'static str> {
-    CATALOGUE.get()?.get(&format!("{context}{CONTEXT_END}{words}"))
+    catalogue()?.get(&format!("{context}{CONTEXT_END}{words}"))
 }
 
 fn english(key: &str) -> &str {
@@ -89,7 +99,7 @@ pub fn format(key: &str, values: &[&dyn Display]) -> String {
 
 #[doc(hidden)]
 pub fn format_plural(key: &str, many: &str, number: u64, values: &[&dyn Display]) -> String {
-    let translation = CATALOGUE.get().and_then(|catalogue| catalogue.get_plural(key, many, number));
+    let translation = catalogue().and_then(|catalogue| catalogue.get_plural(key, many, number));
     fill(translation.unwrap_or(if number == 1 { english(key) } else { many }), &[english(key), many], values)
 }
 

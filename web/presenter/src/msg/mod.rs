@@ -31,6 +31,7 @@ pub use self::playback::{BreakCondition, Breakpoint, PlaybackMsg};
 pub use self::selection::{FieldName, Follow, NodeField, Selection, SelectionMsg};
 pub use self::share::{FileFormat, ShareMsg};
 pub use self::view::{DiagramWindow, EventFilter, EventsAbout, ViewMsg};
+use crate::i18n::Phrase;
 use crate::model::PageView;
 
 /// A request of the user, or news from outside, for the session.
@@ -97,7 +98,7 @@ pub enum Msg {
     /// to leave out.
     ApplySettings(Vec<String>),
     /// Shows this problem as a notice.
-    Warn(&'static str),
+    Warn(Phrase),
     DismissNotice,
     /// Passes on a part of the worker's output.
     WorkerOutput(String),

@@ -121,7 +121,9 @@ impl RunBookmark {
         player.set_playing(self.playing);
         if player.run.event_count() >= SIMULATE_EVENTS_MAX {
             player.set_playing(false);
-            player.notices.show_pause_reason(NoticeView::short(Tone::Plain, text::share::BOOKMARK_TOO_FAR));
+            player
+                .notices
+                .show_pause_reason(NoticeView::short(Tone::Plain, text::share::BOOKMARK_TOO_FAR.get()));
         }
         Some(())
     }

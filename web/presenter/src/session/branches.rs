@@ -7,6 +7,7 @@ use mini_raft_core::timeline::{BranchId, Place};
 use super::player::{NoticeView, Player, Tone};
 use crate::msg::{BranchMsg, Comparison, PlaybackMsg};
 use crate::text::branches as strings;
+use crate::tr;
 
 /// Maximum length of a branch's name, in characters.
 const NAME_LETTERS_MAX: usize = 40;
@@ -56,7 +57,7 @@ impl Branching {
         player: &Player,
     ) -> Option<NoticeView> {
         let (run, tells_of_branch) = (&player.run, began_branch && !player.is_playing());
-        let title = if tells_of_branch { strings::BEGUN } else { strings::GOES_ON };
+        let title = if tells_of_branch { strings::BEGUN } else { strings::GOES_ON }.get();
         let later = &run.timeline().journal()[later];
         let branch = run.branches().current().id;
         match later.first() {
@@ -64,7 +65,7 @@ impl Branching {
                 let notice =
                     NoticeView::new(Tone::Plain, title, vec![strings::steps_follow(later.len(), first)]);
                 let msgs = vec![BranchMsg::LeaveOutRest.into(), PlaybackMsg::Play.into()];
-                Some(notice.offering(strings::GO_ON_ALONE.to_owned(), msgs))
+                Some(notice.offering(strings::GO_ON_ALONE.to_string(), msgs))
             }
             _ => tells_of_branch.then(|| NoticeView::short(Tone::Plain, title)),
         }
@@ -77,7 +78,7 @@ fn undo(player: &mut Player) -> Option<Edit> {
     player.set_playing(false);
     if player.run.edit(|branches, events| branches.undo(events)) {
         player.enter_other_past(player.run.now());
-        player.announcer.say(strings::UNDONE.to_owned());
+        player.announcer.say(strings::UNDONE.to_string());
         player.announce_moment();
         return Some(Edit::Undone);
     }
@@ -85,7 +86,7 @@ fn undo(player: &mut Player) -> Option<Edit> {
         // The last thing that the user did was to start this run.
         player.return_to_previous();
     } else {
-        player.notices.refuse(strings::NOTHING_TO_UNDO);
+        player.notices.refuse(strings::NOTHING_TO_UNDO.get());
     }
     None
 }
@@ -94,11 +95,11 @@ fn redo(player: &mut Player) -> Option<Edit> {
     player.notices.clear_refusal();
     player.set_playing(false);
     if !player.run.edit(|branches, events| branches.redo(events)) {
-        player.notices.refuse(strings::NOTHING_TO_REDO);
+        player.notices.refuse(strings::NOTHING_TO_REDO.get());
         return None;
     }
     player.enter_other_past(player.run.last_command_at());
-    player.announcer.say(strings::REDONE.to_owned());
+    player.announcer.say(strings::REDONE.to_string());
     player.announce_moment();
     Some(Edit::Redone)
 }
@@ -140,6 +141,7 @@ fn leave_out(position: usize, player: &mut Player) {
 
 /// Shows that a branch has begun without some steps, and names them.
 fn show_left_out(player: &mut Player) {
-    let title = format!("The run {}. Press play.", strings::name(player.run.branches().current()));
-    player.notices.show_until_play(NoticeView::new(Tone::Plain, title, vec![strings::BEGUN.to_owned()]));
+    // Translators: {branch} is a name such as "without: node-1 crashes".
+    let title = tr!("The run {branch}. Press play.", branch = strings::name(player.run.branches().current()));
+    player.notices.show_until_play(NoticeView::new(Tone::Plain, title, vec![strings::BEGUN.to_string()]));
 }

@@ -270,7 +270,7 @@ impl PageSession {
             Msg::OpenLink(fragment) => self.open_link(&fragment),
             Msg::SwitchView(view) => self.switch_view(view),
             Msg::ApplySettings(typed) => self.settings.apply(typed, player, &mut self.course),
-            Msg::Warn(problem) => player.notices.show(NoticeView::short(Tone::Bad, problem)),
+            Msg::Warn(problem) => player.notices.show(NoticeView::short(Tone::Bad, problem.get())),
             Msg::DismissNotice => player.notices.dismiss(),
             Msg::WorkerOutput(part) if self.counterexamples.is_searching() => {
                 let outcome = self.counterexamples.on_worker_output(&part, player, outbox);

@@ -7,13 +7,27 @@ use mini_raft_course::typed_logs::TypedLogs;
 use super::{NoticeView, PageSession, Player, RecordingLoader, Tone, example};
 use crate::model::PageView;
 use crate::model::fragment::{self, ExampleRequests, Fragment};
-use crate::text;
 use crate::text::share::mistakes;
+use crate::{i18n, text, tr};
 
 /// Why a link cannot be opened.
 struct LinkError {
     cause: String,
     details: Vec<String>,
+}
+
+impl LinkError {
+    fn notice(self) -> NoticeView {
+        let LinkError { cause, mut details } = self;
+        // The cause is English, so it cannot be part of a translated sentence.
+        let title = if i18n::is_translated() {
+            details.insert(0, cause);
+            tr!("The link cannot be opened. Here is the first scenario instead.")
+        } else {
+            format!("The link cannot be opened: {cause}. Here is the first scenario instead.")
+        };
+        NoticeView::with_english_lines(Tone::Bad, title, details)
+    }
 }
 
 impl From<String> for LinkError {
@@ -75,11 +89,10 @@ impl PageSession {
             Some(view) => self.switch_view(view),
             None => {}
         }
-        if let Err(LinkError { cause, details }) = opened {
+        if let Err(error) = opened {
             self.load_first_scenario();
             self.player.set_playing(false);
-            let title = format!("The link cannot be opened: {cause}. Here is the first scenario instead.");
-            self.player.notices.show(NoticeView::new(Tone::Bad, title, details));
+            self.player.notices.show(error.notice());
         }
     }
 
@@ -113,7 +126,7 @@ impl PageSession {
                     .moment
                     .is_some_and(|moment| moment != player.run.now() && !player.simulate_to(moment))
                 {
-                    player.notices.show(NoticeView::short(Tone::Plain, text::share::LINK_TOO_FAR));
+                    player.notices.show(NoticeView::short(Tone::Plain, text::share::LINK_TOO_FAR.get()));
                 }
                 player.set_playing(parsed.plays);
             }
@@ -179,7 +192,7 @@ fn go_to_linked_moment(link: &Fragment<'_>, player: &mut Player) {
     let scenario = &player.run.scenario;
     let mut lines = vec![text::share::link_stands(player.run.now(), scenario.steps.len(), link.plays)];
     if !reached {
-        lines.push(text::share::LINK_TOO_FAR.to_owned());
+        lines.push(text::share::LINK_TOO_FAR.to_string());
     }
     let notice = NoticeView::new(
         Tone::Plain,

@@ -74,7 +74,7 @@ impl RecordingLoader {
             }
             if out_of_time() {
                 let part = recording.at as f64 / recording.text.len() as f64;
-                let title = format!("Reading {} … {} %", recording.name, (part * 100.0) as u32);
+                let title = text::share::reading(&recording.name, (part * 100.0) as u64);
                 player.notices.show(NoticeView::short(Tone::Plain, title));
                 self.pending = Some(recording);
                 return;
@@ -160,7 +160,11 @@ fn open_simulated(name: &str, read: Result<Simulated, Mistakes>, player: &mut Pl
         Some(_) => (Tone::Good, text::record::SAME),
     };
     player.load(scenario, None);
-    player.notices.show(NoticeView::new(tone, text::share::file_opened(name), vec![line.to_owned()]));
+    player.notices.show(NoticeView::with_english_lines(
+        tone,
+        text::share::file_opened(name),
+        vec![line.to_owned()],
+    ));
 }
 
 fn show_recording(recording: PendingRecording, player: &mut Player) {
@@ -178,5 +182,9 @@ fn show_recording(recording: PendingRecording, player: &mut Player) {
     } else if !reader.has_ended() {
         details.push(text::record::CUT_SHORT.to_owned());
     }
-    player.notices.show(NoticeView::new(Tone::Plain, text::share::file_opened(&name), details));
+    player.notices.show(NoticeView::with_english_lines(
+        Tone::Plain,
+        text::share::file_opened(&name),
+        details,
+    ));
 }

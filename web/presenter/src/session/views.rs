@@ -3,8 +3,7 @@
 use super::{NoticeView, PageSession, Tone, example};
 use crate::model::PageView;
 use crate::msg::{CourseMsg, LibraryMsg, Selection};
-
-const WAITS_FOR_PLAY: &str = "Your device asks for reduced motion, so the run waits. Press play.";
+use crate::t;
 
 impl PageSession {
     /// Opens the first scenario of this view. `speed` is that of the laboratory's free play.
@@ -48,7 +47,8 @@ impl PageSession {
             self.player.revision += 1;
             self.player.set_playing(false);
             if self.player.notices.current().tone != Tone::Bad {
-                self.player.notices.show_until_play(NoticeView::short(Tone::Plain, WAITS_FOR_PLAY));
+                let title = t!("Your device asks for reduced motion, so the run waits. Press play.");
+                self.player.notices.show_until_play(NoticeView::short(Tone::Plain, title));
             }
         }
     }

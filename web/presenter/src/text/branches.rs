@@ -5,50 +5,58 @@ use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::{Branch, BranchId, Branches, Origin};
 
 use super::{command, moment};
+use crate::i18n::Phrase;
 use crate::model::Names;
 use crate::msg::Direction;
+use crate::{phrase, t, tr, trn};
 
 /// Notice after an action at a past moment, which starts a new branch.
-pub const BEGUN: &str = "A new branch begins here. The old future is kept, and you can return to it.";
+pub const BEGUN: Phrase =
+    phrase!("A new branch begins here. The old future is kept, and you can return to it.");
 
 /// Notice after an action at a moment when the scenario has later steps.
-pub const GOES_ON: &str = "The scenario goes on here.";
+pub const GOES_ON: Phrase = phrase!("The scenario goes on here.");
 
 /// Says how many steps the scenario still has, and describes the first of them.
 pub fn steps_follow(count: usize, (at, first): &(Micros, Command)) -> String {
     let (moment, step) = (moment(*at), command(first));
-    match count {
-        1 => format!("It has 1 more step, the next at {moment}: {step}."),
-        _ => format!("It has {} more steps, the next at {moment}: {step}.", super::count(count as u64)),
-    }
+    // Translators: {step} is a clause such as "node-1 crashes".
+    trn!(
+        "It has 1 more step, the next at {moment}: {step}.",
+        "It has {count} more steps, the next at {moment}: {step}.",
+        count,
+        count = super::count(count as u64)
+    )
 }
 
 /// Label of the button that removes the scenario's later steps and keeps the run.
-pub const GO_ON_ALONE: &str = "Go on without them";
+// Translators: "them" are the later steps of the scenario.
+pub const GO_ON_ALONE: Phrase = phrase!("Go on without them");
 
 /// Notice when another run replaces one that the user changed.
-pub const KEPT: &str = "The run that you changed is kept.";
+pub const KEPT: Phrase = phrase!("The run that you changed is kept.");
 
 /// Label of the button that returns to that run.
-pub const RETURN: &str = "Return to it";
+// Translators: "it" is the run from before.
+pub const RETURN: Phrase = phrase!("Return to it");
 
 /// Notice after an undo.
-pub const UNDONE: &str = "Undone.";
+pub const UNDONE: Phrase = phrase!("Undone.");
 
 /// Notice after a redo.
-pub const REDONE: &str = "Done again.";
+pub const REDONE: Phrase = phrase!("Done again.");
 
 /// The reason why undo is refused.
-pub const NOTHING_TO_UNDO: &str = "nothing was done before this moment";
+pub const NOTHING_TO_UNDO: Phrase = phrase!("nothing was done before this moment");
 
 /// The reason why redo is refused.
-pub const NOTHING_TO_REDO: &str = "there is nothing to redo: the last action was not an undo";
+pub const NOTHING_TO_REDO: Phrase = phrase!("there is nothing to redo: the last action was not an undo");
 
 /// Returns the reason why the page cannot go to the next or previous event.
 pub fn no_such_event(direction: Direction) -> &'static str {
     match direction {
-        Direction::Next => "no such event happens in the next 20 seconds",
-        Direction::Previous => "the page remembers no such event before this one",
+        Direction::Next => t!("no such event happens in the next 20 seconds"),
+        Direction::Previous => t!("the page remembers no such event before this one"),
     }
 }
 
@@ -60,12 +68,17 @@ pub fn name(branch: &Branch) -> String {
     let done = |commands: &[Command]| match commands {
         [] => String::new(),
         [one] => command(one),
-        [first, rest @ ..] => format!("{} and {} more", command(first), rest.len()),
+        [first, rest @ ..] => {
+            let (action, count) = (command(first), rest.len());
+            // Translators: the name of a branch of the run. {action} is a clause such as "node-1 crashes".
+            trn!("{action} and 1 more", "{action} and {count} more", count)
+        }
     };
     match &branch.origin {
-        Origin::Opened => "first run".to_owned(),
+        Origin::Opened => tr!("first run"),
         Origin::Did { deed, .. } => done(&deed.commands),
-        Origin::Undid { deed, .. } => format!("without: {}", done(&deed.commands)),
+        // Translators: the name of a branch of the run. {action} is a clause such as "node-1 crashes".
+        Origin::Undid { deed, .. } => tr!("without: {action}", action = done(&deed.commands)),
     }
 }
 
@@ -93,7 +106,7 @@ pub fn names(branches: &Branches) -> Vec<(BranchId, String)> {
 pub fn time_and_leader(at_us: u64, leader: Option<(u32, u64)>, names: &Names) -> String {
     let moment = moment(Micros(at_us));
     match leader {
-        Some((node, term)) => format!("{moment}, {} leads term {term}", names.node(node)),
-        None => format!("{moment}, no leader"),
+        Some((node, term)) => tr!("{moment}, {server} leads term {term}", server = names.node(node)),
+        None => tr!("{moment}, no leader"),
     }
 }

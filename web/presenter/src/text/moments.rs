@@ -3,19 +3,21 @@
 use mini_raft_core::scenario::limits;
 use mini_raft_core::time::Micros;
 
+use crate::i18n::Phrase;
 use crate::msg::Direction;
+use crate::{phrase, t};
 
 /// The reason why the page did not reach a requested moment.
-pub const TOO_FAR: &str = "so much happens before that moment that the page stopped here";
+pub const TOO_FAR: Phrase = phrase!("so much happens before that moment that the page stopped here");
 
 /// Notice when the user asks for the next key moment after the last one.
-pub const LAST: &str = "That was the last key moment.";
+pub const LAST: Phrase = phrase!("That was the last key moment.");
 
 /// Notice when no event changes the course of the run near the present moment.
 pub fn nothing_happens(direction: Direction) -> &'static str {
     match direction {
-        Direction::Next => "In the next 20 seconds, no leader is elected and no server crashes.",
-        Direction::Previous => "The page remembers no election and no crash before this moment.",
+        Direction::Next => t!("In the next 20 seconds, no leader is elected and no server crashes."),
+        Direction::Previous => t!("The page remembers no election and no crash before this moment."),
     }
 }
 

@@ -13,7 +13,7 @@ use web_sys::MouseEvent;
 use crate::browser;
 use crate::panels::playback::Steps;
 use crate::state::{Refresh, use_dispatcher, use_run};
-use crate::ui::{Entry, Term, dialog_while, explained, is_on_backdrop, node_name, sentence};
+use crate::ui::{Entry, InEnglish, Term, dialog_while, explained, is_on_backdrop, node_name, sentence};
 
 /// The labels of the current branch and of the other one.
 const SIDES: [&str; 2] = ["A", "B"];
@@ -25,6 +25,11 @@ const LEGEND: &str =
 /// The dialog. It is open while the session compares two branches.
 #[component]
 pub fn Compare() -> impl IntoView {
+    view! { <InEnglish><Dialog/></InEnglish> }
+}
+
+#[component]
+fn Dialog() -> impl IntoView {
     let dispatcher = use_dispatcher();
     let view = use_run().view(Refresh::Text, compare_view);
     let stop = move || dispatcher.send(BranchMsg::Compare(None));
@@ -43,6 +48,7 @@ pub fn Compare() -> impl IntoView {
     view! {
         <dialog
             class="help compare"
+            lang="en"
             aria-labelledby="compare-title"
             data-compare=""
             node_ref=dialog

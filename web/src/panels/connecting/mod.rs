@@ -3,6 +3,7 @@
 
 use leptos::prelude::*;
 use mini_raft_presenter::msg::LibraryMsg;
+use mini_raft_presenter::{t, tr};
 
 use crate::state::{Refresh, use_dispatcher, use_run};
 use crate::ui::sentence;
@@ -17,12 +18,12 @@ pub fn Connecting() -> impl IntoView {
     let is_lost = run.view(Refresh::Event, |session| session.live.is_lost());
     view! {
         <main class="start" data-source="connecting" role="status">
-            <strong>{move || sentence(format!("Connecting to {} …", node.read()))}</strong>
+            <strong>{move || sentence(tr!("Connecting to {server} …", server = node.read()))}</strong>
             <Show when=move || is_lost.get()>
-                <p>"The node does not answer. The page keeps trying to reach it."</p>
+                <p>{t!("The node does not answer. The page keeps trying to reach it.")}</p>
                 <p>
                     <button type="button" on:click=move |_| dispatcher.send(LibraryMsg::Load(0))>
-                        "Show a simulation instead"
+                        {t!("Show a simulation instead")}
                     </button>
                 </p>
             </Show>

@@ -36,6 +36,7 @@ pub(super) fn Drawing(state: DiagramState) -> impl IntoView {
     view! {
         <svg
             class="diagram-sheet"
+            lang="en"
             tabindex="0"
             role="group"
             aria-label=strings::NAME

@@ -15,13 +15,18 @@ use mini_raft_presenter::panels::diagram::view::{DiagramView, diagram, on_paper,
 use self::drawing::Drawing;
 use self::input::PointerState;
 use crate::state::{Dispatcher, Refresh, use_dispatcher, use_run, use_shared};
-use crate::ui::explained;
+use crate::ui::{InEnglish, explained};
 
 /// The width and the height of the diagram on paper. `style/handout.css` has the same size, which fits A4 and Letter.
 const PAPER_PX: (f64, f64) = (680.0, 900.0);
 
 #[component]
 pub fn Diagram() -> impl IntoView {
+    view! { <InEnglish><OfRun/></InEnglish> }
+}
+
+#[component]
+fn OfRun() -> impl IntoView {
     let causes = use_shared().causes;
     let view = use_run().view(Refresh::Event, move |session| diagram(session, causes.get()));
     view! { <Panel view/> }
@@ -49,7 +54,7 @@ fn Panel(#[prop(into)] view: Signal<DiagramView>) -> impl IntoView {
         }
     };
     view! {
-        <div class="diagram" data-large=move || is_large.get() on:keydown=shrink>
+        <div class="diagram" lang="en" data-large=move || is_large.get() on:keydown=shrink>
             <Tools state is_large/>
             <Drawing state/>
             <p class="diagram-status" role="status">{move || explained(text.get())}</p>
@@ -61,7 +66,7 @@ fn Panel(#[prop(into)] view: Signal<DiagramView>) -> impl IntoView {
 #[component]
 pub fn PrintedDiagram() -> impl IntoView {
     let count = use_run().view(Refresh::Event, |session| paper_windows(session).len()).get_untracked();
-    (0..count).map(|position| view! { <PrintedPage position/> }).collect_view()
+    (0..count).map(|position| view! { <InEnglish><PrintedPage position/></InEnglish> }).collect_view()
 }
 
 #[component]

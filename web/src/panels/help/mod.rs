@@ -5,7 +5,9 @@ mod tests;
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
+use mini_raft_presenter::i18n::Phrase;
 use mini_raft_presenter::panels::help::strings::{ABOUT, BASIC_LEGEND, KEYS, LEGEND, TRY};
+use mini_raft_presenter::t;
 
 use crate::state::{ColourTheme, use_preferences, use_shared};
 use crate::ui::{Modal, sentence};
@@ -14,7 +16,7 @@ use crate::ui::{Modal, sentence};
 #[component]
 pub fn Help() -> impl IntoView {
     let open = use_preferences().help_open;
-    view! { <Modal name="help" title="How to use this page" open><Contents/></Modal> }
+    view! { <Modal name="help" title=t!("How to use this page") open><Contents/></Modal> }
 }
 
 /// The help for the laboratory, or a shorter one for Play and Learn.
@@ -22,30 +24,31 @@ pub fn Help() -> impl IntoView {
 fn Contents() -> impl IntoView {
     let has_all = use_shared().parts.get_untracked().has(Part::Laboratory);
     let marks = if has_all { LEGEND } else { &[] };
-    let legend = |(what, means): &(&'static str, &'static str)| {
-        view! { <dt>{sentence(what)}</dt><dd>{sentence(means)}</dd> }
+    let legend = |(what, means): &(Phrase, Phrase)| {
+        view! { <dt>{sentence(what.get())}</dt><dd>{sentence(means.get())}</dd> }
     };
     view! {
         <div class="help-scroll" tabindex="0" data-scrolls="">
-            <p>{ABOUT}</p>
+            <p>{ABOUT.get()}</p>
             <Display/>
             <Show when=move || has_all>
-                <h3>"Try this"</h3>
-                <ol>{TRY.iter().map(|line| view! { <li>{sentence(line)}</li> }).collect_view()}</ol>
+                <h3>{t!("Try this")}</h3>
+                <ol>{TRY.iter().map(|line| view! { <li>{sentence(line.get())}</li> }).collect_view()}</ol>
             </Show>
-            <h3>"What you see"</h3>
+            <h3>{t!("What you see")}</h3>
             <dl class="help-legend">{BASIC_LEGEND.iter().chain(marks).map(legend).collect_view()}</dl>
             <details class="help-more" open=has_all>
-                <summary>"Keys"</summary>
+                <summary>{t!("of the keyboard" => "Keys")}</summary>
                 <p>
                     <label>
                         <input type="checkbox" bind:checked=use_preferences().letters/>
-                        " Single letters, digits and signs are shortcuts. Switch them off if you control your computer by \
-                         voice. Space, the arrows, Page Up and Down, Esc and the shortcuts with Ctrl stay."
+                        " "
+                        {t!("Single letters, digits and signs are shortcuts. Switch them off if you control your computer by \
+                         voice. Space, the arrows, Page Up and Down, Esc and the shortcuts with Ctrl stay.")}
                     </label>
                 </p>
                 <table class="help-keys">
-                    <tbody>{KEYS.iter().map(|(keys, does)| view! { <Row keys does/> }).collect_view()}</tbody>
+                    <tbody>{KEYS.iter().map(|(keys, does)| view! { <Row keys does=does.get()/> }).collect_view()}</tbody>
                 </table>
             </details>
         </div>
@@ -71,8 +74,8 @@ fn Display() -> impl IntoView {
     };
     view! {
         <div class="help-display">
-            <div role="radiogroup" aria-label="Colours"><span>"Colours:"</span>{ColourTheme::ALL.map(choice)}</div>
-            <label><input type="checkbox" bind:checked=prefs.projector/>"Large, for a lecture hall"</label>
+            <div role="radiogroup" aria-label=t!("Colours")><span>{t!("Colours:")}</span>{ColourTheme::ALL.map(choice)}</div>
+            <label><input type="checkbox" bind:checked=prefs.projector/>{t!("Large, for a lecture hall")}</label>
         </div>
     }
 }

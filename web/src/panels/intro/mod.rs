@@ -6,7 +6,7 @@ use mini_raft_presenter::panels::intro::links::{TextPart, parts};
 
 use super::caption::Caption;
 use crate::state::{Refresh, use_dispatcher, use_run, use_shared};
-use crate::ui::explained;
+use crate::ui::{InEnglish, explained};
 
 /// Shows the description of the scenario. A run that has none, or follows no script, gets the caption.
 #[component]
@@ -16,8 +16,8 @@ pub fn Intro() -> impl IntoView {
         use_run().view(Refresh::Event, |session| session.shows_example() || session.run().is_free_play());
     let line = Memo::new(move |_| if is_free.get() { String::new() } else { scenario.read().about.clone() });
     view! {
-        <div class="hint" role="status" tabindex=move || (!line.read().is_empty()).then_some("0")>
-            {move || view! { <WithMoments text=line.get()/> }}
+        <div class="hint" lang="en" role="status" tabindex=move || (!line.read().is_empty()).then_some("0")>
+            <InEnglish>{move || view! { <WithMoments text=line.get()/> }}</InEnglish>
         </div>
         <Show when=move || line.read().is_empty()><Caption/></Show>
     }

@@ -7,11 +7,16 @@ use mini_raft_presenter::shared::{Finding, Hint};
 use mini_raft_presenter::text::{count, plural};
 
 use crate::state::{Refresh, use_dispatcher, use_run};
-use crate::ui::{explained, sentence};
+use crate::ui::{InEnglish, explained, sentence};
 
 /// Shows the card, if a message log is on the screen.
 #[component]
 pub fn Findings() -> impl IntoView {
+    view! { <InEnglish><OfLog/></InEnglish> }
+}
+
+#[component]
+fn OfLog() -> impl IntoView {
     let report = use_run().view_of(|session| session.run().id(), report_view);
     move || report.get().map(|report| view! { <Report report/> })
 }
@@ -39,7 +44,7 @@ fn Report(report: ReportView) -> impl IntoView {
         }
     });
     view! {
-        <section class="findings" aria-labelledby="findings-title">
+        <section class="findings" lang="en" aria-labelledby="findings-title">
             <header><h2 id="findings-title">{title}</h2></header>
             <div class="lesson-now" tabindex="0" data-scrolls="">
                 {notes.into_iter().map(|note| view! { <p class="note">{sentence(note)}</p> }).collect_view()}

@@ -6,10 +6,15 @@ use mini_raft_presenter::panels::message_log::view::line_view;
 
 use crate::browser;
 use crate::state::{Refresh, use_dispatcher, use_run};
-use crate::ui::sentence;
+use crate::ui::{InEnglish, sentence};
 
 #[component]
 pub fn Line() -> impl IntoView {
+    view! { <InEnglish><ShownLine/></InEnglish> }
+}
+
+#[component]
+fn ShownLine() -> impl IntoView {
     let (view, dispatcher) = (use_run().view(Refresh::Text, line_view), use_dispatcher());
     let link = move |(label, line): (&'static str, u64)| {
         let go = move |_| {
@@ -20,7 +25,7 @@ pub fn Line() -> impl IntoView {
         view! { <button class="link" type="button" on:click=go>{format!("{label}: {line}")}</button> }
     };
     view! {
-        <section class="log-line" aria-label="Line of the log" data-line=move || view.read().number>
+        <section class="log-line" lang="en" aria-label="Line of the log" data-line=move || view.read().number>
             <header>
                 <h2>"Line " {move || view.read().number}</h2>
                 <span class="note">{move || view.read().at.clone()}</span>

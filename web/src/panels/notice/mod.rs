@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 use mini_raft_presenter::msg::Msg;
 use mini_raft_presenter::session::{NoticeView, Offer, Tone};
+use mini_raft_presenter::t;
 
 use crate::browser;
 use crate::state::{Refresh, use_dispatcher, use_run};
@@ -28,7 +29,13 @@ pub fn Notice() -> impl IntoView {
 #[component]
 fn Card(view: NoticeView) -> impl IntoView {
     let dispatcher = use_dispatcher();
-    let lines = view.lines.into_iter().map(|line| view! { <li>{sentence(line)}</li> }).collect::<Vec<_>>();
+    let language = |text: &String| view.english.contains(text).then_some("en");
+    let title_language = language(&view.title);
+    let lines = view
+        .lines
+        .iter()
+        .map(|line| view! { <li lang=language(line)>{sentence(line)}</li> })
+        .collect::<Vec<_>>();
     let offer = move |Offer { name, msgs: offered }: Offer| {
         let take = move |_| {
             dispatcher.send(Msg::DismissNotice);
@@ -42,14 +49,14 @@ fn Card(view: NoticeView) -> impl IntoView {
     view! {
         <div class="notice" data-tone=view.tone.name()>
             <div>
-                <p><b>{sentence(view.title)}</b></p>
+                <p lang=title_language><b>{sentence(view.title)}</b></p>
                 {(!lines.is_empty()).then(|| view! { <ul>{lines}</ul> })}
             </div>
             {(!offers.is_empty()).then(|| view! { <p class="offers">{offers}</p> })}
             <button
                 class="square"
                 type="button"
-                aria-label="Dismiss"
+                aria-label=t!("Dismiss")
                 on:click=move |_| dispatcher.send(Msg::DismissNotice)
             >
                 "✕"

@@ -12,7 +12,7 @@ use mini_raft_presenter::panels::odds::view::{OddsView, odds};
 use mini_raft_presenter::session::odds::FUTURES;
 
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
-use crate::ui::{Modal, explained};
+use crate::ui::{EnglishNote, InEnglish, Modal, explained};
 
 /// The size of a chart, in units of the SVG.
 const WIDTH: f64 = 300.0;
@@ -24,7 +24,11 @@ const BAR_MIN: f64 = 2.0;
 /// and stops when it closes.
 #[component]
 pub fn Odds() -> impl IntoView {
-    view! { <Modal name="odds" title="Odds" open=use_preferences().odds_open><Simulation/></Modal> }
+    view! {
+        <InEnglish>
+            <Modal name="odds" title="Odds" open=use_preferences().odds_open><EnglishNote/><Simulation/></Modal>
+        </InEnglish>
+    }
 }
 
 #[component]

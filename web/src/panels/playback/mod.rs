@@ -8,9 +8,10 @@ use leptos::prelude::*;
 use mini_raft_course::parts::Part;
 use mini_raft_presenter::model::{PageView, SLIDER_STEPS, fragment, speed_at, step_of};
 use mini_raft_presenter::msg::{BranchMsg, LibraryMsg, PlaybackMsg};
-use mini_raft_presenter::panels::playback::strings::{TIME_RULE, speed_words};
+use mini_raft_presenter::panels::playback::strings::speed_words;
 use mini_raft_presenter::panels::playback::view::{ClockView, clock_view};
 use mini_raft_presenter::shared::Micros;
+use mini_raft_presenter::t;
 use mini_raft_presenter::text::{moment, moments};
 use web_sys::KeyboardEvent;
 
@@ -28,7 +29,7 @@ pub fn Playback() -> impl IntoView {
         (has_all() || shared.began_by_hand.get() || prefs.projector.get()) && !shared.shows_message_log()
     };
     view! {
-        <div class="playback" role="group" aria-label="Playback">
+        <div class="playback" role="group" aria-label=t!("Playback")>
             <Steps clock/>
             <Show when=move || prefs.view.get() == PageView::Play><Restart/></Show>
             <Show when=has_undo><Undo/></Show>
@@ -55,8 +56,8 @@ pub fn Steps(
             <Show when=has_steps>
                 <button
                     type="button"
-                    aria-label="Step back"
-                    title="Step back (left arrow)"
+                    aria-label=t!("Step back")
+                    title=t!("Step back (left arrow)")
                     disabled=move || !clock.read().can_step_back
                     on:click=move |_| dispatcher.send(PlaybackMsg::StepBack)
                 >
@@ -66,8 +67,8 @@ pub fn Steps(
             <button
                 class:primary=move || shared.shows(Part::Laboratory)
                 type="button"
-                aria-label=move || if plays.get() { "Pause" } else { "Play" }
-                title="Play or pause (space)"
+                aria-label=move || if plays.get() { t!("playback" => "Pause") } else { t!("playback" => "Play") }
+                title=t!("Play or pause (space)")
                 on:click=toggle
             >
                 {move || view! { <Icon glyph=if plays.get() { Glyph::Pause } else { Glyph::Play }/> }}
@@ -75,8 +76,8 @@ pub fn Steps(
             <Show when=has_steps>
                 <button
                     type="button"
-                    aria-label="Step forward"
-                    title="Step forward (right arrow)"
+                    aria-label=t!("Step forward")
+                    title=t!("Step forward (right arrow)")
                     on:click=move |_| dispatcher.send(PlaybackMsg::StepForward)
                 >
                     <Icon glyph=Glyph::StepForward/>
@@ -95,8 +96,8 @@ fn Undo() -> impl IntoView {
         browser::catch_focus(".time-track, .moves button");
     };
     view! {
-        <button type="button" title="Undo the last action (Ctrl Z)" disabled=move || !timeline.read().can_undo on:click=undo>
-            "Undo"
+        <button type="button" title=t!("Undo the last action (Ctrl Z)") disabled=move || !timeline.read().can_undo on:click=undo>
+            {t!("Undo")}
         </button>
     }
 }
@@ -106,7 +107,7 @@ fn Restart() -> impl IntoView {
     let (dispatcher, scenario) = (use_dispatcher(), use_shared().scenario);
     let restart = move |_| dispatcher.send(LibraryMsg::Restart { seed: scenario.read_untracked().seed });
     view! {
-        <button class="square" type="button" aria-label="Start again" title="Start again" on:click=restart>
+        <button class="square" type="button" aria-label=t!("Start again") title=t!("Start again") on:click=restart>
             <Icon glyph=Glyph::Again/>
         </button>
     }
@@ -120,7 +121,7 @@ pub fn FullPage() -> impl IntoView {
     let link = use_run().view(Refresh::Text, move |_| {
         browser::address() + &fragment::without_embedding(&browser::fragment(), view.get())
     });
-    view! { <a class="full-page" href=move || link.get() target="_blank" rel="noopener">"Full page ↗"</a> }
+    view! { <a class="full-page" href=move || link.get() target="_blank" rel="noopener">{t!("Full page ↗")}</a> }
 }
 
 #[component]
@@ -137,15 +138,15 @@ fn Speed() -> impl IntoView {
     };
     view! {
         <label class="speed">
-            <span class="speed-label">"Speed"</span>
+            <span class="speed-label">{t!("Speed")}</span>
             <span class="speed-words" aria-hidden="true">{words}</span>
             <input
                 type="range"
                 min="0"
                 max=SLIDER_STEPS
-                aria-label="Speed"
+                aria-label=t!("Speed")
                 aria-valuetext=words
-                title="Simulated time in real time"
+                title=t!("Simulated time in real time")
                 prop:value=move || step.get().to_string()
                 on:input=change
             />
@@ -162,7 +163,7 @@ fn Clock(#[prop(into)] clock: Signal<ClockView>) -> impl IntoView {
                 class="clock"
                 role="timer"
                 translate="no"
-                aria-label="Simulated time"
+                aria-label=t!("Simulated time")
                 aria-live="off"
                 data-clock=""
                 data-time-us=move || clock.read().time_us
@@ -216,7 +217,7 @@ fn GoTo(clock: Signal<ClockView>) -> impl IntoView {
             }
             None => {
                 // The browser shows the message at the field, and reads it aloud.
-                field.set_custom_validity(TIME_RULE);
+                field.set_custom_validity(t!("Type a time of at most an hour, in seconds: 0.099, or 99 ms."));
                 field.report_validity();
             }
         }
@@ -227,8 +228,8 @@ fn GoTo(clock: Signal<ClockView>) -> impl IntoView {
             type="text"
             inputmode="decimal"
             autocomplete="off"
-            aria-label="Go to this time"
-            title="Type a time to go there"
+            aria-label=t!("Go to this time")
+            title=t!("Type a time to go there")
             node_ref=field
             on:focus=begin
             on:input=forget_fault

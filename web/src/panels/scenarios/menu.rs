@@ -5,6 +5,7 @@ use mini_raft_presenter::msg::LibraryMsg;
 use mini_raft_presenter::panels::scenarios::topics::QUESTIONS;
 use mini_raft_presenter::panels::scenarios::view::OPENED;
 use mini_raft_presenter::shared::library;
+use mini_raft_presenter::{i18n, t};
 
 use crate::browser;
 use crate::state::{use_dispatcher, use_shared};
@@ -24,6 +25,8 @@ pub fn ScenarioMenu() -> impl IntoView {
     let group = move |(question, scenarios): MenuGroup| {
         view! { <optgroup label=question>{scenarios.into_iter().map(option).collect_view()}</optgroup> }
     };
+    // Descriptions are English, and a title cannot have another language than its element.
+    let about = move || (!i18n::is_translated()).then(|| scenario.read().about.clone());
     let load = move |event| {
         if let Ok(position) = event_target_value(&event).parse() {
             dispatcher.send(LibraryMsg::Load(position));
@@ -33,8 +36,8 @@ pub fn ScenarioMenu() -> impl IntoView {
     view! {
         <select
             class="scenario"
-            aria-label="Scenario"
-            title=move || scenario.read().about.clone()
+            aria-label=t!("Scenario")
+            title=about
             on:change=load
         >
             {move || groups.get().into_iter().map(group).collect_view()}
@@ -51,10 +54,10 @@ fn groups(names: &[String]) -> Vec<MenuGroup> {
             .answers
             .iter()
             .filter_map(|(stem, _)| library.iter().position(|builtin| builtin.stem == *stem));
-        (topic.question, positions.filter_map(named).collect::<Vec<_>>())
+        (topic.question.get(), positions.filter_map(named).collect::<Vec<_>>())
     });
     let opened = (library.len()..names.len())
-        .map(|position| (OPENED, named(position).into_iter().collect::<Vec<_>>()));
+        .map(|position| (OPENED.get(), named(position).into_iter().collect::<Vec<_>>()));
     by_topic.chain(opened).collect()
 }
 
@@ -73,7 +76,7 @@ mod tests {
             assert_eq!(*name, position.to_string());
             positions.push(*position);
         }
-        assert_eq!((positions[0], groups.last().map(|(question, _)| *question)), (0, Some(OPENED)));
+        assert_eq!((positions[0], groups.last().map(|(question, _)| *question)), (0, Some(OPENED.get())));
         positions.sort_unstable();
         assert!(positions.into_iter().eq(0..names.len()));
     }

@@ -17,7 +17,7 @@ use web_sys::KeyboardEvent;
 pub use self::menu::ScenarioMenu;
 use crate::browser;
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
-use crate::ui::{Modal, TypeLogsButton, explained, sentence};
+use crate::ui::{InEnglish, Modal, TypeLogsButton, explained, sentence};
 
 /// The dialog, open while `prefs.scenarios_open` is true. It closes when a run begins.
 #[component]
@@ -33,7 +33,11 @@ pub fn Scenarios() -> impl IntoView {
         }
         now
     });
-    view! { <Modal name="scenarios" title="Scenarios" open><Contents/></Modal> }
+    view! {
+        <InEnglish>
+            <Modal name="scenarios" title="Scenarios" open><Contents/></Modal>
+        </InEnglish>
+    }
 }
 
 #[component]

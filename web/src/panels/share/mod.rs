@@ -5,12 +5,13 @@ mod tests;
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
+use mini_raft_presenter::i18n::Phrase;
 use mini_raft_presenter::model::RunSource;
 use mini_raft_presenter::model::address::works_for_others;
 use mini_raft_presenter::model::fragment::PANELS;
 use mini_raft_presenter::msg::{FileFormat, Msg, ShareMsg};
 use mini_raft_presenter::session::{PageSession, ShareView};
-use mini_raft_presenter::text;
+use mini_raft_presenter::{phrase, t, text, tr};
 
 use super::diagram::Diagram;
 use crate::browser::{self, PictureFormat, use_connection};
@@ -22,13 +23,14 @@ use crate::ui::{CopyField, LocalLinkWarning, Modal, SaveOneFile};
 const CHAT_LETTERS_MAX: usize = 2_000;
 
 /// What the panels of an embedded page are called, in the order of [`PANELS`] behind the stage.
-const PANEL_NAMES: [&str; 3] = ["the logs", "the laboratory's side panel", "the laboratory's top bar"];
+const PANEL_NAMES: [Phrase; 3] =
+    [phrase!("the logs"), phrase!("the laboratory's side panel"), phrase!("the laboratory's top bar")];
 
 /// The dialog, open while `prefs.share_open` is true.
 #[component]
 pub fn Share() -> impl IntoView {
     let open = use_preferences().share_open;
-    view! { <Modal name="share" title="Share and save this run" open><Contents/></Modal> }
+    view! { <Modal name="share" title=t!("Share and save this run") open><Contents/></Modal> }
 }
 
 #[component]
@@ -39,10 +41,12 @@ fn Contents() -> impl IntoView {
     let source = run.view(Refresh::Event, PageSession::source);
     let screen = run.view(Refresh::Event, PageSession::link_to_screen);
     let shows_lesson = run.view(Refresh::Event, PageSession::shows_lesson);
+    let detail =
+        move || share.read().error_detail.clone().map(|detail| view! { " " <span lang="en">{detail}</span> });
     let is_file_first = !works_for_others(&browser::address());
     view! {
         <div class="help-scroll" tabindex="0" data-scrolls="">
-            <p class="error" role="alert">{move || share.read().error.clone()}</p>
+            <p class="error" role="alert">{move || share.read().error.clone()}{detail}</p>
             {is_file_first.then(|| view! { <OneFile is_primary=true/> })}
             <Show when=move || source.get() == RunSource::Simulation>
                 <Show when=move || shows_lesson.get() && !screen.read().is_empty()><LessonLink screen/></Show>
@@ -67,20 +71,20 @@ fn OneFile(is_primary: bool) -> impl IntoView {
     let (run, projector) = (use_run(), use_preferences().projector);
     let file = run.view(Refresh::Event, move |session| session.page_file(projector.get()));
     let shows_lesson = run.view(Refresh::Event, PageSession::shows_lesson);
+    let usage = t!(
+        "Send it by mail, or put it on a stick or into Moodle or Canvas. A double-click opens it, without a network."
+    );
     let opens = move || match shows_lesson.get() {
         _ if file.read().link.is_empty() => {
-            "It cannot hold what is on the screen, so it opens as the page does at its plain address."
+            t!("It cannot hold what is on the screen, so it opens as the page does at its plain address.")
         }
-        true => "It opens at this step of the lesson, without your progress.",
-        false => "It opens paused at this moment.",
+        true => t!("It opens at this step of the lesson, without your progress."),
+        false => t!("It opens paused at this moment."),
     };
     view! {
         <section>
-            <h3>"The whole page as one file"</h3>
-            <p>
-                "Send it by mail, or put it on a stick or into Moodle or Canvas. A double-click opens it, without a network. "
-                {opens}
-            </p>
+            <h3>{t!("The whole page as one file")}</h3>
+            <p>{move || text::sentences([usage, opens()])}</p>
             <SaveOneFile file=file.into() is_primary/>
         </section>
     }
@@ -89,12 +93,12 @@ fn OneFile(is_primary: bool) -> impl IntoView {
 /// The link to a moment has only the run of a lesson, without its cards.
 #[component]
 fn LessonLink(#[prop(into)] screen: Signal<String>) -> impl IntoView {
-    let text = Signal::derive(move || browser::address() + &screen.read());
+    let text = Signal::derive(move || browser::address() + &browser::with_language(&screen.read()));
     view! {
         <section>
-            <h3>"Link to this step of the lesson"</h3>
+            <h3>{t!("Link to this step of the lesson")}</h3>
             <LocalLinkWarning/>
-            <CopyField name="Step of the lesson" button="Copy the lesson's link" rows=1 text/>
+            <CopyField name=t!("Step of the lesson") button=t!("Copy the lesson's link") rows=1 text/>
         </section>
     }
 }
@@ -111,27 +115,31 @@ fn Link(#[prop(into)] share: Signal<ShareView>) -> impl IntoView {
             // The link has the run, but not its lesson.
             PageView::Play | PageView::Learn => "&view=play",
         };
-        if has_none() { String::new() } else { browser::address() + &share.read().fragment + view }
+        if has_none() {
+            String::new()
+        } else {
+            browser::address() + &browser::with_language(&(share.read().fragment.clone() + view))
+        }
     });
     let length = move || link.read().len();
     let note = move || {
         let (moment, count) = (share.read().moment.clone(), text::count(length() as u64));
-        format!(
+        tr!(
             "It contains the scenario and all steps, and opens paused at {moment}. Length: {count} characters."
         )
     };
     view! {
         <section>
-            <h3>"Link to this moment"</h3>
+            <h3>{t!("Link to this moment")}</h3>
             <div hidden=has_none>
                 <LocalLinkWarning/>
-                <CopyField name="Link" button="Copy link" rows=2 text=link.into()/>
+                <CopyField name=t!("web address" => "Link") button=t!("Copy link") rows=2 text=link.into()/>
                 <p class="files choices">
-                    <Checkbox name="in the projector view" on=for_projector/>
+                    <Checkbox name=t!("in the projector view") on=for_projector/>
                 </p>
                 <p class="note">{note}</p>
                 <p class="warning" hidden=move || length() <= CHAT_LETTERS_MAX>
-                    "Many chat programs refuse a link of more than 2,000 characters. Save the page as one file, and send that."
+                    {t!("Many chat programs refuse a link of more than 2,000 characters. Save the page as one file, and send that.")}
                 </p>
             </div>
         </section>
@@ -146,27 +154,27 @@ fn Embed(#[prop(into)] share: Signal<ShareView>, #[prop(into)] screen: Signal<St
     let code = move || {
         let panels = PANELS[1..].iter().zip(shown).filter(|(_, shown)| shown.get()).map(|(panel, _)| *panel);
         let height = embed_height(shown[0].get(), share.read().nodes);
-        embed_code(&browser::address(), &screen.read(), panels, plays.get(), height)
+        embed_code(&browser::address(), &browser::with_language(&screen.read()), panels, plays.get(), height)
     };
-    let prefs = PANEL_NAMES.into_iter().zip(shown).map(|(name, on)| view! { <Checkbox name on/> });
+    let prefs = PANEL_NAMES.into_iter().zip(shown).map(|(name, on)| view! { <Checkbox name=name.get() on/> });
     let is_of_node = use_connection().node.read_untracked().is_some();
     view! {
         <section hidden=move || screen.read().is_empty()>
-            <h3>"Within another page"</h3>
+            <h3>{t!("Within another page")}</h3>
             <p class="files choices">
-                <span>"Show, beside the stage:"</span>
+                <span>{t!("Show, beside the stage:")}</span>
                 {prefs.collect_view()}
-                <Checkbox name="play at once" on=plays/>
+                <Checkbox name=t!("play at once") on=plays/>
             </p>
             {is_of_node.then(|| view! {
                 <p class="note">
-                    "Other pages cannot embed the page of a node. Embed the page of a static site instead."
+                    {t!("Other pages cannot embed the page of a node. Embed the page of a static site instead.")}
                 </p>
             })}
             {(!works_for_others(&browser::address())).then(|| view! {
-                <p class="note">"Only this computer can show this frame. For others, take the code from a hosted page."</p>
+                <p class="note">{t!("Only this computer can show this frame. For others, take the code from a hosted page.")}</p>
             })}
-            <CopyField name="Embed code" button="Copy embed code" rows=4 text=Signal::derive(code)/>
+            <CopyField name=t!("Embed code") button=t!("Copy embed code") rows=4 text=Signal::derive(code)/>
         </section>
     }
 }
@@ -208,16 +216,16 @@ fn Checkbox(name: &'static str, on: RwSignal<bool>) -> impl IntoView {
 fn Files() -> impl IntoView {
     view! {
         <section>
-            <h3>"Files"</h3>
+            <h3>{t!("Files")}</h3>
             <ul class="saves">
                 <File
-                    name="Scenario"
-                    about="setup, steps and what was done: for this page and mini-raft sim"
+                    name=t!("Scenario")
+                    about=t!("setup, steps and what was done: for this page and mini-raft sim")
                     format=FileFormat::Scenario
                 />
-                <File name="Trace" about="every event so far, a line of JSON each" format=FileFormat::Trace/>
-                <File name="Rust test" about="plays the run, and fails if a law of Raft breaks" format=FileFormat::RustTest/>
-                <File name="ShiViz log" about="what each host did so far, with vector clocks" format=FileFormat::ShiViz/>
+                <File name=t!("Trace") about=t!("every event so far, a line of JSON each") format=FileFormat::Trace/>
+                <File name=t!("Rust test") about=t!("plays the run, and fails if a law of Raft breaks") format=FileFormat::RustTest/>
+                <File name=t!("ShiViz log") about=t!("what each host did so far, with vector clocks") format=FileFormat::ShiViz/>
             </ul>
         </section>
     }
@@ -259,7 +267,7 @@ fn Pictures() -> impl IntoView {
             spawn_local(async move {
                 // The dialog may be closed meanwhile.
                 if browser::save_picture(file, selector, beside, format).await.is_err() {
-                    error.try_set(text::share::NOT_SAVED.to_owned());
+                    error.try_set(text::share::NOT_SAVED.to_string());
                 }
                 under_way.try_update(|count| *count -= 1);
             });
@@ -267,14 +275,14 @@ fn Pictures() -> impl IntoView {
         view! { <button type="button" on:click=click>{label}</button> }
     };
     let pictures = [
-        ("Stage as SVG", STAGE, PictureFormat::Svg),
-        ("Stage as PNG", STAGE, PictureFormat::Png),
-        ("Diagram as SVG", DIAGRAM, PictureFormat::Svg),
-        ("Diagram as PNG", DIAGRAM, PictureFormat::Png),
+        (t!("Stage as SVG"), STAGE, PictureFormat::Svg),
+        (t!("Stage as PNG"), STAGE, PictureFormat::Png),
+        (t!("Diagram as SVG"), DIAGRAM, PictureFormat::Svg),
+        (t!("Diagram as PNG"), DIAGRAM, PictureFormat::Png),
     ];
     view! {
         <section>
-            <h3>"Pictures"</h3>
+            <h3>{t!("Pictures")}</h3>
             <p class="files">{pictures.map(save).into_iter().collect_view()}</p>
             <p class="error" aria-live="assertive">{error}</p>
             // Only one tab of the laboratory has a diagram on the screen.
@@ -292,10 +300,10 @@ fn Lesson() -> impl IntoView {
     };
     view! {
         <section>
-            <h3>"For teachers"</h3>
+            <h3>{t!("For teachers")}</h3>
             <p class="files">
-                <button type="button" on:click=open>"Make a lesson of this run"</button>
-                <span class="note">"What you have done becomes the solution of a task"</span>
+                <button type="button" on:click=open>{t!("Make a lesson of this run")}</button>
+                <span class="note">{t!("What you have done becomes the solution of a task")}</span>
             </p>
         </section>
     }
@@ -313,22 +321,20 @@ fn Print() -> impl IntoView {
         let ask = move || {
             // A frame that may not open dialogs ignores the call, without an error.
             if browser::is_in_frame() {
-                error.try_set(
-                    "If no dialog for printing opens, open the full page and print there.".to_owned(),
-                );
+                error.try_set(tr!("If no dialog for printing opens, open the full page and print there."));
             }
             if window().print().is_err() {
-                error.try_set("The browser refuses to print.".to_owned());
+                error.try_set(tr!("The browser refuses to print."));
             }
         };
         set_timeout(ask, std::time::Duration::ZERO);
     };
     view! {
         <section>
-            <h3>"On paper"</h3>
+            <h3>{t!("On paper")}</h3>
             <p class="files">
-                <button type="button" on:click=print>"Print a handout"</button>
-                <span class="note">"This moment: its logs, and what the diagram shows"</span>
+                <button type="button" on:click=print>{t!("Print a handout")}</button>
+                <span class="note">{t!("This moment: its logs, and what the diagram shows")}</span>
             </p>
             <p class="error" aria-live="assertive">{error}</p>
         </section>

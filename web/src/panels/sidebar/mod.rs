@@ -11,7 +11,7 @@ use super::inspector::title;
 use super::state_machines::{SimpleData, StateMachines};
 use crate::browser;
 use crate::state::{Preferences, Refresh, effect, tab, use_preferences, use_run};
-use crate::ui::{named, scroll_into_view, sentence};
+use crate::ui::{EnglishNote, InEnglish, named, scroll_into_view, sentence};
 
 /// A panel that a tab opens.
 struct Panel {
@@ -35,6 +35,11 @@ const PANELS: &[Panel] = &[
 /// The tabs and the open panel.
 #[component]
 pub fn Sidebar() -> impl IntoView {
+    view! { <InEnglish><Panels/></InEnglish> }
+}
+
+#[component]
+fn Panels() -> impl IntoView {
     let Preferences { tab: open, embedded: is_embedded, .. } = use_preferences();
     // An older version of the page may have stored the name of another panel.
     effect(move || {
@@ -43,7 +48,8 @@ pub fn Sidebar() -> impl IntoView {
         }
     });
     view! {
-        <aside class="side" aria-label="Panels">
+        <aside class="side" lang="en" aria-label="Panels">
+            <EnglishNote/>
             <Tabs open/>
             {PANELS
                 .iter()

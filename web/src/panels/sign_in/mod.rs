@@ -7,7 +7,7 @@ use web_sys::SubmitEvent;
 
 use crate::browser::{self, SignInError, use_connection};
 use crate::state::{effect, use_preferences};
-use crate::ui::Modal;
+use crate::ui::{EnglishNote, InEnglish, Modal};
 
 /// The dialog. It is open while `prefs.sign_in_open` is true: from when the node asks for a token until it accepts
 /// one.
@@ -16,7 +16,11 @@ pub fn SignIn() -> impl IntoView {
     let open = use_preferences().sign_in_open;
     let is_locked = use_connection().is_locked;
     effect(move || open.set(is_locked.get()));
-    view! { <Modal name="sign-in" title="Sign in to this cluster" open><TokenForm/></Modal> }
+    view! {
+        <InEnglish>
+            <Modal name="sign-in" title="Sign in to this cluster" open><EnglishNote/><TokenForm/></Modal>
+        </InEnglish>
+    }
 }
 
 #[component]

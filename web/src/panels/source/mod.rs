@@ -8,6 +8,7 @@ use leptos::prelude::*;
 use mini_raft_presenter::model::RunSource;
 use mini_raft_presenter::msg::PlaybackMsg;
 use mini_raft_presenter::panels::source::view::source_view;
+use mini_raft_presenter::t;
 
 use crate::browser::{Connection, use_connection};
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
@@ -33,18 +34,18 @@ pub fn Source() -> impl IntoView {
         >
             <b role="status">{move || view.read().words}</b>
             <Show when=can_return>
-                <button type="button" on:click=move |_| dispatcher.send(PlaybackMsg::SkipAhead)>"Now"</button>
+                <button type="button" on:click=move |_| dispatcher.send(PlaybackMsg::SkipAhead)>{t!("Now")}</button>
             </Show>
             <Show when=can_watch>
-                <button type="button" on:click=watch>"Watch the cluster"</button>
+                <button type="button" on:click=watch>{t!("Watch the cluster")}</button>
             </Show>
             <Show when=move || is_locked.get()>
                 <button type="button" aria-haspopup="dialog" on:click=move |_| sign_in_open.set(true)>
-                    "Sign in"
+                    {t!("Sign in")}
                 </button>
             </Show>
             <Show when=move || !fallback_url.read().is_empty()>
-                <a href=move || fallback_url.get()>"Ask another node"</a>
+                <a href=move || fallback_url.get()>{t!("Ask another node")}</a>
             </Show>
         </span>
     }

@@ -12,12 +12,13 @@ use mini_raft_course::parts::Part;
 use mini_raft_presenter::msg::{BranchMsg, ViewMsg};
 use mini_raft_presenter::panels::timeline::draw::TimeAxis;
 use mini_raft_presenter::panels::timeline::view::{BranchView, TimelineView};
+use mini_raft_presenter::{t, tr};
 
 use self::branches::Branches;
 pub use self::tools::TimeTools;
 use self::track::Track;
 use crate::state::{Dispatcher, Refresh, use_dispatcher, use_run, use_shared};
-use crate::ui::{For, named, sentence};
+use crate::ui::{For, InEnglish, named, sentence};
 
 /// Factor by which a button or a key zooms.
 const ZOOM: f64 = 1.5;
@@ -33,7 +34,7 @@ pub fn Timeline() -> impl IntoView {
     view! {
         <section
             class="timeline"
-            aria-label="Timeline"
+            aria-label=t!("Timeline")
             data-simple=move || (!shared.shows(Part::Laboratory)).then_some("")
             data-leaders=move || shared.shows(Part::Leaders).to_string()
             data-timeline=""
@@ -41,7 +42,7 @@ pub fn Timeline() -> impl IntoView {
             data-to-us=move || view.read().to_us
             data-end-us=move || view.read().end_us
         >
-            <Show when=move || shared.shows(Part::Laboratory)><Branches view/></Show>
+            <Show when=move || shared.shows(Part::Laboratory)><InEnglish><Branches view/></InEnglish></Show>
             <div class="time-strip">
                 <Track state/>
                 <div class="time-branches">
@@ -102,16 +103,16 @@ impl TimelineState {
 /// The bar of a branch that is not the present one. A click switches to that branch.
 #[component]
 fn Bar(state: TimelineState, branch: BranchView) -> impl IntoView {
-    let BranchView { branch, name, from_us, to_us, .. } = branch;
+    let BranchView { branch, name, label, from_us, to_us, .. } = branch;
     let ends = Memo::new(move |_| [from_us, to_us].map(|at_us| state.axis().x(at_us)));
     let is_at_edge = move || (ends.get()[1] > state.width.get() - EDGE_PX).then_some("true");
     let length = move || format!("{:.1}px", (ends.get()[1] - ends.get()[0]).max(6.0));
-    let title = format!("Return to the branch {name}");
+    let title = tr!("Return to the branch {name}", name = label);
     view! {
         <button
             class="time-branch"
             type="button"
-            data-branch=name.clone()
+            data-branch=name
             data-from-us=from_us
             data-to-us=to_us
             aria-label=named(&title)
@@ -122,7 +123,7 @@ fn Bar(state: TimelineState, branch: BranchView) -> impl IntoView {
             on:click=move |_| state.dispatcher.send(BranchMsg::Switch(branch))
         >
             <i></i>
-            <span>{sentence(&name)}</span>
+            <span>{sentence(&label)}</span>
         </button>
     }
 }

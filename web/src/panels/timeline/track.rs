@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use mini_raft_course::parts::Part;
 use mini_raft_presenter::msg::PlaybackMsg;
 use mini_raft_presenter::panels::timeline::draw::{Label, labels, leader_labels, paths};
+use mini_raft_presenter::t;
 use mini_raft_presenter::text;
 use web_sys::{KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 
@@ -48,7 +49,7 @@ pub(super) fn Track(state: TimelineState) -> impl IntoView {
             class:highlighted=move || shared.highlights(Part::Leaders)
             role="slider"
             tabindex="0"
-            aria-label="Moment"
+            aria-label=t!("Moment")
             aria-valuemin="0"
             aria-valuemax=move || (view.read().end_us / 1_000).to_string()
             aria-valuenow=move || (now_us.get() / 1_000).to_string()
@@ -100,7 +101,7 @@ fn Drawing(state: TimelineState) -> impl IntoView {
     view! {
         <svg class="time-sheet" aria-hidden="true">
             <g><Paths paths/></g>
-            <g>
+            <g lang=move || (!is_simple()).then_some("en")>
                 <For each=move || labels.get() key let:label>
                     <text data-about=label.about data-hue=label.hue x=format!("{:.1}", label.x) y=label.y>
                         {named(&label.text)}

@@ -8,7 +8,7 @@ use web_sys::{MouseEvent, SubmitEvent};
 
 use crate::panels::timeline::TimeTools;
 use crate::state::{ColourTheme, effect, use_dispatcher, use_preferences, use_shared};
-use crate::ui::{CloseButton, Glyph, Icon, TypeLogsButton, meanings, target_of};
+use crate::ui::{CloseButton, Glyph, Icon, InEnglish, TypeLogsButton, meanings, target_of};
 
 /// The error message for an invalid seed.
 const SEED_RULE: &str = "A seed is a whole number from 0 to 18446744073709551615.";
@@ -16,6 +16,11 @@ const SEED_RULE: &str = "A seed is a whole number from 0 to 18446744073709551615
 /// The button and its menu. A choice closes the menu, unless it has `data-repeats` because people press it again.
 #[component]
 pub(super) fn Tools() -> impl IntoView {
+    view! { <InEnglish><Menu/></InEnglish> }
+}
+
+#[component]
+fn Menu() -> impl IntoView {
     let (prefs, shared, dispatcher) = (use_preferences(), use_shared(), use_dispatcher());
     let menu = NodeRef::<html::Div>::new();
     let close = move |event: MouseEvent| {
@@ -40,8 +45,8 @@ pub(super) fn Tools() -> impl IntoView {
         }
     };
     view! {
-        <button class="tools-open" type="button" popovertarget="tools">"Tools"</button>
-        <div class="tools" id="tools" popover="auto" role="dialog" aria-label="Tools" node_ref=menu on:click=close>
+        <button class="tools-open" lang="en" type="button" popovertarget="tools">"Tools"</button>
+        <div class="tools" id="tools" lang="en" popover="auto" role="dialog" aria-label="Tools" node_ref=menu on:click=close>
             <header><h2>"Tools"</h2><CloseButton popover="tools"/></header>
             <section>
                 <h3>"Run"</h3>

@@ -16,13 +16,17 @@ use mini_raft_presenter::session::PageFile;
 use self::grid::Grid;
 use crate::browser;
 use crate::state::{is_small_window, use_dispatcher, use_preferences};
-use crate::ui::{CopyField, LocalLinkWarning, Modal, SaveOneFile};
+use crate::ui::{CopyField, EnglishNote, InEnglish, LocalLinkWarning, Modal, SaveOneFile};
 
 /// The dialog, open while `prefs.typed_logs_open` is true.
 #[component]
 pub fn TypedLogs() -> impl IntoView {
     let open = use_preferences().typed_logs_open;
-    view! { <Modal name="typed-logs" title="Type logs" open><Contents/></Modal> }
+    view! {
+        <InEnglish>
+            <Modal name="typed-logs" title="Type logs" open><EnglishNote/><Contents/></Modal>
+        </InEnglish>
+    }
 }
 
 /// The text, and what it was before each click that changed it.
@@ -200,7 +204,7 @@ fn Outlook(view: Memo<TypedView>) -> impl IntoView {
 #[component]
 fn Link(view: Memo<TypedView>) -> impl IntoView {
     let fragment = move || format!("#logs={}", view.read().link);
-    let text = Signal::derive(move || browser::address() + &fragment());
+    let text = Signal::derive(move || browser::address() + &browser::with_language(&fragment()));
     let file = Signal::derive(move || PageFile::new("Logs", fragment()));
     view! {
         <details hidden=move || view.read().link.is_empty()>

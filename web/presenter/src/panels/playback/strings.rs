@@ -1,8 +1,5 @@
 //! The texts of the playback controls.
 
-/// The message of the time field if its text is no valid time.
-pub const TIME_RULE: &str = "Type a time of at most an hour, in seconds: 0.099, or 99 ms.";
-
 /// Returns a speed as the page shows it: `1/50`, `1/2`, `0.8×`, `2.5×`.
 pub fn speed_words(speed: f64) -> String {
     // Speeds between a half and one are not close to a fraction of this form.

@@ -1,5 +1,8 @@
 //! The order of the library: by question, with the easy ones first. The line of a scenario says what can be seen in it.
 
+use crate::i18n::Phrase;
+use crate::phrase;
+
 /// The levels of the questions, by the previous knowledge that they require: nothing, how elections and logs work, and
 /// the paper.
 pub(super) const LEVELS: [&str; 3] = ["First steps", "When something fails", "The fine print"];
@@ -7,7 +10,7 @@ pub(super) const LEVELS: [&str; 3] = ["First steps", "When something fails", "Th
 /// Scenarios that answer the same question.
 pub struct Topic {
     /// The question, as a heading.
-    pub question: &'static str,
+    pub question: Phrase,
     /// Its position in `LEVELS`.
     pub level: usize,
     /// The name of each in the library, and what one sees.
@@ -17,7 +20,7 @@ pub struct Topic {
 /// All scenarios of the library.
 pub const QUESTIONS: &[Topic] = &[
     Topic {
-        question: "What happens if …?",
+        question: phrase!("What happens if …?"),
         level: 0,
         answers: &[
             ("default", "Nothing is planned here: crash nodes, cut links and drop messages as you like."),
@@ -28,7 +31,7 @@ pub const QUESTIONS: &[Topic] = &[
         ],
     },
     Topic {
-        question: "How does a cluster get a leader?",
+        question: phrase!("How does a cluster get a leader?"),
         level: 0,
         answers: &[
             (
@@ -50,7 +53,7 @@ pub const QUESTIONS: &[Topic] = &[
         ],
     },
     Topic {
-        question: "How does a command reach every node?",
+        question: phrase!("How does a command reach every node?"),
         level: 0,
         answers: &[
             (
@@ -68,7 +71,7 @@ pub const QUESTIONS: &[Topic] = &[
         ],
     },
     Topic {
-        question: "What if the network splits?",
+        question: phrase!("What if the network splits?"),
         level: 1,
         answers: &[
             (
@@ -90,7 +93,7 @@ pub const QUESTIONS: &[Topic] = &[
         ],
     },
     Topic {
-        question: "What survives a crash?",
+        question: phrase!("What survives a crash?"),
         level: 1,
         answers: &[
             (
@@ -113,7 +116,7 @@ pub const QUESTIONS: &[Topic] = &[
         ],
     },
     Topic {
-        question: "Can one node disturb the others?",
+        question: phrase!("Can one node disturb the others?"),
         level: 1,
         answers: &[
             (
@@ -131,7 +134,7 @@ pub const QUESTIONS: &[Topic] = &[
         ],
     },
     Topic {
-        question: "How does a log stay short?",
+        question: phrase!("How does a log stay short?"),
         level: 1,
         answers: &[
             (
@@ -145,7 +148,7 @@ pub const QUESTIONS: &[Topic] = &[
         ],
     },
     Topic {
-        question: "How do leaders and members change?",
+        question: phrase!("How do leaders and members change?"),
         level: 1,
         answers: &[
             (
@@ -163,7 +166,7 @@ pub const QUESTIONS: &[Topic] = &[
         ],
     },
     Topic {
-        question: "Can an old leader still commit?",
+        question: phrase!("Can an old leader still commit?"),
         level: 2,
         answers: &[
             (
@@ -181,7 +184,7 @@ pub const QUESTIONS: &[Topic] = &[
         ],
     },
     Topic {
-        question: "What happens in the figures of the paper?",
+        question: phrase!("What happens in the figures of the paper?"),
         level: 2,
         answers: &[
             ("paper_figure7", "A new leader repairs six logs, one with each move."),
@@ -190,7 +193,7 @@ pub const QUESTIONS: &[Topic] = &[
         ],
     },
     Topic {
-        question: "How do logs that differ become one?",
+        question: phrase!("How do logs that differ become one?"),
         level: 2,
         answers: &[
             (
@@ -209,7 +212,7 @@ pub const QUESTIONS: &[Topic] = &[
         ],
     },
     Topic {
-        question: "Can a client read an old value?",
+        question: phrase!("Can a client read an old value?"),
         level: 2,
         answers: &[
             (
@@ -235,7 +238,7 @@ pub const QUESTIONS: &[Topic] = &[
         ],
     },
     Topic {
-        question: "Does it hold when everything goes wrong?",
+        question: phrase!("Does it hold when everything goes wrong?"),
         level: 2,
         answers: &[
             (

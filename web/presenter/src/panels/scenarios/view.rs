@@ -4,11 +4,13 @@ use mini_raft_core::scenario::library;
 
 use super::thumbnail::{Thumbnail, thumbnail};
 use super::topics::{LEVELS, QUESTIONS};
+use crate::i18n::Phrase;
+use crate::phrase;
 use crate::session::PageSession;
 use crate::text::scenario_name;
 
 /// The name of the group with the scenario that was opened from outside.
-pub const OPENED: &str = "What you have opened";
+pub const OPENED: Phrase = phrase!("What you have opened");
 
 /// Scenarios that answer the same question.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -45,7 +47,7 @@ pub fn groups(session: &PageSession) -> Vec<ScenarioGroupView> {
         is_chosen: position == current,
     };
     let opened = (library.len()..scenarios.len()).map(|position| ScenarioGroupView {
-        question: OPENED,
+        question: OPENED.get(),
         level: "",
         cards: vec![card(position, first_sentence(&scenarios[position].about))],
     });
@@ -54,7 +56,11 @@ pub fn groups(session: &PageSession) -> Vec<ScenarioGroupView> {
             let position = library.iter().position(|builtin| builtin.stem == *stem)?;
             Some(card(position, line))
         });
-        ScenarioGroupView { question: topic.question, level: LEVELS[topic.level], cards: answers.collect() }
+        ScenarioGroupView {
+            question: topic.question.get(),
+            level: LEVELS[topic.level],
+            cards: answers.collect(),
+        }
     });
     opened.chain(by_topic).collect()
 }

@@ -3,6 +3,7 @@
 use crate::model::RunSource;
 use crate::session::PageSession;
 use crate::text::{live, message_log, record};
+use crate::{t, tr};
 
 /// The source of what the page shows, with its description.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -22,19 +23,25 @@ pub fn source_view(session: &PageSession) -> SourceView {
     let is_lost = session.live.is_lost();
     let (words, about) = match source {
         RunSource::Simulation => {
-            ("Simulation", "This cluster is simulated: everything happens in this page.".to_owned())
+            (t!("Simulation"), tr!("This cluster is simulated: everything happens in this page."))
         }
-        RunSource::Recording => ("Recording", record::READ_ONLY.to_owned()),
-        RunSource::MessageLog => ("Message log", message_log::ABOUT.to_owned()),
+        RunSource::Recording => (t!("Recording"), record::READ_ONLY.to_owned()),
+        RunSource::MessageLog => (t!("Message log"), message_log::ABOUT.to_owned()),
         RunSource::Live { .. } if is_lost => (
-            "No connection",
-            "The node that serves this page does not answer. The page keeps trying, and keeps what it has recorded."
-                .to_owned(),
+            t!("No connection"),
+            tr!(
+                "The node that serves this page does not answer. The page keeps trying, and keeps what it has recorded."
+            ),
         ),
-        RunSource::Live { now: true, .. } => ("Live", session.run().description()),
-        RunSource::Live { .. } => {
-            (if session.live.is_in_gap(session.run().now()) { "Past: no record" } else { "Past" }, live::PAST.to_owned())
-        }
+        RunSource::Live { now: true, .. } => (t!("a real cluster" => "Live"), session.run().description()),
+        RunSource::Live { .. } => (
+            if session.live.is_in_gap(session.run().now()) {
+                t!("Past: no record")
+            } else {
+                t!("a real cluster" => "Past")
+            },
+            live::PAST.to_owned(),
+        ),
     };
     SourceView {
         source,

@@ -5,6 +5,7 @@ use crate::model::PathView;
 use crate::model::text_width::text_width;
 use crate::model::timeline_summary::{TimelineMark, TimelineMarkKind};
 use crate::model::{HUES, hue};
+use crate::tr;
 
 /// Vertical positions on the strip, in CSS pixels from its top. `style/timeline.css` sets the strip's height.
 const LABELS_Y: f64 = 11.0;
@@ -85,7 +86,7 @@ pub fn paths(view: &TimelineView, width: f64) -> Vec<PathView> {
     paths
 }
 
-/// Returns as many labels as the strip has room for.
+/// Returns as many labels as the laboratory's strip has room for. They are not translated.
 pub fn labels(view: &TimelineView, width: f64) -> Vec<Label> {
     let axis = TimeAxis::new(view, width);
     let mut labels =
@@ -116,12 +117,13 @@ pub fn labels(view: &TimelineView, width: f64) -> Vec<Label> {
 /// it fits in none. Otherwise the leader before it would seem to lead still.
 pub fn leader_labels(view: &TimelineView, width: f64) -> Vec<Label> {
     let axis = TimeAxis::new(view, width);
-    let mut labels = leadership_labels(view, axis, |node, _| [format!("{node} as leader"), node.to_owned()]);
+    // Translators: on a bar of the timeline, for the time in which this server leads.
+    let mut labels = leadership_labels(view, axis, |node, _| [tr!("{node} as leader"), node.to_owned()]);
     let Some(last) = view.leaderships.last() else { return labels };
     let has_ended = last.to_us < view.end_us.min(view.to_us) && view.gaps.is_empty();
     let (at_us, hue, text) = if has_ended {
         // A paused or superseded leader may still wear its crown.
-        (last.to_us, None, "no working leader".to_owned())
+        (last.to_us, None, tr!("no working leader"))
     } else if labels.last().is_none_or(|label| label.x < axis.x(last.from_us)) {
         (last.from_us, hue(last.term), view.names.node(last.node).to_string())
     } else {

@@ -7,7 +7,7 @@ use crate::model::Names;
 use crate::model::first_round;
 use crate::model::timeline_summary::{TimelineMark, TimelineSummary};
 use crate::session::PageSession;
-use crate::text;
+use crate::{i18n, text};
 
 /// Number of equal intervals, over the whole width, for which commits are counted.
 const COLUMNS: usize = 240;
@@ -58,8 +58,10 @@ pub(super) struct LeadershipView {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct BranchView {
     pub branch: u32,
-    /// Its name, which is unique among the branches.
+    /// Its English name, which is unique among the branches.
     pub name: String,
+    /// That name in the page's language.
+    pub label: String,
     /// The name that the user gave it, or an empty text.
     pub custom_name: String,
     pub is_present: bool,
@@ -168,7 +170,7 @@ fn whole(end_us: u64, least_us: u64) -> u64 {
 
 fn branch_views(branches: &Branches) -> Vec<BranchView> {
     let present = branches.timeline();
-    let view = |(id, name): (BranchId, String)| {
+    let view = |((id, name), (_, label)): ((BranchId, String), (BranchId, String))| {
         let other = branches.others().find(|(branch, _)| branch.id == id);
         let (branch, timeline) = other.unwrap_or((branches.current(), present));
         let end = timeline.end();
@@ -176,13 +178,15 @@ fn branch_views(branches: &Branches) -> Vec<BranchView> {
         BranchView {
             branch: id.0,
             name,
+            label,
             custom_name: branch.name.clone().unwrap_or_default(),
             is_present: other.is_none(),
             from_us: parted_at.unwrap_or_default().min(end).0,
             to_us: end.0,
         }
     };
-    text::branches::names(branches).into_iter().map(view).collect()
+    let names = || text::branches::names(branches);
+    i18n::in_english(names).into_iter().zip(names()).map(view).collect()
 }
 
 #[cfg(test)]

@@ -11,13 +11,16 @@ use mini_raft_course::typed_logs::{
 use mini_raft_course::what_if::ballot::{Ballot, Eligibility};
 use mini_raft_course::what_if::repair::Back;
 
+use crate::i18n::Phrase;
+use crate::phrase;
 use crate::text::{count, listed, sentences, vote};
 
 /// The label of the field.
 pub const HOW: &str = "Write a line for each server, with the term of each entry. Or paste a question.";
 
 /// The notice for a history that the simulator has not followed.
-pub const NOT_PLAYABLE: &str = "The simulator could not play this. That is a mistake in Mini-Raft.";
+pub const NOT_PLAYABLE: Phrase =
+    phrase!("The simulator could not play this. That is a mistake in Mini-Raft.");
 
 /// The names and texts of the examples.
 pub const EXAMPLES: [(&str, &str); 3] = [

@@ -18,6 +18,7 @@ use crate::model::{MessageLog, SPEED_DEFAULT};
 use crate::session::player::{Handover, NoticeView, Player, Tone};
 use crate::session::{ActiveRun, Outbox};
 use crate::text::message_log as strings;
+use crate::{t, text};
 
 /// The value of `messages` in the link to the example.
 pub const EXAMPLE: &str = "example";
@@ -117,7 +118,9 @@ impl LogLoader {
         self.stage = Stage::Idle;
         match response.and_then(read) {
             Some((file, mapping)) => self.begin(file, mapping),
-            None => player.notices.show_file_error("The message log", vec![strings::NOT_SERVED.to_owned()]),
+            None => {
+                player.notices.show_file_error(t!("The message log"), vec![strings::NOT_SERVED.to_owned()])
+            }
         }
     }
 
@@ -153,7 +156,7 @@ impl LogLoader {
                 if let Stage::Reading(reading) = &self.stage {
                     let percent =
                         reading.position() as u64 * 100 / reading.file.text.len().clamp(1, BYTES_MAX) as u64;
-                    let title = format!("Reading {} … {} %", reading.file.name, percent.min(100));
+                    let title = text::share::reading(&reading.file.name, percent.min(100));
                     player.notices.show(NoticeView::short(Tone::Plain, title));
                 }
                 return false;

@@ -10,7 +10,7 @@ use super::PageSession;
 use crate::model::message_log::Proof;
 use crate::model::{MessageLog, SPEED_DEFAULT, clamp_speed};
 use crate::msg::{DiagramWindow, Direction, MessageLogMsg, Msg, PlaybackMsg, Selection, SelectionMsg};
-use crate::text;
+use crate::{i18n, text};
 
 /// The shortest time that the diagram shows of a proof, in microseconds.
 const SPAN_US_MIN: u64 = 10_000;
@@ -119,7 +119,7 @@ impl PageSession {
 
     fn go_to_line(&mut self, line: u64) {
         let Some(log) = self.message_log() else { return };
-        let (at, sentence) = (log.moment(line), text::message_log::line(log, line));
+        let (at, sentence) = (log.moment(line), i18n::in_english(|| text::message_log::line(log, line)));
         self.player.notices.dismiss_pause_notice();
         self.player.without_notices(|player| player.seek(at));
         self.selection.select(Selection::Nothing, &mut self.player);

@@ -45,7 +45,10 @@ impl Player {
         // The panels must show the notice even if no event happened at this moment.
         self.revision += 1;
         let line = tr!("A key moment, at {time}. Press play to go on.", time = text::moment(now));
-        self.notices.show_pause_reason(NoticeView::new(Tone::Moment, title, vec![line]));
+        // The titles belong to the description of a scenario, which is not translated.
+        let english = vec![title.clone()];
+        self.notices
+            .show_pause_reason(NoticeView { english, ..NoticeView::new(Tone::Moment, title, vec![line]) });
     }
 
     /// Whether there is a key moment in this direction, or the run has come to its last one.
@@ -63,7 +66,11 @@ impl Player {
             Some(at) => self.run_to(at),
             None => {
                 let lines = present_title(&self.run).into_iter().collect();
-                self.notices.show_until_play(NoticeView::new(Tone::Moment, text::moments::LAST, lines));
+                self.notices.show_until_play(NoticeView::with_english_lines(
+                    Tone::Moment,
+                    text::moments::LAST.to_string(),
+                    lines,
+                ));
             }
         }
     }

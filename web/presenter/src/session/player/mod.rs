@@ -239,7 +239,7 @@ impl Player {
             self.run.pending().iter().for_each(|event| self.stage.observe_loss(event));
             self.enter_branch(self.run.last_command_at());
             self.announce_from(first);
-            self.announcer.say(text::branches::BEGUN.to_owned());
+            self.announcer.say(text::branches::BEGUN.to_string());
         } else {
             self.process_events();
         }
@@ -309,7 +309,7 @@ impl Player {
         self.notices.clear_refusal();
         self.seek(at);
         if self.run.now() < at && !self.run.is_recording() && !self.simulate_to(at) {
-            self.notices.refuse(text::moments::TOO_FAR);
+            self.notices.refuse(text::moments::TOO_FAR.get());
         }
         self.pause_at_key_moment();
         self.announce_moment();

@@ -71,7 +71,7 @@ impl Notices {
     /// Shows why a file cannot be opened.
     pub(in crate::session) fn show_file_error(&mut self, name: &str, why: Vec<String>) {
         let title = tr!("{name} cannot be opened. The run goes on as it was.");
-        self.show(NoticeView::new(Tone::Bad, title, why));
+        self.show(NoticeView::with_english_lines(Tone::Bad, title, why));
     }
 
     /// Removes the notice if it was meant only for the pause that ends now.
@@ -131,6 +131,8 @@ pub struct NoticeView {
     /// The title. It is empty if there is no notice.
     pub title: String,
     pub lines: Vec<String>,
+    /// Those of the title and the lines that are English in every language.
+    pub english: Vec<String>,
     /// The actions that the user can take.
     pub offers: Vec<Offer>,
 }
@@ -177,7 +179,16 @@ impl NoticeView {
             lines.truncate(LINES_MAX - 1);
             lines.push(tr!("… and {count} more", count = count - lines.len()));
         }
-        NoticeView { tone, title: title.into(), lines, offers: Vec::new() }
+        NoticeView { tone, title: title.into(), lines, ..NoticeView::default() }
+    }
+
+    /// Creates a notice whose lines are not translated, such as the mistakes in a file.
+    pub(in crate::session) fn with_english_lines(
+        tone: Tone,
+        title: String,
+        lines: Vec<String>,
+    ) -> NoticeView {
+        NoticeView { english: lines.clone(), ..NoticeView::new(tone, title, lines) }
     }
 
     /// Creates a notice without details.
@@ -195,6 +206,7 @@ impl NoticeView {
     pub(in crate::session) fn and(mut self, other: NoticeView) -> NoticeView {
         self.lines.push(other.title);
         self.lines.extend(other.lines);
+        self.english.extend(other.english);
         self.offers.extend(other.offers);
         self
     }

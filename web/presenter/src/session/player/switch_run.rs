@@ -125,9 +125,9 @@ impl Player {
     pub(in crate::session) fn announce_previous_run(&mut self) {
         let Some(previous) = self.previous.as_mut().filter(|previous| !previous.is_announced) else { return };
         previous.is_announced = true;
-        let kept = if previous.run.message_log.is_some() { message_log::KEPT } else { KEPT };
+        let kept = if previous.run.message_log.is_some() { message_log::KEPT } else { KEPT.get() };
         let notice = NoticeView::short(Tone::Plain, kept);
-        self.notices.append(notice.offering(RETURN.to_owned(), vec![LibraryMsg::ReturnToPrevious.into()]));
+        self.notices.append(notice.offering(RETURN.to_string(), vec![LibraryMsg::ReturnToPrevious.into()]));
     }
 
     /// Puts a run on the screen, resets what belonged to the old one, and returns that.

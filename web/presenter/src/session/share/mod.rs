@@ -16,7 +16,7 @@ use super::player::Player;
 use super::run::ActiveRun;
 use crate::model::fragment;
 use crate::msg::{FileFormat, ShareMsg};
-use crate::text;
+use crate::{i18n, text};
 
 /// Maximum number of events in an export that lists them. More would fill the memory.
 const EXPORT_EVENTS_MAX: u64 = 500_000;
@@ -28,6 +28,8 @@ pub struct ShareView {
     pub fragment: String,
     /// Why there is no link, or why a file cannot be saved. Otherwise empty.
     pub error: String,
+    /// The English sentence that follows the error, if there is one.
+    pub error_detail: Option<String>,
     /// The moment to which the link leads, in words.
     pub moment: String,
     /// The number of nodes. It determines the height of an embedded page, which shows a log for each node.
@@ -52,9 +54,10 @@ impl ShareView {
                 *self = ShareView { error: text::record::NO_SCENARIO.to_owned(), ..ShareView::default() };
             }
             ShareMsg::Refresh => *self = ShareView::of(&player.run, library, counterexamples),
-            ShareMsg::Save(format) => match file(&player.run, format) {
+            // A file is the same in every language.
+            ShareMsg::Save(format) => match i18n::in_english(|| file(&player.run, format)) {
                 Some(file) => outbox.download = Some(file),
-                None => self.error = text::share::TOO_MANY_EVENTS.to_owned(),
+                None => (self.error, self.error_detail) = (text::share::TOO_MANY_EVENTS.to_string(), None),
             },
             // Mistakes are shown beside the text, and the present run continues.
             ShareMsg::RunScript(script) => match Scenario::from_json(&script) {
@@ -65,18 +68,21 @@ impl ShareView {
     }
 
     fn of(run: &ActiveRun, library: &Library, counterexamples: &Counterexamples) -> ShareView {
-        let (scenario, is_cut) = scenario_to_share(run);
+        let (scenario, is_cut) = i18n::in_english(|| scenario_to_share(run));
         let moment = run.now().min(limits::SPAN);
         let mut share = ShareView {
             script: scenario.to_file(),
             moment: text::moment(moment),
             nodes: run.world().machines().len(),
-            error: if is_cut { text::share::ONLY_AN_HOUR.to_owned() } else { String::new() },
+            error: if is_cut { text::share::ONLY_AN_HOUR.to_string() } else { String::new() },
             ..ShareView::default()
         };
         // A scenario beyond the limits could not be opened again.
         match (Scenario::from_json(&share.script), link_of(&scenario, library)) {
-            (Err(mistakes), _) => share.error = text::share::beyond_limits(&text::share::mistakes(&mistakes)),
+            (Err(mistakes), _) => {
+                share.error = text::share::BEYOND_LIMITS.to_string();
+                share.error_detail = mistakes.0.first().map(ToString::to_string);
+            }
             (_, Err(too_long)) => share.error = text::share::too_long(too_long),
             (Ok(_), Ok(link)) => share.fragment = fragment::link(&link, moment),
         }

@@ -203,7 +203,7 @@ fn a_link_that_asks_for_too_much_opens_as_far_as_it_can() {
     session.update(Msg::OpenLink(format!("#s={link}&t=3600000000")));
     assert!(session.run().timeline().event_count() < 2 * SIMULATE_EVENTS_MAX);
     assert!(session.now() < Micros(3_600_000_000) && !session.player.is_playing());
-    assert_eq!(session.notice().lines.last().map(String::as_str), Some(text::share::LINK_TOO_FAR));
+    assert_eq!(session.notice().lines.last().map(String::as_str), Some(text::share::LINK_TOO_FAR.get()));
 }
 
 /// A link covers an hour at most, but the run on the page may be longer.
@@ -219,7 +219,7 @@ fn only_the_first_hour_of_a_longer_run_is_shared() {
     }
     session.update(ClusterMsg::Restart(0));
     session.update(ShareMsg::Refresh);
-    assert_eq!(session.share.error, text::share::ONLY_AN_HOUR);
+    assert_eq!(session.share.error, text::share::ONLY_AN_HOUR.get());
     let link = session.share.fragment.clone();
     session.update(Msg::OpenLink(link));
     assert_eq!((session.now(), session.notice().tone), (limits::SPAN, Tone::Plain), "{:?}", session.notice());

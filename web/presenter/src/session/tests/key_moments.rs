@@ -93,8 +93,8 @@ fn the_user_can_step_between_key_moments() {
     };
     assert_eq!(step(Direction::Next), (400, "One leads".to_owned()));
     assert_eq!(step(Direction::Next), (900, "Another leads".to_owned()));
-    assert_eq!(step(Direction::Next), (900, text::moments::LAST.to_owned()));
-    assert_eq!(step(Direction::Next), (900, text::moments::LAST.to_owned()));
+    assert_eq!(step(Direction::Next), (900, text::moments::LAST.get().to_owned()));
+    assert_eq!(step(Direction::Next), (900, text::moments::LAST.get().to_owned()));
     assert_eq!(step(Direction::Previous), (400, "One leads".to_owned()));
 
     let mut free = self::session();

@@ -11,6 +11,7 @@ mod experiments;
 mod files_and_links;
 mod first_minute;
 mod key_moments;
+mod languages;
 mod lectures;
 mod live;
 mod menu;
@@ -386,5 +387,5 @@ fn a_screen_reader_hears_of_an_action_that_begins_a_branch() {
     session.player.announcer.take();
     session.update(ClusterMsg::Crash(leader));
     let crash = format!("The leader, node-{leader}, has crashed, so its heartbeats stop.");
-    assert_eq!(session.player.announcer.take(), [&crash, text::branches::BEGUN]);
+    assert_eq!(session.player.announcer.take(), [&crash, text::branches::BEGUN.get()]);
 }

@@ -31,7 +31,10 @@ fn the_user_can_return_to_a_changed_run_after_opening_another() {
     session.update(ClusterMsg::Crash(2));
     let left_at = (session.now(), session.run().event_count());
     session.update(LibraryMsg::Restart { seed: 7 });
-    assert_eq!((session.notice().title.as_str(), session.run().seed, is_down(&session)), (KEPT, 7, false));
+    assert_eq!(
+        (session.notice().title.as_str(), session.run().seed, is_down(&session)),
+        (KEPT.get(), 7, false)
+    );
 
     session.update(BranchMsg::Undo);
     assert_eq!(((session.now(), session.run().event_count()), is_down(&session)), (left_at, true));
@@ -53,7 +56,7 @@ fn the_run_of_a_lesson_is_kept_only_if_the_student_has_changed_it() {
         session.update(Msg::OpenLink(link.to_owned()));
         act(&mut session);
         session.update(LibraryMsg::Load(1));
-        session.notice().title == KEPT
+        session.notice().title == KEPT.get()
     };
     assert!(!is_kept_after("#lesson=5.3", |_| {}));
     assert!(!is_kept_after("#lesson=5.1", |session| {

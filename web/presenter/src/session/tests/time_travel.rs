@@ -152,7 +152,7 @@ fn what_was_done_is_undone_and_done_again() {
     assert_eq!(shown(&session), before);
     assert_painted(&session, "undone");
     session.update(BranchMsg::Undo);
-    assert_eq!(session.refusal(), Some(text::branches::NOTHING_TO_UNDO));
+    assert_eq!(session.refusal(), Some(text::branches::NOTHING_TO_UNDO.get()));
     session.update(BranchMsg::Redo);
     session.update(BranchMsg::Redo);
     assert_eq!(shown(&session), after);
@@ -271,7 +271,7 @@ fn notices_expire() {
     let mut session = played(3_000);
     session.update(at(1_000));
     session.update(ClusterMsg::Crash(0));
-    assert_eq!(session.notice().title, text::branches::BEGUN);
+    assert_eq!(session.notice().title, text::branches::BEGUN.get());
     session.update(ClusterMsg::Crash(0));
     assert!(session.refusal().is_some());
     for wall_ms in [0.0, 7_000.0, 9_000.0, 11_000.0] {
@@ -289,7 +289,7 @@ fn the_later_steps_of_a_scenario_can_be_left_out() {
     session.player.go_to(ms(50));
     session.update(PlaybackMsg::Pause);
     session.update(ClusterMsg::Crash(3));
-    assert_eq!(session.notice().title, text::branches::GOES_ON);
+    assert_eq!(session.notice().title, text::branches::GOES_ON.get());
     let (stood, steps) = (session.now(), session.run().timeline().journal().len());
     take(&mut session, 0);
     assert!(session.player.is_playing() && session.run().later_steps().is_empty());
