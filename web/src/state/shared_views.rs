@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 use mini_raft_course::parts::{Part, Parts};
+use mini_raft_presenter::i18n::translate;
 use mini_raft_presenter::model::{
     CausesView, Names, Overlays, Rectangle, StageView, WhatIfView, causes_view, what_if_view,
 };
@@ -189,6 +190,9 @@ fn shown_overlays(chosen: Overlays, parts: Parts, is_asked: bool) -> Overlays {
 fn scenario_view(session: &PageSession) -> ScenarioView {
     let (scenarios, current) = session.library.menu(session.run());
     let mut names: Vec<String> = scenarios.iter().map(|scenario| scenario_name(&scenario.name)).collect();
+    for name in &mut names[..session.library.scenarios().len()] {
+        *name = translate(name).to_owned();
+    }
     names[current] = without_old_count(session.run(), &names[current]);
     ScenarioView { current, names, about: session.run().description(), seed: session.run().seed }
 }

@@ -18,9 +18,10 @@ use crate::files::{files_in, read};
 type Finder = fn(&str) -> Result<Vec<POEntry>>;
 
 /// Where the words are, in the order in which a translator meets them: a file or a folder, and the files' ending.
-const SOURCES: [(&str, &str, Finder); 8] = [
+const SOURCES: [(&str, &str, Finder); 9] = [
     ("core/course/src/glossary.rs", "rs", rust::terms),
     ("lessons", "json", lessons::prose),
+    ("scenarios", "json", scenario_name),
     ("index.html", "html", page::elements),
     ("web/assets/start.js", "js", page::marks),
     ("web/assets/one-file.js", "js", page::marks),
@@ -62,6 +63,13 @@ pub(super) fn extract(root: &Path) -> Result<Vec<POEntry>> {
         }
     }
     without_repeats(found)
+}
+
+/// Of a scenario of the library, only the name is translated.
+fn scenario_name(source: &str) -> Result<Vec<POEntry>> {
+    let scenario: serde_json::Value = serde_json::from_str(source)?;
+    let note = Some("The name of a scenario, in a menu.");
+    Ok(Vec::from_iter(scenario["name"].as_str().map(|name| message(None, name, note))))
 }
 
 fn without_repeats(found: Vec<POEntry>) -> Result<Vec<POEntry>> {

@@ -1,6 +1,8 @@
 //! What the page opens when it is saved as one file, or embedded in another page.
 
 use super::export::slug;
+use crate::i18n::translate;
+use crate::msg::Unit;
 use crate::session::{EXAMPLE_LOG, PageSession, Subject};
 
 /// A file with the whole page in it.
@@ -46,7 +48,10 @@ impl PageSession {
         if !link.is_empty() && is_on_projector {
             link += "&projector";
         }
-        PageFile::new(lesson.map_or(&self.run().scenario.name, |open| &open.attempt.lesson.title), link)
+        let subject = lesson.map_or(&self.run().scenario.name, |open| &open.attempt.lesson.title);
+        let is_built_in = lesson.map_or(self.run().library_index.is_some(), |open| open.unit != Unit::Own);
+        let title = PageFile::new(if is_built_in { translate(subject) } else { subject }, link.clone()).title;
+        PageFile { title, ..PageFile::new(subject, link) }
     }
 }
 
