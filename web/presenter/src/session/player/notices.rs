@@ -228,11 +228,12 @@ impl NoticeView {
             Some(format!("✕ at {}: {unmet}", text::moment(verdict.at)))
         });
         let mut lines: Vec<String> = failed.collect();
+        let english = lines.clone();
         if lines.is_empty() {
             lines.push(tr!(
                 "You can let the cluster run on, go back to any moment, or choose another scenario."
             ));
         }
-        NoticeView::new(tone, title, lines)
+        NoticeView { english, ..NoticeView::new(tone, title, lines) }
     }
 }
