@@ -3,8 +3,9 @@
 use leptos::html;
 use leptos::prelude::*;
 use mini_raft_presenter::model::entry::{Attribute, EntryView, Mark};
+use mini_raft_presenter::{t, tr};
 
-use super::Term;
+use super::{Term, around};
 
 /// An entry. The CSS property `--entry` of any ancestor is its size.
 #[component]
@@ -17,7 +18,8 @@ pub fn Entry(
     // A jump in time changes every entry. An effect for each attribute would take most of the time of the jump.
     Effect::new(move |before: Option<Vec<Attribute>>| {
         let Some(element) = element.get() else { return Vec::new() };
-        let (before, attributes) = (before.unwrap_or_default(), view.read().attributes());
+        let (before, mut attributes) = (before.unwrap_or_default(), view.read().attributes());
+        attributes.extend(tags(&view.read()));
         for (position, (name, value)) in attributes.iter().enumerate() {
             // These fail only for an invalid name.
             let _ = match value {
@@ -36,6 +38,25 @@ pub fn Entry(
         </span>
     }
     .into_any()
+}
+
+/// Returns the words that the style sheet may write above an entry, and the same for a narrow one.
+fn tags(entry: &EntryView) -> [Attribute; 2] {
+    let tag = if entry.is_skipped { Some(t!("skipped")) } else { entry.is_unsynced.then(ram) };
+    let short = entry.is_skipped.then(|| tr!("short for skipped" => "skip"));
+    [("data-tag", tag.map(str::to_owned)), ("data-short-tag", short)]
+}
+
+/// Returns the tag of an entry that is not on disk yet.
+pub fn ram() -> &'static str {
+    // Translators: a tiny tag on an entry that is only in memory.
+    t!("RAM")
+}
+
+/// Says what a filled entry is. `committed` is the word for that which the student knows.
+pub fn known_as(committed: &'static str) -> AnyView {
+    // Translators: {committed} is "committed" or "final".
+    around(t!("known as {committed}"), view! { <Term id="commit">{committed}</Term> })
 }
 
 /// A log of which only the terms matter.
@@ -59,9 +80,9 @@ pub fn Terms(
 #[component]
 pub fn EntryKey() -> impl IntoView {
     view! {
-        <li><i class="entry" data-look="committed"></i><span>"known as "<Term id="commit">"committed"</Term></span></li>
-        <li><i class="entry" data-look="open"></i>"not yet"</li>
-        <li><i class="entry" data-unsynced=""></i><Term id="sync">"not on disk"</Term></li>
+        <li><i class="entry" data-look="committed"></i><span>{known_as(t!("committed"))}</span></li>
+        <li><i class="entry" data-look="open"></i>{t!("not yet")}</li>
+        <li><i class="entry" data-unsynced="" data-tag=ram()></i><Term id="sync">{t!("not on disk")}</Term></li>
     }
     .into_any()
 }

@@ -1,17 +1,19 @@
 //! The sliders for the settings of links.
 
 use leptos::prelude::*;
+use mini_raft_presenter::i18n::Phrase;
 use mini_raft_presenter::msg::{ClusterMsg, NetworkUpdate};
+use mini_raft_presenter::phrase;
 
 use super::{Slider, SliderScale};
 use crate::state::use_dispatcher;
 
 /// The names and scales of the sliders, in their order on the page.
-const SLIDERS: [(&str, SliderScale); 4] = [
-    ("Least latency", SliderScale::LatencyMs),
-    ("Greatest latency", SliderScale::LatencyMs),
-    ("Loss", SliderScale::Share),
-    ("Duplication", SliderScale::Share),
+const SLIDERS: [(Phrase, SliderScale); 4] = [
+    (phrase!("Least latency"), SliderScale::LatencyMs),
+    (phrase!("Greatest latency"), SliderScale::LatencyMs),
+    (phrase!("Loss"), SliderScale::Share),
+    (phrase!("Duplication"), SliderScale::Share),
 ];
 
 /// Sliders for the latency, the loss and the duplication of messages.
@@ -24,7 +26,7 @@ pub fn LinkSliders(
     values: Signal<[f64; 4]>,
 ) -> impl IntoView {
     let dispatcher = use_dispatcher();
-    let slider = |(position, (name, scale)): (usize, (&'static str, SliderScale))| {
+    let slider = |(position, (name, scale)): (usize, (Phrase, SliderScale))| {
         let change = move |value: f64| {
             let [least, most, ..] = values.get_untracked();
             let update = NetworkUpdate { link, ..NetworkUpdate::default() };
@@ -36,7 +38,7 @@ pub fn LinkSliders(
                 _ => NetworkUpdate { duplicate: Some(value), ..update },
             }));
         };
-        view! { <Slider name scale value=Signal::derive(move || values.read()[position]) on_change=change/> }
+        view! { <Slider name=name.get() scale value=Signal::derive(move || values.read()[position]) on_change=change/> }
     };
     SLIDERS.into_iter().enumerate().map(slider).collect_view()
 }

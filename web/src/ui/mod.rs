@@ -24,7 +24,7 @@ pub mod wheel;
 pub use close_button::CloseButton;
 pub use copy_field::CopyField;
 pub use english::{EnglishNote, InEnglish};
-pub use entry::{Entry, EntryKey, Terms};
+pub use entry::{Entry, EntryKey, Terms, known_as, ram};
 pub use focus::{
     Press, catch_focus, focus_by_digit, focus_node, is_press, pressable, shows_focus, target_of,
 };
@@ -37,7 +37,7 @@ pub use paths::Paths;
 pub use pointer::{handler_of, position_in_handler};
 pub use save_reminder::SaveReminder;
 pub use scroll::scroll_into_view;
-pub use sentence::{explained, explained_with, named, node_name, sentence};
+pub use sentence::{around, explained, explained_with, named, node_name, sentence};
 pub use size::watch_size;
 pub use slider::{Slider, SliderScale};
 pub use term::{Term, meanings};

@@ -38,6 +38,15 @@ pub fn explained_with(text: &str, literal: &dyn Fn(String) -> AnyView) -> AnyVie
     marked(text, literals_and_terms(text), literal)
 }
 
+/// Shows a message with this element in place of its one named value.
+pub fn around(message: &'static str, element: impl IntoView + 'static) -> AnyView {
+    let (before, rest) = message.split_once('{').unwrap_or((message, ""));
+    let after = rest.split_once('}').map_or("", |(_, after)| after);
+    // Leptos would make a space of an empty text.
+    let [before, after] = [before, after].map(|words| (!words.is_empty()).then_some(words));
+    (before, element, after).into_any()
+}
+
 /// The bytes of a literal, or those of a term and its definition.
 type Mark = (Range<usize>, Option<&'static Definition>);
 

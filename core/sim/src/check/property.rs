@@ -2,8 +2,15 @@
 
 use std::fmt;
 
+/// Marks English that the page translates.
+macro_rules! translatable {
+    ($words:literal) => {
+        $words
+    };
+}
+
 macro_rules! properties {
-    ($($variant:ident, $name:literal, $section:literal, $about:literal;)*) => {
+    ($($variant:ident, $name:literal, $section:expr, $about:expr;)*) => {
         /// A property that every run must have.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         pub enum Property {
@@ -33,17 +40,28 @@ macro_rules! properties {
 }
 
 properties! {
-    ElectionSafety, "election-safety", "§5.2, Figure 3", "At most one leader is elected in a term.";
-    LeaderAppendOnly, "leader-append-only", "§5.3, Figure 3", "A leader never overwrites or deletes entries in its own log; it only appends.";
-    LogMatching, "log-matching", "§5.3, Figure 3", "If two logs have an entry with the same index and term, they are the same up to this entry.";
-    LeaderCompleteness, "leader-completeness", "§5.4, Figure 3", "An entry that was committed in a term is in the logs of the leaders of all later terms.";
-    StateMachineSafety, "state-machine-safety", "§5.4.3, Figure 3", "No two servers apply different entries at the same index, or reach different states there.";
-    VoteOnce, "vote-once", "§5.2, Figure 2", "A server votes for at most one candidate in a term.";
-    TermMonotonic, "term-monotonic", "§5.1, Figure 2", "The term of a server never goes back.";
-    CommitMonotonic, "commit-monotonic", "Figure 2", "While a server runs, its commit index never decreases, and it applies all entries in order.";
-    Durability, "durability", "§5.1, Figure 2", "A vote or an entry that was acknowledged is on disk, and a committed entry is on the disks of a majority.";
-    Linearizability, "linearizability", "§8", "For each key, clients see what a single copy would show them: every operation takes effect at one moment between its beginning and its end.";
-    ExactlyOnce, "exactly-once", "§8, thesis 6.3", "A client's request is applied at most once, and its client is told what came of it then.";
+    ElectionSafety, "election-safety", translatable!("§5.2, Figure 3"),
+        translatable!("At most one leader is elected in a term.");
+    LeaderAppendOnly, "leader-append-only", translatable!("§5.3, Figure 3"),
+        translatable!("A leader never overwrites or deletes entries in its own log; it only appends.");
+    LogMatching, "log-matching", translatable!("§5.3, Figure 3"),
+        translatable!("If two logs have an entry with the same index and term, they are the same up to this entry.");
+    LeaderCompleteness, "leader-completeness", translatable!("§5.4, Figure 3"),
+        translatable!("An entry that was committed in a term is in the logs of the leaders of all later terms.");
+    StateMachineSafety, "state-machine-safety", translatable!("§5.4.3, Figure 3"),
+        translatable!("No two servers apply different entries at the same index, or reach different states there.");
+    VoteOnce, "vote-once", translatable!("§5.2, Figure 2"),
+        translatable!("A server votes for at most one candidate in a term.");
+    TermMonotonic, "term-monotonic", translatable!("§5.1, Figure 2"),
+        translatable!("The term of a server never goes back.");
+    CommitMonotonic, "commit-monotonic", translatable!("Figure 2"),
+        translatable!("While a server runs, its commit index never decreases, and it applies all entries in order.");
+    Durability, "durability", translatable!("§5.1, Figure 2"),
+        translatable!("A vote or an entry that was acknowledged is on disk, and a committed entry is on the disks of a majority.");
+    Linearizability, "linearizability", "§8",
+        translatable!("For each key, clients see what a single copy would show them: every operation takes effect at one moment between its beginning and its end.");
+    ExactlyOnce, "exactly-once", translatable!("§8, thesis 6.3"),
+        translatable!("A client's request is applied at most once, and its client is told what came of it then.");
 }
 
 impl fmt::Display for Property {

@@ -5,7 +5,7 @@ use mini_raft_course::parts::Part;
 
 use super::stage::{MemberKind, NodeState, NodeView, StageView};
 use crate::msg::{ClusterMsg, MemberChange};
-use crate::text;
+use crate::{t, text};
 
 /// The rate of a fast clock, which gains a second in each second.
 const FAST_CLOCK: f64 = 2.0;
@@ -56,28 +56,36 @@ impl MenuItem {
     /// What an action on a node does, in a few words that need no knowledge of Raft. Empty for an action on a message.
     pub fn plain_words(&self) -> &'static str {
         match self.msg {
-            ClusterMsg::Crash(_) => "switch it off",
-            ClusterMsg::Restart(_) => "switch it on",
-            ClusterMsg::Pause(_) => "freeze it",
-            ClusterMsg::Resume(_) => "let it go on",
-            ClusterMsg::TimeOut(_) => "make it ask to lead",
-            ClusterMsg::Elect(_) => "a whole election",
-            ClusterMsg::Heartbeat(_) => "send to all followers",
-            ClusterMsg::AskAgain(_) => "the client's open request",
-            ClusterMsg::TransferTo(_) => "hand it the crown",
-            ClusterMsg::TakeSnapshot(_) => "save data, trim log",
-            ClusterMsg::WipeDisk(_) => "erase all it stored",
-            ClusterMsg::Isolate(_) => "cut all its links",
-            ClusterMsg::Rejoin(_) => "repair its links",
-            ClusterMsg::Clock { rate: FAST_CLOCK, .. } => "twice the speed",
-            ClusterMsg::Clock { .. } => "the right speed",
-            ClusterMsg::Disk { sync_ms: Some(_), .. } => "storing takes long",
-            ClusterMsg::Disk { .. } => "storing is quick",
-            ClusterMsg::Member { change: MemberChange::Add, .. } => "its vote counts",
-            ClusterMsg::Member { change: MemberChange::Learn, .. } => "gets the log, no vote",
-            ClusterMsg::Member { change: MemberChange::Remove, .. } => "from the members",
+            ClusterMsg::Crash(_) => t!("switch it off"),
+            ClusterMsg::Restart(_) => t!("switch it on"),
+            ClusterMsg::Pause(_) => t!("freeze it"),
+            ClusterMsg::Resume(_) => t!("let it go on"),
+            ClusterMsg::TimeOut(_) => t!("make it ask to lead"),
+            ClusterMsg::Elect(_) => t!("a whole election"),
+            ClusterMsg::Heartbeat(_) => t!("send to all followers"),
+            ClusterMsg::AskAgain(_) => t!("the client's open request"),
+            ClusterMsg::TransferTo(_) => t!("hand it the crown"),
+            ClusterMsg::TakeSnapshot(_) => t!("save data, trim log"),
+            ClusterMsg::WipeDisk(_) => t!("erase all it stored"),
+            ClusterMsg::Isolate(_) => t!("cut all its links"),
+            ClusterMsg::Rejoin(_) => t!("repair its links"),
+            // Translators: the line below "Fast clock".
+            ClusterMsg::Clock { rate: FAST_CLOCK, .. } => t!("twice the speed"),
+            ClusterMsg::Clock { .. } => t!("the right speed"),
+            ClusterMsg::Disk { sync_ms: Some(_), .. } => t!("storing takes long"),
+            ClusterMsg::Disk { .. } => t!("storing is quick"),
+            // Translators: the line below "Make a voter".
+            ClusterMsg::Member { change: MemberChange::Add, .. } => t!("its vote counts"),
+            ClusterMsg::Member { change: MemberChange::Learn, .. } => t!("gets the log, no vote"),
+            // Translators: the line below "Remove".
+            ClusterMsg::Member { change: MemberChange::Remove, .. } => t!("from the members"),
             _ => "",
         }
+    }
+
+    /// What stands below its name: a warning, or else its plain words.
+    pub fn second_line(&self) -> &str {
+        if self.enabled && !self.why_not.is_empty() { &self.why_not } else { self.plain_words() }
     }
 }
 
@@ -111,38 +119,40 @@ fn items(stage: &StageView, view: &NodeView) -> Vec<MenuItem> {
     let has_leader = leads || another_leads;
     let member = |name, key, change| item(name, key, ClusterMsg::Member { node, change }, has_leader);
     let (joins, learns) = match view.member {
-        MemberKind::Voter | MemberKind::Forgetful => {
-            (member("Remove", 'A', MemberChange::Remove), member("Make a learner", 'J', MemberChange::Learn))
-        }
-        MemberKind::Learner => {
-            (member("Make a voter", 'A', MemberChange::Add), member("Remove", 'J', MemberChange::Remove))
-        }
+        MemberKind::Voter | MemberKind::Forgetful => (
+            member(t!("action on a server" => "Remove"), 'A', MemberChange::Remove),
+            member(t!("Make a learner"), 'J', MemberChange::Learn),
+        ),
+        MemberKind::Learner => (
+            member(t!("Make a voter"), 'A', MemberChange::Add),
+            member(t!("action on a server" => "Remove"), 'J', MemberChange::Remove),
+        ),
         MemberKind::Outside => (
-            member("Add as a voter", 'A', MemberChange::Add),
-            member("Add as a learner", 'J', MemberChange::Learn),
+            member(t!("Add as a voter"), 'A', MemberChange::Add),
+            member(t!("Add as a learner"), 'J', MemberChange::Learn),
         ),
     };
     let rate = if view.clock.is_some() { 1.0 } else { FAST_CLOCK };
     let sync_ms = (!view.is_slow).then_some(SLOW_SYNC_MS);
     vec![
-        item("Crash", 'C', ClusterMsg::Crash(node), !down),
-        item("Restart", 'R', ClusterMsg::Restart(node), down),
-        item("Pause", 'P', ClusterMsg::Pause(node), runs),
-        item("Resume", 'U', ClusterMsg::Resume(node), paused),
-        item("Time out", 'T', ClusterMsg::TimeOut(node), runs && !leads),
-        item("Transfer leadership", 'L', ClusterMsg::TransferTo(node), runs && another_leads && votes),
-        item("Take snapshot", 'S', ClusterMsg::TakeSnapshot(node), runs && view.commit_index > 0),
-        item("Wipe disk", 'W', ClusterMsg::WipeDisk(node), down),
-        item("Isolate", 'I', ClusterMsg::Isolate(node), any_whole),
-        item("Heal", 'H', ClusterMsg::Rejoin(node), any_cut),
+        item(t!("action on a server" => "Crash"), 'C', ClusterMsg::Crash(node), !down),
+        item(t!("action on a server" => "Restart"), 'R', ClusterMsg::Restart(node), down),
+        item(t!("action on a server" => "Pause"), 'P', ClusterMsg::Pause(node), runs),
+        item(t!("action on a server" => "Resume"), 'U', ClusterMsg::Resume(node), paused),
+        item(t!("action on a server" => "Time out"), 'T', ClusterMsg::TimeOut(node), runs && !leads),
+        item(t!("Transfer leadership"), 'L', ClusterMsg::TransferTo(node), runs && another_leads && votes),
+        item(t!("Take snapshot"), 'S', ClusterMsg::TakeSnapshot(node), runs && view.commit_index > 0),
+        item(t!("Wipe disk"), 'W', ClusterMsg::WipeDisk(node), down),
+        item(t!("action on a server" => "Isolate"), 'I', ClusterMsg::Isolate(node), any_whole),
+        item(t!("action on a server" => "Heal"), 'H', ClusterMsg::Rejoin(node), any_cut),
         item(
-            if view.clock.is_some() { "True clock" } else { "Fast clock" },
+            if view.clock.is_some() { t!("True clock") } else { t!("Fast clock") },
             'K',
             ClusterMsg::Clock { node, rate },
             true,
         ),
         item(
-            if view.is_slow { "Usual disk" } else { "Slow disk" },
+            if view.is_slow { t!("Usual disk") } else { t!("Slow disk") },
             'O',
             ClusterMsg::Disk { node, sync_ms },
             true,
@@ -163,10 +173,20 @@ pub fn message_items(world: &World, flight: &Flight, delay_ms: u32) -> Vec<MenuI
         MenuItem { name, key, msg, applies, enabled, why_not: why_not.to_owned() }
     };
     vec![
-        item("Drop", 'D', ClusterMsg::Drop(id), under_way),
-        item(if held { "Release" } else { "Hold" }, 'H', hold, held || under_way),
-        item("Duplicate", 'U', ClusterMsg::Duplicate(id), under_way),
-        item("Delay", 'L', ClusterMsg::Delay { message: id, ms: delay_ms }, under_way),
+        item(t!("action on a message" => "Drop"), 'D', ClusterMsg::Drop(id), under_way),
+        item(
+            if held { t!("action on a message" => "Release") } else { t!("action on a message" => "Hold") },
+            'H',
+            hold,
+            held || under_way,
+        ),
+        item(t!("action on a message" => "Duplicate"), 'U', ClusterMsg::Duplicate(id), under_way),
+        item(
+            t!("action on a message" => "Delay"),
+            'L',
+            ClusterMsg::Delay { message: id, ms: delay_ms },
+            under_way,
+        ),
     ]
 }
 

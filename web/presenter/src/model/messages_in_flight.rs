@@ -7,6 +7,7 @@ use super::geometry::{Geometry, LineSegment, Point, RouteEnd};
 use super::{Names, hue};
 use crate::text::labels::{paper_words, plain_words};
 use crate::text::message_name;
+use crate::tr;
 
 /// Maximum number of boxes in the picture of an AppendEntries. If it has more entries, it shows their number.
 const BOXES_MAX: usize = 4;
@@ -173,7 +174,12 @@ pub fn message_style(
     };
     MessageStyle {
         kind: payload.kind().as_str(),
-        label: format!("{} from {} to {}", message_name(payload), names.endpoint(from), names.endpoint(to)),
+        label: tr!(
+            "{message} from {sender} to {receiver}",
+            message = message_name(payload),
+            sender = names.shown(from),
+            receiver = names.shown(to)
+        ),
         words: (!shape.is_heartbeat()).then(words),
         hue: hue_of(payload),
         from: ids.endpoint(from),

@@ -10,7 +10,7 @@ use mini_raft_core::scenario::Scenario;
 use mini_raft_core::sim::{Endpoint, World};
 use mini_raft_course::typed_logs::TypedNames;
 
-use crate::text::labels::{entry_words, numbered, numbered_entry_words};
+use crate::text::labels::{client, entry_words, numbered, numbered_entry_words};
 use crate::text::literals;
 
 /// Maximum number of characters of a name. A node on the stage has no room for more.
@@ -74,6 +74,14 @@ impl Names {
     /// Returns the function that words an entry in the logs of Play and Learn.
     pub(crate) fn entry_words(&self) -> fn(&Payload) -> String {
         if self.has_request_numbers { numbered_entry_words } else { entry_words }
+    }
+
+    /// Like [`Names::endpoint`], in the page's language.
+    pub fn shown(&self, endpoint: &Endpoint) -> String {
+        match endpoint {
+            Endpoint::Node(id) => self.node(id.0),
+            Endpoint::Client(id) => client(&id.0).to_owned(),
+        }
     }
 
     /// Returns the name of a node or a client.

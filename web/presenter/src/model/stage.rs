@@ -9,6 +9,8 @@ use super::names::Names;
 use super::run_source::RunSource;
 use crate::account::role::is_deposed;
 use crate::msg::Selection;
+use crate::text::clauses;
+use crate::{t, tr};
 
 /// The content of the stage, without the moving messages.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -92,10 +94,10 @@ impl MemberKind {
     /// Returns the word for a follower with this membership.
     pub fn follower(self) -> &'static str {
         match self {
-            MemberKind::Voter => "follower",
-            MemberKind::Learner => "learner",
-            MemberKind::Outside => "no member",
-            MemberKind::Forgetful => "no vote",
+            MemberKind::Voter => t!("follower"),
+            MemberKind::Learner => t!("learner"),
+            MemberKind::Outside => t!("no member"),
+            MemberKind::Forgetful => t!("role" => "no vote"),
         }
     }
 }
@@ -127,10 +129,14 @@ impl NodeState {
     /// The word on the screen.
     pub fn word(self) -> &'static str {
         match self {
-            NodeState::Down => "crashed",
-            NodeState::Unheard => "not heard",
-            NodeState::Silent => "silent",
-            _ => self.name(),
+            NodeState::Down => t!("crashed"),
+            NodeState::Unheard => t!("not heard"),
+            NodeState::Silent => t!("silent"),
+            NodeState::Follower => t!("follower"),
+            NodeState::PreCandidate => t!("pre-candidate"),
+            NodeState::Candidate => t!("candidate"),
+            NodeState::Leader => t!("leader"),
+            NodeState::Paused => t!("paused"),
         }
     }
 }
@@ -149,14 +155,14 @@ impl From<RoleName> for NodeState {
 impl NodeView {
     /// The accessible name, such as `node-0, leader, term 3`.
     pub fn label(&self) -> String {
-        let why = if (self.state, self.member) == (NodeState::Follower, MemberKind::Forgetful) {
-            " since it lost its disk"
-        } else {
-            ""
+        let state = match (self.state, self.member) {
+            (NodeState::Follower, MemberKind::Forgetful) => tr!("no vote since it lost its disk"),
+            _ => self.word().to_owned(),
         };
-        let clock = self.clock.iter().map(|rate| format!(", clock {rate}")).collect::<String>();
-        let inferred = if self.is_role_inferred || self.is_term_inferred { ", inferred" } else { "" };
-        format!("{}, {}{why}, term {}{clock}{inferred}", self.names.node(self.node), self.word(), self.term)
+        let clock = self.clock.as_ref().map(|rate| tr!("clock {rate}"));
+        let inferred = (self.is_role_inferred || self.is_term_inferred).then(|| tr!("inferred"));
+        let always = [self.names.node(self.node), state, tr!("term {term}", term = self.term)];
+        clauses(always.into_iter().chain(clock).chain(inferred))
     }
 
     /// Returns the word for its state. A follower without a vote has a word of its own, because a candidate cannot win

@@ -8,6 +8,11 @@ pub fn text_width(words: &str) -> f64 {
     words.chars().map(letter_width).sum()
 }
 
+/// Estimates the width of a line that is not bold. It has no margin, and a wide letter fills its square in any weight.
+pub fn regular_width(words: &str) -> f64 {
+    words.chars().map(|letter| if is_wide(letter) { 1.0 } else { 0.82 * letter_width(letter) }).sum()
+}
+
 /// Returns words as one line, or as two of about equal length if they are wider than `width`.
 pub fn wrapped(words: &str, width: f64) -> Vec<&str> {
     // Chinese and Japanese have no spaces. A line may begin with any of their letters, but not with punctuation.

@@ -6,12 +6,13 @@ use mini_raft_core::run::Run;
 use mini_raft_core::sim::{Command, Status, World};
 use mini_raft_course::attempt::Action;
 use mini_raft_course::moves::by_hand::{END_WAITING, GAP, let_it_run, resume};
-use mini_raft_course::moves::{Move, SmallMove, unanswered_client};
+use mini_raft_course::moves::{Move, Refusal, SmallMove, unanswered_client};
 use mini_raft_course::typed_logs::TypedLogs;
 use mini_raft_course::what_if::ballot::ballot;
 
 use super::cluster::commands;
 use super::{NoticeView, PageSession, Tone};
+use crate::i18n::Phrase;
 use crate::model::{MenuItem, MenuView};
 use crate::msg::{BranchMsg, ByHandMsg, ClusterMsg, CourseMsg, Direction, Msg, PlaybackMsg, Selection};
 use crate::panels::by_hand::made::is_main;
@@ -20,13 +21,22 @@ use crate::panels::by_hand::strings;
 /// The logs with which Figure 8 begins.
 const EQUAL_LOGS: &str = "1/1/1/1/1";
 
+/// Why a move was not made. The caption shows it for long, so it is worded only then.
+pub(super) enum Refused {
+    Move(Refusal),
+    /// An action stands for no move.
+    Action(Phrase),
+    /// A rule of a lesson, which only a notice shows.
+    Forbidden(String),
+}
+
 impl PageSession {
     pub(super) fn update_by_hand(&mut self, msg: ByHandMsg) {
         match msg {
             ByHandMsg::Begin if self.run().began_by_hand && !self.run().is_by_hand() => {
                 match self.run().has_time_for_moves() {
                     true => self.make_move(|_| Ok(resume())),
-                    false => self.player.notices.refuse(strings::TOO_LATE),
+                    false => self.player.notices.refuse(strings::TOO_LATE.get()),
                 }
             }
             ByHandMsg::Begin => {
@@ -35,7 +45,7 @@ impl PageSession {
             }
             ByHandMsg::GoTo(count) => self.go_to_move(count),
             _ if !self.run().is_by_hand() => {}
-            ByHandMsg::Make(wanted) => self.make_move(|run| wanted.commands(run).map_err(strings::refusal)),
+            ByHandMsg::Make(wanted) => self.make_move(|run| wanted.commands(run).map_err(Refused::Move)),
             ByHandMsg::SwitchRule(name) => name.parse().into_iter().for_each(|rule| self.switch_rule(rule)),
             ByHandMsg::LetItRun => self.make_move(|run| {
                 Ok([let_it_run()].into_iter().chain(run.world().waits().then_some(END_WAITING)).collect())
@@ -93,7 +103,9 @@ impl PageSession {
 
     /// Makes the move that an action on the stage or in the form stands for.
     pub(super) fn change_by_hand(&mut self, msg: &ClusterMsg) {
-        self.make_move(|run| move_of(msg, run.world())?.commands(run).map_err(strings::refusal));
+        self.make_move(|run| {
+            move_of(msg, run.world()).map_err(Refused::Action)?.commands(run).map_err(Refused::Move)
+        });
     }
 
     /// Leaves only moves in the menu of a server.
@@ -113,15 +125,15 @@ impl PageSession {
         };
         let (runs, leads) =
             (machine.status() == Status::Running, machine.node().map(Node::role) == Some(RoleName::Leader));
-        let mut first = vec![item(strings::ELECT, 'L', ClusterMsg::Elect(node), runs && !leads)];
+        let mut first = vec![item(strings::ELECT.get(), 'L', ClusterMsg::Elect(node), runs && !leads)];
         // The item stays enabled, because a click on it shows who refuses.
         if !ballot(world, machine).could_win {
-            strings::WOULD_LOSE.clone_into(&mut first[0].why_not);
+            strings::WOULD_LOSE.get().clone_into(&mut first[0].why_not);
         }
         let timer = menu.items.iter().position(|it| matches!(it.msg, ClusterMsg::TimeOut(_)));
         first.extend(timer.map(|at| menu.items.remove(at)).filter(|_| !leads));
-        first.extend(leads.then(|| item(strings::HEARTBEAT, 'T', ClusterMsg::Heartbeat(node), runs)));
-        let asks_again = |_| item(strings::ASK_AGAIN, 'A', ClusterMsg::AskAgain(node), runs);
+        first.extend(leads.then(|| item(strings::HEARTBEAT.get(), 'T', ClusterMsg::Heartbeat(node), runs)));
+        let asks_again = |_| item(strings::ASK_AGAIN.get(), 'A', ClusterMsg::AskAgain(node), runs);
         first.extend(unanswered_client(world).filter(|_| world.waits()).map(asks_again));
         menu.items.splice(..0, first);
     }
@@ -134,12 +146,16 @@ impl PageSession {
     }
 
     /// Why the last move was refused, until the run leaves that moment.
-    pub fn refused_move(&self) -> Option<&str> {
-        self.refused_move.as_deref()
+    pub fn refused_move(&self) -> Option<String> {
+        self.refused_move.as_ref().map(|refused| match refused {
+            Refused::Move(refusal) => strings::refusal(refusal.clone()),
+            Refused::Action(why) => why.to_string(),
+            Refused::Forbidden(why) => why.clone(),
+        })
     }
 
     /// Completes the present move, and plays a new one in place of those that followed, unless it is the next of them.
-    fn make_move(&mut self, plan: impl FnOnce(&Run) -> Result<Vec<Command>, String>) {
+    fn make_move(&mut self, plan: impl FnOnce(&Run) -> Result<Vec<Command>, Refused>) {
         self.course.stop_demo();
         self.player.notices.clear_refusal();
         self.player.set_playing(false);
@@ -153,11 +169,12 @@ impl PageSession {
         past.give_up_future();
         let next = player.run.moves().get(player.run.moves_begun()).map(|steps| steps.to_vec());
         let mut replaces = next.is_some();
+        let impossible = |why| Refused::Move(Refusal::Impossible(why));
         let made = plan(past.present()).and_then(|commands| {
             // The other commands only keep messages and timers out of the move.
             let main = commands.iter().find(|it| is_main(it)).map(std::slice::from_ref);
             if let Some(why) = main.and_then(|main| self.course.forbids(&player.run, main)) {
-                return Err(why.to_owned());
+                return Err(Refused::Forbidden(why.to_owned()));
             }
             if let Some(next) = next.filter(|next| next.iter().map(|(_, it)| it).eq(&commands)) {
                 replaces = false;
@@ -166,24 +183,25 @@ impl PageSession {
             }
             if player.run.later_steps().is_empty() {
                 player.go_to(at);
-                return player.execute(&commands).map(|_| ());
+                return player.execute(&commands).map(|_| ()).map_err(impossible);
             }
             past.seek(at, &mut Vec::new());
             player
                 .run
-                .edit(|branches, events| branches.act_in(past, branches.current().id, &commands, events))?;
+                .edit(|branches, events| branches.act_in(past, branches.current().id, &commands, events))
+                .map_err(impossible)?;
             player.enter_branch(at);
             Ok(())
         });
         player.notices.dismiss();
         player.set_playing(made.is_ok());
         if replaces && made.is_ok() {
-            player.notices.show(NoticeView::short(Tone::Plain, strings::REPLACED));
+            player.notices.show(NoticeView::short(Tone::Plain, strings::REPLACED.get()));
         }
         self.refused_move = made.err();
         // The card of a lesson takes the place of the caption.
-        if let Some(why) = self.refused_move.as_ref().filter(|_| self.shows_lesson()) {
-            self.player.notices.refuse(self.names().in_text(why));
+        if let Some(why) = self.refused_move().filter(|_| self.shows_lesson()) {
+            self.player.notices.refuse(self.names().in_text(&why));
         }
     }
 
@@ -200,7 +218,7 @@ impl PageSession {
     }
 }
 
-fn move_of(msg: &ClusterMsg, world: &World) -> Result<Move, &'static str> {
+fn move_of(msg: &ClusterMsg, world: &World) -> Result<Move, Phrase> {
     let is_fault = |command: &Command| {
         use Command::{Crash, Cut, Heal, Partition, Restart, Resume};
         matches!(

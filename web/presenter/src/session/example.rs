@@ -12,10 +12,14 @@ use mini_raft_course::experiments::Experiments;
 use super::branches::Edit;
 use super::player::Player;
 use super::run::ActiveRun;
+use crate::i18n::{Phrase, translate};
 use crate::model::fragment::ExampleRequests;
+use crate::{phrase, released, t, tr};
 
-const NAME: &str = "Five servers keep the same data";
-const NAME_WITHOUT_COUNT: &str = "Servers keep the same data";
+const NAME: Phrase = phrase!("Five servers keep the same data");
+const NAME_WITHOUT_COUNT: Phrase = phrase!("Servers keep the same data");
+/// The name that [`TypedLogs::by_hand`](mini_raft_course::typed_logs::TypedLogs::by_hand) gives.
+const BY_HAND: Phrase = phrase!("By hand");
 
 /// A client waits 500 ms for a crashed server. In a network as slow as this one, that is no longer than an election.
 const SETUP: &str = r#"{
@@ -68,7 +72,6 @@ const REQUESTS: usize = 90;
 
 /// Longer than a client retries a request.
 const LOOK_AHEAD: Micros = Micros::from_millis(11_000);
-const STILL_WRITING: &str = "app is still trying to change this key, and could overwrite your value: wait for its answer, or use another key";
 
 /// The real time in which a message arrives, in milliseconds.
 const FLIGHT_MS: f64 = 1_125.0;
@@ -91,18 +94,31 @@ pub(super) fn is(scenario: &Scenario) -> bool {
 }
 
 /// Returns the name or the description of a run, without the number of servers if its settings or steps change that.
-pub fn without_old_count(run: &ActiveRun, words: &str) -> String {
+pub(crate) fn without_old_count(run: &ActiveRun, words: &str) -> String {
     let has_other_count = || {
         run.scenario.setup.nodes != EMPTY.setup.nodes
             || run.timeline().journal().iter().any(|(_, command)| matches!(command, Command::Members { .. }))
     };
     match words {
-        NAME if has_other_count() => NAME_WITHOUT_COUNT,
+        _ if words == NAME.0 && has_other_count() => NAME_WITHOUT_COUNT.0,
         _ if words == CITIES.about && has_other_count() => CITIES.about_without_count,
         _ if words == NAMES.about && has_other_count() => NAMES.about_without_count,
         _ => words,
     }
     .to_owned()
+}
+
+/// Returns the name of a run as the page shows it. Only a name that the page has given is translated.
+pub fn run_name(run: &ActiveRun) -> String {
+    if run.library_index.is_some() {
+        return translate(&run.scenario.name).to_owned();
+    }
+    let name = without_old_count(run, &run.scenario.name);
+    let shown = |own: Phrase| match name == own.0 {
+        true => Some(own.to_string()),
+        false => (name == released::changed_name(own.0)).then(|| tr!("{name}, changed", name = own)),
+    };
+    [NAME, NAME_WITHOUT_COUNT, BY_HAND].into_iter().find_map(shown).unwrap_or(name)
 }
 
 /// Returns the speed at which the scenario opens. Older links have it with a faster network.
@@ -193,7 +209,8 @@ pub(super) fn forbids(run: &ActiveRun, commands: &[Command]) -> Option<&'static 
         _ => None,
     });
     let (_, is_scripted_last) = ends.max()?;
-    is_scripted_last.then_some(STILL_WRITING)
+    // Translators: "app" is the name of a client.
+    is_scripted_last.then(|| t!("app is still trying to change this key, and could overwrite your value: wait for its answer, or use another key"))
 }
 
 /// Returns what a link needs: the scenario without its texts and its client's requests, and the number of these. `None`
@@ -224,7 +241,7 @@ pub(super) fn unabridged(mut scenario: Scenario, requests: ExampleRequests) -> O
         }
         scenario.steps.insert(scenario.steps.partition_point(|step| step.at < request.at), request);
     }
-    Some(Scenario { name: NAME.to_owned(), about: script.about.to_owned(), ..scenario })
+    Some(Scenario { name: NAME.0.to_owned(), about: script.about.to_owned(), ..scenario })
 }
 
 impl Script {

@@ -44,7 +44,8 @@ pub use self::course::{
     named_node, question_suggestions,
 };
 pub(crate) use self::example::CLIENT as EXAMPLE_CLIENT;
-pub use self::example::without_old_count;
+pub use self::example::run_name;
+pub(crate) use self::example::without_old_count;
 pub use self::library::Library;
 pub use self::live::LiveCluster;
 pub use self::message_log::{EXAMPLE as EXAMPLE_LOG, LogLoader};
@@ -97,7 +98,7 @@ pub struct PageSession {
     /// What the browser has to do.
     pub outbox: Outbox,
     branching: Branching,
-    refused_move: Option<String>,
+    refused_move: Option<by_hand::Refused>,
     /// The view that the page shows while no lesson is open.
     chosen_view: PageView,
 }

@@ -194,11 +194,8 @@ fn go_to_linked_moment(link: &Fragment<'_>, player: &mut Player) {
     if !reached {
         lines.push(text::share::LINK_TOO_FAR.to_string());
     }
-    let name = match player.run.library_index {
-        Some(_) => i18n::translate(&scenario.name).to_owned(),
-        None => example::without_old_count(&player.run, &scenario.name),
-    };
-    let notice = NoticeView::new(Tone::Plain, text::share::link_opened(&name), lines);
+    let notice =
+        NoticeView::new(Tone::Plain, text::share::link_opened(&example::run_name(&player.run)), lines);
     if link.plays {
         player.notices.show(notice);
     } else {

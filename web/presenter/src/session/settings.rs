@@ -6,6 +6,7 @@ use mini_raft_course::typed_logs::TypedNames;
 
 use super::course::Course;
 use super::player::Player;
+use crate::i18n::in_english;
 use crate::text::settings::SETTINGS;
 use crate::{released, text};
 
@@ -59,7 +60,10 @@ pub(super) fn with_settings(scenario: &Scenario, typed: Vec<String>) -> Result<S
                 other.expect.clear();
                 // Without a rule, a run by hand stays one.
                 other.key_moments = by_hand::opening(&other);
-                let about = format!("{}, with other settings than its own.", text::scenario(&other.name));
+                let about = format!(
+                    "{}, with other settings than its own.",
+                    in_english(|| text::scenario(&other.name))
+                );
                 other.about = TypedNames::of(scenario).after(&about);
                 let name = released::changed_name(&other.name);
                 if name.len() <= limits::LABEL_BYTES {

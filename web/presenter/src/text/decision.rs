@@ -263,7 +263,7 @@ mod tests {
     #[test]
     fn a_card_names_a_no_op_as_the_stage_does() {
         let case = Syllabus::default().lesson(Unit::Decision(17)).and_then(|it| it.case()).expect("a case");
-        assert!(message(&case).contains(NOOP_WORDS), "{}", message(&case));
+        assert!(message(&case).contains(NOOP_WORDS.get()), "{}", message(&case));
     }
 
     /// The first election of a teacher's run has such logs.

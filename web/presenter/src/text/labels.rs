@@ -6,8 +6,10 @@ use mini_raft_core::sim::event::ClientAnswer;
 use mini_raft_core::sim::{NetworkPayload, World};
 use mini_raft_course::parts::{Part, Parts};
 
+use crate::i18n::Phrase;
 use crate::model::Names;
 use crate::model::log::has_only_term;
+use crate::{phrase, t, tr, trn};
 
 /// Maximum number of characters of an operation or a value.
 const LETTERS_MAX: usize = 18;
@@ -21,22 +23,23 @@ pub fn plain_words(world: &World, names: &Names, payload: &NetworkPayload) -> St
             return names.request(*request, answer_words(answer, names));
         }
     };
+    // Translators: these words fly on a message between two servers. Keep them as short as you can.
     let words = match body {
-        Body::RequestVote(_) => "vote for me?",
-        Body::PreVote(_) => "would you vote?",
+        Body::RequestVote(_) => t!("vote for me?"),
+        Body::PreVote(_) => t!("would you vote?"),
         Body::RequestVoteReply(reply) if reply.vote_granted => super::vote::GRANTED.get(),
-        Body::PreVoteReply(reply) if reply.vote_granted => "I would",
+        Body::PreVoteReply(reply) if reply.vote_granted => t!("I would"),
         Body::RequestVoteReply(_) | Body::PreVoteReply(_) => super::vote::REFUSED.get(),
         Body::AppendEntries(append) => return entries_words(world, names, &append.entries),
         Body::AppendEntriesReply(reply) if matches!(reply.outcome, AppendOutcome::Failure { .. }) => {
-            "refused"
+            t!("refused")
         }
-        Body::AppendEntriesReply(_) | Body::InstallSnapshotReply(_) => "got it",
-        Body::InstallSnapshot(_) => "snapshot",
-        Body::TimeoutNow => "take over",
-        Body::ReadIndex(_) => "may I read?",
-        Body::ReadIndexReply(reply) if reply.read_index.is_some() => "you may",
-        Body::ReadIndexReply(_) => "not leader",
+        Body::AppendEntriesReply(_) | Body::InstallSnapshotReply(_) => t!("got it"),
+        Body::InstallSnapshot(_) => t!("snapshot"),
+        Body::TimeoutNow => t!("take over"),
+        Body::ReadIndex(_) => t!("may I read?"),
+        Body::ReadIndexReply(reply) if reply.read_index.is_some() => t!("you may"),
+        Body::ReadIndexReply(_) => t!("not leader"),
     };
     words.to_owned()
 }
@@ -47,12 +50,12 @@ pub fn paper_words(world: &World, names: &Names, payload: &NetworkPayload) -> St
     match &message.body {
         Body::AppendEntries(append) => format!("AppendEntries ({})", append.entries.len()),
         Body::AppendEntriesReply(reply) => match reply.outcome {
-            AppendOutcome::Success { .. } => "success".to_owned(),
-            AppendOutcome::Failure { .. } => "failure".to_owned(),
+            AppendOutcome::Success { .. } => tr!("success"),
+            AppendOutcome::Failure { .. } => tr!("failure"),
         },
-        Body::InstallSnapshotReply(_) => "success".to_owned(),
+        Body::InstallSnapshotReply(_) => tr!("success"),
         Body::ReadIndexReply(reply) => {
-            reply.read_index.map_or("not leader".to_owned(), |index| format!("read at {index}"))
+            reply.read_index.map_or(tr!("not leader"), |index| tr!("read at {index}"))
         }
         _ => super::message_name(payload),
     }
@@ -62,11 +65,12 @@ pub fn paper_words(world: &World, names: &Names, payload: &NetworkPayload) -> St
 pub fn entry_words(payload: &Payload) -> String {
     match payload {
         Payload::Noop => String::new(),
-        Payload::Configuration(members) if members.is_joint() => "old + new".to_owned(),
-        Payload::Configuration(_) => "new members".to_owned(),
-        Payload::Command(bytes) if super::are_addresses(bytes) => "the addresses".to_owned(),
+        // Translators: an entry of a log that names both the old and the new members.
+        Payload::Configuration(members) if members.is_joint() => tr!("old + new"),
+        Payload::Configuration(_) => tr!("new members"),
+        Payload::Command(bytes) if super::are_addresses(bytes) => tr!("the addresses"),
         Payload::Command(bytes) => {
-            KvCommand::decode(bytes).map_or("a change".to_owned(), |command| op_words(&command.op))
+            KvCommand::decode(bytes).map_or(tr!("a change"), |command| op_words(&command.op))
         }
     }
 }
@@ -83,26 +87,27 @@ pub(crate) fn numbered(request: u64, words: &str) -> String {
 
 /// Returns the word for a committed entry. The first lesson, which has no terms yet, says "final".
 pub fn committed_word(parts: Parts) -> &'static str {
-    if parts.has(Part::Terms) { "committed" } else { "final" }
+    // Translators: what an entry is. The first lesson says "final" in place of "committed".
+    if parts.has(Part::Terms) { t!("committed") } else { t!("final") }
 }
 
 /// The label of a message whose only entry is a no-op.
-pub(super) const NOOP_WORDS: &str = "I am the leader";
+pub(super) const NOOP_WORDS: Phrase = phrase!("I am the leader");
 
 /// Names the first change among these entries, and counts the others. A no-op changes nothing.
 fn entries_words(world: &World, names: &Names, entries: &[Entry]) -> String {
     if entries.len() > 1 && entries.iter().all(|entry| entry.payload == Payload::Noop) {
-        return format!("{} entries", entries.len());
+        return trn!("1 entry", "{count} entries", entries.len(), count = entries.len());
     }
     let mut changes = entries.iter().filter(|entry| entry.payload != Payload::Noop);
     let first =
-        changes.next().map_or(NOOP_WORDS.to_owned(), |entry| match has_only_term(world, entry.id()) {
-            true => format!("entry {}", entry.index),
+        changes.next().map_or(NOOP_WORDS.to_string(), |entry| match has_only_term(world, entry.id()) {
+            true => tr!("entry {index}", index = entry.index),
             false => shorten(names.entry_words()(&entry.payload)),
         });
     match changes.count() {
         0 => first,
-        more => format!("{first}, {more} more"),
+        count => trn!("{change}, 1 more", "{change}, {count} more", count, change = first),
     }
 }
 
@@ -111,8 +116,8 @@ pub fn op_words(op: &Op) -> String {
     match op {
         Op::Get { key } => format!("{key}?"),
         Op::Set { key, value } => format!("{key} = {value}"),
-        Op::Delete { key } => format!("delete {key}"),
-        Op::Cas { key, value, .. } => format!("{key} = {value} if …"),
+        Op::Delete { key } => tr!("delete {key}"),
+        Op::Cas { key, value, .. } => tr!("{key} = {value} if …"),
         Op::Append { key, value } => format!("{key} += {value}"),
     }
 }
@@ -121,17 +126,43 @@ fn answer_words(answer: &ClientAnswer, names: &Names) -> String {
     match answer {
         ClientAnswer::Done { outcome, .. } => match outcome {
             Outcome::Value(Some(value)) => shorten(format!("= {value}")),
-            Outcome::Value(None) => "= nothing".to_owned(),
-            Outcome::Swapped(false) => "not swapped".to_owned(),
-            Outcome::Malformed => "malformed".to_owned(),
-            Outcome::Expired(_) => "session expired".to_owned(),
-            Outcome::TooLong => "too long".to_owned(),
-            Outcome::Done | Outcome::Swapped(true) | Outcome::Stale => "done".to_owned(),
+            Outcome::Value(None) => tr!("= nothing"),
+            Outcome::Stale => tr!("request" => "done"),
+            other => outcome_words(other).to_owned(),
         },
-        ClientAnswer::NotLeader { leader: Some(leader) } => format!("ask {}", names.node(leader.0)),
-        ClientAnswer::NotLeader { leader: None } => "no leader".to_owned(),
-        ClientAnswer::Unknown => "unknown".to_owned(),
+        ClientAnswer::NotLeader { leader: Some(leader) } => {
+            tr!("ask {leader}", leader = names.node(leader.0))
+        }
+        ClientAnswer::NotLeader { leader: None } => tr!("no leader"),
+        ClientAnswer::Unknown => tr!("unknown"),
     }
+}
+
+/// Returns how a request has ended, without the value that it has read.
+pub(crate) fn outcome_words(outcome: &Outcome) -> &'static str {
+    match outcome {
+        Outcome::Done | Outcome::Swapped(true) | Outcome::Value(_) => t!("request" => "done"),
+        Outcome::Swapped(false) => t!("not swapped"),
+        Outcome::Stale => t!("stale"),
+        Outcome::Malformed => t!("malformed"),
+        Outcome::Expired(_) => t!("session expired"),
+        Outcome::TooLong => t!("too long"),
+    }
+}
+
+/// Returns the name of the client with this id.
+pub(crate) fn client(id: &str) -> &str {
+    if id == super::YOU { t!("name of the user's client" => "you") } else { id }
+}
+
+/// Returns the words on a snapshot of all entries up to this one.
+pub fn snapshot_words(last: u64) -> String {
+    tr!("snapshot 1–{last}")
+}
+
+/// Makes a sentence of words that can stand alone.
+pub(crate) fn full_stop(words: &str) -> String {
+    tr!("{words}.")
 }
 
 fn shorten(words: String) -> String {

@@ -5,6 +5,7 @@ use mini_raft_course::moves::{Move, SmallMove};
 use mini_raft_presenter::model::PageView;
 use mini_raft_presenter::msg::{ByHandMsg, Direction, Msg, PlaybackMsg};
 use mini_raft_presenter::panels::by_hand::view::{LogMark, Place};
+use mini_raft_presenter::t;
 use mini_raft_presenter::text::checked::{Checked, Line};
 
 use crate::browser;
@@ -18,8 +19,8 @@ pub fn ByHandButton() -> impl IntoView {
         dispatcher.send(ByHandMsg::Begin);
         browser::focus_once_drawn(".stage-svg");
     };
-    let title = "For a lecture: the run waits, and you choose each leader, or deliver each message";
-    view! { <button class="by-hand-open" type="button" title=title on:click=begin>"Teach by hand"</button> }
+    let title = t!("For a lecture: the run waits, and you choose each leader, or deliver each message");
+    view! { <button class="by-hand-open" type="button" title=title on:click=begin>{t!("Teach by hand")}</button> }
 }
 
 #[component]
@@ -85,7 +86,7 @@ pub fn MoveNote() -> impl IntoView {
         <p class="move-note">
             {move || sentence(&view.read().caption)}
             " "
-            <button class="link" type="button" on:click=to_play>"Show the moves"</button>
+            <button class="link" type="button" on:click=to_play>{t!("Show the moves")}</button>
         </p>
     }
 }
@@ -129,16 +130,16 @@ pub fn Moves() -> impl IntoView {
     };
     view! {
         <div class="moves">
-            <ol aria-label="Moves">
+            <ol aria-label=t!("Moves")>
                 <For each=move || view.get().moves.into_iter().enumerate() key=Clone::clone children=item/>
             </ol>
             <Show when=move || { current.get() + 1 < view.read().moves.len() }>
-                <button type="button" title="Play the next move (Page Down)" on:click=next>"Next"</button>
+                <button type="button" title=t!("Play the next move (Page Down)") on:click=next>{t!("move" => "Next")}</button>
             </Show>
             <Show when=move || view.read().can_deliver>
-                <button type="button" on:click=deliver_all>"Deliver all"</button>
+                <button type="button" on:click=deliver_all>{t!("Deliver all")}</button>
             </Show>
-            <button class="primary" type="button" on:click=let_it_run>"Let it run"</button>
+            <button class="primary" type="button" on:click=let_it_run>{t!("Let it run")}</button>
         </div>
     }
 }
@@ -149,7 +150,8 @@ pub fn places(node: u32, column: impl Fn(u64) -> Option<u64> + Copy + Send + Syn
     let own =
         move || view.get().places.into_iter().filter(move |it| it.node == node && column(it.index).is_some());
     let button = move |Place { index, is_taken, makes, label, .. }| {
-        let words = if matches!(makes, Move::Append { .. }) { "add an entry" } else { "copy up to here" };
+        let words =
+            if matches!(makes, Move::Append { .. }) { t!("add an entry") } else { t!("copy up to here") };
         let make = move |_| {
             dispatcher.send(ByHandMsg::Make(makes.clone()));
             browser::catch_focus(".replica-scroll");

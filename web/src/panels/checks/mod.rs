@@ -6,20 +6,14 @@ mod tests;
 use leptos::html;
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
+use mini_raft_presenter::i18n::{in_english, translate};
 use mini_raft_presenter::msg::{Selection, SelectionMsg};
 use mini_raft_presenter::panels::checks::view::{ChecksView, ViolationView, checks_view};
 use mini_raft_presenter::shared::Property;
-use mini_raft_presenter::text;
+use mini_raft_presenter::{t, text, tr, trn};
 
 use crate::state::{Refresh, tab, use_dispatcher, use_inspect, use_preferences, use_run, use_shared};
-use crate::ui::{CloseButton, For, explained};
-
-/// The reason why a property is not checked on a watched cluster.
-const NOT_JUDGED: &str = "Not judged here: the page does not see the requests of other clients.";
-
-/// What the verdict of Play and Learn means.
-const PROMISES: &str =
-    "A server may lag behind, but no two servers have ever disagreed about a final change.";
+use crate::ui::{CloseButton, EnglishNote, For, explained};
 
 /// Shows the badge and the list.
 #[component]
@@ -35,8 +29,8 @@ fn BadgeAndList(#[prop(into)] view: Signal<ChecksView>) -> impl IntoView {
     let words = move || if is_simple() { view.read().verdict().to_owned() } else { view.read().summary() };
     let name = move || match (is_simple(), holds()) {
         (true, _) => words(),
-        (false, true) => format!("{} of safety hold", words()),
-        (false, false) => format!("Safety is broken: {}", words()),
+        (false, true) => tr!("{checks} of safety hold", checks = words()),
+        (false, false) => tr!("Safety is broken: {violations}", violations = words()),
     };
     let why = Memo::new(move |_| if is_simple() { view.read().why_harmless.clone() } else { String::new() });
     let list = NodeRef::<html::Div>::new();
@@ -72,19 +66,22 @@ fn BadgeAndList(#[prop(into)] view: Signal<ChecksView>) -> impl IntoView {
             id="checks-list"
             popover="auto"
             role="dialog"
-            aria-label="Safety checks"
+            aria-label=t!("Safety checks")
             node_ref=list
         >
             <header>
-                <h2>"Laws of Raft, checked after every event"</h2>
+                <h2>{t!("Laws of Raft, checked after every event")}</h2>
                 <CloseButton popover="checks-list"/>
             </header>
+            <Show when=move || !view.read().details.is_empty()><EnglishNote/></Show>
             <ul class="checks-details" hidden=move || view.read().details.is_empty()>
                 <For each=move || view.read().details.clone() key=Clone::clone let:violation>
                     <Violation violation/>
                 </For>
             </ul>
-            <p class="checks-about" hidden=move || !is_simple() || !holds()>{PROMISES}</p>
+            <p class="checks-about" hidden=move || !is_simple() || !holds()>
+                {t!("A server may lag behind, but no two servers have ever disagreed about a final change.")}
+            </p>
             <ul class="checks-properties">
                 {move || view.read().properties.iter().map(property).collect_view()}
             </ul>
@@ -108,7 +105,7 @@ fn Violation(violation: ViolationView) -> impl IntoView {
         <li>
             <b>{property}</b>
             " "
-            {explained(detail)}
+            <span lang="en">{in_english(|| explained(detail))}</span>
             <button
                 class="link"
                 type="button"
@@ -116,7 +113,7 @@ fn Violation(violation: ViolationView) -> impl IntoView {
                 popovertargetaction="hide"
                 on:click=see
             >
-                "See the event"
+                {t!("See the event")}
             </button>
         </li>
     }
@@ -124,18 +121,18 @@ fn Violation(violation: ViolationView) -> impl IntoView {
 
 fn property(&(property, holds): &(Property, Option<bool>)) -> impl IntoView + use<> {
     let state = match holds {
-        None => "not judged",
-        Some(true) => "holds",
-        Some(false) => "broken",
+        None => t!("law of Raft" => "not judged"),
+        Some(true) => t!("law of Raft" => "holds"),
+        Some(false) => t!("law of Raft" => "broken"),
     };
     view! {
         <li data-property=property.name() data-holds=holds.map(|holds| holds.to_string())>
             <span class="checks-mark" role="img" aria-label=state>{sign(holds)}</span>
             <div>
                 <b>{explained(text::property(property.name()))}</b>
-                <span class="checks-section">{property.section()}</span>
-                <p>{explained(property.about())}</p>
-                {holds.is_none().then(|| view! { <p>{NOT_JUDGED}</p> })}
+                <span class="checks-section">{translate(property.section())}</span>
+                <p>{explained(translate(property.about()))}</p>
+                {holds.is_none().then(|| view! { <p>{t!("Not judged here: the page does not see the requests of other clients.")}</p> })}
             </div>
         </li>
     }
@@ -150,11 +147,11 @@ fn sign(holds: Option<bool>) -> &'static str {
 }
 
 fn undecided(count: u64) -> Option<String> {
-    (count > 0).then(|| match count {
-        1 => "1 time it could not be decided whether a history is linearizable: too much was possible."
-            .to_owned(),
-        _ => format!(
-            "{count} times it could not be decided whether a history is linearizable: too much was possible."
-        ),
+    (count > 0).then(|| {
+        trn!(
+            "1 time it could not be decided whether a history is linearizable: too much was possible.",
+            "{count} times it could not be decided whether a history is linearizable: too much was possible.",
+            count
+        )
     })
 }

@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 use mini_raft_presenter::panels::course::view::course_view;
 use mini_raft_presenter::panels::experiment::view::experiment_view;
+use mini_raft_presenter::{t, tr};
 
 use super::course::use_open_lesson;
 use crate::state::{Refresh, use_run};
@@ -21,16 +22,16 @@ pub fn Experiment() -> impl IntoView {
     };
     view! {
         <Show when=move || card.read().is_some()>
-            <section class="experiment" class:succeeded=move || success.get().is_some() aria-label="Experiments">
+            <section class="experiment" class:succeeded=move || success.get().is_some() aria-label=t!("Experiments")>
                 <p class="experiment-count">{move || view.read().heading()}</p>
                 <p class="experiment-dots" aria-hidden="true">{(0..view.read_untracked().done.len()).map(dot).collect_view()}</p>
                 <div aria-live="polite">
-                    {move || success.get().map(|words| view! { <p class="experiment-success"><span>"Done: "</span>{words}</p> })}
+                    {move || success.get().map(|words| view! { <p class="experiment-success">{tr!("Done: {success}", success = words)}</p> })}
                     <p class="experiment-sentence">{sentence}</p>
                 </div>
                 <Show when=move || view.read().next.is_none()>
                     <button class="primary" type="button" on:click=move |_| lesson.get_untracked().into_iter().for_each(open)>
-                        "To the course"
+                        {t!("To the course")}
                     </button>
                 </Show>
             </section>

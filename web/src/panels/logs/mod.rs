@@ -62,7 +62,7 @@ fn LogStrip(#[prop(into)] view: Signal<LogView>) -> impl IntoView {
         scroll.report();
     };
     view! {
-        <section class="logs" data-disks=move || shared.are_disks_the_subject.get() aria-labelledby="logs-title">
+        <section class="logs" lang="en" data-disks=move || shared.are_disks_the_subject.get() aria-labelledby="logs-title">
             <div class="logs-head">
                 <h2 id="logs-title"><Term id="log">"Logs"</Term></h2>
                 <Show when=move || shared.shows_message_log() fallback=Legend><ProofLegend/></Show>

@@ -12,12 +12,13 @@ use mini_raft_presenter::panels::logs::cell::cell_id;
 use mini_raft_presenter::panels::logs::fit::fit;
 use mini_raft_presenter::panels::logs::view::{LogView, next_entry, simple_log_view};
 use mini_raft_presenter::text::labels::committed_word;
+use mini_raft_presenter::{t, tr};
 use web_sys::{Element, Event, KeyboardEvent, MouseEvent};
 
 use super::clicked_entry;
 use super::simple_row::Row;
 use crate::state::{Refresh, deduplicated, use_inspect, use_run, use_shared};
-use crate::ui::{For, Term, sentence, watch_size};
+use crate::ui::{For, Term, around, known_as, ram, sentence, watch_size};
 
 /// Number of columns that are built at first, and that are added when the user scrolls near the first one.
 const COLUMNS: u64 = 40;
@@ -92,13 +93,13 @@ pub fn SimpleLogs() -> impl IntoView {
             data-selectable=shows(Part::Inspector)
             data-narrow=move || fit.get().is_narrow.then_some("")
         >
-            <h2><b><Term id="log">"Log"</Term></b><span>": the changes, in order"</span></h2>
+            <h2>{around(t!("{log}: the changes, in order"), view! { <b><Term id="log">{t!("Log")}</Term></b> })}</h2>
             <div
                 class="replica-scroll"
                 role="grid"
                 tabindex="0"
                 data-scrolls=""
-                aria-label="Logs of all servers"
+                aria-label=t!("Logs of all servers")
                 aria-activedescendant=move || selected.get().map(|(node, index)| cell_id(node, index))
                 node_ref=strip
                 use:watch_size=resized
@@ -114,7 +115,7 @@ pub fn SimpleLogs() -> impl IntoView {
                     style=("--fit", move || format!("{:.1}px", fit.get().font_px))
                 >
                     <div class="replica-indexes" class:highlighted=move || shared.highlights(Part::Indexes) role="row">
-                        <span class="replica-name" role="columnheader"><Show when=move || shared.shows(Part::Indexes) fallback=|| "entry"><Term id="index"/></Show></span>
+                        <span class="replica-name" role="columnheader"><Show when=move || shared.shows(Part::Indexes) fallback=|| t!("entry")><Term id="index"/></Show></span>
                         <i role="presentation"></i>
                         <For each=indexes key=|index| *index let:index><span role="columnheader">{mini_raft_presenter::text::short_index(index)}</span></For>
                     </div>
@@ -133,7 +134,6 @@ fn Key(view: Signal<LogView>) -> impl IntoView {
     let shared = use_shared();
     let hides_safety = move || !shared.overlays.get().shows(Overlay::Entries);
     let hides_terms = move || !shared.shows(Part::Terms);
-    let word = move || committed_word(shared.parts.get());
     // Given entries have no words either, and are no sign of a new leader.
     let has_given = move || view.read().rows.iter().any(|row| row.reach.only_terms > 0);
     // The samples have the colour of an entry, because grey is that of a snapshot.
@@ -141,16 +141,17 @@ fn Key(view: Signal<LogView>) -> impl IntoView {
         move || hue(view.read().rows.iter().find_map(|row| row.cells.first()).map_or(1, |cell| cell.term));
     let unless = move |has: fn(&LogRow) -> bool| move || !view.read().rows.iter().any(has);
     view! {
-        <ul class="replica-key" aria-label="How an entry is drawn">
+        <ul class="replica-key" aria-label=t!("How an entry is drawn")>
             <li data-unused=unless(|row| row.last > 0)>
-                <i class="entry" data-hue=hue data-look="committed"></i><span>"known as "<Term id="commit">{word}</Term></span>
-                <i class="entry" data-hue=hue data-look="open"></i>"not yet"
+                <i class="entry" data-hue=hue data-look="committed"></i><span>{move || known_as(committed_word(shared.parts.get()))}</span>
+                <i class="entry" data-hue=hue data-look="open"></i>{t!("not yet")}
             </li>
             <li data-key="no-op" hidden=has_given data-unused=unless(|row| row.cells.iter().any(|cell| cell.is_noop))>
-                <i class="crown"></i><Term id="no-op">"a new leader"</Term>
+                <i class="crown"></i><Term id="no-op">{t!("a new leader")}</Term>
             </li>
-            <li data-key="term" hidden=hides_terms data-unused=unless(|row| !row.cells.is_empty())>"t2:"<Term id="term">"term 2"</Term></li>
-            <li hidden=hides_safety><i class="entry" data-safe="yes"></i>"safe"<i class="entry" data-safe="no"></i>"could be lost"</li>
+            // Translators: an item of a legend. {term} is "term 2".
+            <li data-key="term" hidden=hides_terms data-unused=unless(|row| !row.cells.is_empty())>{around(t!("t2:{term}"), view! { <Term id="term">{tr!("term {term}", term = 2)}</Term> })}</li>
+            <li hidden=hides_safety><i class="entry" data-safe="yes"></i>{t!("safe")}<i class="entry" data-safe="no"></i>{t!("could be lost")}</li>
             <li
                 translate="no"
                 class:highlighted=move || shared.highlights(Part::ReplicationMarks)
@@ -160,7 +161,7 @@ fn Key(view: Signal<LogView>) -> impl IntoView {
                 <i class="replica-match"></i><Term id="match-index"/><i class="replica-next"></i><Term id="next-index"/>
             </li>
             <li data-key="unsynced" hidden=move || !shared.are_disks_the_subject.get() data-unused=unless(|row| row.reach.durable < row.last)>
-                <i class="entry" data-unsynced=""></i><Term id="sync">"not on disk yet"</Term>
+                <i class="entry" data-unsynced="" data-tag=ram()></i><Term id="sync">{t!("not on disk yet")}</Term>
             </li>
         </ul>
     }

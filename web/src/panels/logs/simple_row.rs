@@ -7,6 +7,8 @@ use mini_raft_presenter::panels::logs::cell::cell_views;
 use mini_raft_presenter::panels::logs::notes::{Compared, LogNote};
 use mini_raft_presenter::panels::logs::role::{is_latest_leader, role_word, without_vote};
 use mini_raft_presenter::panels::logs::view::LogView;
+use mini_raft_presenter::text::labels::snapshot_words;
+use mini_raft_presenter::tr;
 
 use super::row::Cells;
 use crate::panels::by_hand::places;
@@ -39,7 +41,7 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, selected: Memo<Option<(u32, 
                 class=format!("replica-{name}")
                 role="presentation"
                 data-mark=name
-                title=format!("{name}_index of {}: {index}", node_name(node)())
+                title=tr!("{field} of {server}: {index}", field = format!("{name}_index"), server = node_name(node)())
                 style:grid-column=format!("{} / {}", line_before(from), line_before(to + 1))
             ></i>
         }
@@ -77,7 +79,7 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, selected: Memo<Option<(u32, 
                 role=move || if snapshot.get() == 0 { "presentation" } else { "gridcell" }
                 style:grid-column-end=move || line_before(snapshot.get().min(built.get().1) + 1).to_string()
             >
-                {move || (snapshot.get() > 0).then(|| format!("snapshot 1–{}", snapshot.get()))}
+                {move || (snapshot.get() > 0).then(|| snapshot_words(snapshot.get()))}
             </span>
             <Cells cells/>
             {move || shared.is_by_hand.get().then(|| places(node, column))}

@@ -4,10 +4,12 @@
 mod tests;
 
 use leptos::prelude::*;
+use mini_raft_presenter::i18n::is_translated;
 use mini_raft_presenter::msg::Msg;
 use mini_raft_presenter::session::SettingsView;
 use mini_raft_presenter::text::settings::{SETTINGS, Setting};
 use mini_raft_presenter::text::{plural, rules};
+use mini_raft_presenter::{t, tr};
 use web_sys::SubmitEvent;
 
 use crate::browser;
@@ -51,18 +53,31 @@ fn SettingsForm(
         move |setting: &Setting| !only_timers || setting.path.starts_with("config.election_timeout_ms");
     let fields =
         SETTINGS.iter().enumerate().filter(|(_, setting)| is_shown(setting)).map(|(position, setting)| {
-            let field_error = move || view.read().field_errors.get(position).cloned().unwrap_or_default();
-            let limits = if only_timers { "ms" } else { setting.limits };
-            view! { <Field setting limits position typed field_error=Signal::derive(field_error)/> }
+            let field_error = Signal::derive(move || match view.read().field_errors.get(position) {
+                // The simulator says in English what is wrong.
+                Some(error) if !error.is_empty() && only_timers && is_translated() => tr!(
+                    "Type two numbers of milliseconds: the first longer than a heartbeat, the second at least as long and up to an hour."
+                ),
+                error => error.cloned().unwrap_or_default(),
+            });
+            let (name, limits) = match only_timers {
+                true if setting.path.ends_with("[0]") => (t!("Election timeout, from"), "ms"),
+                true => (t!("upper end of a range" => "… to"), "ms"),
+                false => (setting.name, setting.limits),
+            };
+            view! { <Field setting name limits position typed field_error/> }
         });
-    let title = if only_timers { "The length of the timers" } else { "How the run begins" };
+    let (title, submit) = match only_timers {
+        true => (t!("The length of the timers"), t!("Begin anew with these")),
+        false => ("How the run begins", "Begin anew with these"),
+    };
     view! {
         <form class="settings" aria-label=title on:submit=begin>
             <h2>{title}</h2>
             {fields.collect_view()}
             {(!only_timers).then(|| view! { <Rules typed/> })}
-            <p class="error" role="alert">{move || view.read().error.clone()}</p>
-            <button type="submit">"Begin anew with these"</button>
+            <p class="error" lang="en" role="alert">{move || view.read().error.clone()}</p>
+            <button type="submit">{submit}</button>
         </form>
     }
 }
@@ -106,6 +121,7 @@ fn Rules(typed: RwSignal<Vec<String>>) -> impl IntoView {
 #[component]
 fn Field(
     setting: &'static Setting,
+    name: &'static str,
     limits: &'static str,
     position: usize,
     typed: RwSignal<Vec<String>>,
@@ -140,7 +156,7 @@ fn Field(
     };
     view! {
         <label>
-            <span>{explained(setting.name)}</span>
+            <span>{explained(name)}</span>
             {input}
             <small>{explained(limits)}</small>
             <em>{move || field_error.get()}</em>

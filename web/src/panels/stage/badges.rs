@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use mini_raft_course::parts::Part;
 use mini_raft_presenter::model::{NodeState, NodeView, RouteEnd, StageView};
 use mini_raft_presenter::msg::{ClusterMsg, SelectionMsg};
+use mini_raft_presenter::tr;
 
 use super::nodes::node_signal;
 use crate::state::{deduplicated, use_dispatcher, use_shared};
@@ -44,7 +45,7 @@ fn Power(stage: Signal<StageView>, view: Signal<NodeView>, node: u32) -> impl In
     let msg = move || if is_off.get() { ClusterMsg::Restart(node) } else { ClusterMsg::Crash(node) };
     let name = move || {
         let server = node_name(node)();
-        if is_off.get() { format!("Restart {server}") } else { format!("Crash {server}") }
+        if is_off.get() { tr!("Restart {server}") } else { tr!("Crash {server}") }
     };
     let press = move |_| {
         dispatcher.send(untrack(msg));

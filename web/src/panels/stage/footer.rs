@@ -6,11 +6,12 @@ use mini_raft_presenter::model::split::small_side;
 use mini_raft_presenter::model::{MessageShape, PageView, StageView};
 use mini_raft_presenter::msg::ClusterMsg;
 use mini_raft_presenter::panels::stage::shapes::draw;
+use mini_raft_presenter::t;
 
 use super::what_if::WhatIf;
 use crate::browser;
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run, use_shared};
-use crate::ui::{CloseButton, explained, meanings};
+use crate::ui::{CloseButton, around, explained, meanings};
 
 /// The legend and the cluster's buttons. While `draws` is true, a finger draws the line of a partition.
 #[component]
@@ -33,24 +34,25 @@ pub(super) fn Footer(stage: Signal<StageView>, draws: RwSignal<bool>) -> impl In
         dispatcher.send(ClusterMsg::Partition(side.get_untracked()));
         browser::focus(".stage-svg");
     };
+    // Translators: the buttons on the stage are narrow on a phone. Keep them short.
     let draw = move || match (draws.get(), is_simple()) {
-        (true, _) => "Draw a line through the ring",
-        (false, true) => "Draw a split",
-        (false, false) => "Partition the network",
+        (true, _) => t!("Draw a line through the ring"),
+        (false, true) => t!("Draw a split"),
+        (false, false) => t!("Partition the network"),
     };
     view! {
         <div class="stage-foot">
             <Show when=move || !is_simple()>
                 <Legend/>
                 <Show when=move || shared.shows_message_log()>
-                    <p class="inferred-note"><i>"follower?"</i>" = inferred, not proven"</p>
+                    <p class="inferred-note">{around(t!("{role} = inferred, not proven"), view! { <i>{t!("follower")}"?"</i> })}</p>
                 </Show>
             </Show>
             <div
                 class="stage-actions"
                 data-introduced=move || shared.highlights(Part::Experiments).then_some("true")
                 role="group"
-                aria-label="The whole cluster"
+                aria-label=t!("The whole cluster")
             >
                 <Show when=move || shared.shows(Part::Experiments)><WhatIf/></Show>
                 <button
@@ -59,7 +61,7 @@ pub(super) fn Footer(stage: Signal<StageView>, draws: RwSignal<bool>) -> impl In
                     hidden=move || !is_play() || !may_split() || side.read().is_empty()
                     on:click=split
                 >
-                    "Split the network"
+                    {t!("Split the network")}
                 </button>
                 <button
                     class="draw"
@@ -79,16 +81,16 @@ pub(super) fn Footer(stage: Signal<StageView>, draws: RwSignal<bool>) -> impl In
                     }
                     on:click=heal
                 >
-                    "Heal all"
+                    {t!("Heal all")}
                 </button>
                 <button
                     type="button"
-                    title="See what happens without a rule of Raft (!)"
+                    title=t!("See what happens without a rule of Raft (!)")
                     aria-haspopup="dialog"
                     hidden=move || !shared.shows(Part::Experiments)
                     on:click=move |_| rules_open.set(true)
                 >
-                    "Break it …"
+                    {t!("Break it …")}
                 </button>
             </div>
         </div>
@@ -100,10 +102,10 @@ pub(super) fn Footer(stage: Signal<StageView>, draws: RwSignal<bool>) -> impl In
 fn Legend() -> impl IntoView {
     let shapes = [
         (MessageShape::Entries { hues: vec![1, 1], count: 2 }, "AppendEntries"),
-        (MessageShape::Heartbeat, "heartbeat"),
-        (MessageShape::AppendReply { accepted: true }, "accepted"),
+        (MessageShape::Heartbeat, t!("heartbeat")),
+        (MessageShape::AppendReply { accepted: true }, t!("accepted")),
         (MessageShape::VoteRequest { pre_vote: false }, "RequestVote"),
-        (MessageShape::VoteReply { pre_vote: false, granted: true }, "vote"),
+        (MessageShape::VoteReply { pre_vote: false, granted: true }, t!("noun" => "vote")),
         (MessageShape::VoteRequest { pre_vote: true }, "PreVote"),
     ];
     let item = |(shape, meaning): (MessageShape, &'static str)| {
@@ -117,9 +119,9 @@ fn Legend() -> impl IntoView {
         }
     };
     view! {
-        <ul class="legend" id="legend" popover="auto" aria-label="Legend" tabindex="-1" autofocus>
+        <ul class="legend" id="legend" popover="auto" aria-label=t!("Legend") tabindex="-1" autofocus>
             {shapes.map(item)}
-            <li>"colour = term"</li>
+            <li>{t!("colour = term")}</li>
             <li class="legend-close"><CloseButton popover="legend"/></li>
         </ul>
     }

@@ -7,11 +7,12 @@ use mini_raft_presenter::model::geometry::translate;
 use mini_raft_presenter::model::{LaneView, RouteEnd};
 use mini_raft_presenter::msg::{ClusterMsg, Selection};
 use mini_raft_presenter::panels::stage::view::LinksView;
+use mini_raft_presenter::{t, tr};
 use web_sys::{KeyboardEvent, MouseEvent};
 
 use crate::browser;
 use crate::state::{use_dispatcher, use_inspect, use_shared};
-use crate::ui::{For, Press, named, pressable, shows_focus};
+use crate::ui::{For, Press, node_name, pressable, shows_focus};
 
 /// The width of the area beside the line in which a click hits a lane, in CSS pixels.
 const HIT_WIDTH: f64 = 12.0;
@@ -70,7 +71,7 @@ pub(super) fn Lanes(view: Signal<LinksView>) -> impl IntoView {
             class="lanes"
             class:highlighted=move || shared.highlights(Part::Cuts)
             role="group"
-            aria-label="Links"
+            aria-label=t!("Links")
             aria-hidden=move || (!shared.shows(Part::Cuts)).then_some("true")
             style=("--scale", move || format!("{:.2}", view.read().geometry.scale.max(0.8)))
             on:keydown=on_key
@@ -134,11 +135,18 @@ fn Lane(
         _ => format!("M{:.1} 0H0", length() / 2.0),
     };
     let state = move || match (is_cut(), is_broken()) {
-        (true, _) => "cut",
-        (false, true) => "losing everything",
-        (false, false) => "working",
+        (true, _) => t!("state of a link" => "cut"),
+        (false, true) => t!("state of a link" => "losing everything"),
+        (false, false) => t!("state of a link" => "working"),
     };
-    let label = move || named(&format!("link from node-{from} to node-{to}, {}", state()));
+    let label = move || {
+        tr!(
+            "link from {sender} to {receiver}, {state}",
+            sender = node_name(from)(),
+            receiver = node_name(to)(),
+            state = state()
+        )
+    };
     let is_cause = move || shared.causes.read().links_used.contains(&(from, to)).then_some("true");
     let has_inspector = move || untrack(|| shared.shows(Part::Inspector));
     let toggle = move |press: Press| {
@@ -179,7 +187,7 @@ fn Lane(
             on:focus=move |_| focused.set((from, to))
             on:contextmenu=look
         >
-            {leptos::svg::title().child(move || if cuts.get() == Cuts::None { "Click to cut this link" } else { "Click to heal this link" })}
+            {leptos::svg::title().child(move || if cuts.get() == Cuts::None { t!("Click to cut this link") } else { t!("Click to heal this link") })}
             <rect class="lane-hit" width=move || format!("{:.1}", length()) height=HIT_WIDTH rx="3"></rect>
             <path class="lane-line" d=line></path>
             <path class="lane-arrow" d=move || format!("M{:.1} 0l-12 4.5v-9z", length() - 3.0)></path>

@@ -6,6 +6,7 @@ use mini_raft_course::parts::Part;
 use mini_raft_presenter::model::{Geometry, MenuItem, PageView, Point, StageView};
 use mini_raft_presenter::msg::{Direction, Msg, Selection, SelectionMsg, ViewMsg};
 use mini_raft_presenter::panels::stage::view::MessageView;
+use mini_raft_presenter::t;
 use web_sys::MouseEvent;
 
 use crate::state::{use_dispatcher, use_inspect, use_preferences, use_shared};
@@ -46,7 +47,7 @@ fn Card(message: Signal<MessageView>, stage: Signal<StageView>) -> impl IntoView
     view! {
         <section
             class="popover message-card"
-            aria-label="Selected message"
+            aria-label=t!("Selected message")
             tabindex="-1"
             data-hue=move || message.read().hue
             style:left=move || format!("{:.0}px", position.read().x)
@@ -56,12 +57,12 @@ fn Card(message: Signal<MessageView>, stage: Signal<StageView>) -> impl IntoView
                 <h2 title=move || message.read().title.clone()>{move || explained(title.get())}</h2>
                 <p translate="no">{move || message.read().from.clone()} " → " {move || message.read().to.clone()}</p>
                 <button class="next" type="button" on:click=move |_| dispatcher.send(SelectionMsg::StepMessage(Direction::Next))>
-                    "Next " <kbd translate="no" aria-hidden="true" hidden=move || !shared.shows(Part::Laboratory)>"M"</kbd>
+                    {t!("message" => "Next")} " " <kbd translate="no" aria-hidden="true" hidden=move || !shared.shows(Part::Laboratory)>"M"</kbd>
                 </button>
                 <button
                     class="close"
                     type="button"
-                    aria-label="Close"
+                    aria-label=t!("Close")
                     on:click=move |_| dispatcher.select(Selection::Nothing)
                 >
                     "×"
@@ -81,7 +82,7 @@ fn Card(message: Signal<MessageView>, stage: Signal<StageView>) -> impl IntoView
                     type="button"
                     on:click=move |_| inspect(Selection::Message(message.read_untracked().id))
                 >
-                    "Read"
+                    {t!("action on a message" => "Read")}
                 </button>
             </div>
         </section>
@@ -101,12 +102,12 @@ fn Delay(message: Signal<MessageView>) -> impl IntoView {
     };
     view! {
         <label class="delay">
-            "delay "
+            {t!("before a field for milliseconds" => "delay")} " "
             <input
                 type="number"
                 min="1"
                 max="60000"
-                aria-label="Delay in milliseconds"
+                aria-label=t!("Delay in milliseconds")
                 prop:value=move || delay_ms.get().to_string()
                 on:input=change
             />

@@ -28,6 +28,7 @@ use mini_raft_presenter::panels::stage::tags::tags;
 use mini_raft_presenter::panels::stage::view::{links_view, message_view};
 use mini_raft_presenter::panels::stage::waiting::{WaitingLink, stacks, waiting_links};
 use mini_raft_presenter::session::PageSession;
+use mini_raft_presenter::t;
 use web_sys::Event;
 
 pub use self::animation::{Animation, movement};
@@ -128,7 +129,7 @@ fn Drawing(
         <svg
             class="stage-svg"
             role="group"
-            aria-label="Cluster"
+            aria-label=t!("Cluster")
             tabindex="-1"
             viewBox=size
             data-introduces-clients=move || shared.highlights(Part::Clients).then_some("")

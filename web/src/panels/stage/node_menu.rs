@@ -5,7 +5,9 @@ use leptos::prelude::*;
 use mini_raft_course::parts::{Part, Parts};
 use mini_raft_presenter::model::{MenuItem, MenuView, StageView};
 use mini_raft_presenter::msg::{Selection, SelectionMsg};
-use mini_raft_presenter::panels::stage::menu_layout::{EXPLAINED_ITEM_HEIGHT, ITEM_HEIGHT, menu_layout};
+use mini_raft_presenter::panels::stage::menu_layout::{item_size, menu_layout};
+use mini_raft_presenter::text::clauses;
+use mini_raft_presenter::{t, tr};
 use web_sys::KeyboardEvent;
 
 use super::nodes::{node_signal, state_word, term_words};
@@ -54,10 +56,12 @@ fn Menu(
     let geometry = deduplicated(move || stage.read().geometry.clone());
     // Outside the laboratory, an item explains itself in a second line, unless only the lower menu fits on the stage.
     let placement = Memo::new(move |_| {
-        let with = |item_height| menu_layout(&geometry.get(), node, count.get(), item_height);
+        let with = |is_explained| {
+            menu_layout(&geometry.get(), node, count.get(), item_size(&shown.read(), is_explained))
+        };
         let is_simple = !shared.shows(Part::Laboratory);
-        let explained = if is_simple { with(EXPLAINED_ITEM_HEIGHT) } else { None };
-        let layout = explained.or_else(|| with(ITEM_HEIGHT));
+        let explained = if is_simple { with(true) } else { None };
+        let layout = explained.or_else(|| with(false));
         (layout, is_simple && layout == explained)
     });
     let layout = Memo::new(move |_| placement.get().0);
@@ -65,7 +69,7 @@ fn Menu(
     let state = Memo::new(move |_| {
         let (view, parts) = (view.read(), shared.parts.get());
         let words = state_word(&view, parts).map(str::to_owned).into_iter().chain(term_words(&view, parts));
-        words.collect::<Vec<_>>().join(", ")
+        clauses(words)
     });
     let list = NodeRef::<html::Div>::new();
     let move_focus = move |step| {
@@ -103,13 +107,14 @@ fn Menu(
         <div
             class="popover node-menu"
             role="group"
-            aria-label=move || format!("What to do to {}", menu.read().title)
+            aria-label=move || tr!("What to do to {server}", server = menu.read().title)
             hidden=move || count.get() == 0
             data-explained=move || placement.get().1.then_some("")
             data-docked=move || layout.read().is_none().to_string()
             style:left=move || layout.get().map(|it| format!("{:.0}px", it.area.centre.x - it.area.width / 2.0))
             style:top=move || layout.get().map(|it| format!("{:.0}px", it.area.centre.y - it.area.height / 2.0))
             style=("--columns", move || layout.get().map_or(1, |it| it.columns).to_string())
+            style=("--item", move || layout.get().map(|it| format!("{}px", it.item_width)))
             on:keydown=on_key
         >
             <h2><b translate="no">{node_name(node)}</b> <span>{move || explained(state.get())}</span></h2>
@@ -118,7 +123,7 @@ fn Menu(
                     <Item node menu item/>
                 </For>
                 <Show when=move || has_more.get()>
-                    <button class="more" type="button" on:click=show_all>"More"</button>
+                    <button class="more" type="button" on:click=show_all>{t!("More")}</button>
                 </Show>
             </div>
         </div>
@@ -135,8 +140,7 @@ fn is_common(item: &MenuItem, needed: Parts) -> bool {
 fn Item(node: u32, menu: Signal<MenuView>, item: MenuItem) -> impl IntoView {
     let (dispatcher, shared, part) = (use_dispatcher(), use_shared(), item.part());
     let plain_words = item.plain_words();
-    let words =
-        if item.enabled && !item.why_not.is_empty() { item.why_not.clone() } else { plain_words.to_owned() };
+    let words = item.second_line().to_owned();
     let MenuItem { name, key, msg, why_not, .. } = item;
     let enabled = move || menu.read().items.iter().any(|item| item.name == name && item.enabled);
     let choose = move |_| {

@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 use mini_raft_course::glossary;
 use mini_raft_course::parts::{Part, Parts};
+use mini_raft_presenter::i18n::{self, in_english};
 use mini_raft_presenter::model::geometry::translate;
 use mini_raft_presenter::model::stage::MemberKind;
 use mini_raft_presenter::model::what_if::Chance;
@@ -12,7 +13,9 @@ use mini_raft_presenter::panels::stage::scene::Scene;
 use mini_raft_presenter::panels::stage::servers::Face;
 use mini_raft_presenter::panels::stage::shapes::CROWN;
 use mini_raft_presenter::panels::stage::timers::timer_sentences;
-use mini_raft_presenter::panels::stage::values::{ValueView, WIDTH, fitted_name, term_label};
+use mini_raft_presenter::panels::stage::values::{
+    ValueView, WIDTH, fitted_name, role_and_term_scale, role_scale, term_label,
+};
 use mini_raft_presenter::text::server::short_term;
 
 use crate::state::{Refresh, deduplicated, use_dispatcher, use_run, use_shared};
@@ -96,9 +99,13 @@ fn Button(view: Signal<NodeView>, face: Memo<Face>, node: u32, focus_menu: RwSig
         focus_menu.set(press.by_keyboard);
         dispatcher.select(Selection::Node(node));
     };
-    let word = Memo::new(move |_| state_word(&view.read(), shared.parts.get()));
+    // The glossary knows a role by its English word.
+    let word = Memo::new(move |_| in_english(|| state_word(&view.read(), shared.parts.get())));
     let meaning = move || {
-        let role = word.get().and_then(glossary::definition).map(|definition| definition.meaning.to_owned());
+        let role = word
+            .get()
+            .and_then(glossary::definition)
+            .map(|definition| i18n::translate(definition.meaning).to_owned());
         face.read().sentence().into_iter().chain(role).collect::<Vec<_>>().join("\n")
     };
     let would_lose = move || note.read().loss.as_ref().map(|loss| loss.any.to_string());
@@ -200,9 +207,14 @@ fn Words(view: Signal<NodeView>, face: Memo<Face>, node: u32, geometry: Signal<G
     };
     // In a small server, the value takes the place of the role, which its shape shows too.
     let has_role_inside = move || word.read().is_some() && face.read().value.is_none();
+    let inside_scale = move || word.get().map(|word| format!("{:.2} 1", role_scale(word)));
+    let place_beside = move || {
+        let scale = role_and_term_scale(word.get().unwrap_or_default(), &term.get().unwrap_or_default());
+        Some(format!("{} scale({scale:.2} 1)", beside.get()?))
+    };
     let inside = move || {
         view! {
-            <Show when=has_role_inside><text class="node-middle">{role}</text></Show>
+            <Show when=has_role_inside><text class="node-middle" style:scale=inside_scale>{role}</text></Show>
             <Show when=move || term.read().is_some()><text class="node-last">{term_span}</text></Show>
         }
     };
@@ -212,13 +224,13 @@ fn Words(view: Signal<NodeView>, face: Memo<Face>, node: u32, geometry: Signal<G
             aria-hidden="true"
             data-hue=move || hue(view.read().term)
             data-agreement=move || face.read().value.as_ref().map(|value| value.agreement.name())
-            data-word=move || word.get()
+            data-word=move || in_english(|| state_word(&view.read(), shared.parts.get()))
         >
             <text translate="no" class="node-name" textLength=move || name().1 lengthAdjust="spacingAndGlyphs">{move || name().0}</text>
             // A new value gets a new element, which starts its animation.
             <For each=move || face.get().value key=|value| (value.key.clone(), value.words.clone(), value.size, value.is_condensed) children=value/>
             <Show when=move || beside.read().is_some() fallback=inside>
-                <text class="node-role" transform=move || beside.get()>
+                <text class="node-role" transform=place_beside>
                     {role} {move || (word.read().is_some() && term.read().is_some()).then_some(" · ")} {term_span}
                 </text>
             </Show>

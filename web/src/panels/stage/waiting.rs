@@ -6,6 +6,7 @@ use mini_raft_presenter::model::geometry::line;
 use mini_raft_presenter::model::{Point, Rectangle, StageView};
 use mini_raft_presenter::msg::ClusterMsg;
 use mini_raft_presenter::panels::stage::waiting::{Form, Stack, WaitingLink, WaitingMessage};
+use mini_raft_presenter::{t, tr};
 use web_sys::KeyboardEvent;
 
 use crate::browser;
@@ -41,7 +42,7 @@ pub(super) fn Waiting(stacks: Signal<Vec<Stack>>, open: OpenMenu) -> impl IntoVi
                 <g
                     role="button"
                     tabindex="0"
-                    aria-label=format!("{words}, {}: deliver", link.name)
+                    aria-label=tr!("{message}, {link}: deliver", message = words, link = link.name)
                     data-message=id
                     data-kind=style.kind
                     data-from=style.from
@@ -85,7 +86,7 @@ pub(super) fn Waiting(stacks: Signal<Vec<Stack>>, open: OpenMenu) -> impl IntoVi
                 <g
                     role="button"
                     tabindex="0"
-                    aria-label=format!("{words}, {}: all that waits", link.name)
+                    aria-label=tr!("{message}, {link}: all that waits", message = words, link = link.name)
                     aria-expanded=move || is_open().to_string()
                     data-hue=latest.and_then(|it| it.style.hue)
                     data-latest=latest.filter(|it| it.is_latest).map(|_| "")
@@ -150,9 +151,9 @@ pub(super) fn WaitingMenu(
         view! {
             <div role="group" aria-label=words.clone() data-hue=style.hue>
                 <b translate="no">{words.clone()}</b>
-                {action("Deliver", ClusterMsg::Release(id))}
-                {action("Lose", ClusterMsg::Drop(id))}
-                {action("Duplicate", ClusterMsg::Duplicate(id))}
+                {action(t!("action on a message" => "Deliver"), ClusterMsg::Release(id))}
+                {action(t!("action on a message" => "Lose"), ClusterMsg::Drop(id))}
+                {action(t!("action on a message" => "Duplicate"), ClusterMsg::Duplicate(id))}
             </div>
         }
     };
@@ -169,7 +170,7 @@ pub(super) fn WaitingMenu(
         Some(view! {
             <section
                 class="popover waiting-menu"
-                aria-label="Waiting messages"
+                aria-label=t!("Waiting messages")
                 data-above={at.y > stage.read_untracked().geometry.height / 2.0}
                 style=("--x", format!("{:.0}px", at.x))
                 style=("--y", format!("{:.0}px", at.y))
@@ -177,7 +178,7 @@ pub(super) fn WaitingMenu(
             >
                 <header>
                     <h2 translate="no">{name}</h2>
-                    <button type="button" aria-label="Close" on:click=move |_| close()>"×"</button>
+                    <button type="button" aria-label=t!("Close") on:click=move |_| close()>"×"</button>
                 </header>
                 <div node_ref=list>{link.messages.into_iter().map(row).collect_view()}</div>
             </section>

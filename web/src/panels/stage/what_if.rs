@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 use mini_raft_presenter::model::what_if::Overlay;
 use mini_raft_presenter::model::what_if::strings::{about, overlay as name};
+use mini_raft_presenter::t;
 use mini_raft_presenter::text::lesson::ANSWER_FIRST;
 
 use crate::state::{use_preferences, use_shared};
@@ -22,10 +23,10 @@ pub(super) fn WhatIf() -> impl IntoView {
             disabled=move || is_asked.get()
             title=move || is_asked.get().then_some(ANSWER_FIRST)
         >
-            "What if …"
+            {t!("What if …")}
         </button>
         <div class="what-if" id="what-if" popover="auto" role="group" aria-labelledby="what-if-title">
-            <header><h2 id="what-if-title">"What if, at a glance"</h2><CloseButton popover="what-if"/></header>
+            <header><h2 id="what-if-title">{t!("What if, at a glance")}</h2><CloseButton popover="what-if"/></header>
             {Overlay::ALL.map(|overlay| view! { <Switch overlay/> })}
             // This button also closes the list.
             <button
@@ -34,7 +35,7 @@ pub(super) fn WhatIf() -> impl IntoView {
                 popovertargetaction="hide"
                 on:click=move |_| prefs.odds_open.set(true)
             >
-                "Odds: a thousand futures from here"
+                {t!("Odds: a thousand futures from here")}
             </button>
         </div>
     }

@@ -10,6 +10,7 @@ use mini_raft_presenter::panels::experiment::view::{city_after, offers_both_side
 use mini_raft_presenter::panels::state_machines::form::Operation;
 use mini_raft_presenter::panels::state_machines::view::MachinesView;
 use mini_raft_presenter::session::PageSession;
+use mini_raft_presenter::t;
 use web_sys::SubmitEvent;
 
 use crate::state::{Refresh, RequestFields, effect, use_dispatcher, use_preferences, use_run, use_shared};
@@ -82,32 +83,32 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
         move |event| operation.set(Operation::named(&event_target_value(&event)).unwrap_or_default());
     let ask = move |event| to.set(event_target_value(&event).parse().ok());
     view! {
-        <form class="request" aria-label="Send a request" on:submit=send>
+        <form class="request" aria-label=t!("Send a request") on:submit=send>
             <label class="request-operation" class:highlighted=move || shared.highlights(Part::Reads)>
-                <span>"Operation"</span>
-                <select aria-label="Operation" on:change=choose>
+                <span>{t!("Operation")}</span>
+                <select aria-label=t!("Operation") on:change=choose>
                     <For each=offered key=|it| *it let:it>
                         <option value=it.name() prop:selected=move || operation.get() == it>{it.label()}</option>
                     </For>
                 </select>
             </label>
             <label class="request-key">
-                <span>"Key"</span>
+                <span>{t!("Key")}</span>
                 <input type="text" autocomplete="off" spellcheck="false" maxlength="64" required bind:value=key/>
             </label>
             <label class="request-expected" hidden=move || !takes_expected()>
-                <span>"Expected"</span>
+                <span>{t!("Expected")}</span>
                 <input
                     type="text"
                     autocomplete="off"
                     spellcheck="false"
                     maxlength="256"
-                    placeholder="no such key"
+                    placeholder=t!("no such key")
                     bind:value=expected
                 />
             </label>
             <label class="request-value" hidden=move || !takes_value()>
-                <span>"Value"</span>
+                <span>{t!("Value")}</span>
                 <input
                     type="text"
                     autocomplete="off"
@@ -123,9 +124,9 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
                 hidden=move || !has_options()
             >
                 <label class="request-to">
-                    <span>"Ask"</span>
-                    <select aria-label="Ask" on:change=ask>
-                        <option value="leader" prop:selected=move || to.get().is_none()>"the leader"</option>
+                    <span>{t!("field for a server" => "Ask")}</span>
+                    <select aria-label=t!("field for a server" => "Ask") on:change=ask>
+                        <option value="leader" prop:selected=move || to.get().is_none()>{t!("the leader")}</option>
                         <For each=move || nodes.get() key=|node| *node let:node>
                             <option translate="no" value=node prop:selected=move || to.get() == Some(node)>
                                 {node_name(node)}
@@ -135,7 +136,7 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
                 </label>
                 <label
                     class="request-once"
-                    title="No other node is asked if this one refuses, or does not answer"
+                    title=t!("No other node is asked if this one refuses, or does not answer")
                     hidden=move || shared.stage.read().source != RunSource::Simulation || shared.is_by_hand.get()
                 >
                     <input
@@ -143,13 +144,13 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
                         autocomplete="off"
                         bind:checked=once
                     />
-                    <span>"once"</span>
+                    <span>{t!("once")}</span>
                 </label>
             </div>
-            <button type="submit" on:click=move |_| is_for_both.set_value(false)>"Send"</button>
+            <button type="submit" on:click=move |_| is_for_both.set_value(false)>{t!("Send")}</button>
             <Show when=move || is_experiment() && has_sides.get() && operation.get() != Operation::Get>
                 <button class="both-sides" type="submit" on:click=move |_| is_for_both.set_value(true)>
-                    "Write to both sides"
+                    {t!("Write to both sides")}
                 </button>
             </Show>
         </form>

@@ -134,10 +134,10 @@ fn Requests(view: Signal<MachinesView>) -> impl IntoView {
         }
     };
     view! {
-        <ul class="state-requests" aria-label="Your requests">
+        <ul class="state-requests" lang="en" aria-label="Your requests">
             <For each=requests key=Clone::clone children=line/>
         </ul>
         // Screen readers announce answers, but not the waiting time, which changes all the time.
-        <p class="for-screen-readers" aria-live="polite">{move || view.read().last_answer()}</p>
+        <p class="for-screen-readers" lang="en" aria-live="polite">{move || view.read().last_answer()}</p>
     }
 }

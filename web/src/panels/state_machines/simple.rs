@@ -4,12 +4,15 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
+use mini_raft_presenter::model::text_width::text_width;
+use mini_raft_presenter::panels::checks::view::ChecksView;
 use mini_raft_presenter::panels::state_machines::view::{MachinesView, RequestState, state_view};
+use mini_raft_presenter::t;
 
 use super::form::Form;
 use super::{Requests, Value};
 use crate::state::{Refresh, use_run, use_shared};
-use crate::ui::{For, node_name, sentence};
+use crate::ui::{For, InEnglish, node_name, sentence};
 
 /// The data of all servers: a row for each server, and a column for each key. The stage shows the key that matters, so
 /// beside the logs the table appears only while a server is selected. Screen readers and scripts can always read it.
@@ -27,8 +30,8 @@ pub fn SimpleData() -> impl IntoView {
     let row = move |(position, node): (usize, u32)| {
         let is_up = Memo::new(move |_| view.read().nodes.get(position).is_some_and(|column| column.up));
         let note = move || match (is_up.get(), keys.read().is_empty()) {
-            (false, _) => Some("crashed"),
-            (true, true) => Some("empty"),
+            (false, _) => Some(t!("crashed")),
+            (true, true) => Some(t!("data of a server" => "empty")),
             (true, false) => None,
         };
         let note = move || {
@@ -56,7 +59,7 @@ pub fn SimpleData() -> impl IntoView {
             tabindex=move || is_open().then_some("0")
             data-scrolls=""
             role="group"
-            aria-label="Data of all servers"
+            aria-label=t!("Data of all servers")
         >
             <table>
                 <thead><tr><td></td><For each=move || keys.get() key=Clone::clone children=head/></tr></thead>
@@ -73,9 +76,11 @@ pub fn RequestForm() -> impl IntoView {
     let view = use_run().view(Refresh::Text, state_view);
     let last =
         Memo::new(move |_| view.read().requests.first().map(|last| (last.state, last.in_plain_words())));
+    // The verdict of the checks stands at the end of this line.
+    let verdict_width = || format!("{:.1}em", text_width(ChecksView::default().verdict()));
     let answer = move || {
         view! {
-            <p aria-live="polite" data-state=move || last.read().as_ref().map(|(state, _)| RequestState::name(*state))>
+            <p aria-live="polite" style=("--verdict", verdict_width()) data-state=move || last.read().as_ref().map(|(state, _)| RequestState::name(*state))>
                 {move || last.get().map(|(_, words)| sentence(words))}
             </p>
         }
@@ -87,7 +92,9 @@ pub fn RequestForm() -> impl IntoView {
             hidden=move || !shared.has_form.get()
         >
             <Form view/>
-            <Show when=move || shared.shows(Part::Laboratory) fallback=answer><Requests view=view.into()/></Show>
+            <Show when=move || shared.shows(Part::Laboratory) fallback=answer>
+                <InEnglish><Requests view=use_run().view(Refresh::Text, state_view).into()/></InEnglish>
+            </Show>
         </div>
     }
 }

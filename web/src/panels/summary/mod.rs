@@ -5,6 +5,7 @@ use mini_raft_course::parts::Part;
 use mini_raft_presenter::model::PageView;
 use mini_raft_presenter::msg::LibraryMsg;
 use mini_raft_presenter::session::PageSession;
+use mini_raft_presenter::{t, tr};
 
 use super::by_hand::LastChecked;
 use super::experiment::Experiment;
@@ -21,7 +22,7 @@ use crate::ui::TypeLogsButton;
 pub fn Summary() -> impl IntoView {
     let (shared, view) = (use_shared(), use_preferences().view);
     view! {
-        <aside class="summary" aria-label="Logs and data">
+        <aside class="summary" aria-label=t!("Logs and data")>
             <Show when=move || view.get() == PageView::Play><Headline/><Experiment/></Show>
             <Show when=move || shared.shows(Part::TimerSettings)><TimerSettings/></Show>
             <SimpleLogs/>
@@ -48,8 +49,8 @@ fn Headline() -> impl IntoView {
         view! {
             <h2>{name}</h2>
             <p class="other-run">
-                <Show when=move || !is_by_hand.get()><span>"Raft keeps the same data on several servers, even when some of them fail. "</span></Show>
-                <button class="link" type="button" on:click=go_back>"Back to the first example"</button>
+                <Show when=move || !is_by_hand.get()><span>{t!("Raft keeps the same data on several servers, even when some of them fail.")} " "</span></Show>
+                <button class="link" type="button" on:click=go_back>{t!("Back to the first example")}</button>
             </p>
             <Show when=move || is_by_hand.get()><TypeLogsButton class="other-logs"/></Show>
         }
@@ -57,7 +58,8 @@ fn Headline() -> impl IntoView {
     view! {
         <header class="headline">
             <Show when=move || is_example.get() fallback=other>
-                <h2>{move || name() + ", even when some of them fail."}</h2>
+                // Translators: the headline. {name} is "Five servers keep the same data".
+                <h2>{move || tr!("{name}, even when some of them fail.", name = name())}</h2>
             </Show>
         </header>
     }

@@ -20,9 +20,12 @@ use super::requests::Arrival;
 use super::strings::name;
 use crate::account::commit::fate;
 use crate::account::data::{Repeat, repeat};
+use crate::i18n::translate;
 use crate::session::ActiveRun;
 use crate::text::checked::{Checked, checked};
-use crate::text::{self, entry, listed};
+use crate::text::labels::{self, full_stop};
+use crate::text::{self, entry, listed, sentences};
+use crate::{t, tr};
 
 /// A move that has ended.
 pub(super) struct Ended<'a> {
@@ -33,42 +36,42 @@ pub(super) struct Ended<'a> {
 
 pub(super) fn opening(world: &World, has_moves: bool) -> [String; 2] {
     match world.leading() {
-        _ if has_moves => ["The run waits. Page Down plays the next move.".to_owned(), String::new()],
+        _ if has_moves => [tr!("The run waits. Page Down plays the next move."), String::new()],
         Some(leader) => [
-            format!(
-                "{} leads term {}. Click a + in the logs to add or copy an entry.",
-                leader.id(),
-                leader.current_term()
+            tr!(
+                "{leader} leads term {term}. Click a + in the logs to add or copy an entry.",
+                leader = leader.id(),
+                term = leader.current_term()
             ),
-            "Or choose Heartbeat in its menu, and deliver each message yourself.".to_owned(),
+            tr!("Or choose Heartbeat in its menu, and deliver each message yourself."),
         ],
         None => [
-            "Nothing happens until you say so. Click a server, and make it the leader.".to_owned(),
-            "Or let it time out, and deliver each message yourself.".to_owned(),
+            tr!("Nothing happens until you say so. Click a server, and make it the leader."),
+            tr!("Or let it time out, and deliver each message yourself."),
         ],
     }
 }
 
 pub(super) fn under_way(made: Made) -> String {
     match made {
-        Made::Elect(node) => format!("{node} asks for votes."),
-        Made::Append(to) => format!("A client asks {to} for a change."),
-        Made::Copy { from, to } => format!("{from} sends its entries to {to}, from where their logs agree."),
+        Made::Elect(node) => tr!("{node} asks for votes."),
+        Made::Append(to) => tr!("A client asks {to} for a change."),
+        Made::Copy { from, to } => tr!("{from} sends its entries to {to}, from where their logs agree."),
         Made::Heartbeat(node) => {
-            format!("The heartbeat timer of {node} runs out, and it sends to all followers.")
+            tr!("The heartbeat timer of {node} runs out, and it sends to all followers.")
         }
-        Made::Deliver(_) => "The message travels to its receiver.".to_owned(),
-        Made::Lose(_) => "The message is lost, and nobody is told.".to_owned(),
-        Made::Duplicate(_) => "The network duplicates the message. Both copies wait.".to_owned(),
-        Made::DeliverAll => "All messages travel on, and so do their answers.".to_owned(),
-        Made::Resume => "The run waits again, and so do the messages that were under way.".to_owned(),
+        Made::Deliver(_) => tr!("The message travels to its receiver."),
+        Made::Lose(_) => tr!("The message is lost, and nobody is told."),
+        Made::Duplicate(_) => tr!("The network duplicates the message. Both copies wait."),
+        Made::DeliverAll => tr!("All messages travel on, and so do their answers."),
+        Made::Resume => tr!("The run waits again, and so do the messages that were under way."),
         Made::Fault(Command::Cut { .. } | Command::Partition { .. }) => {
-            "The network breaks, and nobody is told.".to_owned()
+            tr!("The network breaks, and nobody is told.")
         }
         Made::Fault(Command::Heal { .. }) => {
-            "The network heals, but no message has crossed it yet.".to_owned()
+            tr!("The network heals, but no message has crossed it yet.")
         }
-        _ => format!("{}.", name(made)),
+        _ => full_stop(&name(made)),
     }
 }
 
@@ -95,10 +98,10 @@ impl<'a> Ended<'a> {
             let index = entry.index;
             Some(match repeat(world.machine(node)?, index)? {
                 Repeat::Skipped => {
-                    format!("Entry {index} repeats a request, so {node} skips it: it counts once.")
+                    tr!("Entry {index} repeats a request, so {node} skips it: it counts once.")
                 }
                 Repeat::AppliedTwice => {
-                    format!("Entry {index} repeats a request, and {node} applies it again.")
+                    tr!("Entry {index} repeats a request, and {node} applies it again.")
                 }
             })
         });
@@ -107,7 +110,7 @@ impl<'a> Ended<'a> {
         let read = self.events().find(|it| matches!(it.kind, EventKind::Fact(Fact::ReadConfirmed { .. })));
         (repeated.or_else(|| read.map(text::event)))
             .or_else(|| lost_election(world).filter(|_| self.made == Made::DeliverAll))
-            .or_else(|| is_all_lost.then(|| "The cut has lost the messages.".to_owned()))
+            .or_else(|| is_all_lost.then(|| tr!("The cut has lost the messages.")))
     }
 
     /// Says that a client waits in vain, and returns the move with which it asks the leader, with its name.
@@ -121,8 +124,9 @@ impl<'a> Ended<'a> {
         let asks_other = open.to != leader && (is_down || !matches!(open.op, Op::Get { .. }));
         let is_in_vain = is_lost || (!open.is_asked_once() && (asks_other || !open.awaiting));
         (is_in_vain && world.flights().all(|it| it.from != end && it.to != end)).then(|| {
-            let offer = (format!("Let it ask {leader}"), Move::Small(SmallMove::AskAgain(leader)));
-            (format!("The client {client} has no answer."), offer)
+            // Translators: a button. "It" is the client.
+            let offer = (tr!("Let it ask {leader}"), Move::Small(SmallMove::AskAgain(leader)));
+            (tr!("The client {client} has no answer.", client = labels::client(&client.0)), offer)
         })
     }
 
@@ -132,18 +136,22 @@ impl<'a> Ended<'a> {
         let is_uncounted = |it: &Event| matches!(it.kind, EventKind::Fact(Fact::OldTermNotCounted { .. }));
         match (self.made, world.flights().any(Flight::held)) {
             (Made::Copy { .. }, _) if self.events().any(is_uncounted) => {
-                "Break it … can leave this rule out of the lecture."
+                // Translators: "Break it …" is a button.
+                t!("Break it … can leave this rule out of the lecture.")
             }
             (Made::Append(_), _) if !world.waits() => {
-                "To send a request as a message, choose a server under Ask."
+                // Translators: "Ask" is a field of the form.
+                t!("To send a request as a message, choose a server under Ask.")
             }
             _ if !world.waits() => "",
             (Made::Deliver(_), true) => "",
-            (_, true) => "Click a message to deliver it, now or later. One without ⋯ opens its menu first.",
-            _ if world.leader().is_some() => {
-                "No message waits. The leader sends again with Heartbeat, in its menu."
+            (_, true) => {
+                t!("Click a message to deliver it, now or later. One without ⋯ opens its menu first.")
             }
-            _ => "No message waits. Click a server to let its timer run out.",
+            _ if world.leader().is_some() => {
+                t!("No message waits. The leader sends again with Heartbeat, in its menu.")
+            }
+            _ => t!("No message waits. Click a server to let its timer run out."),
         }
     }
 
@@ -165,10 +173,10 @@ impl<'a> Ended<'a> {
         })?;
         let (leader, index, up_to) = (node.id(), old.index, old.index.next());
         (known + 1 == majority && copies < world.machines().len()).then(|| {
-            let hint = format!(
-                "{leader} has not asked {to} yet, so it knows of only {known} copies of entry {index}."
-            );
-            (hint, (format!("Let it ask {to}, with entry {up_to}"), Move::Copy { to, up_to }))
+            let hint =
+                tr!("{leader} has not asked {to} yet, so it knows of only {known} copies of entry {index}.");
+            // Translators: a button. "It" is the leader.
+            (hint, (tr!("Let it ask {to}, with entry {up_to}"), Move::Copy { to, up_to }))
         })
     }
 
@@ -181,38 +189,48 @@ impl<'a> Ended<'a> {
         Some(match self.made {
             Made::Elect(node) | Made::TimeOut(node) => match machine(node)?.node()? {
                 it if it.role() == RoleName::Leader => {
-                    format!("{node} wins term {}, and begins it with an entry of its own.", it.current_term())
+                    tr!(
+                        "{node} wins term {term}, and begins it with an entry of its own.",
+                        term = it.current_term()
+                    )
                 }
                 it if it.role() == RoleName::Candidate => {
-                    format!(
-                        "{node} times out, votes for itself in term {}, and asks the others.",
-                        it.current_term()
+                    tr!(
+                        "{node} times out, votes for itself in term {term}, and asks the others.",
+                        term = it.current_term()
                     )
                 }
                 _ => return None,
             },
             Made::Copy { from, to } if machine(from)?.node()?.role() != RoleName::Leader => {
-                format!("{to} is in a later term, and refuses. So {from} steps down.")
+                tr!("{to} is in a later term, and refuses. So {from} steps down.")
             }
             Made::Copy { to, .. } => self.old_entry_on_majority().unwrap_or(last_entry(machine(to)?)),
             Made::Append(to) => last_entry(machine(to)?),
             Made::Ask(Command::Request { client, op, to, .. }) => {
-                match world.clients().find(|it| it.id() == client)?.operation()?.attempts {
-                    1 => format!("The client {client} asks {to} to {}.", text::op(op)),
-                    _ => format!("The client {client} sends the same request again, to {to}."),
+                let attempts = world.clients().find(|it| it.id() == client)?.operation()?.attempts;
+                let client = labels::client(&client.0);
+                match attempts {
+                    1 => tr!("The client {client} asks {to} to {operation}.", operation = text::op(op)),
+                    _ => tr!("The client {client} sends the same request again, to {to}."),
                 }
             }
             Made::DeliverAll => match world.leading() {
-                Some(it) => format!("{} {} leads term {}.", self.arrivals(), it.id(), it.current_term()),
-                None => format!("{} Nobody leads.", self.arrivals()),
+                Some(it) => sentences([
+                    self.arrivals(),
+                    tr!("{leader} leads term {term}.", leader = it.id(), term = it.current_term()),
+                ]),
+                None => sentences([self.arrivals(), tr!("Nobody leads.")]),
             },
-            Made::Resume if world.flights().next().is_none() => "The run waits again.".to_owned(),
+            Made::Resume if world.flights().next().is_none() => tr!("The run waits again."),
             Made::Fault(_) if world.leader().is_none() => {
                 let winners = world.machines().iter().filter(|it| ballot(world, it).could_win);
-                match listed(winners.map(|it| it.id().to_string()).collect()).as_str() {
-                    "" => format!("{} Nobody could win an election now.", under_way(self.made)),
-                    winners => format!("{} {winners} could win an election now.", under_way(self.made)),
-                }
+                let servers = listed(winners.map(|it| it.id().to_string()).collect());
+                let chances = match servers.is_empty() {
+                    true => tr!("Nobody could win an election now."),
+                    false => tr!("{servers} could win an election now."),
+                };
+                sentences([under_way(self.made), chances])
             }
             _ => return None,
         })
@@ -233,9 +251,10 @@ impl<'a> Ended<'a> {
             (leader.id(), known_copies(world, leader.id(), index), Rule::CommitOnlyCurrentTerm);
         Some(match leader.commit_index() < index {
             true => entry::not_counted(id, entry, copies),
-            false => format!(
-                "{id} knows of {copies} copies of entry {index}, and commits it. This rule is missing: {}",
-                rule.about()
+            false => tr!(
+                "{leader} knows of {copies} copies of entry {index}, and commits it. This rule is missing: {rule}",
+                leader = id,
+                rule = translate(rule.about())
             ),
         })
     }
@@ -245,7 +264,7 @@ impl<'a> Ended<'a> {
         let (from, to, payload) = match &end.kind {
             EventKind::Deliver { from, to, payload, .. } => (from, to, payload),
             EventKind::Drop { to, .. } => {
-                return Some((format!("{to} is down, so the message is lost."), None));
+                return Some((tr!("{to} is down, so the message is lost."), None));
             }
             _ => return None,
         };
@@ -276,9 +295,12 @@ impl<'a> Ended<'a> {
         // These lie at a paused server.
         let unread = self.run.world().flights().map(|flight| &flight.to);
         let missed: BTreeSet<String> = lost.chain(unread).map(ToString::to_string).collect();
-        match listed(missed.into_iter().collect()).as_str() {
-            "" => "All messages have arrived.".to_owned(),
-            missed => format!("Messages to {missed} did not arrive; all others did."),
+        match missed.is_empty() {
+            true => tr!("All messages have arrived."),
+            false => tr!(
+                "Messages to {receivers} did not arrive; all others did.",
+                receivers = listed(missed.into_iter().collect())
+            ),
         }
     }
 
@@ -298,17 +320,18 @@ fn lost_election(world: &World) -> Option<String> {
     }
     let candidates: Vec<_> = latest().filter(|it| it.role() == RoleName::Candidate).collect();
     let first = candidates.first()?;
-    let (id, votes, needed) = (first.id(), first.votes_granted().count(), first.configuration().quorum());
+    let (candidate, votes, needed) =
+        (first.id(), first.votes_granted().count(), first.configuration().quorum());
     let is_ahead =
         |voter: &NodeId| world.machine(*voter).is_some_and(|it| log_of(it).last() > first.log().last());
     let ahead = listed(first.votes_denied().filter(is_ahead).map(|it| it.to_string()).collect());
     Some(if candidates.len() > 1 {
         let names = listed(candidates.iter().map(|it| it.id().to_string()).collect());
-        format!("The vote is split: {names} each have fewer than {needed} votes.")
+        tr!("The vote is split: {names} each have fewer than {needed} votes.")
     } else if ahead.is_empty() {
-        format!("{id} needs {needed} votes, and has only {votes}.")
+        tr!("{candidate} needs {needed} votes, and has only {votes}.")
     } else {
-        format!("The log of {id} is too old, so {ahead} refused it.")
+        tr!("The log of {candidate} is too old, so {voters} refused it.", voters = ahead)
     })
 }
 

@@ -15,6 +15,7 @@ use crate::panels::logs::view::LogView;
 use crate::session::{ActiveRun, PageSession};
 use crate::text::checked::Checked;
 use crate::text::sentences;
+use crate::tr;
 
 /// The moves of a run, and those that are possible in its logs. Empty for a run that is not by hand.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -75,8 +76,9 @@ pub fn by_hand_view(session: &PageSession) -> ByHandView {
         return ByHandView::default();
     }
     let (moves, current) = (run.moves(), run.moves_begun());
-    let names =
-        ["Start".to_owned()].into_iter().chain(moves.iter().map(|steps| strings::name(Made::of(steps))));
+    let names = [tr!("name of a move" => "Start")]
+        .into_iter()
+        .chain(moves.iter().map(|steps| strings::name(Made::of(steps))));
     let mut view = ByHandView { moves: names.collect(), current, ..ByHandView::default() };
     // A click completes the present move first, so the places are those after it.
     let mut ended = run.present().clone();
@@ -108,7 +110,7 @@ pub fn by_hand_view(session: &PageSession) -> ByHandView {
     let key_moment =
         run.scenario.key_moments.iter().skip(1).find(|it| it.at == run.now() && run.is_original_until(it.at));
     if let Some(why) = session.refused_move() {
-        (view.caption, view.checked) = (why.to_owned(), None);
+        (view.caption, view.checked) = (why, None);
     } else if let Some(moment) = key_moment {
         view.caption = format!("{}.", moment.title);
     }
@@ -118,7 +120,7 @@ pub fn by_hand_view(session: &PageSession) -> ByHandView {
 /// Adds a column for the leader's free place, and keeps only the notes on the present copy and on a broken promise.
 pub(crate) fn adapt_logs(logs: &mut LogView, run: &ActiveRun) {
     logs.built.1 += u64::from(logs.built.1 == logs.axis.last);
-    logs.has_marks = !marks(run).is_empty();
+    logs.marks = marks(run).into_iter().map(|mark| mark.words).collect();
     let made = last_move(run);
     for (node, note) in (0..).map(NodeId).zip(&mut logs.notes) {
         let is_told = match made {
@@ -154,8 +156,8 @@ fn votes(world: &World, made: Made) -> Option<Vec<LogMark>> {
         node: node.0,
         index: None,
         words: match state.voted_for {
-            Some(candidate) => format!("voted for {candidate} in t{}", state.current_term),
-            None => format!("no vote in t{}", state.current_term),
+            Some(candidate) => tr!("voted for {candidate} in t{term}", term = state.current_term),
+            None => tr!("no vote in t{term}", term = state.current_term),
         },
     });
     (world.waits() && (is_open || is_about_votes)).then(|| marks.collect())
@@ -193,13 +195,14 @@ fn places(world: &World, machine: &Machine) -> Vec<Place> {
         .ok()
         .filter(|it| own.is_none_or(|own| own.current_term() < it.current_term()));
     let offered = leader.into_iter().flat_map(|leader| leader.log().iter_from(log.first_index()));
-    let copy =
-        |up_to| place(up_to, Move::Copy { to: node, up_to }, format!("Copy to {node} up to entry {up_to}"));
+    let copy = |up_to| {
+        place(up_to, Move::Copy { to: node, up_to }, tr!("Copy to {node} up to entry {index}", index = up_to))
+    };
     let mut places: Vec<Place> =
         offered.filter(|entry| !log.holds(entry.id())).map(|entry| copy(entry.index)).collect();
     let free = log.last().index.next();
     if own.is_some() && places.iter().all(|it| it.index != free.0) {
-        places.push(place(free, Move::Append { leader: node, op: None }, format!("Add an entry to {node}")));
+        places.push(place(free, Move::Append { leader: node, op: None }, tr!("Add an entry to {node}")));
     }
     places
 }

@@ -3,21 +3,22 @@
 use mini_raft_core::check::{Checks, Property};
 
 use crate::account::difference::difference;
+use crate::i18n::{Phrase, in_english};
 use crate::released;
 use crate::session::PageSession;
-use crate::text;
+use crate::{phrase, t, text, trn};
 
 /// Maximum number of violations with details. The others are only counted.
 const DETAILS_MAX: usize = 8;
 
 /// What it means in plain words that a property is broken.
-const VERDICTS: [(Property, &str); 6] = [
-    (Property::StateMachineSafety, "The servers disagree"),
-    (Property::LeaderCompleteness, "A final change is lost"),
-    (Property::ElectionSafety, "Two leaders in one term"),
-    (Property::ExactlyOnce, "A request was not done exactly once"),
-    (Property::Linearizability, "A client got a wrong answer"),
-    (Property::VoteOnce, "A server voted twice"),
+const VERDICTS: [(Property, Phrase); 6] = [
+    (Property::StateMachineSafety, phrase!("The servers disagree")),
+    (Property::LeaderCompleteness, phrase!("A final change is lost")),
+    (Property::ElectionSafety, phrase!("Two leaders in one term")),
+    (Property::ExactlyOnce, phrase!("A request was not done exactly once")),
+    (Property::Linearizability, phrase!("A client got a wrong answer")),
+    (Property::VoteOnce, phrase!("A server voted twice")),
 ];
 
 /// The results of all safety checks.
@@ -45,7 +46,7 @@ pub struct ViolationView {
     pub at_us: Option<u64>,
     /// The readable name of the property.
     pub property: String,
-    /// The description of the violation.
+    /// The description of the violation, in English.
     pub detail: String,
 }
 
@@ -54,17 +55,18 @@ impl ChecksView {
     pub fn verdict(&self) -> &'static str {
         let is_broken = |property| self.properties.contains(&(property, Some(false)));
         match VERDICTS.into_iter().find(|(property, _)| is_broken(*property)) {
-            Some((_, verdict)) => verdict,
-            None if self.violations > 0 => "A promise is broken",
-            None => "Promises kept",
+            Some((_, verdict)) => verdict.get(),
+            None if self.violations > 0 => t!("A promise is broken"),
+            None => t!("Promises kept"),
         }
     }
 
     /// Returns the number of checks, or the number of violations if there are any.
     pub fn summary(&self) -> String {
+        let checks = self.properties.iter().filter(|(_, holds)| holds.is_some()).count();
         match self.violations {
-            0 => format!("{} checks", self.properties.iter().filter(|(_, holds)| holds.is_some()).count()),
-            some => text::plural(some, "violation", "violations"),
+            0 => trn!("1 check", "{count} checks", checks, count = checks),
+            some => trn!("1 violation", "{count} violations", some, count = text::count(some)),
         }
     }
 }
@@ -99,7 +101,7 @@ fn checks_view_of(checks: &Checks) -> ChecksView {
                 event: *event,
                 at_us: None,
                 property: text::property(violation.property),
-                detail: released::finding(&violation.detail),
+                detail: in_english(|| released::finding(&violation.detail)),
             })
             .collect(),
     }

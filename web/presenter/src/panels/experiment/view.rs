@@ -8,14 +8,12 @@ use mini_raft_course::what_if::reach;
 use crate::model::split::{is_split, servers_to_ask};
 use crate::session::PageSession;
 use crate::text::is_you;
+use crate::{t, tr};
 
 /// How long a success is news. That is some seconds at the pace of Play.
 const NEWS: Micros = Micros::from_millis(400);
 /// The values that the form offers, one after the other. The example's client writes none of them.
 const CITIES: [&str; 3] = ["Oslo", "Paris", "Seoul"];
-
-const SWITCH_ON: &str = "Too few servers are on. Switch them on again.";
-const HEAL_FIRST: &str = "No side has a majority. Heal the network.";
 
 /// The card with the next experiment.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -34,8 +32,8 @@ impl ExperimentView {
     pub fn heading(&self) -> String {
         let count = self.done.len();
         match self.next {
-            Some(next) => format!("Try this · {number} of {count}", number = next + 1),
-            None => format!("All {count} done"),
+            Some(next) => tr!("Try this · {number} of {count}", number = next + 1),
+            None => tr!("All {count} done"),
         }
     }
 }
@@ -50,7 +48,7 @@ pub fn experiment_view(session: &PageSession) -> Option<ExperimentView> {
     let is_news = |it: &Experiment| experiments.done_at(*it).is_some_and(|at| run.now() < at + NEWS);
     let sentence = match next {
         Some(next) => advice(Experiment::ALL[next], experiments, run.world()),
-        None => "Well done! Why does it work?",
+        None => t!("Well done! Why does it work?"),
     };
     Some(ExperimentView { done, next, success: latest.filter(is_news).map(success), sentence })
 }
@@ -67,11 +65,11 @@ pub fn city_after(sent: &str) -> Option<&'static str> {
 
 fn success(experiment: Experiment) -> &'static str {
     match experiment {
-        Experiment::CrashLeader => "The leader is off.",
-        Experiment::WriteWithoutLeader => "It works without the old leader.",
-        Experiment::CrashThree => "Two of five are no majority.",
-        Experiment::WriteToBothSides => "Only the majority said yes.",
-        Experiment::Heal => "The two sides meet again.",
+        Experiment::CrashLeader => t!("The leader is off."),
+        Experiment::WriteWithoutLeader => t!("It works without the old leader."),
+        Experiment::CrashThree => t!("Two of five are no majority."),
+        Experiment::WriteToBothSides => t!("Only the majority said yes."),
+        Experiment::Heal => t!("The two sides meet again."),
     }
 }
 
@@ -84,31 +82,33 @@ fn advice(experiment: Experiment, experiments: Experiments, world: &World) -> &'
         world.clients().any(|client| GUESTS.contains(&&*client.id().0) && client.operation().is_some());
     match experiment {
         Experiment::CrashLeader if world.leader().is_some() => {
-            "Switch off the leader: the server with the crown."
+            t!("Switch off the leader: the server with the crown.")
         }
-        Experiment::CrashThree => "Switch servers off until only two are left.",
-        Experiment::Heal if is_split(world) => "Heal the network with “Heal all”, and watch the logs.",
-        Experiment::Heal => "Split the network, and then heal it.",
+        Experiment::CrashThree => t!("Switch servers off until only two are left."),
+        Experiment::Heal if is_split(world) => t!("Heal the network with “Heal all”, and watch the logs."),
+        Experiment::Heal => t!("Split the network, and then heal it."),
         Experiment::WriteToBothSides if !are_all_on && servers_to_ask(world).is_none() => {
-            "Switch all servers on again, for the next test."
+            t!("Switch all servers on again, for the next test.")
         }
-        _ if !has_majority && are_all_on => HEAL_FIRST,
-        _ if !has_majority => SWITCH_ON,
-        Experiment::CrashLeader => "Watch the servers choose a leader. Then switch it off.",
+        _ if !has_majority && are_all_on => t!("No side has a majority. Heal the network."),
+        _ if !has_majority => t!("Too few servers are on. Switch them on again."),
+        Experiment::CrashLeader => t!("Watch the servers choose a leader. Then switch it off."),
         Experiment::WriteWithoutLeader if !experiments.is_leader_down() => {
-            "Switch the leader off again, and then send a city."
+            t!("Switch the leader off again, and then send a city.")
         }
-        Experiment::WriteWithoutLeader if is_waiting => "Your city is on its way. Will it get through?",
-        Experiment::WriteWithoutLeader => "The old leader is gone. Can you still send a new city?",
+        Experiment::WriteWithoutLeader if is_waiting => t!("Your city is on its way. Will it get through?"),
+        Experiment::WriteWithoutLeader => t!("The old leader is gone. Can you still send a new city?"),
         // Without a leader of its own, the small side would only refuse the write.
         Experiment::WriteToBothSides if !is_split(world) && world.leader().is_none() => {
-            "All are on again. Wait until they have chosen a leader."
+            t!("All are on again. Wait until they have chosen a leader.")
         }
-        Experiment::WriteToBothSides if !is_split(world) => "Split the network. Can both sides go on?",
+        Experiment::WriteToBothSides if !is_split(world) => t!("Split the network. Can both sides go on?"),
         Experiment::WriteToBothSides if servers_to_ask(world).is_none() => {
-            "The larger side has no leader. Watch it choose one."
+            t!("The larger side has no leader. Watch it choose one.")
         }
-        Experiment::WriteToBothSides if is_waiting && has_guest => "Watch closely: which side will answer?",
-        Experiment::WriteToBothSides => "Send a city with “Write to both sides”. Which side takes it?",
+        Experiment::WriteToBothSides if is_waiting && has_guest => {
+            t!("Watch closely: which side will answer?")
+        }
+        Experiment::WriteToBothSides => t!("Send a city with “Write to both sides”. Which side takes it?"),
     }
 }

@@ -286,7 +286,9 @@ fn button(open: &OpenLesson, action: Action, session: &PageSession) -> ButtonVie
         }
         Action::Demonstrate if attempt.page() == Page::Question => (strings::SEE, ButtonKind::Play),
         Action::Demonstrate => (own.unwrap_or(strings::DEMONSTRATE), ButtonKind::Play),
-        Action::Play if session.run().is_by_hand() && !open.has_demo() => (LET_IT_RUN, ButtonKind::Play),
+        Action::Play if session.run().is_by_hand() && !open.has_demo() => {
+            (LET_IT_RUN.get(), ButtonKind::Play)
+        }
         Action::Play => (strings::PLAY, ButtonKind::Play),
         Action::Select(_) => (own.unwrap_or(strings::SHOW_WHY), ButtonKind::Other),
         Action::Answer if attempt.lesson.cards.is_empty() => (strings::ANSWER, ButtonKind::Answer),

@@ -5,11 +5,9 @@ use mini_raft_course::parts::Parts;
 use crate::model::Names;
 use crate::model::entry::EntryView;
 use crate::model::log::{CellProof, CellState, LogCell, LogRow};
-use crate::text::entry;
 use crate::text::labels::committed_word;
-
-/// What an entry without a label says about itself.
-const EMPTY: &str = "an empty entry, with which a new leader begins";
+use crate::text::{clauses, entry};
+use crate::{t, tr};
 
 /// An entry as one node has it.
 #[derive(Clone, Debug, PartialEq)]
@@ -33,14 +31,15 @@ impl LogCellView {
     pub fn in_grid(&self, names: &Names, parts: Parts) -> EntryView {
         let (node, LogCell { index, term, label, .. }) = (self.node, &self.entry);
         let state = self.proof.map_or(self.state.name(), CellProof::name);
-        let label = if label.is_empty() { EMPTY } else { &**label };
-        let server = names.node(node);
+        let label =
+            if label.is_empty() { t!("an empty entry, with which a new leader begins") } else { &**label };
+        let place = tr!("entry {index} of {server}", server = names.node(node));
         // `state` is what the whole cluster knows. The picture, and so its words, say what this server knows.
         let drawn =
             if self.proof.is_some() { state } else { &entry::state(&self.picture, committed_word(parts)) };
         let name = match self.proof {
-            Some(CellProof::Unknown) => format!("entry {index} of {server}, {drawn}"),
-            _ => format!("entry {index} of {server}, term {term}, {label}, {drawn}"),
+            Some(CellProof::Unknown) => clauses([&*place, drawn]),
+            _ => clauses([&*place, &tr!("term {term}"), label, drawn]),
         };
         let hooks = vec![
             ("role", Some("gridcell".to_owned())),

@@ -3,12 +3,14 @@
 
 use super::view::LogView;
 use crate::model::log::LogRow;
-use crate::model::text_width::text_width;
+use crate::model::text_width::{regular_width, text_width};
+use crate::text::labels::snapshot_words;
 
 const NAME_EM: f64 = 5.4;
 /// The widest name for which that has room.
 const NAME_TEXT_EM: f64 = 4.4;
-const SNAPSHOT_EM: f64 = 8.0;
+/// A snapshot without its words.
+const SNAPSHOT_EM: f64 = 1.74;
 /// An entry that shows only its term.
 const TERM_EM: f64 = 2.0;
 /// What a crown adds, or the gap before a label.
@@ -16,8 +18,9 @@ const CROWN_EM: f64 = 1.0;
 const GAP_EM: f64 = 0.4;
 /// The answer to a candidate.
 const VOTE_EM: f64 = 6.0;
-/// A vote or a `next_index` in a run by hand.
+/// The least room for a vote or a `next_index` in a run by hand, and the size of its font.
 const MARK_EM: f64 = 7.5;
+const MARK_FONT_EM: f64 = 0.68;
 /// Longer labels are cut.
 const LABEL_EM_MAX: f64 = 9.0;
 /// The smallest fonts for labels and for terms, and the font of logs that scroll.
@@ -49,10 +52,11 @@ pub fn fit(view: &LogView, width_px: f64, may_drop_labels: bool) -> Fit {
             *most = width.min(LABEL_EM_MAX).max(*most);
         }
     }
-    let snapshot =
-        if view.rows.iter().any(|row| (1..=first).contains(&row.snapshot)) { SNAPSHOT_EM } else { 0.0 };
+    let has_snapshot = view.rows.iter().any(|row| (1..=first).contains(&row.snapshot));
+    let snapshot = if has_snapshot { SNAPSHOT_EM + regular_width(&snapshot_words(9)) } else { 0.0 };
     let vote = if view.notes.iter().any(|note| note.vote.is_some()) { VOTE_EM } else { 1.0 };
-    let vote = if view.has_marks { MARK_EM } else { vote };
+    let mark = |words: &String| MARK_EM.max(GAP_EM + MARK_FONT_EM * regular_width(words));
+    let vote = view.marks.iter().map(mark).reduce(f64::max).unwrap_or(vote);
     let as_terms = NAME_EM
         + (text_width(&view.widest_name) - NAME_TEXT_EM).max(0.0)
         + snapshot

@@ -13,8 +13,9 @@ use crate::account::logs::LogNews;
 use crate::account::votes::NoVote;
 use crate::model::entry::{EntryView, Mark};
 use crate::model::log::{LogCell, LogRow, has_only_term};
-use crate::text::labels::entry_words;
-use crate::text::{self, vote};
+use crate::text::labels::{entry_words, snapshot_words};
+use crate::text::{self, sentences, vote};
+use crate::tr;
 
 /// What is drawn at one log, besides its entries.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -116,7 +117,7 @@ pub(super) fn remark(notes: &[LogNote], named: &[u32]) -> String {
         let same = told().filter(|(other, it)| *other != node && is_like(it, note));
         match &same.map(|(other, _)| NodeId(other)).collect::<Vec<_>>()[..] {
             [] => note.words.clone(),
-            same => format!("{} The same at {}.", note.words, text::names(same)),
+            same => sentences([&note.words, &tr!("The same at {servers}.", servers = text::names(same))]),
         }
     };
     let first = told().min_by_key(|(node, note)| {
@@ -128,7 +129,7 @@ pub(super) fn remark(notes: &[LogNote], named: &[u32]) -> String {
         None => first.is_spoiler && note.is_spoiler && !is_like(note, first),
     });
     match other_side {
-        Some(other) => format!("{} {}", sentence((node, first)), sentence(other)),
+        Some(other) => sentences([sentence((node, first)), sentence(other)]),
         None => sentence((node, first)),
     }
 }
@@ -145,7 +146,7 @@ pub(super) fn note(account: Account, node: NodeId, news: &LogNews) -> LogNote {
     let name = |id: EntryId| {
         Some(label(account.entry(id)))
             .filter(|it| !it.is_empty())
-            .unwrap_or_else(|| format!("entry {}", id.index))
+            .unwrap_or_else(|| tr!("entry {index}", index = id.index))
     };
     let compared = |id: EntryId, mark, agrees| Compared {
         indexes: id.index.0..=id.index.0,
@@ -153,20 +154,21 @@ pub(super) fn note(account: Account, node: NodeId, news: &LogNews) -> LogNote {
         agrees: Some(agrees),
     };
     let words = text::entry::news(node, news, &name);
-    let sentence =
-        text::entry::news_details(news).map_or_else(|| words.clone(), |details| format!("{words} {details}"));
+    let sentence = text::entry::news_details(news)
+        .map_or_else(|| words.clone(), |details| sentences([&words, &details]));
     let mut note = LogNote { news: Some(news.clone()), words, sentence, is_bad: true, ..LogNote::default() };
     match *news {
         LogNews::Refused { leader, ref tries } => {
-            note.name = format!("{leader} has");
+            note.name = tr!("name of a line of entries below a log" => "{leader} has");
             note.below = tries.iter().map(|id| compared(*id, Mark::Plain, false)).collect();
         }
         LogNews::Matched { leader, at } => {
-            (note.name, note.is_bad) = (format!("{leader} has"), false);
+            (note.name, note.is_bad) =
+                (tr!("name of a line of entries below a log" => "{leader} has"), false);
             note.below.push(compared(at, Mark::Plain, true));
         }
         LogNews::Replaced { matched, first, last, seq, .. } => {
-            note.name = "it had".to_owned();
+            note.name = tr!("name of a line of entries below a log" => "it had");
             note.below.extend((matched.index > Index::ZERO).then(|| compared(matched, Mark::Plain, true)));
             let before = account.entries_before(seq, node, first.index);
             for index in (first.index.0..=last.0).take(REMOVED_MAX) {
@@ -186,16 +188,13 @@ pub(super) fn note(account: Account, node: NodeId, news: &LogNews) -> LogNote {
         }
         LogNews::Voted { .. } => note.vote = vote::tag(NoVote::MoreUpToDate),
         LogNews::Skipped(last) => {
-            (note.name, note.is_bad) = ("came late".to_owned(), false);
-            let entry = EntryView {
-                label: format!("snapshot 1–{last}").into(),
-                is_skipped: true,
-                ..EntryView::default()
-            };
+            (note.name, note.is_bad) = (tr!("name of a line of entries below a log" => "came late"), false);
+            let entry =
+                EntryView { label: snapshot_words(last.0).into(), is_skipped: true, ..EntryView::default() };
             note.below.push(Compared { indexes: 1..=last.0, entry, agrees: None });
         }
         LogNews::Lacks { entry, .. } => {
-            note.name = "promised".to_owned();
+            note.name = tr!("name of a line of entries below a log" => "promised");
             note.below.push(compared(entry, Mark::Committed, false));
             note.below[0].entry.is_wrong = true;
         }

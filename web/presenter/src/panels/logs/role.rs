@@ -18,7 +18,7 @@ pub fn role_word(node: u32, stage: &StageView, parts: Parts) -> Option<&'static 
     match own.state {
         NodeState::Follower => None,
         NodeState::Leader if own.is_deposed => Some(OLD_LEADER.get()),
-        NodeState::PreCandidate if !parts.has(Part::PreCandidates) => Some("candidate"),
+        NodeState::PreCandidate if !parts.has(Part::PreCandidates) => Some(NodeState::Candidate.word()),
         _ => Some(own.word()),
     }
 }

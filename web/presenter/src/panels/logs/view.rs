@@ -44,8 +44,8 @@ pub struct LogView {
     pub receding: Vec<u32>,
     /// Whether a question offers entries by index and term, so that seeing all of them matters more than their labels.
     pub are_entries_choices: bool,
-    /// Whether a run by hand puts words after the logs.
-    pub has_marks: bool,
+    /// The words that a run by hand puts after the logs.
+    pub marks: Vec<String>,
     /// The name that needs the most room.
     pub widest_name: String,
     /// In a message log, at the moment of a finding: the index that it is about.

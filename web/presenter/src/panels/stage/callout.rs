@@ -6,7 +6,7 @@ use crate::account::tally::{Answer, Count, Voters};
 use crate::model::geometry::TEXT_SIZE;
 use crate::model::text_width::{text_width, wrapped};
 use crate::model::{Point, Rectangle, RouteEnd};
-use crate::text;
+use crate::{t, text, tr};
 
 /// The sizes of a callout's parts, before it is scaled.
 const PADDING: f64 = 7.0;
@@ -54,9 +54,15 @@ impl Callout {
             Row::Title(words) | Row::Status(words, _) | Row::Detail(words) => words.clone(),
             Row::Count(count) => text::tally::spoken(count),
             Row::Bar(words, 0) => words.clone(),
-            Row::Bar(words, left) => format!("{words}: {left} % left"),
+            Row::Bar(words, left) => tr!("{time}: {percent} % left", time = words, percent = left),
         };
-        format!("{}: {}.", self.name, self.rows.iter().map(words).collect::<Vec<_>>().join("; "))
+        let lines =
+            Vec::from_iter(self.rows.iter().map(words)).join(t!("between the lines of a label" => "; "));
+        tr!("{name}: {words}.", name = self.shown_name(), words = lines)
+    }
+
+    pub(super) fn shown_name(&self) -> &str {
+        if matches!(self.owner, RouteEnd::Client(_)) { text::labels::client(&self.name) } else { &self.name }
     }
 
     /// Returns its rows in ever shorter forms: all, without details, and the first with only the tallies and bars.

@@ -14,7 +14,8 @@ use crate::model::RouteEnd;
 use crate::model::text_width::fitted;
 use crate::session::EXAMPLE_CLIENT;
 use crate::text::is_you;
-use crate::text::labels::op_words;
+use crate::text::labels::{op_words, outcome_words};
+use crate::{t, tr, trn};
 
 /// With more clients than this, only the user and those with a wrong answer have a callout.
 const SPEAKERS_MAX: usize = 3;
@@ -49,19 +50,29 @@ pub(super) fn clients<'a>(moment: &Moment<'a>) -> Vec<ClientView> {
         let callout =
             request.filter(|it| are_few || it.flaw.is_some() || is_you(client.id())).map(|request| {
                 let title = match request.op {
-                    Op::Get { key } => format!("get {key}"),
+                    Op::Get { key } => tr!("get {key}"),
                     op => op_words(op),
                 };
                 let title = moment.names.request(client.requests(), title);
                 let name = server.map(|server| moment.names.node(server.0));
-                let source =
-                    request.flaw.and(name.as_ref()).map(|name| Row::Detail(format!("answered by {name}")));
-                let next =
-                    if moment.account.world.waits() { "can ask again" } else { "waits for its timeout" };
+                let source = request
+                    .flaw
+                    .and(name.as_ref())
+                    .map(|name| Row::Detail(tr!("answered by {server}", server = name)));
+                let next = if moment.account.world.waits() {
+                    t!("can ask again")
+                } else {
+                    t!("waits for its timeout")
+                };
                 let wait = (request.progress == Progress::WaitsInVain)
                     .then(|| Row::Status(next.to_owned(), Tone::Quiet));
-                let queue = (client.queued() > 0)
-                    .then(|| Row::Status(format!("then {} more", client.queued()), Tone::Quiet));
+                // Translators: after a client’s request: so many more wait for their turn.
+                let queue = (client.queued() > 0).then(|| {
+                    Row::Status(
+                        trn!("then 1 more", "then {count} more", client.queued(), count = client.queued()),
+                        Tone::Quiet,
+                    )
+                });
                 Callout {
                     owner: RouteEnd::Client(position),
                     name: client.id().to_string(),
@@ -95,25 +106,28 @@ fn is_left_over(client: &Client, now: Micros) -> bool {
 /// Says what has become of a request. `server` is the name of the one that it is with.
 fn status(request: &Request, server: Option<&str>) -> Row {
     let (words, tone) = match (request.progress, server) {
-        (Progress::LooksForLeader, _) => ("looking for a leader".to_owned(), Tone::Quiet),
-        (Progress::WaitsInVain, Some(server)) => (format!("no answer from {server}"), Tone::Bad),
-        (Progress::AsksAgain, Some(server)) => (format!("asks again: {server}"), Tone::Notable),
-        (Progress::Waits, Some(server)) => (format!("waits for {server}"), Tone::Quiet),
+        (Progress::LooksForLeader, _) => (tr!("looking for a leader"), Tone::Quiet),
+        (Progress::WaitsInVain, Some(server)) => (tr!("no answer from {server}"), Tone::Bad),
+        (Progress::AsksAgain, Some(server)) => (tr!("asks again: {server}"), Tone::Notable),
+        (Progress::Waits, Some(server)) => (tr!("waits for {server}"), Tone::Quiet),
         (Progress::Waits | Progress::AsksAgain | Progress::WaitsInVain, None) => {
-            ("waiting …".to_owned(), Tone::Quiet)
+            (tr!("waiting …"), Tone::Quiet)
         }
-        (Progress::Ended(Ok(Outcome::Value(value))), _) => {
-            (value.as_ref().map_or("nothing".to_owned(), |it| fitted(it, 9.0)), Tone::Good)
+        (Progress::Ended(Ok(Outcome::Value(value))), _) => (
+            value.as_ref().map_or(tr!("value of a key that is not set" => "nothing"), |it| fitted(it, 9.0)),
+            Tone::Good,
+        ),
+        (Progress::Ended(Ok(Outcome::Done | Outcome::Swapped(true))), _) => {
+            (tr!("request" => "done"), Tone::Good)
         }
-        (Progress::Ended(Ok(Outcome::Done | Outcome::Swapped(true))), _) => ("done".to_owned(), Tone::Good),
-        (Progress::Ended(Ok(other)), _) => (other.to_string(), Tone::Notable),
-        (Progress::Ended(Err(ClientError::Rejected)), _) => ("refused".to_owned(), Tone::Bad),
-        (Progress::Ended(Err(ClientError::Unknown)), _) => ("no answer: gave up".to_owned(), Tone::Bad),
+        (Progress::Ended(Ok(other)), _) => (outcome_words(other).to_owned(), Tone::Notable),
+        (Progress::Ended(Err(ClientError::Rejected)), _) => (tr!("refused"), Tone::Bad),
+        (Progress::Ended(Err(ClientError::Unknown)), _) => (tr!("no answer: gave up"), Tone::Bad),
     };
     match request.flaw {
-        Some(Flaw::OutOfDate) => Row::Status(format!("{words}: out of date ✕"), Tone::Bad),
-        Some(Flaw::Wrong) => Row::Status(format!("{words}: wrong ✕"), Tone::Bad),
-        Some(Flaw::Lost) => Row::Status(format!("{words}, but lost ✕"), Tone::Bad),
+        Some(Flaw::OutOfDate) => Row::Status(tr!("{answer}: out of date ✕", answer = words), Tone::Bad),
+        Some(Flaw::Wrong) => Row::Status(tr!("{answer}: wrong ✕", answer = words), Tone::Bad),
+        Some(Flaw::Lost) => Row::Status(tr!("{answer}, but lost ✕", answer = words), Tone::Bad),
         None if tone == Tone::Good => Row::Status(format!("{words} ✓"), tone),
         None => Row::Status(words, tone),
     }

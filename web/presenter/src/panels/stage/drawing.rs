@@ -10,7 +10,8 @@ use super::tags::{self, Tag};
 use crate::model::geometry::{TEXT_SIZE, line};
 use crate::model::text_width::{fitted, text_width, wrapped};
 use crate::model::{Geometry, LineSegment, Point, Rectangle, RouteEnd};
-use crate::text::names;
+use crate::text::{labels, names};
+use crate::{t, tr};
 
 /// The head and the shoulders of a client.
 const PERSON: &str = "M-7 -14a7 7 0 1 0 14 0a7 7 0 1 0 -14 0M-13 8c0 -18 26 -18 26 0z";
@@ -112,7 +113,8 @@ fn outline(geometry: &Geometry, group: &GroupView) -> Option<Picture> {
 /// Returns the words of a group, beside a server that is in no other group if it has one.
 fn heading(scene: &Scene, group: &GroupView, room: &mut Room) -> Picture {
     let (lines, tone) = &group.heading;
-    let sentence = format!("The group of {}: {}.", names(&group.servers), lines.join(": "));
+    let heading = lines.join(t!("between a heading and its explanation" => ": "));
+    let sentence = tr!("The group of {servers}: {heading}.", servers = names(&group.servers));
 
     let groups_of = |id| scene.groups.iter().filter(|it| it.servers.contains(id)).count();
     let fewest = group.servers.iter().map(groups_of).min();
@@ -176,10 +178,11 @@ fn label(
 }
 
 fn person(geometry: &Geometry, position: u32, client: &ClientView) -> Picture {
-    let name = Figure::text("aside", &fitted(&client.name, 3.8), Point { x: 0.0, y: 20.0 }, TEXT_SIZE);
+    let shown = labels::client(&client.name);
+    let name = Figure::text("aside", &fitted(shown, 3.8), Point { x: 0.0, y: 20.0 }, TEXT_SIZE);
     Picture {
         kind: "client",
-        sentence: format!("A client: {}.", client.name),
+        sentence: tr!("A client: {name}.", name = shown),
         client: Some(client.name.clone()),
         hue: None,
         transform: transform(geometry.client(position), geometry.text_scale()),
@@ -198,7 +201,7 @@ fn boxed(geometry: &Geometry, callout: &Callout, room: &mut Room, tags: &mut Vec
         }
     }
     let mut picture = Picture { kind, sentence: callout.sentence(), hue: callout.hue, ..Picture::default() };
-    let place = room.find(callout.owner, &callout.name, &callout.forms());
+    let place = room.find(callout.owner, callout.shown_name(), &callout.forms());
     if !place.as_ref().is_some_and(|(area, _)| room.suits(callout.owner, area))
         && let (RouteEnd::Node(node), Some(result)) = (callout.owner, callout.result())
         && let Some(tag) = tags::draw_below(node, result, geometry, &mut room.taken)

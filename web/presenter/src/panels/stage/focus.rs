@@ -11,7 +11,7 @@ use crate::account::election::{candidates, reaches_majority};
 use crate::model::RouteEnd;
 use crate::msg::Selection;
 use crate::session::PageSession;
-use crate::text::plural;
+use crate::trn;
 
 /// Why a callout matters, from the least to the most.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -49,10 +49,10 @@ pub(super) fn focus(moment: &Moment, scene: &mut Scene) {
     wrong.into_iter().chain(others).take(shown).for_each(|callout| callout.is_subject = true);
     for node in candidates(moment.account.world).filter(|node| node.role() == RoleName::Candidate) {
         if scene.callouts.iter().any(|it| it.owner == RouteEnd::Node(node.id().0) && !it.is_subject) {
-            let votes = moment.account.votes(node).counted().len() as u64;
+            let count = moment.account.votes(node).counted().len();
             scene.faces[node.id().0 as usize]
                 .tag
-                .get_or_insert(TagText::new(plural(votes, "vote", "votes"), Tone::Quiet));
+                .get_or_insert(TagText::new(trn!("1 vote", "{count} votes", count), Tone::Quiet));
         }
     }
 }

@@ -8,7 +8,7 @@ use super::figure::Tone;
 use super::scene::Moment;
 use crate::account::sides::{Power, Side, are_old_voters_released, joint_configuration};
 use crate::model::arrangement::Arrangement;
-use crate::text;
+use crate::{t, text, tr};
 
 /// A group with its heading.
 #[derive(Clone, Debug, PartialEq)]
@@ -60,13 +60,18 @@ pub(super) fn groups(moment: &Moment) -> Vec<GroupView> {
 fn side(moment: &Moment, servers: &[NodeId]) -> GroupView {
     let view = |kind, lines, tone| GroupView { kind, servers: servers.to_vec(), heading: (lines, tone) };
     let Some(Side { share, power }) = moment.account.side(servers) else {
-        return view(GroupKind::Minority, vec!["crashed".to_owned()], Tone::Quiet);
+        return view(GroupKind::Minority, vec![tr!("crashed")], Tone::Quiet);
     };
     if !moment.explains(Part::Roles) {
-        let words = if servers.len() == 1 { "alone" } else { "together" };
+        let words = if servers.len() == 1 {
+            t!("servers on one side of a partition" => "alone")
+        } else {
+            t!("servers on one side of a partition" => "together")
+        };
         return view(GroupKind::Side, vec![words.to_owned()], Tone::Quiet);
     }
-    let share = share.map(|(running, voters)| format!("{running} of {voters}"));
+    // Translators: so many of the voting servers run on one side of a partition.
+    let share = share.map(|(running, voters)| tr!("{running} of {voters}"));
     let lines = share.into_iter().chain([text::tally::power(power).to_owned()]).collect();
     match power {
         Power::CanDecide => view(GroupKind::Side, lines, Tone::Good),
@@ -78,9 +83,9 @@ fn side(moment: &Moment, servers: &[NodeId]) -> GroupView {
 fn members(moment: &Moment, kind: GroupKind, voters: &[NodeId]) -> GroupView {
     let is_old = kind == GroupKind::OldMembers;
     let is_over = is_old && are_old_voters_released(moment.account.world);
-    let name = if is_old { "old members" } else { "new members" }.to_owned();
+    let name = if is_old { tr!("old members") } else { tr!("new members") };
     let heading = match is_over {
-        true => (vec![name, "no longer needed".to_owned()], Tone::Quiet),
+        true => (vec![name, tr!("no longer needed")], Tone::Quiet),
         false => (vec![name], Tone::Notable),
     };
     let servers =

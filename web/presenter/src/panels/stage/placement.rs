@@ -6,6 +6,7 @@ use std::f64::consts::TAU;
 use super::callout::{Row, narrowed, size};
 use super::figure::Tone;
 use crate::model::{Geometry, LineSegment, Point, Rectangle, RouteEnd};
+use crate::tr;
 
 /// The number of directions in which places are tried, and their distances from the owner, before scaling.
 const DIRECTIONS: u32 = 32;
@@ -83,9 +84,9 @@ impl Room<'_> {
                 match rows.first() {
                     _ if !is_named => {}
                     Some(Row::Title(title)) if !is_narrow => {
-                        rows[0] = Row::Status(format!("{name}: {title}"), Tone::Notable)
+                        rows[0] = Row::Status(tr!("{name}: {words}", words = title), Tone::Notable)
                     }
-                    _ => rows.insert(0, Row::Status(format!("{name}:"), Tone::Notable)),
+                    _ => rows.insert(0, Row::Status(tr!("{name}:"), Tone::Notable)),
                 }
                 for area in self.around(owner, size(&rows), &GAPS).chain(self.in_the_middle(size(&rows))) {
                     let cost = loss + self.cost(owner, &area) + self.callout_cost(owner, &area);

@@ -16,6 +16,7 @@ use crate::model::arrangement::Arrangement;
 use crate::model::messages_in_flight::ends;
 use crate::model::{Geometry, Names, RouteEnd};
 use crate::session::PageSession;
+use crate::t;
 
 /// Maximum width of a request or an entry in a callout, in multiples of the font's size.
 pub(super) const SUBJECT_WIDTH: f64 = 13.0;
@@ -74,7 +75,7 @@ pub fn scene(session: &PageSession, parts: Parts) -> Scene {
     make_room(session, &mut scene);
     for node in session.course.possible_winners(session.run()) {
         if let Some(face) = scene.faces.get_mut(node as usize) {
-            face.tag = Some(TagText::new("could win", Tone::Good));
+            face.tag = Some(TagText::new(t!("could win"), Tone::Good));
         }
     }
     focus(&moment, &mut scene);

@@ -17,7 +17,8 @@ use crate::account::role::{is_deposed, is_leaving};
 use crate::account::tally::Subject;
 use crate::account::violations::Offence;
 use crate::model::{RouteEnd, hue};
-use crate::text;
+use crate::text::labels::full_stop;
+use crate::{t, text, tr};
 
 /// What stands in a server and on its edge, besides its name, role and term.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -38,7 +39,7 @@ impl Face {
     pub fn sentence(&self) -> Option<String> {
         let value = self.value.iter().map(|value| value.sentence.clone());
         let parts: Vec<String> = value.chain(self.tag.iter().map(TagText::written)).collect();
-        (!parts.is_empty()).then(|| parts.join("; ") + ".")
+        (!parts.is_empty()).then(|| full_stop(&parts.join(t!("between the lines of a label" => "; "))))
     }
 }
 
@@ -121,13 +122,13 @@ fn role_rows(moment: &Moment, node: &Node<Switchable>, news: Option<&LogNews>, i
     if let Some(why) =
         moment.account.step_down(node.id()).and_then(|it| text::server::step_down(&it, &moment.names))
     {
-        add("gave up its crown", why);
+        add(t!("gave up its crown"), why);
     } else if let Some(LogNews::Skipped(last)) = news {
-        add(text::server::SKIPPED_SNAPSHOT.get(), format!("already has entries 1–{last}"));
+        add(text::server::SKIPPED_SNAPSHOT.get(), tr!("already has entries 1–{last}"));
     }
     // A majority is in a later term, and refuses whatever this leader adds from now on.
     if is_deposed && !may_commit && moment.explains(Part::Roles) && world.setup().without.is_empty() {
-        add("lost its majority", "commits nothing new".to_owned());
+        add(t!("lost its majority"), tr!("commits nothing new"));
     }
     rows
 }
@@ -136,14 +137,16 @@ fn offence_rows(moment: &Moment, offence: Offence) -> Vec<Row> {
     let bad = |words: &str| Row::Status(words.to_owned(), Tone::Bad);
     let title = |id: EntryId| {
         let entry = moment.account.entry(id).filter(|entry| entry.payload != Payload::Noop);
-        Row::Title(entry.map_or_else(|| format!("entry {}", id.index), entry_name))
+        Row::Title(entry.map_or_else(|| tr!("entry {index}", index = id.index), entry_name))
     };
     match offence {
         Offence::SharesTerm { term, rival } => {
-            vec![bad(&format!("leads term {term}")), bad(&format!("so does {}", moment.names.node(rival.0)))]
+            let leads = tr!("leads term {term}");
+            // Translators: the line below "leads term 3": another server leads that term too.
+            vec![bad(&leads), bad(&tr!("so does {server}", server = moment.names.node(rival.0)))]
         }
-        Offence::Lacks(entry) => vec![title(entry), bad("missing in this leader")],
-        Offence::Committed(entry) => vec![title(entry), bad("was committed here")],
+        Offence::Lacks(entry) => vec![title(entry), bad(t!("missing in this leader"))],
+        Offence::Committed(entry) => vec![title(entry), bad(t!("was committed here"))],
         Offence::Broke(property) => vec![bad(text::server::offence(property))],
     }
 }
@@ -152,16 +155,18 @@ fn offence_rows(moment: &Moment, offence: Offence) -> Vec<Row> {
 fn lease_rows(moment: &Moment, machine: &Machine) -> Option<Vec<Row>> {
     let lease = moment.account.lease(machine).filter(|_| moment.parts.has(Part::Reads))?;
     let bar = |clock: &str, left: f64| match (100.0 * left).ceil() as u8 {
-        0 => Row::Bar(format!("{clock}: over"), 0),
+        // Translators: a lease has run out. {clock} is a phrase such as "by its clock".
+        0 => Row::Bar(tr!("{clock}: over"), 0),
         left => Row::Bar(clock.to_owned(), left),
     };
     let clock = match machine.clock_rate() {
-        ..1.0 => "by its slow clock",
-        1.0 => "by its clock",
-        _ => "by its fast clock",
+        ..1.0 => t!("by its slow clock"),
+        1.0 => t!("by its clock"),
+        _ => t!("by its fast clock"),
     };
-    let mut rows = vec![Row::Title("lease to read".to_owned()), bar(clock, lease.by_own_clock)];
-    rows.extend(lease.by_true_time.map(|left| bar("by true time", left)));
-    rows.extend(lease.fastest_wait.map(|left| bar("a fast server’s wait", left)));
+    let mut rows = vec![Row::Title(tr!("lease to read")), bar(clock, lease.by_own_clock)];
+    rows.extend(lease.by_true_time.map(|left| bar(t!("by true time"), left)));
+    // Translators: the time for which a server with a fast clock still refuses to vote.
+    rows.extend(lease.fastest_wait.map(|left| bar(t!("a fast server’s wait"), left)));
     Some(rows)
 }

@@ -6,11 +6,12 @@ use mini_raft_course::parts::Parts;
 use super::figure::{Figure, Picture};
 use crate::account::data::{Repeat, repeat};
 use crate::model::entry::EntryView;
-use crate::model::text_width::{fitted, text_width};
+use crate::model::text_width::{fitted, regular_width, text_width};
 use crate::model::{Point, Rectangle, hue};
 use crate::panels::logs::role::{role_word, without_vote};
 use crate::panels::logs::view::{LogView, logs_of};
 use crate::session::PageSession;
+use crate::t;
 use crate::text::server::short_term;
 use crate::text::short_index;
 
@@ -19,7 +20,8 @@ const COLUMNS_MAX: u64 = 12;
 /// With more columns than this, entries show only their terms.
 const LABELLED_MAX: u64 = 6;
 const NAME_WIDTH: f64 = 90.0;
-const LEGEND_WIDTH: f64 = 420.0;
+const LEGEND_WIDTH_MIN: f64 = 420.0;
+const LEGEND_FONT: f64 = 13.0;
 const CELL: f64 = 46.0;
 const FONT: f64 = 16.0;
 
@@ -96,7 +98,7 @@ pub fn slide_logs(session: &PageSession, safe: &[u64]) -> SlideLogs {
             let repeated = session.world().machines().get(row).and_then(|it| repeat(it, Index(index)));
             let below = Point { x, y: area.bottom() + 8.5 };
             let is_skipped = matches!(repeated, Some(Repeat::Skipped));
-            words.extend(is_skipped.then(|| Figure::text("aside", "skipped", below, 11.0)));
+            words.extend(is_skipped.then(|| Figure::text("aside", t!("skipped"), below, 11.0)));
             pictures.push(Picture {
                 kind: entry.mark.name(),
                 hue: hue(entry.term),
@@ -106,10 +108,12 @@ pub fn slide_logs(session: &PageSession, safe: &[u64]) -> SlideLogs {
         }
         left += width;
     }
-    let (width, bottom) = (left.max(LEGEND_WIDTH) + FONT, middle(logs.len()));
-    let legend = |line, y| Figure::text("aside", line, Point { x: width / 2.0, y }, 13.0);
-    words.push(legend("t2: term 2 · crown: new leader · filled: known as committed", bottom));
-    words.extend((!safe.is_empty()).then(|| legend("bar: safe · hatched: could be lost", bottom + 18.0)));
+    let key = t!("t2: term 2 · crown: new leader · filled: known as committed");
+    let legend_width = LEGEND_WIDTH_MIN.max(LEGEND_FONT * regular_width(key));
+    let (width, bottom) = (left.max(legend_width) + FONT, middle(logs.len()));
+    let legend = |line, y| Figure::text("aside", line, Point { x: width / 2.0, y }, LEGEND_FONT);
+    words.push(legend(key, bottom));
+    words.extend((!safe.is_empty()).then(|| legend(t!("bar: safe · hatched: could be lost"), bottom + 18.0)));
     pictures.push(Picture { kind: "logs", figures: words, ..Picture::default() });
     SlideLogs { size: (width.ceil(), bottom + CELL), pictures }
 }

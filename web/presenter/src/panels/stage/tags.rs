@@ -8,7 +8,8 @@ use crate::model::geometry::TEXT_SIZE;
 use crate::model::text_width::text_width;
 use crate::model::what_if::{Chance, strings};
 use crate::model::{Geometry, NodeState, NodeView, Point, Rectangle, RouteEnd, WhatIfView};
-use crate::text::short_index;
+use crate::text::{clauses, short_index};
+use crate::tr;
 
 const HEIGHT: f64 = 19.0;
 
@@ -62,11 +63,11 @@ pub fn tags(scene: &Scene, nodes: &[NodeView], what_if: &WhatIfView, parts: Part
             });
         let loss =
             note.loss.map(|loss| TagText::new(loss.words, if loss.any { Tone::Bad } else { Tone::Quiet }));
-        let clock = view.clock.as_ref().map(|rate| TagText::new(format!("clock {rate}"), Tone::Quiet));
+        let clock = view.clock.as_ref().map(|rate| TagText::new(tr!("clock {rate}"), Tone::Quiet));
         let above = [news, loss, clock]
             .into_iter()
             .flatten()
-            .reduce(|all, next| TagText { words: format!("{}, {}", all.words, next.words), ..all });
+            .reduce(|all, next| TagText { words: clauses([&all.words, &next.words]), ..all });
         for (is_above, tag) in [(false, below), (true, above)] {
             tags.extend(tag.map(|text| Tag { node: view.node, is_above, text }));
         }
@@ -114,13 +115,14 @@ fn indexes(view: &NodeView) -> Option<String> {
     match view.state {
         // Only the messages of a leader show its commit index.
         _ if view.names.are_of_log() => {
-            (view.commit_index > 0).then(|| format!("commit {}", view.commit_index))
+            (view.commit_index > 0).then(|| tr!("commit {index}", index = view.commit_index))
         }
         _ if !view.selected => None,
-        NodeState::Down => Some(format!("{} on disk", short_index(view.last_index))),
+        NodeState::Down => Some(tr!("{entries} on disk", entries = short_index(view.last_index))),
         NodeState::Unheard => None,
         _ => {
-            Some(format!("{} of {} committed", short_index(view.commit_index), short_index(view.last_index)))
+            let [committed, entries] = [view.commit_index, view.last_index].map(short_index);
+            Some(tr!("{committed} of {entries} committed"))
         }
     }
 }

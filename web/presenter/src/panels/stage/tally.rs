@@ -10,6 +10,7 @@ use crate::account::tally::{Answer, Subject, Tally};
 use crate::model::text_width::fitted;
 use crate::text::labels::{committed_word, entry_words};
 use crate::text::vote;
+use crate::{tr, trn};
 
 /// Returns the tally that the stage shows at this server, if any.
 pub(super) fn tally(moment: &Moment, node: &Node<Switchable>) -> Option<Tally> {
@@ -24,8 +25,8 @@ pub(super) fn tally(moment: &Moment, node: &Node<Switchable>) -> Option<Tally> {
 /// Returns the name of an entry in a callout.
 pub(super) fn entry_name(entry: &Entry) -> String {
     match &entry.payload {
-        Payload::Noop => "its no-op".to_owned(),
-        Payload::Configuration(members) if members.is_joint() => "old + new members".to_owned(),
+        Payload::Noop => tr!("its no-op"),
+        Payload::Configuration(members) if members.is_joint() => tr!("old + new members"),
         payload => fitted(&entry_words(payload), SUBJECT_WIDTH),
     }
 }
@@ -34,21 +35,22 @@ pub(super) fn rows(moment: &Moment, node: &Node<Switchable>, tally: Tally) -> Ve
     let account = moment.account;
     let name = |id: EntryId| node.log().get(id.index).map(entry_name).unwrap_or_default();
     let mut rows = vec![Row::Title(match tally.subject {
-        Subject::Votes if node.role() == RoleName::PreCandidate => "would you vote?".to_owned(),
+        // Translators: so many servers would vote for it.
+        Subject::Votes if node.role() == RoleName::PreCandidate => tr!("would you vote?"),
         Subject::Votes if moment.explains(Part::Timers) && account.has_just_timed_out(node) => {
-            "timer ran out".to_owned()
+            tr!("timer ran out")
         }
-        Subject::Votes | Subject::Elected => "votes".to_owned(),
+        Subject::Votes | Subject::Elected => tr!("votes"),
         // By hand, more logs may have the entry than have said so.
         Subject::Open(id) | Subject::OldTerm(id) if account.is_by_hand() => {
-            format!("answers for entry {}", id.index)
+            tr!("answers for entry {index}", index = id.index)
         }
         Subject::Open(id) | Subject::OldTerm(id) | Subject::Committed(id) => name(id),
     })];
     if let Subject::OldTerm(old) = tally.subject {
         rows.extend(account.copies(node, old.index, Answer::Uncounted).into_iter().map(Row::Count));
-        rows.push(Row::Status("old term: not counted".to_owned(), Tone::Notable));
-        rows.push(Row::Status(format!("its entry of term {}:", node.current_term()), Tone::Quiet));
+        rows.push(Row::Status(tr!("old term: not counted"), Tone::Notable));
+        rows.push(Row::Status(tr!("its entry of term {term}:", term = node.current_term()), Tone::Quiet));
     }
     let notes = [outcome(moment, node, &tally), obstacle(moment, node, &tally)];
     rows.extend(tally.counts.into_iter().map(Row::Count).chain(notes.into_iter().flatten()));
@@ -56,22 +58,25 @@ pub(super) fn rows(moment: &Moment, node: &Node<Switchable>, tally: Tally) -> Ve
 }
 
 fn outcome(moment: &Moment, node: &Node<Switchable>, tally: &Tally) -> Option<Row> {
-    let count = match (tally.subject, &tally.counts[..]) {
-        (Subject::Elected, _) => return Some(Row::Status("enough: elected".to_owned(), Tone::Good)),
+    let answers = match (tally.subject, &tally.counts[..]) {
+        (Subject::Elected, _) => return Some(Row::Status(tr!("enough: elected"), Tone::Good)),
         (Subject::Committed(_), _) => {
-            return Some(Row::Status(format!("enough: {}", committed_word(moment.parts)), Tone::Good));
+            // Translators: {committed} is "committed" or "final".
+            return Some(Row::Status(
+                tr!("enough: {committed}", committed = committed_word(moment.parts)),
+                Tone::Good,
+            ));
         }
         (Subject::OldTerm(_), _) => return None,
-        (_, [count]) => count,
-        _ => return Some(Row::Detail("needs both majorities".to_owned())),
+        (_, [answers]) => answers,
+        _ => return Some(Row::Detail(tr!("needs both majorities"))),
     };
-    let (yes, needed) = (count.those(Answer::Yes).len(), count.needed);
+    let (count, needed) = (answers.those(Answer::Yes).len(), answers.needed);
     Some(Row::Detail(match node.role() {
-        _ if yes == 0 && count.those(Answer::Open).contains(&node.id()) => "writing to its disk …".to_owned(),
-        RoleName::PreCandidate => format!("{yes} would, needs {needed}"),
-        RoleName::Candidate if yes == 1 => format!("1 vote, needs {needed}"),
-        RoleName::Candidate => format!("{yes} votes, needs {needed}"),
-        _ => format!("{yes} confirmed, needs {needed}"),
+        _ if count == 0 && answers.those(Answer::Open).contains(&node.id()) => tr!("writing to its disk …"),
+        RoleName::PreCandidate => tr!("{count} would, needs {needed}"),
+        RoleName::Candidate => trn!("1 vote, needs {needed}", "{count} votes, needs {needed}", count),
+        _ => tr!("{count} confirmed, needs {needed}"),
     }))
 }
 

@@ -3,7 +3,7 @@
 use mini_raft_core::sim::{Machine, Status, World};
 
 use crate::model::{HUES, hue};
-use crate::text;
+use crate::{text, tr};
 
 /// The ring around a node, which shows its election timer.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -28,15 +28,13 @@ pub fn timers(world: &World) -> impl Iterator<Item = TimerRing> {
 /// changed before they are spoken.
 pub fn timer_sentences(world: &World, is_playing: bool) -> Vec<Option<String>> {
     let sentence = |machine: &Machine| {
-        let (name, (left, _)) = (machine.id(), running(machine, world)?);
+        let (server, (left, _)) = (machine.id(), running(machine, world)?);
         if is_playing {
-            return Some(format!("The election timer of {name} is running."));
+            return Some(tr!("The election timer of {server} is running."));
         }
-        let rest = text::span(machine.to_world(machine.node()?.election_timer()?.deadline) - world.now());
-        Some(format!(
-            "The election timer of {name} runs out in {rest}. Its ring is {:.0} % full.",
-            100.0 * left
-        ))
+        let time = text::span(machine.to_world(machine.node()?.election_timer()?.deadline) - world.now());
+        let percent = format!("{:.0}", 100.0 * left);
+        Some(tr!("The election timer of {server} runs out in {time}. Its ring is {percent} % full."))
     };
     world.machines().iter().map(sentence).collect()
 }

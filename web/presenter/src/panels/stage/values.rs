@@ -7,9 +7,11 @@ use mini_raft_core::sim::{Client, Machine};
 
 use super::scene::Moment;
 use crate::account::data::{Agreement, LOOK_BACK, command, is_invented, value};
+use crate::i18n::in_english;
 use crate::model::stage::{MemberKind, NodeState};
 use crate::model::text_width::{fitted, text_width};
 use crate::text::is_you;
+use crate::{t, tr};
 
 /// The room for a value in a server, and the largest size of its font, in the units of the server's drawing.
 pub const WIDTH: f64 = 90.0;
@@ -19,6 +21,11 @@ const NAME_ROOM: f64 = 76.0;
 /// The widths from which a name is narrowed and shortened, in multiples of its font's size.
 const NAME_WIDTH: f64 = 5.2;
 const NAME_WIDTH_MAX: f64 = 7.5;
+/// The room for a role inside a server, and for a role with its term beside it, likewise.
+const ROLE_WIDTH: f64 = 4.67;
+const ROLE_AND_TERM_WIDTH: f64 = 11.0;
+/// The share of its width that even a short role has inside a server, as in `style/stage/nodes.css`.
+const ROLE_SCALE: f64 = 0.86;
 /// The letters of a long value are narrowed to this share of their width. A longer one is shortened.
 const NARROWEST: f64 = 0.7;
 
@@ -79,15 +86,15 @@ pub(super) fn value_view(moment: &Moment, machine: &Machine, key: &str) -> Optio
     }
     let (machines, own) = (world.machines(), value(world, machine, key));
     let (words, spoken) = match own.as_ref().map(Option::as_deref) {
-        None => ("?", "not reported"),
-        Some(None) => ("–", "not set"),
-        Some(Some("")) => ("“”", "empty"),
+        None => ("?", t!("value of a key" => "not reported")),
+        Some(None) => ("–", t!("value of a key" => "not set")),
+        Some(Some("")) => ("“”", t!("value of a key" => "empty")),
         Some(Some(value)) => (value, value),
     };
     let has_others =
         machines.iter().filter_map(Machine::kv).any(|kv| kv.iter().any(|(other, _)| **other != *key));
     let has_traffic = world.clients().any(|client| client.setup().is_some());
-    let is_quoted = looks_like_label(words);
+    let is_quoted = in_english(|| looks_like_label(words));
     let is_number = words.starts_with(|it: char| it.is_ascii_digit());
     let least = moment.geometry.node_font().ceil();
     let words = fitted(words, WIDTH / least / NARROWEST);
@@ -98,7 +105,7 @@ pub(super) fn value_view(moment: &Moment, machine: &Machine, key: &str) -> Optio
         .filter(|name| needs_key && width * least <= room_beside(name));
     let name = name.unwrap_or_default();
     let size = (0.94 * room_beside(&name) / width).min(SIZE_MAX).max(least) as u8;
-    let sentence = format!("{} is {}", fitted(key, 40.0), fitted(spoken, 80.0));
+    let sentence = tr!("{key} is {value}", key = fitted(key, 40.0), value = fitted(spoken, 80.0));
     Some(ValueView {
         key: name,
         words,
@@ -125,7 +132,17 @@ fn looks_like_label(value: &str) -> bool {
 
 /// Returns the words for a server's term.
 pub fn term_label(term: u64) -> String {
-    format!("term {term}")
+    tr!("term {term}")
+}
+
+/// Returns the share of its width at which a role fits into a server.
+pub fn role_scale(role: &str) -> f64 {
+    (ROLE_WIDTH / text_width(role)).min(ROLE_SCALE)
+}
+
+/// The same for a role and a term beside a server.
+pub fn role_and_term_scale(role: &str, term: &str) -> f64 {
+    (ROLE_AND_TERM_WIDTH / text_width(&format!("{role} · {term}"))).min(1.0)
 }
 
 /// Returns a name as it fits into a server, and the width to which its letters must be narrowed, if any.

@@ -10,6 +10,7 @@ use crate::model::text_width::{fitted, text_width};
 use crate::model::{Geometry, LineSegment, MessageStyle, Point, Rectangle, RouteEnd};
 use crate::session::PageSession;
 use crate::text::labels::plain_words;
+use crate::tr;
 
 /// The least height of a message that a finger can hit, in CSS pixels.
 const HEIGHT_MIN: f64 = 24.0;
@@ -78,11 +79,11 @@ pub fn waiting_links(session: &PageSession) -> Vec<WaitingLink> {
     for flight in world.flights().filter(|flight| flight.held() && is_for_moves(world)) {
         let Some((from, to)) = ends(world, geometry, &flight.from, &flight.to) else { continue };
         let (words, short) =
-            words(flight, &names.endpoint(&flight.from), plain_words(world, &names, &flight.payload));
+            words(flight, &names.shown(&flight.from), plain_words(world, &names, &flight.payload));
         let style = message_style(world, &names, &flight.from, &flight.to, &flight.payload);
         let message =
             WaitingMessage { id: flight.id, style, words, short, is_latest: flight.held_at >= began_at };
-        let name = format!("{} → {}", names.endpoint(&flight.from), names.endpoint(&flight.to));
+        let name = format!("{} → {}", names.shown(&flight.from), names.shown(&flight.to));
         match links.iter_mut().find(|link| link.name == name) {
             Some(link) => link.messages.push(message),
             None => links.push(WaitingLink { name, messages: vec![message], lane: geometry.lane(from, to) }),
@@ -208,21 +209,24 @@ fn words(flight: &Flight, sender: &str, plain: String) -> (String, String) {
     let (words, short) = match &message.body {
         Body::RequestVote(_) => {
             // Candidates ask at the same time, on links that cross.
-            let sender = fitted(sender, 4.0);
-            (format!("vote for {sender}?"), format!("for {sender}?"))
+            let candidate = fitted(sender, 4.0);
+            // Translators: a request for a vote, and the same where there is little room.
+            (tr!("vote for {candidate}?"), tr!("for {candidate}?"))
         }
         Body::AppendEntries(append) => match append.entries.first().map(|entry| entry.index) {
-            Some(index) if index.0 == 1 => ("entry 1".to_owned(), "entry 1".to_owned()),
+            Some(index) if index.0 == 1 => (tr!("entry {index}"), tr!("entry {index}")),
             Some(index) => {
-                (format!("entry {index}, after t{}", append.prev_log.term), format!("entry {index}"))
+                (tr!("entry {index}, after t{term}", term = append.prev_log.term), tr!("entry {index}"))
             }
-            None => ("heartbeat".to_owned(), "beat".to_owned()),
+            None => (tr!("heartbeat"), tr!("short for heartbeat" => "beat")),
         },
         Body::AppendEntriesReply(reply) => match reply.outcome {
-            AppendOutcome::Success { match_index } => (format!("have up to {match_index}"), "ok".to_owned()),
-            AppendOutcome::Failure { .. } => (plain, "no".to_owned()),
+            AppendOutcome::Success { match_index } => {
+                (tr!("have up to {index}", index = match_index), tr!("answer to entries" => "ok"))
+            }
+            AppendOutcome::Failure { .. } => (plain, tr!("answer to entries" => "no")),
         },
         _ => (plain, short),
     };
-    (format!("t{}: {words}", message.term), short)
+    (tr!("t{term}: {words}", term = message.term), short)
 }

@@ -4,6 +4,8 @@ use std::sync::Arc;
 
 use mini_raft_core::kv::Op;
 
+use crate::t;
+
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Operation {
     #[default]
@@ -36,11 +38,11 @@ impl Operation {
 
     pub fn label(self) -> &'static str {
         match self {
-            Operation::Set => "Set",
-            Operation::Get => "Get",
-            Operation::Delete => "Delete",
-            Operation::Cas => "Compare-and-set",
-            Operation::Append => "Append",
+            Operation::Set => t!("operation" => "Set"),
+            Operation::Get => t!("operation" => "Get"),
+            Operation::Delete => t!("operation" => "Delete"),
+            Operation::Cas => t!("operation" => "Compare-and-set"),
+            Operation::Append => t!("operation" => "Append"),
         }
     }
 

@@ -8,7 +8,7 @@ use crate::account::Account;
 use crate::account::requests::{Progress, UserRequest};
 use crate::model::all_keys;
 use crate::session::PageSession;
-use crate::text;
+use crate::{text, tr};
 
 /// Maximum number of visible keys. The others are counted.
 const KEYS_MAX: usize = 60;
@@ -93,7 +93,7 @@ pub struct RequestView {
 impl RequestView {
     /// Returns the request and its result as a sentence for Play and Learn.
     pub fn in_plain_words(&self) -> String {
-        text::capital(format!("{}: {}.", self.asked, self.answer))
+        text::capital(tr!("{request}: {answer}.", request = self.asked, answer = self.answer))
     }
 }
 

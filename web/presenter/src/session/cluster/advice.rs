@@ -13,15 +13,12 @@ use crate::account::election::{best_ballot, can_elect};
 use crate::model::what_if::strings;
 use crate::msg::{ClusterMsg, Msg};
 use crate::session::player::{NoticeView, Tone};
+use crate::{t, text, tr};
 
 /// Time within which the election begins, in addition to the delays of messages.
 const SOON: Micros = Micros::from_millis(60);
 /// Number of consecutive messages between the election timeout and the vote.
 const MESSAGES: u64 = 4;
-
-const NOBODY_CAN_WIN: &str = "Nobody can win an election now: no node can get a majority of the votes.";
-const NO_PAIR: &str =
-    "The vote cannot be split now: no two nodes would each get half of the votes of one term.";
 
 /// Returns a notice if this action should start an election, but does not. `commands` carry out the action.
 pub(super) fn on(msg: &ClusterMsg, commands: &[Command], run: &Run) -> Option<NoticeView> {
@@ -58,30 +55,32 @@ pub(super) fn split(run: &Run) -> Result<(Micros, Vec<Command>), NoticeView> {
     match world.leader().filter(|leader| reaches_majority(world, *leader)) {
         _ if !can_elect(world) => Err(of_lost_majority(world)),
         Some(leader) => {
-            let why = format!(
-                "This starts no election: {leader} leads, and its heartbeats reset all election timers."
-            );
+            let why =
+                tr!("This starts no election: {leader} leads, and its heartbeats reset all election timers.");
             let msgs = vec![ClusterMsg::Isolate(leader.0).into(), ClusterMsg::SplitVote.into()];
             Err(NoticeView::short(Tone::Plain, why)
-                .offering(format!("Cut {leader} off, then split the vote"), msgs))
+                .offering(tr!("Cut {leader} off, then split the vote"), msgs))
         }
-        None => split_vote(run).ok_or_else(|| NoticeView::short(Tone::Plain, NO_PAIR)),
+        None => split_vote(run).ok_or_else(|| {
+            let why = t!(
+                "The vote cannot be split now: no two nodes would each get half of the votes of one term."
+            );
+            NoticeView::short(Tone::Plain, why)
+        }),
     }
 }
 
 pub(super) fn of_wait(until: Micros) -> NoticeView {
-    let moment = crate::text::moment(until);
-    NoticeView::short(
-        Tone::Plain,
-        format!("The run has gone on to {moment}, when the nodes are ready to vote."),
-    )
+    let moment = text::moment(until);
+    NoticeView::short(Tone::Plain, tr!("The run has gone on to {moment}, when the nodes are ready to vote."))
 }
 
 /// Explains why a vote cannot be split if no node can win, and offers to bring back all nodes.
 fn of_lost_majority(world: &World) -> NoticeView {
     let why = best_ballot(world)
-        .map(|best| format!("{} {}", strings::could_win(best.node), strings::ballot(&best)));
-    let notice = NoticeView::new(Tone::Plain, NOBODY_CAN_WIN, why.into_iter().collect());
+        .map(|best| text::sentences([strings::could_win(best.node), strings::ballot(&best)]));
+    let title = t!("Nobody can win an election now: no node can get a majority of the votes.");
+    let notice = NoticeView::new(Tone::Plain, title, why.into_iter().collect());
     let mut msgs: Vec<ClusterMsg> = world.machines().iter().filter_map(brings_back).collect();
     if world.network().links().any(|(_, _, link)| link.cut) {
         msgs.push(ClusterMsg::HealAll);
@@ -91,7 +90,7 @@ fn of_lost_majority(world: &World) -> NoticeView {
         return notice;
     }
     msgs.push(ClusterMsg::SplitVote);
-    let offer = "Bring all nodes back, then split the vote".to_owned();
+    let offer = tr!("Bring all nodes back, then split the vote");
     notice.offering(offer, msgs.into_iter().map(Msg::Cluster).collect())
 }
 
@@ -112,27 +111,27 @@ fn of_time_out(world: &World, machine: &Machine, heard: Option<NodeId>) -> Notic
     let plain = |title: String| NoticeView::short(Tone::Plain, title);
     match heard {
         Some(leader) if world.leader() == Some(leader) && runs(leader) => {
-            let title = format!(
+            let title = tr!(
                 "{node} gets no votes: {leader} leads, and a server that hears a leader votes for nobody else."
             );
             plain(title)
                 .offering(
-                    format!("Transfer leadership to {node}"),
+                    tr!("Transfer leadership to {node}"),
                     vec![Msg::Cluster(ClusterMsg::TransferTo(node.0))],
                 )
-                .offering(format!("Cut {leader} off"), vec![Msg::Cluster(ClusterMsg::Isolate(leader.0))])
+                .offering(tr!("Cut {leader} off"), vec![Msg::Cluster(ClusterMsg::Isolate(leader.0))])
         }
-        Some(leader) => plain(format!(
+        Some(leader) => plain(tr!(
             "{node} gets no votes yet: the others have just heard from {leader}. In a moment, they can vote again."
         )),
         None => {
             let ballot = ballot(world, machine);
             if ballot.could_win {
-                return plain(format!(
+                return plain(tr!(
                     "{node} could win an election, but does not become a candidate this time."
                 ));
             }
-            let title = format!("{node} cannot win an election now.");
+            let title = tr!("{node} cannot win an election now.");
             NoticeView::new(Tone::Plain, title, vec![strings::ballot(&ballot)])
         }
     }
@@ -197,7 +196,7 @@ mod tests {
                 session.update(ClusterMsg::Crash(leader.0));
                 session.update(ClusterMsg::SplitVote);
             }
-            assert_ne!(session.notice().title, NO_PAIR, "after {frames} ms");
+            assert!(!session.notice().title.starts_with("The vote cannot be split"), "after {frames} ms");
             play_until(&mut session, "a tie", |session| votes(session) == [2, 2]);
             play_until(&mut session, "a leader", |it| it.world().leader().is_some_and(|new| new != leader));
             assert!(session.world().leading().is_some_and(|new| new.current_term() > term.next()));
@@ -224,7 +223,7 @@ mod tests {
             }
             session.update(ClusterMsg::SplitVote);
             let notice = session.notice().clone();
-            assert_eq!(notice.title, NOBODY_CAN_WIN);
+            assert!(notice.title.starts_with("Nobody can win an election now"));
             assert!(notice.lines[0].contains("It would get 2 of the 3 votes"), "{notice:?}");
             take(&mut session, 0);
             let statuses = session.world().machines().iter().map(Machine::status);
@@ -241,7 +240,7 @@ mod tests {
         }
         session.update(ClusterMsg::SplitVote);
         take(&mut session, 0);
-        assert_eq!(session.notice().title, NOBODY_CAN_WIN);
+        assert!(session.notice().title.starts_with("Nobody can win an election now"));
         take(&mut session, 0);
         assert!(session.world().network().links().all(|(_, _, link)| !link.cut));
     }

@@ -12,6 +12,7 @@ use mini_raft_course::what_if::reach;
 use crate::model::split::servers_to_ask;
 use crate::msg::{ClusterMsg, MemberChange, NetworkUpdate};
 use crate::text::{self, YOU};
+use crate::{t, tr};
 
 /// Returns the commands that carry out an action, in order.
 pub(in crate::session) fn commands(msg: &ClusterMsg, world: &World) -> Vec<Command> {
@@ -105,13 +106,13 @@ pub(super) fn beyond_limits(msg: &ClusterMsg) -> Option<String> {
     let (ClusterMsg::Request { op, .. } | ClusterMsg::WriteToBothSides(op)) = msg else { return None };
     let expected = if let Op::Cas { expected, .. } = op { expected.as_ref() } else { None };
     let parts = [
-        ("key", Some(op.key()), limits::KEY_BYTES),
-        ("value", op.value(), limits::VALUE_BYTES),
-        ("expected value", expected, limits::VALUE_BYTES),
+        (t!("part of a request" => "key"), Some(op.key()), limits::KEY_BYTES),
+        (t!("part of a request" => "value"), op.value(), limits::VALUE_BYTES),
+        (t!("part of a request" => "expected value"), expected, limits::VALUE_BYTES),
     ];
-    parts.into_iter().find_map(|(name, text, most)| {
+    parts.into_iter().find_map(|(part, text, most)| {
         let bytes = text?.len();
-        (bytes > most).then(|| format!("the {name} is {bytes} bytes long, and at most {most} are allowed"))
+        (bytes > most).then(|| tr!("the {part} is {bytes} bytes long, and at most {most} are allowed"))
     })
 }
 

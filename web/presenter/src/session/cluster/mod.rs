@@ -10,8 +10,7 @@ use super::selection::message_beside;
 use super::{NoticeView, PageSession, example};
 use crate::model::{message_items, msg_of_key};
 use crate::msg::{ClusterMsg, Direction, Selection};
-
-const NO_TWO_SIDES: &str = "that needs a split network, with a leader on its larger side";
+use crate::tr;
 
 impl PageSession {
     /// Does something to the simulated or the live cluster, or says why that is refused.
@@ -44,7 +43,7 @@ impl PageSession {
             }
         };
         if commands.is_empty() && matches!(msg, ClusterMsg::WriteToBothSides(_)) {
-            return Err(NO_TWO_SIDES.to_owned());
+            return Err(tr!("that needs a split network, with a leader on its larger side"));
         }
         let forbidden_in_run =
             || self.course.forbids(run, &commands).or_else(|| example::forbids(run, &commands));

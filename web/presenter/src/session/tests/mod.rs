@@ -22,6 +22,7 @@ mod previous_run;
 mod random_moves;
 mod recordings;
 mod released;
+mod stage_words;
 mod tasks;
 mod teacher;
 mod time_travel;
