@@ -4,6 +4,8 @@
 
 use std::ops::Range;
 
+use crate::words::{is_east_asian, is_part_of_word};
+
 /// A term and its explanation.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Definition {
@@ -29,45 +31,47 @@ pub fn definition(id: &str) -> Option<&'static Definition> {
     GLOSSARY.iter().find(|definition| definition.id == id)
 }
 
-/// Returns each use of a term in a text, in order.
+/// Returns each use of a term in an English text, in order.
 ///
 /// Only whole words count, and the longest spelling wins: "split vote" is not also a "vote".
 pub fn mentions(text: &str) -> Vec<Mention> {
+    mentions_with(text, &[])
+}
+
+/// Like [`mentions`], with the further spellings of another language.
+pub fn mentions_with(text: &str, further: &[(&str, &'static Definition)]) -> Vec<Mention> {
+    let english =
+        GLOSSARY.iter().flat_map(|term| term.spellings.iter().map(move |spelling| (*spelling, term)));
+    let terms = english.chain(further.iter().copied()).map(|(spelling, term)| (spelling, Some(term)));
+    let phrases = terms.chain(EVERYDAY_PHRASES.iter().map(|phrase| (*phrase, None)));
     let mut found = Vec::new();
     let mut end = 0;
     let mut is_in_word = false;
     for (start, sign) in text.char_indices() {
-        let starts_word = !is_in_word && is_part_of_word(sign);
+        let starts_word = is_east_asian(sign) || (!is_in_word && is_part_of_word(sign));
         is_in_word = is_part_of_word(sign);
         if !starts_word || start < end {
             continue;
         }
-        let rest = &text[start..];
-        if let Some(length) = longest_at_start(rest, EVERYDAY_PHRASES) {
+        let here = phrases
+            .clone()
+            .filter_map(|(phrase, term)| Some((length_at_start(&text[start..], phrase)?, term)));
+        if let Some((length, term)) = here.max_by_key(|(length, _)| *length) {
             end = start + length;
-        } else if let Some((length, definition)) = GLOSSARY
-            .iter()
-            .filter_map(|definition| Some((longest_at_start(rest, definition.spellings)?, definition)))
-            .max_by_key(|(length, _)| *length)
-        {
-            end = start + length;
-            found.push(Mention { range: start..end, definition });
+            found.extend(term.map(|definition| Mention { range: start..end, definition }));
         }
     }
     found
 }
 
-/// Returns the length of the longest of these phrases with which the text starts.
-fn longest_at_start(text: &str, phrases: &[&str]) -> Option<usize> {
-    let is_at_start = |phrase: &&&str| {
-        text.as_bytes().get(..phrase.len()).is_some_and(|start| start.eq_ignore_ascii_case(phrase.as_bytes()))
-            && !text[phrase.len()..].starts_with(is_part_of_word)
-    };
-    phrases.iter().filter(is_at_start).map(|phrase| phrase.len()).max()
-}
-
-fn is_part_of_word(sign: char) -> bool {
-    sign.is_alphanumeric() || sign == '_' || sign == '-'
+/// Returns how many bytes the phrase takes at the start of the text, if it stands there, in any case, as whole words.
+fn length_at_start(text: &str, phrase: &str) -> Option<usize> {
+    let mut rest = text.chars();
+    let is_there = phrase
+        .chars()
+        .all(|wanted| rest.next().is_some_and(|it| it.to_lowercase().eq(wanted.to_lowercase())));
+    let is_whole = || phrase.ends_with(is_east_asian) || !rest.as_str().starts_with(is_part_of_word);
+    (is_there && !phrase.is_empty() && is_whole()).then(|| text.len() - rest.as_str().len())
 }
 
 /// Phrases in which the spelling of a term has its everyday meaning.

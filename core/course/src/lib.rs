@@ -4,6 +4,7 @@
 //! - [`decision`]: what a server does with a message, as a question, and what a wrong answer would cause.
 //! - [`parts`]: the parts of the page that lessons introduce.
 //! - [`glossary`]: the terms that the page explains.
+//! - [`words`]: where words end, and how many a text has, in any script.
 //! - [`syllabus`]: the order of the lessons and the questions, and endless random ones.
 //! - [`attempt`]: a student's way through one lesson.
 //! - [`experiments`]: what Play suggests, and when a run has done it.
@@ -14,6 +15,13 @@
 //! - [`moves`]: elects a leader or copies an entry, and lets nothing else happen.
 //! - [`typed_logs`]: reads logs as people write them, and finds out whether they can exist.
 //! - [`odds`]: how a run may go on from a moment, and how likely each outcome is.
+
+/// Marks English that the page translates.
+macro_rules! translatable {
+    ($words:literal) => {
+        $words
+    };
+}
 
 pub mod answer;
 pub mod attempt;
@@ -38,3 +46,4 @@ pub mod syllabus;
 mod trial;
 pub mod typed_logs;
 pub mod what_if;
+pub mod words;

@@ -32,10 +32,16 @@ const SLOW_DISK: (Micros, Micros) = (Micros::from_millis(20), Micros::from_milli
 const RUNS: u64 = 1_000;
 
 // The reasons for the three kinds of answers.
-const VOTES: &str = "A server needs a majority of votes, and each voter compares the ends of the two logs.";
-const MAJORITY: &str = "An entry is safe if no server without it can win an election any more.";
-const DISK: &str =
-    "After a crash, a server knows what is on its disk: its term, its vote and the written part of its log.";
+const VOTES: &str =
+    translatable!("A server needs a majority of votes, and each voter compares the ends of the two logs.");
+const MAJORITY: &str =
+    translatable!("An entry is safe if no server without it can win an election any more.");
+const DISK: &str = translatable!(
+    "After a crash, a server knows what is on its disk: its term, its vote and the written part of its log."
+);
+
+/// The words of a question, and the server for which `{node}` stands in them.
+type Ask = (&'static str, Option<NodeId>);
 
 /// What is asked.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -128,12 +134,13 @@ fn at_moment(kind: PracticeKind, scenario: &Scenario, run: &Run) -> Option<Lesso
                 return None;
             }
             let steps = crash.into_iter().map(|command| Step { at, command }).collect();
-            let why = match leader {
-                Some(leader) => format!("{leader}, the leader, has just crashed."),
-                None => "Nobody leads.".to_owned(),
+            let ask = match leader {
+                Some(_) => translatable!(
+                    "{node}, the leader, has just crashed. Mark every server that could win an election now."
+                ),
+                None => translatable!("Nobody leads. Mark every server that could win an election now."),
             };
-            let ask = format!("{why} Mark every server that could win an election now.");
-            Some(lesson(scenario, steps, at, Question::CouldWin(at), ask))
+            Some(lesson(scenario, steps, at, Question::CouldWin(at), (ask, leader)))
         }
         PracticeKind::Entries => {
             let safe = safe_up_to(world);
@@ -144,10 +151,10 @@ fn at_moment(kind: PracticeKind, scenario: &Scenario, run: &Run) -> Option<Lesso
             let (log, node, safe) = (log_of(node), node.id(), safe[node.id().0 as usize]);
             // The question is about logs, not about writes that end within a millisecond.
             let Risk::Rival(_) = risk(world, node, log.get(safe.next())?.id()) else { return None };
-            let ask = format!(
+            let ask = translatable!(
                 "Mark the entries of {node} that can still be lost, if other servers crash and come back."
             );
-            if_nontrivial(scenario, world, at, Question::CouldBeLost(node), ask, safe.next())
+            if_nontrivial(scenario, world, at, Question::CouldBeLost(node), (ask, Some(node)), safe.next())
         }
         PracticeKind::Crash => {
             let node = machines_by_interest(world).find(|machine| {
@@ -163,9 +170,10 @@ fn at_moment(kind: PracticeKind, scenario: &Scenario, run: &Run) -> Option<Lesso
                 return None;
             }
             let node = node.id();
-            let ask =
-                format!("If {node} crashed now and started again at once, what would it not know any more?");
-            if_nontrivial(scenario, world, at, Question::Forgotten(node), ask, unsynced)
+            let ask = translatable!(
+                "If {node} crashed now and started again at once, what would it not know any more?"
+            );
+            if_nontrivial(scenario, world, at, Question::Forgotten(node), (ask, Some(node)), unsynced)
         }
     }
 }
@@ -180,7 +188,7 @@ fn if_nontrivial(
     world: &World,
     at: Micros,
     question: Question,
-    ask: String,
+    ask: Ask,
     first_right: Index,
 ) -> Option<Lesson> {
     let marks = question.marks(world);
@@ -196,20 +204,22 @@ fn machines_by_interest(world: &World) -> impl Iterator<Item = &Machine> {
     others.chain(leader.and_then(|leader| world.machine(leader))).filter(|machine| machine.node().is_some())
 }
 
-fn lesson(scenario: &Scenario, more: Vec<Step>, at: Micros, answer: Question, ask: String) -> Lesson {
+fn lesson(scenario: &Scenario, more: Vec<Step>, at: Micros, answer: Question, ask: Ask) -> Lesson {
     let mut scenario = scenario.clone();
     scenario.steps.retain(|step| step.at <= at);
     scenario.steps.extend(more);
     let (title, because) = match answer {
-        Question::CouldWin(_) => ("Who could win?", VOTES),
-        Question::CouldBeLost(_) => ("What can still be lost?", MAJORITY),
-        _ => ("What does a crash take away?", DISK),
+        Question::CouldWin(_) => (translatable!("Who could win?"), VOTES),
+        Question::CouldBeLost(_) => (translatable!("What can still be lost?"), MAJORITY),
+        _ => (translatable!("What does a crash take away?"), DISK),
     };
     let question_about = match answer {
         Question::CouldBeLost(node) | Question::Forgotten(node) => Some(vec![node.to_string()]),
         _ => None,
     };
     let because = because.to_owned();
+    let (words, node) = ask;
+    let ask = node.map_or_else(|| words.to_owned(), |node| words.replace("{node}", &node.to_string()));
     Lesson {
         title: title.to_owned(),
         idea: because.clone(),
@@ -219,7 +229,7 @@ fn lesson(scenario: &Scenario, more: Vec<Step>, at: Micros, answer: Question, as
         tasks: Vec::new(),
         steps: Vec::new(),
         until: at,
-        guide: Guide { question_about, ..Guide::default() },
+        guide: Guide { question_about, ask_template: node.map(|node| (words, node)), ..Guide::default() },
     }
 }
 

@@ -260,9 +260,15 @@ impl Search {
             key_moments: Vec::new(),
         };
         let (title, ask) = match case.content {
-            Content::Vote { .. } => ("A candidate asks you", "Do you give it your vote?"),
-            Content::Entries { .. } => ("Entries arrive", "Do you accept this message?"),
-            Content::Stored { .. } => ("A follower answers you", "Up to which index do you commit?"),
+            Content::Vote { .. } => {
+                (translatable!("A candidate asks you"), translatable!("Do you give it your vote?"))
+            }
+            Content::Entries { .. } => {
+                (translatable!("Entries arrive"), translatable!("Do you accept this message?"))
+            }
+            Content::Stored { .. } => {
+                (translatable!("A follower answers you"), translatable!("Up to which index do you commit?"))
+            }
         };
         let answer = Question::Decides { node, from: None };
         Some(Lesson {

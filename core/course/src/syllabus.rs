@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::lesson::{self, Lesson, Sheet};
 use crate::parts::{Part, Parts};
 use crate::progress::{LessonProgress, Progress, Series};
-use crate::{practice, practice_decisions};
+use crate::{practice, practice_decisions, words};
 
 /// Number of new random questions after which one that was answered wrong comes again.
 const MISSED_EVERY: u64 = 3;
@@ -194,7 +194,7 @@ pub fn minutes(lesson: &Lesson) -> usize {
     let pages = &lesson.guide.cards;
     let others = [&lesson.prediction.ask, &lesson.prediction.because, &lesson.idea];
     let texts = pages.iter().map(|page| &page.say).chain(others);
-    let words: usize = texts.map(|text| text.split_whitespace().count()).sum();
+    let words: usize = texts.map(|text| words::count(text)).sum();
     let watched = pages.iter().filter(|page| page.when.is_some()).count();
     let steps: usize = lesson.tasks.iter().map(|task| task.solution.len()).sum();
     let seconds = words * 60 / WORDS_A_MINUTE

@@ -63,8 +63,15 @@ pub enum Breaks {
     Pace,
 }
 
+/// Marks English that the page translates.
+macro_rules! translatable {
+    ($words:literal) => {
+        $words
+    };
+}
+
 macro_rules! rules {
-    ($($variant:ident, $name:literal, $breaks:ident, $section:literal, $about:literal;)*) => {
+    ($($variant:ident, $name:literal, $breaks:ident, $section:expr, $about:expr;)*) => {
         /// A rule that a run may leave out.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         pub enum Rule {
@@ -99,61 +106,61 @@ macro_rules! rules {
 }
 
 rules! {
-    VoteIsDurable, "vote-is-durable", Safety, "§5.1, Figure 2", "A vote is on stable storage before it is sent.";
-    VoteKeptForTerm, "vote-kept-for-term", Safety, "§5.2", "A vote is forgotten only when the term changes.";
-    OneVotePerTerm, "one-vote-per-term", Safety, "Figure 2, RequestVote 2", "A server votes for one candidate in a term.";
-    OwnVoteIsAVote, "own-vote-is-a-vote", Safety, "§5.2, Figure 2, Candidates", "A candidate votes for itself, and so for nobody else in that term.";
-    VotesOfCurrentTerm, "votes-of-current-term", Safety, "§5.2", "Only votes of the current term, one of each voter, are counted.";
-    PreVoteIsNoVote, "pre-vote-is-no-vote", Safety, "thesis 9.6", "A pre-vote does not count as a vote.";
-    StalePreVoteAnswered, "stale-pre-vote-answered", Liveness, "thesis 9.6", "A server that asks for a pre-vote in an old term learns the current term.";
-    PreVoteSetsNoTimer, "pre-vote-sets-no-timer", Pace, "thesis 9.6", "A voter that answers a request for a pre-vote does not reset its election timer.";
-    VotesWithheld, "votes-withheld", Liveness, "thesis 4.2.3", "A server that hears from a leader ignores requests for its vote, and even their terms.";
-    LogUpToDateTerm, "log-up-to-date-term", Safety, "§5.4.1", "The log with the later last term is more up-to-date, whatever the lengths.";
-    LogUpToDate, "log-up-to-date", Safety, "§5.4.1", "A candidate needs a log at least as up-to-date as the voter's.";
-    ElectionMajority, "election-majority", Safety, "§5.2", "A candidate needs more than half of the votes.";
-    StaleTermRejected, "stale-term-rejected", Safety, "§5.1", "A request of an old term is rejected.";
-    TermNeverDecreases, "term-never-decreases", Safety, "§5.1, Figure 2", "A message of an old term does not bring that term back.";
-    HigherTermAdopted, "higher-term-adopted", Liveness, "§5.1", "A reply with a higher term makes a leader or candidate step down.";
-    StaleLeaderAnswered, "stale-leader-answered", Liveness, "§5.1", "A leader of an old term is told the current one.";
-    PrevLogChecked, "prev-log-checked", Safety, "Figure 2, AppendEntries 2", "Entries are accepted only where the entry before them matches.";
-    ConflictRemoved, "conflict-removed", Safety, "Figure 2, AppendEntries 3", "Entries that conflict with the leader's are removed.";
-    MatchingKept, "matching-kept", Safety, "Figure 2, AppendEntries 3", "Entries that match the leader's are kept, also those after them.";
-    FollowerCommitBounded, "follower-commit-bounded-by-match", Safety, "Figure 2, AppendEntries 5", "A follower commits no further than its log is known to match.";
-    MatchIsProven, "match-is-proven", Safety, "Figure 2, Leaders", "match_index starts at 0 and grows only by what a follower confirmed.";
-    MatchIsCompared, "match-is-compared", Safety, "§5.3, Figure 2", "A follower confirms only the entries that were compared with the leader's log, not its whole log.";
-    CommitMajority, "commit-majority", Safety, "§5.3", "An entry is committed once more than half of the servers hold it.";
-    CommitOnlyCurrentTerm, "commit-only-current-term", Safety, "§5.4.2, Figure 8", "A leader counts replicas only of entries of its own term.";
-    AckAfterSync, "ack-after-sync", Safety, "§5.1, Figure 2", "A follower acknowledges entries once they are on stable storage.";
-    TermBeforeEntries, "term-before-entries", Safety, "§5.1, Figure 2", "A term is on stable storage no later than the entries that came with it.";
-    LeaderCountsAfterSync, "leader-counts-after-sync", Safety, "thesis 10.2.1", "A leader counts itself once its own write is on stable storage.";
-    LostAppendNoticed, "lost-append-noticed", Liveness, "§5.3, thesis 10.2.1", "A heartbeat names the last entry that was sent, so that a refusal shows the loss of a message.";
-    ReadNeedsQuorum, "read-needs-quorum", Client, "§8, thesis 6.4", "A leader confirms that it still leads before it answers a read.";
-    ReadNeedsOwnTermCommit, "read-needs-own-term-commit", Client, "§8, thesis 6.4", "A leader commits an entry of its own term before it answers a read.";
-    ReadNeedsLaterRound, "read-needs-later-round", Client, "thesis 6.4", "Only a round of messages that began after a read confirms the read.";
-    SnapshotKeepsMatching, "snapshot-keeps-matching", Safety, "Figure 13, rule 6", "Entries after a snapshot that matches the log are kept.";
-    SnapshotDropsConflict, "snapshot-drops-conflict", Safety, "Figure 13, rule 7", "A snapshot that does not match the log replaces all of it.";
-    SnapshotNeverGoesBack, "snapshot-never-goes-back", Safety, "Figure 13, rule 5", "An older snapshot does not replace newer state.";
-    SnapshotForLackingStart, "snapshot-for-lacking-start", Pace, "§7", "A follower that lacks the start of the log gets the snapshot, even while no entry follows it.";
-    TransferSkipsPreVote, "transfer-skips-pre-vote", Liveness, "thesis 3.10", "A server told to take over starts a real election, and voters do not withhold their votes.";
-    JointNeedsBoth, "joint-needs-both-majorities", Safety, "§6", "In a joint configuration a decision needs a majority of the old voters and a majority of the new ones.";
-    OneChangeAtATime, "one-change-at-a-time", Safety, "thesis 4.1", "A configuration is changed only when the one before it is committed.";
-    ChangeAfterOwnTermCommit, "change-after-own-term-commit", Safety, "raft-dev 2015", "A leader changes the configuration only after committing an entry of its own term.";
-    ChangeNeedsMajority, "change-needs-majority", Pace, "beyond the paper", "A leader refuses a change of members if a majority that the change needs does not answer.";
-    ConfigurationRollsBack, "configuration-rolls-back", Safety, "§6", "A configuration that is cut off the log is not in use any more.";
-    RemovedLeaderNotCounted, "removed-leader-not-counted", Safety, "§6", "A leader that is not in the new configuration does not count itself.";
-    AnswersOfThisMembership, "answers-of-this-membership", Pace, "thesis 4.2", "If a server has left and come back, only its answers since then count.";
-    LearnersNotCounted, "learners-not-counted", Safety, "thesis 4.2.1", "Only voters count; learners just receive the log.";
-    LearnersVoteWhenAsked, "learners-vote-when-asked", Liveness, "thesis 4.2.1", "A server votes when it is asked, even if its own log does not make it a voter yet.";
-    SnapshotCarriesConfiguration, "snapshot-carries-configuration", Safety, "Figure 12", "A snapshot holds the configuration of its last entry.";
-    SnapshotCarriesSessions, "snapshot-carries-sessions", Client, "§8, thesis 6.3", "A snapshot contains the sessions of clients.";
-    ForgetfulNotCounted, "forgetful-not-counted", Safety, "§5.1, Figure 2", "A server that lost its stable storage neither votes nor counts until it is admitted anew.";
-    WriteFailureStops, "write-failure-stops", Safety, "Figure 2", "A server whose write failed stops.";
-    WriteMatchedById, "write-matched-by-id", Safety, "thesis 10.2.1", "A completed write is matched by its id, not by an index.";
-    LeaseWithinDrift, "lease-within-drift", Client, "thesis 6.4.1", "A lease is shorter than the minimum election timeout, by the greatest drift of the clocks.";
-    LeaseEndsWithTransfer, "lease-ends-with-transfer", Client, "thesis 6.4.1", "A leader that told another to take over has no lease any more.";
-    SessionsExpireByLog, "sessions-expire-by-log", Safety, "thesis 6.3", "Sessions of clients expire by the times that leaders put into the log, not by a replica's own clock.";
-    ExpiredRequestRefused, "expired-request-refused", Client, "thesis 6.3", "A request that may have been applied before its session expired is refused.";
-    RequestAppliedOnce, "request-applied-once", Client, "§8, thesis 6.3", "A request that was applied is not applied again; its result is remembered.";
+    VoteIsDurable, "vote-is-durable", Safety, translatable!("§5.1, Figure 2"), translatable!("A vote is on stable storage before it is sent.");
+    VoteKeptForTerm, "vote-kept-for-term", Safety, "§5.2", translatable!("A vote is forgotten only when the term changes.");
+    OneVotePerTerm, "one-vote-per-term", Safety, translatable!("Figure 2, RequestVote 2"), translatable!("A server votes for one candidate in a term.");
+    OwnVoteIsAVote, "own-vote-is-a-vote", Safety, translatable!("§5.2, Figure 2, Candidates"), translatable!("A candidate votes for itself, and so for nobody else in that term.");
+    VotesOfCurrentTerm, "votes-of-current-term", Safety, "§5.2", translatable!("Only votes of the current term, one of each voter, are counted.");
+    PreVoteIsNoVote, "pre-vote-is-no-vote", Safety, translatable!("thesis 9.6"), translatable!("A pre-vote does not count as a vote.");
+    StalePreVoteAnswered, "stale-pre-vote-answered", Liveness, translatable!("thesis 9.6"), translatable!("A server that asks for a pre-vote in an old term learns the current term.");
+    PreVoteSetsNoTimer, "pre-vote-sets-no-timer", Pace, translatable!("thesis 9.6"), translatable!("A voter that answers a request for a pre-vote does not reset its election timer.");
+    VotesWithheld, "votes-withheld", Liveness, translatable!("thesis 4.2.3"), translatable!("A server that hears from a leader ignores requests for its vote, and even their terms.");
+    LogUpToDateTerm, "log-up-to-date-term", Safety, "§5.4.1", translatable!("The log with the later last term is more up-to-date, whatever the lengths.");
+    LogUpToDate, "log-up-to-date", Safety, "§5.4.1", translatable!("A candidate needs a log at least as up-to-date as the voter's.");
+    ElectionMajority, "election-majority", Safety, "§5.2", translatable!("A candidate needs more than half of the votes.");
+    StaleTermRejected, "stale-term-rejected", Safety, "§5.1", translatable!("A request of an old term is rejected.");
+    TermNeverDecreases, "term-never-decreases", Safety, translatable!("§5.1, Figure 2"), translatable!("A message of an old term does not bring that term back.");
+    HigherTermAdopted, "higher-term-adopted", Liveness, "§5.1", translatable!("A reply with a higher term makes a leader or candidate step down.");
+    StaleLeaderAnswered, "stale-leader-answered", Liveness, "§5.1", translatable!("A leader of an old term is told the current one.");
+    PrevLogChecked, "prev-log-checked", Safety, translatable!("Figure 2, AppendEntries 2"), translatable!("Entries are accepted only where the entry before them matches.");
+    ConflictRemoved, "conflict-removed", Safety, translatable!("Figure 2, AppendEntries 3"), translatable!("Entries that conflict with the leader's are removed.");
+    MatchingKept, "matching-kept", Safety, translatable!("Figure 2, AppendEntries 3"), translatable!("Entries that match the leader's are kept, also those after them.");
+    FollowerCommitBounded, "follower-commit-bounded-by-match", Safety, translatable!("Figure 2, AppendEntries 5"), translatable!("A follower commits no further than its log is known to match.");
+    MatchIsProven, "match-is-proven", Safety, translatable!("Figure 2, Leaders"), translatable!("match_index starts at 0 and grows only by what a follower confirmed.");
+    MatchIsCompared, "match-is-compared", Safety, translatable!("§5.3, Figure 2"), translatable!("A follower confirms only the entries that were compared with the leader's log, not its whole log.");
+    CommitMajority, "commit-majority", Safety, "§5.3", translatable!("An entry is committed once more than half of the servers hold it.");
+    CommitOnlyCurrentTerm, "commit-only-current-term", Safety, translatable!("§5.4.2, Figure 8"), translatable!("A leader counts replicas only of entries of its own term.");
+    AckAfterSync, "ack-after-sync", Safety, translatable!("§5.1, Figure 2"), translatable!("A follower acknowledges entries once they are on stable storage.");
+    TermBeforeEntries, "term-before-entries", Safety, translatable!("§5.1, Figure 2"), translatable!("A term is on stable storage no later than the entries that came with it.");
+    LeaderCountsAfterSync, "leader-counts-after-sync", Safety, translatable!("thesis 10.2.1"), translatable!("A leader counts itself once its own write is on stable storage.");
+    LostAppendNoticed, "lost-append-noticed", Liveness, translatable!("§5.3, thesis 10.2.1"), translatable!("A heartbeat names the last entry that was sent, so that a refusal shows the loss of a message.");
+    ReadNeedsQuorum, "read-needs-quorum", Client, translatable!("§8, thesis 6.4"), translatable!("A leader confirms that it still leads before it answers a read.");
+    ReadNeedsOwnTermCommit, "read-needs-own-term-commit", Client, translatable!("§8, thesis 6.4"), translatable!("A leader commits an entry of its own term before it answers a read.");
+    ReadNeedsLaterRound, "read-needs-later-round", Client, translatable!("thesis 6.4"), translatable!("Only a round of messages that began after a read confirms the read.");
+    SnapshotKeepsMatching, "snapshot-keeps-matching", Safety, translatable!("Figure 13, rule 6"), translatable!("Entries after a snapshot that matches the log are kept.");
+    SnapshotDropsConflict, "snapshot-drops-conflict", Safety, translatable!("Figure 13, rule 7"), translatable!("A snapshot that does not match the log replaces all of it.");
+    SnapshotNeverGoesBack, "snapshot-never-goes-back", Safety, translatable!("Figure 13, rule 5"), translatable!("An older snapshot does not replace newer state.");
+    SnapshotForLackingStart, "snapshot-for-lacking-start", Pace, "§7", translatable!("A follower that lacks the start of the log gets the snapshot, even while no entry follows it.");
+    TransferSkipsPreVote, "transfer-skips-pre-vote", Liveness, translatable!("thesis 3.10"), translatable!("A server told to take over starts a real election, and voters do not withhold their votes.");
+    JointNeedsBoth, "joint-needs-both-majorities", Safety, "§6", translatable!("In a joint configuration a decision needs a majority of the old voters and a majority of the new ones.");
+    OneChangeAtATime, "one-change-at-a-time", Safety, translatable!("thesis 4.1"), translatable!("A configuration is changed only when the one before it is committed.");
+    ChangeAfterOwnTermCommit, "change-after-own-term-commit", Safety, "raft-dev 2015", translatable!("A leader changes the configuration only after committing an entry of its own term.");
+    ChangeNeedsMajority, "change-needs-majority", Pace, translatable!("beyond the paper"), translatable!("A leader refuses a change of members if a majority that the change needs does not answer.");
+    ConfigurationRollsBack, "configuration-rolls-back", Safety, "§6", translatable!("A configuration that is cut off the log is not in use any more.");
+    RemovedLeaderNotCounted, "removed-leader-not-counted", Safety, "§6", translatable!("A leader that is not in the new configuration does not count itself.");
+    AnswersOfThisMembership, "answers-of-this-membership", Pace, translatable!("thesis 4.2"), translatable!("If a server has left and come back, only its answers since then count.");
+    LearnersNotCounted, "learners-not-counted", Safety, translatable!("thesis 4.2.1"), translatable!("Only voters count; learners just receive the log.");
+    LearnersVoteWhenAsked, "learners-vote-when-asked", Liveness, translatable!("thesis 4.2.1"), translatable!("A server votes when it is asked, even if its own log does not make it a voter yet.");
+    SnapshotCarriesConfiguration, "snapshot-carries-configuration", Safety, translatable!("Figure 12"), translatable!("A snapshot holds the configuration of its last entry.");
+    SnapshotCarriesSessions, "snapshot-carries-sessions", Client, translatable!("§8, thesis 6.3"), translatable!("A snapshot contains the sessions of clients.");
+    ForgetfulNotCounted, "forgetful-not-counted", Safety, translatable!("§5.1, Figure 2"), translatable!("A server that lost its stable storage neither votes nor counts until it is admitted anew.");
+    WriteFailureStops, "write-failure-stops", Safety, translatable!("Figure 2"), translatable!("A server whose write failed stops.");
+    WriteMatchedById, "write-matched-by-id", Safety, translatable!("thesis 10.2.1"), translatable!("A completed write is matched by its id, not by an index.");
+    LeaseWithinDrift, "lease-within-drift", Client, translatable!("thesis 6.4.1"), translatable!("A lease is shorter than the minimum election timeout, by the greatest drift of the clocks.");
+    LeaseEndsWithTransfer, "lease-ends-with-transfer", Client, translatable!("thesis 6.4.1"), translatable!("A leader that told another to take over has no lease any more.");
+    SessionsExpireByLog, "sessions-expire-by-log", Safety, translatable!("thesis 6.3"), translatable!("Sessions of clients expire by the times that leaders put into the log, not by a replica's own clock.");
+    ExpiredRequestRefused, "expired-request-refused", Client, translatable!("thesis 6.3"), translatable!("A request that may have been applied before its session expired is refused.");
+    RequestAppliedOnce, "request-applied-once", Client, translatable!("§8, thesis 6.3"), translatable!("A request that was applied is not applied again; its result is remembered.");
 }
 
 impl Serialize for Rule {

@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 use mini_raft_presenter::msg::CourseMsg;
+use mini_raft_presenter::t;
 
 use crate::state::{use_dispatcher, use_preferences};
 
@@ -14,8 +15,8 @@ pub fn SaveReminder() -> impl IntoView {
     view! {
         <Show when=move || is_at_risk.get()>
             <p class="note save-reminder">
-                "This browser may delete your progress. "
-                <button class="link" type="button" on:click=save>"Save it as a file"</button>
+                {t!("This browser may delete your progress.")} " "
+                <button class="link" type="button" on:click=save>{t!("Save it as a file")}</button>
             </p>
         </Show>
     }

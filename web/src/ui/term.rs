@@ -1,7 +1,7 @@
 //! A term of the glossary, which explains itself.
 
 use leptos::prelude::*;
-use mini_raft_course::glossary::{self, Definition};
+use mini_raft_presenter::text::glossary::{self, Definition};
 
 /// A label that is a term of the glossary. It can have the focus, so it must not be inside a button.
 #[component]
@@ -13,15 +13,15 @@ pub fn Term(
     children: Option<Children>,
 ) -> impl IntoView {
     let definition = glossary::definition(id).expect("the glossary has this term");
-    term(definition, children.map_or_else(|| definition.spellings[0].into_any(), |label| label()))
+    term(definition, children.map_or_else(|| glossary::name(definition).into_any(), |label| label()))
 }
 
 /// Returns the meanings of the terms in the name of a control, for its `title`. A control cannot contain a [`Term`].
 pub fn meanings(name: &str) -> Option<String> {
     let mut meanings = Vec::new();
     for glossary::Mention { definition, .. } in glossary::mentions(name) {
-        if !meanings.contains(&definition.meaning) {
-            meanings.push(definition.meaning);
+        if !meanings.contains(&glossary::meaning(definition)) {
+            meanings.push(glossary::meaning(definition));
         }
     }
     (!meanings.is_empty()).then(|| meanings.join("\n"))
@@ -29,6 +29,6 @@ pub fn meanings(name: &str) -> Option<String> {
 
 /// Marks these words as a term. [`explain_terms`](crate::browser::explain_terms) opens its tooltip.
 pub(super) fn term(definition: &'static Definition, words: AnyView) -> AnyView {
-    view! { <span data-glossary=definition.id tabindex="0" aria-description=definition.meaning>{words}</span> }
+    view! { <span data-glossary=definition.id tabindex="0" aria-description=glossary::meaning(definition)>{words}</span> }
         .into_any()
 }

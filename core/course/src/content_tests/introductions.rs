@@ -13,9 +13,7 @@ use crate::glossary::mentions;
 use crate::lesson::{Lesson, Question, sheets};
 use crate::parts::Part;
 use crate::syllabus::{Syllabus, Unit};
-
-/// The number of words that a page may have, so that it is read at a glance and fits on the card.
-const PAGE_WORDS: usize = 50;
+use crate::words::{self, PAGE_WORDS};
 
 /// A student who reads the course from its beginning.
 #[derive(Default)]
@@ -104,7 +102,7 @@ fn pages_are_short() {
         let cards = lesson.guide.cards.iter().map(|page| &page.say);
         let tasks = lesson.tasks.iter().map(|task| &task.say);
         for text in cards.chain(tasks).chain([&lesson.prediction.because, &lesson.idea]) {
-            assert!(text.split_whitespace().count() <= PAGE_WORDS, "{stem}: {text}");
+            assert!(words::count(text) <= PAGE_WORDS, "{stem}: {text}");
         }
     }
 }

@@ -23,6 +23,8 @@ pub struct Guide {
     pub reasons: Vec<Option<String>>,
     /// Whether a question about who could win supposes that all servers run and all links work.
     pub all_back: bool,
+    /// If the question is not in a file: its words with `{node}` in place of a server, and that server.
+    pub ask_template: Option<(&'static str, NodeId)>,
     /// The servers and clients that the page of the question is about, if the lesson says so.
     pub question_about: Option<Vec<String>>,
     /// The same for the page of the answer.

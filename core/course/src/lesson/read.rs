@@ -14,8 +14,8 @@ use crate::parts::Parts;
 
 /// A sentence or two, in characters.
 const SENTENCE: usize = 400;
-/// A title or a name, in characters.
-const LABEL: usize = 80;
+/// A title or a name, in characters. The title becomes the name of the lesson's scenario.
+const LABEL: usize = limits::LABEL_CHARS;
 /// The most `choices` of a question.
 const CHOICES: usize = 9;
 /// `tasks`, and the `wrong` attempts of each.
@@ -266,11 +266,6 @@ fn label(object: &Object<'_>, name: &'static str) -> Option<String> {
     text(&object.required(name), LABEL)
 }
 
-/// Reads a text of at most `max` characters. A limit in bytes would allow a third as much in some languages.
 fn text(field: &Field<'_>, max: usize) -> Option<String> {
-    let text = field.text(1..=usize::MAX)?;
-    match text.chars().count() {
-        length if length > max => field.wrong(format!("{length} characters long, at most {max} are allowed")),
-        _ => Some(text.to_owned()),
-    }
+    field.words(1..=max).map(str::to_owned)
 }

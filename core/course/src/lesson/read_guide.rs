@@ -1,6 +1,7 @@
 //! From the JSON of the cards to their pages.
 
 use mini_raft_protocol::{Index, NodeId};
+use mini_raft_sim::scenario::limits::LABEL_CHARS;
 use mini_raft_sim::scenario_reader::{Bounds, Field, Object, condition, steps};
 
 use super::guide::{CardPage, Guide, Introduced, Scene, Select};
@@ -14,12 +15,10 @@ const CARDS: usize = 12;
 const FURTHER_PAGES: usize = 9;
 /// The most names in `introduces` or `hides`.
 const NAMES: usize = 32;
-/// One of these names, in bytes.
-const NAME_BYTES: usize = 64;
 /// The most names in `about`.
 const SUBJECTS: usize = 2;
-/// The longest `button`, in bytes.
-const BUTTON_BYTES: usize = 120;
+/// The longest `button`, in characters.
+const BUTTON_CHARS: usize = 120;
 
 /// Reads `cards` and `hides` of a lesson. The tasks are left empty.
 pub(super) fn guide(lesson: &Object<'_>, bounds: &Bounds) -> Guide {
@@ -43,7 +42,7 @@ pub(super) fn hidden(object: &Object<'_>) -> Parts {
 /// Reads `introduces` of a page or a task. A name may be both a part and a term.
 pub(super) fn introduced(object: &Object<'_>) -> Introduced {
     let names = object.optional("introduces").one_or_more(NAMES, |field| {
-        let name = field.text(1..=NAME_BYTES)?;
+        let name = field.words(1..=LABEL_CHARS)?;
         let part = Part::NAMES.iter().find(|(known, _)| *known == name).map(|(_, part)| *part);
         match (part, glossary::definition(name)) {
             (None, None) => field.wrong_type("a part of the page, or a term of the glossary"),
@@ -57,7 +56,7 @@ pub(super) fn introduced(object: &Object<'_>) -> Introduced {
 
 /// Reads whom a page is about: those in this field, or without it the first server in its text.
 pub(super) fn about(field: Option<Field<'_>>, text: Option<&str>, bounds: &Bounds) -> Option<Vec<String>> {
-    let name = |field: &Field<'_>| match field.text(1..=NAME_BYTES)? {
+    let name = |field: &Field<'_>| match field.words(1..=LABEL_CHARS)? {
         name if name.starts_with("node-") => node(field, bounds).map(|node| node.to_string()),
         client => Some(client.to_owned()),
     };
@@ -105,7 +104,7 @@ fn card(field: &Field<'_>, lesson: &Bounds) -> Option<(Option<Scene>, Vec<CardPa
 fn page(object: &Object<'_>, bounds: &Bounds) -> Option<CardPage> {
     let say = sentence(&object.required("say"));
     let when = condition(&object.optional("when"), bounds);
-    let button = object.optional("button").text(1..=BUTTON_BYTES).map(str::to_owned);
+    let button = object.optional("button").words(1..=BUTTON_CHARS).map(str::to_owned);
     let mut introduces = introduced(object);
     let select = object.given("select").and_then(|field| select(&field, bounds));
     if select.is_some() {

@@ -39,7 +39,7 @@ impl TypedNames {
     pub fn after(&self, text: &str) -> String {
         let pairs: Vec<_> = (0..).zip(&self.0).map(|(id, name)| format!("{} = {name}", NodeId(id))).collect();
         let names = if pairs.is_empty() { String::new() } else { format!(" {OPENING}{}.", pairs.join(", ")) };
-        let end = text.floor_char_boundary(limits::ABOUT_BYTES.saturating_sub(names.len()));
-        format!("{}{names}", &text[..end]).trim_start().to_owned()
+        let room = limits::ABOUT_CHARS.saturating_sub(names.chars().count());
+        String::from_iter(text.chars().take(room).chain(names.chars())).trim_start().to_owned()
     }
 }

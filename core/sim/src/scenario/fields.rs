@@ -144,15 +144,30 @@ impl<'v> Field<'v> {
     }
 
     /// Reads a string with a length in this range, in bytes.
-    pub fn text(&self, bytes: RangeInclusive<usize>) -> Option<&'v str> {
+    pub(crate) fn text(&self, bytes: RangeInclusive<usize>) -> Option<&'v str> {
+        self.text_within(bytes, str::len, "bytes")
+    }
+
+    /// Reads words for people, with a length in this range, in characters. A limit in bytes would allow a third as much
+    /// in some languages.
+    pub fn words(&self, characters: RangeInclusive<usize>) -> Option<&'v str> {
+        self.text_within(characters, |text| text.chars().count(), "characters")
+    }
+
+    fn text_within(
+        &self,
+        range: RangeInclusive<usize>,
+        measure: fn(&str) -> usize,
+        unit: &str,
+    ) -> Option<&'v str> {
         let Value::String(text) = self.value else {
             return self.wrong_type("a string");
         };
-        if text.len() > *bytes.end() {
-            let problem = format!("{} bytes long, at most {} are allowed", text.len(), bytes.end());
-            return self.wrong(problem);
+        let length = measure(text);
+        if length > *range.end() {
+            return self.wrong(format!("{length} {unit} long, at most {} are allowed", range.end()));
         }
-        if text.len() < *bytes.start() {
+        if length < *range.start() {
             return self.wrong("must not be empty");
         }
         Some(text)

@@ -159,10 +159,16 @@ pub mod limits {
     pub const KEY_BYTES: usize = 64;
     /// Maximum length of a value, in bytes.
     pub const VALUE_BYTES: usize = 256;
-    /// Maximum length of `name`, of a client's name, and of a key moment's title, in bytes.
-    pub const LABEL_BYTES: usize = 80;
-    /// Maximum length of `about`, in bytes.
-    pub const ABOUT_BYTES: usize = 2_000;
+    /// Maximum length of `name`, of a client's name, and of a key moment's title, in characters.
+    pub const LABEL_CHARS: usize = 80;
+    /// Maximum length of `about`, in characters.
+    pub const ABOUT_CHARS: usize = 2_000;
+    /// A name or a title of so many bytes always fits.
+    #[deprecated = "the limit counts characters: use LABEL_CHARS"]
+    pub const LABEL_BYTES: usize = LABEL_CHARS;
+    /// An `about` of so many bytes always fits.
+    #[deprecated = "the limit counts characters: use ABOUT_CHARS"]
+    pub const ABOUT_BYTES: usize = ABOUT_CHARS;
     /// Minimum and maximum `rate` of a clock.
     pub const CLOCK_RATE: (f64, f64) = (0.01, 100.0);
     /// Maximum `count` of the steps `drop`, `hold`, `release`, `duplicate` and `delay`.

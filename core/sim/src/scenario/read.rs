@@ -31,8 +31,8 @@ pub fn of_value(value: &Value) -> Result<Scenario, Mistakes> {
 
 /// Reads a whole scenario. After a mistake, it continues with a default value, to find the other mistakes.
 fn whole(object: &Object<'_>) -> Option<Scenario> {
-    let name = object.optional("name").text(0..=limits::LABEL_BYTES).unwrap_or_default().to_owned();
-    let about = object.optional("about").text(0..=limits::ABOUT_BYTES).unwrap_or_default().to_owned();
+    let name = object.optional("name").words(0..=limits::LABEL_CHARS).unwrap_or_default().to_owned();
+    let about = object.optional("about").words(0..=limits::ABOUT_CHARS).unwrap_or_default().to_owned();
     let nodes = object.required("nodes").whole(1..=u64::from(limits::NODES));
     // If the number of nodes is invalid, steps may name every possible node, so that they cause no further mistakes.
     let nodes = nodes.map_or(limits::NODES, |nodes| nodes as u32);
@@ -64,7 +64,7 @@ fn key_moments(field: &Field<'_>, until: Micros) -> Vec<KeyMoment> {
 fn key_moment(field: &Field<'_>, until: Micros) -> Option<KeyMoment> {
     let object = field.object()?;
     let at = object.required("at_ms").millis((Micros::ZERO, until));
-    let title = object.required("title").text(1..=limits::LABEL_BYTES);
+    let title = object.required("title").words(1..=limits::LABEL_CHARS);
     object.refuse_others();
     Some(KeyMoment { at: at?, title: title?.to_owned() })
 }
@@ -171,7 +171,7 @@ fn client(field: &Field<'_>) -> Option<ClientSetup> {
 /// Reads a client's name. It must not be the name of a node, because a message names its sender and its receiver, and
 /// each can be a client or a node.
 pub(crate) fn client_id(field: &Field<'_>) -> Option<ClientId> {
-    let text = field.text(1..=limits::LABEL_BYTES)?;
+    let text = field.words(1..=limits::LABEL_CHARS)?;
     if text.parse::<NodeId>().is_ok() {
         return field.wrong(format!("{} is the name of a node", quote(text)));
     }

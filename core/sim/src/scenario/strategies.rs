@@ -119,7 +119,7 @@ pub(super) fn command() -> impl Strategy<Value = Command> {
         messages().prop_map(Command::Duplicate),
         (messages(), span()).prop_map(|(filter, by)| Command::Delay { filter, by }),
     ];
-    let request = (text(1, limits::LABEL_BYTES), op(), node(), any::<bool>())
+    let request = (text(1, limits::LABEL_CHARS), op(), node(), any::<bool>())
         .prop_map(|(client, op, to, once)| Command::Request { client: ClientId(client), op, to, once });
     prop_oneof![process, network, request]
 }
@@ -224,7 +224,7 @@ pub(super) fn expectation() -> impl Strategy<Value = Expect> {
 }
 
 pub(super) fn key_moments() -> impl Strategy<Value = Vec<KeyMoment>> {
-    let titles = proptest::collection::btree_map(span(), text(4, limits::LABEL_BYTES), 0..5);
+    let titles = proptest::collection::btree_map(span(), text(4, limits::LABEL_CHARS), 0..5);
     titles.prop_map(|titles| {
         titles.into_iter().map(|(at, title)| KeyMoment { at, title: title.to_string() }).collect()
     })

@@ -370,14 +370,34 @@ fn the_limits_hold() {
         (steps(repeated(get, 201)), "steps: 201 client operations, at most 200 are allowed"),
         (set(65, 1), "steps[0].key: 65 bytes long, at most 64 are allowed"),
         (set(1, 257), "steps[0].value: 257 bytes long, at most 256 are allowed"),
-        (format!(r#""name":"{}""#, long(81)), "name: 81 bytes long, at most 80 are allowed"),
-        (format!(r#""about":"{}""#, long(2_001)), "about: 2001 bytes long, at most 2000 are allowed"),
+        (format!(r#""name":"{}""#, long(81)), "name: 81 characters long, at most 80 are allowed"),
+        (format!(r#""about":"{}""#, long(2_001)), "about: 2001 characters long, at most 2000 are allowed"),
         (moments(51, 1), "moments: 51 items, at most 50 are allowed"),
-        (moments(1, 81), "moments[0].title: 81 bytes long, at most 80 are allowed"),
+        (moments(1, 81), "moments[0].title: 81 characters long, at most 80 are allowed"),
     ];
     for (fields, expected) in wrong {
         assert_eq!(mistakes_with(&fields), [expected]);
     }
+}
+
+#[test]
+fn words_are_limited_in_characters_and_keys_in_bytes() {
+    let [key, name, about] = [22, 80, 2_000].map(|count| "城".repeat(count));
+    let fields = format!(
+        r#""name":"{name}","about":"{about}","moments":[{{"at_ms":1,"title":"{name}"}}],
+        "steps":[{{"at_ms":1,"do":"get","client":"{name}","key":"x"}}]"#
+    );
+    let scenario =
+        Scenario::from_json(&format!(r#"{{"version":1,"nodes":3,"until_ms":9,{fields}}}"#)).unwrap();
+    assert_eq!(Scenario::from_json(&scenario.to_json()), Ok(scenario));
+    assert_eq!(
+        mistakes_with(&format!(r#""name":"{name}城""#)),
+        ["name: 81 characters long, at most 80 are allowed"]
+    );
+    assert_eq!(
+        mistakes_with(&format!(r#""steps":[{{"at_ms":1,"do":"get","key":"{key}"}}]"#)),
+        ["steps[0].key: 66 bytes long, at most 64 are allowed"]
+    );
     assert_eq!(
         mistakes_in(r#"{"version":1,"nodes":10,"until_ms":3600001}"#),
         [
@@ -459,8 +479,8 @@ proptest! {
     /// From the JSON of a scenario, the same scenario is read.
     #[test]
     fn round_trip(
-        name in text(0, limits::LABEL_BYTES),
-        about in text(0, limits::ABOUT_BYTES),
+        name in text(0, limits::LABEL_CHARS),
+        about in text(0, limits::ABOUT_CHARS),
         setup in setup(),
         steps in proptest::collection::vec((span(), command()), 0..20),
         expect in proptest::collection::vec(expectation(), 0..5),

@@ -47,6 +47,11 @@ fn catalogue() -> Option<&'static Catalogue> {
     CATALOGUE.get().filter(|_| !IS_IN_ENGLISH_PART.get()())
 }
 
+/// Tells the present language from every other, for words that are expensive to make and therefore kept.
+pub(crate) fn language_id() -> usize {
+    catalogue().map_or(0, |catalogue| std::ptr::from_ref(catalogue).addr())
+}
+
 /// Whether words are in another language than English here.
 pub fn is_translated() -> bool {
     catalogue().is_some()

@@ -141,7 +141,7 @@ impl PageSession {
             self.player.notices.clear_refusal();
         }
         if self.would_reveal_answer(&msg) {
-            self.player.notices.refuse(text::lesson::ANSWER_FIRST);
+            self.player.notices.refuse(text::lesson::ANSWER_FIRST.get());
         } else if !self.steer_message_log(&msg) && !self.steer_by_hand(&msg) {
             self.route(msg);
         }

@@ -50,7 +50,9 @@ impl PageSession {
         }
         match self.course.merge_file(text) {
             Some(Ok(())) => {
-                return player.notices.show(NoticeView::short(Tone::Good, text::lesson::PROGRESS_OPENED));
+                return player
+                    .notices
+                    .show(NoticeView::short(Tone::Good, text::lesson::PROGRESS_OPENED.get()));
             }
             Some(Err(cause)) => return player.notices.show_file_error(name, vec![cause]),
             None => {}

@@ -66,7 +66,7 @@ pub(super) fn with_settings(scenario: &Scenario, typed: Vec<String>) -> Result<S
                 );
                 other.about = TypedNames::of(scenario).after(&about);
                 let name = released::changed_name(&other.name);
-                if name.len() <= limits::LABEL_BYTES {
+                if name.chars().count() <= limits::LABEL_CHARS {
                     other.name = name;
                 }
             }

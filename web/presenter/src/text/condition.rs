@@ -5,50 +5,63 @@ use mini_raft_core::scenario::{Check, EntryIs, EventLike, LeaderIs, RunningAre};
 use mini_raft_core::sim::{Flight, Machine, NetworkPayload, Status, World};
 use serde_json::Value;
 
-use super::{listed, names, property, span, target};
+use super::{listed, names, property, role, span, target};
+use crate::{t, tr, trn};
 
 /// Describes a condition as a clause: `node-3 leads`.
 pub fn clause(check: &Check) -> String {
-    let joined = |list: &[Check], word| list.iter().map(clause).collect::<Vec<_>>().join(word);
+    let clauses = |list: &[Check]| Vec::from_iter(list.iter().map(clause));
     match check {
-        Check::Leader(LeaderIs::Someone) => "a server leads".to_owned(),
-        Check::Leader(LeaderIs::NoOne) => "nobody leads".to_owned(),
-        Check::Leader(LeaderIs::Node(node)) => format!("{node} leads"),
-        Check::Leaders(1) => "exactly 1 server leads".to_owned(),
-        Check::Leaders(count) => format!("exactly {count} servers lead"),
-        Check::Term(term) => format!("the highest term is {term}"),
-        Check::TermAtLeast(term) => format!("a server reaches term {term}"),
-        Check::CommittedAtLeast(index) => format!("entry {index} is committed"),
-        Check::Applied { node, key, value: Some(value) } => format!("{} has {key} = {value}", target(*node)),
-        Check::Applied { node, key, value: None } => format!("{} has no value for {key}", target(*node)),
-        Check::Role { node, role } => match (target(*node), role) {
-            (node, RoleName::Follower) => format!("{node} is a follower"),
-            (node, RoleName::PreCandidate) => format!("{node} is a pre-candidate"),
-            (node, RoleName::Candidate) => format!("{node} is a candidate"),
-            (node, RoleName::Leader) => format!("{node} is the leader"),
-        },
-        Check::Violations(broken) if broken.is_empty() => "every promise holds".to_owned(),
-        Check::Violations(broken) => {
-            format!("the run breaks {}", listed(broken.iter().map(|name| property(name)).collect()))
+        Check::Leader(LeaderIs::Someone) => tr!("a server leads"),
+        Check::Leader(LeaderIs::NoOne) => tr!("nobody leads"),
+        Check::Leader(LeaderIs::Node(node)) => tr!("{node} leads"),
+        Check::Leaders(count) => trn!("exactly 1 server leads", "exactly {count} servers lead", *count),
+        Check::Term(term) => tr!("the highest term is {term}"),
+        Check::TermAtLeast(term) => tr!("a server reaches term {term}"),
+        Check::CommittedAtLeast(index) => tr!("entry {index} is committed"),
+        Check::Applied { node, key, value: Some(value) } => {
+            tr!("{node} has {key} = {value}", node = target(*node))
         }
-        Check::Running(RunningAre::Count(1)) => "exactly 1 server runs".to_owned(),
-        Check::Running(RunningAre::Count(count)) => format!("exactly {count} servers run"),
-        Check::Running(RunningAre::These(nodes)) => match &nodes[..] {
-            [] => "no server runs".to_owned(),
-            [node] => format!("only {node} runs"),
-            _ => format!("only {} run", names(nodes)),
-        },
-        Check::Entry(wanted) => match wanted.on {
-            0 => format!("no log has {}", entry(wanted)),
-            1 => format!("exactly 1 log has {}", entry(wanted)),
-            count => format!("exactly {count} logs have {}", entry(wanted)),
+        Check::Applied { node, key, value: None } => {
+            tr!("{node} has no value for {key}", node = target(*node))
+        }
+        Check::Role { node, role: wanted } => {
+            tr!("condition" => "{node} is {role}", node = target(*node), role = role(*wanted))
+        }
+        Check::Violations(broken) if broken.is_empty() => tr!("every promise holds"),
+        Check::Violations(broken) => {
+            tr!(
+                "the run breaks {promise}",
+                promise = listed(broken.iter().map(|name| property(name)).collect())
+            )
+        }
+        Check::Running(RunningAre::Count(count)) => {
+            trn!("exactly 1 server runs", "exactly {count} servers run", *count)
+        }
+        Check::Running(RunningAre::These(nodes)) if nodes.is_empty() => tr!("no server runs"),
+        Check::Running(RunningAre::These(nodes)) => {
+            trn!("only {servers} runs", "only {servers} run", nodes.len(), servers = names(nodes))
+        }
+        Check::Entry(wanted) => match (wanted.on, entry(wanted)) {
+            (0, entry) => tr!("no log has {entry}"),
+            (count, entry) => trn!("exactly 1 log has {entry}", "exactly {count} logs have {entry}", count),
         },
         Check::Event(wanted) => event(wanted),
-        Check::Passed(time) => format!("{} pass", span(*time)),
-        Check::All(list) => joined(list, " and "),
-        Check::Any(list) => joined(list, ", or "),
-        Check::Then(list) => joined(list, ", and then "),
-        Check::While { guard, check } => format!("{} while {}", clause(check), clause(guard)),
+        // Translators: A condition. The time is, for example, “1.20 s”.
+        Check::Passed(time) => tr!("{time} pass", time = span(*time)),
+        Check::All(list) => {
+            joined(clauses(list), |first, second| tr!("conditions" => "{first} and {second}"))
+        }
+        Check::Any(list) => {
+            joined(clauses(list), |first, second| tr!("conditions" => "{first}, or {second}"))
+        }
+        Check::Then(list) => {
+            joined(clauses(list), |first, second| tr!("conditions" => "{first}, and then {second}"))
+        }
+        Check::While { guard, check } => {
+            // Translators: Both are conditions. The guard must stay true until the goal is reached.
+            tr!("{goal} while {guard}", goal = clause(check), guard = clause(guard))
+        }
         Check::Not(check) => opposite(check),
     }
 }
@@ -57,10 +70,12 @@ pub fn clause(check: &Check) -> String {
 pub fn opposite(check: &Check) -> String {
     match check {
         Check::Not(check) => clause(check),
-        Check::Leader(LeaderIs::Node(node)) => format!("{node} does not lead"),
-        Check::Entry(wanted @ EntryIs { on: 0, .. }) => format!("a log has {}", entry(wanted)),
-        Check::Event(_) | Check::Then(_) => format!("it does not happen that {}", clause(check)),
-        _ => format!("it is not true that {}", clause(check)),
+        Check::Leader(LeaderIs::Node(node)) => tr!("{node} does not lead"),
+        Check::Entry(wanted @ EntryIs { on: 0, .. }) => tr!("a log has {entry}", entry = entry(wanted)),
+        Check::Event(_) | Check::Then(_) => {
+            tr!("it does not happen that {condition}", condition = clause(check))
+        }
+        _ => tr!("it is not true that {condition}", condition = clause(check)),
     }
 }
 
@@ -72,27 +87,35 @@ pub fn present(check: &Check, world: &World) -> Option<String> {
     let runs = |machine: &Machine| machine.status() == Status::Running;
     Some(match check {
         Check::Running(_) => match &those(&|machine| !runs(machine))[..] {
-            [] => "All servers run.".to_owned(),
-            [stopped] => format!("{stopped} is stopped."),
-            stopped => format!("{} are stopped.", names(stopped)),
+            [] => tr!("All servers run."),
+            stopped => trn!(
+                "{servers} is stopped.",
+                "{servers} are stopped.",
+                stopped.len(),
+                servers = names(stopped)
+            ),
         },
         Check::Leader(_) | Check::Leaders(_) => {
             match &those(&|it| runs(it) && it.node().is_some_and(|node| node.role() == RoleName::Leader))[..]
             {
-                [] => "Nobody leads now.".to_owned(),
-                [leader] => format!("{leader} leads now."),
-                leaders => format!("{} lead now.", names(leaders)),
+                [] => tr!("Nobody leads now."),
+                leaders => trn!(
+                    "{servers} leads now.",
+                    "{servers} lead now.",
+                    leaders.len(),
+                    servers = names(leaders)
+                ),
             }
         }
         Check::Entry(wanted) => {
             let is_in =
                 |on: &u64| Check::Entry(EntryIs { on: *on, ..wanted.clone() }).judge(world, &[]).is_ok();
             let count = (0..=world.machines().len() as u64).find(is_in)?;
-            match (count, wanted.times) {
-                (1, 1) => "1 log has it now.".to_owned(),
-                (_, 1) => format!("{count} logs have it now."),
-                (1, times) => format!("1 log has it {times} times now."),
-                (_, times) => format!("{count} logs have it {times} times now."),
+            match wanted.times {
+                1 => trn!("1 log has it now.", "{count} logs have it now.", count),
+                times => {
+                    trn!("1 log has it {times} times now.", "{count} logs have it {times} times now.", count)
+                }
             }
         }
         // Other messages are sent again and again.
@@ -102,8 +125,8 @@ pub fn present(check: &Check, world: &World) -> Option<String> {
         {
             let is_snapshot = |flight: &&Flight| matches!(&*flight.payload, NetworkPayload::Peer(it) if matches!(it.body, Body::InstallSnapshot(_)));
             match world.flights().find(is_snapshot) {
-                Some(_) => "A snapshot is under way.".to_owned(),
-                None => "No snapshot is under way.".to_owned(),
+                Some(_) => tr!("A snapshot is under way."),
+                None => tr!("No snapshot is under way."),
             }
         }
         Check::Not(check) => return present(check, world),
@@ -115,17 +138,17 @@ pub fn present(check: &Check, world: &World) -> Option<String> {
 /// Names the entry that a condition asks for.
 fn entry(wanted: &EntryIs) -> String {
     let entry = match (wanted.index, wanted.term) {
-        (Some(index), Some(term)) => format!("entry {index} of term {term}"),
-        (Some(index), None) => format!("entry {index}"),
-        (None, Some(term)) => format!("an entry of term {term}"),
-        (None, None) => "an entry".to_owned(),
+        (Some(index), Some(term)) => tr!("entry {index} of term {term}"),
+        (Some(index), None) => tr!("entry {index}"),
+        (None, Some(term)) => tr!("an entry of term {term}"),
+        (None, None) => tr!("an entry"),
     };
     let entry = match (&wanted.key, &wanted.value) {
-        (Some(key), Some(value)) => format!("{entry} with {key} = {value}"),
-        (Some(word), None) | (None, Some(word)) => format!("{entry} with {word}"),
+        (Some(key), Some(value)) => tr!("{entry} with {key} = {value}"),
+        (Some(word), None) | (None, Some(word)) => tr!("{entry} with {word}"),
         (None, None) => entry,
     };
-    if wanted.times == 1 { entry } else { format!("{entry} {} times", wanted.times) }
+    if wanted.times == 1 { entry } else { tr!("{entry} {count} times", count = wanted.times) }
 }
 
 /// The fields for which the clause has no place follow in brackets, so that it hides no demand.
@@ -133,53 +156,59 @@ fn event(event: &EventLike) -> String {
     let mut used = vec!["ev"];
     let mut field = |name: &'static str, absent: &str| {
         used.push(name);
-        event.fields().get(name).map_or(absent.to_owned(), value)
+        let word = match name {
+            "op" | "do" => action,
+            "role" => role_name,
+            _ => as_written,
+        };
+        event.fields().get(name).map_or(absent.to_owned(), |wanted| value(wanted, word))
     };
     let has = |name| event.fields().contains_key(name);
     let mut words = match event.ev() {
         ev @ ("invoke" | "return") => {
-            let (op, key) = (field("op", "a request for"), field("key", "any key"));
-            let request = if has("value") {
-                format!("{op} {key} = {}", field("value", ""))
-            } else {
-                format!("{op} {key}")
-            };
+            let (op, key) = (field("op", ""), field("key", t!("any key")));
+            let subject = if has("value") { format!("{key} = {}", field("value", "")) } else { key };
+            let request = if has("op") { format!("{op} {subject}") } else { tr!("a request for {subject}") };
             match (ev == "return").then(|| field("ok", "")).as_deref() {
-                None => format!("a client sends {request}"),
-                Some("true") => format!("a client is done with {request}"),
-                Some("false") => format!("a client fails with {request}"),
-                Some(_) => format!("a client ends {request}"),
+                None => tr!("a client sends {request}"),
+                Some("true") => tr!("a client is done with {request}"),
+                Some("false") => tr!("a client fails with {request}"),
+                Some(_) => tr!("a client ends {request}"),
             }
         }
-        "send" => format!("{} sends {}", field("from", "somebody"), field("kind", "a message")),
-        "deliver" => format!("{} gets {}", field("to", "somebody"), field("kind", "a message")),
-        "drop" => format!("{} gets lost", field("kind", "a message")),
-        "violation" => format!("the run breaks {}", field("property", "a promise")),
-        "fault" => format!("you use {}", field("do", "an action")),
+        "send" => {
+            tr!("condition" => "{sender} sends {message}", sender = field("from", t!("somebody")), message = field("kind", t!("a message")))
+        }
+        "deliver" => {
+            tr!("condition" => "{receiver} gets {message}", receiver = field("to", t!("somebody")), message = field("kind", t!("a message")))
+        }
+        "drop" => tr!("{message} gets lost", message = field("kind", t!("a message"))),
+        "violation" => tr!("the run breaks {promise}", promise = field("property", t!("a promise"))),
+        "fault" => tr!("you use {action}", action = field("do", t!("an action"))),
         ev => {
-            let node = field("node", "a server");
+            let node = field("node", t!("a server"));
             match ev {
-                "role" if has("role") => format!("{node} becomes {}", field("role", "")),
-                "role" => format!("{node} changes its role or its term"),
-                "vote" => format!("{node} votes for {}", field("for", "a candidate")),
-                "append" => format!("{node} appends"),
-                "truncate" => format!("{node} removes entries"),
-                "sync" => format!("{node} writes to its disk"),
-                "commit" => format!("{node} commits an entry"),
-                "apply" => format!("{node} applies an entry"),
-                "snapshot" => format!("{node} has a new snapshot"),
-                "config" => format!("{node} hears of new members"),
-                "crash" => format!("{node} crashes"),
-                "wipe" => format!("{node} loses its disk"),
-                "restart" => format!("{node} restarts"),
-                "pause" => format!("{node} pauses"),
-                "resume" => format!("{node} resumes"),
-                other => format!("{node} has the event “{other}”"),
+                "role" if has("role") => tr!("{node} becomes {role}", role = field("role", "")),
+                "role" => tr!("{node} changes its role or its term"),
+                "vote" => tr!("{node} votes for {candidate}", candidate = field("for", t!("a candidate"))),
+                "append" => tr!("{node} appends"),
+                "truncate" => tr!("{node} removes entries"),
+                "sync" => tr!("{node} writes to its disk"),
+                "commit" => tr!("{node} commits an entry"),
+                "apply" => tr!("{node} applies an entry"),
+                "snapshot" => tr!("{node} has a new snapshot"),
+                "config" => tr!("{node} hears of new members"),
+                "crash" => tr!("{node} crashes"),
+                "wipe" => tr!("{node} loses its disk"),
+                "restart" => tr!("{node} restarts"),
+                "pause" => tr!("{node} pauses"),
+                "resume" => tr!("{node} resumes"),
+                other => tr!("{node} has the event “{other}”"),
             }
         }
     };
     if has("term") {
-        words = format!("{words} in term {}", field("term", ""));
+        words = tr!("{event} in term {term}", event = words, term = field("term", ""));
     }
     let others = event.fields().iter().filter(|(name, _)| !used.contains(&name.as_str()));
     let others: Vec<String> = others.map(named_value).collect();
@@ -187,14 +216,68 @@ fn event(event: &EventLike) -> String {
 }
 
 fn named_value((name, wanted): (&String, &Value)) -> String {
-    if wanted.is_object() { value(wanted) } else { format!("{name}: {}", value(wanted)) }
+    let words = value(wanted, as_written);
+    if wanted.is_object() { words } else { format!("{name}: {words}") }
 }
 
-fn value(wanted: &Value) -> String {
+fn value(wanted: &Value, word: fn(&str) -> &str) -> String {
     match wanted {
-        Value::String(text) => text.clone(),
-        Value::Array(any) => any.iter().map(value).collect::<Vec<_>>().join(" or "),
+        Value::String(text) => word(text).to_owned(),
+        Value::Array(any) => {
+            joined(any.iter().map(|it| value(it, word)).collect(), |first, second| tr!("{first} or {second}"))
+        }
         Value::Object(fields) => fields.iter().map(named_value).collect::<Vec<_>>().join(", "),
         other => other.to_string(),
+    }
+}
+
+fn joined(items: Vec<String>, join: fn(String, String) -> String) -> String {
+    items.into_iter().reduce(join).unwrap_or_default()
+}
+
+fn as_written(word: &str) -> &str {
+    word
+}
+
+fn role_name(name: &str) -> &str {
+    match name {
+        "follower" => t!("role" => "follower"),
+        "pre-candidate" => t!("role" => "pre-candidate"),
+        "candidate" => t!("role" => "candidate"),
+        "leader" => t!("role" => "leader"),
+        _ => name,
+    }
+}
+
+/// Returns the word for an action, which is given as `do` of a step names it.
+pub fn action(name: &str) -> &str {
+    match name {
+        "crash" => t!("action" => "crash"),
+        "restart" => t!("action" => "restart"),
+        "wipe" => t!("action" => "wipe"),
+        "pause" => t!("action" => "pause"),
+        "resume" => t!("action" => "resume"),
+        "cut" => t!("action" => "cut"),
+        "heal" => t!("action" => "heal"),
+        "partition" => t!("action" => "partition"),
+        "network" => t!("action" => "network"),
+        "disk" => t!("action" => "disk"),
+        "clock" => t!("action" => "clock"),
+        "timeout" => t!("action" => "timeout"),
+        "timers" => t!("action" => "timers"),
+        "chance" => t!("action" => "chance"),
+        "set" => t!("action" => "set"),
+        "get" => t!("action" => "get"),
+        "delete" => t!("action" => "delete"),
+        "append" => t!("action" => "append"),
+        "transfer" => t!("action" => "transfer"),
+        "members" => t!("action" => "members"),
+        "snapshot" => t!("action" => "snapshot"),
+        "drop" => t!("action" => "drop"),
+        "hold" => t!("action" => "hold"),
+        "release" => t!("action" => "release"),
+        "duplicate" => t!("action" => "duplicate"),
+        "delay" => t!("action" => "delay"),
+        _ => name,
     }
 }

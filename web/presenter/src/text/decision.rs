@@ -5,50 +5,60 @@ use mini_raft_course::decision::{Case, Consequence, Content, Decision, Harm};
 
 use super::labels::{NOOP_WORDS, entry_words};
 use super::vote::rule_for_you;
-use super::{entries, log_end, names, role};
+use super::{entries, log_end, names, role, sentences};
+use crate::i18n::Phrase;
+use crate::{phrase, tr, trn};
+
+const LEADERS: Phrase = phrase!("section of Figure 2" => "Leaders");
 
 /// Describes the server, as far as the decision depends on it.
 pub fn you(case: &Case) -> String {
     let server = &case.server;
     let more = match (&case.content, server.voted_for) {
-        (Content::Vote { .. }, Some(vote)) if vote == server.id => " You have voted for yourself.".to_owned(),
-        (Content::Vote { .. }, Some(vote)) => format!(" You have voted for {vote}."),
-        (Content::Vote { .. }, None) => " You have not voted in it.".to_owned(),
-        (Content::Stored { .. }, _) => format!(" Your commit index is {}.", server.commit_index),
+        (Content::Vote { .. }, Some(vote)) if vote == server.id => tr!("You have voted for yourself."),
+        (Content::Vote { .. }, Some(vote)) => tr!("You have voted for {vote}."),
+        (Content::Vote { .. }, None) => tr!("You have not voted in it."),
+        (Content::Stored { .. }, _) => tr!("Your commit index is {index}.", index = server.commit_index),
         (Content::Entries { .. }, _) => String::new(),
     };
-    format!("**You are {}**, {} in term {}.{more}", server.id, role(server.role), server.term)
+    let (role, term) = (role(server.role), server.term);
+    sentences([tr!("**You are {server}**, {role} in term {term}.", server = server.id), more])
 }
 
 pub fn message(case: &Case) -> String {
     let Case { from, term, .. } = case;
     match &case.content {
         Content::Vote { last } if last.index == Index::ZERO => {
-            format!("{from} asks for your vote in term {term}. Its log is empty.")
+            tr!("{from} asks for your vote in term {term}. Its log is empty.")
         }
         Content::Vote { last } => {
-            format!("{from} asks for your vote in term {term}. Its log ends with {}.", log_end(*last))
+            tr!(
+                "{from} asks for your vote in term {term}. Its log ends with {entry}.",
+                entry = log_end(*last)
+            )
         }
         Content::Entries { previous, entries: new, are_noops } => {
             let what = match new.last() {
                 Some(last) => entries(previous.index.next(), last.index),
-                None => "no entries".to_owned(),
+                None => tr!("no entries"),
             };
-            let label = match new.len() {
-                1 if *are_noops => format!(" (a no-op: “{NOOP_WORDS}”)"),
-                2.. if *are_noops => " (no-ops)".to_owned(),
-                _ => String::new(),
+            let entries = match new.len() {
+                1 if *are_noops => tr!("{entry} (a no-op: “{label}”)", entry = what, label = NOOP_WORDS),
+                2.. if *are_noops => tr!("{entries} (no-ops)", entries = what),
+                _ => what,
             };
-            let position = match previous.index {
-                Index::ZERO => "for the start of the log".to_owned(),
-                _ => format!("to follow {}", log_end(*previous)),
-            };
-            format!("{from}, as the leader of term {term}, sends {what}{label}, {position}.")
+            match previous.index {
+                Index::ZERO => {
+                    tr!("{from}, as the leader of term {term}, sends {entries}, for the start of the log.")
+                }
+                _ => tr!(
+                    "{from}, as the leader of term {term}, sends {entries}, to follow {previous}.",
+                    previous = log_end(*previous)
+                ),
+            }
         }
         Content::Stored { match_index } => {
-            format!(
-                "{from} answers that it has your log up to index {match_index}. Each bar is a match_index."
-            )
+            tr!("{from} answers that it has your log up to index {match_index}. Each bar is a match_index.")
         }
     }
 }
@@ -56,20 +66,21 @@ pub fn message(case: &Case) -> String {
 /// Puts a decision into words. Two decisions never have the same.
 pub fn answer(decision: &Decision) -> String {
     match decision {
-        Decision::GrantVote => "grant the vote".to_owned(),
-        Decision::RefuseVote => "refuse the vote".to_owned(),
-        Decision::RefuseEntries => "refuse the message".to_owned(),
-        Decision::CommitIndex(index) => format!("commit index {index}"),
+        Decision::GrantVote => tr!("grant the vote"),
+        Decision::RefuseVote => tr!("refuse the vote"),
+        Decision::RefuseEntries => tr!("refuse the message"),
+        Decision::CommitIndex(index) => tr!("commit index {index}"),
         Decision::AcceptEntries { removed } => {
             let removed = match removed[..] {
-                [] => "nothing".to_owned(),
+                [] => return tr!("accept and remove nothing"),
                 [first, .., last] if first.plus(removed.len() as u64) != last.next() => {
-                    let indexes: Vec<String> = removed.iter().map(Index::to_string).collect();
-                    format!("entries {}", indexes.join(" and "))
+                    let indexes =
+                        removed.iter().map(Index::to_string).reduce(|most, last| tr!("{most} and {last}"));
+                    tr!("entries {indexes}", indexes = indexes.unwrap_or_default())
                 }
                 [first, ..] => entries(first, first.plus(removed.len() as u64).prev()),
             };
-            format!("accept and remove {removed}")
+            tr!("accept and remove {entries}", entries = removed)
         }
     }
 }
@@ -79,87 +90,98 @@ pub fn clause(case: &Case) -> String {
     // An append has the fact of its conflict before that of its acceptance, and the conflict says more.
     let (name, words) =
         case.facts.iter().find_map(|fact| of_fact(case, fact)).unwrap_or_else(|| too_few(case));
-    format!("**The paper’s Figure 2, {name}.** {words}")
+    sentences([tr!("**The paper’s Figure 2, {section}.**", section = name), words])
 }
 
 fn of_fact(case: &Case, fact: &Fact) -> Option<(&'static str, String)> {
     let Case { from, term, server, .. } = case;
     let old_term =
-        |own| format!("Refuse a message of an old term. Its term is {term}, and yours is already {own}.");
+        |own| tr!("Refuse a message of an old term. Its term is {term}, and yours is already {own}.");
     Some(match fact {
         Fact::VoteGranted { ours, theirs, .. } => {
             let vote = match server.voted_for {
-                _ if *term > server.term => format!("Term {term} is new to you, so your vote is free."),
-                Some(_) => format!("{from} has your vote of term {term} already, and may ask again."),
-                None => format!("Your vote of term {term} is free."),
+                _ if *term > server.term => tr!("Term {term} is new to you, so your vote is free."),
+                Some(_) => tr!("{from} has your vote of term {term} already, and may ask again."),
+                None => tr!("Your vote of term {term} is free."),
             };
-            ("RequestVote 2", format!("{vote} {}", rule_for_you(*from, *ours, *theirs)))
+            ("RequestVote 2", sentences([vote, rule_for_you(*from, *ours, *theirs)]))
         }
         Fact::VoteRefused { why: VoteRefusal::LogNotUpToDate { ours, theirs }, .. } => {
             ("RequestVote 2", rule_for_you(*from, *ours, *theirs))
         }
         Fact::VoteRefused { why: VoteRefusal::AlreadyVoted { voted_for }, .. } => {
-            let rival = if *voted_for == server.id { "yourself".to_owned() } else { voted_for.to_string() };
-            (
-                "RequestVote 2",
-                format!("You have one vote in each term, and gave that of term {term} to {rival}."),
-            )
+            let words = match *voted_for == server.id {
+                true => tr!("You have one vote in each term, and gave that of term {term} to yourself."),
+                false => tr!("You have one vote in each term, and gave that of term {term} to {voted_for}."),
+            };
+            ("RequestVote 2", words)
         }
         Fact::VoteRefused { why: VoteRefusal::StaleTerm { current_term }, .. } => {
             ("RequestVote 1", old_term(current_term))
         }
         Fact::StaleTermIgnored { current_term, .. } => ("AppendEntries 1", old_term(current_term)),
         Fact::AppendRefused { prev_log, our_term, .. } => {
+            let (previous, index) = (log_end(*prev_log), prev_log.index);
             let yours = match our_term {
-                Some(term) => format!("your entry {} has term {term}", prev_log.index),
-                None => format!("your log ends at index {}", server.last().index),
+                Some(term) => tr!("That is {previous}, but your entry {index} has term {term}."),
+                None => {
+                    tr!("That is {previous}, but your log ends at index {last}.", last = server.last().index)
+                }
             };
-            let rule = "Accept entries only if you have the one before them.";
-            ("AppendEntries 2", format!("{rule} That is {}, but {yours}.", log_end(*prev_log)))
+            (
+                "AppendEntries 2",
+                sentences([tr!("Accept entries only if you have the one before them."), yours]),
+            )
         }
         Fact::ConflictRemoved { ours, theirs, .. } => (
             "AppendEntries 3",
-            format!(
-                "Remove an entry that conflicts with a new one, and all after it. The first conflict is at index {}: \
-                 your term is {}, and the leader's is {}.",
-                ours.index, ours.term, theirs.term
+            tr!(
+                "Remove an entry that conflicts with a new one, and all after it. The first conflict is at index {index}: \
+                 your term is {yours}, and the leader's is {theirs}.",
+                index = ours.index,
+                yours = ours.term,
+                theirs = theirs.term
             ),
         ),
         Fact::AppendAccepted { prev_log, new_entries, verified, .. } => {
             let fits = match prev_log.index {
-                Index::ZERO => "Every log fits at its start".to_owned(),
-                _ => format!("You have {}", log_end(*prev_log)),
+                Index::ZERO => tr!("Every log fits at its start, so you accept."),
+                _ => tr!("You have {entry}, so you accept.", entry = log_end(*prev_log)),
             };
             let last = server.last().index;
             let rest = match new_entries {
-                0 if *verified < last => format!("So you keep {}", entries(verified.next(), last)),
-                0 => "Nothing is new".to_owned(),
-                _ => format!("You add {}", entries(last.next(), *verified)),
+                0 if *verified < last => {
+                    tr!("So you keep {entries}.", entries = entries(verified.next(), last))
+                }
+                0 => tr!("Nothing is new."),
+                _ => tr!("You add {entries}.", entries = entries(last.next(), *verified)),
             };
             (
                 "AppendEntries 2–4",
-                format!("{fits}, so you accept. Only a conflict removes entries, and there is none. {rest}."),
+                sentences([fits, tr!("Only a conflict removes entries, and there is none."), rest]),
             )
         }
-        Fact::Committed { from: before, to, .. } => (
-            "Leaders",
-            format!(
-                "Commit the last entry of your own term that is on a majority, and all before it. {}, and it has \
-                 your term: you commit {}.",
-                copies(case, *to),
-                entries(before.next(), *to)
-            ),
-        ),
-        Fact::OldTermNotCounted { entry, current_term } => (
-            "Leaders",
-            format!(
-                "Count copies only for entries of your own term. {}, but its term is {}, not {current_term}. Your \
-                 commit index stays {}.",
-                copies(case, entry.index),
-                entry.term,
-                server.commit_index
-            ),
-        ),
+        Fact::Committed { from: before, to, .. } => {
+            let (index, count, entries) = (to, copies(case, *to), entries(before.next(), *to));
+            let why = trn!(
+                "You know only of your own copy of entry {index}, and it has your term: you commit {entries}.",
+                "You know of {count} copies of entry {index}, and it has your term: you commit {entries}.",
+                count
+            );
+            let rule =
+                tr!("Commit the last entry of your own term that is on a majority, and all before it.");
+            (LEADERS.get(), sentences([rule, why]))
+        }
+        Fact::OldTermNotCounted { entry, current_term } => {
+            let (index, term, count) = (entry.index, entry.term, copies(case, entry.index));
+            let why = trn!(
+                "You know only of your own copy of entry {index}, but its term is {term}, not {current_term}.",
+                "You know of {count} copies of entry {index}, but its term is {term}, not {current_term}.",
+                count
+            );
+            let stays = tr!("Your commit index stays {index}.", index = server.commit_index);
+            (LEADERS.get(), sentences([tr!("Count copies only for entries of your own term."), why, stays]))
+        }
         _ => return None,
     })
 }
@@ -170,50 +192,58 @@ fn too_few(case: &Case) -> (&'static str, String) {
     let servers = case.server.matches.len() + 1;
     let majority = servers / 2 + 1;
     let why = match index == case.server.last().index {
-        true => "All your entries are committed already".to_owned(),
-        false => format!("{}, but a majority is {majority}", copies(case, next)),
+        true => tr!("All your entries are committed already."),
+        false => trn!(
+            "You know only of your own copy of entry {next}, but a majority is {majority}.",
+            "You know of {count} copies of entry {next}, but a majority is {majority}.",
+            copies(case, next),
+            count = copies(case, next)
+        ),
     };
-    ("Leaders", format!("Commit only what is on a majority. {why}. Your commit index stays {index}."))
+    let rule = tr!("Commit only what is on a majority.");
+    (LEADERS.get(), sentences([rule, why, tr!("Your commit index stays {index}.")]))
 }
 
-/// Says how many copies of an entry the leader knows of. The stage may show more, whose acknowledgements have not arrived.
-fn copies(case: &Case, index: Index) -> String {
-    match case.matches().iter().filter(|(_, matched)| *matched >= index).count() {
-        0 => format!("You know only of your own copy of entry {index}"),
-        others => format!("You know of {} copies of entry {index}", others + 1),
-    }
+/// Counts the copies of an entry that the leader knows of. The stage may show more, whose acknowledgements have not arrived.
+fn copies(case: &Case, index: Index) -> usize {
+    1 + case.matches().iter().filter(|(_, matched)| *matched >= index).count()
 }
 
 /// Says what has happened in a run in which all servers decide as the student did.
 pub fn consequence(case: &Case, consequence: &Consequence) -> String {
     let content = |entry: &Entry| match entry.payload {
-        Payload::Noop => "a no-op".to_owned(),
+        Payload::Noop => tr!("a no-op"),
         _ => entry_words(&entry.payload),
     };
-    let crash = match &consequence.crashed[..] {
-        [] => String::new(),
-        crashed => format!(" after a crash of {}", names(crashed)),
-    };
+    let (has_crash, crashed) = (!consequence.crashed.is_empty(), names(&consequence.crashed));
+    let after_crash = |harm| if has_crash { tr!("{harm} after a crash of {crashed}") } else { harm };
     let harm = match &consequence.harm {
         None => {
-            return "The page finds no harm from your answer in this case. In other runs, the same mistake breaks Raft.".to_owned();
+            return tr!(
+                "The page finds no harm from your answer in this case. In other runs, the same mistake breaks Raft."
+            );
         }
-        Some(Harm::Lost { winner, entry }) => {
-            let verb = if crash.is_empty() { "wins" } else { "leads" };
-            format!("{winner} {verb}{crash}, and entry {} is lost after a leader committed it", entry.index)
-        }
-        Some(Harm::TwoLeaders { leaders, term }) => format!("{} both win term {term}{crash}", names(leaders)),
-        Some(Harm::Differs { ours, other, theirs }) => {
-            format!(
-                "you apply {} at index {}, but {other} applies {}{crash}",
-                content(ours),
-                ours.index,
-                content(theirs)
+        Some(Harm::Lost { winner, entry }) if has_crash => {
+            tr!(
+                "{winner} leads after a crash of {crashed}, and entry {index} is lost after a leader committed it",
+                index = entry.index
             )
         }
-        Some(Harm::NotElected) => format!("{} loses an election that it should win", case.from),
+        Some(Harm::Lost { winner, entry }) => {
+            tr!("{winner} wins, and entry {index} is lost after a leader committed it", index = entry.index)
+        }
+        Some(Harm::TwoLeaders { leaders, term }) => {
+            after_crash(tr!("{servers} both win term {term}", servers = names(leaders)))
+        }
+        Some(Harm::Differs { ours, other, theirs }) => {
+            let (index, yours, theirs) = (ours.index, content(ours), content(theirs));
+            after_crash(tr!("you apply {yours} at index {index}, but {other} applies {theirs}"))
+        }
+        Some(Harm::NotElected) => {
+            tr!("{candidate} loses an election that it should win", candidate = case.from)
+        }
     };
-    format!("**If all servers decide like you,** this can follow: {harm}.")
+    tr!("**If all servers decide like you,** this can follow: {harm}.")
 }
 
 #[cfg(test)]

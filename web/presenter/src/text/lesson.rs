@@ -1,22 +1,40 @@
 //! Texts about lessons that several parts of the page show.
 
+use std::borrow::Borrow;
+
 use mini_raft_core::lesson::{Lesson, Question};
 use mini_raft_core::sim::World;
 
+use super::sentences;
+use crate::i18n::{Phrase, translate};
+use crate::msg::Unit;
+use crate::{phrase, t, tr};
+
 /// Why the page explains and plays nothing yet.
-pub const ANSWER_FIRST: &str = "First answer the question of the lesson: what do you think will happen?";
+pub const ANSWER_FIRST: Phrase =
+    phrase!("First answer the question of the lesson: what do you think will happen?");
 
 /// The notice after a file with the progress was opened.
-pub const PROGRESS_OPENED: &str = "Your progress in the lessons now includes that in the file.";
+pub const PROGRESS_OPENED: Phrase = phrase!("Your progress in the lessons now includes that in the file.");
+
+/// Returns a text of this lesson as the student reads it. What a teacher has written stays as it is.
+pub fn words(unit: Unit, text: &str) -> &str {
+    if unit == Unit::Own { text } else { translate(text) }
+}
 
 /// Joins the parts of an answer.
-pub fn answer(parts: &[String]) -> String {
-    if parts.is_empty() { "none of them".to_owned() } else { parts.join(", ") }
+pub fn answer(parts: &[impl Borrow<str>]) -> String {
+    if parts.is_empty() { tr!("answer" => "none of them") } else { enumerated(parts) }
+}
+
+/// Lists items without a conjunction: `a, b, c`.
+pub fn enumerated(items: &[impl Borrow<str>]) -> String {
+    items.join(t!("between the items of a list" => ", "))
 }
 
 /// Says that a link names a step behind the last one.
 pub fn no_such_step(step: usize, count: usize) -> String {
-    format!("The link asks for step {step}, but this lesson ends with step {count}. This is its last page.")
+    tr!("The link asks for step {step}, but this lesson ends with step {count}. This is its last page.")
 }
 
 /// Describes a log by the terms of its entries. A dot is a missing entry.
@@ -27,15 +45,19 @@ pub fn log(terms: &[u64]) -> String {
 }
 
 /// Returns the question of a lesson. If its answer depends on crashed servers, it says whether they count.
-pub fn question(lesson: &Lesson, world: &World) -> String {
+pub fn question(unit: Unit, lesson: &Lesson, world: &World) -> String {
     let is_one_down = world.machines().iter().any(|machine| machine.node().is_none());
     let premise = match lesson.prediction.answer {
         Question::CouldWin(_) if lesson.guide.all_back => {
-            " Crashed servers count: suppose that all are back, and that all links work."
+            t!("Crashed servers count: suppose that all are back, and that all links work.")
         }
-        Question::CouldWin(_) if is_one_down => " Crashed servers do not count: they stay down.",
-        Question::CouldBeLost(_) if is_one_down => " Crashed servers count: they may come back.",
+        Question::CouldWin(_) if is_one_down => t!("Crashed servers do not count: they stay down."),
+        Question::CouldBeLost(_) if is_one_down => t!("Crashed servers count: they may come back."),
         _ => "",
     };
-    format!("{}{premise}", lesson.prediction.ask)
+    let ask = match lesson.guide.ask_template {
+        Some((template, node)) => translate(template).replace("{node}", &node.to_string()),
+        None => words(unit, &lesson.prediction.ask).to_owned(),
+    };
+    sentences([ask.as_str(), premise])
 }

@@ -5,6 +5,8 @@
 
 use std::ops::Range;
 
+use mini_raft_course::words::{is_east_asian, is_part_of_word};
+
 /// Returns the byte ranges of the literals in a sentence, in order.
 ///
 /// These are `node-3`, `next_index`, `--join`, `“Oslo”` and `city = Oslo`.
@@ -23,9 +25,11 @@ pub fn literals(sentence: &str) -> Vec<Range<usize>> {
     found
 }
 
-/// Returns the word at the start of the text, which is empty if something else is there.
+/// Returns the word at the start of the text, which is empty if something else is there. It ends where the
+/// script changes, because Chinese may have no space around a name.
 fn first_word(text: &str) -> &str {
-    let end = text.find(|sign: char| !sign.is_alphanumeric() && sign != '_' && sign != '-');
+    let goes_on = if text.starts_with(is_east_asian) { is_east_asian } else { is_part_of_word };
+    let end = text.find(|sign| !goes_on(sign));
     &text[..end.unwrap_or(text.len())]
 }
 
@@ -65,5 +69,11 @@ mod tests {
         for sentence in ["", "A node-local pre-vote", "The timer is set back to zero", "“open", "a = "] {
             assert_eq!(found(sentence), [""; 0], "{sentence}");
         }
+    }
+
+    #[test]
+    fn literals_need_no_spaces_between_chinese_letters() {
+        assert_eq!(found("把city = Oslo发给node-1的next_index。"), ["city = Oslo", "node-1", "next_index"]);
+        assert_eq!(found("Send 城市 = 北京, then x=值"), ["城市 = 北京", "x=值"]);
     }
 }

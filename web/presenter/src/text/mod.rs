@@ -12,6 +12,7 @@ pub mod checked;
 pub mod condition;
 pub mod decision;
 pub mod entry;
+pub mod glossary;
 pub mod labels;
 pub mod lesson;
 pub mod live;

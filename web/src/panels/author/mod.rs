@@ -13,7 +13,7 @@ use mini_raft_presenter::shared::text_to_link;
 
 use crate::browser;
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
-use crate::ui::{CopyField, LocalLinkWarning, Modal, SaveOneFile, named, sentence};
+use crate::ui::{CopyField, EnglishNote, InEnglish, LocalLinkWarning, Modal, SaveOneFile, named, sentence};
 
 /// What the dialog is for.
 const ABOUT: &str = "What you have done by hand becomes the solution of a task. Fill in what your students read. They can open \
@@ -45,7 +45,11 @@ const FILE: &str = "lesson.json";
 #[component]
 pub fn Author() -> impl IntoView {
     let open = use_preferences().author_open;
-    view! { <Modal name="author" title="Make a lesson of this run" open><Contents/></Modal> }
+    view! {
+        <InEnglish>
+            <Modal name="author" title="Make a lesson of this run" open><Contents/></Modal>
+        </InEnglish>
+    }
 }
 
 #[component]
@@ -76,6 +80,7 @@ fn Contents() -> impl IntoView {
     };
     view! {
         <div class="help-scroll" tabindex="0" data-scrolls="">
+            <EnglishNote/>
             <div class="author-kind" role="radiogroup" aria-label="Kind of lesson">
                 {kind("Only a question", true)}
                 {kind("A question and a task", false)}

@@ -3,15 +3,15 @@
 use leptos::html;
 use leptos::prelude::*;
 use mini_raft_presenter::msg::{CounterexampleMsg, Msg};
-use mini_raft_presenter::panels::counterexample::strings;
 use mini_raft_presenter::panels::counterexample::view::{
     CounterexampleView, ExplanationCardView, SearchView, counterexample_view,
 };
 use mini_raft_presenter::text::count;
+use mini_raft_presenter::{t, tr};
 
 use crate::browser;
 use crate::state::{Refresh, effect, use_dispatcher, use_preferences, use_run};
-use crate::ui::{explained, sentence};
+use crate::ui::{EnglishNote, explained, sentence};
 
 /// Shows the counterexample, if there is one. The page's address is then the link to it.
 #[component]
@@ -54,9 +54,9 @@ fn Case(view: Signal<CounterexampleView>) -> impl IntoView {
         <section class="card lesson case" aria-labelledby="case-title">
             <header>
                 <button class="link" type="button" aria-haspopup="dialog" on:click=move |_| rules_open.set(true)>
-                    "All rules"
+                    {t!("All rules")}
                 </button>
-                <button class="square" type="button" aria-label="Close" title="The run stays" on:click=leave>
+                <button class="square" type="button" aria-label=t!("Close") title=t!("The run stays") on:click=leave>
                     "✕"
                 </button>
                 <h2 id="case-title">{move || view.read().title.clone()}</h2>
@@ -79,15 +79,19 @@ fn Case(view: Signal<CounterexampleView>) -> impl IntoView {
 #[component]
 fn Card(card: ExplanationCardView) -> impl IntoView {
     let dispatcher = use_dispatcher();
-    let ExplanationCardView { title, at, lines, show_msg } = card;
+    let ExplanationCardView { title, at, lines, begins_in_english, show_msg } = card;
     let go = move |_| dispatcher.send(show_msg.clone());
+    let line = |(position, line): (usize, String)| {
+        view! { <span lang=(begins_in_english && position == 0).then_some("en")>{sentence(line)}</span> }
+    };
     view! {
         <li>
             <button type="button" on:click=go>
                 <b>{sentence(title)}</b>
                 <small>{at}</small>
-                {lines.into_iter().map(|line| view! { <span>{sentence(line)}</span> }).collect_view()}
+                {lines.into_iter().enumerate().map(line).collect_view()}
             </button>
+            {begins_in_english.then(EnglishNote)}
         </li>
     }
 }
@@ -101,25 +105,25 @@ fn Buttons(view: Signal<CounterexampleView>) -> impl IntoView {
         Some((_, msg)) => dispatcher.send(msg),
         None => send(CounterexampleMsg::GoBefore),
     };
-    let next = move || view.read().next.as_ref().map_or(strings::AGAIN, |(name, _)| *name);
+    let next = move || view.read().next.as_ref().map_or(t!("Once more"), |(name, _)| *name);
     view! {
         <button class="case-next primary" type="button" hidden=move || !has_run() on:click=go_on>{next}</button>
-        <div class="case-more" role="group" aria-label="More about this rule">
+        <div class="case-more" role="group" aria-label=t!("More about this rule")>
             <button
                 type="button"
-                title="The same steps with the rule, side by side"
+                title=t!("The same steps with the rule, side by side")
                 disabled=move || !has_run()
                 on:click=move |_| send(CounterexampleMsg::Compare)
             >
-                "Keep the rule"
+                {t!("Keep the rule")}
             </button>
             <button
                 type="button"
-                title=move || if view.read().is_only_slow { strings::NO_SEARCH } else { strings::SEARCH }
+                title=move || if view.read().is_only_slow { t!("A random search cannot tell this from a slow cluster") } else { t!("Search for another run that goes wrong") }
                 disabled=move || view.read().is_only_slow || view.read().search.as_ref().is_some_and(|search| search.is_running)
                 on:click=move |_| send(CounterexampleMsg::Search)
             >
-                "Find another"
+                {t!("Find another")}
             </button>
         </div>
     }
@@ -136,7 +140,9 @@ fn Search(search: Signal<SearchView>) -> impl IntoView {
         let SearchView { runs, is_running, .. } = *search.read();
         let seconds = (now() - began_ms) / 1_000.0;
         let rate = (runs - first.min(runs)) as f64 / seconds.max(0.1);
-        is_running.then(|| format!(" {} runs, {} a second", count(runs), count(rate as u64)))
+        is_running.then(|| {
+            (" ", tr!("{runs} runs, {rate} a second", runs = count(runs), rate = count(rate as u64)))
+        })
     };
     view! {
         <div class="case-search">
@@ -146,7 +152,7 @@ fn Search(search: Signal<SearchView>) -> impl IntoView {
                 hidden=move || !search.read().is_running
                 on:click=move |_| send(CounterexampleMsg::StopSearch)
             >
-                "Stop"
+                {t!("search" => "Stop")}
             </button>
         </div>
     }

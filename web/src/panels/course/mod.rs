@@ -5,26 +5,18 @@ mod start;
 use leptos::prelude::*;
 use mini_raft_presenter::msg::{CourseMsg, Unit};
 use mini_raft_presenter::panels::course::view::{UnitView, course_view};
+use mini_raft_presenter::{t, tr};
 
 pub use self::start::{CourseStart, LearnButton};
 use crate::browser;
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
 use crate::ui::{Modal, SaveReminder, TypeLogsButton};
 
-/// How long a lesson takes, and what happens in it.
-const ABOUT: &str = "Each lesson takes a few minutes. You try something, predict what will happen, watch it, and then solve a \
-                     task. The cluster itself decides whether you have solved it, so every way that leads there is right.";
-
-const PRACTICE: &str = "Random runs that stop where it gets interesting. There is always another one.";
-
-/// What the other kind of practice is.
-const DECISIONS: &str = "Practice too: a message arrives, and you decide what to do with it.";
-
 /// The dialog. It is open while `prefs.course_open` is true.
 #[component]
 pub fn Course() -> impl IntoView {
     let open = use_preferences().course_open;
-    view! { <Modal name="course" title="Learn Raft" open><Contents/></Modal> }
+    view! { <Modal name="course" title=t!("Learn Raft") open><Contents/></Modal> }
 }
 
 #[component]
@@ -37,35 +29,36 @@ fn Contents() -> impl IntoView {
     let decide = move |_| open(Unit::Decision(view.read_untracked().decision));
     view! {
         <div class="help-scroll" tabindex="0" data-scrolls="">
-            <p>{ABOUT}</p>
+            <p>{t!("Each lesson takes a few minutes. You try something, predict what will happen, watch it, and then solve a \
+                     task. The cluster itself decides whether you have solved it, so every way that leads there is right.")}</p>
             <p class="files">
                 <button class="primary" type="button" on:click=next>{move || view.read().continue_label.clone()}</button>
                 <span class="note">{move || view.read().summary.clone()}</span>
             </p>
             <p class="files">
-                <button type="button" on:click=practice>{move || format!("Practice {}", view.read().practice)}</button>
-                <span class="note">{PRACTICE}</span>
+                <button type="button" on:click=practice>{move || tr!("Practice {number}", number = view.read().practice)}</button>
+                <span class="note">{t!("Random runs that stop where it gets interesting. There is always another one.")}</span>
             </p>
             <p class="files">
-                <button type="button" on:click=decide>{move || format!("Be the server {}", view.read().decision)}</button>
-                <span class="note">{DECISIONS}</span>
+                <button type="button" on:click=decide>{move || tr!("Be the server {number}", number = view.read().decision)}</button>
+                <span class="note">{t!("Practice too: a message arrives, and you decide what to do with it.")}</span>
             </p>
             <p class="files">
                 <TypeLogsButton/>
-                <span class="note">"For a question that begins with logs: can they exist, who could win, what is safe?"</span>
+                <span class="note">{t!("For a question that begins with logs: can they exist, who could win, what is safe?")}</span>
             </p>
             <SaveReminder/>
-            <ol class="lessons" start="0" aria-label="Lessons">
+            <ol class="lessons" start="0" aria-label=t!("Lessons")>
                 {move || items.get().into_iter().map(|item| view! { <Item item/> }).collect_view()}
             </ol>
-            <h3>"Your progress"</h3>
+            <h3>{t!("Your progress")}</h3>
             <p class="files">
-                <button type="button" on:click=move |_| dispatcher.send(CourseMsg::Save)>"Save as a file"</button>
+                <button type="button" on:click=move |_| dispatcher.send(CourseMsg::Save)>{t!("Save as a file")}</button>
                 <label class="button">
-                    "Open a saved one …"
+                    {t!("Open a saved one …")}
                     <input class="for-screen-readers" type="file" accept=".json,application/json" data-opens=""/>
                 </label>
-                <span class="note">"Opening a file adds to your progress in this browser."</span>
+                <span class="note">{t!("Opening a file adds to your progress in this browser.")}</span>
             </p>
         </div>
     }

@@ -1,14 +1,16 @@
 //! The ways into the course: the button in Play, and the card of Learn while no lesson is open.
 
 use leptos::prelude::*;
+use mini_raft_presenter::i18n::Phrase;
 use mini_raft_presenter::panels::course::view::course_view;
+use mini_raft_presenter::{phrase, t};
 
 use super::use_open_lesson;
 use crate::state::{Refresh, use_preferences, use_run};
 use crate::ui::TypeLogsButton;
 
 /// Play says this without reading the lessons.
-const FIRST_LESSON: &str = "first lesson: 3 minutes";
+const FIRST_LESSON: Phrase = phrase!("first lesson: 3 minutes");
 
 /// The button that opens the next lesson.
 #[component]
@@ -20,9 +22,9 @@ pub fn LearnButton() -> impl IntoView {
     view! {
         <p class="learn-more">
             <button class="primary" type="button" on:click=move |_| next.get_untracked().into_iter().for_each(open)>
-                "Learn how it works"
+                {t!("Learn how it works")}
             </button>
-            <span>{move || if is_begun.get() { "go on where you stopped" } else { FIRST_LESSON }}</span>
+            <span>{move || if is_begun.get() { t!("go on where you stopped") } else { FIRST_LESSON.get() }}</span>
         </p>
     }
 }
@@ -38,21 +40,22 @@ pub fn CourseStart() -> impl IntoView {
         let view = view.read();
         view.items.iter().find(|item| Some(item.unit) == view.next).map(|item| item.title.clone())
     };
+    let (before_title, after_title) = t!("Next: {title}").split_once("{title}").unwrap_or_default();
     view! {
         <Show when=move || is_shown.get()>
             <section class="card course-start" aria-labelledby="course-start-title">
-                <header><h2 id="course-start-title">"Learn Raft, one idea at a time"</h2></header>
+                <header><h2 id="course-start-title">{t!("Learn Raft, one idea at a time")}</h2></header>
                 <div class="lesson-say">
                     <p>
-                        "Each lesson takes a few minutes. You watch the servers, guess what they will do, and then try it yourself."
+                        {t!("Each lesson takes a few minutes. You watch the servers, guess what they will do, and then try it yourself.")}
                     </p>
-                    <p>"Next: "<b>{title}</b>" "<span class="note">{move || view.read().summary.clone()}</span></p>
+                    <p>{before_title}<b>{title}</b>{after_title}" "<span class="note">{move || view.read().summary.clone()}</span></p>
                 </div>
                 <footer>
                     <button class="primary" type="button" on:click=next>{move || view.read().continue_label.clone()}</button>
                     <div class="lesson-links">
                         <button class="link" type="button" aria-haspopup="dialog" on:click=move |_| course_open.set(true)>
-                            "All lessons"
+                            {t!("All lessons")}
                         </button>
                         <TypeLogsButton class="link"/>
                     </div>
@@ -70,6 +73,6 @@ mod tests {
     #[wasm_bindgen_test]
     fn the_first_lesson_takes_as_long_as_the_list_says() {
         let minutes = minutes(&Syllabus::default().lessons()[0].1);
-        assert!(super::FIRST_LESSON.contains(&format!(" {minutes} ")), "{minutes}");
+        assert!(super::FIRST_LESSON.get().contains(&format!(" {minutes} ")), "{minutes}");
     }
 }

@@ -5,12 +5,10 @@ use mini_raft_course::answer::AnswerPart;
 use mini_raft_presenter::model::entry::{EntryView, Mark};
 use mini_raft_presenter::panels::decision::view::CaseView;
 use mini_raft_presenter::panels::decision::view::{CellView, ChoiceView, FollowerView, RowView};
+use mini_raft_presenter::{t, tr};
 
 use super::by_hand::checked_lines;
 use crate::ui::{Entry, Term, named, sentence};
-
-/// How the student marks entries.
-const HOW_TO_MARK: &str = "If you accept, mark the entries you remove.";
 
 /// The figure, the question, and the possible answers.
 #[component]
@@ -55,10 +53,10 @@ pub fn Decide(
         }
     };
     let choices = case.choices.iter().cloned().enumerate().map(choice).collect_view();
-    let group = if case.followers.is_empty() { "Your decision" } else { "Your new commit index" };
+    let group = if case.followers.is_empty() { t!("Your decision") } else { t!("Your new commit index") };
     view! {
         {figure(case, with_marks.map(|_| (marked, mark)))}
-        <div class="decision-ask">{children()} {with_marks.map(|_| view! { <p>{HOW_TO_MARK}</p> })}</div>
+        <div class="decision-ask">{children()} {with_marks.map(|_| view! { <p>{t!("If you accept, mark the entries you remove.")}</p> })}</div>
         <div class="decision-choices" role="radiogroup" aria-label=group>{choices}</div>
     }
 }
@@ -109,7 +107,7 @@ fn row(RowView { name, label, cells }: RowView, marks: Option<Marks>) -> AnyView
         };
         let entry =
             move || EntryView::new(term, if marked.read().contains(&index) { Mark::Removed } else { look });
-        let label = format!("Remove entry {index} of term {term}");
+        let label = tr!("Remove entry {index} of term {term}");
         view! {
             <label data-cell="" style:grid-column=column>
                 <Entry view=Signal::derive(entry)/>

@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use mini_raft_presenter::model::entry::EntryView;
 use mini_raft_presenter::panels::handout::slides::{Slide, slides};
 use mini_raft_presenter::panels::handout::view::{BlockView, QuestionView, RowView, handout};
+use mini_raft_presenter::{t, tr};
 
 use super::by_hand::CheckedBox;
 use super::decision::Figure;
@@ -33,7 +34,10 @@ fn Sheets() -> impl IntoView {
     }
     let count = slides.len() - 1;
     let slide = |(number, Slide { words, stage, scene, waiting, logs }): (usize, Slide)| {
-        let marks = words.marks.iter().map(|it| format!("{}: {}", node_name(it.node)(), it.words));
+        let marks = words
+            .marks
+            .iter()
+            .map(|it| tr!("{server}: {remark}", server = node_name(it.node)(), remark = it.words));
         view! {
             <section class="slide">
                 <h1>{sentence(&words.moves[words.current])} <small>{number} " / " {count}</small></h1>
@@ -60,14 +64,14 @@ fn Moment() -> impl IntoView {
             </header>
             {view.question.map(|question| view! { <Question question/> })}
             <section class="handout-logs" hidden=!has_logs>
-                <h2>"Logs"</h2>
+                <h2>{t!("Logs")}</h2>
                 <ul class="logs-legend"><EntryKey/></ul>
                 {(!view.left_out.is_empty()).then(|| view! { <p>{view.left_out}</p> })}
                 {view.blocks.into_iter().map(|block| view! { <Block block/> }).collect_view()}
             </section>
             <Show when=move || has_diagram>
                 <section class="handout-diagram">
-                    <h2>"Diagram: time runs downwards"</h2>
+                    <h2>{t!("Diagram: time runs downwards")}</h2>
                     <PrintedDiagram/>
                 </section>
             </Show>
@@ -111,7 +115,7 @@ fn Block(block: BlockView) -> impl IntoView {
         <table>
             <thead>
                 <tr>
-                    <th scope="col">"index"</th>
+                    <th scope="col">{t!("index")}</th>
                     {block.indexes.into_iter().map(|index| view! { <th scope="col">{index}</th> }).collect_view()}
                 </tr>
             </thead>

@@ -1,10 +1,10 @@
 //! The fields of the selected item. Each field is highlighted for a moment when its value changes.
 
 use leptos::prelude::*;
-use mini_raft_course::glossary;
 use mini_raft_presenter::model::{fraction, hue};
 use mini_raft_presenter::msg::{FieldName, Follow, NodeField, SelectionMsg};
 use mini_raft_presenter::panels::inspector::view::{FieldView, InspectorView, PeerRow};
+use mini_raft_presenter::text::glossary;
 
 use crate::state::use_dispatcher;
 use crate::ui::{For, Term, explained, node_name, sentence};
@@ -38,7 +38,7 @@ fn FieldRow(view: Signal<InspectorView>, name: String, field: Signal<FieldView>)
         Some(field) => {
             // A term inside a button could not have the focus, so the button itself explains it.
             let term = glossary::mentions(&name).first().map(|mention| mention.definition);
-            let (id, meaning) = (term.map(|term| term.id), term.map(|term| term.meaning));
+            let (id, meaning) = (term.map(|term| term.id), term.map(glossary::meaning));
             view! { <FieldButton field attr:data-glossary=id attr:aria-description=meaning>{sentence(name)}</FieldButton> }
                 .into_any()
         }

@@ -5,6 +5,7 @@ use mini_raft_presenter::msg::CourseMsg;
 use mini_raft_presenter::panels::course::view::AchievementView;
 use mini_raft_presenter::panels::lesson::checklist::{PartView, TaskState};
 use mini_raft_presenter::panels::lesson::view::{AnswerView, ChoiceSign, ChoiceView};
+use mini_raft_presenter::t;
 
 use super::text::paragraphs;
 use super::use_send;
@@ -47,18 +48,18 @@ pub(super) fn Answer(answer: AnswerView) -> impl IntoView {
         let name =
             if are_logs { view! { <Terms terms=choice.name/> }.into_any() } else { sentence(choice.name) };
         let remark = (!choice.remark.is_empty()).then(|| view! { <em>{choice.remark}</em> });
-        let other_run = choice.other_run.map(|link| view! { <a href=link>"Show such a run"</a> });
+        let other_run = choice.other_run.map(|link| view! { <a href=link>{t!("Show such a run")}</a> });
         let note = view! { {remark} " " {paragraphs(&choice.why)} " " {choice.show.map(show)} {other_run} };
         let spoken = match choice.sign {
-            ChoiceSign::Right | ChoiceSign::Missed => "right",
-            ChoiceSign::Wrong | ChoiceSign::Mistaken => "wrong",
+            ChoiceSign::Right | ChoiceSign::Missed => t!("choice" => "right"),
+            ChoiceSign::Wrong | ChoiceSign::Mistaken => t!("choice" => "wrong"),
         };
         item(choice.sign.name(), spoken, name, note.into_any(), repeats)
     };
     view! {
         {case.map(|case| view! { <Figure case/> })}
         {(!beside.is_empty()).then(|| view! { <p class="lesson-beside"><Terms terms=beside/></p> })}
-        <ul class="lesson-list" aria-label="The choices" data-logs=are_logs.to_string()>
+        <ul class="lesson-list" aria-label=t!("The choices") data-logs=are_logs.to_string()>
             {choices.into_iter().map(choice).collect_view()}
         </ul>
         {(can_show || !ask.is_empty()).then(|| view! { <div class="lesson-rule lesson-asked">{paragraphs(&ask)} " " {can_show.then(|| show(CourseMsg::Show))}</div> })}
@@ -69,20 +70,20 @@ pub(super) fn Answer(answer: AnswerView) -> impl IntoView {
 pub(super) fn Checklist(parts: Vec<PartView>) -> impl IntoView {
     let part = |PartView { name, state, note }| {
         let spoken = match state {
-            TaskState::Open => "to do",
-            TaskState::Done => "done",
-            TaskState::Failed => "failed",
+            TaskState::Open => t!("part of a task" => "to do"),
+            TaskState::Done => t!("part of a task" => "done"),
+            TaskState::Failed => t!("part of a task" => "failed"),
         };
         item(state.name(), spoken, explained(name).into_any(), sentence(note), false)
     };
     (!parts.is_empty()).then(|| {
-        view! { <ol class="lesson-list" aria-label="The parts of the task">{parts.into_iter().map(part).collect_view()}</ol> }
+        view! { <ol class="lesson-list" aria-label=t!("The parts of the task")>{parts.into_iter().map(part).collect_view()}</ol> }
     })
 }
 
 fn show(msg: CourseMsg) -> impl IntoView {
     let send = use_send();
-    view! { <button class="link" type="button" on:click=move |_| send(msg.clone())>"Show it"</button> }
+    view! { <button class="link" type="button" on:click=move |_| send(msg.clone())>{t!("Show it")}</button> }
 }
 
 /// `repeats` says that the item adds nothing to the words of the card.

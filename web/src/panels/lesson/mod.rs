@@ -13,6 +13,7 @@ use mini_raft_presenter::panels::lesson::checklist::TaskState;
 use mini_raft_presenter::panels::lesson::view::{
     ButtonKind, JudgementView, LessonView, QuestionFigure, StepView, lesson_view,
 };
+use mini_raft_presenter::{t, tr};
 use web_sys::{FocusEvent, MouseEvent};
 
 use self::feedback::{Achievement, Answer, Checklist, Verdict};
@@ -53,8 +54,8 @@ fn Card(view: Memo<LessonView>) -> impl IntoView {
     };
     let back = move || {
         view! {
-            <p class="lesson-say">"The page shows another run."</p>
-            <footer><button class="lesson-return primary" type="button" on:click=go_back>"Back to the lesson"</button></footer>
+            <p class="lesson-say">{t!("The page shows another run.")}</p>
+            <footer><button class="lesson-return primary" type="button" on:click=go_back>{t!("Back to the lesson")}</button></footer>
         }
     };
     view! {
@@ -63,7 +64,7 @@ fn Card(view: Memo<LessonView>) -> impl IntoView {
                 <button
                     class="lesson-place link"
                     type="button"
-                    title="All lessons"
+                    title=t!("All lessons")
                     aria-haspopup="dialog"
                     on:click=move |_| course_open.set(true)
                 >
@@ -104,7 +105,7 @@ fn Steps(view: Memo<LessonView>) -> impl IntoView {
             }
         };
     view! {
-        <ol class="lesson-steps" aria-label="Steps of the lesson">
+        <ol class="lesson-steps" aria-label=t!("Steps of the lesson")>
             {move || steps.get().into_iter().enumerate().map(step).collect_view()}
         </ol>
     }
@@ -195,7 +196,7 @@ fn StartOver() -> impl IntoView {
         send(CourseMsg::StartOver);
         browser::catch_focus(MAIN_BUTTON);
     };
-    view! { <button class="link" type="button" title="Begin this step again" on:click=again>"Start over"</button> }
+    view! { <button class="link" type="button" title=t!("Begin this step again") on:click=again>{t!("Start over")}</button> }
 }
 
 /// Plays the solution of a task.
@@ -207,7 +208,7 @@ fn ShowMe() -> impl IntoView {
         browser::focus_once_drawn(MAIN_BUTTON);
     };
     view! {
-        <button class="link" type="button" title="Begin the task again, and see how it is done" on:click=show>"Show me"</button>
+        <button class="link" type="button" title=t!("Begin the task again, and see how it is done") on:click=show>{t!("Show me")}</button>
     }
 }
 
@@ -222,9 +223,8 @@ fn MainButton(view: Memo<LessonView>, pages: Pages) -> impl IntoView {
             && view.read().parts.is_empty()
             && !matches!(kind.get(), ButtonKind::Wait | ButtonKind::Pause)
     });
-    let name = Memo::new(
-        move |_| if reads_on.get() { "Read on".to_owned() } else { view.read().button.name.clone() },
-    );
+    let name =
+        Memo::new(move |_| if reads_on.get() { tr!("Read on") } else { view.read().button.name.clone() });
     let press = move |event: MouseEvent| match kind.get_untracked() {
         _ if reads_on.get_untracked() => {
             event.prevent_default();
@@ -278,7 +278,7 @@ fn Links(view: Memo<LessonView>, pages: Pages) -> impl IntoView {
     let to_form = move |_| browser::focus(".request :is(select, input)");
     view! {
         <Show when=move || view.read().offers_help>
-            <button type="button" on:click=move |_| send(CourseMsg::Hint)>"Hint"</button>
+            <button type="button" on:click=move |_| send(CourseMsg::Hint)>{t!("Hint")}</button>
         </Show>
         <button
             class="lesson-back"
@@ -286,21 +286,21 @@ fn Links(view: Memo<LessonView>, pages: Pages) -> impl IntoView {
             disabled=move || !view.read().can_go_back && !pages.has_previous()
             on:click=move |_| turn(Direction::Previous)
         >
-            "Back"
+            {t!("previous page" => "Back")}
         </button>
         <div class="lesson-links">
             <Show when=move || !view.read().offers_help><StartOver/></Show>
             <Show when=move || view.read().can_skip>
-                <button class="link" type="button" on:click=move |_| turn(Direction::Next)>"Skip"</button>
+                <button class="link" type="button" on:click=move |_| turn(Direction::Next)>{t!("Skip")}</button>
             </Show>
             <Show when=move || view.read().shows_everything.is_some()>
                 <button class="lesson-everything link" type="button" on:click=toggle>
-                    {move || if shows_everything() { "Show less" } else { "Show everything" }}
+                    {move || if shows_everything() { t!("Show less") } else { t!("Show everything") }}
                 </button>
             </Show>
         </div>
         <Show when=move || shared.has_form.get()>
-            <button class="skip" type="button" on:click=to_form>"To the form for requests"</button>
+            <button class="skip" type="button" on:click=to_form>{t!("To the form for requests")}</button>
         </Show>
     }
 }

@@ -2,6 +2,7 @@
 //! of which one is in sight, so screen readers get all of them at once.
 
 use leptos::prelude::*;
+use mini_raft_presenter::tr;
 use web_sys::Element;
 
 /// The elements that a layout may break into pages.
@@ -68,7 +69,7 @@ fn paged() -> Option<(Element, i32)> {
 /// Says which page is in sight, and turns to the next.
 #[component]
 pub(super) fn Pager(pages: Pages) -> impl IntoView {
-    let place = move || pages.0.with(|(at, count)| format!("page {page}/{count} ›", page = at + 1));
+    let place = move || pages.0.with(|(at, count)| tr!("page {page}/{count} ›", page = at + 1));
     view! {
         <Show when=move || { pages.0.get().1 > 1 }>
             <button class="lesson-pager" type="button" on:click=move |_| pages.turn(1)>{place}</button>

@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use mini_raft_course::answer::AnswerPart;
 use mini_raft_presenter::msg::CourseMsg;
 use mini_raft_presenter::panels::lesson::view::QuestionView;
+use mini_raft_presenter::t;
 use web_sys::SubmitEvent;
 
 use super::text::paragraphs;
@@ -55,11 +56,11 @@ pub(super) fn Question(question: QuestionView) -> impl IntoView {
             said.set(typed.into_iter().map(AnswerPart::Number).collect());
         };
         view! {
-            <input type="number" min="0" max="99" required autocomplete="off" aria-label="Your prediction" placeholder="A number" on:input=type_in/>
+            <input type="number" min="0" max="99" required autocomplete="off" aria-label=t!("Your prediction") placeholder=t!("A number") on:input=type_in/>
         }
     });
     view! {
-        <form id=FORM class="lesson-question" data-logs=are_logs.to_string() aria-label="Your prediction" on:submit=answer>
+        <form id=FORM class="lesson-question" data-logs=are_logs.to_string() aria-label=t!("Your prediction") on:submit=answer>
             {beside}
             {number}
             {case.map(|(case, ask)| view! { <Decide case said>{paragraphs(&ask)}</Decide> })}

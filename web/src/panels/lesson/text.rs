@@ -52,5 +52,6 @@ mod tests {
     #[wasm_bindgen_test]
     fn only_words_between_two_pairs_of_stars_are_bold() {
         assert_eq!(pieces("A **log**, 2 ** 3"), [("A ", false), ("log", true), (", 2 ** 3", false)]);
+        assert_eq!(pieces("这是**日志。**它"), [("这是", false), ("日志。", true), ("它", false)]);
     }
 }

@@ -5,20 +5,16 @@ use leptos::prelude::*;
 use mini_raft_presenter::model::PageView;
 use mini_raft_presenter::msg::{ByHandMsg, CounterexampleMsg};
 use mini_raft_presenter::panels::rules::view::{RuleGroupView, RuleView, groups};
+use mini_raft_presenter::{t, tr};
 
 use crate::browser;
 use crate::state::{use_dispatcher, use_preferences, use_shared};
 use crate::ui::{Modal, explained};
 
-/// What the student does here.
-const ABOUT: &str = "Take a rule of Raft away, and see a small run that goes wrong without it.";
-/// What a teacher does here.
-const IN_LECTURE: &str = "Choose a rule, and your lecture goes on without it. “Example” shows another run that goes wrong without it.";
-
 /// The dialog. It is open while `prefs.rules_open` is true.
 #[component]
 pub fn Rules() -> impl IntoView {
-    view! { <Modal name="rules" title="Break it" open=use_preferences().rules_open><Contents/></Modal> }
+    view! { <Modal name="rules" title=t!("Break it") open=use_preferences().rules_open><Contents/></Modal> }
 }
 
 #[component]
@@ -30,12 +26,12 @@ fn Contents() -> impl IntoView {
     let search = move |_| open(&ticked.read_untracked());
     view! {
         <div class="help-scroll" tabindex="0" data-scrolls="">
-            <p>{move || if is_lecture() { IN_LECTURE } else { ABOUT }}</p>
+            <p>{move || if is_lecture() { t!("Choose a rule, and your lecture goes on without it. “Example” shows another run that goes wrong without it.") } else { t!("Take a rule of Raft away, and see a small run that goes wrong without it.") }}</p>
             <p class="files">
                 <button type="button" disabled=move || count() < 2 on:click=search>
-                    {move || if count() < 2 { "Leave out several".to_owned() } else { format!("Leave out these {}", count()) }}
+                    {move || if count() < 2 { tr!("Leave out several") } else { tr!("Leave out these {count}", count = count()) }}
                 </button>
-                <span class="note">"Tick them, and the page searches for a run that goes wrong."</span>
+                <span class="note">{t!("Tick them, and the page searches for a run that goes wrong.")}</span>
             </p>
             {groups().into_iter().map(|group| view! { <Group group ticked/> }).collect_view()}
         </div>
@@ -81,16 +77,16 @@ fn Item(item: RuleView, ticked: RwSignal<Vec<&'static str>>) -> impl IntoView {
     };
     view! {
         <li>
-            <input type="checkbox" aria-label=format!("Leave out, with others: {about}") on:change=tick/>
+            <input type="checkbox" aria-label=tr!("Leave out, with others: {rule}", rule = about) on:change=tick/>
             <button type="button" data-rule=name on:click=choose>
                 <b>{question}</b>
                 <small>{section}</small>
                 <span class="note">{about}</span>
-                <Show when=is_left_out><b class="left-out">"Left out now. Click to put it back."</b></Show>
+                <Show when=is_left_out><b class="left-out">{t!("Left out now. Click to put it back.")}</b></Show>
             </button>
             <Show when=is_lecture>
                 <button type="button" class="example" aria-description=question on:click=move |_| open(&[name])>
-                    "Example"
+                    {t!("Example")}
                 </button>
             </Show>
         </li>

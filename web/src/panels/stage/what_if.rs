@@ -21,7 +21,7 @@ pub(super) fn WhatIf() -> impl IntoView {
             popovertarget="what-if"
             data-on=move || is_on().to_string()
             disabled=move || is_asked.get()
-            title=move || is_asked.get().then_some(ANSWER_FIRST)
+            title=move || is_asked.get().then_some(ANSWER_FIRST.get())
         >
             {t!("What if …")}
         </button>

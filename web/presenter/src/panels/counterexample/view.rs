@@ -10,6 +10,7 @@ use crate::msg::{CounterexampleMsg, Msg, PlaybackMsg, SelectionMsg};
 use crate::released;
 use crate::session::{Case, PageSession};
 use crate::text;
+use crate::{t, tr};
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct CounterexampleView {
@@ -35,6 +36,8 @@ pub struct ExplanationCardView {
     pub title: &'static str,
     pub at: String,
     pub lines: Vec<String>,
+    /// Whether the first line has the details of a violation, which are not translated.
+    pub begins_in_english: bool,
     /// The `Msg` that leads there.
     pub show_msg: Msg,
 }
@@ -56,12 +59,15 @@ pub fn counterexample_view(session: &PageSession) -> Option<CounterexampleView> 
         return None;
     }
     let (case, search) = (session.counterexample(), session.counterexamples.search());
-    let search = search.filter(|search| search.is_running || !search.error.is_empty());
+    let search =
+        search.filter(|search| search.is_running || search.found_nothing || !search.error.is_empty());
     let rules = case.map(|case| &case.rules).or(search.map(|search| &search.rules))?;
     let search = search.map(|search| SearchView {
         runs: search.runs,
         status: if search.is_running {
             strings::search(search.is_shrinking).to_owned()
+        } else if search.found_nothing {
+            tr!("Nothing went wrong in {count} runs.", count = search.runs)
         } else {
             search.error.clone()
         },
@@ -83,14 +89,14 @@ pub fn counterexample_view(session: &PageSession) -> Option<CounterexampleView> 
 
 fn next(case: &Case, is_broken: bool) -> Option<(&'static str, Msg)> {
     if !is_broken {
-        return Some((strings::BREAK, Msg::Playback(PlaybackMsg::StepForward)));
+        return Some((t!("See it break"), Msg::Playback(PlaybackMsg::StepForward)));
     }
     let rules: Vec<String> = case.rules.iter().map(|rule: &Rule| rule.name().to_owned()).collect();
     let may_harm = case.aim == Aim::Law
         && case.why.broken.is_some()
         && !case.why.is_visible()
         && of_the_rule(&case.rules, why_harmless).is_none();
-    let label = if case.is_harm_stored { strings::HARM } else { strings::SEARCH_FOR_HARM };
+    let label = if case.is_harm_stored { t!("Show a run with harm") } else { t!("Search for harm") };
     may_harm.then_some((label, Msg::Counterexample(CounterexampleMsg::Open { rules, harm: true })))
 }
 
@@ -99,22 +105,22 @@ fn next(case: &Case, is_broken: bool) -> Option<(&'static str, Msg)> {
 fn cards(rules: &[Rule], why: &Explanation) -> Vec<ExplanationCardView> {
     let parted_at = why.parted_at();
     let node = text::or_none(why.without.as_ref().or(why.with.as_ref()).and_then(|event| event.node));
-    let [without, with] = of_the_rule(rules, |rule| Some(behaviour(rule))).unwrap_or_default();
-    let status = |event: &Option<Event>, conduct: &str| match event {
-        _ if !conduct.is_empty() => format!("{node} {conduct}."),
-        None => strings::NOTHING.to_owned(),
+    let [without, with] = of_the_rule(rules, |rule| Some(behaviour(rule, &node))).unwrap_or_default();
+    let status = |event: &Option<Event>, conduct: String| match event {
+        _ if !conduct.is_empty() => conduct,
+        None => strings::NOTHING.to_string(),
         Some(event) if event.at == parted_at => strings::in_detail(event),
         Some(event) => strings::later(event),
     };
     let show_msg =
         |event: &Event| Msg::Selection(SelectionMsg::JumpToEvent { at_us: event.at.0, event: event.seq });
-    let [no, promise] = strings::TITLES;
     let mut cards = vec![ExplanationCardView {
-        title: no,
+        title: t!("Here, the rule would have said no"),
+        begins_in_english: false,
         at: text::moment(parted_at),
         lines: vec![
-            format!("{} {}", strings::WITHOUT, status(&why.without, without)),
-            format!("{} {}", strings::WITH, status(&why.with, with)),
+            tr!("Without it: {sentence}", sentence = status(&why.without, without)),
+            tr!("With it: {sentence}", sentence = status(&why.with, with)),
         ],
         show_msg: why
             .without
@@ -127,7 +133,8 @@ fn cards(rules: &[Rule], why: &Explanation) -> Vec<ExplanationCardView> {
         why.promise.as_ref().filter(|made| !is_for_clients || matches!(made.kind, EventKind::Return { .. }));
     let consequences = rules.iter().map(|rule| consequence(*rule).to_owned());
     cards.push(ExplanationCardView {
-        title: if made.is_some() { promise } else { strings::WHAT_FOLLOWS },
+        begins_in_english: false,
+        title: if made.is_some() { t!("So a server made a promise") } else { t!("What follows from that") },
         at: text::moment(made.map_or(parted_at, |made| made.at)),
         lines: made.map(strings::promise).into_iter().chain(consequences).collect(),
         show_msg: made.map_or(Msg::Playback(PlaybackMsg::Seek { at_us: parted_at.0 }), show_msg),
@@ -136,7 +143,7 @@ fn cards(rules: &[Rule], why: &Explanation) -> Vec<ExplanationCardView> {
         Some(EventKind::Violation(violation)) => {
             vec![
                 released::finding(&violation.detail),
-                format!("This breaks a law: {}.", text::property(violation.property)),
+                tr!("This breaks a law: {law}.", law = text::property(violation.property)),
             ]
         }
         _ => vec![strings::stuck(why.missing.as_ref())],
@@ -146,6 +153,7 @@ fn cards(rules: &[Rule], why: &Explanation) -> Vec<ExplanationCardView> {
         title: strings::harm(why.broken.is_some(), why.is_visible()),
         at: text::moment(why.at),
         lines: harmed,
+        begins_in_english: why.broken.is_some(),
         show_msg: Msg::Counterexample(CounterexampleMsg::GoBefore),
     });
     cards
@@ -186,7 +194,10 @@ mod tests {
                     [0, 1].map(|line| cards[0].lines[line].split_once(':').map(|parts| parts.1));
                 assert_ne!(without, with, "{rule}");
                 let first = cards[0].lines.join(" ");
-                assert!(!first.contains(strings::NOTHING) && !first.contains("checksum"), "{rule}: {first}");
+                assert!(
+                    !first.contains(strings::NOTHING.get()) && !first.contains("checksum"),
+                    "{rule}: {first}"
+                );
                 let promised_at = why.promise.as_ref().map_or(why.at, |promise| promise.at);
                 assert!(why.parted_at() <= promised_at && promised_at <= why.at, "{rule}");
                 assert_eq!(cards.last().map(|card| &*card.at), Some(&*text::moment(why.at)), "{rule}");

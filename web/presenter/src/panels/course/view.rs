@@ -4,8 +4,10 @@ use mini_raft_core::lesson::{Lesson, Sheet};
 use mini_raft_course::progress::{LessonProgress, Series};
 use mini_raft_course::syllabus::{Syllabus, minutes};
 
+use crate::i18n::translate;
 use crate::msg::Unit;
 use crate::session::PageSession;
+use crate::{t, tr};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct CourseView {
@@ -62,8 +64,8 @@ impl UnitState {
     pub fn words(self) -> &'static str {
         match self {
             UnitState::New => "",
-            UnitState::Begun => "begun",
-            UnitState::Done => "✓ done",
+            UnitState::Begun => t!("lesson" => "begun"),
+            UnitState::Done => t!("lesson" => "✓ done"),
         }
     }
 }
@@ -90,7 +92,7 @@ pub fn course_view(session: &PageSession) -> CourseView {
         next: next.map(|item| item.unit),
         practice: syllabus.next_practice(Series::Practice),
         decision: syllabus.next_practice(Series::Decisions),
-        summary: format!("{done} of {} done", lessons().count()),
+        summary: tr!("{done} of {count} done", count = lessons().count()),
         items,
     }
 }
@@ -111,8 +113,8 @@ pub fn achievement_view(session: &PageSession) -> Option<AchievementView> {
     let lessons: Vec<bool> = lessons.map(|item| item.state == UnitState::Done).collect();
     let (done, all) = (lessons.iter().filter(|is_done| **is_done).count(), lessons.len());
     let words = match done == all {
-        true => format!("You have finished the course: all {all} lessons. Well done!"),
-        false => format!("Lessons done: {done} of {all}"),
+        true => tr!("You have finished the course: all {all} lessons. Well done!"),
+        false => tr!("Lessons done: {done} of {all}"),
     };
     Some(AchievementView { lessons, words, is_complete: done == all })
 }
@@ -125,10 +127,11 @@ fn lesson_item(lesson: &Lesson, progress: &LessonProgress, unit: Unit, open: Opt
     };
     UnitView {
         unit,
-        title: lesson.title.clone(),
+        title: translate(&lesson.title).to_owned(),
         // A lesson that is not done shows its question, because its idea would give the answer away.
-        line: if state == UnitState::Done { lesson.idea.clone() } else { lesson.prediction.ask.clone() },
-        time: format!("{} min", minutes(lesson)),
+        line: translate(if state == UnitState::Done { &lesson.idea } else { &lesson.prediction.ask })
+            .to_owned(),
+        time: tr!("{minutes} min", minutes = minutes(lesson)),
         state,
         is_open: open == Some(unit),
     }
@@ -152,13 +155,16 @@ fn sheet_item(syllabus: &Syllabus, sheet: usize, of: &Sheet, open: Option<Unit>)
     };
     UnitView {
         unit: Unit::Question { sheet, question },
-        title: of.title.clone(),
+        title: translate(&of.title).to_owned(),
         time: String::new(),
         line: match state {
             UnitState::New => {
-                format!("{} questions, without hints. What you miss comes back later.", answers.len())
+                tr!(
+                    "{count} questions, without hints. What you miss comes back later.",
+                    count = answers.len()
+                )
             }
-            _ => format!("{right} of {answered} answers right, {} questions in all", answers.len()),
+            _ => tr!("{right} of {answered} answers right, {count} questions in all", count = answers.len()),
         },
         state,
         is_open,
@@ -167,9 +173,9 @@ fn sheet_item(syllabus: &Syllabus, sheet: usize, of: &Sheet, open: Option<Unit>)
 
 fn continue_label(item: &UnitView) -> String {
     match (item.unit, item.state) {
-        (Unit::Lesson(number), UnitState::New) => format!("Begin lesson {number}"),
-        (Unit::Lesson(number), _) => format!("Go on with lesson {number}"),
-        (_, UnitState::New) => "Begin the questions".to_owned(),
-        _ => "Go on with the questions".to_owned(),
+        (Unit::Lesson(number), UnitState::New) => tr!("Begin lesson {number}"),
+        (Unit::Lesson(number), _) => tr!("Go on with lesson {number}"),
+        (_, UnitState::New) => tr!("Begin the questions"),
+        _ => tr!("Go on with the questions"),
     }
 }

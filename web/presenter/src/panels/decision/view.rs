@@ -6,6 +6,7 @@ use mini_raft_course::decision::{Case, Content, Decision};
 use crate::model::entry::Mark;
 use crate::text::checked::{Checked, checked};
 use crate::text::{self, decision::answer};
+use crate::{t, tr};
 
 /// The logs of a case, index below index.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -82,7 +83,7 @@ impl CaseView {
     /// The possible answers, for a handout.
     pub fn printed_choices(&self) -> Vec<String> {
         let printed = |choice: &ChoiceView| match choice.decision {
-            Decision::AcceptEntries { .. } => "accept, and cross out the entries you remove".to_owned(),
+            Decision::AcceptEntries { .. } => tr!("accept, and cross out the entries you remove"),
             _ => answer(&choice.decision),
         };
         self.choices.iter().map(printed).collect()
@@ -115,20 +116,27 @@ impl CaseView {
         let message = match &case.content {
             Content::Vote { last } => {
                 let cells = (1..last.index.0).map(unknown).chain([cell(*last, Mark::Plain)]).collect();
-                let label = format!("The log of {} ends with {}.", case.from, text::log_end(*last));
+                let label = tr!(
+                    "The log of {server} ends with {entry}.",
+                    server = case.from,
+                    entry = text::log_end(*last)
+                );
                 Some(row(case.from.to_string(), label, cells))
             }
             // The sender's log may have more entries than it sends.
             Content::Entries { previous, entries, .. } => {
                 let new = entries.iter().map(|entry| cell(*entry, Mark::Plain));
                 let label = match (in_words(entries), previous.index) {
-                    (entries, Index::ZERO) => format!("The message has {entries}, for the start of the log."),
+                    (entries, Index::ZERO) => tr!("The message has {entries}, for the start of the log."),
                     (entries, _) => {
-                        format!("The message has {entries}, to follow {}.", text::log_end(*previous))
+                        tr!(
+                            "The message has {entries}, to follow {previous}.",
+                            previous = text::log_end(*previous)
+                        )
                     }
                 };
                 Some(row(
-                    "message".to_owned(),
+                    tr!("message"),
                     label,
                     [cell(*previous, Mark::Implied)].into_iter().chain(new).collect(),
                 ))
@@ -143,8 +151,8 @@ impl CaseView {
         CaseView {
             columns: server.last().index.max(case.content.last_index()).0.max(1),
             log: row(
-                "your log".to_owned(),
-                format!("Your log has {}.", in_words(&server.log)),
+                tr!("your log"),
+                tr!("Your log has {entries}.", entries = in_words(&server.log)),
                 server.log.iter().map(own).collect(),
             ),
             followers: if message.is_none() {
@@ -171,8 +179,8 @@ fn row(name: String, label: String, mut cells: Vec<CellView>) -> RowView {
 
 fn in_words(entries: &[EntryId]) -> String {
     match entries {
-        [] => "no entries".to_owned(),
-        _ => Vec::from_iter(entries.iter().copied().map(text::log_end)).join(", "),
+        [] => tr!("no entries"),
+        _ => text::lesson::enumerated(&Vec::from_iter(entries.iter().copied().map(text::log_end))),
     }
 }
 
@@ -180,11 +188,14 @@ fn choices(case: &Case) -> Vec<ChoiceView> {
     let choice = |label: &str, decision| ChoiceView { label: label.to_owned(), decision };
     match case.content {
         Content::Vote { .. } => {
-            vec![choice("Grant", Decision::GrantVote), choice("Refuse", Decision::RefuseVote)]
+            vec![
+                choice(t!("decision" => "Grant"), Decision::GrantVote),
+                choice(t!("decision" => "Refuse"), Decision::RefuseVote),
+            ]
         }
         Content::Entries { .. } => vec![
-            choice("Accept", Decision::AcceptEntries { removed: Vec::new() }),
-            choice("Refuse", Decision::RefuseEntries),
+            choice(t!("decision" => "Accept"), Decision::AcceptEntries { removed: Vec::new() }),
+            choice(t!("decision" => "Refuse"), Decision::RefuseEntries),
         ],
         Content::Stored { .. } => (case.server.commit_index.0..=case.server.last().index.0)
             .map(|index| choice(&index.to_string(), Decision::CommitIndex(Index(index))))

@@ -9,6 +9,7 @@ use crate::model::log::{LogRow, log_rows};
 use crate::panels::decision::view::CaseView;
 use crate::session::{PageSession, choices};
 use crate::text;
+use crate::tr;
 
 /// The number of entries side by side, so that each is readable on a sheet in portrait.
 const COLUMNS: u64 = 8;
@@ -75,8 +76,12 @@ pub fn handout(session: &PageSession) -> HandoutView {
     let first_entry = rows.iter().filter_map(|row| Some(row.cells.first()?.index)).min();
     let first = ((last.saturating_sub(COLUMNS * BLOCKS_MAX) / COLUMNS) * COLUMNS + 1)
         .max(first_entry.map_or(last, |index| index - 1));
-    let states: Vec<String> =
-        session.stage().nodes.iter().map(|node| format!("{}, term {}", node.word(), node.term)).collect();
+    let states: Vec<String> = session
+        .stage()
+        .nodes
+        .iter()
+        .map(|node| tr!("{role}, term {term}", role = node.word(), term = node.term))
+        .collect();
     let columns = if last <= COLUMNS_MAX { COLUMNS_MAX } else { COLUMNS };
     let names = session.names();
     let block = |first: u64| {
@@ -89,20 +94,19 @@ pub fn handout(session: &PageSession) -> HandoutView {
         BlockView { rows: rows.iter().zip(&states).map(row).collect(), indexes }
     };
     let open = session.course.lesson_of(session.run());
-    let asking = open
-        .filter(|open| matches!(open.attempt.page(), Page::Question | Page::Answer))
-        .map(|open| &open.attempt.lesson);
-    let question = asking.map(|lesson| {
+    let asking = open.filter(|open| matches!(open.attempt.page(), Page::Question | Page::Answer));
+    let question = asking.map(|open| {
+        let lesson = &open.attempt.lesson;
         let logs = if let Question::Logs(logs) = &lesson.prediction.answer { Some(logs) } else { None };
-        let case = open.and_then(|open| open.case.as_ref()).map(|case| {
+        let case = open.case.as_ref().map(|case| {
             let words = format!("{}\n{}", text::decision::you(case), text::decision::message(case));
             (words.replace("**", ""), CaseView::asked(case))
         });
         QuestionView {
-            ask: text::lesson::question(lesson, session.world()).replace("**", ""),
+            ask: text::lesson::question(open.unit, lesson, session.world()).replace("**", ""),
             choices: match &case {
                 Some((_, case)) => case.printed_choices(),
-                None => choices(&lesson.prediction.answer, session.world())
+                None => choices(open.unit, &lesson.prediction.answer, session.world())
                     .into_iter()
                     .map(|(_, name)| name)
                     .collect(),
@@ -112,24 +116,29 @@ pub fn handout(session: &PageSession) -> HandoutView {
             beside: logs.and_then(|logs| logs.beside.as_deref()).map(text::lesson::log),
         }
     });
-    if let Some(lesson) =
+    if let Some(open) =
         asking.filter(|_| question.as_ref().is_some_and(|it| it.are_logs || it.case.is_some()))
     {
         // Such a question brings its own logs, and is about no run.
-        return HandoutView { title: lesson.title.clone(), question, ..HandoutView::default() };
+        return HandoutView { title: open.title().to_owned(), question, ..HandoutView::default() };
     }
     let is_hidden = open.and(session.course.parts()).is_some_and(|parts| !parts.has(Part::Laboratory));
     HandoutView {
         has_diagram: question.is_none() && !is_hidden && session.world().event_count() > 0,
-        title: asking
-            .map_or_else(|| text::scenario_name(&session.run().scenario.name), |it| it.title.clone()),
+        // The scenario of a lesson has its title, in English.
+        title: open
+            .map_or_else(|| text::scenario_name(&session.run().scenario.name), |it| it.title().to_owned()),
         question,
-        moment: format!(
-            "At {} of the run with seed {}",
-            text::moment(session.world().now()),
-            session.run().seed
+        moment: tr!(
+            "At {moment} of the run with seed {seed}",
+            moment = text::moment(session.world().now()),
+            seed = session.run().seed
         ),
-        left_out: if first > 1 { format!("Without the first {} entries", first - 1) } else { String::new() },
+        left_out: if first > 1 {
+            tr!("Without the first {count} entries", count = first - 1)
+        } else {
+            String::new()
+        },
         blocks: (first..=last).step_by(columns as usize).map(block).collect(),
     }
 }
@@ -138,7 +147,7 @@ pub fn handout(session: &PageSession) -> HandoutView {
 fn cell(row: &LogRow, index: u64, ends_block: bool) -> Option<EntryView> {
     if index == row.snapshot || (index < row.snapshot && ends_block) {
         return Some(EntryView {
-            label: format!("snapshot 1–{}", row.snapshot).into(),
+            label: tr!("snapshot 1–{last}", last = row.snapshot).into(),
             ..EntryView::default()
         });
     }

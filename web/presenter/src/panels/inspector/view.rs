@@ -203,7 +203,7 @@ impl InspectorView {
 
     /// Removes all explanations, while a lesson waits for the student's own.
     fn without_reasons(self) -> InspectorView {
-        let answer = text::lesson::ANSWER_FIRST.to_owned();
+        let answer = text::lesson::ANSWER_FIRST.to_string();
         let is_asked_for = matches!(self.subject, Subject::Selected(_)) && self.directions.is_empty();
         let why = is_asked_for.then(|| Why { question: tr!("Why?"), answer, ..Why::default() });
         InspectorView { why, more: Vec::new(), related: Vec::new(), chain: None, ..self }

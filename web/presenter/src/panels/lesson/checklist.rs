@@ -10,7 +10,9 @@ use mini_raft_course::what_if::reach::reaches_majority;
 use serde_json::Value;
 
 use super::strings;
+use crate::msg::Unit;
 use crate::text::{self, condition};
+use crate::{t, tr};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PartView {
@@ -41,7 +43,7 @@ impl TaskState {
 }
 
 /// Returns the parts of the current task. What it forbids is listed only once it has happened.
-pub(super) fn checklist(attempt: &Attempt, run: &Run, is_playing: bool) -> Vec<PartView> {
+pub(super) fn checklist(unit: Unit, attempt: &Attempt, run: &Run, is_playing: bool) -> Vec<PartView> {
     let Page::Task(task) = attempt.page() else { return Vec::new() };
     let (parts, names) = (attempt.checklist(run), attempt.lesson.guide.part_names.get(task));
     let name_at = |position: usize| names.and_then(|names| names.get(position));
@@ -60,7 +62,7 @@ pub(super) fn checklist(attempt: &Attempt, run: &Run, is_playing: bool) -> Vec<P
             None if row.iter().all(|(_, status)| *status == Status::Done) => {
                 // Whoever has stopped too many servers must not be told that this part is done.
                 if first.is_guard && parts[end..].iter().any(awaits_answer) && is_stuck(run.world()) {
-                    (TaskState::Open, Some(strings::NO_MAJORITY.to_owned()))
+                    (TaskState::Open, Some(tr!("No server reaches a majority now.")))
                 } else {
                     (TaskState::Done, None)
                 }
@@ -73,20 +75,24 @@ pub(super) fn checklist(attempt: &Attempt, run: &Run, is_playing: bool) -> Vec<P
             }
             None => (TaskState::Open, mistake(row, run)),
         };
-        let name = name_at(start).cloned().flatten().unwrap_or_else(|| name(first));
+        let name = name_at(start)
+            .and_then(Option::as_deref)
+            .map_or_else(|| name(first), |name| text::lesson::words(unit, name).to_owned());
         rows.push(PartView { name, state, note: note.unwrap_or_default() });
     }
     rows
 }
 
 fn name(part: &Requirement<'_>) -> String {
-    let clause = condition::clause(part.check);
+    let condition = condition::clause(part.check);
     match part.check {
-        Check::Not(banned) if part.is_ban() => format!("This must not happen: {}", condition::clause(banned)),
-        _ if part.is_later && part.is_guard => format!("Then {clause}, and that stays so"),
-        _ if part.is_later => format!("Then {clause}"),
-        _ if part.is_guard => text::capital(format!("{clause}, and that stays so")),
-        _ => text::capital(clause),
+        Check::Not(banned) if part.is_ban() => {
+            tr!("This must not happen: {condition}", condition = condition::clause(banned))
+        }
+        _ if part.is_later && part.is_guard => tr!("Then {condition}, and that stays so"),
+        _ if part.is_later => tr!("Then {condition}"),
+        _ if part.is_guard => text::capital(tr!("{condition}, and that stays so")),
+        _ => text::capital(condition),
     }
 }
 
@@ -104,7 +110,7 @@ fn mistake(row: &[(Requirement<'_>, Status)], run: &Run) -> Option<String> {
     let is_deed =
         |check: &Check| matches!(check, Check::Event(it) if !matches!(it.ev(), "send" | "deliver" | "drop"));
     let is_early = row.iter().any(|(part, status)| *status == Status::WasTrue && is_deed(part.check));
-    is_early.then(|| strings::TOO_EARLY.to_owned())
+    is_early.then(|| tr!("That came too early. Do it again, in this order."))
 }
 
 /// Says what the row that is next waits for.
@@ -116,16 +122,21 @@ fn missing(
     let world = run.world();
     let (open, _) = row.iter().find(|(_, status)| *status != Status::Done)?;
     match Request::of_row(row) {
-        _ if is_stuck(world) && !open.is_guard => Some(strings::NO_MAJORITY.to_owned()),
-        Some(wanted) if wanted.is_pending(run) => {
-            Some(if is_waiting_enough() { strings::PLAY_ON } else { strings::PENDING }.to_owned())
-        }
+        _ if is_stuck(world) && !open.is_guard => Some(tr!("No server reaches a majority now.")),
+        Some(wanted) if wanted.is_pending(run) => Some(
+            if is_waiting_enough() {
+                t!("The client waits for its answer. Play on.")
+            } else {
+                t!("The client waits for its answer.")
+            }
+            .to_owned(),
+        ),
         Some(wanted)
             if !wanted.values.is_empty()
                 && wanted.last_like(run).is_none()
                 && !matches!(open.check, Check::Entry(_)) =>
         {
-            Some(strings::NOT_SENT.to_owned())
+            Some(tr!("You have not sent that yet."))
         }
         _ => condition::present(open.check, world),
     }

@@ -2,48 +2,18 @@
 
 use mini_raft_course::attempt::Obstacle;
 
+use crate::i18n::in_english;
 use crate::msg::Unit;
-
-// Scripts find the playback's buttons by the names Play and Pause, so the main button has longer ones.
-pub(super) const PLAY: &str = "Play the run";
-pub(super) const PAUSE: &str = "Pause the run";
-pub(super) const PLAYING: &str = "Playing …";
-pub(super) const DEMONSTRATE: &str = "Play this step";
-pub(super) const SEE: &str = "See what happens";
-pub(super) const SHOW_WHY: &str = "Show why";
-pub(super) const PREDICTION: &str = "That is my prediction";
-pub(super) const ANSWER: &str = "That is my answer";
-pub(super) const TRY_AGAIN: &str = "Try again";
-pub(super) const TRY_YOURSELF: &str = "Try it yourself";
-pub(super) const NEXT: &str = "Next";
-pub(super) const NEXT_LESSON: &str = "Next lesson";
-pub(super) const ALL_LESSONS: &str = "All lessons";
-pub(super) const QUESTIONS: &str = "Some questions";
-pub(super) const NEXT_QUESTION: &str = "Next question";
-
-pub(super) const DONE: &str = "Done.";
-pub(super) const SOLVED: &str = "Solved.";
-pub(super) const SOLVED_BEFORE: &str = "You have solved this before.";
-pub(super) const SHOWING: &str = "Watch one way to do it.";
-pub(super) const SHOWN: &str = "That is one way to do it.";
-pub(super) const FAILED: &str = "It cannot be done from here any more.";
-
-pub(super) const CHOSEN: &str = "Your choice.";
-pub(super) const LEFT_OUT: &str = "You left it out.";
-
-pub(super) const TOO_EARLY: &str = "That came too early. Do it again, in this order.";
-pub(super) const NO_MAJORITY: &str = "No server reaches a majority now.";
-pub(super) const PENDING: &str = "The client waits for its answer.";
-pub(super) const PLAY_ON: &str = "The client waits for its answer. Play on.";
-pub(super) const NOT_SENT: &str = "You have not sent that yet.";
+use crate::text::lesson::{enumerated, words};
+use crate::{t, tr};
 
 /// Says why a part of a task can no longer come true.
 pub(super) fn obstacle(obstacle: Obstacle) -> String {
     match obstacle {
-        Obstacle::TermIsOver(term) => format!("Term {term} is over."),
-        Obstacle::ElectionIsLost(term) => format!("Too few votes of term {term} are left."),
-        Obstacle::SnapshotIsPast(node) => format!("No copy is on its way, and {node} needs no other."),
-        Obstacle::EntryIsGone => "No log has that entry any more.".to_owned(),
+        Obstacle::TermIsOver(term) => tr!("Term {term} is over."),
+        Obstacle::ElectionIsLost(term) => tr!("Too few votes of term {term} are left."),
+        Obstacle::SnapshotIsPast(node) => tr!("No copy is on its way, and {node} needs no other."),
+        Obstacle::EntryIsGone => tr!("No log has that entry any more."),
     }
 }
 
@@ -51,51 +21,63 @@ pub(super) fn obstacle(obstacle: Obstacle) -> String {
 pub(super) fn mistyped(typed: &str, right: &str) -> String {
     let sent = typed.replace(char::is_whitespace, "␣");
     if typed.to_lowercase() == right.to_lowercase() {
-        format!("You sent “{sent}”, not “{right}”: capitals count.")
+        tr!("You sent “{sent}”, not “{right}”: capitals count.")
     } else if typed.replace(char::is_whitespace, "") == right.replace(char::is_whitespace, "") {
-        format!("You sent “{sent}”, not “{right}”: spaces count.")
+        tr!("You sent “{sent}”, not “{right}”: spaces count.")
     } else {
-        format!("You sent “{sent}”, not “{right}”: spaces and capitals count.")
+        tr!("You sent “{sent}”, not “{right}”: spaces and capitals count.")
     }
 }
 
 /// Returns where the student is: at this one of so many steps or questions.
 pub(super) fn step_label(unit: Unit, number: usize, count: usize) -> String {
     match unit {
-        Unit::Lesson(lesson) => format!("Lesson {lesson} · step {number} of {count}"),
-        Unit::Question { .. } => format!("Question {number} of {count}"),
-        Unit::Practice(number) => format!("Practice {number}"),
-        Unit::Decision(number) => format!("Be the server {number}"),
-        Unit::Own => format!("A lesson from elsewhere · step {number} of {count}"),
+        Unit::Lesson(lesson) => tr!("Lesson {lesson} · step {number} of {count}"),
+        Unit::Question { .. } => tr!("Question {number} of {count}"),
+        Unit::Practice(number) => tr!("Practice {number}"),
+        Unit::Decision(number) => tr!("Be the server {number}"),
+        Unit::Own => tr!("A lesson from elsewhere · step {number} of {count}"),
     }
 }
 
 /// Returns the hint after so many requests. After the last hint, the first one comes again.
-pub(super) fn hint(hints: &[String], requests: usize) -> String {
+pub(super) fn hint(unit: Unit, hints: &[String], requests: usize) -> String {
     let position = requests.checked_sub(1).and_then(|given| given.checked_rem(hints.len()));
-    position.map(|at| format!("Hint {} of {}: {}", at + 1, hints.len(), hints[at])).unwrap_or_default()
+    let hint = |at: usize| {
+        tr!(
+            "Hint {number} of {count}: {hint}",
+            number = at + 1,
+            count = hints.len(),
+            hint = words(unit, &hints[at])
+        )
+    };
+    position.map(hint).unwrap_or_default()
 }
 
 /// Returns what a task does not allow. The page gives the reason when the student tries it.
 pub(super) fn rule(acts: &[&str]) -> String {
-    if acts.is_empty() { String::new() } else { format!("Not allowed here: {}.", acts.join(", ")) }
+    if acts.is_empty() {
+        String::new()
+    } else {
+        tr!("Not allowed here: {actions}.", actions = enumerated(acts))
+    }
 }
 
 /// Returns the student's answer.
 pub(super) fn said(said: &str) -> String {
-    format!("You said: {}.", within_a_sentence(said))
+    tr!("You said: {answer}.", answer = within_a_sentence(said))
 }
 
 /// Quotes the last paragraph of a question beside its answer. The earlier ones describe a moment that may have passed.
 pub(super) fn asked(ask: &str) -> String {
-    format!("You were asked: “{}”", ask.rsplit_once("\n\n").map_or(ask, |(_, last)| last))
+    tr!("You were asked: “{question}”", question = ask.rsplit_once("\n\n").map_or(ask, |(_, last)| last))
 }
 
 /// Says whether the student was right, or has skipped the question.
 pub(super) fn verdict(is_right: Option<bool>) -> &'static str {
     match is_right {
-        Some(true) => "That is right.",
-        Some(false) => "Not quite.",
+        Some(true) => t!("That is right."),
+        Some(false) => t!("Not quite."),
         None => "",
     }
 }
@@ -103,20 +85,24 @@ pub(super) fn verdict(is_right: Option<bool>) -> &'static str {
 /// Gives the right choices.
 pub(super) fn right_answer(names: &[&str]) -> String {
     match names {
-        [] => "**None** of the choices is right.".to_owned(),
-        _ => format!("The answer: **{answer}**.", answer = within_a_sentence(&names.join(", "))),
+        [] => tr!("**None** of the choices is right."),
+        _ => tr!("The answer: **{answer}**.", answer = within_a_sentence(&enumerated(names))),
     }
 }
 
-/// Repeats an answer that is none of today's choices.
+/// Repeats an answer that is none of today's choices. It was stored in English.
 pub(super) fn earlier_verdict(answer: &str, is_right: bool) -> String {
-    match (within_a_sentence(answer), is_right) {
-        (answer, true) => format!("In an earlier form of this question, “{answer}” was right."),
-        (answer, false) => format!("In an earlier form of this question, “{answer}” was wrong."),
+    match (in_english(|| within_a_sentence(answer)), is_right) {
+        (answer, true) => tr!("In an earlier form of this question, “{answer}” was right."),
+        (answer, false) => tr!("In an earlier form of this question, “{answer}” was wrong."),
     }
 }
 
 /// Removes the full stops from a list of choices.
 fn within_a_sentence(choices: &str) -> String {
-    choices.trim_end_matches('.').replace("., ", "; ")
+    const FULL_STOPS: [&str; 2] = [".", "。"];
+    let semicolon = t!("between the sentences of a list" => "; ");
+    let without =
+        |text: String, stop| text.trim_end_matches(stop).replace(&enumerated(&[stop, ""]), semicolon);
+    FULL_STOPS.into_iter().fold(choices.to_owned(), without)
 }

@@ -82,7 +82,7 @@ fn parts_after(lesson: Lesson, steps: &[Value], until_ms: u64) -> Vec<String> {
         run.command(step.command, &mut Vec::new()).expect("it is possible");
     }
     run.run_until(Micros::from_millis(until_ms), &mut Vec::new());
-    let parts = super::checklist::checklist(&attempt, &run, false);
+    let parts = super::checklist::checklist(Unit::Own, &attempt, &run, false);
     assert_eq!(attempt.needs_new_run(&run), parts.iter().any(|part| part.state == TaskState::Failed));
     parts
         .iter()
@@ -187,7 +187,7 @@ fn no_solution_is_told_that_it_has_failed_or_came_too_early() {
         let (mut run, task) = (attempt.begin_run().timeline.present().clone(), &lesson.tasks[0]);
         let mut steps = task.solution.iter().peekable();
         while run.judges()[0].met_at().is_none() {
-            let parts = super::checklist::checklist(&attempt, &run, false);
+            let parts = super::checklist::checklist(Unit::Own, &attempt, &run, false);
             assert!(
                 run.now() < task.until && parts.iter().any(|part| part.state == TaskState::Open),
                 "{stem}: {parts:?}"
@@ -221,11 +221,11 @@ fn the_advice_to_play_on_never_loses_a_task() {
                 }
             }
             for mut run in runs {
-                let mut parts = super::checklist::checklist(&attempt, &run, false);
+                let mut parts = super::checklist::checklist(Unit::Own, &attempt, &run, false);
                 while parts.iter().any(|part| part.note.contains("Play on") || part.name.contains("Play on"))
                 {
                     run.run_until(run.now() + Micros::from_millis(50), &mut Vec::new());
-                    parts = super::checklist::checklist(&attempt, &run, false);
+                    parts = super::checklist::checklist(Unit::Own, &attempt, &run, false);
                     let is_lost = parts.iter().any(|part| part.state == TaskState::Failed);
                     assert!(!is_lost && run.now() < task.until, "{stem}: {parts:?}");
                     followed += 1;

@@ -17,6 +17,7 @@ use crate::panels::decision::view::CaseView;
 use crate::session::{OpenLesson, PageSession, choices};
 use crate::text::lesson::log;
 use crate::text::{self, decision};
+use crate::{t, tr};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct LessonView {
@@ -228,7 +229,7 @@ pub fn lesson_view(session: &PageSession) -> Option<LessonView> {
     };
     let is_shown = |act: &&str| course.parts().is_some_and(|parts| parts.has(Part::of_act(act)));
     let forbidden = task.iter().flat_map(|task| &task.forbid).map(|forbidden| forbidden.act).filter(is_shown);
-    let parts = checklist(attempt, session.run().present(), session.player.is_playing());
+    let parts = checklist(open.unit, attempt, session.run().present(), session.player.is_playing());
     Some(LessonView {
         link: course.link(),
         step_label: match open.unit {
@@ -238,7 +239,7 @@ pub fn lesson_view(session: &PageSession) -> Option<LessonView> {
                 strings::step_label(unit, attempt.steps()[attempt.position()] + 1, last + 1)
             }
         },
-        title: attempt.lesson.title.clone(),
+        title: open.title().to_owned(),
         shows_other_run: !session.shows_lesson(),
         steps,
         at,
@@ -254,17 +255,17 @@ pub fn lesson_view(session: &PageSession) -> Option<LessonView> {
             (Page::Question, Some(case)) if action == Action::Answer => {
                 format!("{}\n\n{}", decision::you(case), decision::message(case))
             }
-            (Page::Question, _) => text::lesson::question(&attempt.lesson, session.world()),
-            (Page::Task(_), _) => format!("**Your task:** {}", attempt.text()),
-            (Page::Idea, _) => format!("**The idea:** {}", attempt.text()),
-            _ => attempt.text().to_owned(),
+            (Page::Question, _) => text::lesson::question(open.unit, &attempt.lesson, session.world()),
+            (Page::Task(_), _) => tr!("**Your task:** {task}", task = open.text()),
+            (Page::Idea, _) => tr!("**The idea:** {idea}", idea = open.text()),
+            _ => open.text().to_owned(),
         },
         state: state(open, &parts, session),
         parts,
         question: (action == Action::Answer).then(|| question(open, session)),
         answer: (page == Page::Answer).then(|| answer(open, session)),
-        rule: strings::rule(&forbidden.collect::<Vec<_>>()),
-        hint: task.map(|task| strings::hint(&task.hints, attempt.state.hints)).unwrap_or_default(),
+        rule: strings::rule(&forbidden.map(text::condition::action).collect::<Vec<_>>()),
+        hint: task.map(|task| strings::hint(open.unit, &task.hints, attempt.state.hints)).unwrap_or_default(),
         button: button(open, action, session),
         can_go_back: attempt.position() > 0 || open.unit.previous().is_some(),
         can_skip: matches!(action, Action::Answer | Action::Play | Action::StartOver),
@@ -276,33 +277,34 @@ pub fn lesson_view(session: &PageSession) -> Option<LessonView> {
 
 fn button(open: &OpenLesson, action: Action, session: &PageSession) -> ButtonView {
     let attempt = &open.attempt;
-    let own = attempt.card().and_then(|card| card.button.as_deref());
+    let own = attempt.card().and_then(|card| card.button.as_deref()).map(|name| open.words(name));
+    // Scripts find the playback's buttons by the names Play and Pause, so the main button has longer ones.
     let (name, kind) = match action {
         Action::Demonstrate if session.player.is_playing() && open.has_demo() => {
-            (strings::PLAYING, ButtonKind::Wait)
+            (t!("Playing …"), ButtonKind::Wait)
         }
         Action::Demonstrate | Action::Play if session.player.is_playing() => {
-            (strings::PAUSE, ButtonKind::Pause)
+            (t!("Pause the run"), ButtonKind::Pause)
         }
-        Action::Demonstrate if attempt.page() == Page::Question => (strings::SEE, ButtonKind::Play),
-        Action::Demonstrate => (own.unwrap_or(strings::DEMONSTRATE), ButtonKind::Play),
+        Action::Demonstrate if attempt.page() == Page::Question => (t!("See what happens"), ButtonKind::Play),
+        Action::Demonstrate => (own.unwrap_or(t!("Play this step")), ButtonKind::Play),
         Action::Play if session.run().is_by_hand() && !open.has_demo() => {
             (LET_IT_RUN.get(), ButtonKind::Play)
         }
-        Action::Play => (strings::PLAY, ButtonKind::Play),
-        Action::Select(_) => (own.unwrap_or(strings::SHOW_WHY), ButtonKind::Other),
-        Action::Answer if attempt.lesson.cards.is_empty() => (strings::ANSWER, ButtonKind::Answer),
-        Action::Answer => (strings::PREDICTION, ButtonKind::Answer),
-        Action::StartOver if attempt.state.was_shown => (strings::TRY_YOURSELF, ButtonKind::Other),
-        Action::StartOver => (strings::TRY_AGAIN, ButtonKind::Other),
+        Action::Play => (t!("Play the run"), ButtonKind::Play),
+        Action::Select(_) => (own.unwrap_or(t!("Show why")), ButtonKind::Other),
+        Action::Answer if attempt.lesson.cards.is_empty() => (t!("That is my answer"), ButtonKind::Answer),
+        Action::Answer => (t!("That is my prediction"), ButtonKind::Answer),
+        Action::StartOver if attempt.state.was_shown => (t!("Try it yourself"), ButtonKind::Other),
+        Action::StartOver => (t!("Try again"), ButtonKind::Other),
         Action::Next if attempt.position() + 1 < attempt.pages.len() => {
-            (own.filter(|_| attempt.is_only_text()).unwrap_or(strings::NEXT), ButtonKind::Other)
+            (own.filter(|_| attempt.is_only_text()).unwrap_or(t!("next page" => "Next")), ButtonKind::Other)
         }
         Action::Next => match (open.unit, session.course.syllabus.next(open.unit)) {
-            (_, None) => (strings::ALL_LESSONS, ButtonKind::List),
-            (_, Some(Unit::Lesson(_))) => (strings::NEXT_LESSON, ButtonKind::Other),
-            (Unit::Lesson(_), Some(_)) => (strings::QUESTIONS, ButtonKind::Other),
-            _ => (strings::NEXT_QUESTION, ButtonKind::Other),
+            (_, None) => (t!("All lessons"), ButtonKind::List),
+            (_, Some(Unit::Lesson(_))) => (t!("Next lesson"), ButtonKind::Other),
+            (Unit::Lesson(_), Some(_)) => (t!("Some questions"), ButtonKind::Other),
+            _ => (t!("Next question"), ButtonKind::Other),
         },
     };
     ButtonView { name: name.to_owned(), kind }
@@ -311,17 +313,13 @@ fn button(open: &OpenLesson, action: Action, session: &PageSession) -> ButtonVie
 /// Returns the questions of a sheet as segments.
 fn questions(syllabus: &Syllabus, sheet: usize) -> Vec<StepView> {
     let question = |(position, progress): (usize, LessonProgress)| {
-        let (state, done) = match progress {
-            LessonProgress { said: None, .. } => ("", "false"),
-            LessonProgress { missed: true, .. } => (", missed", "missed"),
-            _ => (", right", "true"),
+        let number = position + 1;
+        let (name, done) = match progress {
+            LessonProgress { said: None, .. } => (tr!("Question {number}"), "false"),
+            LessonProgress { missed: true, .. } => (tr!("Question {number}, missed"), "missed"),
+            _ => (tr!("Question {number}, right"), "true"),
         };
-        StepView {
-            name: format!("Question {}{state}", position + 1),
-            done,
-            is_prediction: false,
-            continues_step: false,
-        }
+        StepView { name, done, is_prediction: false, continues_step: false }
     };
     syllabus.answers(sheet).into_iter().enumerate().map(question).collect()
 }
@@ -333,20 +331,17 @@ fn pages(attempt: &Attempt) -> Vec<StepView> {
         let step = attempt.steps()[position];
         let earlier = position - attempt.first_page_of(step);
         let (name, is_done) = match page {
-            Page::Card(_) if earlier > 0 => (format!("Step {}, page {}", step + 1, earlier + 1), false),
-            Page::Card(_) => (format!("Step {}", step + 1), false),
-            Page::Question => ("Question".to_owned(), progress.said.is_some()),
-            Page::Answer => ("Answer".to_owned(), false),
-            Page::Task(task) => ("Task".to_owned(), progress.solved.contains(task)),
-            Page::Idea => ("The idea".to_owned(), false),
+            Page::Card(_) if earlier > 0 => {
+                (tr!("Step {step}, page {page}", step = step + 1, page = earlier + 1), false)
+            }
+            Page::Card(_) => (tr!("Step {step}", step = step + 1), false),
+            Page::Question => (tr!("Question"), progress.said.is_some()),
+            Page::Answer => (tr!("step of a lesson" => "Answer"), false),
+            Page::Task(task) => (tr!("Task"), progress.solved.contains(task)),
+            Page::Idea => (tr!("The idea"), false),
         };
-        let (state, done) = if is_done { (", done", "true") } else { ("", "false") };
-        StepView {
-            name: name + state,
-            done,
-            is_prediction: *page == Page::Question,
-            continues_step: earlier > 0,
-        }
+        let (name, done) = if is_done { (tr!("{step}, done", step = name), "true") } else { (name, "false") };
+        StepView { name, done, is_prediction: *page == Page::Question, continues_step: earlier > 0 }
     };
     attempt.pages.iter().enumerate().map(segment).collect()
 }
@@ -364,22 +359,26 @@ fn state(open: &OpenLesson, parts: &[PartView], session: &PageSession) -> Judgem
                 && attempt.lesson.guide.cards[page].select.is_none()
                 && !session.player.is_playing() =>
         {
-            (TaskState::Done, strings::DONE)
+            (TaskState::Done, t!("Done."))
         }
-        (Page::Task(_), Some(Standing::Failed(_))) => (TaskState::Failed, strings::FAILED),
+        (Page::Task(_), Some(Standing::Failed(_))) => {
+            (TaskState::Failed, t!("It cannot be done from here any more."))
+        }
         (Page::Task(_), Some(Standing::Met(_))) if attempt.state.was_shown => {
-            (TaskState::Done, strings::SHOWN)
+            (TaskState::Done, t!("That is one way to do it."))
         }
-        (Page::Task(_), _) if attempt.state.was_shown => (TaskState::Open, strings::SHOWING),
-        (Page::Task(_), Some(Standing::Met(_))) => (TaskState::Done, strings::SOLVED),
-        (Page::Task(task), _) if progress.solved.contains(&task) => (TaskState::Done, strings::SOLVED_BEFORE),
+        (Page::Task(_), _) if attempt.state.was_shown => (TaskState::Open, t!("Watch one way to do it.")),
+        (Page::Task(_), Some(Standing::Met(_))) => (TaskState::Done, t!("Solved.")),
+        (Page::Task(task), _) if progress.solved.contains(&task) => {
+            (TaskState::Done, t!("You have solved this before."))
+        }
         (Page::Task(_), Some(Standing::Open(_))) => {
             match parts.iter().filter(|part| part.state == TaskState::Done).count() {
                 0 => (TaskState::Open, ""),
                 done => {
                     return JudgementView {
                         state: Some(TaskState::Open),
-                        words: format!("{done} of {} done.", parts.len()),
+                        words: tr!("{done} of {count} done.", count = parts.len()),
                     };
                 }
             }
@@ -393,11 +392,11 @@ fn question(open: &OpenLesson, session: &PageSession) -> QuestionView {
     let question = &open.attempt.lesson.prediction.answer;
     QuestionView {
         link: session.course.link(),
-        choices: choices(question, session.world()),
+        choices: choices(open.unit, question, session.world()),
         many: allows_many(open),
         are_logs: matches!(question, Question::Logs(_)),
         beside: beside(question),
-        case: open.case.as_ref().map(|case| (CaseView::asked(case), open.attempt.text().to_owned())),
+        case: open.case.as_ref().map(|case| (CaseView::asked(case), open.text().to_owned())),
     }
 }
 
@@ -410,10 +409,10 @@ fn answer(open: &OpenLesson, session: &PageSession) -> AnswerView {
     let (lesson, said) = (&open.attempt.lesson, open.progress().said.as_deref());
     let question = &lesson.prediction.answer;
     // If the question had other choices when the student answered, the stored verdict counts.
-    let unknown = said.filter(|_| open.choices.iter().all(|choice| choice.is_chosen.is_none()));
+    let unknown = said.filter(|_| open.choices().iter().all(|choice| choice.is_chosen.is_none()));
     let is_right = said.map(|_| match unknown {
         Some(_) => !open.progress().missed,
-        None => open.choices.iter().all(|choice| choice.is_chosen == Some(choice.is_right)),
+        None => open.choices().iter().all(|choice| choice.is_chosen == Some(choice.is_right)),
     });
     AnswerView {
         is_right,
@@ -424,11 +423,11 @@ fn answer(open: &OpenLesson, session: &PageSession) -> AnswerView {
         right: right_answer(open),
         ask: match question {
             Question::Choices(_) | Question::Number { .. } => {
-                strings::asked(&text::lesson::question(lesson, session.world()))
+                strings::asked(&text::lesson::question(open.unit, lesson, session.world()))
             }
             _ => String::new(),
         },
-        choices: (0..open.choices.len()).map(|position| choice(open, position)).collect(),
+        choices: (0..open.choices().len()).map(|position| choice(open, position)).collect(),
         are_logs: matches!(question, Question::Logs(_)),
         beside: beside(question),
         can_show: lesson.cards.is_empty() && !lesson.steps.is_empty(),
@@ -439,7 +438,8 @@ fn answer(open: &OpenLesson, session: &PageSession) -> AnswerView {
 fn right_answer(open: &OpenLesson) -> String {
     /// A longer list of marks is easier to read among the choices, in multiples of the font's size.
     const MARKS_WIDTH_MAX: f64 = 36.0;
-    let right = open.choices.iter().filter(|choice| choice.is_right);
+    let choices = open.choices();
+    let right = choices.iter().filter(|choice| choice.is_right);
     let names = Vec::from_iter(right.map(|choice| &*choice.name));
     let is_long = names.len() > 1 && names.iter().map(|name| text_width(name)).sum::<f64>() > MARKS_WIDTH_MAX;
     match open.attempt.lesson.prediction.answer {
@@ -450,12 +450,12 @@ fn right_answer(open: &OpenLesson) -> String {
 }
 
 fn choice(open: &OpenLesson, position: usize) -> ChoiceView {
-    let choice = &open.choices[position];
+    let choice = &open.choices()[position];
     let (sign, remark) = match (choice.is_right, choice.is_chosen) {
-        (true, Some(true)) => (ChoiceSign::Right, strings::CHOSEN),
-        (true, Some(false)) if allows_many(open) => (ChoiceSign::Missed, strings::LEFT_OUT),
+        (true, Some(true)) => (ChoiceSign::Right, t!("Your choice.")),
+        (true, Some(false)) if allows_many(open) => (ChoiceSign::Missed, t!("You left it out.")),
         (true, _) => (ChoiceSign::Right, ""),
-        (false, Some(true)) => (ChoiceSign::Mistaken, strings::CHOSEN),
+        (false, Some(true)) => (ChoiceSign::Mistaken, t!("Your choice.")),
         (false, _) => (ChoiceSign::Wrong, ""),
     };
     let show = (!choice.steps.is_empty()).then_some(CourseMsg::ShowMark(position));
@@ -464,7 +464,7 @@ fn choice(open: &OpenLesson, position: usize) -> ChoiceView {
         sign,
         remark,
         // The words of the card say it already.
-        why: if choice.why == open.attempt.text() { String::new() } else { choice.why.clone() },
+        why: if choice.why == open.text() { String::new() } else { choice.why.clone() },
         show,
         other_run: None,
     };

@@ -2,10 +2,13 @@
 
 use mini_raft_core::raft::Rule;
 
+use crate::i18n::Phrase;
+use crate::phrase;
+
 /// Each subject with its rules, those that are easiest to understand first.
-pub(super) const TOPICS: &[(&str, &[Rule])] = &[
+pub(super) const TOPICS: &[(Phrase, &[Rule])] = &[
     (
-        "Elections",
+        phrase!("Elections"),
         &[
             Rule::OneVotePerTerm,
             Rule::ElectionMajority,
@@ -21,7 +24,7 @@ pub(super) const TOPICS: &[(&str, &[Rule])] = &[
         ],
     ),
     (
-        "Logs and commits",
+        phrase!("Logs and commits"),
         &[
             Rule::CommitMajority,
             Rule::CommitOnlyCurrentTerm,
@@ -35,7 +38,7 @@ pub(super) const TOPICS: &[(&str, &[Rule])] = &[
         ],
     ),
     (
-        "Disks",
+        phrase!("Disks"),
         &[
             Rule::VoteIsDurable,
             Rule::AckAfterSync,
@@ -47,7 +50,7 @@ pub(super) const TOPICS: &[(&str, &[Rule])] = &[
         ],
     ),
     (
-        "Clients",
+        phrase!("Clients"),
         &[
             Rule::ReadNeedsQuorum,
             Rule::ReadNeedsOwnTermCommit,
@@ -60,7 +63,7 @@ pub(super) const TOPICS: &[(&str, &[Rule])] = &[
         ],
     ),
     (
-        "Snapshots",
+        phrase!("Snapshots"),
         &[
             Rule::SnapshotNeverGoesBack,
             Rule::SnapshotKeepsMatching,
@@ -71,7 +74,7 @@ pub(super) const TOPICS: &[(&str, &[Rule])] = &[
         ],
     ),
     (
-        "Changes of members",
+        phrase!("Changes of members"),
         &[
             Rule::JointNeedsBoth,
             Rule::OneChangeAtATime,
@@ -85,7 +88,7 @@ pub(super) const TOPICS: &[(&str, &[Rule])] = &[
         ],
     ),
     (
-        "Pre-votes and transfers",
+        phrase!("Pre-votes and transfers"),
         &[
             Rule::PreVoteIsNoVote,
             Rule::StalePreVoteAnswered,

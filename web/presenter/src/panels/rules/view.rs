@@ -3,6 +3,7 @@
 use mini_raft_core::raft::Rule;
 
 use super::topics::TOPICS;
+use crate::i18n::translate;
 use crate::text::rules::question;
 
 /// The rules about one subject.
@@ -28,12 +29,12 @@ pub fn groups() -> Vec<RuleGroupView> {
     let item = |rule: &Rule| RuleView {
         name: rule.name(),
         question: question(*rule),
-        about: rule.about(),
-        section: rule.section(),
+        about: translate(rule.about()),
+        section: translate(rule.section()),
     };
     TOPICS
         .iter()
-        .map(|(title, rules)| RuleGroupView { title, items: rules.iter().map(item).collect() })
+        .map(|(title, rules)| RuleGroupView { title: title.get(), items: rules.iter().map(item).collect() })
         .collect()
 }
 

@@ -16,7 +16,7 @@ use super::outbox::{Outbox, WorkerTask};
 use super::player::{NoticeView, Player, Tone};
 use super::run::ActiveRun;
 use crate::msg::CounterexampleMsg;
-use crate::{released, text};
+use crate::{i18n, released, text};
 
 /// How long the run with all rules goes on after the property broke in the other one, so that both can be played side by
 /// side.
@@ -135,7 +135,9 @@ impl Counterexamples {
         if link.starts_with("1.") {
             let scenario = from_link(link).map_err(|error| error.to_string())?;
             let aim = released::aim(&scenario);
-            return self.show(scenario, aim, player).ok_or(text::rules::SHOWS_NOTHING.to_owned());
+            return self
+                .show(scenario, aim, player)
+                .ok_or_else(|| i18n::in_english(|| text::rules::SHOWS_NOTHING.to_string()));
         }
         let rules: Result<Vec<Rule>, _> = link.split(',').map(str::parse).collect();
         let rules = rules.map_err(|unknown| unknown.to_string())?;
@@ -146,6 +148,7 @@ impl Counterexamples {
     pub(super) fn stop_search(&mut self, outbox: &mut Outbox) {
         let Some(search) = &mut self.search else { return };
         search.error.clear();
+        search.found_nothing = false;
         if std::mem::take(&mut search.is_running) {
             outbox.worker_task = Some(WorkerTask::Stop);
         }
@@ -166,7 +169,7 @@ impl Counterexamples {
         }
         let Some(scenario) = found else { return Outcome::Nothing };
         self.show(scenario, aim, player).unwrap_or_else(|| {
-            player.notices.show(NoticeView::short(Tone::Bad, text::rules::SHOWS_NOTHING));
+            player.notices.show(NoticeView::short(Tone::Bad, text::rules::SHOWS_NOTHING.get()));
             Outcome::Nothing
         })
     }

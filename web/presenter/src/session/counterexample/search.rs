@@ -29,7 +29,9 @@ pub struct Search {
     pub is_running: bool,
     /// Whether it has found something, and makes it small.
     pub is_shrinking: bool,
-    /// Why there is no result. Otherwise empty.
+    /// Whether it has tried all its runs in vain.
+    pub found_nothing: bool,
+    /// Why the worker has failed. Otherwise empty.
     pub error: String,
     /// The seed of the next run.
     pub(in crate::session) next: u64,
@@ -82,7 +84,7 @@ pub(super) fn read_output(output: &str, search: &mut Search) -> Option<Scenario>
         }
         if line == "none" {
             search.is_running = false;
-            search.error = format!("Nothing went wrong in {} runs.", search.runs);
+            search.found_nothing = true;
         } else if let Some(error) = line.strip_prefix('!') {
             search.failures += 1;
             search.is_shrinking = false;

@@ -10,7 +10,9 @@ use mini_raft_course::progress::LessonProgress;
 
 use super::released_answers;
 use crate::model::what_if::reasons::reasons;
+use crate::msg::Unit;
 use crate::text::{self, condition, lesson as texts};
+use crate::{t, tr, trn};
 
 /// A possible answer, once the question is answered or skipped.
 #[derive(Clone, Debug, PartialEq)]
@@ -30,18 +32,18 @@ pub struct CheckedChoice {
 }
 
 /// Returns the possible answers of a question in this world, with their words. A number is typed, so it has none.
-pub fn choices(question: &Question, world: &World) -> Vec<(AnswerPart, String)> {
+pub fn choices(unit: Unit, question: &Question, world: &World) -> Vec<(AnswerPart, String)> {
     let parts: Vec<AnswerPart> = match question {
         Question::Choices(all) | Question::Several(all) => (0..all.len()).map(AnswerPart::Choice).collect(),
         Question::Logs(logs) => (0..logs.logs.len()).map(AnswerPart::Choice).collect(),
         _ => question.marks(world).into_iter().map(AnswerPart::Mark).collect(),
     };
-    parts.into_iter().map(|part| (part.clone(), name(question, &part))).collect()
+    parts.into_iter().map(|part| (part.clone(), name(unit, question, &part))).collect()
 }
 
 /// Returns an answer in words.
-pub(in crate::session) fn in_words(question: &Question, answer: &[AnswerPart]) -> String {
-    texts::answer(&Vec::from_iter(answer.iter().map(|part| name(question, part))))
+pub(in crate::session) fn in_words(unit: Unit, question: &Question, answer: &[AnswerPart]) -> String {
+    texts::answer(&Vec::from_iter(answer.iter().map(|part| name(unit, question, part))))
 }
 
 /// Returns the right answer. This plays the lesson's run.
@@ -63,17 +65,18 @@ pub(super) fn stored_answer(
 
 /// Returns all choices with their reasons. Of numbers and commit indexes, these are the student's and the right one.
 pub(super) fn checked_choices(
+    unit: Unit,
     lesson: &Lesson,
     case: Option<&Case>,
     given: Option<&[AnswerPart]>,
     right: &[AnswerPart],
 ) -> Vec<CheckedChoice> {
-    let (question, because) = (&lesson.prediction.answer, &lesson.prediction.because);
+    let (question, because) = (&lesson.prediction.answer, texts::words(unit, &lesson.prediction.because));
     let mut choices = Vec::new();
     let mut add = |part: AnswerPart, why: String| {
         choices.push(CheckedChoice {
             is_right: right.contains(&part),
-            name: name(question, &part),
+            name: name(unit, question, &part),
             part,
             is_chosen: None,
             why,
@@ -93,24 +96,26 @@ pub(super) fn checked_choices(
             };
             add(AnswerPart::Decision(case.decision.clone()), text::decision::clause(case));
             if let Some(other) = wrong.or(other.map(AnswerPart::Decision)) {
-                add(other, "That breaks this rule.".to_owned());
+                add(other, tr!("That breaks this rule."));
             }
         }
         (Question::Number { .. }, _) => {
             if let (Some(AnswerPart::Number(typed)), [AnswerPart::Number(count)]) = (wrong, right) {
-                let why = if typed < *count { "That is too few." } else { "That is too many." };
+                let why = if typed < *count { t!("That is too few.") } else { t!("That is too many.") };
                 add(AnswerPart::Number(typed), why.to_owned());
             }
-            right.iter().for_each(|count| add(count.clone(), because.clone()));
+            right.iter().for_each(|count| add(count.clone(), because.to_owned()));
         }
         (Question::Choices(all) | Question::Several(all), _) => {
             for (position, choice) in all.iter().enumerate() {
                 let part = AnswerPart::Choice(position);
                 let why = match (lesson.guide.reasons.get(position), right.contains(&part)) {
-                    (Some(Some(why)), _) => why.clone(),
-                    (_, true) if matches!(question, Question::Choices(_)) => because.clone(),
-                    (_, true) => format!("In the run, {}.", condition::clause(&choice.when)),
-                    (_, false) => format!("In the run, {}.", condition::opposite(&choice.when)),
+                    (Some(Some(why)), _) => texts::words(unit, why).to_owned(),
+                    (_, true) if matches!(question, Question::Choices(_)) => because.to_owned(),
+                    (_, true) => tr!("In the run, {condition}.", condition = condition::clause(&choice.when)),
+                    (_, false) => {
+                        tr!("In the run, {condition}.", condition = condition::opposite(&choice.when))
+                    }
                 };
                 add(part, why);
             }
@@ -140,36 +145,42 @@ fn why_log(logs: &Logs, position: usize) -> String {
     let (log, beside) = (&logs.logs[position], logs.beside.as_deref().unwrap_or_default());
     let shared = log.iter().zip(beside).take_while(|(ours, theirs)| ours == theirs).count();
     if let Some(gap) = log.iter().position(|term| *term == 0) {
-        format!("Entry {} is missing.", gap + 1)
+        tr!("Entry {index} is missing.", index = gap + 1)
     } else if let Some(fall) = log.windows(2).position(|pair| pair[0] > pair[1]) {
-        format!("The term falls at entry {}.", fall + 2)
+        tr!("The term falls at entry {index}.", index = fall + 2)
     } else if let Some(term) = logs.term_with_two_pasts(position) {
-        format!("Both have term {term}, but other entries before it.")
+        tr!("Both have term {term}, but other entries before it.")
     } else if logs.beside.is_none() {
-        "It has no gap, and its terms never fall.".to_owned()
+        tr!("It has no gap, and its terms never fall.")
     } else if shared == log.len() {
-        match shared {
-            1 => "The other log begins with the same entry.".to_owned(),
-            _ => format!("The other log begins with the same {shared} entries."),
-        }
+        trn!(
+            "The other log begins with the same entry.",
+            "The other log begins with the same {count} entries.",
+            shared,
+            count = shared
+        )
     } else {
-        format!("From entry {} on, it has entries that the other may have missed.", shared + 1)
+        tr!("From entry {index} on, it has entries that the other may have missed.", index = shared + 1)
     }
 }
 
-fn name(question: &Question, part: &AnswerPart) -> String {
+fn name(unit: Unit, question: &Question, part: &AnswerPart) -> String {
     match part {
         AnswerPart::Choice(position) => match question {
-            Question::Choices(all) | Question::Several(all) => all.get(*position).map(|it| it.say.clone()),
+            Question::Choices(all) | Question::Several(all) => {
+                all.get(*position).map(|it| texts::words(unit, &it.say).to_owned())
+            }
             Question::Logs(logs) => logs.logs.get(*position).map(|log| texts::log(log)),
             _ => None,
         }
         .unwrap_or_default(),
         AnswerPart::Number(number) => number.to_string(),
         AnswerPart::Mark(Mark::Node(node)) => node.to_string(),
-        AnswerPart::Mark(Mark::Entry(id)) => format!("entry {} of term {}", id.index, id.term),
-        AnswerPart::Mark(Mark::Vote(candidate, term)) => format!("its vote for {candidate} in term {term}"),
-        AnswerPart::Mark(Mark::CommitIndex(index)) => format!("its commit index {index}"),
+        AnswerPart::Mark(Mark::Entry(id)) => {
+            tr!("entry {index} of term {term}", index = id.index, term = id.term)
+        }
+        AnswerPart::Mark(Mark::Vote(candidate, term)) => tr!("its vote for {candidate} in term {term}"),
+        AnswerPart::Mark(Mark::CommitIndex(index)) => tr!("its commit index {index}"),
         AnswerPart::Decision(decision) => text::decision::answer(decision),
     }
 }

@@ -5,6 +5,7 @@ use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::authoring::{LessonForm, Outline, Suggestions};
 
 use super::answers::in_words;
+use crate::msg::Unit;
 use crate::panels::by_hand::made::Made;
 use crate::panels::by_hand::strings;
 use crate::session::run::ActiveRun;
@@ -36,7 +37,7 @@ pub fn lesson_draft(run: &ActiveRun, form: &LessonForm) -> (String, Vec<String>)
 /// Returns the right answer in words, for a form without mistakes. This plays the lesson's run.
 pub fn lesson_key(run: &ActiveRun, form: &LessonForm) -> Option<String> {
     let lesson = Lesson::from_json(&lesson_draft(run, form).0).ok()?;
-    Some(in_words(&lesson.prediction.answer, &AnswerPart::all_of(lesson.answer()?)))
+    Some(in_words(Unit::Own, &lesson.prediction.answer, &AnswerPart::all_of(lesson.answer()?)))
 }
 
 fn suggestions(run: &ActiveRun, form: &LessonForm) -> Suggestions {

@@ -81,7 +81,8 @@ impl Course {
     /// Why these commands are not allowed, if this is the run of a task that forbids them. That holds in every view,
     /// because the student can return to the task with this run.
     pub(super) fn forbids(&self, run: &ActiveRun, commands: &[Command]) -> Option<&str> {
-        self.owner_of(run)?.attempt.forbids(commands)
+        let open = self.owner_of(run)?;
+        open.attempt.forbids(commands).map(|why| open.words(why))
     }
 
     /// The link to the current step of the open lesson.

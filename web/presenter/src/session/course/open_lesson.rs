@@ -1,5 +1,8 @@
 //! The open lesson on the player: begins its runs, plays its demonstrations, and pauses when a page comes true.
 
+use std::cell::RefCell;
+use std::rc::Rc;
+
 use mini_raft_core::judge::Standing;
 use mini_raft_core::lesson::guide::Select;
 use mini_raft_core::lesson::{Question, RightAnswer};
@@ -18,7 +21,7 @@ use crate::model::{SPEED_DEFAULT, speed_between};
 use crate::msg::{Selection, Unit};
 use crate::session::player::{Handover, NoticeView, Player, SLICE, Tone};
 use crate::session::run::ActiveRun;
-use crate::text;
+use crate::{i18n, text};
 
 /// Lessons are faster than scenarios by this factor, because the student waits for one thing at a time.
 const SPEED_FACTOR: f64 = 2.0;
@@ -32,8 +35,6 @@ pub struct OpenLesson {
     pub right: Option<Vec<AnswerPart>>,
     /// Whether the prediction asks for servers and exactly one is right, so that the student must choose one.
     pub asks_for_one_node: bool,
-    /// The choices with their reasons, from then on.
-    pub choices: Vec<CheckedChoice>,
     /// The case, if the question lets the student be a server.
     pub case: Option<Case>,
     /// What a wrong answer to that question would cause.
@@ -52,6 +53,8 @@ pub struct OpenLesson {
     pub(super) selection: Option<Selection>,
     /// The tasks that go on where the student left them.
     pub(super) unfinished: UnfinishedTasks,
+    /// The last [`OpenLesson::choices`] and their language. They are kept because finding their reasons plays the run.
+    choices: RefCell<Option<(usize, Rc<[CheckedChoice]>)>>,
     /// Whether the current card or task has only just come true, while the run plays.
     is_just_met: bool,
     /// Whether the current task was out of reach when it was last judged.
@@ -78,7 +81,7 @@ impl OpenLesson {
             consequence: None,
             attempt,
             right: None,
-            choices: Vec::new(),
+            choices: RefCell::default(),
             name,
             run_id,
             demo: None,
@@ -90,6 +93,34 @@ impl OpenLesson {
         };
         open.check_answer();
         open
+    }
+
+    /// Returns a text of this lesson as the student reads it.
+    pub fn words<'t>(&self, text: &'t str) -> &'t str {
+        text::lesson::words(self.unit, text)
+    }
+
+    pub fn title(&self) -> &str {
+        self.words(&self.attempt.lesson.title)
+    }
+
+    /// The text of the current page.
+    pub fn text(&self) -> &str {
+        self.words(self.attempt.text())
+    }
+
+    /// The choices with their reasons. There are none until [`OpenLesson::right`] is known.
+    pub fn choices(&self) -> Rc<[CheckedChoice]> {
+        let Some(right) = &self.right else { return Rc::default() };
+        let mut kept = self.choices.borrow_mut();
+        kept.take_if(|(language, _)| *language != i18n::language_id());
+        let (_, choices) = kept.get_or_insert_with(|| {
+            let lesson = &self.attempt.lesson;
+            let given = stored_answer(&lesson.prediction.answer, self.progress(), right);
+            let choices = checked_choices(self.unit, lesson, self.case.as_ref(), given.as_deref(), right);
+            (i18n::language_id(), choices.into())
+        });
+        Rc::clone(choices)
     }
 
     /// Whether a demonstration plays or is paused.
@@ -211,19 +242,22 @@ impl OpenLesson {
 
     pub(super) fn answer(&mut self, answer: Vec<AnswerPart>) {
         let lesson = &self.attempt.lesson;
-        let (right, words) = (right_answer(lesson), in_words(&lesson.prediction.answer, &answer));
+        let right = right_answer(lesson);
+        // The progress is the same in every language, and earlier releases read these words.
+        let words = i18n::in_english(|| in_words(self.unit, &lesson.prediction.answer, &answer));
         self.attempt.answer(answer, words, &right);
         self.check_choices(right);
     }
 
     /// The student's answer in words: in today's, unless the question had other choices then.
     pub fn said(&self) -> Option<String> {
-        if self.choices.iter().all(|choice| choice.is_chosen.is_none()) {
+        let choices = self.choices();
+        if choices.iter().all(|choice| choice.is_chosen.is_none()) {
             return self.progress().said.clone();
         }
-        let chosen = self.choices.iter().filter(|choice| choice.is_chosen == Some(true));
+        let chosen = choices.iter().filter(|choice| choice.is_chosen == Some(true));
         let parts = Vec::from_iter(chosen.map(|choice| choice.part.clone()));
-        Some(in_words(&self.attempt.lesson.prediction.answer, &parts))
+        Some(in_words(self.unit, &self.attempt.lesson.prediction.answer, &parts))
     }
 
     pub(super) fn set_progress(&mut self, progress: LessonProgress) {
@@ -281,7 +315,8 @@ impl OpenLesson {
 
     /// Begins the run of a question again, and plays what shows that a mark was wrong or missing.
     pub(super) fn show_mark(&mut self, position: usize, player: &mut Player) {
-        let Some(choice) = self.choices.get(position).filter(|it| !it.steps.is_empty()) else { return };
+        let choices = self.choices();
+        let Some(choice) = choices.get(position).filter(|it| !it.steps.is_empty()) else { return };
         let (steps, until) = (choice.steps.clone(), choice.shown_at);
         let run = self.attempt.rewind();
         self.show_run(run, player);
@@ -364,7 +399,7 @@ impl OpenLesson {
     fn check_choices(&mut self, right: Vec<AnswerPart>) {
         let (lesson, progress) = (&self.attempt.lesson, &self.attempt.state.progress);
         let given = stored_answer(&lesson.prediction.answer, progress, &right);
-        self.choices = checked_choices(lesson, self.case.as_ref(), given.as_deref(), &right);
+        self.choices.take();
         if let (Some(case), Some([AnswerPart::Decision(given)]), true) =
             (&self.case, given.as_deref(), progress.missed)
         {

@@ -21,7 +21,7 @@ impl ActiveRun {
     /// Returns the run as a scenario. If the user has changed the run and named its branch, the scenario has that name.
     pub(in crate::session) fn to_scenario(&self) -> Scenario {
         let branch_name =
-            self.branches.current().name.clone().filter(|name| name.len() <= limits::LABEL_BYTES);
+            self.branches.current().name.clone().filter(|name| name.chars().count() <= limits::LABEL_CHARS);
         let scenario = scenario_of(&self.scenario, self.timeline());
         if is_untouched(&self.scenario, self.timeline()) {
             return scenario;

@@ -101,7 +101,7 @@ fn the_run_waits_for_the_prediction_and_the_answer_is_a_page_of_its_own() {
     let question = position_of(&session, Page::Question);
     learn(&mut session, CourseMsg::GoTo(question));
     session.update(PlaybackMsg::Play);
-    assert_eq!((session.player.is_playing(), session.refusal()), (false, Some(ANSWER_FIRST)));
+    assert_eq!((session.player.is_playing(), session.refusal()), (false, Some(ANSWER_FIRST.get())));
     assert!(session.has_open_question());
 
     session.answer_with(&["node-4"]);
@@ -227,7 +227,7 @@ fn ask(unit: Unit) -> PageSession {
 /// Answers the open question with these choices, by place.
 fn choose(session: &mut PageSession, positions: &[usize]) {
     let open = session.course.open().expect("a question is open");
-    let all = choices(&open.attempt.lesson.prediction.answer, session.world());
+    let all = choices(open.unit, &open.attempt.lesson.prediction.answer, session.world());
     learn(session, CourseMsg::Answer(positions.iter().map(|position| all[*position].0.clone()).collect()));
 }
 
@@ -293,7 +293,7 @@ fn a_wrong_mark_is_answered_with_a_branch() {
     for number in 1..=3 {
         let mut session = ask(Unit::Practice(number));
         choose(&mut session, &[]);
-        let choices = &session.course.open().expect("it is open").choices;
+        let choices = session.course.open().expect("it is open").choices();
         assert!(choices.iter().all(|it| it.is_right != it.steps.is_empty()), "{number}: {choices:?}");
         let missed = choices.iter().position(|choice| choice.is_right).expect("one is right");
         let began = session.world().now();

@@ -7,6 +7,7 @@ mod by_hand;
 mod causes;
 mod counterexamples;
 mod course;
+mod course_in_chinese;
 mod experiments;
 mod files_and_links;
 mod first_minute;

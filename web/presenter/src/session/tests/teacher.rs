@@ -192,7 +192,7 @@ fn a_lone_question_needs_one_text_and_says_whether_crashed_servers_count() {
         assert!(student.course.parts().is_some_and(|parts| !parts.has(Part::Laboratory)));
         assert!(lesson_view(&student).expect("a card").say.contains(premise));
         student.update(CourseMsg::Answer(Vec::new()));
-        let rival = student.course.open().expect("it is open").choices[4].clone();
+        let rival = student.course.open().expect("it is open").choices()[4].clone();
         assert_eq!((rival.is_right, rival.why.contains("once it is back")), (counts, !counts));
         if counts {
             student.update(CourseMsg::ShowMark(4));

@@ -159,5 +159,5 @@ fn an_open_question_withholds_a_reason_only_if_something_is_selected() {
     let in_learn = Parts::of(&[Part::Inspector]);
     assert_eq!([in_learn, Parts::ALL].map(|parts| inspector_view(&session, parts).why), [None, None]);
     session.update(SelectionMsg::Select(Selection::Node(1)));
-    assert_eq!(answer(&inspector_view(&session, in_learn)), text::lesson::ANSWER_FIRST);
+    assert_eq!(answer(&inspector_view(&session, in_learn)), text::lesson::ANSWER_FIRST.get());
 }

@@ -1,0 +1,30 @@
+//! The glossary in the page's language.
+
+use mini_raft_course::glossary::mentions_with;
+pub use mini_raft_course::glossary::{Definition, GLOSSARY, Mention, definition};
+
+use crate::i18n;
+
+/// Returns the usual spelling of a term.
+pub fn name(term: &Definition) -> &'static str {
+    translated_spellings(term).next().unwrap_or(term.spellings[0])
+}
+
+/// Returns the sentence that explains a term.
+pub fn meaning(term: &Definition) -> &'static str {
+    i18n::translate(term.meaning)
+}
+
+/// Returns each use of a term in a text, in order. English spellings count too, because a text may have stayed English.
+pub fn mentions(text: &str) -> Vec<Mention> {
+    let of_term = |term| translated_spellings(term).map(move |spelling| (spelling, term));
+    mentions_with(text, &Vec::from_iter(GLOSSARY.iter().flat_map(of_term)))
+}
+
+fn translated_spellings(term: &Definition) -> impl Iterator<Item = &'static str> + use<> {
+    let list = i18n::is_translated()
+        .then(|| i18n::translation_in("spellings", &term.spellings.join(", ")))
+        .flatten();
+    // A translator may well write the commas of the language.
+    list.unwrap_or_default().split([',', '，', '、']).map(str::trim).filter(|spelling| !spelling.is_empty())
+}
