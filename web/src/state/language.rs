@@ -75,6 +75,8 @@ impl LanguageChoice {
                 browser::set_language(&tag, catalogue);
                 self.run.reword();
                 self.shown.set(tag.clone());
+                // A notice is worded when it appears.
+                self.dispatcher.send(Msg::DismissNotice);
                 // The canvas of the new stage is empty until the next frame.
                 request_animation_frame(move || self.dispatcher.wake());
             }

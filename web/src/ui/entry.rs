@@ -81,7 +81,7 @@ pub fn Terms(
 pub fn EntryKey() -> impl IntoView {
     view! {
         <li><i class="entry" data-look="committed"></i><span>{known_as(t!("committed"))}</span></li>
-        <li><i class="entry" data-look="open"></i>{t!("not yet")}</li>
+        <li><i class="entry" data-look="open"></i>{t!("legend" => "not yet")}</li>
         <li><i class="entry" data-unsynced="" data-tag=ram()></i><Term id="sync">{t!("not on disk")}</Term></li>
     }
     .into_any()

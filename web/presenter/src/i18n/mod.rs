@@ -18,7 +18,7 @@ mod macros;
 mod tests;
 
 use std::cell::Cell;
-use std::fmt::{self, Display, Write};
+use std::fmt::{self, Display};
 
 pub use catalogue::Catalogue;
 #[doc(hidden)]
@@ -120,11 +120,20 @@ fn fill(sentence: &str, originals: &[&str], values: &[&dyn Display]) -> String {
         let value = piece.split_once('}').and_then(|(name, rest)| {
             Some((values.get(names.iter().position(|other| *other == name)?)?, rest))
         });
-        // Writing to a string cannot fail.
-        let _ = match value {
-            Some((value, rest)) => write!(text, "{value}{rest}"),
-            None => write!(text, "{{{piece}"),
-        };
+        let (value, rest) = value.map_or(("{".to_owned(), piece), |(value, rest)| (value.to_string(), rest));
+        append(&mut text, &value);
+        append(&mut text, rest);
     }
     text
+}
+
+/// Chinese sets a name or a number off with spaces. These go if the value is in Chinese too.
+fn append(text: &mut String, mut words: &str) {
+    let has_no_spaces = |sign| matches!(sign, '\u{3000}'..='\u{9fff}' | '\u{ff01}'..='\u{ff60}');
+    let (before, after) = (text.trim_end_matches(' '), words.trim_start_matches(' '));
+    if before.ends_with(has_no_spaces) && after.starts_with(has_no_spaces) && is_translated() {
+        text.truncate(before.len());
+        words = after;
+    }
+    text.push_str(words);
 }

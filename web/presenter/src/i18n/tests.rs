@@ -68,3 +68,10 @@ fn english_ends_with_its_scope() {
     use_polish();
     assert_eq!([in_english(|| t!("Play")), t!("Play")], ["Play", "Odtwórz"]);
 }
+
+#[test]
+fn chinese_has_spaces_only_around_a_value_in_other_letters() {
+    let messages = json!({ "{voter} votes for {candidate}.": ["这时 {voter} 投给 {candidate}。"] });
+    set_catalogue(Catalogue::read(&json!({ "plurals": [], "messages": messages }).to_string()));
+    assert_eq!([vote("node-1"), vote("领导者")], ["这时 node-1 投给 3。", "这时领导者投给 3。"]);
+}

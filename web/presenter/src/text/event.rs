@@ -242,7 +242,9 @@ pub fn command(done: &Command) -> String {
                 (learners, tr!("make a learner of {servers}", servers = targets(learners))),
             ];
             let parts = parts.into_iter().filter(|(nodes, _)| !nodes.is_empty()).map(|(_, part)| part);
-            let changes = parts.reduce(|most, last| tr!("{most} and {last}")).unwrap_or_default();
+            let changes = parts
+                .reduce(|most, last| tr!("changes of the members" => "{most} and {last}"))
+                .unwrap_or_default();
             // Translators: {changes} lists "add …", "remove …" and "make a learner of …".
             tr!("the leader is asked to {changes}")
         }

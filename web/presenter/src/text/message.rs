@@ -4,7 +4,7 @@ use mini_raft_core::raft::{AppendOutcome, Body, Message};
 use mini_raft_core::sim::NetworkPayload;
 use mini_raft_core::sim::event::ClientAnswer;
 
-use super::{entries, is_you, log_end, op, outcome, vote};
+use super::{entries, is_you, labels, log_end, op, outcome, vote};
 use crate::{tr, trn};
 
 /// Returns the short name of a message: `AppendEntries with 2 entries`, `heartbeat`, `vote granted`.
@@ -17,11 +17,14 @@ pub fn message_name(payload: &NetworkPayload) -> String {
         NetworkPayload::Request { client, op: asked, .. } => {
             tr!("request of {client}: {operation}", operation = op(asked))
         }
-        NetworkPayload::Reply { client, answer, .. } => match answer {
-            ClientAnswer::Done { .. } => tr!("answer to {client}"),
-            ClientAnswer::NotLeader { .. } => tr!("“not the leader” to {client}"),
-            ClientAnswer::Unknown => tr!("“cannot tell” to {client}"),
-        },
+        NetworkPayload::Reply { client, answer, .. } => {
+            let client = labels::client(&client.0);
+            match answer {
+                ClientAnswer::Done { .. } => tr!("answer to {client}"),
+                ClientAnswer::NotLeader { .. } => tr!("“not the leader” to {client}"),
+                ClientAnswer::Unknown => tr!("“cannot tell” to {client}"),
+            }
+        }
     }
 }
 
@@ -35,20 +38,26 @@ pub fn message(payload: &NetworkPayload) -> String {
         NetworkPayload::Request { client, op: asked, .. } => {
             tr!("{client} asks to {operation}.", operation = op(asked))
         }
-        NetworkPayload::Reply { client, answer, .. } => match answer {
-            ClientAnswer::Done { outcome: came_to, index } => {
-                tr!("Tells {client} that it is done at index {index}: {outcome}.", outcome = outcome(came_to))
+        NetworkPayload::Reply { client, answer, .. } => {
+            let client = labels::client(&client.0);
+            match answer {
+                ClientAnswer::Done { outcome: came_to, index } => {
+                    tr!(
+                        "Tells {client} that it is done at index {index}: {outcome}.",
+                        outcome = outcome(came_to)
+                    )
+                }
+                ClientAnswer::NotLeader { leader: Some(leader) } => {
+                    tr!("Tells {client} to ask {leader}, the leader.")
+                }
+                ClientAnswer::NotLeader { leader: None } => {
+                    tr!("Tells {client} that no leader is known.")
+                }
+                ClientAnswer::Unknown => tr!(
+                    "Tells {client} that leadership was lost before the entry was committed: it may or may not be applied."
+                ),
             }
-            ClientAnswer::NotLeader { leader: Some(leader) } => {
-                tr!("Tells {client} to ask {leader}, the leader.")
-            }
-            ClientAnswer::NotLeader { leader: None } => {
-                tr!("Tells {client} that no leader is known.")
-            }
-            ClientAnswer::Unknown => tr!(
-                "Tells {client} that leadership was lost before the entry was committed: it may or may not be applied."
-            ),
-        },
+        }
     }
 }
 

@@ -144,7 +144,7 @@ fn Key(view: Signal<LogView>) -> impl IntoView {
         <ul class="replica-key" aria-label=t!("How an entry is drawn")>
             <li data-unused=unless(|row| row.last > 0)>
                 <i class="entry" data-hue=hue data-look="committed"></i><span>{move || known_as(committed_word(shared.parts.get()))}</span>
-                <i class="entry" data-hue=hue data-look="open"></i>{t!("not yet")}
+                <i class="entry" data-hue=hue data-look="open"></i>{t!("legend" => "not yet")}
             </li>
             <li data-key="no-op" hidden=has_given data-unused=unless(|row| row.cells.iter().any(|cell| cell.is_noop))>
                 <i class="crown"></i><Term id="no-op">{t!("a new leader")}</Term>

@@ -21,7 +21,7 @@ type Finder = fn(&str) -> Result<Vec<POEntry>>;
 const SOURCES: [(&str, &str, Finder); 9] = [
     ("core/course/src/glossary.rs", "rs", rust::terms),
     ("lessons", "json", lessons::prose),
-    ("scenarios", "json", scenario_name),
+    ("scenarios", "json", scenario_words),
     ("index.html", "html", page::elements),
     ("web/assets/start.js", "js", page::marks),
     ("web/assets/one-file.js", "js", page::marks),
@@ -65,11 +65,18 @@ pub(super) fn extract(root: &Path) -> Result<Vec<POEntry>> {
     without_repeats(found)
 }
 
-/// Of a scenario of the library, only the name is translated.
-fn scenario_name(source: &str) -> Result<Vec<POEntry>> {
+/// Of a scenario of the library, only the name is translated, and the captions of a lecture by hand.
+fn scenario_words(source: &str) -> Result<Vec<POEntry>> {
     let scenario: serde_json::Value = serde_json::from_str(source)?;
-    let note = Some("The name of a scenario, in a menu.");
-    Ok(Vec::from_iter(scenario["name"].as_str().map(|name| message(None, name, note))))
+    let name =
+        scenario["name"].as_str().map(|name| message(None, name, Some("The name of a scenario, in a menu.")));
+    let mut titles =
+        scenario["moments"].as_array().into_iter().flatten().filter_map(|it| it["title"].as_str());
+    // The first title marks such a lecture: see `OPENING` in core/course/src/moves/by_hand.rs.
+    let is_lecture = titles.next().is_some_and(|first| first.starts_with("By hand:"));
+    let captions =
+        titles.filter(|_| is_lecture).map(|title| message(Some("lecture"), &format!("{title}."), None));
+    Ok(name.into_iter().chain(captions).collect())
 }
 
 fn without_repeats(found: Vec<POEntry>) -> Result<Vec<POEntry>> {

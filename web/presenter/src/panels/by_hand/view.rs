@@ -10,6 +10,7 @@ use super::caption::{Ended, opening, under_way};
 use super::made::Made;
 use super::strings;
 use crate::account::logs::LogNews;
+use crate::i18n::translation_in;
 use crate::panels::logs::notes::LogNote;
 use crate::panels::logs::view::LogView;
 use crate::session::{ActiveRun, PageSession};
@@ -112,7 +113,8 @@ pub fn by_hand_view(session: &PageSession) -> ByHandView {
     if let Some(why) = session.refused_move() {
         (view.caption, view.checked) = (why, None);
     } else if let Some(moment) = key_moment {
-        view.caption = format!("{}.", moment.title);
+        let caption = format!("{}.", moment.title);
+        view.caption = translation_in("lecture", &caption).map_or(caption, str::to_owned);
     }
     view
 }
