@@ -1,10 +1,38 @@
 // Goes through the whole course, and finds what a small window cuts or covers. These functions run in the page.
 
-/** Puts `look` and `walk` into the window of a page. */
-export const installWalk = (page) => page.evaluate(`window.look = ${look}; window.walk = ${walk}; 0`);
+/** Puts `look` and `walk` into the window of a page. `translate` gives the names of buttons in the page's language. */
+export function installWalk(page, translate = (english) => english) {
+  const names = Object.fromEntries(["Read on", "All lessons", "Hint"].map((name) => [name, translate(name)]));
+  return page.evaluate(`
+    window.look = () => [...(${cutWords})(), ...(innerWidth < innerHeight ? (${lookAtPhone})() : [])];
+    window.walk = (answers) => (${walk})(${JSON.stringify(names)}, answers); 0`);
+}
+
+/** Returns the words that reach out of their button, or out of a box that does not scroll. */
+function cutWords() {
+  const faults = [];
+  const texts = document.createTreeWalker(document.querySelector(".page"), NodeFilter.SHOW_TEXT);
+  while (texts.nextNode()) {
+    const { currentNode: text, currentNode: { parentElement: owner } } = texts;
+    if (!/\p{L}/u.test(text.data) || !owner.checkVisibility({ visibilityProperty: true }) || owner.closest("[inert], .brand, title, select, textarea, .for-screen-readers, .skip, .message")) continue;
+    const range = new Range();
+    range.selectNode(text);
+    const words = range.getBoundingClientRect();
+    for (let box = owner; box && !box.matches(".lesson-body"); box = box.parentElement) {
+      const { overflowX, overflowY, clipPath, position } = getComputedStyle(box);
+      if (clipPath !== "none" || /auto|scroll/.test(overflowX + overflowY)) break;
+      const { left, right, top, bottom } = box.getBoundingClientRect();
+      // The box of a line is taller than its letters.
+      const isOutside = words.left < left - 1 || words.right > right + 1 || words.top < top - 4 || words.bottom > bottom + 4;
+      if (isOutside && (box.matches("button, .page") || overflowX !== "visible")) faults.push(`“${text.data.slice(0, 40)}” is cut by ${box.getAttribute("class") ?? box.localName}`);
+      if (position === "fixed") break;
+    }
+  }
+  return faults;
+}
 
 /** Returns what is cut, covered, too small or out of sight, on an upright screen. */
-function look() {
+function lookAtPhone() {
   const faults = [];
   const all = (selector) => [...document.querySelectorAll(selector)].filter((it) => it.checkVisibility({ visibilityProperty: true }) && !it.closest("[inert], .for-screen-readers, .skip"));
   const name = (it) => `${it.getAttribute("class") ?? it.localName} “${it.textContent.slice(0, 24)}”`;
@@ -47,11 +75,11 @@ function look() {
  * Shows every page of every step, and every hint. It answers as `answers` says, and otherwise marks everything. Returns the
  * faults, the right answers, the verdicts, and the number of pages.
  */
-async function walk(answers = {}) {
+async function walk(names, answers = {}) {
   const found = { faults: [], right: {}, verdicts: [], pages: 0 };
   const one = (selector) => document.querySelector(`.lesson ${selector}`);
   const all = (selector) => [...document.querySelectorAll(`.lesson ${selector}`)];
-  const named = (name) => all("button").find((button) => button.textContent === name);
+  const named = (name) => all("button:not(.lesson-place)").find((button) => button.textContent === names[name]);
   const frame = () => new Promise((drawn) => requestAnimationFrame(drawn));
   const click = async (button) => {
     const before = one("").outerHTML;
@@ -66,11 +94,11 @@ async function walk(answers = {}) {
     found.faults.push(...window.look().map((fault) => `${location.hash} ${one("").dataset.page}: ${fault}`));
     await window.onPage?.(`${location.hash} ${one("").dataset.page}`);
   };
-  const isOnPage = (part) => Math.abs(part.getBoundingClientRect().left - one(".lesson-body").getBoundingClientRect().left) < 40;
+  const isOnPage = (part) => innerWidth > innerHeight || Math.abs(part.getBoundingClientRect().left - one(".lesson-body").getBoundingClientRect().left) < 40;
   const question = () => one("h2").textContent + one(".lesson-place").textContent.replace(/ · .*|Question.*/, "") + (found.asked ?? "");
   for (;;) {
     await check();
-    while (one(".lesson-next").textContent === "Read on") {
+    while (one(".lesson-next").textContent === names["Read on"]) {
       await click(one(".lesson-next"));
       await check();
     }
@@ -91,7 +119,7 @@ async function walk(answers = {}) {
       found.right[question()] = { marks: all("[data-sign]").map(isRight), number: all("[data-sign]").find(isRight)?.querySelector("b").textContent };
       found.verdicts.push(one(".lesson-answer").dataset.right);
     }
-    while (page === "task" && !/(\d) of \1/.test(one(".lesson-hint")?.textContent)) {
+    while (page === "task" && !/^\D*(\d)\D+\1/.test(one(".lesson-hint")?.textContent)) {
       await click(named("Hint"));
       if (!isOnPage(one(".lesson-hint"))) found.faults.push(`${location.hash}: the hint is on another page`);
       await check();
