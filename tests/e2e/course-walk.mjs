@@ -22,9 +22,11 @@ function cutWords() {
       const { overflowX, overflowY, clipPath, position } = getComputedStyle(box);
       if (clipPath !== "none" || /auto|scroll/.test(overflowX + overflowY)) break;
       const { left, right, top, bottom } = box.getBoundingClientRect();
+      const holds = (overflow) => overflow !== "visible" || box.matches("button, .page");
+      const isTooWide = holds(overflowX) && (words.left < left - 1 || words.right > right + 1);
       // The box of a line is taller than its letters.
-      const isOutside = words.left < left - 1 || words.right > right + 1 || words.top < top - 4 || words.bottom > bottom + 4;
-      if (isOutside && (box.matches("button, .page") || overflowX !== "visible")) faults.push(`“${text.data.slice(0, 40)}” is cut by ${box.getAttribute("class") ?? box.localName}`);
+      const isTooHigh = holds(overflowY) && (words.top < top - 4 || words.bottom > bottom + 4);
+      if (isTooWide || isTooHigh) faults.push(`“${text.data.slice(0, 40)}” is cut by ${box.getAttribute("class") ?? box.localName}`);
       if (position === "fixed") break;
     }
   }

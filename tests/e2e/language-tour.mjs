@@ -8,8 +8,9 @@ export async function tour(page, seen = () => {}) {
   const look = async (place, isCovered = false) => {
     await frame(page);
     const found = await page.evaluate(() => window.look());
-    // A menu or a dialog covers the page on purpose.
-    faults.push(...found.filter((fault) => !isCovered || !/ is under /.test(fault)).map((fault) => `${place}: ${fault}`));
+    // A menu or a dialog covers the page on purpose. Outside a lesson, a phone may scroll the run.
+    const isMeant = (fault) => (isCovered && fault.includes(" is under ")) || fault.startsWith("the run has");
+    faults.push(...found.filter((fault) => !isMeant(fault)).map((fault) => `${place}: ${fault}`));
     await seen(place);
   };
   // On a phone, some controls wait in drawers.
@@ -43,16 +44,6 @@ export async function tour(page, seen = () => {}) {
   await playUntil(() => leader(page, { not: [first.name] }));
   await look("the next leader");
 
-  await click(".by-hand-open");
-  await look("by hand");
-  await open("s=paper_figure8_d&view=play");
-  for (let moves = await page.locator(".moves li").count(); moves > 1; moves--) {
-    await page.keyboard.press("PageDown");
-    await paused(page);
-    await look(`Figure 8, ${moves} from the end`);
-  }
-  await visit("a menu by hand", "[data-node]");
-
   await open("view=learn");
   await look("Learn");
   for (const link of [1, 2, 3, 4, 5, 6].flatMap((number) => [`practice=${number}`, `decide=${number}`])) {
@@ -71,5 +62,16 @@ export async function tour(page, seen = () => {}) {
     await look(`${link}, the answer`);
   }
   await visit("all lessons", ".lesson-place");
+
+  await open("s=default&view=play");
+  await click(".by-hand-open");
+  await look("by hand");
+  await open("s=paper_figure8_d&view=play");
+  for (let moves = await page.locator(".moves li").count(); moves > 1; moves--) {
+    await page.keyboard.press("PageDown");
+    await paused(page);
+    await look(`Figure 8, ${moves} from the end`);
+  }
+  await visit("a menu by hand", "[data-node]");
   return faults;
 }

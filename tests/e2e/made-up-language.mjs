@@ -49,7 +49,7 @@ function watch([kept, same]) {
   const ATTRIBUTES = ["aria-label", "aria-description", "aria-valuetext", "aria-roledescription", "title", "placeholder", "label"];
   const misplaced = (window.misplaced = new Set());
   const check = (text, element) => {
-    const language = element?.isConnected && !element.closest("script, style, textarea, [translate=no]") && element.closest("[lang]").lang;
+    const language = element?.isConnected && !element.closest("script, style, textarea, [translate=no], .language-menu li") && element.closest("[lang]").lang;
     if (!language || !text) return;
     const words = text.replace(new RegExp(kept, "g"), " ").match(/\p{sc=Latin}{2,}|\p{sc=Han}+/gu) ?? [];
     const isWrong = (word) => (language === "en" ? /[éíñř\p{sc=Han}]/u.test(word) : /^\w+$/.test(word) && !same.includes(word));

@@ -9,7 +9,7 @@ use super::scene::Moment;
 use crate::account::data::{Agreement, LOOK_BACK, command, is_invented, value};
 use crate::i18n::in_english;
 use crate::model::stage::{MemberKind, NodeState};
-use crate::model::text_width::{fitted, text_width};
+use crate::model::text_width::{fitted, is_wide, text_width};
 use crate::text::is_you;
 use crate::{t, tr};
 
@@ -137,7 +137,8 @@ pub fn term_label(term: u64) -> String {
 
 /// Returns the share of its width at which a role fits into a server.
 pub fn role_scale(role: &str) -> f64 {
-    (ROLE_WIDTH / text_width(role)).min(ROLE_SCALE)
+    // Square letters look wrong if they are condensed without need.
+    (ROLE_WIDTH / text_width(role)).min(if role.contains(is_wide) { 1.0 } else { ROLE_SCALE })
 }
 
 /// The same for a role and a term beside a server.
