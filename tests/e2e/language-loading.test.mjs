@@ -14,7 +14,10 @@ import { DIST, serveSite } from "./static-server.mjs";
 const FILES = await readdir(DIST);
 const CATALOGUE = FILES.find((name) => name.startsWith("language-zh-Hans-") && name.endsWith(".json"));
 const TEXT = await readFile(join(DIST, CATALOGUE), "utf8");
-const chinese = (english) => JSON.parse(TEXT).messages[english][0];
+const MESSAGES = JSON.parse(TEXT).messages;
+/** The words that the page shows in a language. A translation may be missing or out of date. */
+const wordsIn = (tag, english, context) => (tag === "en" ? undefined : MESSAGES[context ? `${context}\u0004${english}` : english]?.[0]) ?? english;
+const chinese = (english) => wordsIn("zh-Hans", english);
 const HEADING = "Five servers keep the same data, even when some of them fail.";
 
 const NO_WORKER = { open: false, serviceWorkers: "block" };
@@ -30,9 +33,11 @@ async function visit(page, url) {
 }
 
 async function speaks(page, tag) {
-  await page.locator("nav.views").getByText(tag === "en" ? "Learn" : "学习", { exact: true }).waitFor();
-  assert.equal(await page.locator("html").getAttribute("lang"), tag);
+  await page.locator(`html[lang="${tag}"] nav.views`).getByText(wordsIn(tag, "Learn", "view"), { exact: true }).waitFor();
 }
+
+const errors = (page) => page.locator('.notices [role="alert"] .notice');
+const follow = (page, fragment) => page.evaluate((fragment) => (location.hash = fragment), fragment);
 
 /** Holds the requests for these files back. Returns the function that lets them arrive. */
 async function holdBack(page, files) {
@@ -169,21 +174,54 @@ pageTest("A new version keeps the language that an earlier visit has wanted", OW
   assert.equal(await page.evaluate(async () => (await window.languages.first).text), next.text);
 });
 
+pageTest("Links to another tab keep the language", NO_WORKER, async ({ page, url }) => {
+  for (const [fragment, link] of [["#view=play", "nav.views a"], ["#s=default&embed", "a.full-page"]]) {
+    await visit(page, `${url}${fragment}&lang=zh-Hans`);
+    assert.match(await page.locator(link).first().getAttribute("href"), /&lang=zh-Hans$/);
+  }
+});
+
+pageTest("A new language ends the warning about a missing one, but not the error of its link", NO_WORKER, async ({ page, url }) => {
+  await visit(page, `${url}#lang=tlh`);
+  await errors(page).waitFor();
+  await follow(page, "#lang=zh-Hans");
+  await speaks(page, "zh-Hans");
+  assert.equal(await errors(page).count(), 0);
+  await follow(page, "#s=broken&lang=en");
+  await speaks(page, "en");
+  await errors(page).waitFor();
+});
+
+for (const fragment of ["#questions=1.1", "#decide=1"]) {
+  pageTest(`At ${fragment}, an answer that is not yet sent outlasts a change of language`, NO_WORKER, async ({ page, url }) => {
+    await visit(page, url + fragment);
+    const choice = page.locator(".lesson-question input").last();
+    await choice.check();
+    await page.locator(".language-open").click();
+    await page.locator('#language-menu [lang="zh-Hans"] button').click();
+    await speaks(page, "zh-Hans");
+    assert.ok(await choice.isChecked());
+  });
+}
+
 pageTest("A saved file has the page's language and no other, and makes no request", NO_WORKER, async ({ page, url, newProfile }) => {
   const { page: opened } = await newProfile();
   const requests = [];
   opened.on("request", (request) => request.url().startsWith("blob:") || request.isNavigationRequest() || requests.push(request.url()));
   const save = async (tag) => {
-    await visit(page, `${url}#lang=${tag}`);
+    await visit(page, `${url}#lesson=3.3&lang=${tag}`);
     await speaks(page, tag);
     const path = join(folder, `${tag}.html`);
-    await writeFile(path, await page.evaluate(async () => (await window.oneFile.save("Saved", "#lesson=3.3")).text()));
+    await page.locator(".share-open").click();
+    const [download] = await Promise.all([page.waitForEvent("download"), page.getByRole("button", { name: wordsIn(tag, "Save as one file") }).click()]);
+    await download.saveAs(path);
     return pathToFileURL(path).href;
   };
   const opens = async (address, tag, packed) => {
     await visit(opened, address);
     await speaks(opened, tag);
     await opened.locator(".lesson-place").waitFor();
+    assert.deepEqual(await errors(opened).allInnerTexts(), []);
     assert.deepEqual(await opened.evaluate(() => window.languages.list.map(({ tag }) => tag)), packed);
   };
   await opens(await save("en"), "en", []);

@@ -24,7 +24,7 @@ use crate::panels::drawers::{DrawerButtons, OpenDrawer};
 use crate::panels::handout::Handout;
 use crate::panels::help::Help;
 use crate::panels::intro::Intro;
-use crate::panels::lesson::Lesson;
+use crate::panels::lesson::{Lesson, UnsentAnswer};
 use crate::panels::logs::Logs;
 use crate::panels::message_log::{Findings, Line, MessageLogSide};
 use crate::panels::notice::Notice;
@@ -104,6 +104,7 @@ fn Page(news: RwSignal<String>) -> impl IntoView {
         is_known || before == Some(&true)
     });
     open_files(is_known);
+    provide_context(UnsentAnswer::default());
     let language = expect_context::<LanguageChoice>().shown;
     view! {
         <For each=move || [language.get()] key=String::clone let:_>

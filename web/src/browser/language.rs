@@ -1,6 +1,7 @@
 //! The languages that the page has. `web/assets/start.js` lists and downloads them.
 
 use std::cell::RefCell;
+use std::collections::BTreeMap;
 
 use js_sys::Promise;
 use leptos::prelude::{document, window};
@@ -63,6 +64,8 @@ extern "C" {
 thread_local! {
     /// `<html lang>` has it too, but a browser that translates the page changes that.
     static TAG: RefCell<String> = RefCell::new(ENGLISH.to_owned());
+    /// The catalogues that have been read, by tag. None is ever freed.
+    static CATALOGUES: RefCell<BTreeMap<String, Option<&'static Catalogue>>> = RefCell::default();
 }
 
 /// Returns the tag of the page's language.
@@ -90,7 +93,8 @@ pub fn preferred_language() -> Option<Language> {
 pub async fn take_first_language() {
     let Some(first) = LOADER.with(|loader| loader.as_ref().map(Loader::first)) else { return };
     let download = first.await.ok().filter(JsValue::is_object).map(JsCast::unchecked_into::<Download>);
-    match download.and_then(|download| Some((download.tag(), Catalogue::read(&download.text())?))) {
+    match download.and_then(|download| Some((download.tag(), read_once(&download.tag(), &download.text())?)))
+    {
         Some((tag, catalogue)) => set_language(&tag, Some(catalogue)),
         None => set_language(ENGLISH, None),
     }
@@ -99,7 +103,11 @@ pub async fn take_first_language() {
 /// Downloads the catalogue of a language. `None` if it does not arrive.
 pub async fn load_catalogue(tag: &str) -> Option<&'static Catalogue> {
     let text = LOADER.with(|loader| loader.as_ref().map(|loader| loader.load(tag)))?.await.ok()?;
-    Catalogue::read(&text.as_string()?)
+    read_once(tag, &text.as_string()?)
+}
+
+fn read_once(tag: &str, text: &str) -> Option<&'static Catalogue> {
+    CATALOGUES.with_borrow_mut(|read| *read.entry(tag.to_owned()).or_insert_with(|| Catalogue::read(text)))
 }
 
 /// Makes all new words those of this language, and tells the browser.

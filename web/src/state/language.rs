@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use mini_raft_presenter::msg::Msg;
-use mini_raft_presenter::phrase;
+use mini_raft_presenter::text::LANGUAGE_MISSING;
 
 use super::{Dispatcher, RunHandle};
 use crate::browser::{self, ENGLISH, Storage};
@@ -29,7 +29,7 @@ impl LanguageChoice {
     pub fn new(run: RunHandle, dispatcher: Dispatcher) -> LanguageChoice {
         let (shown, linked) = (browser::language(), browser::linked_language());
         if linked.as_ref().is_some_and(|tag| !tag.eq_ignore_ascii_case(&shown)) {
-            warn(dispatcher);
+            dispatcher.send(Msg::Warn(LANGUAGE_MISSING));
         }
         let is_made = RwSignal::new(linked.or_else(|| Storage::Local.get(STORED)).is_some());
         let choice = LanguageChoice {
@@ -69,14 +69,14 @@ impl LanguageChoice {
             }
             self.awaited.set(None);
             if needs_catalogue && catalogue.is_none() {
-                return warn(self.dispatcher);
+                return self.dispatcher.send(Msg::Warn(LANGUAGE_MISSING));
             }
             if is_new {
+                // At once: the dispatcher would deliver it in the new language.
+                self.run.update(|session| session.update(Msg::LeaveLanguage));
                 browser::set_language(&tag, catalogue);
                 self.run.reword();
                 self.shown.set(tag.clone());
-                // A notice is worded when it appears.
-                self.dispatcher.send(Msg::DismissNotice);
                 // The canvas of the new stage is empty until the next frame.
                 request_animation_frame(move || self.dispatcher.wake());
             }
@@ -84,10 +84,4 @@ impl LanguageChoice {
             then(&tag);
         });
     }
-}
-
-fn warn(dispatcher: Dispatcher) {
-    dispatcher.send(Msg::Warn(phrase!(
-        "That language has not arrived: the page lacks it, or the connection has failed."
-    )));
 }

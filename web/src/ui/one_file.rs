@@ -19,7 +19,6 @@ pub fn SaveOneFile(file: Signal<PageFile>, is_primary: bool) -> impl IntoView {
         is_busy.set(true);
         status.set(text::share::PACKING.to_string());
         let PageFile { name, title, link } = file.get_untracked();
-        let link = browser::with_language(&link);
         // The task does not know whether the button is in an English part.
         let (done, failed) =
             (text::share::saved_as(&name, browser::is_in_frame()), text::share::PARTS_MISSING.to_string());

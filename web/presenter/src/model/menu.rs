@@ -167,7 +167,7 @@ fn items(stage: &StageView, view: &NodeView) -> Vec<MenuItem> {
 pub fn message_items(world: &World, flight: &Flight, delay_ms: u32) -> Vec<MenuItem> {
     let (id, held, under_way) = (flight.id, flight.held(), !flight.waiting);
     let hold = if held { ClusterMsg::Release(id) } else { ClusterMsg::Hold(id) };
-    let why_not = if world.record().is_some() { text::live::NO_MESSAGES } else { "" };
+    let why_not = if world.record().is_some() { text::live::NO_MESSAGES.get() } else { "" };
     let item = |name, key, msg, applies| {
         let enabled = applies && why_not.is_empty();
         MenuItem { name, key, msg, applies, enabled, why_not: why_not.to_owned() }

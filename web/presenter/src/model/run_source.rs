@@ -36,10 +36,10 @@ impl RunSource {
     pub fn forbids(self, msg: &ClusterMsg) -> &'static str {
         let without_chaos = match self {
             RunSource::Simulation => return "",
-            RunSource::Recording | RunSource::MessageLog => return text::record::READ_ONLY,
-            RunSource::Live { now: false, .. } => return text::live::PAST,
+            RunSource::Recording | RunSource::MessageLog => return text::record::READ_ONLY.get(),
+            RunSource::Live { now: false, .. } => return text::live::PAST.get(),
             RunSource::Live { chaos: true, .. } => "",
-            RunSource::Live { chaos: false, .. } => text::live::NO_CHAOS,
+            RunSource::Live { chaos: false, .. } => text::live::NO_CHAOS.get(),
         };
         match msg {
             ClusterMsg::Request { .. }
@@ -56,14 +56,14 @@ impl RunSource {
             | ClusterMsg::HealBoth(..)
             | ClusterMsg::HealAll
             | ClusterMsg::Partition(_) => without_chaos,
-            ClusterMsg::Restart(_) => text::live::NO_RESTART,
-            ClusterMsg::Resume(_) => text::live::NO_RESUME,
+            ClusterMsg::Restart(_) => text::live::NO_RESTART.get(),
+            ClusterMsg::Resume(_) => text::live::NO_RESUME.get(),
             ClusterMsg::Drop(_)
             | ClusterMsg::Hold(_)
             | ClusterMsg::Release(_)
             | ClusterMsg::Duplicate(_)
-            | ClusterMsg::Delay { .. } => text::live::NO_MESSAGES,
-            _ => text::live::SIMULATION_ONLY,
+            | ClusterMsg::Delay { .. } => text::live::NO_MESSAGES.get(),
+            _ => text::live::SIMULATION_ONLY.get(),
         }
     }
 }

@@ -100,6 +100,8 @@ pub enum Msg {
     /// Shows this problem as a notice.
     Warn(Phrase),
     DismissNotice,
+    /// Says that the page is about to change its language.
+    LeaveLanguage,
     /// Passes on a part of the worker's output.
     WorkerOutput(String),
 }
@@ -130,6 +132,7 @@ impl Msg {
             | Msg::StageSize { .. }
             | Msg::RefuseFile { .. }
             | Msg::Warn(_)
+            | Msg::LeaveLanguage
             | Msg::DismissNotice => false,
             // A search replaces the run only with its last part, which the message does not tell.
             Msg::WorkerOutput(_) => false,

@@ -12,11 +12,12 @@ use mini_raft_course::what_if::ballot::ballot;
 
 use super::cluster::commands;
 use super::{NoticeView, PageSession, Tone};
-use crate::i18n::Phrase;
+use crate::i18n::{Phrase, in_english};
 use crate::model::{MenuItem, MenuView};
 use crate::msg::{BranchMsg, ByHandMsg, ClusterMsg, CourseMsg, Direction, Msg, PlaybackMsg, Selection};
 use crate::panels::by_hand::made::is_main;
 use crate::panels::by_hand::strings;
+use crate::text::refusal::of_command;
 
 /// The logs with which Figure 8 begins.
 const EQUAL_LOGS: &str = "1/1/1/1/1";
@@ -26,7 +27,9 @@ pub(super) enum Refused {
     Move(Refusal),
     /// An action stands for no move.
     Action(Phrase),
-    /// A rule of a lesson, which only a notice shows.
+    /// The simulator's reason, in English.
+    Command(String),
+    /// A rule of a lesson, as its file has it.
     Forbidden(String),
 }
 
@@ -150,7 +153,8 @@ impl PageSession {
         self.refused_move.as_ref().map(|refused| match refused {
             Refused::Move(refusal) => strings::refusal(refusal.clone()),
             Refused::Action(why) => why.to_string(),
-            Refused::Forbidden(why) => why.clone(),
+            Refused::Command(why) => of_command(why),
+            Refused::Forbidden(why) => self.course.words(self.run(), why).to_owned(),
         })
     }
 
@@ -169,11 +173,10 @@ impl PageSession {
         past.give_up_future();
         let next = player.run.moves().get(player.run.moves_begun()).map(|steps| steps.to_vec());
         let mut replaces = next.is_some();
-        let impossible = |why| Refused::Move(Refusal::Impossible(why));
         let made = plan(past.present()).and_then(|commands| {
             // The other commands only keep messages and timers out of the move.
             let main = commands.iter().find(|it| is_main(it)).map(std::slice::from_ref);
-            if let Some(why) = main.and_then(|main| self.course.forbids(&player.run, main)) {
+            if let Some(why) = main.and_then(|main| in_english(|| self.course.forbids(&player.run, main))) {
                 return Err(Refused::Forbidden(why.to_owned()));
             }
             if let Some(next) = next.filter(|next| next.iter().map(|(_, it)| it).eq(&commands)) {
@@ -183,13 +186,13 @@ impl PageSession {
             }
             if player.run.later_steps().is_empty() {
                 player.go_to(at);
-                return player.execute(&commands).map(|_| ()).map_err(impossible);
+                return player.execute(&commands).map(|_| ()).map_err(Refused::Command);
             }
             past.seek(at, &mut Vec::new());
             player
                 .run
                 .edit(|branches, events| branches.act_in(past, branches.current().id, &commands, events))
-                .map_err(impossible)?;
+                .map_err(Refused::Command)?;
             player.enter_branch(at);
             Ok(())
         });

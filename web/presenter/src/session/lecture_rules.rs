@@ -21,7 +21,7 @@ impl PageSession {
         values.extend((!is_back).then(|| rule.name().to_owned()));
         let mut new = match with_settings(&old, values) {
             Ok(new) => new,
-            Err(refused) => return self.player.notices.refuse(refused.error),
+            Err(refused) => return self.player.notices.refuse_in_english(refused.error),
         };
         let (begun, count) = (run.moves_begun(), run.moves().len());
         if let Some(at) = first_difference(&old, &new, run.earliest) {

@@ -6,7 +6,6 @@ use mini_raft_course::typed_logs::TypedNames;
 
 use super::course::Course;
 use super::player::Player;
-use crate::i18n::in_english;
 use crate::text::settings::SETTINGS;
 use crate::{released, text};
 
@@ -24,7 +23,7 @@ impl SettingsView {
     /// Restarts the scenario with the typed settings. If they are invalid, the form keeps them, with their errors.
     pub(super) fn apply(&mut self, typed: Vec<String>, player: &mut Player, course: &mut Course) {
         if player.run.is_recording() {
-            return player.notices.refuse(text::record::READ_ONLY);
+            return player.notices.refuse(text::record::READ_ONLY.get());
         }
         let mut scenario = player.run.scenario.clone();
         scenario.setup.seed = player.run.seed;
@@ -60,10 +59,7 @@ pub(super) fn with_settings(scenario: &Scenario, typed: Vec<String>) -> Result<S
                 other.expect.clear();
                 // Without a rule, a run by hand stays one.
                 other.key_moments = by_hand::opening(&other);
-                let about = format!(
-                    "{}, with other settings than its own.",
-                    in_english(|| text::scenario(&other.name))
-                );
+                let about = format!("{}, with other settings than its own.", text::scenario(&other.name));
                 other.about = TypedNames::of(scenario).after(&about);
                 let name = released::changed_name(&other.name);
                 if name.chars().count() <= limits::LABEL_CHARS {

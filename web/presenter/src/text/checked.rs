@@ -9,7 +9,7 @@ use mini_raft_core::raft::{
 use mini_raft_course::decision::Delivery;
 
 use super::{entries, log_end, role};
-use crate::{t, tr};
+use crate::{t, tr, trn};
 
 /// The checks of one receiver.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -236,7 +236,14 @@ fn vote_reply(checked: &mut Checked, delivery: &Delivery, reply: &VoteReply) {
         .then(|| tr!("{candidate} counts the vote of {voter}. It has {votes}, and needs {needed}."));
     let values = tr!("it has {votes}, and needs {majority}");
     checked.check(t!("Is that a majority?"), votes as usize >= majority, values, stop);
-    checked.decide(3, tr!("{candidate} has {votes} votes, and leads term {term}."));
+    checked.decide(
+        3,
+        trn!(
+            "{candidate} has 1 vote, and leads term {term}.",
+            "{candidate} has {votes} votes, and leads term {term}.",
+            votes
+        ),
+    );
 }
 
 fn append_request(checked: &mut Checked, delivery: &Delivery, request: &AppendEntries) {
@@ -370,7 +377,14 @@ fn append_reply(checked: &mut Checked, delivery: &Delivery, outcome: AppendOutco
     let values = format!("t{term} {} t{}", if term == before.term { '=' } else { '≠' }, before.term);
     let stop = old.map(|_| super::entry::not_counted(leader, EntryId { term, index }, copies));
     checked.check(t!("Is that entry of its own term?"), term == before.term, values, stop);
-    checked.decide(4, tr!("{leader} knows of {copies} copies of entry {index}, and commits it."));
+    checked.decide(
+        4,
+        trn!(
+            "{leader} knows of 1 copy of entry {index}, and commits it.",
+            "{leader} knows of {copies} copies of entry {index}, and commits it.",
+            copies
+        ),
+    );
 }
 
 /// Returns the values with which a leader updates what it knows of a follower, and after a refusal the outcome.

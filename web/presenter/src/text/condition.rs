@@ -5,7 +5,7 @@ use mini_raft_core::scenario::{Check, EntryIs, EventLike, LeaderIs, RunningAre};
 use mini_raft_core::sim::{Flight, Machine, NetworkPayload, Status, World};
 use serde_json::Value;
 
-use super::{listed, names, property, role, span, target};
+use super::{enumerated, listed, names, property, role, span, target};
 use crate::{t, tr, trn};
 
 /// Describes a condition as a clause: `node-3 leads`.
@@ -148,7 +148,11 @@ fn entry(wanted: &EntryIs) -> String {
         (Some(word), None) | (None, Some(word)) => tr!("{entry} with {word}"),
         (None, None) => entry,
     };
-    if wanted.times == 1 { entry } else { tr!("{entry} {count} times", count = wanted.times) }
+    if wanted.times == 1 {
+        entry
+    } else {
+        trn!("{entry} once", "{entry} {count} times", wanted.times, count = wanted.times)
+    }
 }
 
 /// The fields for which the clause has no place follow in brackets, so that it hides no demand.
@@ -212,12 +216,16 @@ fn event(event: &EventLike) -> String {
     }
     let others = event.fields().iter().filter(|(name, _)| !used.contains(&name.as_str()));
     let others: Vec<String> = others.map(named_value).collect();
-    if others.is_empty() { words } else { format!("{words} ({})", others.join(", ")) }
+    if others.is_empty() {
+        words
+    } else {
+        tr!("{event} ({details})", event = words, details = enumerated(&others))
+    }
 }
 
 fn named_value((name, wanted): (&String, &Value)) -> String {
     let words = value(wanted, as_written);
-    if wanted.is_object() { words } else { format!("{name}: {words}") }
+    if wanted.is_object() { words } else { tr!("{name}: {words}") }
 }
 
 fn value(wanted: &Value, word: fn(&str) -> &str) -> String {
@@ -226,7 +234,7 @@ fn value(wanted: &Value, word: fn(&str) -> &str) -> String {
         Value::Array(any) => {
             joined(any.iter().map(|it| value(it, word)).collect(), |first, second| tr!("{first} or {second}"))
         }
-        Value::Object(fields) => fields.iter().map(named_value).collect::<Vec<_>>().join(", "),
+        Value::Object(fields) => enumerated(&Vec::from_iter(fields.iter().map(named_value))),
         other => other.to_string(),
     }
 }

@@ -45,8 +45,10 @@ pub fn news(node: NodeId, news: &LogNews, name: &dyn Fn(EntryId) -> String) -> S
             tr!("{node} committed {entry}, after {successor} was elected.", entry = name(entry))
         }
         LogNews::Uncounted { entry, copies } => {
-            tr!(
+            trn!(
+                "{node} cannot commit {entry} yet: it is in 1 log, but from the old term {term}.",
                 "{node} cannot commit {entry} yet: it is in {copies} logs, but from the old term {term}.",
+                copies,
                 entry = name(entry),
                 term = entry.term
             )
@@ -109,8 +111,10 @@ pub fn fate(fate: &Fate, servers: usize) -> String {
 /// Says that a leader does not commit an entry of an old term, although it knows of this many copies.
 pub fn not_counted(leader: NodeId, entry: EntryId, copies: usize) -> String {
     let EntryId { index, term } = entry;
-    tr!(
-        "{leader} knows of {copies} copies of entry {index}, and still does not commit it: it is of the old term {term}."
+    trn!(
+        "{leader} knows of 1 copy of entry {index}, and still does not commit it: it is of the old term {term}.",
+        "{leader} knows of {copies} copies of entry {index}, and still does not commit it: it is of the old term {term}.",
+        copies
     )
 }
 

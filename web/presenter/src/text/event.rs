@@ -7,10 +7,11 @@ use mini_raft_core::sim::event::{ClientError, SnapshotOrigin};
 use mini_raft_core::sim::{Command, DropReason, Endpoint, Event, EventKind, Target};
 
 use super::fact::fact;
+use super::labels::endpoint;
 use super::sentence::{Sentence, detailed, plain};
 use super::{
-    capital, clauses, entries, is_you, log_end, message_name, op, payload_label, percent, property, refusal,
-    span, target,
+    capital, clauses, entries, enumerated, is_you, log_end, message_name, op, payload_label, percent,
+    property, refusal, span, target,
 };
 use crate::i18n::is_translated;
 use crate::released::finding;
@@ -78,21 +79,25 @@ fn sentence(event: &Event) -> Sentence {
             )),
         },
         EventKind::Send { from, to, payload, .. } => detailed(
-            if is_user(from) { tr!("You send {to} a message") } else { tr!("{from} sends {to} a message") },
+            if is_user(from) {
+                tr!("You send {to} a message", to = endpoint(to))
+            } else {
+                tr!("{from} sends {to} a message", to = endpoint(to))
+            },
             message_name(payload),
         ),
         EventKind::Deliver { from, to, payload, .. } => detailed(
             if is_user(from) {
-                tr!("Your message reaches {to}")
+                tr!("Your message reaches {to}", to = endpoint(to))
             } else {
-                tr!("A message of {from} reaches {to}")
+                tr!("A message of {from} reaches {to}", to = endpoint(to))
             },
             message_name(payload),
         ),
         EventKind::Drop { from, to, payload, why, .. } => detailed(
             match (is_user(from), drop_reason(*why)) {
-                (true, why) => tr!("Your message does not reach {to} ({why})"),
-                (false, why) => tr!("A message of {from} does not reach {to} ({why})"),
+                (true, why) => tr!("Your message does not reach {to} ({why})", to = endpoint(to)),
+                (false, why) => tr!("A message of {from} does not reach {to} ({why})", to = endpoint(to)),
             },
             message_name(payload),
         ),
@@ -298,7 +303,7 @@ fn sides(groups: &[Vec<Target>]) -> String {
 }
 
 fn targets(nodes: &[Target]) -> String {
-    Vec::from_iter(nodes.iter().copied().map(target)).join(t!("between the items of a list" => ", "))
+    enumerated(&Vec::from_iter(nodes.iter().copied().map(target)))
 }
 
 fn is_user(sender: &Endpoint) -> bool {

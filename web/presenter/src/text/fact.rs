@@ -154,8 +154,10 @@ pub(super) fn fact(node: NodeId, fact: &Fact) -> Sentence {
                 index = last_included.index
             ),
         ),
-        Fact::SnapshotPartReceived { last_included, received } => plain(tr!(
+        Fact::SnapshotPartReceived { last_included, received } => plain(trn!(
+            "{node} has the first byte of the snapshot up to {index}, and waits for the rest",
             "{node} has the first {received} bytes of the snapshot up to {index}, and waits for the rest",
+            *received,
             index = last_included.index
         )),
         Fact::SnapshotInstalled { last_included, kept } => plain(trn!(

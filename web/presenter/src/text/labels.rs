@@ -3,7 +3,7 @@
 use mini_raft_core::kv::{KvCommand, Op, Outcome};
 use mini_raft_core::raft::{AppendOutcome, Body, Entry, Payload};
 use mini_raft_core::sim::event::ClientAnswer;
-use mini_raft_core::sim::{NetworkPayload, World};
+use mini_raft_core::sim::{Endpoint, NetworkPayload, World};
 use mini_raft_course::parts::{Part, Parts};
 
 use crate::i18n::Phrase;
@@ -153,6 +153,14 @@ pub(crate) fn outcome_words(outcome: &Outcome) -> &'static str {
 /// Returns the name of the client with this id.
 pub(crate) fn client(id: &str) -> &str {
     if id == super::YOU { t!("name of the user's client" => "you") } else { id }
+}
+
+/// Returns the name of a sender or a receiver, for a sentence.
+pub(crate) fn endpoint(endpoint: &Endpoint) -> String {
+    match endpoint {
+        Endpoint::Node(id) => id.to_string(),
+        Endpoint::Client(id) => client(&id.0).to_owned(),
+    }
 }
 
 /// Returns the words on a snapshot of all entries up to this one.

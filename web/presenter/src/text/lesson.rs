@@ -5,7 +5,7 @@ use std::borrow::Borrow;
 use mini_raft_core::lesson::{Lesson, Question};
 use mini_raft_core::sim::World;
 
-use super::sentences;
+use super::{enumerated, sentences};
 use crate::i18n::{Phrase, translate};
 use crate::msg::Unit;
 use crate::{phrase, t, tr};
@@ -25,11 +25,6 @@ pub fn words(unit: Unit, text: &str) -> &str {
 /// Joins the parts of an answer.
 pub fn answer(parts: &[impl Borrow<str>]) -> String {
     if parts.is_empty() { tr!("answer" => "none of them") } else { enumerated(parts) }
-}
-
-/// Lists items without a conjunction: `a, b, c`.
-pub fn enumerated(items: &[impl Borrow<str>]) -> String {
-    items.join(t!("between the items of a list" => ", "))
 }
 
 /// Says that a link names a step behind the last one.

@@ -1,27 +1,33 @@
 //! Texts about watching a real cluster, and about actions that are impossible there.
 
+use crate::i18n::Phrase;
+use crate::phrase;
+
 /// The name of the watched cluster in the menu of scenarios.
 pub const NAME: &str = "Live cluster";
 
 /// The reason why requests are impossible while the node that serves the page is unreachable.
-pub const NOBODY_TO_ASK: &str = "The node that serves this page does not answer, so the cluster cannot be reached \
-     from here. Ask another node, or wait.";
+pub const NOBODY_TO_ASK: Phrase = phrase!(
+    "The node that serves this page does not answer, so the cluster cannot be reached \
+     from here. Ask another node, or wait."
+);
 
 /// The reason why actions are impossible at a past moment of a watched cluster.
-pub const PAST: &str = "This moment is past, and cannot be changed. Return to the present first.";
+pub const PAST: Phrase = phrase!("This moment is past, and cannot be changed. Return to the present first.");
 /// The reason why faults are impossible: the nodes run without `--enable-chaos`.
-pub const NO_CHAOS: &str = "Start the nodes with --enable-chaos to do this from here.";
+pub const NO_CHAOS: Phrase = phrase!("Start the nodes with --enable-chaos to do this from here.");
 /// The reason why the page cannot restart a node: it cannot start a process.
-pub const NO_RESTART: &str = "Start its process where it ran, for example with mini-raft start.";
+pub const NO_RESTART: Phrase = phrase!("Start its process where it ran, for example with mini-raft start.");
 /// The reason why the page cannot resume a paused node: the pause ends by itself.
-pub const NO_RESUME: &str = "The pause ends by itself.";
+pub const NO_RESUME: Phrase = phrase!("The pause ends by itself.");
 /// The reason why settings are fixed that only a simulation can change.
-pub const SIMULATION_ONLY: &str =
-    "Real nodes have timers, clocks, disks and a network of their own: these cannot be set here.";
+pub const SIMULATION_ONLY: Phrase =
+    phrase!("Real nodes have timers, clocks, disks and a network of their own: these cannot be set here.");
 /// The reason why messages between real nodes cannot be dropped, delayed or duplicated.
-pub const NO_MESSAGES: &str = "Real nodes send this page their messages only after they have arrived.";
+pub const NO_MESSAGES: Phrase =
+    phrase!("Real nodes send this page their messages only after they have arrived.");
 /// The reason why appending to a value is impossible: the store of a real node has no such operation.
-pub const NO_APPEND: &str = "A real node cannot append: set the whole value.";
+pub const NO_APPEND: Phrase = phrase!("A real node cannot append: set the whole value.");
 
 /// Describes the watched cluster, and says what the page does not know about it.
 pub fn about(by: &str, nodes: u64) -> String {

@@ -1,5 +1,8 @@
 //! Texts about the message log of a Raft program.
 
+use crate::i18n::Phrase;
+use crate::phrase;
+
 use mini_raft_audit::{EventKind, Finding, Message, Sent};
 
 use super::plural;
@@ -20,7 +23,7 @@ pub const LOG_FIRST: &str = "It is a mapping file. Open its message log first, a
 pub const NOT_SERVED: &str = "This link works only on your own computer, while mini-raft audit --open runs. \
      Run that again, or drop the file of the log on this page.";
 /// Notice when another run replaces a message log.
-pub const KEPT: &str = "The message log is kept.";
+pub const KEPT: Phrase = phrase!("The message log is kept.");
 
 /// The reason why the log of a large cluster is refused.
 pub fn too_many_servers(servers: usize, most: usize) -> String {

@@ -41,6 +41,8 @@ pub use event::{command, event, outcome};
 pub use literals::literals;
 pub use message::{message, message_name};
 
+use std::borrow::Borrow;
+
 use mini_raft_core::check::Property;
 use mini_raft_core::kv::{ClientId, KvCommand, Op};
 use mini_raft_core::raft::{EntryId, Index, NodeId, Payload, RoleName};
@@ -54,8 +56,13 @@ use crate::{phrase, t, tr, trn};
 /// The client id of the requests that the user sends with the form.
 pub const YOU: &str = "you";
 
+/// Notice when the page cannot change to a language.
+pub const LANGUAGE_MISSING: Phrase =
+    phrase!("That language has not arrived: the page lacks it, or the connection has failed.");
+
 /// The reason why a request is not sent: browsers remove `.` and `..` from the path of a URL.
-pub const UNREACHABLE_KEY: &str = "A browser cannot ask for the keys . and .., so use another one.";
+pub const UNREACHABLE_KEY: Phrase =
+    phrase!("A browser cannot ask for the keys . and .., so use another one.");
 
 /// The reason why a membership change is refused: it would change nothing, or leave no voters.
 pub const BAD_CHANGE: Phrase = phrase!("this would change nothing, or leave no server that votes");
@@ -155,11 +162,16 @@ pub fn names(nodes: &[NodeId]) -> String {
     }
 }
 
+/// Lists items without a conjunction: `a, b, c`.
+pub fn enumerated(items: &[impl Borrow<str>]) -> String {
+    items.join(t!("between the items of a list" => ", "))
+}
+
 /// Lists items in a sentence: `a, b and c`.
 pub fn listed(items: Vec<String>) -> String {
     match &items[..] {
         [most @ .., last] if !most.is_empty() => {
-            tr!("{most} and {last}", most = most.join(t!("between the items of a list" => ", ")))
+            tr!("{most} and {last}", most = enumerated(most))
         }
         _ => items.concat(),
     }

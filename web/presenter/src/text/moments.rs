@@ -1,9 +1,9 @@
 //! Moments: times that the user types, and messages about them.
 
-use mini_raft_core::scenario::limits;
+use mini_raft_core::scenario::{KeyMoment, limits};
 use mini_raft_core::time::Micros;
 
-use crate::i18n::Phrase;
+use crate::i18n::{Phrase, translation_in};
 use crate::msg::Direction;
 use crate::{phrase, t};
 
@@ -12,6 +12,11 @@ pub const TOO_FAR: Phrase = phrase!("so much happens before that moment that the
 
 /// Notice when the user asks for the next key moment after the last one.
 pub const LAST: Phrase = phrase!("That was the last key moment.");
+
+/// Returns the translation of a key moment's title. Only the titles of the library have one.
+pub(crate) fn translated_title(moment: &KeyMoment) -> Option<&'static str> {
+    translation_in("key moment", &moment.title)
+}
 
 /// Notice when no event changes the course of the run near the present moment.
 pub fn nothing_happens(direction: Direction) -> &'static str {

@@ -2,6 +2,9 @@
 
 use mini_raft_core::time::Micros;
 
+use crate::i18n::Phrase;
+use crate::phrase;
+
 /// Notice about a trace without its last line.
 pub const CUT_SHORT: &str = "It is incomplete: its last line is missing.";
 /// Notice about a trace whose lines do not match the hash at its end.
@@ -15,13 +18,15 @@ pub const SAME: &str = "You see a new run of its scenario, with the same events,
 /// Notice about a trace that is too long for this comparison.
 pub const NOT_COMPARED: &str = "You see a new run of its scenario. The file is too long to compare the two.";
 /// The reason why actions are impossible in a recording.
-pub const READ_ONLY: &str = "This is a recording of real nodes: what happened cannot be changed.";
+pub const READ_ONLY: Phrase = phrase!("This is a recording of real nodes: what happened cannot be changed.");
 /// The reason why a recording has no odds: its future cannot be simulated.
-pub const NO_FUTURES: &str =
-    "The odds come from simulated futures. Too little is known of real nodes to simulate theirs.";
+pub const NO_FUTURES: Phrase =
+    phrase!("The odds come from simulated futures. Too little is known of real nodes to simulate theirs.");
 /// The reason why a recording cannot be shared.
-pub const NO_SCENARIO: &str = "Only simulations can be shared as links. To share what real nodes did, record it with \
-     mini-raft record: this page opens its file.";
+pub const NO_SCENARIO: Phrase = phrase!(
+    "Only simulations can be shared as links. To share what real nodes did, record it with \
+     mini-raft record: this page opens its file."
+);
 /// The reason why a recording without events is refused.
 pub const EMPTY: &str = "it contains no events";
 

@@ -2,7 +2,7 @@
 
 use mini_raft_core::raft::{Refusal, TransferFailure};
 
-use super::clauses;
+use super::enumerated;
 use crate::i18n::in_english;
 use crate::tr;
 
@@ -19,7 +19,7 @@ pub(super) fn of_change(refusal: Refusal) -> String {
         Refusal::BadChange => tr!("it changes nothing, names a server twice, or leaves no voter"),
         Refusal::CatchUpTooSlow => tr!("the new servers did not catch up in time"),
         Refusal::MajorityMissing { missing } => {
-            let servers = clauses(missing.as_slice());
+            let servers = enumerated(&Vec::from_iter(missing.as_slice().iter().map(ToString::to_string)));
             tr!("there would be no majority: {servers} did not answer, or lost the disk")
         }
     }

@@ -53,7 +53,11 @@ pub const BEYOND_LIMITS: Phrase = phrase!("This run is too large to be opened ag
 
 /// Says that the run is too long for a link.
 pub fn too_long(TooLong { letters }: TooLong) -> String {
-    tr!("This run is too long for a link ({letters} letters). Save it as a file instead, and send that.")
+    trn!(
+        "This run is too long for a link (1 letter). Save it as a file instead, and send that.",
+        "This run is too long for a link ({letters} letters). Save it as a file instead, and send that.",
+        letters
+    )
 }
 
 /// Notice that a file is being read.

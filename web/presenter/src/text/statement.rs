@@ -57,10 +57,16 @@ pub fn state(state: &State, world: &World) -> String {
             };
             sentences([fact, advice])
         }
-        State::DisksLost { lost, voters } if is_sound => tr!(
-            "{lost} of {voters} servers have lost their disks, and the rest are no majority: go back in time."
+        State::DisksLost { lost, voters } if is_sound => trn!(
+            "1 of {voters} servers has lost its disk, and the rest are no majority: go back in time.",
+            "{lost} of {voters} servers have lost their disks, and the rest are no majority: go back in time.",
+            lost
         ),
-        State::DisksLost { lost, voters } => tr!("{lost} of {voters} servers have lost their disks."),
+        State::DisksLost { lost, voters } => trn!(
+            "1 of {voters} servers has lost its disk.",
+            "{lost} of {voters} servers have lost their disks.",
+            lost
+        ),
         State::Disconnected => tr!("No server can get the votes of a majority: heal a link."),
         State::TooSlow(_) => {
             tr!("Messages are too slow for an election: lower the latency, or make the timers longer.")
@@ -122,7 +128,11 @@ pub fn state(state: &State, world: &World) -> String {
             tr!("There is no leader, so each server waits for its timer: the ring around it.")
         }
         State::Degraded { leader, running, voters } => {
-            tr!("{leader} is the leader, and {running} of {voters} servers are running: still a majority.")
+            trn!(
+                "{leader} is the leader, and 1 of {voters} servers is running: still a majority.",
+                "{leader} is the leader, and {running} of {voters} servers are running: still a majority.",
+                running
+            )
         }
         State::Leading { leader } if world.machines().len() == 1 => {
             tr!("{leader} is the leader: alone, it is its own majority.")

@@ -87,8 +87,16 @@ pub fn elected(Elected { voters, needed, is_majority }: &Elected) -> String {
 pub fn ballot(ballot: &Ballot) -> String {
     let (node, count, needed) = (ballot.node, ballot.granted().len(), ballot.needed);
     let gets = match count > needed {
-        true => tr!("{node} would get {count} votes, more than the {needed} that it needs."),
-        false => tr!("{node} would get {count} of the {needed} votes that it needs."),
+        true => trn!(
+            "{node} would get 1 vote, more than the {needed} that it needs.",
+            "{node} would get {count} votes, more than the {needed} that it needs.",
+            count
+        ),
+        false => trn!(
+            "{node} would get {count} of the 1 vote that it needs.",
+            "{node} would get {count} of the {needed} votes that it needs.",
+            needed
+        ),
     };
     sentences([gets].into_iter().chain(vote::missing(&would_miss(ballot))))
 }

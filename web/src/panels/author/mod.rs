@@ -197,7 +197,7 @@ fn Finished(suggestions: StoredValue<Suggestions>, form: RwSignal<LessonForm>) -
         Ok(link) if !is_wrong() => format!("#own={link}"),
         _ => String::new(),
     });
-    let link = Signal::derive(move || browser::address() + &fragment.read());
+    let link = Signal::derive(move || browser::address() + &browser::with_language(&fragment.read()));
     let file = Signal::derive(move || PageFile::new(&form.read().title, fragment.get()));
     let try_it = move |_| {
         dispatcher.send(Msg::OpenFile { name: FILE.to_owned(), text: draft.get_untracked().0 });

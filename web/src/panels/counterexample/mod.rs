@@ -7,7 +7,7 @@ use mini_raft_presenter::panels::counterexample::view::{
     CounterexampleView, ExplanationCardView, SearchView, counterexample_view,
 };
 use mini_raft_presenter::text::count;
-use mini_raft_presenter::{t, tr};
+use mini_raft_presenter::{t, trn};
 
 use crate::browser;
 use crate::state::{Refresh, effect, use_dispatcher, use_preferences, use_run};
@@ -141,7 +141,16 @@ fn Search(search: Signal<SearchView>) -> impl IntoView {
         let seconds = (now() - began_ms) / 1_000.0;
         let rate = (runs - first.min(runs)) as f64 / seconds.max(0.1);
         is_running.then(|| {
-            (" ", tr!("{runs} runs, {rate} a second", runs = count(runs), rate = count(rate as u64)))
+            (
+                " ",
+                trn!(
+                    "1 run, {rate} a second",
+                    "{runs} runs, {rate} a second",
+                    runs,
+                    runs = count(runs),
+                    rate = count(rate as u64)
+                ),
+            )
         })
     };
     view! {

@@ -15,11 +15,15 @@ use crate::ui::{Entry, Term, named, sentence};
 pub fn Decide(
     /// The case before the decision.
     case: CaseView,
-    /// Gets the present answer.
+    /// The present answer.
     said: RwSignal<Vec<AnswerPart>>,
     children: Children,
 ) -> impl IntoView {
-    let (chosen, marked) = (RwSignal::new(None), RwSignal::new(Vec::new()));
+    let (chosen, marked) = match &said.read_untracked()[..] {
+        [AnswerPart::Decision(decision)] => case.controls_of(decision),
+        _ => (None, Vec::new()),
+    };
+    let (chosen, marked) = (RwSignal::new(chosen), RwSignal::new(marked));
     let with_marks = case.choice_with_marks();
     let stored = StoredValue::new(case.clone());
     let choose = move |position: usize| {

@@ -18,8 +18,10 @@ use crate::ui::{Entry, EntryKey, Terms, named, node_name, sentence};
 #[component]
 pub fn Handout() -> impl IntoView {
     let prints = RwSignal::new(false);
-    window_event_listener_untyped("beforeprint", move |_| prints.set(true));
-    window_event_listener_untyped("afterprint", move |_| prints.set(false));
+    for (event, is_printing) in [("beforeprint", true), ("afterprint", false)] {
+        let listener = window_event_listener_untyped(event, move |_| prints.set(is_printing));
+        on_cleanup(move || listener.remove());
+    }
     // A handout shows the logs of the world. A message log has none, and typed logs are others: both print as they are.
     let (shared, is_typing) = (use_shared(), use_preferences().typed_logs_open);
     view! { <Show when=move || prints.get() && !shared.shows_message_log() && !is_typing.get()><Sheets/></Show> }

@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use mini_raft_course::answer::AnswerPart;
 use mini_raft_presenter::msg::CourseMsg;
 use mini_raft_presenter::panels::lesson::view::QuestionView;
+use mini_raft_presenter::session::PageSession;
 use mini_raft_presenter::t;
 use web_sys::SubmitEvent;
 
@@ -11,10 +12,16 @@ use super::text::paragraphs;
 use super::{MAIN_BUTTON, use_send};
 use crate::browser;
 use crate::panels::decision::Decide;
+use crate::state::{Refresh, effect, use_run};
 use crate::ui::{Terms, meanings, sentence};
 
 /// The id of the form, which the main button submits.
 pub(super) const FORM: &str = "lesson-question";
+
+/// The answer that the student has marked or typed but not sent, with the link to its question. It is a context outside
+/// the panels, because a change of language mounts them anew.
+#[derive(Clone, Copy, Default)]
+pub struct UnsentAnswer(StoredValue<(String, Vec<AnswerPart>)>);
 
 /// The possible answers, a field for a number, or the case in which the student is a server.
 #[component]
@@ -22,7 +29,11 @@ pub(super) fn Question(question: QuestionView) -> impl IntoView {
     let send = use_send();
     let QuestionView { choices, many, are_logs, beside, case, .. } = question;
     let is_number = choices.is_empty() && case.is_none();
-    let said = RwSignal::new(Vec::<AnswerPart>::new());
+    let UnsentAnswer(unsent) = use_context().unwrap_or_default();
+    let link = use_run().view(Refresh::Event, PageSession::link_to_screen).get_untracked();
+    let kept = unsent.with_value(|(of, said)| if *of == link { said.clone() } else { Vec::new() });
+    let said = RwSignal::new(kept);
+    effect(move || unsent.set_value((link.clone(), said.get())));
     let offered: Vec<AnswerPart> = choices.iter().map(|(part, _)| part.clone()).collect();
     let answer = move |event: SubmitEvent| {
         event.prevent_default();
@@ -31,12 +42,13 @@ pub(super) fn Question(question: QuestionView) -> impl IntoView {
             // In the order of the choices, however they were marked.
             said = offered.iter().filter(|part| said.contains(part)).cloned().collect();
         }
+        unsent.set_value(Default::default());
         send(CourseMsg::Answer(said));
         // The focused choice disappears with the question.
         browser::focus_once_drawn(MAIN_BUTTON);
     };
     let choice = move |(part, label): (AnswerPart, String)| {
-        let title = meanings(&label);
+        let (title, is_marked) = (meanings(&label), said.read_untracked().contains(&part));
         let choose = move |event| {
             said.update(|said| {
                 said.retain(|other| many && *other != part);
@@ -47,16 +59,20 @@ pub(super) fn Question(question: QuestionView) -> impl IntoView {
         };
         let kind = if many { "checkbox" } else { "radio" };
         let words = if are_logs { view! { <Terms terms=label/> }.into_any() } else { sentence(label) };
-        view! { <label title=title><input type=kind name="prediction" required=!many autocomplete="off" on:change=choose/> {words}</label> }
+        view! { <label title=title><input type=kind name="prediction" required=!many autocomplete="off" prop:checked=is_marked on:change=choose/> {words}</label> }
     };
     let beside = (!beside.is_empty()).then(|| view! { <p class="lesson-beside"><Terms terms=beside/></p> });
     let number = is_number.then(|| {
+        let kept = match said.read_untracked()[..] {
+            [AnswerPart::Number(number)] => Some(number),
+            _ => None,
+        };
         let type_in = move |event| {
             let typed = event_target_value(&event).parse::<u64>();
             said.set(typed.into_iter().map(AnswerPart::Number).collect());
         };
         view! {
-            <input type="number" min="0" max="99" required autocomplete="off" aria-label=t!("Your prediction") placeholder=t!("A number") on:input=type_in/>
+            <input type="number" min="0" max="99" value=kept required autocomplete="off" aria-label=t!("Your prediction") placeholder=t!("A number") on:input=type_in/>
         }
     });
     view! {

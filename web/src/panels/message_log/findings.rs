@@ -6,6 +6,7 @@ use mini_raft_presenter::panels::message_log::view::{ReportView, report_view};
 use mini_raft_presenter::shared::{Finding, Hint};
 use mini_raft_presenter::text::{count, plural};
 
+use crate::browser::with_language;
 use crate::state::{Refresh, use_dispatcher, use_run};
 use crate::ui::{InEnglish, explained, sentence};
 
@@ -87,8 +88,8 @@ fn FindingItem(position: usize, finding: Finding) -> impl IntoView {
                 {again}
                 // In another tab, so that the log stays on the screen.
                 <p class="finding-links">
-                    <a href=format!("#lesson={lesson}") target="_blank">"Lesson " {lesson} " ↗"</a>
-                    <a href=format!("#break={counterexample}") target="_blank">"Break it: see the harm ↗"</a>
+                    <a href=with_language(&format!("#lesson={lesson}")) target="_blank">"Lesson " {lesson} " ↗"</a>
+                    <a href=with_language(&format!("#break={counterexample}")) target="_blank">"Break it: see the harm ↗"</a>
                 </p>
             </div>
         </article>

@@ -119,7 +119,8 @@ pub fn FullPage() -> impl IntoView {
     let view = use_preferences().view;
     // The address changes with the scenario and with the step of a lesson.
     let link = use_run().view(Refresh::Text, move |_| {
-        browser::address() + &fragment::without_embedding(&browser::fragment(), view.get())
+        browser::address()
+            + &browser::with_language(&fragment::without_embedding(&browser::fragment(), view.get()))
     });
     view! { <a class="full-page" href=move || link.get() target="_blank" rel="noopener">{t!("Full page ↗")}</a> }
 }

@@ -11,7 +11,7 @@ use mini_raft_presenter::model::address::works_for_others;
 use mini_raft_presenter::model::fragment::PANELS;
 use mini_raft_presenter::msg::{FileFormat, Msg, ShareMsg};
 use mini_raft_presenter::session::{PageSession, ShareView};
-use mini_raft_presenter::{phrase, t, text, tr};
+use mini_raft_presenter::{phrase, t, text, tr, trn};
 
 use super::diagram::Diagram;
 use crate::browser::{self, PictureFormat, use_connection};
@@ -124,8 +124,10 @@ fn Link(#[prop(into)] share: Signal<ShareView>) -> impl IntoView {
     let length = move || link.read().len();
     let note = move || {
         let (moment, count) = (share.read().moment.clone(), text::count(length() as u64));
-        tr!(
-            "It contains the scenario and all steps, and opens paused at {moment}. Length: {count} characters."
+        trn!(
+            "It contains the scenario and all steps, and opens paused at {moment}. Length: 1 character.",
+            "It contains the scenario and all steps, and opens paused at {moment}. Length: {count} characters.",
+            length()
         )
     };
     view! {

@@ -10,7 +10,7 @@ use mini_raft_presenter::msg::PlaybackMsg;
 use mini_raft_presenter::panels::source::view::source_view;
 use mini_raft_presenter::t;
 
-use crate::browser::{Connection, use_connection};
+use crate::browser::{Connection, language, use_connection};
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
 
 /// Shows the source in a word. Buttons start to watch a real cluster, or return to its present from an earlier moment.
@@ -25,27 +25,29 @@ pub fn Source() -> impl IntoView {
         move || !matches!(source.get(), RunSource::Live { .. }) && !is_locked.get() && node.read().is_some();
     let watch = move |_| connection.connect_msg().into_iter().for_each(|msg| dispatcher.send(msg));
     let fallback_url = Memo::new(move |_| view.read().fallback_url.clone());
+    // A `title` has the language of its element, so the children name their own.
     view! {
         <span
             class="source"
             data-source=move || source.get().name()
             data-lost=move || view.read().is_lost.to_string()
+            lang=move || view.read().is_about_english.then_some("en")
             title=move || view.read().about.clone()
         >
-            <b role="status">{move || view.read().words}</b>
+            <b lang=language() role="status">{move || view.read().words}</b>
             <Show when=can_return>
-                <button type="button" on:click=move |_| dispatcher.send(PlaybackMsg::SkipAhead)>{t!("Now")}</button>
+                <button lang=language() type="button" on:click=move |_| dispatcher.send(PlaybackMsg::SkipAhead)>{t!("Now")}</button>
             </Show>
             <Show when=can_watch>
-                <button type="button" on:click=watch>{t!("Watch the cluster")}</button>
+                <button lang=language() type="button" on:click=watch>{t!("Watch the cluster")}</button>
             </Show>
             <Show when=move || is_locked.get()>
-                <button type="button" aria-haspopup="dialog" on:click=move |_| sign_in_open.set(true)>
+                <button lang=language() type="button" aria-haspopup="dialog" on:click=move |_| sign_in_open.set(true)>
                     {t!("Sign in")}
                 </button>
             </Show>
             <Show when=move || !fallback_url.read().is_empty()>
-                <a href=move || fallback_url.get()>{t!("Ask another node")}</a>
+                <a lang=language() href=move || fallback_url.get()>{t!("Ask another node")}</a>
             </Show>
         </span>
     }

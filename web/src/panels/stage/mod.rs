@@ -62,6 +62,8 @@ pub fn Stage() -> impl IntoView {
     let scene = deduplicated(move || scene.get());
     let refusal =
         run.view(Refresh::Event, |session| session.player.notices.refusal().unwrap_or_default().to_owned());
+    let refusal_language =
+        run.view(Refresh::Event, |session| session.player.notices.is_refusal_english().then_some("en"));
     let menu = run.view(Refresh::Event, PageSession::menu);
     let message = run.view(Refresh::Event, |session| match session.selection.current() {
         Selection::Message(id) if session.message_log().is_none() => message_view(session, id),
@@ -83,7 +85,7 @@ pub fn Stage() -> impl IntoView {
                 <Drawing stage scene focus_menu draws waiting open/>
                 <canvas class="animation" id=CANVAS data-hue="0" aria-hidden="true"></canvas>
                 <Badges stage/>
-                <p class="refusal" role="status">{move || named(&refusal.read())}</p>
+                <p class="refusal" role="status" lang=move || refusal_language.get()>{move || named(&refusal.read())}</p>
                 <NodeMenu menu=menu.into() stage focus_menu/>
                 <WaitingMenu links=waiting stage open/>
                 <MessageCard message=message.into() stage/>

@@ -17,6 +17,7 @@ use self::tools::Tools;
 use super::checks::Checks;
 use super::scenarios::ScenarioMenu;
 use super::source::Source;
+use crate::browser;
 use crate::state::{remember_view, use_dispatcher, use_preferences, use_shared};
 use crate::ui::{Glyph, Icon};
 
@@ -84,7 +85,7 @@ fn ViewSwitch() -> impl IntoView {
         };
         view! {
             <a
-                href=format!("#view={}", view.name())
+                href=browser::with_language(&format!("#view={}", view.name()))
                 aria-current=move || (prefs.view.get() == view).then_some("page")
                 on:click=switch
             >

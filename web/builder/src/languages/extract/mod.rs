@@ -65,18 +65,13 @@ pub(super) fn extract(root: &Path) -> Result<Vec<POEntry>> {
     without_repeats(found)
 }
 
-/// Of a scenario of the library, only the name is translated, and the captions of a lecture by hand.
+/// Of a scenario of the library, only the name and the titles of the key moments are translated.
 fn scenario_words(source: &str) -> Result<Vec<POEntry>> {
     let scenario: serde_json::Value = serde_json::from_str(source)?;
     let name =
         scenario["name"].as_str().map(|name| message(None, name, Some("The name of a scenario, in a menu.")));
-    let mut titles =
-        scenario["moments"].as_array().into_iter().flatten().filter_map(|it| it["title"].as_str());
-    // The first title marks such a lecture: see `OPENING` in core/course/src/moves/by_hand.rs.
-    let is_lecture = titles.next().is_some_and(|first| first.starts_with("By hand:"));
-    let captions =
-        titles.filter(|_| is_lecture).map(|title| message(Some("lecture"), &format!("{title}."), None));
-    Ok(name.into_iter().chain(captions).collect())
+    let titles = scenario["moments"].as_array().into_iter().flatten().filter_map(|it| it["title"].as_str());
+    Ok(name.into_iter().chain(titles.map(|title| message(Some("key moment"), title, None))).collect())
 }
 
 fn without_repeats(found: Vec<POEntry>) -> Result<Vec<POEntry>> {

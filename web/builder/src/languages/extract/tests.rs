@@ -80,3 +80,13 @@ fn the_glossary_comes_before_all_other_words_of_the_page() {
         assert!(places.any(|(file, _)| file.starts_with(source)), "{source}");
     }
 }
+
+#[test]
+fn a_scenario_gives_its_name_and_the_titles_of_its_key_moments() {
+    let scenario = r#"{"name": "Split", "about": "Long.", "moments": [{"title": "One"}, {"title": "Two"}]}"#;
+    let found = super::scenario_words(scenario).unwrap();
+    assert_eq!(
+        Vec::from_iter(found.iter().map(|it| (it.msgctxt.as_deref(), &*it.msgid))),
+        [(None, "Split"), (Some("key moment"), "One"), (Some("key moment"), "Two")]
+    );
+}

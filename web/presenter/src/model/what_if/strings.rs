@@ -9,7 +9,7 @@ use super::{Chance, Overlay};
 use crate::account::crash::CrashLoss;
 use crate::account::votes::would_miss;
 use crate::text::{TWO_MAJORITIES, entries, names, sentences, vote};
-use crate::{t, tr};
+use crate::{t, tr, trn};
 
 /// Returns the name of an overlay, for its switch.
 pub fn overlay(overlay: Overlay) -> &'static str {
@@ -88,8 +88,16 @@ pub fn ballot(ballot: &Ballot) -> String {
     };
     let (count, needed, voters) = (granted.len(), ballot.needed, names(&granted));
     let votes = match count > needed {
-        true => tr!("It would get {count} votes, more than the {needed} that it needs ({voters})."),
-        false => tr!("It would get {count} of the {needed} votes that it needs ({voters})."),
+        true => trn!(
+            "It would get 1 vote, more than the {needed} that it needs ({voters}).",
+            "It would get {count} votes, more than the {needed} that it needs ({voters}).",
+            count
+        ),
+        false => trn!(
+            "It would get {count} of the 1 vote that it needs ({voters}).",
+            "It would get {count} of the {needed} votes that it needs ({voters}).",
+            needed
+        ),
     };
     let mut all = vec![answer.to_owned(), votes];
     all.extend((!ballot.could_win && count >= needed).then(|| TWO_MAJORITIES.to_string()));

@@ -25,7 +25,7 @@ use crate::session::ActiveRun;
 use crate::text::checked::{Checked, checked};
 use crate::text::labels::{self, full_stop};
 use crate::text::{self, entry, listed, sentences};
-use crate::{t, tr};
+use crate::{t, tr, trn};
 
 /// A move that has ended.
 pub(super) struct Ended<'a> {
@@ -173,8 +173,11 @@ impl<'a> Ended<'a> {
         })?;
         let (leader, index, up_to) = (node.id(), old.index, old.index.next());
         (known + 1 == majority && copies < world.machines().len()).then(|| {
-            let hint =
-                tr!("{leader} has not asked {to} yet, so it knows of only {known} copies of entry {index}.");
+            let hint = trn!(
+                "{leader} has not asked {to} yet, so it knows of only 1 copy of entry {index}.",
+                "{leader} has not asked {to} yet, so it knows of only {known} copies of entry {index}.",
+                known
+            );
             // Translators: a button. "It" is the leader.
             (hint, (tr!("Let it ask {to}, with entry {up_to}"), Move::Copy { to, up_to }))
         })
@@ -251,8 +254,10 @@ impl<'a> Ended<'a> {
             (leader.id(), known_copies(world, leader.id(), index), Rule::CommitOnlyCurrentTerm);
         Some(match leader.commit_index() < index {
             true => entry::not_counted(id, entry, copies),
-            false => tr!(
+            false => trn!(
+                "{leader} knows of 1 copy of entry {index}, and commits it. This rule is missing: {rule}",
                 "{leader} knows of {copies} copies of entry {index}, and commits it. This rule is missing: {rule}",
+                copies,
                 leader = id,
                 rule = translate(rule.about())
             ),
@@ -294,7 +299,7 @@ impl<'a> Ended<'a> {
         });
         // These lie at a paused server.
         let unread = self.run.world().flights().map(|flight| &flight.to);
-        let missed: BTreeSet<String> = lost.chain(unread).map(ToString::to_string).collect();
+        let missed: BTreeSet<String> = lost.chain(unread).map(labels::endpoint).collect();
         match missed.is_empty() {
             true => tr!("All messages have arrived."),
             false => tr!(
@@ -327,9 +332,17 @@ fn lost_election(world: &World) -> Option<String> {
     let ahead = listed(first.votes_denied().filter(is_ahead).map(|it| it.to_string()).collect());
     Some(if candidates.len() > 1 {
         let names = listed(candidates.iter().map(|it| it.id().to_string()).collect());
-        tr!("The vote is split: {names} each have fewer than {needed} votes.")
+        trn!(
+            "The vote is split: {names} each have fewer than 1 vote.",
+            "The vote is split: {names} each have fewer than {needed} votes.",
+            needed
+        )
     } else if ahead.is_empty() {
-        tr!("{candidate} needs {needed} votes, and has only {votes}.")
+        trn!(
+            "{candidate} needs 1 vote, and has only {votes}.",
+            "{candidate} needs {needed} votes, and has only {votes}.",
+            needed
+        )
     } else {
         tr!("The log of {candidate} is too old, so {voters} refused it.", voters = ahead)
     })

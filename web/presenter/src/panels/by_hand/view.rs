@@ -10,11 +10,12 @@ use super::caption::{Ended, opening, under_way};
 use super::made::Made;
 use super::strings;
 use crate::account::logs::LogNews;
-use crate::i18n::translation_in;
 use crate::panels::logs::notes::LogNote;
 use crate::panels::logs::view::LogView;
 use crate::session::{ActiveRun, PageSession};
 use crate::text::checked::Checked;
+use crate::text::labels::full_stop;
+use crate::text::moments::translated_title;
 use crate::text::sentences;
 use crate::tr;
 
@@ -113,8 +114,7 @@ pub fn by_hand_view(session: &PageSession) -> ByHandView {
     if let Some(why) = session.refused_move() {
         (view.caption, view.checked) = (why, None);
     } else if let Some(moment) = key_moment {
-        let caption = format!("{}.", moment.title);
-        view.caption = translation_in("lecture", &caption).map_or(caption, str::to_owned);
+        view.caption = full_stop(translated_title(moment).unwrap_or(&moment.title));
     }
     view
 }

@@ -3,7 +3,7 @@
 use mini_raft_core::check::{Checks, Property};
 
 use crate::account::difference::difference;
-use crate::i18n::{Phrase, in_english};
+use crate::i18n::Phrase;
 use crate::released;
 use crate::session::PageSession;
 use crate::{phrase, t, text, trn};
@@ -101,7 +101,7 @@ fn checks_view_of(checks: &Checks) -> ChecksView {
                 event: *event,
                 at_us: None,
                 property: text::property(violation.property),
-                detail: in_english(|| released::finding(&violation.detail)),
+                detail: released::finding(&violation.detail),
             })
             .collect(),
     }

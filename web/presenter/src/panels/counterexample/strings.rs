@@ -70,7 +70,9 @@ fn detail_of(body: &Body) -> String {
             }
             AppendOutcome::Failure { .. } => String::new(),
         },
-        Body::InstallSnapshot(install) => tr!("It has {count} bytes.", count = install.data.len()),
+        Body::InstallSnapshot(install) => {
+            trn!("It has 1 byte.", "It has {count} bytes.", install.data.len(), count = install.data.len())
+        }
         _ => String::new(),
     }
 }

@@ -10,7 +10,7 @@ use crate::msg::{CounterexampleMsg, Msg, PlaybackMsg, SelectionMsg};
 use crate::released;
 use crate::session::{Case, PageSession};
 use crate::text;
-use crate::{t, tr};
+use crate::{t, tr, trn};
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct CounterexampleView {
@@ -67,7 +67,12 @@ pub fn counterexample_view(session: &PageSession) -> Option<CounterexampleView> 
         status: if search.is_running {
             strings::search(search.is_shrinking).to_owned()
         } else if search.found_nothing {
-            tr!("Nothing went wrong in {count} runs.", count = search.runs)
+            trn!(
+                "Nothing went wrong in 1 run.",
+                "Nothing went wrong in {count} runs.",
+                search.runs,
+                count = search.runs
+            )
         } else {
             search.error.clone()
         },

@@ -7,7 +7,7 @@ use mini_raft_course::syllabus::{Syllabus, minutes};
 use crate::i18n::translate;
 use crate::msg::Unit;
 use crate::session::PageSession;
-use crate::{t, tr};
+use crate::{t, tr, trn};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct CourseView {
@@ -113,7 +113,11 @@ pub fn achievement_view(session: &PageSession) -> Option<AchievementView> {
     let lessons: Vec<bool> = lessons.map(|item| item.state == UnitState::Done).collect();
     let (done, all) = (lessons.iter().filter(|is_done| **is_done).count(), lessons.len());
     let words = match done == all {
-        true => tr!("You have finished the course: all {all} lessons. Well done!"),
+        true => trn!(
+            "You have finished the course: 1 lesson. Well done!",
+            "You have finished the course: all {all} lessons. Well done!",
+            all
+        ),
         false => tr!("Lessons done: {done} of {all}"),
     };
     Some(AchievementView { lessons, words, is_complete: done == all })
@@ -159,12 +163,19 @@ fn sheet_item(syllabus: &Syllabus, sheet: usize, of: &Sheet, open: Option<Unit>)
         time: String::new(),
         line: match state {
             UnitState::New => {
-                tr!(
+                trn!(
+                    "1 question, without hints. What you miss comes back later.",
                     "{count} questions, without hints. What you miss comes back later.",
+                    answers.len(),
                     count = answers.len()
                 )
             }
-            _ => tr!("{right} of {answered} answers right, {count} questions in all", count = answers.len()),
+            _ => trn!(
+                "{right} of {answered} answers right, 1 question in all",
+                "{right} of {answered} answers right, {count} questions in all",
+                answers.len(),
+                count = answers.len()
+            ),
         },
         state,
         is_open,

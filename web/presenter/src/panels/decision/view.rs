@@ -105,6 +105,18 @@ impl CaseView {
         })
     }
 
+    /// Returns the choice and the marks from which [`CaseView::answer`] makes this decision.
+    pub fn controls_of(&self, decision: &Decision) -> (Option<usize>, Vec<u64>) {
+        let marked = match decision {
+            Decision::AcceptEntries { removed } => removed.iter().map(|index| index.0).collect(),
+            _ => Vec::new(),
+        };
+        (
+            (0..self.choices.len()).find(|choice| self.answer(*choice, &marked).as_ref() == Some(decision)),
+            marked,
+        )
+    }
+
     fn of(case: &Case, commit_index: Index, removed: &[Index]) -> CaseView {
         let server = &case.server;
         let own = |entry: &EntryId| match entry.index {
@@ -180,7 +192,7 @@ fn row(name: String, label: String, mut cells: Vec<CellView>) -> RowView {
 fn in_words(entries: &[EntryId]) -> String {
     match entries {
         [] => tr!("no entries"),
-        _ => text::lesson::enumerated(&Vec::from_iter(entries.iter().copied().map(text::log_end))),
+        _ => text::enumerated(&Vec::from_iter(entries.iter().copied().map(text::log_end))),
     }
 }
 

@@ -7,9 +7,9 @@ use mini_raft_course::parts::Part;
 use crate::model::entry::EntryView;
 use crate::model::log::{LogRow, log_rows};
 use crate::panels::decision::view::CaseView;
-use crate::session::{PageSession, choices};
+use crate::session::{PageSession, choices, run_name};
 use crate::text;
-use crate::tr;
+use crate::{tr, trn};
 
 /// The number of entries side by side, so that each is readable on a sheet in portrait.
 const COLUMNS: u64 = 8;
@@ -126,8 +126,7 @@ pub fn handout(session: &PageSession) -> HandoutView {
     HandoutView {
         has_diagram: question.is_none() && !is_hidden && session.world().event_count() > 0,
         // The scenario of a lesson has its title, in English.
-        title: open
-            .map_or_else(|| text::scenario_name(&session.run().scenario.name), |it| it.title().to_owned()),
+        title: open.map_or_else(|| text::scenario_name(&run_name(session.run())), |it| it.title().to_owned()),
         question,
         moment: tr!(
             "At {moment} of the run with seed {seed}",
@@ -135,7 +134,7 @@ pub fn handout(session: &PageSession) -> HandoutView {
             seed = session.run().seed
         ),
         left_out: if first > 1 {
-            tr!("Without the first {count} entries", count = first - 1)
+            trn!("Without the first entry", "Without the first {count} entries", first - 1, count = first - 1)
         } else {
             String::new()
         },
@@ -147,7 +146,7 @@ pub fn handout(session: &PageSession) -> HandoutView {
 fn cell(row: &LogRow, index: u64, ends_block: bool) -> Option<EntryView> {
     if index == row.snapshot || (index < row.snapshot && ends_block) {
         return Some(EntryView {
-            label: tr!("snapshot 1–{last}", last = row.snapshot).into(),
+            label: text::labels::snapshot_words(row.snapshot).into(),
             ..EntryView::default()
         });
     }

@@ -4,7 +4,8 @@ use mini_raft_course::attempt::Obstacle;
 
 use crate::i18n::in_english;
 use crate::msg::Unit;
-use crate::text::lesson::{enumerated, words};
+use crate::text::enumerated;
+use crate::text::lesson::words;
 use crate::{t, tr};
 
 /// Says why a part of a task can no longer come true.

@@ -12,6 +12,8 @@ pub struct SourceView {
     /// The name of the source or its state, in a few words.
     pub words: &'static str,
     pub about: String,
+    /// Whether `about` is the description of a run, which is not translated.
+    pub is_about_english: bool,
     /// Whether the page has lost the connection to the watched cluster.
     pub is_lost: bool,
     /// The address of another node to watch the cluster from, if the connection is lost. Empty otherwise.
@@ -25,7 +27,7 @@ pub fn source_view(session: &PageSession) -> SourceView {
         RunSource::Simulation => {
             (t!("Simulation"), tr!("This cluster is simulated: everything happens in this page."))
         }
-        RunSource::Recording => (t!("Recording"), record::READ_ONLY.to_owned()),
+        RunSource::Recording => (t!("Recording"), record::READ_ONLY.to_string()),
         RunSource::MessageLog => (t!("Message log"), message_log::ABOUT.to_owned()),
         RunSource::Live { .. } if is_lost => (
             t!("No connection"),
@@ -40,13 +42,15 @@ pub fn source_view(session: &PageSession) -> SourceView {
             } else {
                 t!("a real cluster" => "Past")
             },
-            live::PAST.to_owned(),
+            live::PAST.to_string(),
         ),
     };
     SourceView {
         source,
         words,
         about,
+        is_about_english: source == RunSource::MessageLog
+            || (matches!(source, RunSource::Live { now: true, .. }) && !is_lost),
         is_lost,
         fallback_url: session.live.fallback_url(session.run()).to_owned(),
     }

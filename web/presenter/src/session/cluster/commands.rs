@@ -12,7 +12,7 @@ use mini_raft_course::what_if::reach;
 use crate::model::split::servers_to_ask;
 use crate::msg::{ClusterMsg, MemberChange, NetworkUpdate};
 use crate::text::{self, YOU};
-use crate::{t, tr};
+use crate::{t, trn};
 
 /// Returns the commands that carry out an action, in order.
 pub(in crate::session) fn commands(msg: &ClusterMsg, world: &World) -> Vec<Command> {
@@ -112,7 +112,13 @@ pub(super) fn beyond_limits(msg: &ClusterMsg) -> Option<String> {
     ];
     parts.into_iter().find_map(|(part, text, most)| {
         let bytes = text?.len();
-        (bytes > most).then(|| tr!("the {part} is {bytes} bytes long, and at most {most} are allowed"))
+        (bytes > most).then(|| {
+            trn!(
+                "the {part} is 1 byte long, and at most {most} are allowed",
+                "the {part} is {bytes} bytes long, and at most {most} are allowed",
+                bytes
+            )
+        })
     })
 }
 

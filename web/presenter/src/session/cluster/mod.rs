@@ -10,6 +10,7 @@ use super::selection::message_beside;
 use super::{NoticeView, PageSession, example};
 use crate::model::{message_items, msg_of_key};
 use crate::msg::{ClusterMsg, Direction, Selection};
+use crate::text::refusal::of_command;
 use crate::tr;
 
 impl PageSession {
@@ -57,7 +58,7 @@ impl PageSession {
         if let Some(at) = at {
             self.player.go_to(at);
         }
-        let began_branch = self.player.execute(&commands)?;
+        let began_branch = self.player.execute(&commands).map_err(|why| of_command(&why))?;
         if !self.shows_lesson() {
             example::stop_client_if_needed(&mut self.player.run);
         }

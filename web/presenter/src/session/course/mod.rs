@@ -31,6 +31,7 @@ use super::player::Player;
 use super::run::ActiveRun;
 use crate::model::fragment::{LessonLink, lesson_link};
 use crate::msg::{CourseMsg, Direction, Selection, Unit};
+use crate::text::refusal::of_command;
 
 /// The lessons, the student's progress in each, and the open one.
 #[derive(Default)]
@@ -83,6 +84,11 @@ impl Course {
     pub(super) fn forbids(&self, run: &ActiveRun, commands: &[Command]) -> Option<&str> {
         let open = self.owner_of(run)?;
         open.attempt.forbids(commands).map(|why| open.words(why))
+    }
+
+    /// Returns a text of this run's lesson as the page shows it.
+    pub(super) fn words<'a>(&'a self, run: &ActiveRun, written: &'a str) -> &'a str {
+        self.owner_of(run).map_or(written, |open| open.words(written))
     }
 
     /// The link to the current step of the open lesson.
@@ -201,7 +207,7 @@ impl Course {
                 DemoStep::Execute(command) => {
                     let was_changed = player.run.was_changed();
                     if let Err(why) = player.execute(&[command]) {
-                        player.notices.refuse(why);
+                        player.notices.refuse(of_command(&why));
                     }
                     if !was_changed {
                         player.run.credit_steps_to_lesson();

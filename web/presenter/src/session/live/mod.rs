@@ -123,7 +123,8 @@ impl LiveCluster {
         run: &ActiveRun,
         outbox: &mut Outbox,
     ) -> Result<(), &'static str> {
-        let feed = self.feed.as_mut().filter(|feed| feed.is_connected).ok_or(text::live::NOBODY_TO_ASK)?;
+        let feed =
+            self.feed.as_mut().filter(|feed| feed.is_connected).ok_or(text::live::NOBODY_TO_ASK.get())?;
         outbox.requests.extend(self.requests.start(msg, run.world().machines().len() as u32, feed)?);
         Ok(())
     }
@@ -205,7 +206,9 @@ impl Feed {
             self.begin_where_all_are_seen(&mut player.run);
         }
         if let Some(error) = error {
-            player.notices.refuse(format!("The page left out an event that a node reported: {error}."));
+            player
+                .notices
+                .refuse_in_english(format!("The page left out an event that a node reported: {error}."));
         }
     }
 

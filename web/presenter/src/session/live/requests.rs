@@ -95,7 +95,7 @@ impl Requests {
             Some(RequestEffect::Operation(op, since)) => {
                 let result = result_of(&op, reply);
                 if result.is_err() && !reply.text.is_empty() {
-                    notices.refuse(detail_of(&reply.text));
+                    notices.refuse_in_english(detail_of(&reply.text));
                 }
                 let Some(feed) = feed else { return };
                 let served_by = reply.by.strip_prefix("node-").and_then(|node| node.parse().ok());
@@ -107,7 +107,7 @@ impl Requests {
             }
             // A node that crashes cannot answer.
             Some(RequestEffect::Crash) if reply.status == 504 => {}
-            _ if reply.status >= 400 => notices.refuse(detail_of(&reply.text)),
+            _ if reply.status >= 400 => notices.refuse_in_english(detail_of(&reply.text)),
             Some(RequestEffect::Links(commands)) if reply.status > 0 => {
                 let Some(feed) = feed else { return };
                 let now = feed.now();
@@ -161,10 +161,10 @@ impl Requests {
         feed: &mut Feed,
     ) -> Result<ClusterRequest, &'static str> {
         if matches!(&**op.key(), "." | "..") {
-            return Err(text::UNREACHABLE_KEY);
+            return Err(text::UNREACHABLE_KEY.get());
         }
         let (method, expected) = match op {
-            Op::Append { .. } => return Err(text::live::NO_APPEND),
+            Op::Append { .. } => return Err(text::live::NO_APPEND.get()),
             Op::Get { .. } => ("GET", None),
             Op::Delete { .. } => ("DELETE", None),
             Op::Set { .. } => ("PUT", None),

@@ -69,7 +69,7 @@ impl OddsState {
 
     fn start(&mut self, player: &mut Player, selection: Selection, outbox: &mut Outbox) {
         if player.run.is_recording() {
-            return player.notices.refuse(text::record::NO_FUTURES);
+            return player.notices.refuse(text::record::NO_FUTURES.get());
         }
         player.set_playing(false);
         // Everything at the present moment must happen before its futures begin.
@@ -103,7 +103,7 @@ impl OddsState {
                 player.enter_other_past(player.run.last_command_at());
                 player.set_playing(true);
             }
-            Err(why) => player.notices.refuse(why),
+            Err(why) => player.notices.refuse(text::refusal::of_command(&why)),
         }
     }
 }

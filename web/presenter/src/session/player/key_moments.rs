@@ -38,15 +38,13 @@ impl Player {
             self.revision += 1;
             return self.set_playing(false);
         }
-        let Some(title) = present_title(&self.run) else { return };
+        let Some((title, english)) = present_title(&self.run) else { return };
         let now = self.run.now();
         self.key_moments.seen.push(now);
         self.set_playing(false);
         // The panels must show the notice even if no event happened at this moment.
         self.revision += 1;
         let line = tr!("A key moment, at {time}. Press play to go on.", time = text::moment(now));
-        // The titles belong to the description of a scenario, which is not translated.
-        let english = vec![title.clone()];
         self.notices
             .show_pause_reason(NoticeView { english, ..NoticeView::new(Tone::Moment, title, vec![line]) });
     }
@@ -65,12 +63,9 @@ impl Player {
         match neighbour(&self.run, direction) {
             Some(at) => self.run_to(at),
             None => {
-                let lines = present_title(&self.run).into_iter().collect();
-                self.notices.show_until_play(NoticeView::with_english_lines(
-                    Tone::Moment,
-                    text::moments::LAST.to_string(),
-                    lines,
-                ));
+                let (title, english) = present_title(&self.run).unzip();
+                let notice = NoticeView::new(Tone::Moment, text::moments::LAST.get(), Vec::from_iter(title));
+                self.notices.show_until_play(NoticeView { english: english.unwrap_or_default(), ..notice });
             }
         }
     }
@@ -81,8 +76,14 @@ fn key_moments(run: &ActiveRun) -> impl Iterator<Item = &KeyMoment> {
     run.scenario.key_moments.iter().filter(|moment| run.is_original_until(moment.at))
 }
 
-fn present_title(run: &ActiveRun) -> Option<String> {
-    key_moments(run).find(|moment| moment.at == run.now()).map(|moment| moment.title.clone())
+/// Returns the title of the present key moment, and [`NoticeView::english`] for it. A title that a user has written may
+/// be in any language.
+fn present_title(run: &ActiveRun) -> Option<(String, Vec<String>)> {
+    let moment = key_moments(run).find(|moment| moment.at == run.now())?;
+    let translation = text::moments::translated_title(moment);
+    let is_english = translation.is_none() && (run.library_index.is_some() || run.message_log.is_some());
+    let title = translation.unwrap_or(&moment.title).to_owned();
+    Some((title.clone(), Vec::from_iter(is_english.then_some(title))))
 }
 
 fn neighbour(run: &ActiveRun, direction: Direction) -> Option<Micros> {

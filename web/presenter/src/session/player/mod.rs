@@ -29,6 +29,7 @@ pub(super) use self::switch_run::Handover;
 use self::switch_run::PreviousRun;
 use super::run::ActiveRun;
 use crate::account::news::only_steers_move;
+use crate::i18n::in_english;
 use crate::msg::{BreakCondition, Breakpoint, PlaybackMsg};
 use crate::{text, tr};
 
@@ -227,12 +228,10 @@ impl Player {
     }
 
     /// Executes commands as one step of undo. In the past, this begins a branch. Returns whether it did, or why a
-    /// command is impossible.
+    /// command is impossible, in English.
     pub(super) fn execute(&mut self, commands: &[Command]) -> Result<bool, String> {
         let branch = self.run.branches().current().id;
-        self.run
-            .edit(|branches, events| branches.act(commands, events))
-            .map_err(|why| text::refusal::of_command(&why))?;
+        self.run.edit(|branches, events| branches.act(commands, events))?;
         let begins_branch = self.run.branches().current().id != branch;
         if begins_branch {
             let first = self.run.pending().first().map(|event| event.seq);
@@ -402,15 +401,16 @@ impl Player {
     fn stop_at_breakpoint(&mut self, breakpoint: &Breakpoint, event: &Event, result_was_shown: bool) {
         self.stop_after(event);
         self.is_result_shown = result_was_shown;
-        let (tone, title) = match breakpoint.when {
-            BreakCondition::Broken => (Tone::Bad, tr!("Paused by a break-point: when any check fails.")),
+        let lines = vec![text::event(event)];
+        let notice = if matches!(breakpoint.when, BreakCondition::Broken) {
+            NoticeView::new(Tone::Bad, tr!("Paused by a break-point: when any check fails."), lines)
+        } else {
             // Only the laboratory sets other break-points.
-            _ => (
-                Tone::Plain,
-                format!("Paused by a break-point: when {}.", text::breakpoints::label(breakpoint)),
-            ),
+            let condition = in_english(|| text::breakpoints::label(breakpoint));
+            let title = format!("Paused by a break-point: when {condition}.");
+            NoticeView { english: vec![title.clone()], ..NoticeView::new(Tone::Plain, title, lines) }
         };
-        self.notices.show_pause_reason(NoticeView::new(tone, title, vec![text::event(event)]));
+        self.notices.show_pause_reason(notice);
     }
 
     /// Pauses just after this event, which is in the past.

@@ -2,8 +2,9 @@
 
 use mini_raft_core::play::Verdict;
 
+use crate::i18n::is_translated;
 use crate::msg::Msg;
-use crate::{text, tr};
+use crate::{text, tr, trn};
 
 /// How long a notice is shown, in milliseconds. Bad news and the reason for a pause stay longer.
 const SHOWN_MS: f64 = 10_000.0;
@@ -17,6 +18,7 @@ const LINES_MAX: usize = 6;
 pub struct Notices {
     notice: CurrentNotice,
     refusal: Option<String>,
+    is_refusal_english: bool,
     /// When the refusal was first shown, in milliseconds of real time.
     refused_ms: Option<f64>,
 }
@@ -40,6 +42,11 @@ impl Notices {
     /// Why the last action was refused, if it was.
     pub fn refusal(&self) -> Option<&str> {
         self.refusal.as_deref()
+    }
+
+    /// Whether the refusal is English in every language.
+    pub fn is_refusal_english(&self) -> bool {
+        self.is_refusal_english
     }
 
     /// Shows a notice in place of the current one.
@@ -86,7 +93,24 @@ impl Notices {
     }
 
     pub(in crate::session) fn refuse(&mut self, why: impl Into<String>) {
-        self.refusal = Some(why.into());
+        (self.refusal, self.is_refusal_english) = (Some(why.into()), false);
+    }
+
+    /// Shows a reason that is not translated, such as the answer of a real node.
+    pub(in crate::session) fn refuse_in_english(&mut self, why: impl Into<String>) {
+        (self.refusal, self.is_refusal_english) = (Some(why.into()), true);
+    }
+
+    /// Removes what was worded in the language that the page is about to leave. Only an error stays, because the link
+    /// that changes the language may have caused it.
+    pub(in crate::session) fn leave_language(&mut self) {
+        self.clear_refusal();
+        let view = &mut self.notice.view;
+        if view.tone != Tone::Bad || view.title == text::LANGUAGE_MISSING.get() {
+            self.dismiss();
+        } else if !is_translated() {
+            view.english = view.lines.iter().chain([&view.title]).cloned().collect();
+        }
     }
 
     pub(in crate::session) fn clear_refusal(&mut self) {
@@ -219,7 +243,11 @@ impl NoticeView {
             (_, 0) => (Tone::Good, tr!("The scenario ends at {end}.")),
             (all, unmet) => (
                 Tone::Bad,
-                tr!("The scenario ends at {end}: {unmet} of {all} expectations did not come true."),
+                trn!(
+                    "The scenario ends at {end}: {unmet} of 1 expectation did not come true.",
+                    "The scenario ends at {end}: {unmet} of {all} expectations did not come true.",
+                    all
+                ),
             ),
         };
         // Fulfilled expectations are the scenario's own tests, and tell the user nothing new.

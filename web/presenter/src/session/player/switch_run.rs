@@ -125,8 +125,8 @@ impl Player {
     pub(in crate::session) fn announce_previous_run(&mut self) {
         let Some(previous) = self.previous.as_mut().filter(|previous| !previous.is_announced) else { return };
         previous.is_announced = true;
-        let kept = if previous.run.message_log.is_some() { message_log::KEPT } else { KEPT.get() };
-        let notice = NoticeView::short(Tone::Plain, kept);
+        let kept = if previous.run.message_log.is_some() { message_log::KEPT } else { KEPT };
+        let notice = NoticeView::short(Tone::Plain, kept.get());
         self.notices.append(notice.offering(RETURN.to_string(), vec![LibraryMsg::ReturnToPrevious.into()]));
     }
 

@@ -25,8 +25,8 @@ const EFFECTS_WITHIN: usize = 500;
 
 pub(super) const NO_CAUSE: Phrase = phrase!("Nothing that is remembered led to it: it begins here.");
 const NO_EFFECT: Phrase = phrase!("Nothing has come of it yet.");
-pub(super) const FORGOTTEN_FIELD: &str =
-    "This changed last longer ago than is remembered, or has not changed since the beginning.";
+pub(super) const FORGOTTEN_FIELD: Phrase =
+    phrase!("This changed last longer ago than is remembered, or has not changed since the beginning.");
 
 /// What is selected, and how the user got there.
 #[derive(Default)]
@@ -195,7 +195,7 @@ impl SelectionState {
             }
             Follow::Field(field) => {
                 let event = last_change(player.run.world(), player.run.past(), field);
-                event.map(|event| event.seq).ok_or(FORGOTTEN_FIELD)
+                event.map(|event| event.seq).ok_or(FORGOTTEN_FIELD.get())
             }
             Follow::Back => {
                 if let Some(before) = self.trail.pop() {

@@ -51,7 +51,7 @@ impl ShareView {
     ) {
         match msg {
             ShareMsg::Refresh | ShareMsg::Save(_) if player.run.is_recording() => {
-                *self = ShareView { error: text::record::NO_SCENARIO.to_owned(), ..ShareView::default() };
+                *self = ShareView { error: text::record::NO_SCENARIO.to_string(), ..ShareView::default() };
             }
             ShareMsg::Refresh => *self = ShareView::of(&player.run, library, counterexamples),
             // A file is the same in every language.

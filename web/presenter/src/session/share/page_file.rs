@@ -1,9 +1,7 @@
 //! What the page opens when it is saved as one file, or embedded in another page.
 
 use super::export::slug;
-use crate::i18n::translate;
-use crate::msg::Unit;
-use crate::session::{EXAMPLE_LOG, PageSession, Subject};
+use crate::session::{EXAMPLE_LOG, PageSession, Subject, run_name};
 
 /// A file with the whole page in it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -49,8 +47,8 @@ impl PageSession {
             link += "&projector";
         }
         let subject = lesson.map_or(&self.run().scenario.name, |open| &open.attempt.lesson.title);
-        let is_built_in = lesson.map_or(self.run().library_index.is_some(), |open| open.unit != Unit::Own);
-        let title = PageFile::new(if is_built_in { translate(subject) } else { subject }, link.clone()).title;
+        let shown = lesson.map_or_else(|| run_name(self.run()), |open| open.title().to_owned());
+        let title = PageFile::new(&shown, link.clone()).title;
         PageFile { title, ..PageFile::new(subject, link) }
     }
 }

@@ -71,7 +71,7 @@ fn a_field_that_never_changed_says_so() {
     let (mut session, _) = playing_with_leader();
     session.update(LibraryMsg::Restart { seed: 7 });
     session.update(SelectionMsg::Follow(Follow::Field(NodeField { node: 0, name: FieldName::Log })));
-    assert_eq!(session.refusal(), Some(FORGOTTEN_FIELD));
+    assert_eq!(session.refusal(), Some(FORGOTTEN_FIELD.get()));
     assert_eq!(session.selection.current(), Selection::Nothing);
 }
 

@@ -44,7 +44,7 @@ fn the_user_can_follow_a_cluster_go_back_and_return_to_the_present() {
     session.update(PlaybackMsg::Seek { at_us: 300_000 });
     assert_eq!((session.source(), leader(&session)), (RunSource::Live { chaos: false, now: false }, Some(1)));
     session.update(ClusterMsg::TakeSnapshot(0));
-    assert_eq!(session.refusal(), Some(text::live::PAST));
+    assert_eq!(session.refusal(), Some(text::live::PAST.get()));
     session.update(PlaybackMsg::SkipAhead);
     assert_eq!(leader(&session), Some(2));
     session.update(LiveMsg::Lines(String::new()));
@@ -71,7 +71,7 @@ fn at_a_break_point_the_page_is_in_the_past_of_the_cluster() {
 fn actions_become_requests_to_the_nodes() {
     let mut session = watched(false);
     session.update(ClusterMsg::Crash(2));
-    assert_eq!(session.refusal(), Some(text::live::NO_CHAOS));
+    assert_eq!(session.refusal(), Some(text::live::NO_CHAOS.get()));
     assert_eq!(std::mem::take(&mut session.outbox.requests), []);
 
     let mut session = watched(true);

@@ -110,7 +110,7 @@ fn steps_go_from_line_to_line_and_nothing_can_be_changed() {
     }
     session.update(MessageLogMsg::GoToLine(6));
     session.update(ClusterMsg::Crash(0));
-    assert_eq!(session.refusal(), Some(text::record::READ_ONLY));
+    assert_eq!(session.refusal(), Some(text::record::READ_ONLY.get()));
     assert_eq!(session.run().branches().others().count(), 0);
     session.update(PlaybackMsg::Play);
     play_until(&mut session, "a pause", |session| !session.player.is_playing());
@@ -215,7 +215,7 @@ fn play_replaces_a_log_and_the_user_can_return_to_it() {
     let bookmark = Bookmark::of(&session);
     session.update(Msg::SwitchView(PageView::Play));
     assert_eq!((session.view(), session.source()), (PageView::Play, RunSource::Simulation));
-    assert_eq!(session.notice().title, text::message_log::KEPT);
+    assert_eq!(session.notice().title, text::message_log::KEPT.get());
     assert!(bookmark.restore(&mut session));
     assert_eq!((session.view(), session.shown_line()), (PageView::Laboratory, Some(16)));
 }

@@ -53,7 +53,7 @@ fn a_recording_plays_in_both_directions_and_cannot_be_changed() {
     session.update(PlaybackMsg::Seek { at_us: 300_000 });
     assert_eq!(leader(&session).as_deref(), Some("node-1"));
     session.update(ClusterMsg::Crash(1));
-    assert_eq!(session.refusal(), Some(text::record::READ_ONLY));
+    assert_eq!(session.refusal(), Some(text::record::READ_ONLY.get()));
     // The record has no states from before the first reports of the nodes.
     session.update(PlaybackMsg::Seek { at_us: 0 });
     assert_eq!(leader(&session).as_deref(), Some("node-1"));

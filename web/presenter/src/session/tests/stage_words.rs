@@ -1,13 +1,21 @@
 //! The stage and the lecture by hand in another language.
 
+use mini_raft_core::kv::ClientId;
+use mini_raft_core::scenario::builtin;
+use mini_raft_core::sim::{Endpoint, EventKind};
 use serde_json::json;
 
 use crate::i18n::{Catalogue, set_catalogue};
 use crate::model::{PageView, SPEED_DEFAULT};
-use crate::msg::{ByHandMsg, ClusterMsg};
+use crate::msg::{ByHandMsg, ClusterMsg, Direction, Msg, PlaybackMsg, ShareMsg};
 use crate::panels::by_hand::view::by_hand_view;
+use crate::panels::handout::view::handout;
 use crate::panels::stage::menu_layout::item_size;
 use crate::session::{PageSession, run_name};
+use crate::text;
+
+/// A scenario of the library with key moments.
+const STEM: &str = "checkquorum_isolated_leader_steps_down";
 
 fn play() -> PageSession {
     PageSession::in_view(PageView::Play, SPEED_DEFAULT)
@@ -34,6 +42,10 @@ fn a_built_in_run_is_translated_only_where_its_name_is_shown() {
     for name in ["Five servers keep the same data", "By hand"] {
         translate(name, "示例");
         assert_eq!((&*run_name(session.run()), &*session.run().to_scenario().name), ("示例", name));
+        session.update(ShareMsg::Refresh);
+        let file = session.page_file(false);
+        assert_eq!((&*handout(&session).title, &*file.title), ("示例", "示例 · Mini-Raft"));
+        assert!(file.name.is_ascii() && file.name != "mini-raft.html");
         session.update(ByHandMsg::Begin);
     }
     translate("Next", "下一步");
@@ -48,4 +60,55 @@ fn a_menu_grows_with_its_words() {
     assert_eq!(width(), item_size(&[], true).0);
     translate("switch it off", &"关".repeat(20));
     assert!(width() > 20.0 * 12.0);
+}
+
+#[test]
+fn a_key_moment_is_translated_or_marked_as_english_unless_a_user_has_written_it() {
+    let first_notice = |session: &mut PageSession| {
+        session.update(PlaybackMsg::StepKeyMoment(Direction::Next));
+        (session.notice().title.clone(), session.notice().english.clone())
+    };
+    let from_library = || {
+        let mut session = play();
+        session.update(Msg::OpenLink(format!("#s={STEM}")));
+        session
+    };
+    let mut scenario = builtin(STEM).expect("a scenario").scenario();
+    let title = scenario.key_moments[0].title.clone();
+    assert_eq!(first_notice(&mut from_library()), (title.clone(), vec![title.clone()]));
+    translate(&format!("key moment\u{4}{title}"), "要点");
+    assert_eq!(first_notice(&mut from_library()), ("要点".to_owned(), Vec::new()));
+
+    scenario.key_moments[0].title = "Uwaga".to_owned();
+    let mut own = play();
+    own.update(Msg::OpenScenario(Box::new(scenario)));
+    assert_eq!(first_notice(&mut own), ("Uwaga".to_owned(), Vec::new()));
+}
+
+#[test]
+fn only_an_error_outlasts_a_change_of_language() {
+    let after = |msg| {
+        let mut session = play();
+        session.update(msg);
+        assert!(!session.notice().title.is_empty());
+        session.update(Msg::LeaveLanguage);
+        session.notice().clone()
+    };
+    let error = after(Msg::OpenLink("#s=broken".to_owned()));
+    assert!(error.english.contains(&error.title));
+    assert_eq!(after(Msg::Warn(text::LANGUAGE_MISSING)).title, "");
+    assert_eq!(after(Msg::OpenLink("#s=default&t=5000".to_owned())).title, "");
+}
+
+#[test]
+fn the_users_client_is_translated_as_a_receiver() {
+    let mut session = play();
+    session.update(PlaybackMsg::SkipAhead);
+    let mut sent = session.run().past().events.iter().filter(|it| matches!(it.kind, EventKind::Send { .. }));
+    let mut event = sent.next().expect("a message").clone();
+    if let EventKind::Send { to, .. } = &mut event.kind {
+        *to = Endpoint::Client(ClientId::new(text::YOU));
+    }
+    translate("name of the user's client\u{4}you", "你");
+    assert!(text::event(&event).contains('你'));
 }

@@ -85,7 +85,11 @@ fn why(world: &World, id: EntryId, commit: &Commit) -> Why {
                 }
             };
             let servers = world.machines().len();
-            let copies = tr!("It is on the disk of {disks} of {servers} nodes.");
+            let copies = trn!(
+                "It is on the disk of {disks} of 1 node.",
+                "It is on the disk of {disks} of {servers} nodes.",
+                servers
+            );
             let answer = text::sentences([t!("It is committed."), &who_knows(known_by), &copies, promise]);
             return Why::new(tr!("Is entry {index} safe?"), answer, STAYS);
         }
@@ -140,7 +144,11 @@ fn holders(count: &Copies) -> String {
     let Copies { awaited, holders, quorum, old_voters, missing, .. } = count;
     let (index, copies, voters, names) = (awaited.index, holders.len(), quorum.voters, text::names(holders));
     let mut all = vec![
-        tr!("The leader counts entry {index} on {copies} of {voters} nodes ({names})."),
+        trn!(
+            "The leader counts entry {index} on {copies} of {voters} nodes ({names}).",
+            "The leader counts entry {index} on {copies} of {voters} nodes ({names}).",
+            voters
+        ),
         text::tally::enough(*quorum),
     ];
     if let Some((old_voters, counted)) = old_voters {
