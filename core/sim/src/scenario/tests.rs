@@ -378,6 +378,13 @@ fn the_limits_hold() {
     for (fields, expected) in wrong {
         assert_eq!(mistakes_with(&fields), [expected]);
     }
+    assert_eq!(
+        mistakes_in(r#"{"version":1,"nodes":10,"until_ms":3600001}"#),
+        [
+            "nodes: expected a whole number from 1 to 9, found the number 10",
+            "until_ms: expected a number from 0 to 3600000, found the number 3600001"
+        ]
+    );
 }
 
 #[test]
@@ -395,15 +402,8 @@ fn words_are_limited_in_characters_and_keys_in_bytes() {
         ["name: 81 characters long, at most 80 are allowed"]
     );
     assert_eq!(
-        mistakes_with(&format!(r#""steps":[{{"at_ms":1,"do":"get","key":"{key}"}}]"#)),
+        mistakes_with(&format!(r#""steps":[{{"at_ms":1,"do":"get","client":"c","key":"{key}"}}]"#)),
         ["steps[0].key: 66 bytes long, at most 64 are allowed"]
-    );
-    assert_eq!(
-        mistakes_in(r#"{"version":1,"nodes":10,"until_ms":3600001}"#),
-        [
-            "nodes: expected a whole number from 1 to 9, found the number 10",
-            "until_ms: expected a number from 0 to 3600000, found the number 3600001"
-        ]
     );
 }
 
