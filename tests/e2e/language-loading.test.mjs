@@ -76,6 +76,7 @@ pageTest("A link's language comes before the remembered one", NO_WORKER, async (
     ["zh-Hans", "", "zh-Hans"],
     ["zh-Hans", "#lang=en", "en"],
     ["en", "#view=laboratory&lang=ZH-hans", "zh-Hans"],
+    ["en", "#lang=zh-CN", "zh-Hans"],
     ["tlh", "", "en"],
   ]) {
     await visit(page, `${url}favicon.svg`);

@@ -77,6 +77,21 @@ pageTest("It offers nothing to a browser that prefers English", { locale: "en-GB
   assert.equal(await offer(page).count(), 0);
 });
 
+pageTest("The offer stays if a link names a language that the page lacks", { locale: "zh-CN", fragment: "#lang=tlh" }, async ({ page }) => {
+  await page.getByRole("alert").getByText("That language has not arrived").waitFor();
+  assert.equal(await offer(page).count(), 1);
+});
+
+pageTest("The run of a lesson or of a counterexample has a translated name", MADE_UP, async ({ page, context, url, openPage }) => {
+  await addMadeUpLanguage(context, url);
+  await openPage(`#break=log-up-to-date&projector&lang=${TAG}`);
+  const nameIs = (name) => eventually(page, name, (name) => document.querySelector(".scenario").selectedOptions[0].text === name, madeUp(name));
+  await nameIs("A run in which rules are left out");
+  await page.evaluate(() => (location.hash = "lesson=0"));
+  await page.locator(".lesson-everything").click();
+  await nameIs("Why Raft?");
+});
+
 pageTest("A change of language keeps the run, and leaves no word behind", MADE_UP, async ({ page, context, url, openPage }) => {
   await addMadeUpLanguage(context, url);
   await openPage(`${AFTER_COMMIT.fragment}&view=play`);

@@ -22,7 +22,7 @@
   var giveUp = function () {};
 
   // The oldest browsers get their advice in English.
-  if (window.fetch) window.languages = { list: languages, first: firstLanguage(), load: load, translate: translate };
+  if (window.fetch) window.languages = { list: languages, first: firstLanguage(), find: languageWith, load: load, translate: translate };
   if (problem) {
     startLanguageTimeout();
   } else {
@@ -163,10 +163,25 @@
     return chosen === "en" ? undefined : languageWith(chosen) || languageWith(root.lang);
   }
 
+  /** Returns the language with this tag, or else one with the same letters and words: `zh-CN` finds `zh-Hans`. */
   function languageWith(tag) {
-    return languages.filter(function (language) {
+    var same = languages.filter(function (language) {
       return language.tag.toLowerCase() === tag.toLowerCase();
-    })[0];
+    });
+    var alike = languages.filter(function (language) {
+      return writing(language.tag) === writing(tag);
+    });
+    return same[0] || alike[0];
+  }
+
+  function writing(tag) {
+    try {
+      var locale = new Intl.Locale(tag).maximize();
+      return locale.language + "-" + locale.script;
+    } catch (error) {
+      // The tag is wrong, or the browser is old.
+      return tag;
+    }
   }
 
   /** Resolves with the text of a catalogue, or with nothing if it does not arrive whole. */

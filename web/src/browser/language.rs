@@ -23,6 +23,8 @@ extern "C" {
     static LOADER: Option<Loader>;
     #[wasm_bindgen(method, getter)]
     fn list(this: &Loader) -> Vec<Language>;
+    #[wasm_bindgen(method)]
+    fn find(this: &Loader, tag: &str) -> Option<Language>;
     /// The [`Download`] that the link or the user's earlier choice has asked for, or `undefined`.
     #[wasm_bindgen(method, getter)]
     fn first(this: &Loader) -> Promise;
@@ -48,17 +50,6 @@ extern "C" {
     /// Says who has translated it.
     #[wasm_bindgen(method, getter)]
     pub fn remark(this: &Language) -> String;
-
-    #[wasm_bindgen(js_namespace = Intl)]
-    type Locale;
-    #[wasm_bindgen(catch, constructor, js_namespace = Intl)]
-    fn new(tag: &str) -> Result<Locale, JsValue>;
-    #[wasm_bindgen(method)]
-    fn maximize(this: &Locale) -> Locale;
-    #[wasm_bindgen(method, getter)]
-    fn language(this: &Locale) -> String;
-    #[wasm_bindgen(method, getter)]
-    fn script(this: &Locale) -> Option<String>;
 }
 
 thread_local! {
@@ -78,15 +69,19 @@ pub fn languages() -> Vec<Language> {
     LOADER.with(|loader| loader.as_ref().map(Loader::list)).unwrap_or_default()
 }
 
-/// Returns the language that the user of this browser reads best, unless that is English. `zh-CN` finds `zh-Hans`.
+fn find_language(tag: &str) -> Option<Language> {
+    LOADER.with(|loader| loader.as_ref()?.find(tag))
+}
+
+/// Returns the page's own tag for a language that it has: `zh-Hans` for `zh-CN`, and `en` for `en-GB`.
+pub fn own_tag(tag: &str) -> Option<String> {
+    let is_english = tag.split('-').next().is_some_and(|language| language.eq_ignore_ascii_case(ENGLISH));
+    find_language(tag).map(|language| language.tag()).or_else(|| is_english.then(|| ENGLISH.to_owned()))
+}
+
+/// Returns the language that the user of this browser reads best, unless that is English.
 pub fn preferred_language() -> Option<Language> {
-    let writing =
-        |tag: &str| Locale::new(tag).ok().map(|it| it.maximize()).map(|it| (it.language(), it.script()));
-    let wanted = window().navigator().languages().into_iter().filter_map(|tag| tag.as_string());
-    wanted.take_while(|tag| writing(tag) != writing(ENGLISH)).find_map(|tag| {
-        let fitting = languages().into_iter().filter(|language| writing(&language.tag()) == writing(&tag));
-        fitting.min_by_key(|language| language.tag() != tag)
-    })
+    find_language(&window().navigator().languages().into_iter().find_map(|tag| own_tag(&tag.as_string()?))?)
 }
 
 /// Takes over the language of the loading screen, once it has arrived or failed.

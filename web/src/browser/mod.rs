@@ -39,7 +39,7 @@ pub use self::forms::submit_forms;
 pub use self::image_export::{PictureFormat, save_picture};
 pub use self::input_method::leave_keys_to_input_method;
 pub use self::language::{
-    ENGLISH, Language, language, languages, load_catalogue, preferred_language, set_language,
+    ENGLISH, Language, language, languages, load_catalogue, own_tag, preferred_language, set_language,
     take_first_language, with_language,
 };
 pub use self::message_log::fetch_message_log;

@@ -28,10 +28,12 @@ impl LanguageChoice {
     /// Begins with the language of the loading screen, and follows later links.
     pub fn new(run: RunHandle, dispatcher: Dispatcher) -> LanguageChoice {
         let (shown, linked) = (browser::language(), browser::linked_language());
-        if linked.as_ref().is_some_and(|tag| !tag.eq_ignore_ascii_case(&shown)) {
+        let is_missing = linked.as_ref().is_some_and(|tag| browser::own_tag(tag).as_ref() != Some(&shown));
+        if is_missing {
             dispatcher.send(Msg::Warn(LANGUAGE_MISSING));
         }
-        let is_made = RwSignal::new(linked.or_else(|| Storage::Local.get(STORED)).is_some());
+        let chosen = linked.filter(|_| !is_missing).or_else(|| Storage::Local.get(STORED));
+        let is_made = RwSignal::new(chosen.is_some() || shown != ENGLISH);
         let choice = LanguageChoice {
             shown: RwSignal::new(shown),
             awaited: RwSignal::new(None),
@@ -40,10 +42,7 @@ impl LanguageChoice {
             dispatcher,
         };
         browser::follow_linked_language(move |tag| {
-            let known =
-                browser::languages().into_iter().map(|language| language.tag()).chain([ENGLISH.to_owned()]);
-            let tag = known.into_iter().find(|known| known.eq_ignore_ascii_case(&tag)).unwrap_or(tag);
-            choice.switch(tag, |_| ());
+            choice.switch(browser::own_tag(&tag).unwrap_or(tag), |_| ())
         });
         choice
     }

@@ -11,7 +11,7 @@ use mini_raft_presenter::panels::by_hand::view::{ByHandView, by_hand_view};
 use mini_raft_presenter::panels::logs::subject::{are_disks_the_subject, are_logs_the_subject};
 use mini_raft_presenter::panels::stage::scene::hides_data;
 use mini_raft_presenter::panels::timeline::view::{TimelineView, timeline};
-use mini_raft_presenter::session::{Highlight, PageSession, run_name};
+use mini_raft_presenter::session::{Highlight, PageSession};
 use mini_raft_presenter::text::scenario_name;
 
 use super::{PageView, Preferences, Refresh, RunHandle, deduplicated};
@@ -193,7 +193,7 @@ fn scenario_view(session: &PageSession) -> ScenarioView {
     for name in &mut names[..session.library.scenarios().len()] {
         *name = translate(name).to_owned();
     }
-    names[current] = scenario_name(&run_name(session.run()));
+    names[current] = scenario_name(&session.run_name());
     ScenarioView { current, names, about: session.run().description(), seed: session.run().seed }
 }
 

@@ -109,7 +109,7 @@ pub(crate) fn without_old_count(run: &ActiveRun, words: &str) -> String {
 }
 
 /// Returns the name of a run as the page shows it. Only a name that the page has given is translated.
-pub fn run_name(run: &ActiveRun) -> String {
+pub(super) fn run_name(run: &ActiveRun) -> String {
     if run.library_index.is_some() {
         return translate(&run.scenario.name).to_owned();
     }

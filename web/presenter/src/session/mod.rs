@@ -44,7 +44,6 @@ pub use self::course::{
     named_node, question_suggestions,
 };
 pub(crate) use self::example::CLIENT as EXAMPLE_CLIENT;
-pub use self::example::run_name;
 pub(crate) use self::example::without_old_count;
 pub use self::library::Library;
 pub use self::live::LiveCluster;

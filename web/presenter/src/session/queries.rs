@@ -6,9 +6,11 @@ use mini_raft_core::timeline::{BranchId, Timeline};
 use super::cluster::commands;
 use super::{ActiveRun, Case, PageSession};
 use crate::account::Account;
+use crate::i18n::is_translated;
 use crate::model::past_events::Past;
 use crate::model::{MenuView, Names, RunSource, StageView, menu_view, stage_view};
 use crate::msg::Comparison;
+use crate::tr;
 
 impl PageSession {
     /// The run on the screen.
@@ -55,6 +57,17 @@ impl PageSession {
     /// The counterexample, while its run is on the screen.
     pub fn counterexample(&self) -> Option<&Case> {
         self.counterexamples.case_of(self.run())
+    }
+
+    /// The name of the run in the page's language. That of a lesson's run or of a counterexample has no translation.
+    pub fn run_name(&self) -> String {
+        match self.course.lesson_of(self.run()) {
+            Some(open) if is_translated() => open.title().to_owned(),
+            None if is_translated() && self.counterexample().is_some() => {
+                tr!("A run in which rules are left out")
+            }
+            _ => super::example::run_name(self.run()),
+        }
     }
 
     /// The comparison of the present branch with another run, and that run, if it still exists.

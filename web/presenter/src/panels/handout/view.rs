@@ -7,7 +7,7 @@ use mini_raft_course::parts::Part;
 use crate::model::entry::EntryView;
 use crate::model::log::{LogRow, log_rows};
 use crate::panels::decision::view::CaseView;
-use crate::session::{PageSession, choices, run_name};
+use crate::session::{PageSession, choices};
 use crate::text;
 use crate::{tr, trn};
 
@@ -126,7 +126,7 @@ pub fn handout(session: &PageSession) -> HandoutView {
     HandoutView {
         has_diagram: question.is_none() && !is_hidden && session.world().event_count() > 0,
         // The scenario of a lesson has its title, in English.
-        title: open.map_or_else(|| text::scenario_name(&run_name(session.run())), |it| it.title().to_owned()),
+        title: open.map_or_else(|| text::scenario_name(&session.run_name()), |it| it.title().to_owned()),
         question,
         moment: tr!(
             "At {moment} of the run with seed {seed}",

@@ -1,7 +1,7 @@
 //! What the page opens when it is saved as one file, or embedded in another page.
 
 use super::export::slug;
-use crate::session::{EXAMPLE_LOG, PageSession, Subject, run_name};
+use crate::session::{EXAMPLE_LOG, PageSession, Subject};
 
 /// A file with the whole page in it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -47,7 +47,7 @@ impl PageSession {
             link += "&projector";
         }
         let subject = lesson.map_or(&self.run().scenario.name, |open| &open.attempt.lesson.title);
-        let shown = lesson.map_or_else(|| run_name(self.run()), |open| open.title().to_owned());
+        let shown = lesson.map_or_else(|| self.run_name(), |open| open.title().to_owned());
         let title = PageFile::new(&shown, link.clone()).title;
         PageFile { title, ..PageFile::new(subject, link) }
     }

@@ -11,7 +11,7 @@ use crate::msg::{ByHandMsg, ClusterMsg, Direction, Msg, PlaybackMsg, ShareMsg};
 use crate::panels::by_hand::view::by_hand_view;
 use crate::panels::handout::view::handout;
 use crate::panels::stage::menu_layout::item_size;
-use crate::session::{PageSession, run_name};
+use crate::session::PageSession;
 use crate::text;
 
 /// A scenario of the library with key moments.
@@ -41,7 +41,7 @@ fn a_built_in_run_is_translated_only_where_its_name_is_shown() {
     let mut session = play();
     for name in ["Five servers keep the same data", "By hand"] {
         translate(name, "示例");
-        assert_eq!((&*run_name(session.run()), &*session.run().to_scenario().name), ("示例", name));
+        assert_eq!((&*session.run_name(), &*session.run().to_scenario().name), ("示例", name));
         session.update(ShareMsg::Refresh);
         let file = session.page_file(false);
         assert_eq!((&*handout(&session).title, &*file.title), ("示例", "示例 · Mini-Raft"));
@@ -50,7 +50,7 @@ fn a_built_in_run_is_translated_only_where_its_name_is_shown() {
     }
     translate("Next", "下一步");
     session.player.run.scenario.name = "Next".to_owned();
-    assert_eq!(run_name(session.run()), "Next");
+    assert_eq!(session.run_name(), "Next");
 }
 
 #[test]
