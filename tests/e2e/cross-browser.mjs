@@ -89,7 +89,7 @@ async function goesBackInTime(page) {
 /** Opens each popover, and closes it with its button: on some phones, a tap elsewhere does not close it. */
 async function closesLists(page) {
   const lists = await page.run(() => [...document.querySelectorAll("[popover]")].map(({ id }) => id));
-  assert.equal(lists.length, 5);
+  assert.equal(lists.length, 6);
   for (const id of lists) {
     if (["branches", "legend"].includes(id)) await page.click(".tools-open");
     await page.click(`[popovertarget="${id}"]`);
