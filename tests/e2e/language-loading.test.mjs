@@ -229,7 +229,8 @@ pageTest("A saved file has the page's language and no other, and makes no reques
   const file = await save("zh-Hans");
   await opens(file, "zh-Hans", ["zh-Hans"]);
   await opens(`${file}#lang=en`, "en", ["zh-Hans"]);
-  await opened.evaluate(() => localStorage.setItem("mini-raft.language", "en"));
+  // The document stores the choice itself: a write just before another file opens may not have reached that one.
+  await opened.addInitScript(() => location.protocol === "file:" && localStorage.setItem("mini-raft.language", "en"));
   await opens(file, "en", ["zh-Hans"]);
   assert.deepEqual(requests, []);
 });
