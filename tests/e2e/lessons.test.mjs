@@ -216,7 +216,7 @@ function cutOff(cards) {
     const status = copy.querySelector('.lesson-status[data-state="open"] > div');
     if (status) status.innerHTML = '<p class="lesson-state" data-state="failed">It cannot be done from here any more.</p>';
     const excess = (box) => Math.max(box.scrollHeight - box.clientHeight, box.scrollWidth - box.clientWidth);
-    const below = copy.getBoundingClientRect().bottom - innerHeight;
+    const below = Math.max(...[copy, ...copy.children].map((box) => box.getBoundingClientRect().bottom)) - innerHeight;
     const pixels = Math.max(below, excess(copy), ...[...copy.querySelectorAll("header, footer, .lesson-say, .lesson-now")].map(excess));
     copy.remove();
     return pixels > 1 ? [`${copy.querySelector("header").textContent} (${copy.dataset.page}): ${pixels} px`] : [];

@@ -122,7 +122,7 @@ pageTest("A notice neither covers the card of a lesson nor moves the stage", FIR
   });
   const notice = page.locator('.notice[data-tone="bad"]');
   await notice.waitFor();
-  const boxes = () => Promise.all([".lesson-say", ".lesson > footer", ".stage"].map((part) => page.locator(part).boundingBox()));
+  const boxes = () => Promise.all([".lesson > header", ".stage"].map((part) => page.locator(part).boundingBox()));
   const [card, stage] = await boxes();
   const { y, height } = await notice.boundingBox();
   assert.ok(y + height <= card.y);
