@@ -60,6 +60,10 @@ pub struct Config {
     pub snapshot_chunk_bytes: u32,
     /// The greatest drift of the clocks, if a leader may answer reads without asking a majority while its lease lasts
     /// (thesis 6.4.1). `None` turns leases off. Leases also need `check_quorum`, which makes voters respect them.
+    ///
+    /// A leader assumes that every voter has leases on, and an `election_timeout_min` at least as long as its own, also
+    /// after a restart. No message proves that, and if it is wrong, a read may return an overwritten value. So stop all
+    /// nodes before you start one with another value of this, of `check_quorum` or of `election_timeout_min`.
     pub lease_reads: Option<ClockDrift>,
     /// The seed for random numbers such as election timeouts. A driver uses a different seed for each start of each
     /// node.

@@ -41,6 +41,8 @@ pub struct Node<R: Rules> {
     /// Until this time, the server votes for nobody, even in another role, in another term or after a restart: a leader
     /// may rely on it (thesis 6.4.1). Only an election that the leader asked for is an exception.
     pub(crate) lease_kept_until: Micros,
+    /// Until this time, the server as a leader does not rely on its lease.
+    pub(crate) lease_suspended_until: Micros,
     /// The id of the last request for an index to read at that this server sent to a leader.
     pub(crate) last_asked: ReadId,
     pub(crate) halted: bool,
@@ -189,6 +191,7 @@ impl<R: Rules> Node<R> {
             role: Role::Follower(Follower::default()),
             incoming: None,
             lease_kept_until: Micros::ZERO,
+            lease_suspended_until: Micros::ZERO,
             // Random, so that a reply to a request from before a restart matches no request after it.
             last_asked: ReadId(Rng::stream(config.seed, now.0).next_u64()),
             halted: false,

@@ -240,8 +240,20 @@ impl<R: Rules> Node<R> {
     /// clusters with leases need this.
     pub(crate) fn keep_lease(&mut self) {
         if self.config.lease_reads.is_some() && self.config.check_quorum {
-            self.lease_kept_until = self.now + self.config.election_timeout_min;
+            self.keep_lease_until(self.now + self.config.election_timeout_min);
         }
+    }
+
+    /// Keeps such a promise at least until this time. It may be from before a restart with other settings.
+    #[doc(hidden)] // For the server only; not promised.
+    pub fn keep_lease_until(&mut self, until: Micros) {
+        self.lease_kept_until = self.lease_kept_until.max(until);
+    }
+
+    /// Answers no read by a lease that began until `now`, because a follower that has answered may promise too little.
+    #[doc(hidden)] // For the server only; not promised.
+    pub fn suspend_lease(&mut self, now: Micros) {
+        self.lease_suspended_until = now + self.config.election_timeout_min;
     }
 
     /// Returns whether such a promise still holds. This server then ignores requests for votes.
@@ -262,7 +274,9 @@ impl<R: Rules> Node<R> {
         self.config.lease_reads.filter(|_| self.config.check_quorum)?;
         let round = self.round_of_quorum();
         self.leader_mut()?.reads.forget_begun_before(round);
-        self.lease().map(|lease| lease.end).filter(|end| self.now < *end)
+        self.lease()
+            .map(|lease| lease.end)
+            .filter(|end| (self.lease_suspended_until..*end).contains(&self.now))
     }
 
     /// Returns the latest lease of this leader in its local time, even if it has expired.

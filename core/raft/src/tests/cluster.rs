@@ -73,6 +73,10 @@ impl Cluster {
         self.nodes[id as usize].as_ref().expect("the node is running")
     }
 
+    pub(super) fn node_mut(&mut self, id: u32) -> &mut Node<Switchable> {
+        self.nodes[id as usize].as_mut().expect("the node is running")
+    }
+
     /// Adds a server that is not in the first configuration, and waits to be added to the cluster.
     pub(super) fn add_stranger(&mut self, id: u32) {
         assert_eq!(id as usize, self.nodes.len(), "servers are numbered in order");

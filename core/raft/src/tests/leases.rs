@@ -175,3 +175,29 @@ fn a_voter_that_keeps_a_lease_does_not_campaign() {
     let deadline = cluster.node(1).election_timer().expect("a follower has one").deadline;
     assert_eq!(deadline, cluster.now + cluster.node(1).config().election_timeout_min);
 }
+
+#[test]
+fn a_heartbeat_does_not_shorten_a_promise_from_before_a_restart() {
+    let mut cluster = Cluster::with(3, with_leases, []);
+    cluster.elect(0);
+    let until = cluster.now + Micros::from_millis(4000);
+    cluster.node_mut(1).keep_lease_until(until);
+    cluster.heartbeat(0);
+    cluster.time_out(1);
+    assert_eq!(cluster.node(1).election_timer().expect("a follower has one").deadline, until);
+}
+
+#[test]
+fn a_leader_asks_a_majority_until_a_suspended_lease_has_run_out() {
+    for (heartbeats, is_by_lease) in [(0, false), (2, false), (3, true)] {
+        let mut cluster = Cluster::with(3, with_leases, []);
+        cluster.elect(0);
+        let now = cluster.now;
+        cluster.node_mut(0).suspend_lease(now);
+        (0..heartbeats).for_each(|_| cluster.heartbeat(0));
+        cluster.step(0, Input::Read(ReadId(1)));
+        assert_eq!(cluster.reads_ready(0) == [1], is_by_lease, "after {heartbeats} heartbeats");
+        cluster.deliver_all();
+        assert_eq!(cluster.reads_ready(0), [1]);
+    }
+}
