@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Checks the shell scripts with bash and shellcheck, the JavaScript with node, the Python with ruff, the Go with gofmt and
 # go vet, the YAML files with yamllint, the workflows with actionlint, and the Dockerfile with hadolint. If a tool is not
-# installed, its check is skipped with a message, or fails with MINI_RAFT_NO_SKIPS=1.
+# installed, its check is skipped with a message, or fails with MINI_RAFT_NO_SKIPS=1. Also checks that the version is new.
 set -euo pipefail
 
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -14,6 +14,12 @@ has() {
     [ "${MINI_RAFT_NO_SKIPS:-}" != 1 ] || exit 1
     return 1
 }
+
+version=$(sed -n 's/^version = "\(.*\)"$/\1/p' Cargo.toml)
+if grep -q "^releases=(.*=${version}[ )]" scripts/update-test.sh; then
+    echo "a release in scripts/update-test.sh has the version $version already: raise it in Cargo.toml" >&2
+    exit 1
+fi
 
 for file in scripts/*.sh .ci/run; do bash -n "$file"; done
 if has shellcheck "the shell scripts are"; then shellcheck -x scripts/*.sh .ci/run; fi

@@ -5,7 +5,8 @@
 #   scripts/update-test.sh PROGRAM    use this build of one of them
 set -euo pipefail
 
-releases=(09daaf4 f528bdad d3c178dd 8e0058bf)
+# Each commit with the version that it prints. `make lint` fails while Cargo.toml has one of these versions.
+releases=(09daaf4=0.1.0 f528bdad=0.1.0 d3c178dd=0.1.0 8e0058bf=0.1.1 5dbb19a3=0.1.1)
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 
 fail() {
@@ -35,12 +36,12 @@ update_from() {
 }
 
 if [ $# -gt 0 ]; then
-    if [ ! -f "$1" ] || [ ! -x "$1" ]; then fail "$1 is no program: name a build of a release (${releases[*]})"; fi
+    if [ ! -f "$1" ] || [ ! -x "$1" ]; then fail "$1 is no program: name a build of a release (${releases[*]%=*})"; fi
     update_from "$(cd "$(dirname "$1")" && pwd)/$(basename "$1")"
     exit
 fi
 
-for release in "${releases[@]}"; do
+for release in "${releases[@]%=*}"; do
     folder=${CARGO_TARGET_DIR:-$root/target}/release-$release
     mkdir -p "$folder"
     folder=$(cd "$folder" && pwd)
