@@ -6,7 +6,7 @@ import { installWalk } from "./course-walk.mjs";
 import { accessibilityFindings, eventually, focusReaches, pageTest } from "./harness.mjs";
 import { tour } from "./language-tour.mjs";
 import { pageIs } from "./lesson-actions.mjs";
-import { TAG, addMadeUpLanguage, madeUp, watchWords } from "./made-up-language.mjs";
+import { TAG, addMadeUpLanguage, madeUp, messages, watchWords } from "./made-up-language.mjs";
 import { AFTER_COMMIT, becomes, choose, frame, nodes, time } from "./page-actions.mjs";
 
 const MADE_UP = { open: false, firstVisit: true, serviceWorkers: "block", reducedMotion: "reduce" };
@@ -39,6 +39,14 @@ for (const [name, screen] of Object.entries(SCREENS)) {
   });
   inMadeUpLanguage("Every word of Play, a lecture and practice passes through the catalogue", "view=play", tour);
 }
+
+pageTest("The twenty messages at the top of a catalogue are on the first screen", { ...MADE_UP, firstVisit: true, reducedMotion: "reduce" }, async ({ page, context, url, openPage }) => {
+  await addMadeUpLanguage(context, url);
+  await openPage(`#lang=${TAG}`);
+  const shown = await page.locator(".page").innerText();
+  const first = messages().filter(({ context }) => context !== "language").slice(0, 20);
+  assert.deepEqual(first.filter(({ id }) => madeUp(id).split(/\{\w+\}/).some((words) => !shown.includes(words))), []);
+});
 
 pageTest("The laboratory's own panels are wholly English, and marked so", MADE_UP, async ({ page, context, url, openPage }) => {
   await addMadeUpLanguage(context, url);

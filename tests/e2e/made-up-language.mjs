@@ -16,14 +16,17 @@ export const madeUp = (english) =>
 
 let catalogue;
 
-/** Translates all that `make translations` finds. */
-function makeCatalogue() {
+/** Returns all that `make translations` finds, in its order. */
+export function messages() {
   const builder = ["--manifest-path", "web/builder/Cargo.toml", "--target-dir", `${process.env.CARGO_TARGET_DIR ?? "target"}/tool`];
   const options = { cwd: fileURLToPath(new URL("../..", import.meta.url)), maxBuffer: Infinity };
-  const found = JSON.parse(execFileSync("cargo", ["run", "--quiet", "--locked", ...builder, "--", "messages"], options));
+  return JSON.parse(execFileSync("cargo", ["run", "--quiet", "--locked", ...builder, "--", "messages"], options));
+}
+
+function makeCatalogue() {
   const entry = ({ context, id, plural }) => [(context ? `${context}\u0004` : "") + id + (plural ? `\0${plural}` : ""), [id, plural ?? id].map(madeUp)];
   const plurals = Array.from({ length: 200 }, (_, number) => Number(number !== 1));
-  return JSON.stringify({ plurals, messages: Object.fromEntries(found.map(entry)) });
+  return JSON.stringify({ plurals, messages: Object.fromEntries(messages().map(entry)) });
 }
 
 /** Adds the language to the page that this context will open. The context must block service workers. */

@@ -13,27 +13,36 @@ use crate::files::files_in;
 
 /// A language whose translations the page can show.
 pub(crate) struct Catalogue {
+    /// The name of its file, without the ending.
+    pub(super) name: String,
     pub(super) tag: String,
     pub(super) file: POFile,
     pub(super) plurals: Plurals,
 }
 
-/// Reads all catalogues, in the order of their tags.
+/// Reads all catalogues, in the order of their names, and warns of unfinished plurals.
 pub(crate) fn read_all(root: &Path) -> Result<Vec<Catalogue>> {
     let mut files = files_in(&root.join("po"))?;
     files.retain(|file| file.extension().is_some_and(|ending| ending == "po"));
     files.sort();
-    let read = |file: &Path| {
-        let tag = file.file_stem().unwrap_or_default().to_string_lossy();
-        Catalogue::parse(&tag, &fs::read(file)?).with_context(|| format!("po/{tag}.po is broken"))
-    };
-    files.iter().map(|file| read(file)).collect()
+    let mut all: Vec<Catalogue> = Vec::new();
+    for file in &files {
+        let name = file.file_stem().unwrap_or_default().to_string_lossy();
+        let catalogue =
+            Catalogue::parse(&name, &fs::read(file)?).with_context(|| format!("po/{name}.po is broken"))?;
+        if let Some(other) = all.iter().find(|other| other.tag == catalogue.tag) {
+            bail!("po/{}.po and po/{name}.po are the same language: keep one", other.name);
+        }
+        catalogue.warnings().for_each(|warning| eprintln!("po/{name}.po: {warning}"));
+        all.push(catalogue);
+    }
+    Ok(all)
 }
 
 impl Catalogue {
     /// The error lists all broken messages.
-    pub(super) fn parse(tag: &str, bytes: &[u8]) -> Result<Catalogue> {
-        check_tag(tag)?;
+    pub(super) fn parse(name: &str, bytes: &[u8]) -> Result<Catalogue> {
+        let tag = tag_of(name)?;
         let file = parse_po(str::from_utf8(bytes).context("it is not UTF-8: save it in that encoding")?)?;
         let plurals = Plurals::parse(file.metadata.get("Plural-Forms").map_or("", String::as_str))?;
         let mut seen = BTreeSet::new();
@@ -46,7 +55,19 @@ impl Catalogue {
             mistakes.extend(checked.err().map(|mistake| format!("msgid {:?}: {mistake}", entry.msgid)));
         }
         ensure!(mistakes.is_empty(), mistakes.join("\n"));
-        Ok(Catalogue { tag: tag.to_owned(), file, plurals })
+        Ok(Catalogue { name: name.to_owned(), tag, file, plurals })
+    }
+
+    /// Names each plural that has only some of its forms.
+    pub(super) fn warnings(&self) -> impl Iterator<Item = String> {
+        let begun = self.file.entries.iter().filter(|entry| !entry.obsolete && is_begun(entry));
+        begun.filter_map(|entry| {
+            let (id, form) = (&entry.msgid, forms(entry).iter().position(String::is_empty)?);
+            let numbers = self.plurals.examples(form);
+            Some(format!(
+                "msgid {id:?} appears in English until you fill in msgstr[{form}], the form for {numbers}"
+            ))
+        })
     }
 
     /// The messages that the page shows: none that is empty, fuzzy or obsolete.
@@ -65,8 +86,13 @@ pub(super) fn forms(entry: &POEntry) -> &[String] {
     entry.msgstr.as_ref().map_or(&entry.msgstr_plural, slice::from_ref)
 }
 
-/// Accepts a tag of BCP 47 only in its usual case, so that no two files name the same language.
-pub(super) fn check_tag(tag: &str) -> Result<()> {
+pub(super) fn is_begun(entry: &POEntry) -> bool {
+    forms(entry).iter().any(|form| !form.is_empty())
+}
+
+/// Accepts a tag of BCP 47 in its usual case, also with the underscore of gettext.
+pub(super) fn tag_of(name: &str) -> Result<String> {
+    let tag = name.replace('_', "-");
     let shape = tag
         .replace(|sign: char| sign.is_ascii_lowercase(), "a")
         .replace(|sign: char| sign.is_ascii_uppercase(), "A")
@@ -74,9 +100,9 @@ pub(super) fn check_tag(tag: &str) -> Result<()> {
     let mut parts = shape.split('-');
     let is_tag =
         matches!(parts.next(), Some("aa" | "aaa")) && parts.all(|part| matches!(part, "Aaaa" | "AA" | "000"));
-    ensure!(is_tag, "{tag:?} is no language tag: use one such as de, pt-BR or zh-Hans");
+    ensure!(is_tag, "{name:?} is no language tag: use one such as de, pt-BR or zh-Hans");
     ensure!(tag != "en", "English needs no catalogue: change its words in the source");
-    Ok(())
+    Ok(tag)
 }
 
 fn parse_po(text: &str) -> Result<POFile> {
@@ -99,7 +125,7 @@ fn parse_po(text: &str) -> Result<POFile> {
 }
 
 fn check(entry: &POEntry, plurals: &Plurals) -> Result<()> {
-    if entry.obsolete || entry.fuzzy() || forms(entry).iter().all(String::is_empty) {
+    if entry.obsolete || entry.fuzzy() || !is_begun(entry) {
         return Ok(());
     }
     let expected = if entry.msgid_plural.is_some() { plurals.count } else { 1 };
@@ -116,7 +142,9 @@ fn check(entry: &POEntry, plurals: &Plurals) -> Result<()> {
             bail!("{form:?} has {{{value}, which the English lacks: copy the names in braces unchanged");
         }
         if let Some(value) = needed.difference(&values(form)).next() {
-            bail!("{form:?} lacks {{{value}: put it in");
+            ensure!(!one.contains(value), "{form:?} lacks {{{value}: put it in");
+            let numbers = plurals.examples(index);
+            bail!("{form:?} lacks {{{value}: put it in, because your language uses this form for {numbers}");
         }
         ensure!(
             form.matches("**").count() % 2 == 0,

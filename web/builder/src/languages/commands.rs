@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 use std::io::{self, Write};
 use std::path::Path;
 
-use anyhow::{Result, ensure};
+use anyhow::{Result, bail};
 use rspolib::POEntry;
 use rspolib::prelude::*;
 use serde_json::{Value, json};
 
-use super::catalogue::{Catalogue, check_tag, read_all};
+use super::catalogue::{Catalogue, read_all, tag_of};
 use super::compile::key;
 use super::extract::extract;
 use super::merge::merge;
@@ -17,10 +17,11 @@ use super::write::to_text;
 use crate::files::write;
 
 /// Adds an empty catalogue for a language.
-pub(crate) fn add(root: &Path, tag: &str) -> Result<()> {
-    check_tag(tag)?;
-    let file = root.join(format!("po/{tag}.po"));
-    ensure!(!file.exists(), "po/{tag}.po exists already: `make translations` updates it");
+pub(crate) fn add(root: &Path, name: &str) -> Result<()> {
+    let tag = tag_of(name)?;
+    if let Some(other) = read_all(root)?.iter().find(|other| other.tag == tag) {
+        bail!("po/{}.po exists already: `make translations` updates it", other.name);
+    }
     let header = format!(
         r#"msgid ""
 msgstr ""
@@ -28,13 +29,13 @@ msgstr ""
 "PO-Revision-Date: \n"
 "Last-Translator: \n"
 "Language-Team: \n"
-"Language: {tag}\n"
+"Language: {name}\n"
 "MIME-Version: 1.0\n"
 "Content-Transfer-Encoding: 8bit\n"
 "Plural-Forms: nplurals=2; plural=(n != 1);\n"
 "#
     );
-    update(root, Catalogue::parse(tag, header.as_bytes())?, &extract(root)?)?;
+    update(root, Catalogue::parse(name, header.as_bytes())?, &extract(root)?)?;
     println!("it has the Plural-Forms of English: if yours differ, change them, and run `make translations`");
     Ok(())
 }
@@ -47,7 +48,7 @@ pub(crate) fn update_all(root: &Path) -> Result<()> {
 fn update(root: &Path, mut catalogue: Catalogue, messages: &[POEntry]) -> Result<()> {
     catalogue.file.entries = merge(messages, catalogue.file.entries, catalogue.plurals.count);
     catalogue.file.metadata.insert("Content-Type".to_owned(), "text/plain; charset=UTF-8".to_owned());
-    write(&root.join(format!("po/{}.po", catalogue.tag)), &to_text(&catalogue.file))?;
+    write(&root.join(format!("po/{}.po", catalogue.name)), &to_text(&catalogue.file))?;
     println!("{}", progress(&catalogue, messages));
     Ok(())
 }
@@ -68,7 +69,7 @@ pub(super) fn progress(catalogue: &Catalogue, messages: &[POEntry]) -> String {
     let translated = found.iter().filter(|entry| entry.translated()).count();
     let fuzzy = found.iter().filter(|entry| entry.fuzzy()).count();
     let missing = messages.len() - translated - fuzzy;
-    format!("po/{}.po: {translated} translated, {fuzzy} fuzzy, {missing} missing", catalogue.tag)
+    format!("po/{}.po: {translated} translated, {fuzzy} fuzzy, {missing} missing", catalogue.name)
 }
 
 pub(crate) fn print_messages(root: &Path) -> Result<()> {

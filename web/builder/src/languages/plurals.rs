@@ -30,6 +30,16 @@ impl Plurals {
     pub(super) fn is_for_one_number(&self, form: usize) -> bool {
         self.table.iter().filter(|other| **other == form).count() <= 1
     }
+
+    /// Names the first numbers that have this form.
+    pub(super) fn examples(&self, form: usize) -> String {
+        match Vec::from_iter((0..self.table.len()).filter(|number| self.table[*number] == form))[..] {
+            [] => "fractions".to_owned(),
+            [only] => only.to_string(),
+            [first, second] => format!("both {first} and {second}"),
+            [first, second, third, ..] => format!("{first}, {second}, {third} and more"),
+        }
+    }
 }
 
 /// The library keeps its evaluator private. So this lets it translate a message whose forms are their own indexes.

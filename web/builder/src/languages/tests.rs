@@ -3,7 +3,7 @@ use std::{env, fs, process};
 use rspolib::POEntry;
 use serde_json::{Value, json};
 
-use super::catalogue::{Catalogue, check_tag};
+use super::catalogue::{Catalogue, read_all, tag_of};
 use super::commands::progress;
 use super::compile_all;
 use super::merge::merge;
@@ -66,10 +66,10 @@ fn a_broken_catalogue_is_refused_with_the_reason() {
 #[test]
 fn a_file_is_named_by_a_tag() {
     for tag in ["de", "fil", "pt-BR", "zh-Hans", "es-419", "zh-Hant-TW"] {
-        assert!(check_tag(tag).is_ok(), "{tag}");
+        assert!(tag_of(tag).is_ok(), "{tag}");
     }
-    for tag in ["", "en", "pt_BR", "zh-hans", "German", "../de"] {
-        assert!(check_tag(tag).is_err(), "{tag}");
+    for tag in ["", "en", "pt_br", "zh-hans", "German", "../de"] {
+        assert!(tag_of(tag).is_err(), "{tag}");
     }
 }
 
@@ -166,6 +166,7 @@ msgstr "Zurück"
 
 #. A note.
 #: a.rs
+#, python-brace-format
 msgid "1 vote"
 msgid_plural "{count} votes"
 msgstr[0] ""
@@ -184,4 +185,53 @@ msgstr[1] ""
         assert_eq!(to_text(&catalogue.file), format!("{HEADER}{after}"));
         assert_eq!(progress(&catalogue, &messages), "po/de.po: 2 translated, 1 fuzzy, 1 missing");
     }
+}
+
+#[test]
+fn a_changed_word_leaves_the_translation_and_its_comment_with_the_most_similar_message() {
+    let mut catalogue = parse("# Mine.\nmsgid \"The leader sends a copy.\"\nmsgstr \"Kopie\"\n").unwrap();
+    let messages = ["The leader sends a vote now.", "The leader mails a copy.", "Pause"].map(POEntry::from);
+    catalogue.file.entries = merge(&messages, catalogue.file.entries, 2);
+    let after = r#"msgid "The leader sends a vote now."
+msgstr ""
+
+# Mine.
+#, fuzzy
+#| msgid "The leader sends a copy."
+msgid "The leader mails a copy."
+msgstr "Kopie"
+
+msgid "Pause"
+msgstr ""
+"#;
+    assert_eq!(to_text(&catalogue.file), format!("{HEADER}{after}"));
+}
+
+#[test]
+fn a_plural_with_an_empty_form_is_reported() {
+    let warnings = |first| {
+        Vec::from_iter(parse(&format!("{VOTES}msgstr[0] \"{first}\"\nmsgstr[1] \"\"")).unwrap().warnings())
+    };
+    assert!(warnings("").is_empty());
+    assert!(warnings("{who}: eine")[0].ends_with("fill in msgstr[1], the form for 0, 2, 3 and more"));
+}
+
+#[test]
+fn a_french_singular_needs_its_number_because_it_also_serves_zero() {
+    let text =
+        format!("{HEADER}{VOTES}msgstr[0] \"{{who}} : 1 voix\"\nmsgstr[1] \"{{who}} : {{count}} voix\"");
+    let error = Catalogue::parse("fr", text.replace("!=", ">").as_bytes()).err().unwrap().to_string();
+    assert!(error.ends_with("uses this form for both 0 and 1"), "{error}");
+}
+
+#[test]
+fn a_file_may_have_the_name_that_gettext_gives_it_but_no_twin() {
+    let root = env::temp_dir().join(format!("mini-raft-twins-{}", process::id()));
+    fs::create_dir_all(root.join("po")).unwrap();
+    fs::write(root.join("po/pt_BR.po"), HEADER).unwrap();
+    assert_eq!(read_all(&root).unwrap()[0].tag, "pt-BR");
+    assert!(super::add(&root, "pt-BR").unwrap_err().to_string().starts_with("po/pt_BR.po exists"));
+    fs::write(root.join("po/pt-BR.po"), HEADER).unwrap();
+    assert!(read_all(&root).err().unwrap().to_string().contains("the same language"));
+    fs::remove_dir_all(root).unwrap();
 }

@@ -1,6 +1,7 @@
 //! Finds the words to translate.
 
 mod lessons;
+mod order;
 mod page;
 mod rust;
 #[cfg(test)]
@@ -17,7 +18,7 @@ use crate::files::{files_in, read};
 
 type Finder = fn(&str) -> Result<Vec<POEntry>>;
 
-/// Where the words are, in the order in which a translator meets them: a file or a folder, and the files' ending.
+/// Where the words are: a file or a folder, and the files' ending.
 const SOURCES: [(&str, &str, Finder); 9] = [
     ("core/course/src/glossary.rs", "rs", rust::terms),
     ("lessons", "json", lessons::prose),
@@ -37,7 +38,7 @@ const ABOUT_NOTES: [(&str, &str); 3] = [
     (REMARK, "Do not translate this, but answer it in one short sentence. For the menu."),
 ];
 
-/// Returns each message once, with all its notes and files.
+/// Returns each message once, with all its notes and files, in the order of a catalogue.
 pub(super) fn extract(root: &Path) -> Result<Vec<POEntry>> {
     let mut found = Vec::from(ABOUT_NOTES.map(|(id, note)| message(Some(ABOUT), id, Some(note))));
     for (source, ending, find) in SOURCES {
@@ -62,7 +63,9 @@ pub(super) fn extract(root: &Path) -> Result<Vec<POEntry>> {
             }
         }
     }
-    without_repeats(found)
+    let mut messages = without_repeats(found)?;
+    order::sort(&mut messages);
+    Ok(messages)
 }
 
 /// Of a scenario of the library, only the name and the titles of the key moments are translated.

@@ -1,6 +1,6 @@
 use rspolib::POEntry;
 
-use super::{extract, lessons, message, page, rust, without_repeats};
+use super::{extract, lessons, message, order, page, rust, without_repeats};
 use crate::languages::compile::key;
 use crate::root;
 
@@ -71,13 +71,18 @@ fn the_page_gives_its_title_and_its_marked_words() {
 }
 
 #[test]
-fn the_glossary_comes_before_all_other_words_of_the_page() {
+fn a_catalogue_begins_with_the_first_screen_and_says_where_one_may_stop() {
     let messages = extract(&root()).unwrap();
-    let first = messages.iter().find(|message| !message.occurrences.is_empty()).unwrap();
-    assert_eq!(key(first), "spellings\u{4}client, clients");
-    for source in ["lessons/", "index.html", "web/presenter/src/"] {
-        let mut places = messages.iter().flat_map(|message| &message.occurrences);
-        assert!(places.any(|(file, _)| file.starts_with(source)), "{source}");
+    assert_eq!(keys(&messages[3..23]), Vec::from_iter(order::FIRST_SCREEN.lines()), "update order.rs");
+    let stop =
+        messages.iter().position(|it| it.comment.as_ref().is_some_and(|it| it.contains(order::STOP_NOTE)));
+    let (first, rest) = messages.split_at(stop.unwrap());
+    assert!(first.len() < rest.len() / 2, "{} messages come first", first.len());
+    let has = |part: &[POEntry], source| {
+        part.iter().flat_map(|it| &it.occurrences).any(|(file, _)| file.contains(source))
+    };
+    for source in order::FIRST_SOURCES.split_whitespace() {
+        assert!(has(first, source) && !has(rest, source), "{source}: update order.rs");
     }
 }
 
