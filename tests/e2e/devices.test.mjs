@@ -13,13 +13,13 @@ import { DIST } from "./static-server.mjs";
 const LOW_PHONE = { viewport: { width: 390, height: 480 }, hasTouch: true, isMobile: true };
 
 pageTest("An old browser gets a list of supported versions instead of the page", { open: false }, async ({ page, url }) => {
-  await page.addInitScript(() => (CSS.supports = () => false));
+  await page.addInitScript(() => delete HTMLElement.prototype.popover);
   const requests = [];
   page.on("request", (request) => requests.push(request.url()));
   await page.goto(url);
-  await page.getByText("Chrome or Edge 123, Firefox 125, or Safari 17.5").waitFor();
+  await page.getByText("Open the link in another browser: Chrome or Edge 114, Firefox 128, Safari 17").waitFor();
   assert.deepEqual(requests.filter((request) => request.endsWith(".wasm")), [], "it does not download the program");
-  assert.equal(await page.locator(".page").count(), 0);
+  assert.equal(await page.locator(".page, svg").count(), 0);
 });
 
 test("The script that reports old browsers uses only syntax that they support", async () => {

@@ -77,12 +77,15 @@ pageTest("A link's language comes before the remembered one", NO_WORKER, async (
     ["zh-Hans", "#lang=en", "en"],
     ["en", "#view=laboratory&lang=ZH-hans", "zh-Hans"],
     ["en", "#lang=zh-CN", "zh-Hans"],
+    ["en", "#lang=zh_CN", "zh-Hans"],
+    ["zh-Hans", "#lang=en_US", "en"],
     ["tlh", "", "en"],
   ]) {
     await visit(page, `${url}favicon.svg`);
     await page.evaluate((tag) => localStorage.setItem("mini-raft.language", tag), remembered);
     await visit(page, url + fragment);
     await speaks(page, tag);
+    assert.deepEqual(await errors(page).allInnerTexts(), []);
   }
 });
 
@@ -107,6 +110,42 @@ pageTest("A page that cannot start says so in its language", { ...NO_WORKER, all
   await page.route(/\.wasm$/, (route) => route.abort());
   await page.goto(`${url}#lang=zh-Hans`);
   await page.getByText(chinese("The page could not start.")).waitFor();
+});
+
+pageTest("A browser that is too old is told so in its own language", { ...NO_WORKER, locale: "zh-CN" }, async ({ page, url }) => {
+  await page.addInitScript(() => delete HTMLElement.prototype.popover && delete Intl.Locale);
+  await page.goto(url);
+  await page.locator("html[lang=zh-Hans]").getByText(chinese("This browser is too old for the page.")).waitFor();
+});
+
+pageTest("The language of a region does not replace the general one", NO_WORKER, async ({ page, url }) => {
+  const text = JSON.stringify({ plurals: [], messages: {} });
+  const added = ["en-GB", "fr-CA", "pt-BR", "pt"].map((tag) => JSON.stringify({ tag, name: tag, offer: tag, remark: "", text }));
+  await page.route(url, async (route) => {
+    const response = await route.fetch();
+    await route.fulfill({ response, body: (await response.text()).replace(/(id="languages"[^>]*>)[^<]*/, `$1[${added}]`) });
+  });
+  await page.goto(url);
+  await speaks(page, "en");
+  const found = await page.evaluate(() => ["en", "en-US", "en-GB", "pt-PT", "pt_BR", "fr"].map((tag) => window.languages.find(tag)?.tag));
+  assert.deepEqual(found, [undefined, undefined, "en-GB", "pt", "pt-BR", "fr-CA"]);
+});
+
+const FORBIDDEN = { ...NO_WORKER, allow: [/Content Security Policy|sandboxed|blob:|^exception: /] };
+
+pageTest("Where a saved file may not run, it asks in its language to be downloaded", FORBIDDEN, async ({ page, url }) => {
+  await page.goto(`${url}#view=learn&lang=zh-Hans`);
+  await speaks(page, "zh-Hans");
+  const body = await page.evaluate(async () => (await window.oneFile.save("Raft", "")).text());
+  for (const [policy, advice] of [
+    ["sandbox", "If this text stays, download the file, and open it in a browser on a computer. A preview cannot run it."],
+    ["default-src 'self' 'unsafe-inline' 'unsafe-eval' data:", "This site does not let the file run."],
+    ["script-src 'unsafe-inline' blob:", "This site does not let the file run."],
+  ]) {
+    await page.route(`${url}saved.html`, (route) => route.fulfill({ contentType: "text/html", headers: { "content-security-policy": policy }, body }));
+    await visit(page, `${url}saved.html`);
+    await page.getByRole("status").getByText(chinese(advice)).waitFor();
+  }
 });
 
 pageTest("A language that never arrives leaves the page in English", NO_WORKER, async ({ page, url }) => {

@@ -51,7 +51,7 @@
   async function save(title, link) {
     const { list, translate: t } = window.languages;
     const language = list.find(({ tag, text }) => text && tag === document.documentElement.lang);
-    const opening = t("Opening. If this text stays, save the file on a computer, and open it there in a browser.");
+    const advice = t("If this text stays, download the file, and open it in a browser on a computer. A preview cannot run it.");
     const parts = isSaved ? page.parts : await Promise.all(page.parts.map(packed));
     const own = isSaved ? OWN_SCRIPT.text : await (await whole({ url: OWN_SCRIPT.src, hash: page.ownHash })).text();
     const policy = [
@@ -82,7 +82,7 @@
 <body>
 <main id="start" class="start">
 <h1>${asText(title)}</h1>
-<p id="start-status" role="status">${asText(opening)}</p>
+<p id="start-status" role="status">${asText(advice)}</p>
 </main>
 <script id="parts" type="application/json">${asJson({ ...page, parts, link })}<\/script>
 <script>${own}<\/script>

@@ -14,6 +14,8 @@
   var startLanguageTimeout = function () {};
   var started = false;
   var complaint = "";
+  /** Of all features that the page needs, browsers got this one last. */
+  var isTooOld = !("popover" in HTMLElement.prototype);
   /** The message, if there is one: its title and its advice in English, and the reason of a crash. */
   var problem = obstacle();
   /** The part of the program that has arrived, from 0 to 1. */
@@ -40,11 +42,10 @@
         phrase("This one needs a web server. Start one in its folder, for example with “python3 -m http.server”, and open the address that it names. There, Share makes a file that needs none."),
       ];
     }
-    // Of all features that the page needs, browsers got these two last.
-    if (!window.CSS || !CSS.supports("color", "light-dark(red, red)") || !("popover" in HTMLElement.prototype)) {
+    if (isTooOld) {
       return [
         phrase("This browser is too old for the page."),
-        phrase("It needs Chrome or Edge 123, Firefox 125, or Safari 17.5 (iOS 17.5), or a later version."),
+        phrase("Open the link in another browser: Chrome or Edge 114, Firefox 128, Safari 17 (iOS 17), or a later version."),
       ];
     }
     if (typeof WebAssembly !== "object") {
@@ -160,18 +161,25 @@
     var linked = /(?:[#&;]|%(?:25)?26)lang(?:=|%(?:25)?3[Dd])([\w-]*)/.exec(location.hash);
     if (linked) return languageWith(linked[1]);
     var chosen = stored("language") || "";
-    return chosen === "en" ? undefined : languageWith(chosen) || languageWith(root.lang);
+    if (chosen === "en") return;
+    // A page that cannot start has no menu in which to offer the browser's language.
+    return languageWith(chosen) || languageWith(root.lang) || (problem && languageWith(navigator.language));
   }
 
-  /** Returns the language with this tag, or else one with the same letters and words: `zh-CN` finds `zh-Hans`. */
-  function languageWith(tag) {
+  /** Returns the language with this tag, or else one with the same letters and words: `zh_CN` finds `zh-Hans`. */
+  function languageWith(name) {
+    var tag = name.toLowerCase().replace(/_/g, "-");
     var same = languages.filter(function (language) {
-      return language.tag.toLowerCase() === tag.toLowerCase();
+      return language.tag.toLowerCase() === tag;
     });
+    // A language without a region comes before that of another region. For English, that is the page's own.
     var alike = languages.filter(function (language) {
-      return writing(language.tag) === writing(tag);
+      return writing(language.tag) === writing(tag) && !/^en\b/.test(tag);
     });
-    return same[0] || alike[0];
+    var general = alike.filter(function (language) {
+      return !/-([A-Z]{2}|\d+)$/.test(language.tag);
+    });
+    return same[0] || general[0] || alike[0];
   }
 
   function writing(tag) {
@@ -180,7 +188,7 @@
       return locale.language + "-" + locale.script;
     } catch (error) {
       // The tag is wrong, or the browser is old.
-      return tag;
+      return tag.split("-")[0];
     }
   }
 
@@ -259,6 +267,17 @@
     notice.textContent = "";
     notice.appendChild(strong);
     notice.appendChild(document.createTextNode(" " + translate(problem[1]).split("{reason}").join(problem[2])));
+    if (isTooOld) showAlone(notice);
+  }
+
+  /** An old browser understands only parts of the style sheet, so its notice does without. */
+  function showAlone(notice) {
+    var sheet = document.querySelector("link[rel=stylesheet]");
+    if (sheet) sheet.parentNode.removeChild(sheet);
+    var page = notice.parentNode;
+    while (page.firstChild !== notice) page.removeChild(page.firstChild);
+    notice.style.cssText = "max-width: 26em; margin: 20vh auto 0; padding: 0 1em; font: 18px/1.5 sans-serif; text-align: center";
+    notice.firstChild.style.cssText = "display: block; margin-bottom: 0.5em; font-size: 22px";
   }
 
   function failed(error) {
@@ -297,6 +316,12 @@
   );
   addEventListener("unhandledrejection", function (event) {
     failed(event.reason);
+  });
+  // A site that shows a saved file may add a policy of its own, which forbids the parts that the file unpacks.
+  addEventListener("securitypolicyviolation", function (event) {
+    if (file.program || started || event.disposition === "report" || !/^(blob|wasm-eval)/.test(event.blockedURI)) return;
+    problem = [phrase("This site does not let the file run."), phrase("Download it, and open it in a browser on a computer.")];
+    showProblem();
   });
   // The download may advance or fail before the body is there.
   document.addEventListener("readystatechange", function () {

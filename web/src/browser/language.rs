@@ -75,7 +75,8 @@ fn find_language(tag: &str) -> Option<Language> {
 
 /// Returns the page's own tag for a language that it has: `zh-Hans` for `zh-CN`, and `en` for `en-GB`.
 pub fn own_tag(tag: &str) -> Option<String> {
-    let is_english = tag.split('-').next().is_some_and(|language| language.eq_ignore_ascii_case(ENGLISH));
+    let is_english =
+        tag.split(['-', '_']).next().is_some_and(|language| language.eq_ignore_ascii_case(ENGLISH));
     find_language(tag).map(|language| language.tag()).or_else(|| is_english.then(|| ENGLISH.to_owned()))
 }
 

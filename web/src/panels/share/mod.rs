@@ -72,7 +72,7 @@ fn OneFile(is_primary: bool) -> impl IntoView {
     let file = run.view(Refresh::Event, move |session| session.page_file(projector.get()));
     let shows_lesson = run.view(Refresh::Event, PageSession::shows_lesson);
     let usage = t!(
-        "Send it by mail, or put it on a stick or into Moodle or Canvas. A double-click opens it, without a network."
+        "Mail it, or offer it as a download in Moodle or Canvas: a preview may not run it. A double-click opens it, without a network."
     );
     let opens = move || match shows_lesson.get() {
         _ if file.read().link.is_empty() => {
