@@ -1,7 +1,7 @@
 //! The colour of a term.
 
-/// Number of different colours. Later terms use them again.
-pub const HUES: u8 = 6;
+/// Number of different colours: Figure 7 has eight terms. Later terms use them again.
+pub const HUES: u8 = 8;
 
 /// Returns the colour of a term, for `data-hue`. The page always shows the number of the term too. Term 0 has no
 /// colour.
@@ -85,6 +85,12 @@ mod tests {
         times(&lab, times(&cones, times(eyes, light).map(|part| part.clamp(0.0, 1.0))).map(f64::cbrt))
     }
 
+    /// Returns how different the fills of two terms look to these eyes.
+    fn apart(eyes: &[Light; 3], term: u64, other: u64) -> f64 {
+        let [one, other] = [term, other].map(|term| seen(eyes, of_term(term, "fill")[0]));
+        (one[0] - other[0]).hypot(one[1] - other[1]).hypot(one[2] - other[2])
+    }
+
     fn contrast(one: Light, other: Light) -> f64 {
         let brightness = |[red, green, blue]: Light| 0.2126 * red + 0.7152 * green + 0.0722 * blue + 0.05;
         let (one, other) = (brightness(one), brightness(other));
@@ -96,11 +102,18 @@ mod tests {
     fn the_fills_of_consecutive_terms_differ_to_every_eye() {
         for (name, eyes) in &EYES {
             for term in 1..=u64::from(HUES) {
-                let [one, next] = [term, term + 1].map(|term| seen(eyes, of_term(term, "fill")[0]));
-                let apart = (one[0] - next[0]).hypot(one[1] - next[1]).hypot(one[2] - next[2]);
+                let apart = apart(eyes, term, term + 1);
                 // Two greys are 0.02 apart if one is 2 % lighter. That difference is just visible.
                 assert!(apart > 0.1, "{name}: term {term} is {apart} from the next");
             }
+        }
+    }
+
+    #[test]
+    fn the_eight_terms_of_figure_7_have_different_fills() {
+        for (term, later) in (1..=8).flat_map(|term| (term + 1..=8).map(move |later| (term, later))) {
+            let apart = apart(&EYES[0].1, term, later);
+            assert!(apart > 0.1, "term {term} is {apart} from term {later}");
         }
     }
 
