@@ -2,7 +2,7 @@
 //
 //   scripts/with-tools.sh node scripts/bench-page.mjs [PART …]
 //
-// The parts are arrival, busy, rate, frames, jump, start, memory and weight (default: all). `arrival` also starts a node
+// The parts are arrival, busy, phone, rate, frames, jump, start, memory and weight (default: all). `arrival` also starts a node
 // with target/debug/mini-raft, which must have been built after the page.
 //
 // With BESIDE=FOLDER, the script also measures the page in that folder, for example an older version, and prints the
@@ -49,6 +49,9 @@ const BUSY_TURNS = 3;
 const BUSY_MS = 10_000;
 /** The window of a student's laptop. */
 const LAPTOP = { width: 1366, height: 650 };
+/** A small phone, and how many times slower its processor is. */
+const PHONE = { viewport: { width: 360, height: 640 }, deviceScaleFactor: 2, isMobile: true, hasTouch: true };
+const PHONE_SLOWDOWN = 4;
 
 /** A scenario with the load of the default one, but without snapshots, so that logs are not compacted. */
 const UNCOMPACTED = {
@@ -61,7 +64,7 @@ const UNCOMPACTED = {
   until_ms: 3_600_000,
 };
 
-const PARTS = { arrival, busy, rate, frames, jump, start, memory, weight };
+const PARTS = { arrival, busy, phone, rate, frames, jump, start, memory, weight };
 const wanted = process.argv.slice(2);
 const folders = [DIST, process.env.BESIDE].filter(Boolean).map((folder) => join(resolve(folder), "/"));
 const target = process.env.CARGO_TARGET_DIR ?? fileURLToPath(new URL("../target", import.meta.url));
@@ -105,10 +108,8 @@ function note(what, number, write, goal = "") {
 
 /** Records the median and the 99th percentile of these durations. */
 function noteSpans(what, spans, goal) {
-  const sorted = spans.toSorted((a, b) => a - b);
-  const at = (part) => sorted[Math.floor(part * (sorted.length - 1))];
-  note(`${what}: median`, at(0.5), milliseconds, goal);
-  note(`${what}: 99 of 100 at most`, at(0.99), milliseconds);
+  note(`${what}: median`, quantile(spans, 0.5), milliseconds, goal);
+  note(`${what}: 99 of 100 at most`, quantile(spans, 0.99), milliseconds);
 }
 
 /** Measures how long a first visitor on a slow network waits for the first motion, and for the first click that works. */
@@ -180,20 +181,43 @@ async function* busy() {
   const parts = [];
   for (let time = 0; time < BUSY_TURNS; time += 1) {
     yield;
-    const page = await browser.newPage({ viewport: LAPTOP });
-    await page.goto(sites[turn].url);
-    await leader(page);
-    const session = await page.context().newCDPSession(page);
-    await session.send("Performance.enable");
-    const metrics = async () =>
-      Object.fromEntries((await session.send("Performance.getMetrics")).metrics.map(({ name, value }) => [name, value]));
-    const before = await metrics();
-    await page.waitForTimeout(BUSY_MS);
-    const after = await metrics();
-    parts.push((after.TaskDuration - before.TaskDuration) / (after.Timestamp - before.Timestamp));
-    await page.close();
+    parts.push((await watchPlay({ viewport: LAPTOP }, 1)).busy);
   }
   note("main thread busy while the first scenario plays", median(parts), percent);
+}
+
+/** Measures how smoothly Play runs on a slow phone. */
+async function* phone() {
+  const turns = [];
+  for (let time = 0; time < BUSY_TURNS; time += 1) {
+    yield;
+    turns.push(await watchPlay(PHONE, PHONE_SLOWDOWN));
+  }
+  const gaps = turns.flatMap(({ gaps }) => gaps);
+  note("frames a second in Play on a slow phone", 1_000 / mean(gaps), whole, "58");
+  note("  from frame to frame: 99 of 100 at most", quantile(gaps, 0.99), milliseconds, "34 ms");
+  note("  main thread busy", median(turns.map(({ busy }) => busy)), percent, "50 %");
+}
+
+/** Watches Play from its first leader on. Returns the times between frames, and the busy part of the main thread's time. */
+async function watchPlay(device, slowdown) {
+  const page = await browser.newPage(device);
+  await page.goto(sites[turn].url);
+  await leader(page);
+  const session = await page.context().newCDPSession(page);
+  await session.send("Emulation.setCPUThrottlingRate", { rate: slowdown });
+  await session.send("Performance.enable");
+  const metrics = async () =>
+    Object.fromEntries((await session.send("Performance.getMetrics")).metrics.map(({ name, value }) => [name, value]));
+  const before = await metrics();
+  const gaps = await page.evaluate(async (ms) => {
+    const times = [await new Promise(requestAnimationFrame)];
+    while (times.at(-1) < times[0] + ms) times.push(await new Promise(requestAnimationFrame));
+    return times.slice(1).map((time, index) => time - times[index]);
+  }, BUSY_MS);
+  const after = await metrics();
+  await page.close();
+  return { gaps, busy: (after.TaskDuration - before.TaskDuration) / (after.Timestamp - before.Timestamp) };
 }
 
 /** Measures how many simulated seconds pass per second, for logs of different lengths. The page records the history. */
@@ -390,6 +414,10 @@ function print(table) {
 
 function median(values) {
   return values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)];
+}
+
+function quantile(values, part) {
+  return values.toSorted((a, b) => a - b)[Math.floor(part * (values.length - 1))];
 }
 
 function mean(values) {
