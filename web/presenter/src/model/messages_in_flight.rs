@@ -1,5 +1,8 @@
 //! The positions and the appearance of messages in flight.
 
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
 use mini_raft_core::raft::{AppendOutcome, Body, Index, Message};
 use mini_raft_core::sim::{DropReason, Endpoint, Machine, NetworkPayload, World};
 
@@ -22,6 +25,8 @@ pub struct PlacedFlight {
     pub motion: Motion,
     /// Where it ends, if its link is cut.
     pub cut: Option<Point>,
+    /// Whether its receiver is down. It is then faint, and has no words.
+    pub is_quiet: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -106,12 +111,16 @@ pub enum MessageShape {
 
 /// Maximum number of messages that are drawn, the oldest ones first. More would be unreadable, and slow down the page.
 const PLACED_MAX: usize = 1_000;
+/// The least distance between a message and its duplicate, before scaling.
+const DUPLICATE_GAP: f64 = 20.0;
 
 /// Adds the present positions of the messages in flight to `placed`.
 pub fn place_flights(world: &World, geometry: &Geometry, placed: &mut Vec<PlacedFlight>) {
     let now = world.now();
     // Hundreds of messages share a few lanes, so each lane is computed only once.
     let mut lanes: Vec<((RouteEnd, RouteEnd), LineSegment)> = Vec::new();
+    // A duplicate shares the payload of its original. These are the latest copy's place on its lane, and its distance from it.
+    let mut copies: BTreeMap<*const NetworkPayload, (Point, f64)> = BTreeMap::new();
     for flight in world.flights().take(PLACED_MAX) {
         let Some(ends) = ends(world, geometry, &flight.from, &flight.to) else {
             continue;
@@ -129,8 +138,28 @@ pub fn place_flights(world: &World, geometry: &Geometry, placed: &mut Vec<Placed
         // A delayed message is lost later than at half-time.
         let at =
             geometry.on_lane(ends, &lane, flight.progress(now).min(if cut.is_some() { 0.5 } else { 1.0 }));
-        placed.push(PlacedFlight { id: flight.id, at, heading: lane.heading(), motion, cut });
+        let (heading, payload) = (lane.heading(), Arc::as_ptr(&flight.payload));
+        let aside = copies.get(&payload).map_or(0.0, |(other, aside)| {
+            let gap = DUPLICATE_GAP * geometry.text_scale();
+            aside + (gap.powi(2) - at.distance(*other).powi(2)).max(0.0).sqrt()
+        });
+        copies.insert(payload, (at, aside));
+        let at = at.moved(Point { x: -heading.y, y: heading.x }, aside);
+        placed.push(PlacedFlight {
+            id: flight.id,
+            at,
+            heading,
+            motion,
+            cut,
+            is_quiet: is_down(world, &flight.to),
+        });
     }
+}
+
+/// Whether this is a crashed server. A real one from which nothing was ever heard may well run.
+fn is_down(world: &World, endpoint: &Endpoint) -> bool {
+    let Endpoint::Node(id) = endpoint else { return false };
+    world.machine(*id).is_some_and(|machine| machine.boots() > 0 && machine.node().is_none())
 }
 
 /// The ends of a message's way, if both are on the stage.
@@ -258,6 +287,7 @@ fn shown_term(message: &Message) -> u64 {
 
 #[cfg(test)]
 mod tests {
+    use mini_raft_core::raft::NodeId;
     use mini_raft_core::sim::command::MessageFilter;
     use mini_raft_core::sim::{Command, Initial, Setup};
 
@@ -305,6 +335,34 @@ mod tests {
         sample.run_for(100);
         assert_eq!(before.motion, Motion::Held);
         assert_eq!(of_it(&sample), Some(before));
+    }
+
+    #[test]
+    fn a_duplicate_never_hides_behind_its_original() {
+        let (mut sample, _) = TestRun::with_leader();
+        sample.run_until(|world| world.flights().any(|it| it.sent_at == world.now()));
+        let id = sample.world().flights().last().expect("one has just left").id;
+        sample.command(Command::Duplicate(MessageFilter {
+            kind: None,
+            from: None,
+            to: None,
+            count: 1,
+            id: Some(id),
+        }));
+        let [.., original, copy] = placed(&sample)[..] else { panic!("two are under way") };
+        assert_eq!(original.id, id);
+        assert!(original.at.distance(copy.at) > 15.0, "{original:?} {copy:?}");
+    }
+
+    #[test]
+    fn only_messages_to_a_crashed_server_are_quiet() {
+        let (mut sample, leader) = TestRun::with_leader();
+        let crashed = NodeId((leader.0 + 1) % 5);
+        sample.crash(crashed);
+        sample.run_until(|world| world.flights().any(|it| it.to == Endpoint::Node(crashed)));
+        for (flight, placed) in sample.world().flights().zip(placed(&sample)) {
+            assert_eq!(placed.is_quiet, flight.to == Endpoint::Node(crashed));
+        }
     }
 
     /// Returns the different things that the messages between nodes say during the next 200 ms.

@@ -31,6 +31,7 @@ pub struct Animation {
     highlighted: Parts,
     /// Whether a finger can touch the stage at any time.
     has_touch: bool,
+    is_lesson: bool,
     /// The elements of the messages in flight, sorted by the messages' ids.
     shown: Vec<MessageElement>,
     /// Hidden elements, for reuse.
@@ -78,6 +79,7 @@ impl Animation {
             _ => None,
         };
         let (geometry, moves) = (&session.player.stage.geometry, session.player.is_playing());
+        self.is_lesson = session.course.open().is_some();
         self.begin_picture(geometry);
         if let Some(canvas) = self.canvas.as_ref().filter(|_| self.parts.has(Part::Timers)) {
             canvas.draw_timers(
@@ -102,7 +104,11 @@ impl Animation {
         let Some(layer) = self.layer() else { return };
         self.assign_elements(&layer, flights, face_of);
         let _ = layer.class_list().toggle_with_force("moving", moves);
-        let all_follow = !moves || self.has_touch || layer.matches(".stage-svg:hover *").unwrap_or(true);
+        // To move an element makes the browser lay out and paint the page. So while the run plays, only those follow
+        // their pictures that style/stage/messages.css lets the user press.
+        let are_all_targets = self.parts.has(Part::Laboratory);
+        let are_labels_targets = self.is_lesson && self.parts.has(Part::MessageActions);
+        let may_be_pressed = self.has_touch || layer.matches(".stage-svg:hover *").unwrap_or(true);
         let batch = (self.frame.is_multiple_of(FRAMES_BETWEEN_BATCHES)).then(|| {
             (self.frame / FRAMES_BETWEEN_BATCHES) as usize % self.shown.len().div_ceil(BATCH).max(1)
         });
@@ -114,7 +120,7 @@ impl Animation {
             let Ok(slot) = self.find(flight.id) else { continue };
             let shown = &mut self.shown[slot];
             let Some(style) = &shown.style else { continue };
-            let decided = shown.has_label.filter(|_| moves);
+            let decided = if flight.is_quiet { Some(false) } else { shown.has_label.filter(|_| moves) };
             // To measure the words of hundreds of marks would slow down every frame.
             let words = decided.unwrap_or(with_words <= LABELS_MAX).then(|| pill(style, self.parts, scale));
             let label = words.flatten().and_then(|(pill, size)| {
@@ -131,7 +137,10 @@ impl Animation {
             let is_selected = selected == Some(flight.id);
             let changes =
                 [shown.sprite.is_none(), shown.reshape(shape), shown.mark(flight.motion, is_selected)];
-            if changes.contains(&true) || all_follow || is_selected || batch == Some(slot / BATCH) {
+            let is_target =
+                are_all_targets || (are_labels_targets && has_label) || flight.motion != Motion::Flying;
+            let follows = is_target && (may_be_pressed || batch == Some(slot / BATCH));
+            if changes.contains(&true) || !moves || is_selected || follows {
                 shown.place(at, scale);
             }
             let Some(canvas) = self.canvas.as_mut().filter(|_| flight.motion != Motion::Lost) else {
@@ -149,6 +158,8 @@ impl Animation {
                 on_top.push((sprite.clone(), at));
             } else if has_label {
                 pills.push((sprite.clone(), at));
+            } else if flight.is_quiet {
+                canvas.draw_faintly(sprite, at);
             } else {
                 canvas.draw(sprite, at);
             }

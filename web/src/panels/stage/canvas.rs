@@ -101,6 +101,13 @@ impl Canvas {
         let _ = self.surface.context.draw_image_with_html_canvas_element(sprite, x, y);
     }
 
+    /// Draws a message that nobody will get.
+    pub(super) fn draw_faintly(&self, sprite: &Sprite, at: Point) {
+        self.surface.context.set_global_alpha(0.35);
+        self.draw(sprite, at);
+        self.surface.context.set_global_alpha(1.0);
+    }
+
     /// Draws a short line behind a label, which shows its direction even in a paused run, unless it would end in a server.
     pub(super) fn draw_trail(
         &self,

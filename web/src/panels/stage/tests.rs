@@ -239,6 +239,7 @@ async fn the_animation_reuses_the_elements_of_messages() {
         heading,
         motion: Motion::Flying,
         cut: None,
+        is_quiet: false,
     };
     let face = |_| {
         Some(MessageStyle {

@@ -106,7 +106,14 @@ mod tests {
 
     fn flight(geometry: &Geometry, to: u32, part: f64) -> PlacedFlight {
         let lane = geometry.lane(RouteEnd::Node(1), RouteEnd::Node(to));
-        PlacedFlight { id: 0, at: lane.at(part), heading: lane.heading(), motion: Motion::Flying, cut: None }
+        PlacedFlight {
+            id: 0,
+            at: lane.at(part),
+            heading: lane.heading(),
+            motion: Motion::Flying,
+            cut: None,
+            is_quiet: false,
+        }
     }
 
     #[test]

@@ -29,8 +29,6 @@ struct FadingMessage {
     from: Endpoint,
     to: Endpoint,
     payload: Arc<NetworkPayload>,
-    /// The part of its way after which the message was lost, from 0 to 1. Used if `last_position` is unknown.
-    part: f64,
     /// Whether the message has arrived, and its way is shown now.
     arrives: bool,
     is_cut: bool,
@@ -44,6 +42,10 @@ impl FadingMessages {
     /// Adds the message that this event drops, if it drops one. `placed` has the last positions of all messages.
     pub(super) fn observe_loss(&mut self, event: &Event, placed: &[PlacedFlight]) {
         let EventKind::Drop { message, from, to, payload, why } = &event.kind else { return };
+        // A crashed server would get a red cross at every heartbeat, although the network has lost nothing.
+        if *why == DropReason::Down {
+            return;
+        }
         self.make_room(LOSSES_MAX);
         let last_position = placed.iter().find(|flight| flight.id == *message).map(|flight| flight.at);
         self.shown.push(FadingMessage {
@@ -51,11 +53,9 @@ impl FadingMessages {
             from: from.clone(),
             to: to.clone(),
             payload: payload.clone(),
-            part: if *why == DropReason::Down { 1.0 } else { 0.5 },
             arrives: false,
             is_cut: *why == DropReason::Cut,
-            // A message to a crashed node is lost at the node, and one on a cut link halfway, whatever its last
-            // position.
+            // A message on a cut link is lost halfway, whatever its last position.
             last_position: last_position.filter(|_| matches!(why, DropReason::ByHand | DropReason::Lost)),
             until_ms: None,
         });
@@ -74,7 +74,6 @@ impl FadingMessages {
             from,
             to,
             payload,
-            part: 0.0,
             arrives: true,
             is_cut: false,
             last_position: None,
@@ -107,7 +106,7 @@ impl FadingMessages {
             let left_ms = message.until_ms.map_or(ARRIVAL_MS, |until_ms| until_ms - self.now_ms);
             let (part, motion) = match message.arrives {
                 true => (1.0 - left_ms / ARRIVAL_MS, Motion::Flying),
-                false => (message.part, Motion::Lost),
+                false => (0.5, Motion::Lost),
             };
             let lane = geometry.lane(from, to);
             let at = message.last_position.unwrap_or_else(|| geometry.on_lane((from, to), &lane, part));
@@ -117,6 +116,7 @@ impl FadingMessages {
                 heading: lane.heading(),
                 motion,
                 cut: message.is_cut.then_some(at),
+                is_quiet: false,
             });
         }
     }
