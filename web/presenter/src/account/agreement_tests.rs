@@ -160,7 +160,7 @@ impl<'a> Screen<'a> {
                 let Some(note) = self.logs.notes.get(voter.0 as usize).cloned() else { continue };
                 if matches!(note.news, Some(LogNews::Voted { candidate, is_granted: false, .. }) if candidate == node)
                 {
-                    self.agree("reason in the logs", note.vote == vote::tag(why), &note);
+                    self.agree("reason in the logs", why == NoVote::MoreUpToDate, &note);
                 }
             }
         }

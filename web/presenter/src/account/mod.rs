@@ -21,6 +21,7 @@ pub mod leaderless;
 pub mod lease;
 pub mod logs;
 pub mod news;
+pub mod poll;
 pub mod requests;
 pub mod role;
 pub mod sides;

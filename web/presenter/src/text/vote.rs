@@ -4,12 +4,14 @@ use mini_raft_core::raft::{EntryId, NodeId, Term, VoteRefusal};
 
 use super::sentence::{Sentence, detailed, plain};
 use super::{log_end, names, sentences};
+use crate::account::poll::Choice;
 use crate::account::votes::{Missing, NoVote};
 use crate::i18n::Phrase;
+use crate::model::Names;
 use crate::{phrase, t, tr, trn};
 
-/// The tag of a voter that has given its vote.
-pub const GRANTED: Phrase = phrase!("vote" => "yes");
+/// The label of the message with a vote.
+pub(super) const GRANTED: Phrase = phrase!("vote" => "yes");
 
 /// The label of the message with a refusal.
 pub(super) const REFUSED: Phrase = phrase!("vote" => "no");
@@ -22,25 +24,28 @@ pub const RULE_FOR_LOGS: &str =
 pub const RULE: &str =
     "A candidate must get a majority, and a voter denies its vote if its own log is more up-to-date.";
 
-/// Returns the tag of a voter that has refused. `None` if it has not, or if its reason is unknown.
-pub fn tag(why: NoVote) -> Option<&'static str> {
-    tags(why).map(|(at_voter, _)| at_voter)
+/// Says what a server has done with its vote, in the column of votes.
+pub fn choice(choice: Choice, names: &Names) -> String {
+    match choice {
+        Choice::Open => "–".to_owned(),
+        Choice::For(candidate) => names.node(candidate.0),
+        // Translators: These stand in a narrow column of votes, in at most two lines.
+        Choice::Earlier(candidate, term) => tr!("{server} in t{term}", server = names.node(candidate.0)),
+        Choice::WouldVote(candidate) => tr!("would pick {server}", server = names.node(candidate.0)),
+        Choice::HasNewerLog => tr!("no: my log is newer"),
+    }
 }
 
-/// Like [`tag`], for the candidate that was refused. There, the reason must not seem to be about the candidate.
+/// Tells a candidate why a voter has refused. `None` if it has not, or if its reason is unknown.
 pub fn tag_at_candidate(why: NoVote) -> Option<&'static str> {
-    tags(why).map(|(_, at_candidate)| at_candidate)
-}
-
-fn tags(why: NoVote) -> Option<(&'static str, &'static str)> {
     match why {
-        // Translators: Tags with little room. The first of each pair stands at the voter, the second at the candidate.
-        NoVote::MoreUpToDate => Some((t!("no: more up-to-date"), t!("voter more up-to-date"))),
-        NoVote::AlreadyVoted => Some((t!("no: already voted"), t!("voter already voted"))),
-        NoVote::LaterTerm => Some((t!("no: in a later term"), t!("voter in a later term"))),
-        NoVote::HasLeader => Some((t!("no: has a leader"), t!("voter has a leader"))),
-        NoVote::KeepsLease => Some((t!("no: keeps a lease"), t!("voter keeps a lease"))),
-        NoVote::LostDisk => Some((t!("no: lost its disk"), t!("voter lost its disk"))),
+        // Translators: Tags with little room, which stand at the candidate.
+        NoVote::MoreUpToDate => Some(t!("voter more up-to-date")),
+        NoVote::AlreadyVoted => Some(t!("voter already voted")),
+        NoVote::LaterTerm => Some(t!("voter in a later term")),
+        NoVote::HasLeader => Some(t!("voter has a leader")),
+        NoVote::KeepsLease => Some(t!("voter keeps a lease")),
+        NoVote::LostDisk => Some(t!("voter lost its disk")),
         NoVote::Refused | NoVote::Awaited | NoVote::Down | NoVote::Paused | NoVote::CutOff => None,
     }
 }

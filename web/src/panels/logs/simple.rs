@@ -47,6 +47,7 @@ pub fn SimpleLogs() -> impl IntoView {
     let fit =
         Memo::new(move |_| fit(&view.read(), width_px.get(), is_about_terms() && shared.shows(Part::Terms)));
     let remark = Memo::new(move |_| view.read().remark.clone());
+    let votes = Memo::new(move |_| view.read().votes.as_ref().map(|it| (it.title.clone(), it.width_em())));
     let scrolled = move |event: Event| {
         let strip = event_target::<Element>(&event);
         let from_end = -strip.scroll_left();
@@ -86,7 +87,9 @@ pub fn SimpleLogs() -> impl IntoView {
         <div
             class="replicas"
             class:highlighted=move || shared.highlights(Part::Logs)
-            hidden=move || !shared.shows(Part::Logs)
+            hidden=move || !shared.shows(Part::Logs) && votes.read().is_none()
+            data-logs=shows(Part::Logs)
+            data-votes=move || votes.read().is_some()
             data-disks=move || shared.are_disks_the_subject.get()
             data-terms=shows(Part::Terms)
             data-marks=shows(Part::ReplicationMarks)
@@ -99,7 +102,7 @@ pub fn SimpleLogs() -> impl IntoView {
                 role="grid"
                 tabindex="0"
                 data-scrolls=""
-                aria-label=t!("Logs of all servers")
+                aria-label=move || if shared.shows(Part::Logs) { t!("Logs of all servers") } else { t!("Votes of all servers") }
                 aria-activedescendant=move || selected.get().map(|(node, index)| cell_id(node, index))
                 node_ref=strip
                 use:watch_size=resized
@@ -110,14 +113,17 @@ pub fn SimpleLogs() -> impl IntoView {
                 <div
                     class="replica-grid"
                     role="presentation"
+                    data-many=move || { view.read().rows.len() > 5 }
                     style=("--columns", move || (indexes().count() + 2).to_string())
                     style=("--logs", move || view.read().rows.len().to_string())
+                    style=("--votes", move || votes.get().map(|(_, width)| format!("{width:.1}em")))
                     style=("--fit", move || format!("{:.1}px", fit.get().font_px))
                 >
                     <div class="replica-indexes" class:highlighted=move || shared.highlights(Part::Indexes) role="row">
-                        <span class="replica-name" role="columnheader"><Show when=move || shared.shows(Part::Indexes) fallback=|| t!("entry")><Term id="index"/></Show></span>
+                        <span class="replica-name" role="columnheader"><Show when=move || shared.shows(Part::Indexes) fallback=move || move || if shared.shows(Part::Logs) { t!("entry") } else { t!("server") }><Term id="index"/></Show></span>
                         <i role="presentation"></i>
                         <For each=indexes key=|index| *index let:index><span role="columnheader">{mini_raft_presenter::text::short_index(index)}</span></For>
+                        {move || votes.get().map(|(title, _)| view! { <div class="replica-vote" role="columnheader">{title}</div> })}
                     </div>
                     <For each=nodes key=|node| *node let:node><Row view node selected/></For>
                 </div>

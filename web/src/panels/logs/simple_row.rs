@@ -7,6 +7,7 @@ use mini_raft_presenter::panels::logs::cell::cell_views;
 use mini_raft_presenter::panels::logs::notes::{Compared, LogNote};
 use mini_raft_presenter::panels::logs::role::{is_latest_leader, role_word, without_vote};
 use mini_raft_presenter::panels::logs::view::LogView;
+use mini_raft_presenter::panels::logs::votes::VoteCell;
 use mini_raft_presenter::text::labels::snapshot_words;
 use mini_raft_presenter::tr;
 
@@ -20,6 +21,7 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, selected: Memo<Option<(u32, 
     let shared = use_shared();
     let row = Memo::new(move |_| view.read().rows.get(node as usize).cloned().unwrap_or_default());
     let note = Memo::new(move |_| view.read().notes.get(node as usize).cloned().unwrap_or_default());
+    let vote = Memo::new(move |_| view.read().votes.as_ref()?.cells.get(node as usize).cloned());
     let built = Memo::new(move |_| view.read().built);
     let line_before = move |index: u64| line_before(index, built.get().0);
     let safe = Memo::new(move |_| shared.what_if.read().safe.get(node as usize).copied());
@@ -85,7 +87,8 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, selected: Memo<Option<(u32, 
             {move || shared.is_by_hand.get().then(|| places(node, column))}
             <i class="replica-earlier" aria-hidden="true" hidden=move || row.read().last == 0></i>
             {move || progress.get().map(marks)}
-            {move || after(note.get())}
+            {move || vote.get().map(vote_cell)}
+            {move || spoken(note.get())}
             {move || below(note.get(), built.get().0)}
         </div>
     }
@@ -96,14 +99,15 @@ fn line_before(index: u64, first: u64) -> u64 {
     index.saturating_sub(first) + 3
 }
 
-/// The part of a note that stands after the log.
-fn after(note: LogNote) -> Option<AnyView> {
-    let vote = note.vote.map(|answer| {
-        view! { <span class="replica-vote" aria-hidden="true" data-refuses=note.is_bad>{answer}</span> }
-    });
+fn vote_cell(cell: VoteCell) -> AnyView {
+    let is_name = cell.is_name();
+    view! { <div class="replica-vote" role="gridcell" data-name=is_name translate=is_name.then_some("no")>{cell.words}</div> }.into_any()
+}
+
+/// A note for screen readers.
+fn spoken(note: LogNote) -> Option<AnyView> {
     (!note.sentence.is_empty()).then(|| {
-        view! { {vote}<span class="for-screen-readers" role="gridcell">{sentence(note.sentence)}</span> }
-            .into_any()
+        view! { <span class="for-screen-readers" role="gridcell">{sentence(note.sentence)}</span> }.into_any()
     })
 }
 

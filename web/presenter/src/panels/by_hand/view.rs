@@ -4,12 +4,13 @@ use mini_raft_core::raft::{Index, NodeId, Progress, ProgressState, RoleName};
 use mini_raft_core::sim::event::MessageKind;
 use mini_raft_core::sim::{Flight, Machine, World};
 use mini_raft_course::moves::{Move, leader_for};
-use mini_raft_course::what_if::logs::{log_of, running};
+use mini_raft_course::what_if::logs::log_of;
 
 use super::caption::{Ended, opening, under_way};
 use super::made::Made;
 use super::strings;
 use crate::account::logs::LogNews;
+use crate::account::poll::is_election_open;
 use crate::panels::logs::notes::LogNote;
 use crate::panels::logs::view::LogView;
 use crate::session::{ActiveRun, PageSession};
@@ -44,7 +45,7 @@ pub struct ByHandView {
     pub can_deliver: bool,
     /// The places in all logs.
     pub places: Vec<Place>,
-    /// The votes of an election, or else what a leader that repairs logs will send next.
+    /// What a leader that repairs logs will send next.
     pub marks: Vec<LogMark>,
 }
 
@@ -126,7 +127,7 @@ pub(crate) fn adapt_logs(logs: &mut LogView, run: &ActiveRun) {
     let made = last_move(run);
     for (node, note) in (0..).map(NodeId).zip(&mut logs.notes) {
         let is_told = match made {
-            Some(Made::Copy { to, .. }) => to == node.into() && note.vote.is_none(),
+            Some(Made::Copy { to, .. }) => to == node.into() && !note.is_vote(),
             // The checked lines tell the rest.
             Some(Made::Deliver(_)) => matches!(note.news, Some(LogNews::Replaced { .. })),
             _ => false,
@@ -142,27 +143,15 @@ fn last_move(run: &ActiveRun) -> Option<Made<'_>> {
 }
 
 fn marks(run: &ActiveRun) -> Vec<LogMark> {
-    let of = |made| votes(run.world(), made).unwrap_or_else(|| next_indexes(run.world(), made));
-    last_move(run).map(of).unwrap_or_default()
+    let made = last_move(run).filter(|_| !is_about_votes(run));
+    made.map(|made| next_indexes(run.world(), made)).unwrap_or_default()
 }
 
-/// Returns the vote of each server, while the latest election is open or has just been decided by a message.
-fn votes(world: &World, made: Made) -> Option<Vec<LogMark>> {
-    let states = || world.machines().iter().map(|it| (it.id(), it.disk().hard_state()));
-    let term = states().map(|(_, state)| state.current_term).max()?;
-    let is_open = running(world).any(|it| it.role() == RoleName::Candidate && it.current_term() == term)
-        && world.leading().is_none_or(|leader| leader.current_term() < term);
-    let is_about_votes = matches!(made, Made::Deliver(filter)
+/// Whether the latest election is open, or has just been decided by a message.
+pub(crate) fn is_about_votes(run: &ActiveRun) -> bool {
+    let has_delivered_vote = matches!(last_move(run), Some(Made::Deliver(filter))
         if matches!(filter.kind, Some(MessageKind::RequestVote | MessageKind::RequestVoteReply)));
-    let marks = states().map(|(node, state)| LogMark {
-        node: node.0,
-        index: None,
-        words: match state.voted_for {
-            Some(candidate) => tr!("voted for {candidate} in t{term}", term = state.current_term),
-            None => tr!("no vote in t{term}", term = state.current_term),
-        },
-    });
-    (world.waits() && (is_open || is_about_votes)).then(|| marks.collect())
+    has_delivered_vote || is_election_open(run.world())
 }
 
 /// Returns the latest leader's `next_index` for each follower that it does not know to be up to date.

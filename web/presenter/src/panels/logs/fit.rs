@@ -2,6 +2,7 @@
 //! the font size.
 
 use super::view::LogView;
+use super::votes::VoteColumn;
 use crate::model::log::LogRow;
 use crate::model::text_width::{regular_width, text_width};
 use crate::text::labels::snapshot_words;
@@ -16,9 +17,11 @@ const TERM_EM: f64 = 2.0;
 /// What a crown adds, or the gap before a label.
 const CROWN_EM: f64 = 1.0;
 const GAP_EM: f64 = 0.4;
-/// The answer to a candidate.
-const VOTE_EM: f64 = 6.0;
-/// The least room for a vote or a `next_index` in a run by hand, and the size of its font.
+/// What = or ≠ adds to a compared entry, whose font is smaller.
+const SIGN_EM: f64 = 0.6;
+/// The font of the votes, unless that is below [`TERM_PX_MIN`].
+const VOTE_FONT_EM: f64 = 0.8;
+/// The least room for a `next_index` in a run by hand, and the size of its font.
 const MARK_EM: f64 = 7.5;
 const MARK_FONT_EM: f64 = 0.68;
 /// Longer labels are cut.
@@ -43,30 +46,35 @@ pub struct Fit {
 pub fn fit(view: &LogView, width_px: f64, may_drop_labels: bool) -> Fit {
     let (first, last) = view.built;
     let mut labels_em = vec![0.0; (last + 1).saturating_sub(first) as usize];
-    let own = view.rows.iter().flat_map(LogRow::labels);
-    let below =
-        view.notes.iter().flat_map(|note| &note.below).map(|it| (*it.indexes.start(), &it.entry.label));
-    for (index, label) in own.chain(below) {
+    let own = view.rows.iter().flat_map(LogRow::labels).map(|(index, label)| (index, label, 0.0));
+    let below = view
+        .notes
+        .iter()
+        .flat_map(|note| &note.below)
+        .map(|it| (*it.indexes.start(), &it.entry.label, SIGN_EM));
+    for (index, label, sign) in own.chain(below) {
         if let Some(most) = index.checked_sub(first).and_then(|column| labels_em.get_mut(column as usize)) {
             let width = if label.is_empty() { CROWN_EM } else { GAP_EM + text_width(label) };
-            *most = width.min(LABEL_EM_MAX).max(*most);
+            *most = (width.min(LABEL_EM_MAX) + sign).max(*most);
         }
     }
     let has_snapshot = view.rows.iter().any(|row| (1..=first).contains(&row.snapshot));
     let snapshot = if has_snapshot { SNAPSHOT_EM + regular_width(&snapshot_words(9)) } else { 0.0 };
-    let vote = if view.notes.iter().any(|note| note.vote.is_some()) { VOTE_EM } else { 1.0 };
+    let votes = view.votes.as_ref().map_or(0.0, VoteColumn::width_em);
     let mark = |words: &String| MARK_EM.max(GAP_EM + MARK_FONT_EM * regular_width(words));
-    let vote = view.marks.iter().map(mark).reduce(f64::max).unwrap_or(vote);
+    let marks = view.marks.iter().map(mark).fold(1.0, f64::max);
     let as_terms = NAME_EM
         + (text_width(&view.widest_name) - NAME_TEXT_EM).max(0.0)
         + snapshot
         + labels_em.len() as f64 * TERM_EM
-        + vote;
+        + marks;
     let with_labels = as_terms + labels_em.iter().sum::<f64>();
-    let (terms_px, labels_px) = (width_px / as_terms, width_px / with_labels);
+    let font_px =
+        |em: f64| (width_px / (em + VOTE_FONT_EM * votes)).min((width_px - TERM_PX_MIN * votes) / em);
+    let (terms_px, labels_px) = (font_px(as_terms), font_px(with_labels));
     if labels_em.len() <= SHORT_LOG && (labels_px >= LABEL_PX_MIN || !view.are_entries_choices) {
         Fit { font_px: labels_px.max(LABEL_PX_MIN), is_narrow: false }
-    } else if may_drop_labels && labels_px < SCROLLING_PX && width_px / (as_terms - vote) >= TERM_PX_MIN {
+    } else if may_drop_labels && labels_px < SCROLLING_PX && width_px / (as_terms - marks) >= TERM_PX_MIN {
         Fit { font_px: terms_px.max(TERM_PX_MIN), is_narrow: true }
     } else {
         Fit { font_px: labels_px.max(SCROLLING_PX), is_narrow: false }

@@ -9,3 +9,4 @@ pub mod subject;
 #[cfg(test)]
 mod truth_tests;
 pub mod view;
+pub mod votes;

@@ -10,11 +10,10 @@ use super::cell::LogCellView;
 use crate::account::Account;
 use crate::account::data::{Repeat, repeat};
 use crate::account::logs::LogNews;
-use crate::account::votes::NoVote;
 use crate::model::entry::{EntryView, Mark};
 use crate::model::log::{LogCell, LogRow, has_only_term};
 use crate::text::labels::{entry_words, snapshot_words};
-use crate::text::{self, sentences, vote};
+use crate::text::{self, sentences};
 use crate::tr;
 
 /// What is drawn at one log, besides its entries.
@@ -26,8 +25,6 @@ pub struct LogNote {
     pub name: String,
     /// The entries of that line.
     pub below: Vec<Compared>,
-    /// The answer to a candidate, which stands after the log.
-    pub vote: Option<&'static str>,
     /// What the server has done, in a sentence.
     pub words: String,
     /// All of this for a screen reader.
@@ -46,6 +43,11 @@ impl LogNote {
     /// Whether the note has nothing to draw or to say.
     pub(super) fn is_blank(&self) -> bool {
         self.words.is_empty() && self.wrong.is_none() && self.skipped.is_empty()
+    }
+
+    /// Whether the server has compared its log with that of a candidate.
+    pub(crate) fn is_vote(&self) -> bool {
+        matches!(self.news, Some(LogNews::Voted { .. }))
     }
 
     /// Adds what the note says about one of the log's own entries.
@@ -120,13 +122,12 @@ pub(super) fn remark(notes: &[LogNote], named: &[u32]) -> String {
             same => sentences([&note.words, &tr!("The same at {servers}.", servers = text::names(same))]),
         }
     };
-    let first = told().min_by_key(|(node, note)| {
-        (note.vote.is_some(), !named.contains(node), !note.is_bad, note.is_spoiler)
-    });
+    let first = told()
+        .min_by_key(|(node, note)| (note.is_vote(), !named.contains(node), !note.is_bad, note.is_spoiler));
     let Some((node, first)) = first else { return String::new() };
-    let other_side = told().find(|(_, note)| match first.vote {
-        Some(_) => note.is_bad != first.is_bad,
-        None => first.is_spoiler && note.is_spoiler && !is_like(note, first),
+    let other_side = told().find(|(_, note)| match first.is_vote() {
+        true => note.is_bad != first.is_bad,
+        false => first.is_spoiler && note.is_spoiler && !is_like(note, first),
     });
     match other_side {
         Some(other) => sentences([sentence((node, first)), sentence(other)]),
@@ -183,10 +184,7 @@ pub(super) fn note(account: Account, node: NodeId, news: &LogNews) -> LogNote {
                 });
             }
         }
-        LogNews::Voted { is_granted: true, .. } => {
-            (note.vote, note.is_bad) = (Some(vote::GRANTED.get()), false)
-        }
-        LogNews::Voted { .. } => note.vote = vote::tag(NoVote::MoreUpToDate),
+        LogNews::Voted { is_granted, .. } => note.is_bad = !is_granted,
         LogNews::Skipped(last) => {
             (note.name, note.is_bad) = (tr!("name of a line of entries below a log" => "came late"), false);
             let entry =

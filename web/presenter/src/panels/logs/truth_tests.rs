@@ -8,6 +8,7 @@ use super::notes::{LogNote, remark};
 use super::subject::{are_disks_the_subject, are_logs_the_subject};
 use super::view::simple_log_view;
 use crate::account::logs::LogNews;
+use crate::account::poll::Choice;
 use crate::model::entry::Mark;
 use crate::msg::{CourseMsg, Msg};
 use crate::random_runs::witness::Witness;
@@ -29,6 +30,7 @@ fn each_mark_in_the_logs_is_true() {
     verdicts.assert_true_and_reached(&[
         ("Mark", "Open Committed"),
         ("Unsynced", "true false"),
+        ("Vote", "Open For HasNewerLog"),
         ("Below", "Plain Removed"),
         ("News", "Refused Matched Replaced Voted Installed LostDisk"),
     ]);
@@ -61,6 +63,19 @@ fn judge(run: &RandomRun, verdicts: &mut Verdicts) {
         }
         if let Some(news) = news {
             verdicts.judge(run, "News", news, has_happened(news, note, node, witness));
+        }
+        if let Some(votes) = view.votes.as_ref().filter(|_| !server.is_down) {
+            let choice = votes.cells[row.node as usize].choice;
+            let in_this_term =
+                server.voted_for.filter(|_| votes.title == format!("vote in t{}", server.term));
+            let is_true = match choice {
+                Choice::For(candidate) => in_this_term == Some(candidate),
+                Choice::Earlier(candidate, term) => {
+                    (server.voted_for, server.term) == (Some(candidate), term)
+                }
+                Choice::Open | Choice::WouldVote(_) | Choice::HasNewerLog => in_this_term.is_none(),
+            };
+            verdicts.judge(run, "Vote", &choice, is_true);
         }
     }
 }
@@ -136,11 +151,21 @@ fn a_refused_vote_is_shown_after_the_election_and_not_beside_the_possible_winner
 #[test]
 fn each_voter_shows_its_answer_and_the_reason_is_told_once() {
     let view = simple_log_view(&opened("#lesson=6.4"), None, 40);
-    assert_eq!(Vec::from_iter(view.notes.iter().filter_map(|note| note.vote)), ["no: more up-to-date"; 5]);
+    let votes = view.votes.expect("the election is open");
+    assert_eq!(votes.cells.iter().filter(|it| it.words == "no: my log is newer").count(), 5);
     assert_eq!(
         view.remark,
         "node-1 refused node-6: its own log was more up-to-date. The same at node-2, node-3, node-4 and node-5."
     );
+}
+
+#[test]
+fn votes_are_shown_during_an_election_and_in_lessons_without_logs() {
+    let title = |link| simple_log_view(&opened(link), None, 40).votes.map(|it| it.title);
+    assert_eq!(title("#lesson=0"), None, "elections are still unknown");
+    assert_eq!(title("#lesson=1").as_deref(), Some("voted for"));
+    assert_eq!(title("#lesson=4.2").as_deref(), Some("vote in term 1"));
+    assert_eq!(title("#s=default&t=900000"), None, "the election is long over");
 }
 
 #[test]

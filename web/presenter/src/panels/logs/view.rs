@@ -11,6 +11,7 @@ use mini_raft_course::what_if::logs::log_of;
 
 use super::axis::{Axis, AxisStart, COLUMN_PX};
 use super::notes::{LogNote, log_notes, mark_skipped, note, remark};
+use super::votes::{VoteColumn, vote_column};
 use crate::account::crash::crash_loss;
 use crate::account::logs::LogNews;
 use crate::model::log::{LogProgress, LogRow, log_rows};
@@ -38,6 +39,8 @@ pub struct LogView {
     pub rows: Vec<LogRow>,
     /// In Play and Learn, a note for each row.
     pub notes: Vec<LogNote>,
+    /// In Play and Learn, who has voted for whom.
+    pub votes: Option<VoteColumn>,
     /// In Play and Learn, the sentence below the logs.
     pub remark: String,
     /// The nodes whose logs are slimmer, because the card of a lesson is about others.
@@ -97,6 +100,7 @@ pub fn simple_log_view(session: &PageSession, end: Option<u64>, columns: u64) ->
     if session.course.parts().is_none_or(|parts| parts.has(Part::Terms)) {
         view.notes = log_notes(session.account(), view.built.0);
     }
+    view.votes = vote_column(session, &view.notes);
     if session.run().is_by_hand() {
         adapt_logs(&mut view, session.run());
     }

@@ -13,6 +13,7 @@ use crate::model::{Geometry, RouteEnd};
 use crate::msg::{BranchMsg, ByHandMsg, ShareMsg};
 use crate::panels::by_hand::view::by_hand_view;
 use crate::panels::handout::slides::slides;
+use crate::panels::logs::view::simple_log_view;
 use crate::panels::stage::waiting::{stacks, waiting_links};
 use crate::panels::typed_logs::view::{Start, scenario, typed_view};
 use crate::text::labels::entry_words;
@@ -78,10 +79,9 @@ fn split_vote() -> PageSession {
 fn two_candidates_split_the_votes_and_one_wins_the_next_term() {
     let mut session = split_vote();
     assert_eq!(signs(&session), "✓✕–");
-    assert_eq!(
-        marks(&session),
-        "S1 voted for S1 in t2, S2 voted for S1 in t2, S3 voted for S3 in t2, S4 voted for S3 in t2, S5 no vote in t1"
-    );
+    let votes = simple_log_view(&session, None, 9).votes.expect("the election is open");
+    assert_eq!(votes.title, "vote in t2");
+    assert_eq!(Vec::from_iter(votes.cells.iter().map(|it| &it.words)), ["S1", "S1", "S3", "S3", "–"]);
     assert_eq!(deliver_all(&mut session), "Messages to S5 did not arrive; all others did. Nobody leads.");
     assert_eq!(remark(&session), "The vote is split: S1 and S3 each have fewer than 3 votes.");
     choose(&mut session, 3, "Time out");
