@@ -50,7 +50,7 @@ const BUSY_MS = 10_000;
 /** The window of a student's laptop. */
 const LAPTOP = { width: 1366, height: 650 };
 /** A small phone, and how many times slower its processor is. */
-const PHONE = { viewport: { width: 360, height: 640 }, deviceScaleFactor: 2, isMobile: true, hasTouch: true };
+const PHONE = { viewport: { width: 360, height: 640 }, isMobile: true, hasTouch: true };
 const PHONE_SLOWDOWN = 4;
 
 /** A scenario with the load of the default one, but without snapshots, so that logs are not compacted. */

@@ -76,3 +76,31 @@ pageTest("On a projector, the repair of Figure 7 keeps the replaced entries in s
   assert.equal(await page.locator('[data-look="removed"]').count(), 1 + 2 + 2 + 8);
   assert.deepEqual(await accessibilityFindings(page), []);
 });
+
+for (const [screen, viewport, flag] of [["projector", { width: 1280, height: 720 }, "&projector"], ["phone", { width: 360, height: 640 }, ""]]) {
+  pageTest(`On a ${screen}, seven logs fit beside their votes`, { viewport, fragment: `#lesson=6.4${flag}` }, async ({ page }) => {
+    await page.getByRole("columnheader", { name: "vote in t8" }).waitFor();
+    assert.deepEqual(await page.locator(".replica-row > .replica-vote").allInnerTexts(), ["–", ...Array(5).fill("no: my log is newer"), "node-6"]);
+    await areInSight(page, "[data-log], .replica-vote");
+    const isCut = (all) => all.some((it) => it.scrollWidth > it.clientWidth + 1 || it.scrollHeight > it.clientHeight + 3);
+    assert.equal(await page.locator(".replica-scroll, .replica-vote").evaluateAll(isCut), false);
+  });
+
+  pageTest(`On a ${screen}, the signs of a repair cover no letters`, { viewport, fragment: `#s=replicate_figure7_logs_converge&t=375000&view=play${flag}` }, async ({ page }) => {
+    await page.locator(".log-sign").first().waitFor();
+    const covered = await page.locator(".replica-grid .entry > *").evaluateAll((all) => {
+      const signs = [...document.querySelectorAll(".log-sign")].map((it) => it.getBoundingClientRect());
+      const isCovered = (box) => signs.some((it) => it.left + 1 < box.right && box.left < it.right - 1 && it.top < box.bottom && box.top < it.bottom);
+      return all.filter((it) => isCovered(it.getBoundingClientRect())).map((it) => it.textContent);
+    });
+    assert.deepEqual(covered, []);
+  });
+}
+
+pageTest("A lesson without logs shows the names and the votes", { fragment: "#lesson=4.4" }, async ({ page }) => {
+  const votes = page.getByRole("grid", { name: "Votes of all servers" });
+  await votes.getByRole("columnheader", { name: "vote in term" }).waitFor();
+  assert.equal(await votes.getByRole("gridcell", { name: /^node-\d$/ }).count(), 4);
+  assert.equal(await page.locator("[data-log]:visible").count(), 0);
+  assert.deepEqual(await accessibilityFindings(page), []);
+});

@@ -56,9 +56,12 @@ pub fn is_election_open(world: &World) -> bool {
 }
 
 impl Account<'_> {
-    /// Whether the latest election is open, or has just been won.
+    /// Whether the latest election is open, or has just been won by a leader that has committed nothing yet.
     pub fn is_election_news(self) -> bool {
-        is_election_open(self.world) || self.world.leading().is_some_and(|it| self.vote_tally(it).is_some())
+        is_election_open(self.world)
+            || self.world.leading().is_some_and(|it| {
+                it.log().term_at(it.commit_index()) < Some(it.current_term()) && self.vote_tally(it).is_some()
+            })
     }
 }
 

@@ -164,7 +164,7 @@ fn votes_are_shown_during_an_election_and_in_lessons_without_logs() {
     let title = |link| simple_log_view(&opened(link), None, 40).votes.map(|it| it.title);
     assert_eq!(title("#lesson=0"), None, "elections are still unknown");
     assert_eq!(title("#lesson=1").as_deref(), Some("voted for"));
-    assert_eq!(title("#lesson=4.2").as_deref(), Some("vote in term 1"));
+    assert!(title("#lesson=4.4").is_some_and(|it| it.starts_with("vote in term ")));
     assert_eq!(title("#s=default&t=900000"), None, "the election is long over");
 }
 

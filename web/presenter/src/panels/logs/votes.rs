@@ -33,10 +33,10 @@ impl VoteColumn {
             if cell.is_name() {
                 text_width(&cell.words)
             } else {
-                longest_word.max(0.56 * regular_width(&cell.words))
+                longest_word.max(0.62 * regular_width(&cell.words))
             }
         };
-        self.cells.iter().map(width).fold(regular_width(&self.title), f64::max) + 0.4
+        self.cells.iter().map(width).fold(regular_width(&self.title), f64::max) + 0.6
     }
 }
 
