@@ -106,6 +106,7 @@ pub fn Moves() -> impl IntoView {
         view! {
             <li>
                 <button
+                    class="move"
                     type="button"
                     node_ref=button
                     aria-current=move || (current.get() == position).then_some("step")

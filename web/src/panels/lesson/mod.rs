@@ -93,6 +93,7 @@ fn Steps(view: Memo<LessonView>) -> impl IntoView {
             view! {
                 <li class:lesson-continued=continues_step>
                     <button
+                        class="lesson-step"
                         type="button"
                         tabindex="-1"
                         aria-label=name.clone()
