@@ -118,6 +118,7 @@ pub fn SimpleLogs() -> impl IntoView {
                     style=("--logs", move || view.read().rows.len().to_string())
                     style=("--votes", move || votes.get().map(|(_, width)| format!("{width:.1}em")))
                     style=("--fit", move || format!("{:.1}px", fit.get().font_px))
+                    style=("--widths", move || fit.get().columns)
                 >
                     <div class="replica-indexes" class:highlighted=move || shared.highlights(Part::Indexes) role="row">
                         <span class="replica-name" role="columnheader"><Show when=move || shared.shows(Part::Indexes) fallback=move || move || if shared.shows(Part::Logs) { t!("entry") } else { t!("server") }><Term id="index"/></Show></span>

@@ -34,12 +34,14 @@ const SCROLLING_PX: f64 = 13.0;
 const SHORT_LOG: usize = 6;
 
 /// How the logs are drawn.
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct Fit {
     /// The largest font with which they fit, in CSS pixels.
     pub font_px: f64,
     /// Whether each entry shows only its term, as in the figures of the paper.
     pub is_narrow: bool,
+    /// The widths of the names, the snapshots and each index, as CSS. A browser without `subgrid` needs them.
+    pub columns: String,
 }
 
 /// Returns the largest picture that shows all columns. Logs that are too long for that scroll.
@@ -63,22 +65,24 @@ pub fn fit(view: &LogView, width_px: f64, may_drop_labels: bool) -> Fit {
     let votes = view.votes.as_ref().map_or(0.0, VoteColumn::width_em);
     let mark = |words: &String| MARK_EM.max(GAP_EM + MARK_FONT_EM * regular_width(words));
     let marks = view.marks.iter().map(mark).fold(1.0, f64::max);
-    let as_terms = NAME_EM
-        + (text_width(&view.widest_name) - NAME_TEXT_EM).max(0.0)
-        + snapshot
-        + labels_em.len() as f64 * TERM_EM
-        + marks;
+    let names = NAME_EM + (text_width(&view.widest_name) - NAME_TEXT_EM).max(0.0);
+    let as_terms = names + snapshot + labels_em.len() as f64 * TERM_EM + marks;
     let with_labels = as_terms + labels_em.iter().sum::<f64>();
     let font_px =
         |em: f64| (width_px / (em + VOTE_FONT_EM * votes)).min((width_px - TERM_PX_MIN * votes) / em);
     let (terms_px, labels_px) = (font_px(as_terms), font_px(with_labels));
-    if labels_em.len() <= SHORT_LOG && (labels_px >= LABEL_PX_MIN || !view.are_entries_choices) {
-        Fit { font_px: labels_px.max(LABEL_PX_MIN), is_narrow: false }
+    let (font_px, is_narrow) = if labels_em.len() <= SHORT_LOG
+        && (labels_px >= LABEL_PX_MIN || !view.are_entries_choices)
+    {
+        (labels_px.max(LABEL_PX_MIN), false)
     } else if may_drop_labels && labels_px < SCROLLING_PX && width_px / (as_terms - marks) >= TERM_PX_MIN {
-        Fit { font_px: terms_px.max(TERM_PX_MIN), is_narrow: true }
+        (terms_px.max(TERM_PX_MIN), true)
     } else {
-        Fit { font_px: labels_px.max(SCROLLING_PX), is_narrow: false }
-    }
+        (labels_px.max(SCROLLING_PX), false)
+    };
+    let entries = labels_em.iter().map(|label| if is_narrow { TERM_EM } else { TERM_EM + label });
+    let columns = [names, snapshot].into_iter().chain(entries).map(|width| format!("{width:.2}em"));
+    Fit { font_px, is_narrow, columns: Vec::from_iter(columns).join(" ") }
 }
 
 #[cfg(test)]
@@ -95,6 +99,7 @@ mod tests {
             LogView { built: (1, last), rows: vec![row], ..LogView::default() }
         };
         assert!(fit(&logs(12), 358.0, true).is_narrow);
+        assert_eq!(fit(&logs(12), 358.0, true).columns, format!("5.40em 0.00em{}", " 2.00em".repeat(12)));
         for (last, width_px) in [(12, 1_900.0), (4, 358.0), (40, 358.0), (0, 358.0)] {
             assert!(!fit(&logs(last), width_px, true).is_narrow, "{last} in {width_px}");
         }
