@@ -180,7 +180,7 @@ optimised-test: ## Build the page as it is published, in target/optimised, and t
 # --- Checks, runs and measurements -----------------------------------------------------------------------
 
 .PHONY: lint
-lint: ## Check format, clippy (natively and for wasm), documentation, the released interface, translations, scripts, YAML and the Dockerfile
+lint: ## Check format, clippy (natively and for wasm), documentation, the released interface, translations, old browsers, scripts, YAML and the Dockerfile
 	@scripts/setup.sh lint
 	cargo fmt --all --check
 	cargo fmt --manifest-path web/builder/Cargo.toml --check
@@ -198,6 +198,7 @@ lint: ## Check format, clippy (natively and for wasm), documentation, the releas
 	cargo test --locked --manifest-path tests/interface/Cargo.toml --target-dir "$${CARGO_TARGET_DIR:-target}/interface"
 	cargo clippy --locked --manifest-path web/builder/Cargo.toml --target-dir "$${CARGO_TARGET_DIR:-target}/tool" --all-targets -- -D warnings
 	$(PAGE) check-translations
+	$(RUN) node --test --test-reporter=spec tests/compat/compat.test.mjs
 	@$(RUN) scripts/lint-scripts.sh
 
 .PHONY: cross-check
@@ -322,4 +323,4 @@ image: ## Build the container image mini-raft (needs docker)
 
 .PHONY: clean
 clean: ## Remove what was built; the installed tools stay
-	rm -rf target dist tests/e2e/node_modules
+	rm -rf target dist tests/*/node_modules
