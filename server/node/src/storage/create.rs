@@ -9,7 +9,10 @@ use serde::de::IgnoredAny;
 
 use super::error::{FileError, UnusableDirectory, WriteError};
 use super::files::Files;
-use super::read_directory::{DAMAGED, LOG, LOG_DRAFT, Reading, SPARE, SnapshotChoice, not_ours};
+use super::read_directory::{
+    DAMAGED, FIRST_DRAFT, LOG, LOG_DRAFT, Reading, SPARE, SnapshotChoice, is_empty_log, not_ours,
+    segment_name,
+};
 use super::segment::FORMAT;
 use super::snapshot::{PREVIOUS, SNAPSHOT};
 use super::snapshot_draft::Drafter;
@@ -71,7 +74,7 @@ pub(super) fn open(
         return Err(UnusableDirectory { problems: reading.problems });
     }
     let state = reading.state.clone().expect("a directory without problems has a state");
-    if reading.log_is_draft && !is_new {
+    if reading.log_draft.is_some() && !is_new {
         // The log gets its name next. Without `state.json`, whose name may exist only in memory, it would be damage.
         sync_names(&*files, "", STATE_DRAFT)?;
         reading.leftovers.retain(|name| name != STATE_DRAFT);
@@ -130,16 +133,16 @@ fn make(
     options: &StorageOptions,
 ) -> Result<(), UnusableDirectory> {
     let disk_id = draw().map_err(FileError::with(files, "", "drawing a number for the disk"))?;
-    files.make_dir(LOG_DRAFT).map_err(FileError::with(files, LOG_DRAFT, "making the directory"))?;
-    for left_over in
-        files.list(LOG_DRAFT).map_err(FileError::with(files, LOG_DRAFT, "listing"))?.unwrap_or_default()
-    {
-        let name = format!("{LOG_DRAFT}/{left_over}");
-        files.remove(&name).map_err(FileError::with(files, &name, "removing"))?;
-    }
+    let (dir, first) = if is_empty_log(files, LOG) {
+        (LOG, FIRST_DRAFT.to_owned())
+    } else {
+        make_log_draft(files)?;
+        (LOG_DRAFT, segment_name(LOG_DRAFT, 1))
+    };
     // From the moment that `state.json` exists, the log's directory is required. So its name must be durable first.
     sync_names(files, "", STATE_DRAFT)?;
-    Wal::make_first(files, LOG_DRAFT, disk_id, options.segment_bytes)?;
+    Wal::make_first(files, &first, disk_id, options.segment_bytes)?;
+    files.sync_dir(dir).map_err(FileError::with(files, dir, "syncing"))?;
     let state = StateFile {
         format: FORMAT,
         cluster: identity.cluster.clone(),
@@ -162,6 +165,18 @@ fn make(
     Ok(())
 }
 
+/// Makes an empty [`LOG_DRAFT`].
+fn make_log_draft(files: &dyn Files) -> Result<(), FileError> {
+    files.make_dir(LOG_DRAFT).map_err(FileError::with(files, LOG_DRAFT, "making the directory"))?;
+    for left_over in
+        files.list(LOG_DRAFT).map_err(FileError::with(files, LOG_DRAFT, "listing"))?.unwrap_or_default()
+    {
+        let name = format!("{LOG_DRAFT}/{left_over}");
+        files.remove(&name).map_err(FileError::with(files, &name, "removing"))?;
+    }
+    Ok(())
+}
+
 /// Cleans up what a crash left. A further crash may interrupt this after any step.
 fn clean_up_after_crash(
     files: &dyn Files,
@@ -170,13 +185,17 @@ fn clean_up_after_crash(
 ) -> Result<(), UnusableDirectory> {
     let move_file =
         |from: &str, to: &str| files.rename(from, to).map_err(FileError::with(files, to, "renaming"));
-    if reading.log_is_draft {
-        move_file(LOG_DRAFT, LOG)?;
+    if let Some(draft) = reading.log_draft {
+        let target = if draft == FIRST_DRAFT { segment_name(LOG, 1) } else { LOG.to_owned() };
+        move_file(draft, &target)?;
+        if draft == FIRST_DRAFT {
+            files.sync_dir(LOG).map_err(FileError::with(files, LOG, "syncing"))?;
+        }
         for segment in &mut reading.log.segments {
-            segment.name = segment.name.replacen(LOG_DRAFT, LOG, 1);
+            segment.name = segment.name.replacen(draft, &target, 1);
         }
         for name in &mut reading.leftovers {
-            *name = name.replacen(LOG_DRAFT, LOG, 1);
+            *name = name.replacen(draft, &target, 1);
         }
     }
     if let Some(torn) = &reading.log.torn {

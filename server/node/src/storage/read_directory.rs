@@ -24,6 +24,10 @@ use crate::recovered_name;
 pub(super) const LOG: &str = "log";
 /// The directory of the log while the data directory is made.
 pub(super) const LOG_DRAFT: &str = "log.new";
+/// The first segment while the data directory is made, if [`LOG`] was there before: nothing can replace a mount point.
+pub(super) const FIRST_DRAFT: &str = "log/first.new";
+/// The folder that a new file system has.
+pub(super) const LOST_AND_FOUND: &str = "lost+found";
 /// The segment that was made in advance.
 pub(super) const SPARE: &str = "log/spare";
 /// The file that locks the directory.
@@ -31,7 +35,7 @@ pub(super) const LOCK: &str = "LOCK";
 /// A snapshot that failed its checks, kept for an investigation.
 pub(super) const DAMAGED: &str = "snapshot.damaged.json";
 /// Names that may exist in a directory before it becomes a data directory.
-const ALLOWED_WHEN_NEW: [&str; 5] = [LOCK, LOG_DRAFT, STATE_DRAFT, RECOVERING, "lost+found"];
+const ALLOWED_WHEN_NEW: [&str; 5] = [LOCK, LOG_DRAFT, STATE_DRAFT, RECOVERING, LOST_AND_FOUND];
 
 const EXPECTED_DIRECTORY: &str = "a data directory of mini-raft";
 
@@ -52,8 +56,8 @@ pub(super) struct Reading {
     pub(super) choice: SnapshotChoice,
     /// Whether `state.json` and the log have no problems, so that their term and vote are right.
     pub(super) knows_hard_state: bool,
-    /// Whether the log is still in [`LOG_DRAFT`]: the directory was made completely, except for this last renaming.
-    pub(super) log_is_draft: bool,
+    /// [`LOG_DRAFT`] or [`FIRST_DRAFT`], if the directory was made completely, except for renaming that.
+    pub(super) log_draft: Option<&'static str>,
     /// Files that are not needed, left behind by an earlier process.
     pub(super) leftovers: Vec<String>,
     /// Problems that keep a node from starting.
@@ -90,7 +94,7 @@ impl Reading {
         let names = files.list("").map_err(FileError::with(files, "", "listing"))?.unwrap_or_default();
         let has = |name: &str| names.iter().any(|other| other == name);
         let mut reading = Reading::default();
-        if names.iter().all(|name| ALLOWED_WHEN_NEW.contains(&name.as_str())) {
+        if names.iter().all(|name| ALLOWED_WHEN_NEW.contains(&name.as_str()) || is_empty_log(files, name)) {
             reading.is_blank = true;
             return Ok(reading);
         }
@@ -161,8 +165,8 @@ impl Reading {
 
     fn read_log(&mut self, files: &dyn Files, has_log: bool, has_draft: bool) -> Result<(), FileError> {
         let may_be_draft = self.state.as_ref().is_some_and(|state| state.record == 0);
-        self.log_is_draft = !has_log && has_draft && may_be_draft;
-        let dir = if self.log_is_draft { LOG_DRAFT } else { LOG };
+        self.log_draft = (!has_log && has_draft && may_be_draft).then_some(LOG_DRAFT);
+        let dir = self.log_draft.unwrap_or(LOG);
         let missing = |name: &str, expected: &str| {
             StorageProblem::new(ProblemKind::Missing, path_of(files, name), expected, "none")
         };
@@ -178,6 +182,10 @@ impl Reading {
                     segments.push((number, path));
                 }
                 Some(_) => self.leftovers.push(path),
+                None if path == FIRST_DRAFT && may_be_draft && is_empty_log(files, LOG) => {
+                    self.log_draft = Some(FIRST_DRAFT);
+                    segments.push((1, path));
+                }
                 None if path == SPARE => self.leftovers.push(path),
                 // A file of another program does no harm.
                 None => {}
@@ -346,6 +354,12 @@ fn read_snapshot(
     }
     let snapshot = decode(bytes).map_err(damage(files, name))?;
     Ok((SnapshotName { last_included: snapshot.last_included, checksum }, snapshot))
+}
+
+/// Whether this is the folder of the log, and no node has used it yet.
+pub(super) fn is_empty_log(files: &dyn Files, name: &str) -> bool {
+    let is_allowed = |it: &String| it == LOST_AND_FOUND || format!("{LOG}/{it}") == FIRST_DRAFT;
+    name == LOG && matches!(files.list(LOG), Ok(Some(names)) if names.iter().all(is_allowed))
 }
 
 /// Returns the checksum of a file that is whole and has a format that this program reads.

@@ -13,13 +13,11 @@ use mini_raft_protocol::{HardState, Index, NodeId, Persistent, Snapshot, Write, 
 use super::error::{FileError, ProblemKind, StorageProblem, UnusableDirectory, path_of};
 use super::files::{Files, RealFiles};
 use super::lock::Lock;
-use super::read_directory::{LOCK, Reading, blank};
+use super::read_directory::{LOCK, LOST_AND_FOUND, Reading, blank, is_empty_log};
 use super::{DirectoryOwner, Lineage, StorageOptions, create};
 
 /// The file that marks a directory whose recovery is not complete.
 pub(super) const RECOVERING: &str = "RECOVERING";
-/// The folder that a new file system has.
-const LOST_AND_FOUND: &str = "lost+found";
 
 /// What a data directory holds.
 #[derive(Debug)]
@@ -92,7 +90,9 @@ pub(crate) fn refuse_unfinished(files: &dyn Files) -> Result<(), UnusableDirecto
 /// Names a file in it.
 pub fn refuse_occupied(files: &dyn Files) -> Result<(), UnusableDirectory> {
     refuse_unfinished(files)?;
-    let Some(name) = names_in(files)?.into_iter().find(|name| name != LOCK && name != LOST_AND_FOUND) else {
+    let holds_something =
+        |name: &String| name != LOCK && name != LOST_AND_FOUND && !is_empty_log(files, name);
+    let Some(name) = names_in(files)?.into_iter().find(holds_something) else {
         return Ok(());
     };
     let found = format!("{name:?} in it");

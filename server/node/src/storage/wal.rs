@@ -50,23 +50,21 @@ impl fmt::Debug for Wal {
 }
 
 impl Wal {
-    /// Makes the first segment of a log, in this directory.
+    /// Makes the first segment of a log. The caller syncs its name.
     pub(super) fn make_first(
         files: &dyn Files,
-        dir: &str,
+        name: &str,
         disk_id: u64,
         segment_bytes: u64,
     ) -> Result<(), FileError> {
-        let name = segment_name(dir, 1);
         let bytes = size(segment_bytes, 0);
         let header = SegmentHeader { number: 1, disk_id, bytes, before: Position::default() };
-        let made = files.create(&name).and_then(|mut file| {
+        let made = files.create(name).and_then(|mut file| {
             make_zeros(&mut *file, bytes)?;
             write_all_at(&mut *file, &header.encode(), 0)?;
             file.sync()
         });
-        made.map_err(FileError::with(files, &name, "writing"))?;
-        files.sync_dir(dir).map_err(FileError::with(files, dir, "syncing"))
+        made.map_err(FileError::with(files, name, "writing"))
     }
 
     /// Makes durable what was read of a log that an earlier process wrote, and cuts off a torn record.

@@ -4,6 +4,7 @@ use std::io::ErrorKind;
 
 use super::workload::{Model, Step, apply, command, life, open};
 use mini_raft_harness::simulation::disk::{Failure, Loss, MemoryDisk};
+use mini_raft_node::storage::Files;
 use mini_raft_tests::short_or_full;
 
 /// The number of steps of a life.
@@ -211,4 +212,33 @@ fn a_start_cleans_up_only_after_what_it_has_read_is_durable() {
         }
     }
     assert!(removals > 0 && renamings > 0, "{removals} removals, {renamings} renamings");
+}
+
+/// It may be a mount point, which nothing can replace.
+#[test]
+fn a_first_start_uses_an_empty_log_folder_wherever_it_is_interrupted() {
+    let with_folder = || {
+        let disk = MemoryDisk::new();
+        disk.make_dir("log").and_then(|()| disk.sync_dir("")).expect("a folder");
+        disk
+    };
+    let (whole, life) = (with_folder(), life(0, 5));
+    let first = whole.operations();
+    live(&whole, &life);
+    open(&whole.after_kill()).expect("an empty folder is no damage");
+    for operation in first..whole.operations() {
+        assert!(!whole.done(operation).contains("log.new"));
+        let disk = with_folder();
+        disk.fail_at(operation, Failure::Death);
+        let (model, under_way) = live(&disk, &life);
+        let allowed = allowed(&model, under_way.as_ref());
+        comes_back(&disk.after_kill(), &allowed, &format!("operation {operation}"));
+        for loss in [Loss::All, Loss::Names, Loss::Bytes, Loss::Some(operation as u64)] {
+            comes_back(
+                &disk.after_power_failure(loss),
+                &allowed,
+                &format!("operation {operation}, {loss:?}"),
+            );
+        }
+    }
 }

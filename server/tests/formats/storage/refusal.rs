@@ -96,3 +96,14 @@ fn a_file_instead_of_a_directory_is_refused() {
     let text = refusal.to_string();
     assert!(text.contains(&below.display().to_string()) && text.contains("Not a directory"), "{text}");
 }
+
+/// Afterwards, it means that the file system of the log is not mounted.
+#[test]
+fn an_empty_log_folder_is_refused_only_after_the_first_start() {
+    let dir = tempfile::tempdir().expect("a directory");
+    let log = dir.path().join("log");
+    fs::create_dir_all(log.join("lost+found")).expect("a folder");
+    with_a_log(dir.path());
+    fs::remove_dir_all(&log).and_then(|()| fs::create_dir(&log)).expect("it is emptied");
+    assert_eq!(refusal(dir.path(), &identity()).problems[0].kind, ProblemKind::Missing);
+}
