@@ -16,6 +16,8 @@ struct Variable {
     name: String,
     flag: String,
     value: String,
+    /// Whether another flag takes precedence. Clap still refuses a wrong value.
+    is_unused: bool,
 }
 
 /// Notes which flags of the subcommand get their values from variables, so that errors can name those. This reads the
@@ -28,8 +30,13 @@ pub fn note_variables(program: &clap::Command) {
     let variables = command.into_iter().flat_map(clap::Command::get_arguments).filter_map(|argument| {
         let (name, flag) = (argument.get_env()?, format!("--{}", argument.get_long()?));
         let value = std::env::var_os(name)?.to_string_lossy().into_owned();
-        let is_overridden = is_given(&flag) || flag == "--url" && is_given("--dir");
-        (!is_overridden).then(|| Variable { name: name.to_string_lossy().into_owned(), flag, value })
+        let is_unused = flag == "--url" && is_given("--dir");
+        (!is_given(&flag)).then(|| Variable {
+            name: name.to_string_lossy().into_owned(),
+            flag,
+            value,
+            is_unused,
+        })
     });
     VARIABLES.get_or_init(|| variables.collect());
 }
@@ -37,12 +44,16 @@ pub fn note_variables(program: &clap::Command) {
 /// Adds a line for each variable whose flag or value the error mentions.
 fn with_variables(error: &str) -> String {
     let is_mentioned = |it: &&Variable| {
+        if it.is_unused {
+            return error.contains(&format!("for '{} <", it.flag));
+        }
         let mut parts = it.value.split(',').map(|part| part.trim_end_matches('/'));
         error.contains(&it.flag) || parts.any(|part| !part.is_empty() && error.contains(part))
     };
     let mentioned = VARIABLES.get().into_iter().flatten().filter(is_mentioned);
-    mentioned.fold(error.to_owned(), |text, Variable { name, flag, .. }| {
-        format!("{}\nnote: the value of {flag} comes from the variable {name}", text.trim_end())
+    mentioned.fold(error.to_owned(), |text, Variable { name, flag, value, .. }| {
+        let mend = if value.is_empty() { ", which is empty: unset it" } else { "" };
+        format!("{}\nnote: the value of {flag} comes from the variable {name}{mend}", text.trim_end())
     })
 }
 

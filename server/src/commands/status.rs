@@ -28,7 +28,8 @@ use crate::{FAILED, OutputFormat, runtime};
 /// or two nodes can be healthy too, but can spare none.
 ///
 /// A cluster with a ready leader that is not healthy is degraded, and still serves clients. Without a ready leader, it
-/// is down. If this command has no access to the nodes, its state is unknown.
+/// is down. If this command has no access to the nodes, or cannot reach the leader that they follow, its state
+/// is unknown.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "\
 Examples:

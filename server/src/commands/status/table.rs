@@ -59,8 +59,10 @@ fn headline(view: &ClusterView, target: &ClusterTarget, style: Style) -> String 
     };
     let leader = match view.leader() {
         Some(leader) => format!("{} leads in term {}", harmless(&leader.id), leader.term),
-        None if health == ClusterHealth::Unknown => "no access to the nodes".to_owned(),
-        None => format!("nobody leads, term {}", or_dash(view.term())),
+        None if health == ClusterHealth::Unknown && !view.without_access.is_empty() => {
+            "no access to the nodes".to_owned()
+        }
+        None => format!("{}, term {}", harmless(&view.instead_of_leader()), or_dash(view.term())),
     };
     format!("{}: {named}, {leader}\n", harmless(&target.name()))
 }
@@ -302,6 +304,23 @@ mod tests {
         assert!(text(first(), 500).contains("there is no status of node-2"), "it was not asked");
         let old = text([first(), vec![node(2, "")]].concat(), 500);
         assert!(old.contains(": healthy, ") && old.contains("not checked"), "{old}");
+    }
+
+    #[test]
+    fn the_headline_says_only_what_the_answers_show() {
+        let leaderless = |number| {
+            let mut answer = node(number, "");
+            answer.status.as_mut().expect("a status").leader = None;
+            answer
+        };
+        for (nodes, expected) in [
+            (vec![silent(0), node(1, ""), silent(2)], ": unknown, no status of the leader node-0, term 12"),
+            (vec![silent(0), leaderless(1), silent(2)], ": down, no leader answers, term 12"),
+            (vec![silent(0), leaderless(1), leaderless(2)], ": down, nobody leads, term 12"),
+        ] {
+            let text = text(nodes, 500);
+            assert!(text.contains(expected), "{text}");
+        }
     }
 
     #[test]

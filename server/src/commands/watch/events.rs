@@ -65,7 +65,7 @@ fn first(now: &ClusterView, changes: &mut ClusterChanges) {
         Some(leader) => {
             changes.push((ChangeKind::Leader, format!("{} leads in term {}", leader.id, leader.term)));
         }
-        None => changes.push((ChangeKind::Bad, "nobody leads".to_owned())),
+        None => changes.push((ChangeKind::Bad, now.instead_of_leader())),
     }
     for silent in now.nodes.iter().filter(|node| node.status.is_err()) {
         changes.push((ChangeKind::Bad, format!("{} does not answer", silent.node.id)));
@@ -122,7 +122,7 @@ fn leader(before: &ClusterView, now: &ClusterView, changes: &mut ClusterChanges)
         (before, now) if before == now => {}
         (_, Some((id, term))) => changes.push((ChangeKind::Leader, format!("{id} leads in term {term}"))),
         (Some((id, term)), None) => {
-            changes.push((ChangeKind::Bad, format!("nobody leads; {id} did, in term {term}")));
+            changes.push((ChangeKind::Bad, format!("{}; {id} led in term {term}", now.instead_of_leader())));
         }
         (None, None) => {}
     }

@@ -56,7 +56,8 @@ pub(super) fn summary(board: &ScreenState) -> Paragraph<'static> {
     let Some(view) = &board.view else {
         return Paragraph::new("");
     };
-    let leader = view.leader().map_or("nobody leads".to_owned(), |leader| format!("{} leads", leader.id));
+    let leader =
+        view.leader().map_or_else(|| view.instead_of_leader(), |leader| format!("{} leads", leader.id));
     let (answering, all) = (view.answers().count(), view.nodes.len());
     Paragraph::new(Line::from(vec![
         health(board, view),

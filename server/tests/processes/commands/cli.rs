@@ -7,7 +7,9 @@ use std::process::{Command, Stdio};
 use mini_raft_node::client::NodeUrl;
 use serde_json::Value;
 
-use crate::fixture::{Launch, Process, Scratch, code, mini_raft, raw, run, run_with_input, stderr, stdout};
+use crate::fixture::{
+    Launch, Process, Scratch, TestCluster, code, mini_raft, raw, run, run_with_input, stderr, stdout,
+};
 
 const FAILING: &str = r#"{"version":1,"nodes":3,"until_ms":1000,"expect":[{"at_ms":900,"leader":false}]}"#;
 
@@ -343,4 +345,13 @@ fn the_help_lists_the_commands_in_groups() {
     assert!(commands_under("Run a cluster:").contains(&"recover"), "{help}");
     assert!(commands_under("Test:").contains(&"audit"), "{help}");
     assert_eq!(commands_under("Other:"), ["completions", "help"], "a new command needs a group: {help}");
+}
+
+#[test]
+fn an_error_names_the_empty_variable_that_causes_it() {
+    let test = TestCluster::unstarted(0);
+    for name in ["MINI_RAFT_URL", "MINI_RAFT_CLIENT_TOKEN_FILE", "MINI_RAFT_CA_FILE"] {
+        let error = stderr(&test.command(&["get", "city", "--dir", "cluster"]).env(name, "").run());
+        assert!(error.contains(&format!("{name}, which is empty")), "{error}");
+    }
 }

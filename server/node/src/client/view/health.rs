@@ -12,7 +12,7 @@ pub enum ClusterHealth {
     Degraded,
     /// No leader that is ready has answered.
     Down,
-    /// This client has no access to the nodes that could tell.
+    /// This client cannot ask the nodes that could tell.
     Unknown,
 }
 
@@ -37,7 +37,25 @@ impl ClusterView {
         let may_lead = |id: &String| {
             self.answers().next().is_none() || self.answers().any(|it| it.leader.as_ref() == Some(id))
         };
-        if self.without_access.iter().any(may_lead) { ClusterHealth::Unknown } else { ClusterHealth::Down }
+        let is_hidden = self.without_access.iter().any(may_lead) || self.unseen_leader().is_some();
+        if is_hidden { ClusterHealth::Unknown } else { ClusterHealth::Down }
+    }
+
+    /// A leader that a node follows in the latest term, but that gives this client no status.
+    fn unseen_leader(&self) -> Option<&str> {
+        let latest = self.undisputed().filter(|it| Some(it.term) == self.term());
+        latest.filter_map(|it| it.leader.as_deref()).find(|leader| self.answers().all(|it| it.id != *leader))
+    }
+
+    /// What the answers show, if none of them is a leader's.
+    pub fn instead_of_leader(&self) -> String {
+        let voters = self.best_informed().map_or(&[][..], |it| &it.voters);
+        let answering = self.answers().filter(|it| voters.contains(&it.id)).count();
+        match self.unseen_leader() {
+            Some(leader) => format!("no status of the leader {leader}"),
+            None if answering > 0 && answering * 2 >= voters.len() => "nobody leads".to_owned(),
+            None => "no leader answers".to_owned(),
+        }
     }
 
     /// Whether the voters are so many that all but one are a majority.
