@@ -52,6 +52,9 @@ impl StartingNode {
         }
         refuse_replaced(&remembered.lineage)?;
         let addresses = Addresses::new(settings, remembered.addresses.clone());
+        if remembered.lineage.identity.is_some() {
+            addresses.keep_unlisted_members(&remembered.addresses);
+        }
         let has_asked = remembered.cluster.is_none() && !settings.join_urls.is_empty();
         let cluster = if has_asked {
             let (cluster, branch) = cluster_to_join(settings).await?;
@@ -159,8 +162,8 @@ impl StartingNode {
         log_unused_flags(settings, addresses);
         if addresses.known().before_branch.is_some() {
             tracing::warn!(
-                "--peers has replaced the addresses of peers, so this node works only with nodes that have the same \
-                 list. If it is mistyped, start this node again with the right one"
+                "--peers has replaced the addresses of peers, so this node works only with nodes that agree with \
+                 its list. If it is mistyped, start this node again with the right one"
             );
         }
         tokio::spawn(save_addresses(addresses.clone(), saved_addresses, disk.clone()));

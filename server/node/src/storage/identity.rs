@@ -1,4 +1,4 @@
-//! `identity.json`: what tells this node's cluster from others, beyond its name.
+//! `identity.json`: what tells this node's cluster from others, beyond its name, and what it has promised its leaders.
 //!
 //! A node without the file learns its content from its peers. Released versions ignore it.
 
@@ -22,6 +22,9 @@ pub struct Lineage {
     pub replaced_by: Option<String>,
     /// The cluster to which this node has yielded for good while it was alone.
     pub yielded_to: Option<String>,
+    /// How long this node must not vote after a start, because a leader's lease may rest on that.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub promised_wait_us: Option<u64>,
 }
 
 impl Lineage {

@@ -13,6 +13,7 @@ mod one_cluster;
 mod pods;
 mod quota;
 mod recover;
+mod rolling;
 mod site;
 mod start;
 mod token;

@@ -61,6 +61,7 @@ use crate::node::peers::PeerQueues;
 use crate::node::peers::acks::PeerAcks;
 use crate::storage::{Contradiction, Drafter};
 use crate::store::{AddressBook, ClusterClock, Store};
+use crate::wire::BootId;
 
 pub(super) struct Actor {
     node: Node<Paper>,
@@ -201,6 +202,7 @@ impl Actor {
                     self.handle_output();
                 }
                 self.peer_acks.heard(&message);
+                self.check_promise(&message, frame.boot);
                 self.recorder.delivered(&self.node, &message, frame);
                 self.step_and_hand_over(message);
             }
@@ -222,6 +224,17 @@ impl Actor {
                 let _ = answer.send(self.disk_status());
             }
             ActorInput::Stop => self.begin_shutdown(),
+        }
+    }
+
+    /// Suspends the lease before it could rest on the reply of a process that has promised too little.
+    fn check_promise(&mut self, message: &Message, boot: BootId) {
+        let config = self.node.config();
+        if config.lease_reads.is_some()
+            && matches!(message.body, Body::AppendEntriesReply(_) | Body::InstallSnapshotReply(_))
+            && !self.identity.has_promised(message.from, boot, config.election_timeout_min)
+        {
+            self.node.suspend_lease(self.now());
         }
     }
 

@@ -44,7 +44,9 @@ impl Actor {
         let ActorParts { store, disk, drafter, peers, peer_acks, identity, inbox, arrivals, feed } = parts;
         let (mut out, epoch, found) = (Output::default(), Instant::now(), recovered.persistent.hard_state);
         let snapshot_bytes = recovered.persistent.snapshot.as_ref().map_or(0, |it| it.data.len() as u64);
-        let node = Node::new(config, Paper, recovered.persistent, Micros::ZERO, &mut out);
+        let mut node = Node::new(config, Paper, recovered.persistent, Micros::ZERO, &mut out);
+        node.keep_lease_until(identity.stored_promise());
+        identity.exchange_promises(node.config(), disk.clone(), settings.tls.clone());
         identity.follow(node.configuration());
         // The store was already restored from this snapshot.
         out.restore = None;

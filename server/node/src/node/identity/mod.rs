@@ -15,6 +15,7 @@
 //! (`unidentified`). A copy has the identity of its original, and another `branch`.
 
 mod branch;
+mod promises;
 mod report;
 mod rule;
 mod survey;
@@ -34,10 +35,11 @@ use super::handle::NodeHandle;
 use super::membership::Addresses;
 use super::peers::connection::PeerConnection;
 use super::random::{random, random_bytes};
-use crate::settings::NodeSettings;
+use crate::settings::{NodeSettings, NodeTls};
 use crate::storage::Lineage;
 use crate::wire::{BootId, ClusterId, MemberCodec, Nonce, Rejected};
 pub(super) use branch::follow_branch;
+use promises::Promises;
 use report::{Question, Report};
 use rule::Hold;
 pub(super) use survey::{Survey, refuse_replaced};
@@ -64,6 +66,8 @@ struct Shared {
     contact: Notify,
     /// Wakes [`follow_branch`].
     refusal: Notify,
+    /// Wakes the task that asks followers for their `promises`.
+    missing_promise: Notify,
 }
 
 #[derive(Default)]
@@ -76,6 +80,9 @@ struct State {
     active_until: Option<Instant>,
     /// The addresses of nodes of other clusters that have asked, each with the address under which it knows this node.
     callers: BTreeMap<String, String>,
+    /// See [`Report::reached`].
+    reached: BTreeMap<NodeId, BootId>,
+    promises: Promises,
 }
 
 impl ClusterIdentity {
@@ -96,7 +103,6 @@ impl ClusterIdentity {
         };
         let state = Mutex::new(State { lineage, hold: Some(Hold::Asking), ..State::default() });
         let (id, boot) = (settings.id, BootId(random()?.max(1)));
-        let (contact, refusal) = (Notify::new(), Notify::new());
         Ok(ClusterIdentity(Arc::new(Shared {
             id,
             boot,
@@ -105,8 +111,9 @@ impl ClusterIdentity {
             node,
             disks,
             state,
-            contact,
-            refusal,
+            contact: Notify::new(),
+            refusal: Notify::new(),
+            missing_promise: Notify::new(),
         })))
     }
 
@@ -199,6 +206,14 @@ impl ClusterIdentity {
         Ok((status == StatusCode::OK).then(|| codec.open_answer(nonce, &body)).transpose()?)
     }
 
+    /// The report of this node of the own founding, if it answers at this `HOST:PORT`.
+    async fn report_of(&self, id: NodeId, authority: &str, tls: Option<&NodeTls>) -> Option<Report> {
+        let connection = PeerConnection::open(authority, tls).await.ok()?;
+        let question = Question { from: self.report(), known_as: None };
+        let report = self.ask(connection, &question).await.ok()?;
+        report.filter(|it| it.id == id && !it.is_of_other_founding(&question.from))
+    }
+
     fn report(&self) -> Report {
         let (Shared { id, codec, addresses, node, disks, .. }, state) = (&*self.0, self.state());
         let (term, leader) = node.leadership();
@@ -209,6 +224,8 @@ impl ClusterIdentity {
             branch: known.branch,
             former_branch: known.before_branch.map(|it| it.branch),
             addresses: addresses.all(),
+            reached: state.reached.clone(),
+            promised_wait_us: state.promises.own_us,
             replaces: state.lineage.replaces.clone(),
             id: *id,
             boot: self.boot(),

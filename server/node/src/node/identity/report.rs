@@ -32,6 +32,12 @@ pub(super) struct Report {
     /// The `HOST:PORT` that the node uses for each node.
     #[serde(default)]
     pub(super) addresses: BTreeMap<NodeId, String>,
+    /// The process that has answered for each node, while this one is refused or refuses others (`branch`).
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) reached: BTreeMap<NodeId, BootId>,
+    /// How long the node elects nobody after a message of its leader (`promises`).
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) promised_wait_us: Option<u64>,
     /// The name of the cluster from which it was recovered.
     pub(super) replaces: Option<String>,
     pub(super) id: NodeId,
@@ -60,7 +66,7 @@ impl Report {
         is_copy || self.branch != other.branch || self.is_of_other_founding(other)
     }
 
-    fn is_of_other_founding(&self, other: &Report) -> bool {
+    pub(super) fn is_of_other_founding(&self, other: &Report) -> bool {
         let identities = self.identity.as_ref().zip(other.identity.as_ref());
         self.cluster != other.cluster || identities.is_some_and(|(own, other)| own != other)
     }

@@ -1,6 +1,6 @@
 //! The addresses that this node uses: those of the cluster's book, of its flags, and of nodes that are moving.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use mini_raft_protocol::{Entry, NodeId, Payload};
@@ -51,6 +51,26 @@ impl Addresses {
         if self.book().exists() {
             self.known.send(KnownAddresses { book: self.book(), ..KnownAddresses::default() });
             self.apply_flags(settings);
+        }
+    }
+
+    /// For a cluster that has begun: keeps the members that a list leaves out, unless it may be the list of a copy.
+    pub(crate) fn keep_unlisted_members(&self, before: &KnownAddresses) {
+        self.known.send_modify(|known| {
+            if !known.book.exists() && !moves_a_member(before, known, self.own) {
+                for (id, authority) in before.local.iter().filter(|(id, _)| !before.non_members.contains(id))
+                {
+                    known.local.entry(*id).or_insert_with(|| authority.clone());
+                }
+            }
+        });
+    }
+
+    /// Notes the members of the configuration in use, which a node that joins does not know yet.
+    pub(crate) fn note_members(&self, members: &[NodeId]) {
+        let non_members: BTreeSet<NodeId> = self.others().filter(|id| !members.contains(id)).collect();
+        if !members.is_empty() && non_members != self.known.borrow().non_members {
+            self.known.send_modify(|known| known.non_members = non_members);
         }
     }
 
@@ -166,12 +186,23 @@ impl Addresses {
     /// Uses this address for a node until the book changes its address.
     pub(crate) fn redirect(&self, id: NodeId, authority: String) {
         self.known.send_modify(|known| {
-            let before = known.local.insert(id, authority);
-            let in_book = known.book.nodes.get(&id);
-            if in_book.is_some_and(|address| before.is_none_or(|it| it == address.authority)) {
+            let before = known.local.insert(id, authority.clone());
+            let Some(in_book) = known.book.nodes.get(&id) else { return };
+            if in_book.authority == authority {
+                known.local.remove(&id);
+                known.redirected.remove(&id);
+            } else if before.is_none_or(|it| it == in_book.authority) {
                 known.redirected.insert(id);
             }
         });
+    }
+
+    /// Whether the address of this peer is that of a move which the cluster has not committed.
+    pub(super) fn is_redirected(&self, peer: NodeId) -> bool {
+        let known = self.known.borrow();
+        let is_unlisted =
+            known.local.get(&peer).zip(known.listed.get(&peer)).is_some_and(|(used, it)| used != it);
+        known.redirected.contains(&peer) || is_unlisted
     }
 
     /// Makes this the address of this node. It has to move unless the other nodes know it there.
@@ -213,8 +244,8 @@ impl Addresses {
     }
 }
 
-/// Like [`with_flags`], and a list that replaces the address of a peer puts the node on the branch of that list. So
-/// does the last list if it [moves all nodes back](moves_all_back); `search` then finds the peers there.
+/// Like [`with_flags`], and a list that replaces the address of a peer puts the node on the branch of that list, unless
+/// no member moves. So does the last list if it [moves all nodes back](moves_all_back); `search` then finds the peers.
 fn with_branch(
     known: KnownAddresses,
     own: NodeId,
@@ -225,8 +256,8 @@ fn with_branch(
     let is_repeated = listed == known.listed && moves_all_back(&known, own, advertised.as_ref());
     let before = known.before_branch.as_deref().filter(|_| is_corrected).unwrap_or(&known);
     let mut after = with_flags(before.clone(), own, listed, advertised);
-    let (old, new) = (before.all(own), after.all(own));
-    let replaces = old.iter().any(|(id, old)| *id != own && new.get(id).is_some_and(|new| new != old));
+    let replaces =
+        moved(before, &after, own).iter().any(|id| *id != own) && moves_a_member(before, &after, own);
     if is_corrected && replaces || is_repeated {
         after.branch = hash_of(&after.listed);
         after.before_branch = Some(Box::new(before.clone()));
@@ -235,6 +266,16 @@ fn with_branch(
         adopt(&mut after, own, &known.book);
     }
     after
+}
+
+/// The nodes that have another address afterwards.
+fn moved(before: &KnownAddresses, after: &KnownAddresses, own: NodeId) -> Vec<NodeId> {
+    let (old, new) = (before.all(own), after.all(own));
+    old.into_iter().filter(|(id, old)| new.get(id).is_some_and(|new| new != old)).map(|(id, _)| id).collect()
+}
+
+fn moves_a_member(before: &KnownAddresses, after: &KnownAddresses, own: NodeId) -> bool {
+    moved(before, after, own).iter().any(|id| !before.non_members.contains(id))
 }
 
 /// Whether this start takes the node back to its address in a list that all nodes have left. That list is then no
@@ -387,6 +428,35 @@ mod tests {
             moved.branch
         });
         assert!(!branches[0].is_empty() && branches[0] == branches[1], "{branches:?}");
+    }
+
+    #[test]
+    fn a_list_that_moves_no_member_begins_no_branch_and_loses_no_member() {
+        let addresses = Addresses::of(OWN, false, started(KnownAddresses::default(), &["a", "b", "c"], None));
+        addresses.note_members(&[OWN, NodeId(1)]);
+        let before = addresses.known();
+        assert_eq!(started(before.clone(), &["a", "b", "z"], None).branch, "");
+        assert_ne!(started(before.clone(), &["x", "b", "z"], None).branch, "", "it may be a copy");
+        for (list, expected) in [("a", &["a", "b"][..]), ("x", &["x"])] {
+            let addresses = Addresses::of(OWN, false, started(before.clone(), &[list], None));
+            addresses.keep_unlisted_members(&before);
+            assert_eq!(all(&addresses.known()), expected);
+        }
+    }
+
+    #[test]
+    fn an_abandoned_move_leaves_no_address_behind() {
+        let without_book = started(KnownAddresses::default(), &["a", "b"], None);
+        let mut with_book = without_book.clone();
+        adopt(&mut with_book, OWN, &book(1, &[("a", 1), ("b", 1)]));
+        for known in [without_book, with_book] {
+            let addresses = Addresses::of(OWN, false, known.clone());
+            for (authority, is_redirected) in [("y", true), ("b", false)] {
+                addresses.redirect(NodeId(1), authority.to_owned());
+                assert_eq!(addresses.is_redirected(NodeId(1)), is_redirected);
+            }
+            assert_eq!(addresses.known(), known);
+        }
     }
 
     #[test]

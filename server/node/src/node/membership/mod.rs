@@ -18,7 +18,7 @@
 //! A node whose address differs from the book's tells all nodes. Each calls it back, and uses the new address at once:
 //! the cluster may need this node to commit the book.
 //!
-//! An address that an operator changes in `--peers` replaces the known one, and if it is a peer's, the node takes
+//! An address that an operator changes in `--peers` replaces the known one, and if members move, the node takes
 //! another branch (`identity`). A `--peers` that is older than a move counts only if the node answers there again
 //! (`search`).
 //!

@@ -5,10 +5,10 @@ use std::time::Duration;
 use mini_raft_protocol::NodeId;
 use tokio::time::sleep;
 
-use super::{CallError, Membership};
+use super::{CallError, Membership, find_peer};
 use crate::wire::MemberRequest;
 
-/// Delay before a failed exchange is repeated.
+/// Delay before a failed exchange or a search is repeated.
 const PAUSE: Duration = Duration::from_millis(500);
 
 /// Passes each new book to a peer that has answered a hello at this `HOST:PORT`, and takes the peer's if that is later.
@@ -21,8 +21,14 @@ pub(in crate::node) async fn share_books(membership: Membership, peer: NodeId, a
         let book = addresses.book();
         let version = book.version;
         if version <= shared {
-            // This does not fail: `addresses` holds the sender.
-            let _ = changes.changed().await;
+            if addresses.is_redirected(peer) {
+                // The peer may give up its move, and still answer here: this may be another name of its machine.
+                sleep(PAUSE).await;
+                find_peer(membership.clone(), peer).await;
+            } else {
+                // This does not fail: `addresses` holds the sender.
+                let _ = changes.changed().await;
+            }
             continue;
         }
         match membership.caller.call(&authority, &MemberRequest::Share(book)).await {

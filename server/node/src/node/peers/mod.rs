@@ -156,6 +156,7 @@ impl PeerQueues {
         if *self.members.borrow() != *configuration {
             self.members.send(configuration.clone());
             self.peer_auth.identity().follow(configuration);
+            self.membership.addresses().note_members(&configuration.members());
         }
     }
 

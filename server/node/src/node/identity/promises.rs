@@ -1,0 +1,88 @@
+//! Lets a lease rest only on what the followers have promised: during a rolling change, their settings differ.
+//!
+//! A node with leases promises to vote for nobody else for its minimum election timeout after each message of its
+//! leader. It stores that wait before it reports it, and keeps the stored one after a start, whatever its flags say by
+//! then. Each reply of a process that has not reported the leader's own wait suspends the lease, and the leader asks a
+//! majority. Released versions report no wait.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use futures_util::future::join_all;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Config, NodeId};
+use tokio::time::sleep;
+
+use super::ClusterIdentity;
+use crate::node::disk::DiskHandle;
+use crate::settings::NodeTls;
+use crate::wire::BootId;
+
+/// Minimum time between two rounds of questions, and between two attempts to write to a full disk.
+const PAUSE: Duration = Duration::from_millis(500);
+
+#[derive(Default)]
+pub(super) struct Promises {
+    /// The wait that this node keeps now and after a restart.
+    pub(super) own_us: Option<u64>,
+    /// The process that has last replied for each follower, and the wait that it has reported.
+    followers: BTreeMap<NodeId, (BootId, Option<u64>)>,
+}
+
+impl ClusterIdentity {
+    /// The wait that an earlier process may have promised just before this one started.
+    pub(in crate::node) fn stored_promise(&self) -> Micros {
+        Micros(self.state().lineage.promised_wait_us.unwrap_or(0))
+    }
+
+    /// Whether this process of a follower has promised this wait. If not, it is asked.
+    pub(in crate::node) fn has_promised(&self, follower: NodeId, boot: BootId, wait: Micros) -> bool {
+        let followers = &mut self.state().promises.followers;
+        let is_enough = followers.get(&follower).is_some_and(|it| it.0 == boot && it.1 >= Some(wait.0));
+        if !is_enough {
+            followers.insert(follower, (boot, None));
+            self.0.missing_promise.notify_one();
+        }
+        is_enough
+    }
+
+    /// Starts the tasks that store the promise of a node with these settings, and ask for those of its followers.
+    pub(in crate::node) fn exchange_promises(&self, config: &Config, disk: DiskHandle, tls: Option<NodeTls>) {
+        let wait_us = config.lease_reads.map(|_| config.election_timeout_min.0);
+        tokio::spawn(self.clone().store_promise(wait_us, disk));
+        tokio::spawn(self.clone().ask_for_promises(tls));
+    }
+
+    async fn store_promise(self, wait_us: Option<u64>, disk: DiskHandle) {
+        let stored_us = self.state().lineage.promised_wait_us;
+        self.state().promises.own_us = wait_us.min(stored_us);
+        if wait_us == stored_us {
+            return;
+        }
+        if wait_us < stored_us {
+            let rest = Duration::from_micros(self.stored_promise().0);
+            tracing::info!(
+                "this node elects no leader for {rest:?}, as it has promised with its former settings"
+            );
+            sleep(rest).await;
+        }
+        self.state().lineage.promised_wait_us = wait_us;
+        let lineage = || self.state().lineage.clone();
+        while !disk.save_lineage(lineage()).await {
+            sleep(PAUSE).await;
+        }
+        self.state().promises.own_us = wait_us;
+    }
+
+    async fn ask_for_promises(self, tls: Option<NodeTls>) {
+        loop {
+            self.0.missing_promise.notified().await;
+            let followers = self.state().promises.followers.clone();
+            let missing = followers.into_iter().filter_map(|(id, (_, wait))| wait.is_none().then_some(id));
+            let ask = async |id| self.report_of(id, &self.0.addresses.authority_of(id)?, tls.as_ref()).await;
+            let reports = join_all(missing.map(ask)).await.into_iter().flatten();
+            self.state().promises.followers.extend(reports.map(|it| (it.id, (it.boot, it.promised_wait_us))));
+            sleep(PAUSE).await;
+        }
+    }
+}
