@@ -27,7 +27,7 @@ use super::addresses::{authority_of, machine_of};
 use super::disk::{DiskMoment, Loss, MemoryDisk};
 use super::event_log::EventLog;
 use super::fault::{CLIENTS, OLD_DISK, SimulatedFault};
-use super::flags::Flags;
+use super::flags::{Flags, Tuning};
 use super::machine::{DiskSpeed, Hardware, Processor, SimulatedProcess};
 use super::network::{Disturbance, Listening, MachineId, MemoryNetwork, RECORDER};
 use super::plan::SimulationPlan;
@@ -72,6 +72,7 @@ pub(super) struct SimulatedCluster {
 struct SimulatedNode {
     /// `None` while the machine is switched off.
     flags: Option<Flags>,
+    tuning: Tuning,
     /// The causes for which its flags may be refused. The machine is then off.
     allowed_causes: Vec<&'static str>,
     reference: SharedReference,
@@ -103,6 +104,7 @@ impl SimulatedNode {
     fn off(plan: &SimulationPlan, reference: SharedReference) -> SimulatedNode {
         SimulatedNode {
             flags: None,
+            tuning: Tuning::usual(plan),
             allowed_causes: Vec::new(),
             reference,
             disk: new_disk(),
@@ -362,8 +364,13 @@ impl SimulatedCluster {
             reference.lock().places.insert((flags.id, authority_of(number as MachineId)));
         }
         let may_be_misplaced = !node.allowed_causes.is_empty();
-        let settings =
-            flags.settings(&self.plan, may_be_misplaced.then_some(number), &node.disk, node.starts);
+        let settings = flags.settings(
+            &self.plan,
+            node.tuning,
+            may_be_misplaced.then_some(number),
+            &node.disk,
+            node.starts,
+        );
         flags.new_cluster &= self.plan.keeps_new_cluster;
         let machine = number as MachineId;
         let (to, arriving) = mpsc::unbounded_channel();

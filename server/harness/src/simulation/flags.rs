@@ -26,6 +26,24 @@ pub(super) struct Flags {
     pub(super) secret_file: &'static str,
 }
 
+/// The settings that an operator changes on one machine after the other.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Tuning {
+    /// The least one; the greatest is 500 ms longer.
+    pub(super) election_timeout_ms: u64,
+    pub(super) heartbeat_ms: u64,
+    pub(super) has_leases: bool,
+    pub(super) quota_bytes: u64,
+}
+
+impl Tuning {
+    /// The settings with which a run begins.
+    pub(super) fn usual(plan: &SimulationPlan) -> Tuning {
+        let SimulationPlan { has_leases, quota_bytes, .. } = *plan;
+        Tuning { election_timeout_ms: 500, heartbeat_ms: 100, has_leases, quota_bytes }
+    }
+}
+
 impl Flags {
     /// The flags of a node whose directory knows everything else.
     pub(super) fn only(id: NodeId) -> Flags {
@@ -60,6 +78,7 @@ impl Flags {
     pub(super) fn settings(
         &self,
         plan: &SimulationPlan,
+        tuning: Tuning,
         public_name: Option<usize>,
         disk: &MemoryDisk,
         start: u64,
@@ -68,11 +87,14 @@ impl Flags {
             true => plan.snapshot_every,
             false => Some(plan.snapshot_every.unwrap_or(0).saturating_mul(start) % 1000 + 10),
         };
+        let Tuning { election_timeout_ms, heartbeat_ms, has_leases, quota_bytes } = tuning;
         let args = NodeArgs {
             listen: Some(format!("0.0.0.0:{PORT}")),
             data: Some("/disk".to_owned()),
             snapshot_every: snapshot_every.map(|entries| entries.to_string()),
-            lease_reads_drift_percent: plan.has_leases.then(|| "5".to_owned()),
+            election_timeout_ms: Some(format!("{election_timeout_ms},{}", election_timeout_ms + 500)),
+            heartbeat_ms: Some(heartbeat_ms.to_string()),
+            lease_reads_drift_percent: has_leases.then(|| "5".to_owned()),
             public_names: public_name.map(host_of),
             ..self.args()
         };
@@ -80,7 +102,7 @@ impl Flags {
         let secret = Secret::new(secret.as_bytes()).expect("it is long enough");
         let settings = NodeSettings::simulated(&args, disk.files(), secret)?;
         // No flag may set them as low as a run does.
-        Ok(NodeSettings { quota_bytes: plan.quota_bytes, limits: plan.limits, ..settings })
+        Ok(NodeSettings { quota_bytes, limits: plan.limits, ..settings })
     }
 
     fn args(&self) -> NodeArgs {

@@ -3,6 +3,7 @@
 //! | module | purpose |
 //! |---|---|
 //! | `members` | adds, removes, replaces and moves nodes |
+//! | `rolling` | rolls out other settings and lists |
 //! | `slips` | draws wrong commands from right ones |
 //! | `mistakes` | runs them, and judges what the node does |
 //! | `health` | kills a node whenever `status` says healthy |
@@ -21,6 +22,7 @@ mod members;
 mod mistakes;
 mod recovery;
 mod rivals;
+mod rolling;
 mod routine;
 mod slips;
 
@@ -150,7 +152,7 @@ impl Operator {
             self.deadline = None;
             let (voters, has_room) = (self.members.len(), self.members.len() < self.plan.machines);
             // Two voters would lose their majority with one machine or disk.
-            let (job, done) = match self.rng.below(17) {
+            let (job, done) = match self.rng.below(21) {
                 0..3 if has_room => ("add a node", self.grow().await),
                 3 if has_room => ("remove a joining node", self.cancel_join().await),
                 4..6 if voters > 2 => ("remove a node", self.shrink().await),
@@ -161,6 +163,10 @@ impl Operator {
                 12 | 13 => ("mend a node's flags", self.restart_wrongly().await),
                 14 | 15 if has_room => ("bear a stray node", self.start_stray().await),
                 16 => ("move all nodes", self.relocate_all().await),
+                17 if voters > 2 => ("roll out settings", self.roll_out_settings().await),
+                18 => ("roll out a list", self.roll_out_lists().await),
+                19 => ("restart all with one list", self.cure_lists().await),
+                20 if self.plan.runs_a_copy => ("run a copy", self.run_a_copy().await),
                 _ => continue,
             };
             done.with_context(|| format!("the operator cannot {job}"))?;

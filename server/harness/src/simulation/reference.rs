@@ -16,6 +16,7 @@ use mini_raft_protocol::{Entry, Index, NodeId, Payload, Term};
 
 pub(super) use self::store::{Change, Precondition, ReferenceStore, Verdict, Write, cost, excerpt};
 use super::fault::SimulatedFault;
+use super::flags::Tuning;
 use super::network::MachineId;
 use super::plan::SimulationPlan;
 
@@ -49,6 +50,10 @@ pub(super) struct Reference {
     size_max: u64,
     limits: Limits,
     quota_bytes: u64,
+    /// The lowest quota that a node has had.
+    quota_bytes_min: u64,
+    /// Whether every node has always had leases.
+    pub(super) all_have_leases: bool,
     clocks_keep_time: bool,
 }
 
@@ -77,6 +82,8 @@ impl SharedReference {
             size_max: 0,
             limits: plan.limits,
             quota_bytes: plan.quota_bytes,
+            quota_bytes_min: plan.quota_bytes,
+            all_have_leases: plan.has_leases,
             clocks_keep_time: !plan.has_fault(SimulatedFault::upsets_a_clock),
         })))
     }
@@ -201,6 +208,12 @@ impl Reference {
         verdict
     }
 
+    /// Allows the refusals of a node with these settings.
+    pub(super) fn allow(&mut self, tuning: Tuning) {
+        self.quota_bytes_min = self.quota_bytes_min.min(tuning.quota_bytes);
+        self.all_have_leases &= tuning.has_leases;
+    }
+
     /// Notes that a client sends this write once more.
     pub(super) fn begin_attempt(&mut self, write: &Write) {
         *self.attempts.entry(write.clone()).or_default() += 1;
@@ -233,7 +246,7 @@ impl Reference {
             *known = value.as_ref().map_or(0, |value| cost(key, value.len())).max(*known);
         }
         write.value.is_some()
-            && self.size_max + largest.values().sum::<u64>() + UNANNOUNCED_BYTES > self.quota_bytes
+            && self.size_max + largest.values().sum::<u64>() + UNANNOUNCED_BYTES > self.quota_bytes_min
     }
 
     /// Whether this node may lack changes after this index: a snapshot has replaced them, or its history is too small.

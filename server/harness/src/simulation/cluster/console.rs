@@ -5,7 +5,7 @@ use tokio::sync::{mpsc, oneshot};
 use super::{SimulatedCluster, SimulatedNode, new_disk};
 use crate::simulation::disk::{Loss, MemoryDisk};
 use crate::simulation::fault::CLIENTS;
-use crate::simulation::flags::Flags;
+use crate::simulation::flags::{Flags, Tuning};
 use crate::simulation::network::MachineId;
 use crate::simulation::reference::SharedReference;
 
@@ -54,6 +54,12 @@ impl SimulatedCluster {
         self.nodes[machine].flags = Some(flags);
         self.allow_refusal(machine, causes);
         self.start_node(machine);
+    }
+
+    /// Gives the next processes on this machine these settings.
+    pub(in crate::simulation) fn tune(&mut self, machine: usize, tuning: Tuning) {
+        self.event_log.remark(self.now_ms, format_args!("node-{machine} gets {tuning:?}"));
+        self.nodes[machine].tuning = tuning;
     }
 
     /// Lets the node on this machine end for these causes from now on.

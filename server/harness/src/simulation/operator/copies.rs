@@ -52,12 +52,17 @@ impl Operator {
     async fn start_copies(&mut self) -> Result<Copies> {
         let (members, any) = (self.addresses(), self.draw_member(None));
         let cluster = Some(self.cluster_name(any).await?);
-        let mut disks = BTreeMap::new();
-        for &(id, machine) in &members {
-            if machine == any || self.rng.chance(0.7) {
-                disks.insert(id, self.disk_of(machine).await);
-            }
+        let mut copied = members.clone();
+        copied.retain(|(_, machine)| *machine == any || self.rng.chance(0.7));
+        for &(_, machine) in &copied {
+            // The manual forbids a copy without `addresses.json`.
+            self.until_addresses_are_saved(machine).await?;
         }
+        // All at one moment, or the later copies would refuse the earlier ones as old.
+        let copy = |cluster: &mut SimulatedCluster| {
+            copied.into_iter().map(|(id, machine)| (id, cluster.copy_disk(machine))).collect()
+        };
+        let disks: BTreeMap<NodeId, MemoryDisk> = self.console.ask(copy).await;
         if self.rng.chance(0.3) {
             // The copies then know addresses that the original has left, or lack some.
             self.change_the_original().await?;

@@ -15,7 +15,7 @@ use super::slips::{OTHER_CLUSTER, Slip};
 use super::{COMMAND_MAX, JOB_MAX, Operator, node_url};
 use crate::simulation::cluster::ANY_CAUSE;
 use crate::simulation::disk::MemoryDisk;
-use crate::simulation::flags::{Flags, SECRET_FILE};
+use crate::simulation::flags::{Flags, SECRET_FILE, Tuning};
 
 /// What a start must lead to.
 enum Outcome {
@@ -165,7 +165,7 @@ impl Operator {
         if right == Some(flags) {
             return Ok(Outcome::Runs);
         }
-        if flags.settings(&self.plan, None, disk, 1).is_err() {
+        if flags.settings(&self.plan, Tuning::usual(&self.plan), None, disk, 1).is_err() {
             return Ok(Outcome::Refused(ANY_CAUSE.to_vec()));
         }
         let other_at =

@@ -7,7 +7,7 @@ use crate::simulation::flags::Flags;
 use crate::simulation::plan::pick;
 
 /// A machine that does not exist.
-const NOWHERE: usize = 99;
+pub(super) const NOWHERE: usize = 99;
 /// The name of a cluster that does not exist.
 pub(super) const OTHER_CLUSTER: &str = "another-cluster";
 

@@ -201,7 +201,9 @@ impl Exchange<'_> {
             (Request::Mistake(_), ..) => false,
             (_, 503, "starting" | "stopping") | (_, 504, "timeout") => true,
             (_, 503, "no_leader" | "transferring") => self.request.needs_leader(),
-            (_, 409, "no_lease") => self.request.consistency() == Some("lease") && !self.plan.has_leases,
+            (_, 409, "no_lease") => {
+                self.request.consistency() == Some("lease") && !self.reference.all_have_leases
+            }
             (Request::Status | Request::Health(_), 429, "overloaded") => limits.questions < default.questions,
             (_, 429, "overloaded") if limits.proposals < default.proposals => true,
             _ => write.is_some_and(|write| match (status, code) {
