@@ -17,6 +17,9 @@
 # and these settings:
 # MINI_RAFT_ID: node-5, MINI_RAFT_ADVERTISE_URL: http://node-5:8000,
 # MINI_RAFT_JOIN: http://node-0:8000 and MINI_RAFT_PEERS: null.
+# At their next start, the first five warn that their list leaves out node-5.
+# Their volumes know all addresses by then, so remove MINI_RAFT_PEERS below;
+# a node that loses its volume then needs the settings for a join.
 #
 # These nodes do not use TLS. Without a client token, anybody who reaches
 # a port has full access: see docs/operations.md. So the ports are open on this
