@@ -1,10 +1,12 @@
 // Goes through the whole course, and finds what a small window cuts or covers. These functions run in the page.
 
+import { overlaps } from "./overlaps.mjs";
+
 /** Puts `look` and `walk` into the window of a page. `translate` gives the names of buttons in the page's language. */
 export function installWalk(page, translate = (english) => english) {
   const names = Object.fromEntries(["Read on", "All lessons", "Hint"].map((name) => [name, translate(name)]));
   return page.evaluate(`
-    window.look = () => [...(${cutWords})(), ...(innerWidth < innerHeight ? (${lookAtPhone})() : [])];
+    window.look = () => [...(${cutWords})(), ...(${overlaps})(), ...(innerWidth < innerHeight ? (${lookAtPhone})() : [])];
     window.walk = (answers) => (${walk})(${JSON.stringify(names)}, answers); 0`);
 }
 

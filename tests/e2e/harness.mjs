@@ -80,6 +80,7 @@ after(async () => {
  * - `fragment`: opens the page at this fragment, such as "#help";
  * - `firstVisit`: if true, the browser remembers no view, so the plain address opens Play and not the laboratory;
  * - `speed`: the remembered position of the speed slider, from 0 to 100;
+ * - `frameMs`: the least time between frames, for a test whose runs are mostly paused;
  * - `open`: if false, the test opens the page itself, with `openPage`;
  * - `wholeBrowser`: if true, the test does not use Chromium's headless shell, which is faster but installs no apps;
  * - `allow`: patterns of errors that the test causes on purpose.
@@ -89,7 +90,7 @@ after(async () => {
  */
 export function pageTest(name, options, body) {
   if (typeof options === "function") [options, body] = [{}, options];
-  const { fragment = "", firstVisit = false, speed, open = true, wholeBrowser = false, allow = [], ...contextOptions } = options;
+  const { fragment = "", firstVisit = false, speed, frameMs = FRAME_MS, open = true, wholeBrowser = false, allow = [], ...contextOptions } = options;
   test(name, { timeout: TEST_TIMEOUT_MS }, async (report) => {
     const program = (!wholeBrowser && process.env.CHROMIUM_SHELL) || process.env.CHROMIUM;
     if (!browsers.has(program)) browsers.set(program, await launchBrowser(program));
@@ -104,7 +105,7 @@ export function pageTest(name, options, body) {
       context.on("page", waitAfterInput);
       watch(context, new URL(site.url).origin, complaints);
       await context.addInitScript(() => addEventListener("TrunkApplicationStarted", () => (window.started = true)));
-      await context.addInitScript(paceFrames, FRAME_MS);
+      await context.addInitScript(paceFrames, frameMs);
       if (!firstVisit) await context.addInitScript(prefer, ["view", "laboratory"]);
       if (speed !== undefined) await context.addInitScript(prefer, ["speed", speed]);
       const page = await context.newPage();

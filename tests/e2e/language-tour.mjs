@@ -8,8 +8,8 @@ export async function tour(page, seen = () => {}) {
   const look = async (place, isCovered = false) => {
     await frame(page);
     const found = await page.evaluate(() => window.look());
-    // A menu or a dialog covers the page on purpose. Outside a lesson, a phone may scroll the run.
-    const isMeant = (fault) => (isCovered && fault.includes(" is under ")) || fault.startsWith("the run has");
+    // A menu or a dialog covers the page on purpose.
+    const isMeant = (fault) => isCovered && fault.includes(" is under ");
     faults.push(...found.filter((fault) => !isMeant(fault)).map((fault) => `${place}: ${fault}`));
     await seen(place);
   };

@@ -35,7 +35,7 @@ pageTest("A first visitor gets Play, with at most 18 controls, and scripts find 
   await page.getByLabel("Expected").waitFor();
   const controls = await page
     .locator("button, a, input, select, textarea, summary, [role=slider]")
-    .evaluateAll((all) => all.filter((it) => it.checkVisibility() && !it.closest(".stage, .term")).map((it) => it.ariaLabel ?? it.textContent));
+    .evaluateAll((all) => all.filter((it) => it.checkVisibility() && !it.closest(".stage, .stage-foot, .term")).map((it) => it.ariaLabel ?? it.textContent));
   assert.ok(controls.length <= 18, controls.join(", "));
   assert.doesNotMatch(await page.locator(".page").innerText(), /seed|pre-?vote|quorum|index|AppendEntries|state machine/i);
   assert.ok(await isInSight(page.getByRole("button", { name: "Learn how it works" })));

@@ -35,7 +35,7 @@ use crate::panels::scenarios::Scenarios;
 use crate::panels::share::Share;
 use crate::panels::sidebar::Sidebar;
 use crate::panels::sign_in::SignIn;
-use crate::panels::stage::Stage;
+use crate::panels::stage::{Footer, Stage};
 use crate::panels::state_machines::RequestForm;
 use crate::panels::summary::Summary;
 use crate::panels::timeline::Timeline;
@@ -196,6 +196,7 @@ fn Run() -> impl IntoView {
             <div class="beside" inert=move || figure.get().is_some()>
                 <Show when=has_all fallback=Summary>
                     <InEnglish><Logs/></InEnglish>
+                    <Footer/>
                     <Show when=move || shared.shows_message_log() fallback=Sidebar><MessageLogSide/></Show>
                 </Show>
                 <div class="requests">

@@ -9,7 +9,7 @@ use mini_raft_presenter::model::{
 use mini_raft_presenter::msg::Selection;
 use mini_raft_presenter::panels::by_hand::view::{ByHandView, by_hand_view};
 use mini_raft_presenter::panels::logs::subject::{are_disks_the_subject, are_logs_the_subject};
-use mini_raft_presenter::panels::stage::scene::hides_data;
+use mini_raft_presenter::panels::stage::scene::{Scene, hides_data, scene, tick};
 use mini_raft_presenter::panels::timeline::view::{TimelineView, timeline};
 use mini_raft_presenter::session::{Highlight, PageSession};
 use mini_raft_presenter::text::scenario_name;
@@ -22,6 +22,10 @@ pub struct SharedViews {
     pub scenario: Memo<ScenarioView>,
     /// The nodes and the links on the stage.
     pub stage: Memo<StageView>,
+    /// What the stage and the note say.
+    pub scene: Signal<Scene>,
+    /// Whether a finger on the stage draws the line of a partition.
+    pub draws: RwSignal<bool>,
     /// The areas of the stage that have words, for the animation.
     pub stage_words: StoredValue<Vec<Rectangle>>,
     pub names: Memo<Names>,
@@ -133,7 +137,14 @@ impl SharedViews {
             let branches = session.run().branches();
             (session.run().id(), branches.current().id, branches.timeline().journal().len())
         };
+        let tick = run.view(Refresh::Frame, tick);
+        let scene = run.view(Refresh::Event, move |session| {
+            tick.with(|_| ());
+            scene(session, parts.get())
+        });
         SharedViews {
+            scene: deduplicated(move || scene.get()),
+            draws: RwSignal::new(false),
             scenario: run.view_of(steps, scenario_view),
             stage: run.view(Refresh::Event, PageSession::stage),
             stage_words: StoredValue::default(),

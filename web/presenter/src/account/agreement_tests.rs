@@ -18,7 +18,6 @@ use super::states::State;
 use super::tally::{Answer, Count, Subject, Tally, Voters};
 use super::violations::Offence;
 use super::votes::{Missing, NoVote};
-use crate::model::RouteEnd;
 use crate::model::entry::Mark;
 use crate::msg::{ClusterMsg, CourseMsg, Msg, PlaybackMsg, Selection};
 use crate::panels::caption::narrator::Narrator;
@@ -31,9 +30,9 @@ use crate::panels::inspector::view::inspector_view_for;
 use crate::panels::logs::cell::cell_views;
 use crate::panels::logs::role::role_word;
 use crate::panels::logs::view::{LogView, logs_of, simple_log_view};
-use crate::panels::stage::callout::Row;
 use crate::panels::stage::figure::Tone;
 use crate::panels::stage::groups::GroupKind;
+use crate::panels::stage::note::Rank;
 use crate::panels::stage::scene::{Scene, scene};
 use crate::panels::stage::slide::slide_logs;
 use crate::panels::state_machines::view::{RequestState, state_view};
@@ -88,18 +87,15 @@ impl<'a> Screen<'a> {
         assert!(
             holds,
             "{kind}, {}: {shown:?}\ncaption: {}\nstage: {:?}",
-            self.place, self.caption, self.scene.callouts
+            self.place, self.caption, self.scene.faces
         );
         self.compared.insert(kind);
     }
 
-    /// Returns the words of a server's callout, and its last row of marks.
-    fn callout(&self, node: NodeId) -> (String, Option<Count>) {
-        let Some(callout) = self.scene.callouts.iter().find(|it| it.owner == RouteEnd::Node(node.0)) else {
-            return Default::default();
-        };
-        let count = |row: &Row| if let Row::Count(count) = row { Some(count.clone()) } else { None };
-        (callout.sentence(), callout.rows.iter().rev().find_map(count))
+    /// Returns the words of a server's report, and its last row of marks.
+    fn report(&self, node: NodeId) -> (String, Option<Count>) {
+        let face = self.scene.faces.get(node.0 as usize).cloned().unwrap_or_default();
+        (face.report.unwrap_or_default().sentences.concat(), face.counts.last().cloned())
     }
 
     /// Returns all that the inspector answers about an item, in the laboratory or in a lesson.
@@ -113,9 +109,9 @@ impl<'a> Screen<'a> {
         super::election::voting_node(self.session.world(), node).is_some()
     }
 
-    /// Returns what the last row of marks in a server's callout counts.
+    /// Returns what the last row of marks in a server's badge counts.
     fn subject(&self, node: NodeId) -> Option<Subject> {
-        let (account, count) = (self.session.account(), self.callout(node).1?);
+        let (account, count) = (self.session.account(), self.report(node).1?);
         let server = account.node(node).filter(|_| self.runs(node))?;
         let mut tallies = [account.vote_tally(server), account.copy_tally(server)].into_iter().flatten();
         let is_shown = |tally: &Tally| tally.counts.last() == Some(&count);
@@ -123,7 +119,7 @@ impl<'a> Screen<'a> {
     }
 
     fn compare_votes(&mut self, node: NodeId) {
-        let (words, Some(count)) = self.callout(node) else { return };
+        let (words, Some(count)) = self.report(node) else { return };
         let (yes, no, needed) = (count.those(Answer::Yes), count.those(Answer::No), count.needed);
         let subject = self.subject(node).filter(|_| count.of == Voters::All);
         let (named, in_lesson) =
@@ -167,7 +163,7 @@ impl<'a> Screen<'a> {
     }
 
     fn compare_copies(&mut self, node: NodeId) {
-        let (_, Some(count)) = self.callout(node) else { return };
+        let (_, Some(count)) = self.report(node) else { return };
         let world = self.session.world();
         let is_open = matches!(self.subject(node), Some(Subject::Open(_) | Subject::OldTerm(_)));
         if !is_open || world.leader() != Some(node) || self.session.run().is_by_hand() {
@@ -199,8 +195,12 @@ impl<'a> Screen<'a> {
         if face.contains(text::server::GOT_SNAPSHOT.get()) && !self.session.run().is_by_hand() {
             self.agree("snapshot", note.sentence.contains("snapshot"), &note);
         }
-        let is_accused =
-            self.scene.callouts.iter().any(|it| it.owner == RouteEnd::Node(node.0) && it.is_wrong);
+        let is_accused = self
+            .scene
+            .faces
+            .get(node.0 as usize)
+            .and_then(|it| it.report.as_ref())
+            .is_some_and(|it| it.rank == Rank::Wrong);
         if is_accused && matches!(self.session.account().offence(node), Some(Offence::Lacks(_))) {
             self.agree("broken promise", note.sentence.contains("lacks the entry"), &note);
         }
@@ -261,7 +261,8 @@ impl<'a> Screen<'a> {
             }
         }
         marks.sort_unstable();
-        let saved = Vec::from_iter(slide_logs(self.session, &[]).pictures.into_iter().map(|it| it.kind));
+        let saved =
+            Vec::from_iter(slide_logs(self.session, &self.scene, &[]).pictures.into_iter().map(|it| it.kind));
         let holds = saved.iter().copied().eq(marks.iter().map(|it| it.2).chain(["logs"]));
         self.agree("entries in the picture", holds, &(saved, marks));
     }
@@ -278,7 +279,9 @@ impl<'a> Screen<'a> {
                     self.agree("side that decides", !waits && !is_stuck, &group);
                 }
                 (GroupKind::Side, Tone::Notable) => {
-                    let holds = waits || subjects.contains(&Subject::Elected) || !self.parts.has(Part::Logs);
+                    let is_elected =
+                        group.servers.iter().any(|node| self.report(*node).0.contains("it is elected"));
+                    let holds = waits || is_elected || !self.parts.has(Part::Logs);
                     self.agree("side that waits", holds, &group);
                 }
                 (GroupKind::Minority, _) => {
@@ -292,7 +295,7 @@ impl<'a> Screen<'a> {
                     let leader = self.session.world().leader().expect("only a leader releases them");
                     let is_open =
                         matches!(self.subject(leader), Some(Subject::Open(_) | Subject::OldTerm(_)));
-                    let counts_old = is_open && self.callout(leader).1.is_some_and(|it| it.of != Voters::All);
+                    let counts_old = is_open && self.report(leader).1.is_some_and(|it| it.of != Voters::All);
                     let is_told = matches!(state, Some(State::Joint { leader: it, .. }) if it == leader);
                     self.agree("old members", !counts_old && !is_told, &group);
                 }
@@ -322,25 +325,25 @@ impl<'a> Screen<'a> {
         }
     }
 
-    /// The user's callout on the stage and the list of requests tell the same.
+    /// The user's corner on the stage and the list of requests tell the same.
     fn compare_request(&mut self) {
         let account = self.session.account();
         let mut clients = account.world.clients().zip(&self.scene.clients);
         let Some((client, shown)) = clients.find(|(client, _)| text::is_you(client.id())) else { return };
-        let (Some(callout), server) = (shown.callout.clone(), shown.server) else { return };
+        let Some(shown) = Some(shown.clone()).filter(|it| !it.lines.is_empty()) else { return };
         let listed = state_view(self.session).requests.remove(0);
         let is_waiting = listed.state == RequestState::Waiting;
         self.agree("state of the request", is_waiting == client.operation().is_some(), &listed);
-        if let Some(server) = server {
+        if let Some(server) = shown.server {
             self.agree("server of the request", listed.outcome.contains(&server.to_string()), &listed);
         }
-        if callout.is_wrong {
+        if shown.is_wrong {
             let words = match account.request(client).and_then(|request| request.flaw).expect("it is wrong") {
                 Flaw::OutOfDate => "out of date",
                 Flaw::Lost => "lost",
                 Flaw::Wrong => "wrong",
             };
-            let all = [callout.sentence(), listed.outcome, listed.answer];
+            let all = [shown.sentence(), listed.outcome, listed.answer];
             self.agree("flaw of the request", all.iter().all(|it| it.contains(words)), &all);
         }
     }
@@ -435,8 +438,11 @@ fn a_saved_picture_of_a_message_log_has_the_entries_of_the_screen() {
     let rows = logs_of(&session, None, COLUMNS, text::payload_label).rows;
     let shown =
         rows.iter().flat_map(|row| cell_views(row, None, None, 0)).map(|cell| cell.picture.mark.name());
-    let saved =
-        slide_logs(&session, &[]).pictures.into_iter().map(|it| it.kind).filter(|kind| *kind != "logs");
+    let saved = slide_logs(&session, &Scene::default(), &[])
+        .pictures
+        .into_iter()
+        .map(|it| it.kind)
+        .filter(|kind| *kind != "logs");
     let [mut shown, mut saved] = [Vec::from_iter(shown), Vec::from_iter(saved)];
     shown.sort_unstable();
     saved.sort_unstable();

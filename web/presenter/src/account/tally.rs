@@ -1,8 +1,6 @@
 //! What a candidate or a leader counts: the answers that have reached it, and how many it needs.
 
-use mini_raft_core::raft::{
-    Entry, EntryId, Fact, Index, Node, NodeId, Payload, RoleName, Rule, Rules, Switchable,
-};
+use mini_raft_core::raft::{Entry, EntryId, Fact, Index, Node, NodeId, RoleName, Rule, Rules, Switchable};
 use mini_raft_core::sim::Machine;
 
 use super::Account;
@@ -27,7 +25,7 @@ pub enum Subject {
     Open(EntryId),
     /// The copies of the last entry from before its term. All open entries up to it wait for the one after it (§5.4.2).
     OldTerm(EntryId),
-    /// The copies of the entry that it has just committed.
+    /// The copies with which it has just committed this entry.
     Committed(EntryId),
 }
 
@@ -80,6 +78,11 @@ impl Quorum {
 }
 
 impl Count {
+    /// Returns how many more answers it needs.
+    pub fn missing(&self) -> usize {
+        self.needed.saturating_sub(self.those(Answer::Yes).len())
+    }
+
     pub fn those(&self, answer: Answer) -> Vec<NodeId> {
         self.answers.iter().filter(|(_, given)| *given == answer).map(|(voter, _)| *voter).collect()
     }
@@ -109,7 +112,7 @@ impl Account<'_> {
         Some(Tally { subject, counts: counts(node, Rule::ElectionMajority, &answer) })
     }
 
-    /// Returns the copies for which a leader waits, or with which it has just committed a change.
+    /// Returns the copies for which a leader waits, or with which it has just committed.
     pub fn copy_tally(self, node: &Node<Switchable>) -> Option<Tally> {
         if node.role() != RoleName::Leader {
             return None;
@@ -125,14 +128,24 @@ impl Account<'_> {
         let (subject, index) = match (old, oldest) {
             (Some(old), _) => (Subject::OldTerm(old), old.index.next()),
             (_, Some(oldest)) => (Subject::Open(oldest), oldest.index),
-            (_, None) => {
-                self.latest_facts(node.id()).find(|fact| matches!(fact, Fact::Committed { .. }))?;
-                let entry =
-                    node.log().get(node.commit_index()).filter(|entry| entry.payload != Payload::Noop)?;
-                (Subject::Committed(entry.id()), entry.index)
-            }
+            (_, None) => return self.commit_tally(node),
         };
         Some(Tally { subject, counts: self.copies(node, index, Answer::Yes) })
+    }
+
+    /// Leaves out the answers that came after the commit, so that the majority is seen even if they came with it.
+    fn commit_tally(self, leader: &Node<Switchable>) -> Option<Tally> {
+        let holders = self.latest_facts(leader.id()).find_map(|fact| match fact {
+            Fact::Committed { holders, .. } => Some(holders),
+            _ => None,
+        })?;
+        let subject = Subject::Committed(leader.log().get(leader.commit_index())?.id());
+        let answer = |voter| match confirmation(self.world, leader, voter, leader.commit_index()) {
+            _ if holders.contains(&voter) => Answer::Yes,
+            Confirmation::LostDisk => Answer::Uncounted,
+            Confirmation::Counted | Confirmation::Awaited => Answer::Open,
+        };
+        Some(Tally { subject, counts: counts(leader, Rule::CommitMajority, &answer) })
     }
 
     /// Returns the copies of an entry that its leader knows of. A confirmed one is given the answer `confirmed`.

@@ -1,11 +1,15 @@
 //! The positions and sizes on the stage, in CSS pixels. The seats of the ring and the size of a node depend only on the
 //! size of the stage and the number of nodes.
 
+mod borders;
+mod corners;
+
 use std::f64::consts::TAU;
 
 use mini_raft_core::raft::NodeId;
 
-use super::arrangement::{Arrangement, gaps};
+pub use self::corners::{CLIENT_SIZE, Corners};
+use super::arrangement::Arrangement;
 pub use super::plane::{LineSegment, Point, Rectangle, line, translate};
 
 /// The radius of a node with its timer, in the units in which a node is drawn; see [`Geometry::scale`].
@@ -22,21 +26,21 @@ const SCALE_READABLE: f64 = 0.8;
 const LOW_STAGE: f64 = 304.0;
 /// The size of the words in a node can grow to this, in units of the drawing, while the node shrinks.
 const NODE_FONT_MAX: f64 = 26.0;
-/// The size of the line beside a node that gives its role and term, before [`Geometry::text_scale`].
-const ROLE_SIZE: (f64, f64) = (126.0, 15.0);
+/// The scale below which the words in a node get too small. No node shrinks further for the sake of a badge.
+const SCALE_LEGIBLE: f64 = FONT_MIN / NODE_FONT_MAX;
+/// How far below the centre of a node its badge begins, in units of the drawing.
+const BADGE_TOP: f64 = 39.0;
+/// The height of a badge with two rows, before [`Geometry::text_scale`].
+pub const BADGE_HEIGHT: f64 = 30.0;
 /// Minimum distance between the centres of two nodes, in units of the drawing. The rest is room for their link.
 const NODES_APART: f64 = 2.55 * NODE_RADIUS;
 /// Nodes shrink no further, even if they then touch.
 const SCALE_MIN: f64 = 0.1;
-/// The side of the square that a client takes, before [`Geometry::text_scale`].
-const CLIENT_SIZE: f64 = 46.0;
 /// The smallest font that can be read, in pixels, with a margin for rounding.
 const FONT_MIN: f64 = 11.2;
 /// The size of small words, before a node's scale or [`Geometry::text_scale`].
 pub const TEXT_SIZE: f64 = 12.5;
-/// The number of straight pieces in the curve of a border.
-const BORDER_PIECES: u32 = 20;
-/// The distance of clients from the edge of the stage.
+/// The distance of words from the edge of the stage.
 const EDGE: f64 = 7.0;
 /// The usual ratio between the width and the height of the ring.
 const RING_RATIO: f64 = 1.44;
@@ -44,6 +48,8 @@ const RING_RATIO: f64 = 1.44;
 const RING_RADIUS_X_MIN: f64 = 250.0;
 /// Equal angles crowd the nodes at both ends of a flat ring. They move away from there by up to this angle, in radians.
 const FLAT_RING_SPREAD: f64 = 0.15;
+/// The lower two of five nodes have this share of their distance, which leaves room for the badges above them.
+const PENTAGON_BASE: f64 = 0.85;
 
 /// An end of a message's way.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -69,27 +75,39 @@ pub struct Geometry {
     pub arrangement: Arrangement,
     /// The lines between the groups of a partition, in short pieces.
     pub borders: Vec<LineSegment>,
-    /// The area beside each node for its role and term. Empty if they must stand inside the nodes.
-    pub roles: Vec<Rectangle>,
+    /// The area of each group of a partition but the largest, as a polygon.
+    pub outlines: Vec<Vec<Point>>,
+    /// The clients that stand in the upper corners.
+    pub corners: Corners,
+    corner_width: f64,
     centres: Vec<Point>,
-    clients: Vec<Point>,
 }
 
 impl Geometry {
     /// Creates a ring of `nodes` that fills a stage of this size.
     pub fn new(width: f64, height: f64, nodes: u32) -> Geometry {
-        Geometry::arranged((width, height), nodes, 0, Arrangement::Ring)
+        Geometry::arranged((width, height), nodes, Arrangement::Ring)
     }
 
-    /// Places so many nodes and clients on a stage of this size. The nodes are as large as their number allows.
-    pub fn arranged(size: (f64, f64), nodes: u32, clients: usize, arrangement: Arrangement) -> Geometry {
+    /// Places so many nodes on a stage of this size. The nodes are as large as their number allows.
+    pub fn arranged(size: (f64, f64), nodes: u32, arrangement: Arrangement) -> Geometry {
         let (width, height) = (size.0.max(160.0), size.1.max(160.0));
         let share = if nodes <= 3 { 0.14 } else { 0.12 };
         let least = SCALE_READABLE * (height / LOW_STAGE).min(1.0);
         let scale = (share * height.min(0.88 * width) / NODE_RADIUS).max(least);
-        let (borders, roles, centres, places) = Default::default();
-        let mut geometry =
-            Geometry { width, height, nodes, scale, arrangement, borders, roles, centres, clients: places };
+        let (borders, outlines, corners, corner_width, centres) = Default::default();
+        let mut geometry = Geometry {
+            width,
+            height,
+            nodes,
+            scale,
+            arrangement,
+            borders,
+            outlines,
+            corners,
+            corner_width,
+            centres,
+        };
         while !geometry.place_seats() && geometry.scale > SCALE_MIN {
             geometry.scale *= 0.98;
         }
@@ -97,22 +115,15 @@ impl Geometry {
         for (node, seat) in seating.iter().zip(geometry.centres.clone()) {
             geometry.centres[node.0 as usize] = seat;
         }
-        let enclosed = geometry.arrangement.enclosed().iter();
-        geometry.borders = enclosed.flat_map(|group| geometry.border(&seating, group)).collect();
-        geometry.roles = geometry.role_places().unwrap_or_default();
-        geometry.clients = geometry.client_places(clients);
+        geometry.corner_width = geometry.free_corner_width();
+        geometry.draw_borders(&seating);
         geometry
     }
 
     /// Returns this geometry while its nodes have come only this part of the way from another.
     pub fn coming_from(&self, start: &Geometry, part: f64) -> Geometry {
         let centres = (0..self.nodes).map(|node| start.node(node).towards(self.node(node), part)).collect();
-        let follow = |(node, area): (u32, &Rectangle)| {
-            let way = start.node(node).moved(self.node(node), -1.0);
-            Rectangle { centre: area.centre.moved(way, 1.0 - part), ..*area }
-        };
-        let roles = (0..).zip(&self.roles).map(follow).collect();
-        Geometry { centres, roles, borders: Vec::new(), ..self.clone() }
+        Geometry { centres, borders: Vec::new(), outlines: Vec::new(), ..self.clone() }
     }
 
     /// Whether every node would keep its seat in that arrangement.
@@ -130,7 +141,7 @@ impl Geometry {
         Rectangle { centre: centres.grown(-edge).nearest(area.centre), ..area }
     }
 
-    /// The scale of clients, headings and callouts. They shrink less than nodes, so that they can be read.
+    /// The scale of clients and badges. They shrink less than nodes, so that they can be read.
     pub fn text_scale(&self) -> f64 {
         (self.height.min(0.9 * self.width) / 430.0).clamp(FONT_MIN / TEXT_SIZE, 2.0)
     }
@@ -144,37 +155,54 @@ impl Geometry {
         self.centres.get(node as usize).copied().unwrap_or_default()
     }
 
-    /// The centre of a client. Those for which there is no room share a corner.
-    pub fn client(&self, position: u32) -> Point {
-        let edge = CLIENT_SIZE * self.text_scale() / 2.0;
-        self.clients.get(position as usize).copied().unwrap_or(Point { x: self.width - edge, y: edge })
+    /// Whether a node has room for its role beside its term.
+    pub fn has_large_nodes(&self) -> bool {
+        self.scale > SCALE_READABLE
     }
 
-    /// The area of a client with this centre.
-    pub fn client_area(&self, centre: Point) -> Rectangle {
-        Rectangle { centre, ..Rectangle::default() }.grown(CLIENT_SIZE * self.text_scale() / 2.0)
-    }
-
-    /// The area of a node's power button, as in `style/stage/badges.css`.
+    /// The area of a node's power button. Where a link or a badge would be near, it is outside the ring.
     pub fn power_button(&self, node: u32) -> Rectangle {
-        let offset = Point { x: (28.0 + 12.0 / self.scale).max(42.0), y: (-27.0 / self.scale).min(-40.0) };
-        Rectangle { centre: self.node(node).moved(offset, self.scale), ..Rectangle::default() }
-            .grown((13.5 * self.scale).max(12.0))
+        let (seat, radius) = (self.node(node), (13.5 * self.scale).max(12.0));
+        let is_low = seat.y > self.height / 2.0;
+        let is_crowded = self.nodes > 5 || (is_low && !self.has_large_nodes());
+        let (x, y) = match is_crowded && is_low {
+            true => (44.0 * self.scale + radius, BADGE_TOP * self.scale - radius - 1.0),
+            false => (28.0 * self.scale + radius, (-40.0 * self.scale).min(-27.0)),
+        };
+        let x = if is_crowded && seat.x < self.width / 2.0 - 1.0 { -x } else { x };
+        Rectangle { centre: seat.moved(Point { x, y }, 1.0), ..Rectangle::default() }.grown(radius)
+    }
+
+    /// The area on a node's lower edge that is kept free for its badge.
+    pub fn badge(&self, node: u32) -> Rectangle {
+        let (width, height) = ((124.0 * self.scale).max(68.0), BADGE_HEIGHT * self.text_scale());
+        let seat = self.node(node);
+        Rectangle {
+            centre: Point { y: seat.y + BADGE_TOP * self.scale + height / 2.0, ..seat },
+            width,
+            height,
+        }
+    }
+
+    /// Returns the distance from the largest badge that a node can have, whose corners are round.
+    fn distance_from_badge(&self, node: u32, to: Point) -> f64 {
+        self.badge(node).grown(-7.0).distance(to) - 7.0
+    }
+
+    /// Whether an area touches a node, its crown, its power button or its badge.
+    fn touches(&self, node: u32, area: &Rectangle) -> bool {
+        let (seat, button) = (self.node(node), self.power_button(node));
+        let crown =
+            Rectangle { centre: seat, width: 34.0 * self.scale, height: 2.0 * CROWN_REACH * self.scale };
+        area.distance(seat) < NODE_RADIUS * self.scale + 3.0
+            || area.distance(button.centre) < button.width / 2.0
+            || area.overlaps(&crown)
+            || area.overlaps(&self.badge(node))
     }
 
     /// Whether the ring leaves little room beside it, as on a phone.
     pub fn is_narrow(&self) -> bool {
         self.width < 560.0
-    }
-
-    /// The areas of the cluster's buttons, as in `style/stage.css`: one corner, or both lower ones on a narrow stage.
-    pub fn button_corners(&self) -> Vec<Rectangle> {
-        // A projector magnifies the buttons about as much as the stage.
-        let unit = self.text_scale().max(1.0);
-        let (width, height) = if self.is_narrow() { (61.0, 42.0) } else { (116.0 * unit, 104.0 * unit) };
-        let corner = |x| Rectangle { centre: Point { x, y: self.height - height / 2.0 }, width, height };
-        let right = self.is_narrow().then(|| corner(self.width - width / 2.0));
-        [corner(width / 2.0)].into_iter().chain(right).collect()
     }
 
     /// Whether a node or a client is drawn in full, with its links and messages.
@@ -189,33 +217,37 @@ impl Geometry {
         groups.iter().any(|group| group.contains(&NodeId(one)) != group.contains(&NodeId(other)))
     }
 
-    /// Returns the way of messages from one end to another.
+    /// Returns the way of messages from one end to another. Of a way that bends, this is the longest piece.
     pub fn lane(&self, from: RouteEnd, to: RouteEnd) -> LineSegment {
-        let (start, end) = (self.position_of(from), self.position_of(to));
-        let length = start.distance(end).max(1.0);
-        let part = |end| (self.reach(end) / length).min(0.45);
-        LineSegment { from: start.towards(end, part(from)), to: end.towards(start, part(to)) }
-    }
-
-    /// Whether a line passes under another node than its own, and would seem to end there.
-    pub fn passes_node(&self, line: &LineSegment, own: RouteEnd) -> bool {
-        (0..self.nodes).any(|node| {
-            RouteEnd::Node(node) != own && line.distance(self.node(node)) < NODE_RADIUS * self.scale
-        })
-    }
-
-    /// Returns where a cut ends this lane: at the first border of a partition, or else halfway.
-    pub fn cut(&self, ends: (RouteEnd, RouteEnd), lane: &LineSegment) -> Point {
-        let borders = match ends {
-            (RouteEnd::Node(one), RouteEnd::Node(other)) if self.are_apart(one, other) => &self.borders[..],
-            _ => &[],
+        let (RouteEnd::Node(one), RouteEnd::Node(other)) = (from, to) else {
+            let pieces = self.client_way(from, to).into_iter();
+            return pieces.max_by(|a, b| a.length().total_cmp(&b.length())).unwrap_or_default();
         };
-        lane.at(borders.iter().filter_map(|piece| lane.crossing(piece)).reduce(f64::min).unwrap_or(0.5))
+        let (start, end) = (self.node(one), self.node(other));
+        let part = (self.node_radius() / start.distance(end).max(1.0)).min(0.45);
+        LineSegment { from: start.towards(end, part), to: end.towards(start, part) }
+    }
+
+    /// Returns where a cut ends this lane: at the first border of a partition, or else halfway, but at no badge or button.
+    pub fn cut(&self, ends: (RouteEnd, RouteEnd), lane: &LineSegment) -> Point {
+        let (RouteEnd::Node(one), RouteEnd::Node(other)) = ends else { return self.on_lane(ends, lane, 0.5) };
+        let borders = if self.are_apart(one, other) { &self.borders[..] } else { &[] };
+        let is_free = |part: &f64| {
+            [one, other].iter().all(|end| {
+                self.distance_from_badge(*end, lane.at(*part)) > 1.0
+                    && self.power_button(*end).distance(lane.at(*part)) > 6.0
+            })
+        };
+        let at_border = borders.iter().filter_map(|piece| lane.crossing(piece)).reduce(f64::min);
+        lane.at(at_border.or_else(|| [0.5, 0.6, 0.4, 0.7, 0.3].into_iter().find(is_free)).unwrap_or(0.5))
     }
 
     /// Returns the position of a message at this part of its flight. A cut link loses it at half-time, so the first half
     /// ends at the [cut](Geometry::cut).
     pub fn on_lane(&self, ends: (RouteEnd, RouteEnd), lane: &LineSegment, part: f64) -> Point {
+        if !matches!(ends, (RouteEnd::Node(_), RouteEnd::Node(_))) {
+            return corners::along(&self.client_way(ends.0, ends.1), part);
+        }
         let cut = self.cut(ends, lane);
         if part <= 0.5 { lane.from.towards(cut, 2.0 * part) } else { cut.towards(lane.to, 2.0 * part - 1.0) }
     }
@@ -225,139 +257,59 @@ impl Geometry {
         self.scale * if self.is_narrow() { NARROW_NODE_REACH } else { NODE_REACH }
     }
 
-    /// The centre of a node or a client.
-    pub fn position_of(&self, end: RouteEnd) -> Point {
-        match end {
-            RouteEnd::Node(node) => self.node(node),
-            RouteEnd::Client(position) => self.client(position),
-        }
+    /// The distance from the centre of a node to the ends of its lanes.
+    pub fn node_radius(&self) -> f64 {
+        NODE_RADIUS * self.scale
     }
 
-    /// The distance from the centre of a node or a client to the ends of its lanes.
-    pub fn reach(&self, end: RouteEnd) -> f64 {
-        match end {
-            RouteEnd::Node(_) => NODE_RADIUS * self.scale,
-            RouteEnd::Client(_) => 0.42 * CLIENT_SIZE * self.text_scale(),
+    fn area(&self) -> Rectangle {
+        Rectangle {
+            centre: Point { x: self.width / 2.0, y: self.height / 2.0 },
+            width: self.width,
+            height: self.height,
         }
-    }
-
-    /// Returns a curve that enters the ring on one side of a group, and leaves it on the other.
-    fn border(&self, seating: &[NodeId], group: &[NodeId]) -> Vec<LineSegment> {
-        let mut links = gaps(seating, group)
-            .map(|(one, next)| LineSegment { from: self.node(one.0), to: self.node(next.0) });
-        let (Some(entry), Some(exit)) = (links.next(), links.next()) else { return Vec::new() };
-        let outside = |link: LineSegment, by: f64| link.at(0.5).moved(link.normal(), by * self.node_reach());
-        let [a, b, c, d] = [entry.at(0.5), outside(entry, -1.0), outside(exit, -1.0), exit.at(0.5)];
-        let bezier = (0..=BORDER_PIECES).map(|piece| {
-            let part = f64::from(piece) / f64::from(BORDER_PIECES);
-            let middle = b.towards(c, part);
-            a.towards(b, part).towards(middle, part).towards(middle.towards(c.towards(d, part), part), part)
-        });
-        let points: Vec<Point> =
-            [outside(entry, 1.0)].into_iter().chain(bezier).chain([outside(exit, 1.0)]).collect();
-        points.windows(2).map(|ends| LineSegment { from: ends[0], to: ends[1] }).collect()
     }
 
     /// Places the seats at the present scale. Returns whether the nodes have enough room.
     fn place_seats(&mut self) -> bool {
-        // Three servers would stand under the buttons, so their ring is narrower.
-        let (corners, radius) = (self.button_corners(), NODE_RADIUS * self.scale);
-        // A second row of buttons is rare, and may cover words, but no server.
-        let corners =
-            Vec::from_iter(corners.into_iter().map(|it| Rectangle { height: it.height.max(82.0), ..it }));
-        let is_clear =
-            |ring: &Vec<Point>| ring.iter().all(|seat| corners.iter().all(|it| it.distance(*seat) >= radius));
-        let mut rings = (0..=8).map(|step| self.ring(1.0 - 0.05 * f64::from(step)));
-        self.centres = rings.find(is_clear).unwrap_or_else(|| self.ring(1.0));
-        (0..self.nodes)
-            .all(|a| (0..a).all(|b| self.node(a).distance(self.node(b)) >= NODES_APART * self.scale))
+        // The ring gets narrower until it leaves room for the clients and the power buttons.
+        for step in 0..=12 {
+            self.centres = self.ring(1.0 - 0.025 * f64::from(step));
+            if self.are_corners_free(0.0)
+                && (0..self.nodes).all(|node| self.power_button(node).right() <= self.width)
+            {
+                break;
+            }
+        }
+        let are_apart = |a, b| {
+            self.node(a).distance(self.node(b)) >= NODES_APART * self.scale
+                && (0.98 * self.scale < SCALE_LEGIBLE || !self.touches(a, &self.badge(b)))
+        };
+        (0..self.nodes).all(|a| (0..self.nodes).all(|b| a == b || are_apart(a, b)))
     }
 
     /// Returns the seats of a ring that has this share of its usual width.
     fn ring(&self, share: f64) -> Vec<Point> {
         let Geometry { width, nodes, .. } = *self;
-        // The lowest nodes have their roles below them.
-        let height = self.height - if self.is_narrow() { 0.0 } else { ROLE_SIZE.1 * self.text_scale() };
-        let margin = CROWN_REACH * self.scale + 2.0;
+        let margin = (CROWN_REACH * self.scale + 2.0).max(39.0);
+        // A badge reaches further down than a crown reaches up.
+        let height = self.height + margin - (BADGE_TOP * self.scale + BADGE_HEIGHT * self.text_scale() + 2.0);
         // A pentagon extends further up than down from its centre, so the middle of its height is put in the middle of
         // the stage.
-        let spread = if nodes > 6 && width > 2.2 * height { FLAT_RING_SPREAD } else { 0.0 };
+        let spread =
+            if nodes > 5 { FLAT_RING_SPREAD * (2.0 * (width / height - 1.0)).clamp(0.0, 1.0) } else { 0.0 };
         let directions = || (0..nodes).map(|node| direction(node, nodes, spread));
         let (top, bottom) =
             directions().fold((0.0f64, 0.0f64), |(low, high), to| (low.min(to.y), high.max(to.y)));
         let radius_y = (height - 2.0 * margin) / (bottom - top).max(1.5);
         let widest = directions().map(|to| to.x).fold(0.9, f64::max);
         let radius_x = (radius_y * RING_RATIO).max(RING_RADIUS_X_MIN).min((width / 2.0 - margin) / widest);
-        // On a narrow stage, the ring is round instead of tall. That leaves room for callouts.
+        // On a narrow stage, the ring is round instead of tall. That leaves room for clients.
         let radius_y = radius_y.min(radius_x * if nodes <= 6 { 0.9 } else { 1.0 });
         let middle = height / 2.0 - radius_y * (top + bottom) / 2.0;
         directions()
             .map(|to| Point { x: width / 2.0 + share * radius_x * to.x, y: middle + radius_y * to.y })
             .collect()
-    }
-
-    /// Returns a place for the role of each node: below it or on its outer side, whichever fewer links cross. `None` if
-    /// one has no room.
-    fn role_places(&self) -> Option<Vec<Rectangle>> {
-        if self.is_narrow() {
-            return None;
-        }
-        let (width, height) = (ROLE_SIZE.0 * self.text_scale(), ROLE_SIZE.1 * self.text_scale());
-        let (reach, mut taken) = (self.node_reach(), self.button_corners());
-        let links: Vec<LineSegment> = self
-            .centres
-            .iter()
-            .flat_map(|&from| self.centres.iter().map(move |&to| LineSegment { from, to }))
-            .collect();
-        let mut place = |seat: &Point| {
-            let outward = if seat.x < self.width / 2.0 - 1.0 { -1.0 } else { 1.0 };
-            let below = reach + height / 2.0;
-            let ways = [
-                (0.0, below),
-                (0.3 * width, below),
-                (0.5 * width, below),
-                (reach + width / 2.0, 0.0),
-                (-0.15 * width, below),
-                (-0.3 * width, below),
-            ];
-            let areas = ways.map(|(x, y)| Rectangle {
-                centre: seat.moved(Point { x: outward * x, y }, 1.0),
-                width,
-                height,
-            });
-            let is_free = |area: &Rectangle| {
-                area.left() >= 0.0
-                    && area.right() <= self.width
-                    && area.bottom() <= self.height
-                    && self.centres.iter().all(|other| area.distance(*other) >= reach - 1.0)
-                    && !taken.iter().any(|other| other.overlaps(area))
-            };
-            let crossings = |area: &Rectangle| links.iter().filter(|link| area.is_crossed_by(link)).count();
-            let area = areas.into_iter().filter(is_free).min_by_key(crossings)?;
-            taken.push(area);
-            Some(area)
-        };
-        self.centres.iter().map(&mut place).collect()
-    }
-
-    /// Returns places for clients: first in the corners, then along the edges and further inward, where no node is near.
-    fn client_places(&self, count: usize) -> Vec<Point> {
-        let step = CLIENT_SIZE * self.text_scale() + 2.0;
-        let offsets = |room: f64| {
-            (0..((room / 2.0 - EDGE) / step) as u32).map(move |at| EDGE + step * (f64::from(at) + 0.5))
-        };
-        let cells = offsets(self.width).flat_map(|x| offsets(self.height).map(move |y| (x, y)));
-        let places = cells.flat_map(|(x, y)| {
-            let (right, bottom) = (self.width - x, self.height - y);
-            [(x, y), (right, y), (right, bottom), (x, bottom)].map(|(x, y)| Point { x, y })
-        });
-        let taken = [self.button_corners(), self.roles.clone()].concat();
-        let is_free = |centre: &Point| {
-            let area = self.client_area(*centre);
-            self.centres.iter().all(|node| area.distance(*node) > self.node_reach())
-                && !taken.iter().any(|other| other.overlaps(&area))
-        };
-        places.filter(is_free).take(count).collect()
     }
 }
 
@@ -376,7 +328,7 @@ fn direction(node: u32, nodes: u32, spread: f64) -> Point {
     }
     let angle = TAU * f64::from(node) / f64::from(nodes);
     let (sine, cosine) = (angle - spread * (2.0 * angle).sin()).sin_cos();
-    Point { x: sine, y: -cosine }
+    Point { x: if nodes == 5 && cosine < 0.0 { PENTAGON_BASE * sine } else { sine }, y: -cosine }
 }
 
 #[cfg(test)]
@@ -406,21 +358,46 @@ mod tests {
         }
     }
 
-    #[test]
-    fn roles_stand_beside_the_nodes_on_a_laptop_and_inside_them_on_a_phone() {
-        for nodes in 1..=7 {
-            assert_eq!(Geometry::new(820.0, 438.0, nodes).roles.len(), nodes as usize);
-            assert_eq!(Geometry::new(360.0, 228.0, nodes).roles, []);
-        }
+    /// The stages of phones, a laptop and projectors. A phone gives more than seven servers a higher one.
+    fn usual_stages() -> impl Iterator<Item = Geometry> {
+        let sizes = [
+            (360.0, 228.0_f64),
+            (390.0, 239.0),
+            (390.0, 312.0),
+            (820.0, 438.0),
+            (768.0, 460.0),
+            (1152.0, 728.0),
+        ];
+        sizes.into_iter().flat_map(|(width, height)| {
+            (1..=9).map(move |nodes| {
+                Geometry::new(width, if nodes > 7 { height.max(310.0) } else { height }, nodes)
+            })
+        })
     }
 
     #[test]
-    fn five_roles_find_room_on_the_usual_laptops_and_projectors() {
-        for (width, height) in
-            [(864.0, 663.0), (768.0, 460.0), (1152.0, 728.0), (1152.0, 822.0), (922.0, 500.0)]
-        {
-            assert_eq!(Geometry::new(width, height, 5).roles.len(), 5, "{width} × {height}");
+    fn no_badge_or_client_touches_a_node_and_no_cross_a_power_button() {
+        let mut faults = Vec::new();
+        for mut it in usual_stages() {
+            it.corners = Corners::of_first_two();
+            let case = format!("{} on {} × {}", it.nodes, it.width, it.height);
+            for a in 0..it.nodes {
+                let others = || (0..it.nodes).filter(|b| *b != a);
+                let areas = others().map(|b| it.badge(b)).chain((0..3).map(|client| it.client_area(client)));
+                faults.extend(
+                    areas.filter(|area| it.touches(a, area)).map(|area| format!("{a} of {case}: {area:?}")),
+                );
+                for ends in others().map(|b| (RouteEnd::Node(a), RouteEnd::Node(b))) {
+                    let cross = it.cut(ends, &it.lane(ends.0, ends.1));
+                    // A finger hits a button up to 4 pixels from its edge.
+                    let is_near = |node| {
+                        it.power_button(node).centre.distance(cross) < it.power_button(node).width / 2.0 + 4.0
+                    };
+                    faults.extend((0..it.nodes).any(is_near).then(|| format!("{ends:?} of {case}")));
+                }
+            }
         }
+        assert!(faults.is_empty(), "{faults:#?}");
     }
 
     #[test]
@@ -443,8 +420,9 @@ mod tests {
             };
             let mut groups: Vec<Vec<NodeId>> = (0..3).map(group).collect();
             groups.retain(|group| !group.is_empty());
+            let is_repeat = groups.len() == 3 && groups[1] > groups[2];
             groups.sort_by_key(Vec::len);
-            (groups.len() > 1).then_some(Arrangement::Partition(groups))
+            (groups.len() > 1 && !is_repeat).then_some(Arrangement::Partition(groups))
         })
     }
 
@@ -454,7 +432,7 @@ mod tests {
             let ring = Geometry::new(size.0, size.1, nodes);
             for partition in partitions(nodes) {
                 let (case, geometry) =
-                    (format!("{partition:?} on {size:?}"), Geometry::arranged(size, nodes, 2, partition));
+                    (format!("{partition:?} on {size:?}"), Geometry::arranged(size, nodes, partition));
                 assert!(
                     geometry.scale == ring.scale
                         && ring.centres.iter().all(|it| geometry.centres.contains(it))
@@ -509,33 +487,24 @@ mod tests {
         assert!(lane.to.distance(geometry.node(3)) > 52.0 * geometry.scale);
     }
 
-    /// The number of clients is that of the scenario with the most clients, plus one for the page's request form.
     #[test]
-    fn clients_stand_on_the_stage_clear_of_the_nodes_and_of_each_other() {
-        for (width, height) in SIZES {
-            for nodes in 3..=9 {
-                let clients = if width < 530.0 { 5 } else { 13 };
-                let geometry =
-                    Geometry::arranged((width, height), nodes, clients as usize, Arrangement::Ring);
-                let area = |position| geometry.client_area(geometry.client(position));
-                for position in 0..clients {
-                    let own = area(position);
-                    assert!((0..nodes).all(|node| own.distance(geometry.node(node)) > geometry.node_reach()));
-                    assert!(
-                        own.left() > 0.0 && own.right() < width && own.top() > 0.0 && own.bottom() < height
-                    );
-                    assert!(
-                        (0..position).all(|other| !area(other).overlaps(&own)),
-                        "{position} of {nodes} on {width}"
-                    );
-                }
+    fn the_messages_of_a_client_pass_through_no_node() {
+        for mut it in usual_stages() {
+            it.corners = Corners::of_first_two();
+            for (client, node) in (0..3).flat_map(|client| (0..it.nodes).map(move |node| (client, node))) {
+                let ends = (RouteEnd::Client(client), RouteEnd::Node(node));
+                let at = |step| it.on_lane(ends, &it.lane(ends.0, ends.1), f64::from(step) / 20.0);
+                let is_outside =
+                    |at| it.centres.iter().all(|seat| seat.distance(at) > it.node_radius() - 0.1);
+                assert!((0..=20).map(at).all(is_outside), "{ends:?} of {} on {}", it.nodes, it.width);
+                assert!(at(20).distance(it.node(node)) < it.node_radius() + 0.1);
             }
         }
     }
 
     #[test]
     fn nodes_stand_on_a_circle_in_equal_steps() {
-        for nodes in 3..=9 {
+        for nodes in [3, 4, 6, 7, 8, 9] {
             for node in 0..nodes {
                 let angle = TAU * f64::from(node) / f64::from(nodes);
                 let Point { x, y } = direction(node, nodes, 0.0);

@@ -314,7 +314,7 @@ mod tests {
         for (flight, placed) in world.flights().zip(&placed) {
             let (from, to) =
                 ends(world, &geometry, &flight.from, &flight.to).expect("both ends are on the stage");
-            let at = geometry.lane(from, to).at(flight.progress(world.now()));
+            let at = geometry.on_lane((from, to), &geometry.lane(from, to), flight.progress(world.now()));
             assert!(placed.id == flight.id && placed.at.distance(at) < 1e-6);
             lanes.push((from, to));
         }

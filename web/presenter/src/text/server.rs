@@ -5,21 +5,15 @@ use mini_raft_core::check::Property;
 use crate::account::data::Repeat;
 use crate::account::news::News;
 use crate::i18n::Phrase;
-use crate::model::Names;
 use crate::{phrase, t, tr};
 
 // Translators: The tags in this file stand at a server, and have little room.
 pub const OLD_LEADER: Phrase = phrase!("old leader");
 pub const LOST_DISK: Phrase = phrase!("lost its disk");
+pub const JOINING: Phrase = phrase!("server" => "joining");
 pub const LEAVING: Phrase = phrase!("server" => "leaving");
 pub const BEHIND: Phrase = phrase!("server" => "behind");
 pub const GOT_SNAPSHOT: Phrase = phrase!("got a snapshot");
-pub const SKIPPED_SNAPSHOT: Phrase = phrase!("late snapshot skipped");
-
-/// Tells the server that counts answers why one does not count.
-pub fn lost_disk(voter: &str) -> String {
-    tr!("{voter} lost its disk")
-}
 
 pub fn repeat(repeat: Repeat) -> &'static str {
     match repeat {
@@ -29,9 +23,9 @@ pub fn repeat(repeat: Repeat) -> &'static str {
 }
 
 /// Says why a leader has stepped down. `None` for other news.
-pub fn step_down(news: &News, names: &Names) -> Option<String> {
+pub fn step_down(news: &News) -> Option<String> {
     match news {
-        News::Deposed { by, term, .. } => Some(tr!("{server} has term {term}", server = names.node(by.0))),
+        News::Deposed { by, term, .. } => Some(tr!("{server} has term {term}", server = by)),
         News::Resigned { .. } => Some(tr!("it hears no majority")),
         News::Retired { .. } => Some(tr!("its removal is committed")),
         _ => None,

@@ -33,7 +33,10 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, selected: Memo<Option<(u32, 
     });
     let snapshot = Memo::new(move |_| row.read().snapshot);
     let role = Memo::new(move |_| {
-        without_vote(&row.read()).or_else(|| role_word(node, &shared.stage.read(), shared.parts.get()))
+        let tag = shared.scene.read().faces.get(node as usize).and_then(|face| face.tag_in_row());
+        let role =
+            without_vote(&row.read()).or_else(|| role_word(node, &shared.stage.read(), shared.parts.get()));
+        tag.or(role.map(str::to_owned))
     });
     let leads = move || shared.shows(Part::Roles) && is_latest_leader(node, &shared.stage.read());
     let progress = Memo::new(move |_| row.read().progress.filter(|_| shared.shows(Part::ReplicationMarks)));

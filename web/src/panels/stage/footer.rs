@@ -1,21 +1,23 @@
-//! The footer of the stage: the legend of the shapes, and the actions on the whole cluster.
+//! What belongs to the stage, but stands below the logs: the note, the legend of the shapes, and the actions on the whole cluster.
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
 use mini_raft_presenter::model::split::small_side;
-use mini_raft_presenter::model::{MessageShape, PageView, StageView};
+use mini_raft_presenter::model::{MessageShape, PageView};
 use mini_raft_presenter::msg::ClusterMsg;
 use mini_raft_presenter::panels::stage::shapes::draw;
 use mini_raft_presenter::t;
 
+use super::note::Note;
 use super::what_if::WhatIf;
 use crate::browser;
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run, use_shared};
 use crate::ui::{CloseButton, around, explained, meanings};
 
-/// The legend and the cluster's buttons. While `draws` is true, a finger draws the line of a partition.
+/// The note, the legend and the cluster's buttons.
 #[component]
-pub(super) fn Footer(stage: Signal<StageView>, draws: RwSignal<bool>) -> impl IntoView {
+pub fn Footer() -> impl IntoView {
+    let (stage, draws) = (use_shared().stage, use_shared().draws);
     let (dispatcher, rules_open) = (use_dispatcher(), use_preferences().rules_open);
     let forbids = move |msg: &ClusterMsg| !stage.read().source.forbids(msg).is_empty();
     let shared = use_shared();
@@ -34,14 +36,15 @@ pub(super) fn Footer(stage: Signal<StageView>, draws: RwSignal<bool>) -> impl In
         dispatcher.send(ClusterMsg::Partition(side.get_untracked()));
         browser::focus(".stage-svg");
     };
-    // Translators: the buttons on the stage are narrow on a phone. Keep them short.
+    // Translators: these buttons are narrow on a phone. Keep them short.
     let draw = move || match (draws.get(), is_simple()) {
         (true, _) => t!("Draw a line through the ring"),
         (false, true) => t!("Draw a split"),
         (false, false) => t!("Partition the network"),
     };
     view! {
-        <div class="stage-foot">
+        <div class="stage-foot" data-experiments=move || shared.shows(Part::Experiments)>
+            <Note/>
             <Show when=move || !is_simple()>
                 <Legend/>
                 <Show when=move || shared.shows_message_log()>

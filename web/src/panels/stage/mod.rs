@@ -1,7 +1,6 @@
 //! The stage: the ring of nodes, the lanes between them, messages in flight, and clients.
 
 mod animation;
-mod badges;
 mod canvas;
 mod footer;
 mod lanes;
@@ -10,7 +9,9 @@ mod message_card;
 mod messages;
 mod node_menu;
 mod nodes;
+mod note;
 mod pictures;
+mod power;
 mod sprite;
 mod still;
 #[cfg(test)]
@@ -22,9 +23,9 @@ use leptos::prelude::*;
 use mini_raft_course::parts::Part;
 use mini_raft_presenter::model::StageView;
 use mini_raft_presenter::msg::{ClusterMsg, Msg, Selection};
+use mini_raft_presenter::panels::stage::badge::badges;
 use mini_raft_presenter::panels::stage::drawing::drawing;
-use mini_raft_presenter::panels::stage::scene::{Scene, scene, tick};
-use mini_raft_presenter::panels::stage::tags::tags;
+use mini_raft_presenter::panels::stage::scene::Scene;
 use mini_raft_presenter::panels::stage::view::{links_view, message_view};
 use mini_raft_presenter::panels::stage::waiting::{WaitingLink, stacks, waiting_links};
 use mini_raft_presenter::session::PageSession;
@@ -32,9 +33,8 @@ use mini_raft_presenter::t;
 use web_sys::Event;
 
 pub use self::animation::{Animation, movement};
-use self::badges::Badges;
 use self::canvas::CANVAS;
-use self::footer::Footer;
+pub use self::footer::Footer;
 use self::lanes::Lanes;
 use self::lasso::Lasso;
 use self::message_card::MessageCard;
@@ -43,23 +43,19 @@ use self::node_menu::NodeMenu;
 use self::nodes::Nodes;
 use self::pictures::Pictures;
 pub use self::pictures::SlideLogs;
+use self::power::PowerButtons;
 pub use self::still::StillStage;
 use self::waiting::{OpenMenu, Waiting, WaitingMenu};
 use crate::state::{Refresh, deduplicated, effect, use_dispatcher, use_run, use_shared};
 use crate::ui::{is_press, named, target_of, watch_size};
 
-/// The stage with its hints, menus and buttons.
+/// The stage with its hints and menus.
 #[component]
 pub fn Stage() -> impl IntoView {
     let (run, dispatcher) = (use_run(), use_dispatcher());
     let shared = use_shared();
     let stage = deduplicated(move || shared.stage.get());
-    let tick = run.view(Refresh::Frame, tick);
-    let scene = run.view(Refresh::Event, move |session| {
-        tick.with(|_| ());
-        scene(session, shared.parts.get())
-    });
-    let scene = deduplicated(move || scene.get());
+    let (scene, draws) = (shared.scene, shared.draws);
     let refusal =
         run.view(Refresh::Event, |session| session.player.notices.refusal().unwrap_or_default().to_owned());
     let refusal_language =
@@ -72,7 +68,6 @@ pub fn Stage() -> impl IntoView {
     // Whether the menu takes the focus. It does so only if it was opened by keyboard.
     let focus_menu = RwSignal::new(false);
     let (waiting, open) = (run.view(Refresh::Event, waiting_links), OpenMenu::default());
-    let draws = RwSignal::new(false);
     effect(move || {
         if draws.get() && !stage.read().source.forbids(&ClusterMsg::Partition(Vec::new())).is_empty() {
             draws.set(false);
@@ -84,13 +79,12 @@ pub fn Stage() -> impl IntoView {
             <div class="ring" use:watch_size=resized>
                 <Drawing stage scene focus_menu draws waiting open/>
                 <canvas class="animation" id=CANVAS data-hue="0" aria-hidden="true"></canvas>
-                <Badges stage/>
+                <PowerButtons stage/>
                 <p class="refusal" role="status" lang=move || refusal_language.get()>{move || named(&refusal.read())}</p>
                 <NodeMenu menu=menu.into() stage focus_menu/>
                 <WaitingMenu links=waiting stage open/>
                 <MessageCard message=message.into() stage/>
             </div>
-            <Footer stage draws/>
         </main>
     }
 }
@@ -107,10 +101,10 @@ fn Drawing(
     let (dispatcher, shared) = (use_dispatcher(), use_shared());
     let lasso = Lasso::new(stage, draws);
     let links = deduplicated(move || links_view(&stage.read()));
-    let tags = Memo::new(move |_| {
-        tags(&scene.read(), &stage.read().nodes, &shared.what_if.read(), shared.parts.get())
+    let badges = Memo::new(move |_| {
+        badges(&scene.read(), &stage.read().nodes, &shared.what_if.read(), shared.parts.get())
     });
-    let drawing = Memo::new(move |_| drawing(&scene.read(), &tags.read()));
+    let drawing = Memo::new(move |_| drawing(&scene.read(), &badges.read()));
     effect(move || {
         shared.stage_words.set_value(drawing.read().taken.clone());
         // In a paused run, the labels of messages would otherwise stay where they are.
@@ -165,11 +159,10 @@ fn Drawing(
             </defs>
             <Pictures pictures=Signal::derive(move || drawing.read().background.clone())/>
             <Lanes view=links/>
-            <Pictures pictures=Signal::derive(move || drawing.read().callouts.clone())/>
             // Messages are below the nodes, so that a click on a node never hits a message that passes over it.
             <Messages/>
             <Nodes stage scene focus_menu/>
-            <Pictures pictures=Signal::derive(move || drawing.read().tags.clone())/>
+            <Pictures pictures=Signal::derive(move || drawing.read().badges.clone())/>
             <Waiting stacks=stacks.into() open/>
             <path class="lasso" d=move || lasso.path()></path>
         </svg>

@@ -4,19 +4,18 @@ use leptos::prelude::*;
 use mini_raft_course::glossary;
 use mini_raft_course::parts::{Part, Parts};
 use mini_raft_presenter::i18n::{self, in_english};
-use mini_raft_presenter::model::geometry::translate;
 use mini_raft_presenter::model::stage::MemberKind;
 use mini_raft_presenter::model::what_if::Chance;
-use mini_raft_presenter::model::{Geometry, NodeState, NodeView, Point, RouteEnd, StageView, hue};
+use mini_raft_presenter::model::{Geometry, NodeState, NodeView, RouteEnd, StageView, hue};
 use mini_raft_presenter::msg::Selection;
 use mini_raft_presenter::panels::stage::scene::Scene;
 use mini_raft_presenter::panels::stage::servers::Face;
 use mini_raft_presenter::panels::stage::shapes::CROWN;
 use mini_raft_presenter::panels::stage::timers::timer_sentences;
 use mini_raft_presenter::panels::stage::values::{
-    ValueView, WIDTH, fitted_name, role_and_term_scale, role_scale, term_label,
+    ValueView, WIDTH, fitted_name, last_line_scale, role_scale, term_label,
 };
-use mini_raft_presenter::text::server::short_term;
+use mini_raft_presenter::text::server::{OLD_LEADER, short_term};
 
 use crate::state::{Refresh, deduplicated, use_dispatcher, use_run, use_shared};
 use crate::ui::{For, Press, named, pressable};
@@ -155,20 +154,22 @@ fn Button(view: Signal<NodeView>, face: Memo<Face>, node: u32, focus_menu: RwSig
     }
 }
 
-/// The text of a node: its name and its value inside, and its role and term beside it if the stage has room. It is not
+/// The text of a node: its name, its value, its role and its term. It is not
 /// in the button, because a button's text must be part of its accessible name, which says the same in other words.
 #[component]
 fn Words(view: Signal<NodeView>, face: Memo<Face>, node: u32, geometry: Signal<Geometry>) -> impl IntoView {
     let shared = use_shared();
-    let word = Memo::new(move |_| state_word(&view.read(), shared.parts.get()));
-    let beside = Memo::new(move |_| {
-        let geometry = geometry.read();
-        let way = geometry.roles.get(node as usize)?.centre.moved(geometry.node(node), -1.0);
-        Some(translate(Point::default().moved(way, 1.0 / geometry.scale)))
+    let word = Memo::new(move |_| {
+        // Otherwise its badge says so.
+        let is_old =
+            face.with(|it| it.is_deposed && !it.counts.is_empty()) && view.read().state == NodeState::Leader;
+        if is_old { Some(OLD_LEADER.get()) } else { state_word(&view.read(), shared.parts.get()) }
     });
+    let has_value = Memo::new(move |_| face.read().value.is_some());
+    let is_large = move || geometry.read().has_large_nodes();
     let term = Memo::new(move |_| {
         let words = term_words(&view.read(), shared.parts.get())?;
-        Some(if beside.read().is_some() { words } else { short_term(view.read().term) })
+        Some(if is_large() && !has_value.get() { words } else { short_term(view.read().term) })
     });
     let is_highlighted = move |part| move || shared.highlights(part);
     let name = move || fitted_name(&shared.names.read().node(node));
@@ -206,17 +207,16 @@ fn Words(view: Signal<NodeView>, face: Memo<Face>, node: u32, geometry: Signal<G
         }
     };
     // In a small server, the value takes the place of the role, which its shape shows too.
-    let has_role_inside = move || word.read().is_some() && face.read().value.is_none();
-    let inside_scale = move || word.get().map(|word| format!("{:.2} 1", role_scale(word)));
-    let place_beside = move || {
-        let scale = role_and_term_scale(word.get().unwrap_or_default(), &term.get().unwrap_or_default());
-        Some(format!("{} scale({scale:.2} 1)", beside.get()?))
-    };
-    let inside = move || {
-        view! {
-            <Show when=has_role_inside><text class="node-middle" style:scale=inside_scale>{role}</text></Show>
-            <Show when=move || term.read().is_some()><text class="node-last">{term_span}</text></Show>
-        }
+    let has_role_below = move || word.read().is_some() && has_value.get() && is_large();
+    let has_middle = move || word.read().is_some() && !has_value.get();
+    let has_last = move || has_role_below() || term.read().is_some();
+    let font = move || geometry.read().node_font();
+    let middle_scale = move || word.get().map(|word| format!("{:.2} 1", role_scale(word, font())));
+    let dot = move || term.read().is_some().then_some(" · ");
+    let last_scale = move || {
+        let role = word.get().filter(|_| has_role_below());
+        let words = String::from_iter([role, role.and(dot()), term.get().as_deref()].into_iter().flatten());
+        format!("{:.2} 1", last_line_scale(&words, font()))
     };
     view! {
         <g
@@ -229,10 +229,9 @@ fn Words(view: Signal<NodeView>, face: Memo<Face>, node: u32, geometry: Signal<G
             <text translate="no" class="node-name" textLength=move || name().1 lengthAdjust="spacingAndGlyphs">{move || name().0}</text>
             // A new value gets a new element, which starts its animation.
             <For each=move || face.get().value key=|value| (value.key.clone(), value.words.clone(), value.size, value.is_condensed) children=value/>
-            <Show when=move || beside.read().is_some() fallback=inside>
-                <text class="node-role" transform=place_beside>
-                    {role} {move || (word.read().is_some() && term.read().is_some()).then_some(" · ")} {term_span}
-                </text>
+            <Show when=has_middle><text class="node-middle" style:scale=middle_scale>{role}</text></Show>
+            <Show when=has_last>
+                <text class="node-last" style:scale=last_scale><Show when=has_role_below>{role} {dot}</Show> {term_span}</text>
             </Show>
         </g>
     }

@@ -1,4 +1,4 @@
-//! The pictures around the servers: groups, clients, callouts and tags, and the logs of a saved picture.
+//! The pictures around the servers: sides, clients and badges, and the logs of a saved picture.
 
 use leptos::prelude::*;
 use mini_raft_presenter::panels::stage::figure::{Figure, Picture};
@@ -16,8 +16,10 @@ pub(super) fn Pictures(pictures: Signal<Vec<Picture>>) -> impl IntoView {
 /// The logs for a saved picture of the stage.
 #[component]
 pub fn SlideLogs() -> impl IntoView {
-    let what_if = use_shared().what_if;
-    let logs = use_run().view(Refresh::Event, move |session| slide_logs(session, &what_if.read().safe));
+    let shared = use_shared();
+    let logs = use_run().view(Refresh::Event, move |session| {
+        slide_logs(session, &shared.scene.read(), &shared.what_if.read().safe)
+    });
     view! {
         <svg class="slide-logs" width=move || logs.read().size.0 height=move || logs.read().size.1>
             <Pictures pictures=Signal::derive(move || logs.get().pictures)/>

@@ -1,7 +1,9 @@
 //! The stage of another moment, for a slide.
 
 use leptos::prelude::*;
-use mini_raft_presenter::model::StageView;
+use mini_raft_course::parts::Parts;
+use mini_raft_presenter::model::{StageView, WhatIfView};
+use mini_raft_presenter::panels::stage::badge::badges;
 use mini_raft_presenter::panels::stage::drawing::{Drawing, drawing};
 use mini_raft_presenter::panels::stage::scene::Scene;
 use mini_raft_presenter::panels::stage::slide::SlideLogs;
@@ -21,7 +23,8 @@ pub fn StillStage(
     waiting: Vec<WaitingLink>,
     logs: SlideLogs,
 ) -> impl IntoView {
-    let Drawing { background, callouts, taken, .. } = drawing(&scene, &[]);
+    let badges = badges(&scene, &stage.nodes, &WhatIfView::default(), Parts::of(&[]));
+    let Drawing { background, badges, taken } = drawing(&scene, &badges);
     let stacks = Signal::stored(stacks(&waiting, &stage.geometry, &taken));
     let (links, size) = (Signal::stored(links_view(&stage)), (stage.geometry.width, stage.geometry.height));
     let view_box = |(width, height): (f64, f64)| format!("0 0 {width:.0} {height:.0}");
@@ -29,8 +32,8 @@ pub fn StillStage(
         <svg class="stage-svg" viewBox=view_box(size)>
             <Pictures pictures=Signal::stored(background)/>
             <Lanes view=links/>
-            <Pictures pictures=Signal::stored(callouts)/>
             <Nodes stage=Signal::stored(stage) scene=Signal::stored(scene) focus_menu=RwSignal::new(false)/>
+            <Pictures pictures=Signal::stored(badges)/>
             <Waiting stacks open=RwSignal::new(None)/>
         </svg>
         <svg class="slide-logs" viewBox=view_box(logs.size)><Pictures pictures=Signal::stored(logs.pictures)/></svg>

@@ -14,12 +14,12 @@ use mini_raft_presenter::panels::stage::view::{MessageView, links_view};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::Animation;
-use super::badges::Badges;
 use super::lanes::Lanes;
 use super::message_card::MessageCard;
 use super::messages::Messages;
 use super::node_menu::NodeMenu;
 use super::nodes::Nodes;
+use super::power::PowerButtons;
 use super::what_if::WhatIf;
 use crate::state::{PageView, use_preferences};
 use crate::test_support::{Mounted, attribute, settled};
@@ -45,7 +45,7 @@ fn ring(stage: RwSignal<StageView>) -> impl IntoView {
     use_preferences().view.set(PageView::Laboratory);
     view! {
         <svg><Nodes scene=Signal::default() stage=stage.into() focus_menu=RwSignal::new(false)/></svg>
-        <Badges stage=stage.into()/>
+        <PowerButtons stage=stage.into()/>
     }
 }
 

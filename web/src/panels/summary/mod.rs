@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use mini_raft_course::parts::Part;
 use mini_raft_presenter::model::PageView;
 use mini_raft_presenter::msg::LibraryMsg;
+use mini_raft_presenter::panels::stage::note::note;
 use mini_raft_presenter::session::PageSession;
 use mini_raft_presenter::{t, tr};
 
@@ -12,6 +13,7 @@ use super::experiment::Experiment;
 use super::inspector::Inspector;
 use super::logs::SimpleLogs;
 use super::settings::TimerSettings;
+use super::stage::Footer;
 use super::state_machines::SimpleData;
 use crate::browser;
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run, use_shared};
@@ -21,11 +23,16 @@ use crate::ui::TypeLogsButton;
 #[component]
 pub fn Summary() -> impl IntoView {
     let (shared, view) = (use_shared(), use_preferences().view);
+    // On a phone, the note takes the place of the legend, unless the card introduces a mark of that.
+    let has_note = Memo::new(move |_| {
+        !shared.highlights(Part::ReplicationMarks) && !note(&shared.scene.read(), 0.0).is_empty()
+    });
     view! {
-        <aside class="summary" aria-label=t!("Logs and data")>
+        <aside class="summary" data-note=move || has_note.get() aria-label=t!("Logs and data")>
             <Show when=move || view.get() == PageView::Play><Headline/><Experiment/></Show>
             <Show when=move || shared.shows(Part::TimerSettings)><TimerSettings/></Show>
             <SimpleLogs/>
+            <Footer/>
             <LastChecked/>
             <SimpleData/>
             <Show when=move || shared.shows(Part::Inspector)><Inspector/></Show>

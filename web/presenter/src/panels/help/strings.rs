@@ -30,6 +30,7 @@ pub const BASIC_LEGEND: &[(Phrase, Phrase)] = &[
     ),
     (phrase!("Pale, tilted crown"), phrase!("a leader that does not know yet that a later term has begun")),
     (phrase!("Grey; hatched"), phrase!("a server that has crashed; one that is paused")),
+    (phrase!("Red tint"), phrase!("a side of a split network that cannot decide")),
     (phrase!("Red, dashed line"), phrase!("a link that is cut: no message gets through")),
     (
         phrase!("Small dot and ring"),
@@ -87,7 +88,10 @@ pub const LEGEND: &[(Phrase, Phrase)] = &[
         phrase!("a link that is cut one way; a click with Shift cuts or heals one direction"),
     ),
     (phrase!("Bar that runs out"), phrase!("what is left of a leader's lease")),
-    (phrase!("Two outlines"), phrase!("the old and the new members")),
+    (
+        phrase!("Two rows of circles"),
+        phrase!("the old and the new members; or an entry of an old term, and the one that counts"),
+    ),
     (phrase!("Red frames"), phrase!("two things that contradict each other")),
     (phrase!("Small boxes"), phrase!("AppendEntries, a box for each entry")),
     (phrase!("Diamond"), phrase!("RequestVote; hollow: a pre-vote, which changes nothing")),

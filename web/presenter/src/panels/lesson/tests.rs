@@ -11,6 +11,7 @@ use serde_json::{Value, json};
 use super::checklist::TaskState;
 use super::view::*;
 use crate::msg::{CourseMsg, Msg, Unit};
+use crate::panels::stage::note::{Rank, note};
 use crate::panels::stage::scene::scene;
 use crate::session::PageSession;
 
@@ -264,12 +265,13 @@ fn a_page_is_about_its_first_server_unless_it_names_its_subject() {
 }
 
 #[test]
-fn only_the_subject_of_a_card_has_a_callout() {
+fn only_the_subject_of_a_card_is_in_the_note() {
     for (link, names) in [("#lesson=7.1", &["node-0"][..]), ("#lesson=7.2", &[])] {
         let mut session = PageSession::new(1.0);
         session.update(Msg::OpenLink(link.to_owned()));
-        let callouts = scene(&session, session.course.parts().expect(link)).callouts;
-        assert_eq!(Vec::from_iter(callouts.iter().filter(|it| it.is_subject).map(|it| &*it.name)), names);
+        let note = note(&scene(&session, session.course.parts().expect(link)), f64::INFINITY);
+        let of_servers = note.iter().filter(|it| it.rank > Rank::Group);
+        assert_eq!(Vec::from_iter(of_servers.map(|it| &it.sentences[0][..6])), names);
     }
 }
 

@@ -6,19 +6,20 @@ use mini_raft_core::sim::Client;
 use mini_raft_core::sim::event::ClientError;
 use mini_raft_core::time::Micros;
 
-use super::callout::{Callout, Row};
 use super::figure::Tone;
+use super::note::{Rank, Report};
 use super::scene::{Moment, SUBJECT_WIDTH};
 use crate::account::requests::{Flaw, Progress, Request};
-use crate::model::RouteEnd;
 use crate::model::text_width::fitted;
 use crate::session::EXAMPLE_CLIENT;
 use crate::text::is_you;
-use crate::text::labels::{op_words, outcome_words};
+use crate::text::labels::{self, op_words, outcome_words};
 use crate::{t, tr, trn};
 
-/// With more clients than this, only the user and those with a wrong answer have a callout.
+/// With more clients than this, only the user, those in a corner and those with a wrong answer show their requests.
 const SPEAKERS_MAX: usize = 3;
+/// The number of lines beside a client.
+pub(super) const LINES_MAX: usize = 3;
 const LEFT_OVER_AFTER: Micros = Micros::from_millis(600);
 
 /// A client on the stage.
@@ -27,72 +28,68 @@ pub struct ClientView {
     pub name: String,
     /// The server for which it waits, or from which it has its answer.
     pub server: Option<NodeId>,
-    /// Its request, while that is open or has just ended.
-    pub callout: Option<Callout>,
+    /// Its request and what has become of it, while that is open or has just ended.
+    pub lines: Vec<(String, Tone)>,
+    /// Whether its answer breaks a promise.
+    pub is_wrong: bool,
+    /// The same words for the note, if its corner has no room for them.
+    pub report: Option<Report>,
 }
 
 impl ClientView {
-    /// Whether its answer breaks a promise.
-    pub(super) fn is_wrong(&self) -> bool {
-        self.callout.as_ref().is_some_and(|callout| callout.is_wrong)
+    /// Returns what a screen reader says.
+    pub fn sentence(&self) -> String {
+        let name = labels::client(&self.name);
+        let Some(((request, _), rest)) = self.lines.split_first() else { return tr!("A client: {name}.") };
+        let lines = [format!("“{request}”")].into_iter().chain(rest.iter().map(|(words, _)| words.clone()));
+        tr!(
+            "{name}: {words}.",
+            words = Vec::from_iter(lines).join(t!("between the lines of a label" => "; "))
+        )
     }
 }
 
-/// Returns the clients, in the order of their places.
 pub(super) fn clients<'a>(moment: &Moment<'a>) -> Vec<ClientView> {
-    let are_few = moment.account.world.clients().count() <= SPEAKERS_MAX;
+    let world = moment.account.world;
+    let are_few = world.clients().count() <= SPEAKERS_MAX;
     let view = |(position, client): (u32, &'a Client)| {
         let request = moment
             .account
             .request(client)
-            .filter(|_| !(moment.is_example && is_left_over(client, moment.account.world.now())));
-        let server = request.as_ref().and_then(|request| request.server);
-        let callout =
-            request.filter(|it| are_few || it.flaw.is_some() || is_you(client.id())).map(|request| {
-                let title = match request.op {
-                    Op::Get { key } => tr!("get {key}"),
-                    op => op_words(op),
-                };
-                let title = moment.names.request(client.requests(), title);
-                let name = server.map(|server| moment.names.node(server.0));
-                let source = request
-                    .flaw
-                    .and(name.as_ref())
-                    .map(|name| Row::Detail(tr!("answered by {server}", server = name)));
-                let next = if moment.account.world.waits() {
-                    t!("can ask again")
-                } else {
-                    t!("waits for its timeout")
-                };
-                let wait = (request.progress == Progress::WaitsInVain)
-                    .then(|| Row::Status(next.to_owned(), Tone::Quiet));
-                // Translators: after a client’s request: so many more wait for their turn.
-                let queue = (client.queued() > 0).then(|| {
-                    Row::Status(
-                        trn!("then 1 more", "then {count} more", client.queued(), count = client.queued()),
-                        Tone::Quiet,
-                    )
-                });
-                Callout {
-                    owner: RouteEnd::Client(position),
-                    name: client.id().to_string(),
-                    hue: None,
-                    is_wrong: request.flaw.is_some(),
-                    is_subject: false,
-                    rows: [Row::Title(fitted(&title, SUBJECT_WIDTH)), status(&request, name.as_deref())]
-                        .into_iter()
-                        .chain(source)
-                        .chain(wait)
-                        .chain(queue)
-                        .collect(),
-                }
-            });
-        let shows_source =
-            |server| callout.as_ref().is_some_and(|it| it.is_wrong || moment.account.node(server).is_some());
-        let server = server.filter(|server| client.operation().is_some() || shows_source(*server));
-        ClientView { name: client.id().to_string(), server, callout }
+            .filter(|_| !(moment.is_example && is_left_over(client, world.now())));
+        let is_wrong = request.is_some_and(|it| it.flaw.is_some());
+        let room = if moment.geometry.request_width(position) > 0.0 { LINES_MAX } else { 0 };
+        let shown = request.filter(|_| room > 0 || are_few || is_wrong || is_you(client.id()));
+        let shows_source = |server| is_wrong || (shown.is_some() && moment.account.node(server).is_some());
+        let server =
+            request.and_then(|it| it.server).filter(|it| client.operation().is_some() || shows_source(*it));
+        let lines = shown.map(|request| lines(moment, client, &request)).unwrap_or_default();
+        let mut view = ClientView { name: client.id().to_string(), server, lines, is_wrong, report: None };
+        if view.lines.len() > room {
+            let rank = if is_wrong { Rank::Wrong } else { moment.rank(&view.name, Rank::Client) };
+            view.report = Some(Report::new(rank, view.sentence()));
+        }
+        view
     };
-    (0..).zip(moment.account.world.clients()).map(view).collect()
+    (0..).zip(world.clients()).map(view).collect()
+}
+
+fn lines(moment: &Moment, client: &Client, request: &Request) -> Vec<(String, Tone)> {
+    let title = match request.op {
+        Op::Get { key } => tr!("get {key}"),
+        op => op_words(op),
+    };
+    let title = fitted(&moment.names.request(client.requests(), title), SUBJECT_WIDTH);
+    let name = request.server.map(|server| moment.names.node(server.0));
+    let status = status(request, name.as_deref());
+    let source = request.flaw.and(name).map(|server| tr!("answered by {server}"));
+    let next = if moment.account.world.waits() { tr!("can ask again") } else { tr!("waits for its timeout") };
+    let wait = (request.progress == Progress::WaitsInVain).then_some(next);
+    let count = client.queued();
+    // Translators: after a client’s request: so many more wait for their turn.
+    let queue = (count > 0).then(|| trn!("then 1 more", "then {count} more", count));
+    let details = [source, wait, queue].into_iter().flatten().map(|words| (words, Tone::Quiet));
+    [(title, Tone::Notable), status].into_iter().chain(details).collect()
 }
 
 /// Whether this is the client of Play's example, with a request that a fault has left without an answer. It does not ask
@@ -104,7 +101,7 @@ fn is_left_over(client: &Client, now: Micros) -> bool {
 }
 
 /// Says what has become of a request. `server` is the name of the one that it is with.
-fn status(request: &Request, server: Option<&str>) -> Row {
+fn status(request: &Request, server: Option<&str>) -> (String, Tone) {
     let (words, tone) = match (request.progress, server) {
         (Progress::LooksForLeader, _) => (tr!("looking for a leader"), Tone::Quiet),
         (Progress::WaitsInVain, Some(server)) => (tr!("no answer from {server}"), Tone::Bad),
@@ -125,10 +122,10 @@ fn status(request: &Request, server: Option<&str>) -> Row {
         (Progress::Ended(Err(ClientError::Unknown)), _) => (tr!("no answer: gave up"), Tone::Bad),
     };
     match request.flaw {
-        Some(Flaw::OutOfDate) => Row::Status(tr!("{answer}: out of date ✕", answer = words), Tone::Bad),
-        Some(Flaw::Wrong) => Row::Status(tr!("{answer}: wrong ✕", answer = words), Tone::Bad),
-        Some(Flaw::Lost) => Row::Status(tr!("{answer}, but lost ✕", answer = words), Tone::Bad),
-        None if tone == Tone::Good => Row::Status(format!("{words} ✓"), tone),
-        None => Row::Status(words, tone),
+        Some(Flaw::OutOfDate) => (tr!("{answer}: out of date ✕", answer = words), Tone::Bad),
+        Some(Flaw::Wrong) => (tr!("{answer}: wrong ✕", answer = words), Tone::Bad),
+        Some(Flaw::Lost) => (tr!("{answer}, but lost ✕", answer = words), Tone::Bad),
+        None if tone == Tone::Good => (format!("{words} ✓"), tone),
+        None => (words, tone),
     }
 }

@@ -1,8 +1,12 @@
 //! The paths and words of which the pictures on the stage consist. Their colours come from the style sheet.
 
 use super::shapes::rounded_path;
-use crate::model::geometry::translate;
+use crate::model::geometry::{TEXT_SIZE, translate};
+use crate::model::text_width::{fitted, text_width};
 use crate::model::{Point, Rectangle};
+
+/// Letters are narrowed to this share of their width. Longer words are shortened.
+pub(super) const NARROWEST: f64 = 0.7;
 
 /// A group of figures that says one thing.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -64,6 +68,18 @@ impl Figure {
     pub(super) fn rounded(class: &'static str, area: Rectangle, radius: f64) -> Figure {
         let radius = radius.min(area.width / 2.0);
         Figure::Path(class, rounded_path([area.left(), area.top(), area.width, area.height], radius))
+    }
+
+    /// Returns a line of small words that is at most so wide.
+    pub(super) fn line(class: &'static str, words: &str, at: Point, width: f64) -> Figure {
+        let words = fitted(words, width / TEXT_SIZE / NARROWEST);
+        let share = (width / TEXT_SIZE / text_width(&words)).min(1.0);
+        Figure::Text {
+            class,
+            words,
+            transform: format!("translate({at}) scale({share:.2} 1)"),
+            size: format!("{TEXT_SIZE:.1}"),
+        }
     }
 
     pub(super) fn text(class: &'static str, words: &str, at: Point, size: f64) -> Figure {

@@ -5,6 +5,7 @@ use mini_raft_core::sim::Machine;
 use mini_raft_course::parts::Part;
 
 use super::figure::Tone;
+use super::note::{Rank, Report};
 use super::scene::Moment;
 use crate::account::sides::{Power, Side, are_old_voters_released, joint_configuration};
 use crate::model::arrangement::Arrangement;
@@ -28,6 +29,28 @@ pub enum GroupKind {
     Minority,
     OldMembers,
     NewMembers,
+}
+
+impl GroupView {
+    /// Returns what a screen reader says.
+    pub(super) fn sentence(&self) -> String {
+        let heading = self.heading.0.join(t!("between a heading and its explanation" => ": "));
+        tr!("The group of {servers}: {heading}.", servers = text::names(&self.servers))
+    }
+
+    /// That a side of a partition is alone or has crashed can be seen without words.
+    pub(super) fn report(&self) -> Option<Report> {
+        let words = text::clauses(&self.heading.0);
+        let sentence = match self.kind {
+            // Translators: a side of a split network. {words} is "2 of 5, cannot decide".
+            GroupKind::Side | GroupKind::Minority => {
+                tr!("{server}’s side: {words}.", server = self.servers.first()?)
+            }
+            _ => tr!("{name}: {words}.", name = text::names(&self.servers)),
+        };
+        (self.heading.1 != Tone::Quiet || self.kind == GroupKind::OldMembers)
+            .then(|| Report::new(Rank::Group, sentence))
+    }
 }
 
 impl GroupKind {

@@ -40,7 +40,11 @@ impl Labels {
         // On a narrow stage, labels that start together would cover each other for most of their way.
         let has_room = match self.is_narrow {
             true => {
-                self.clearance(&label) >= NARROW_RADIUS && !self.taken.iter().any(|it| it.overlaps(&label))
+                // It may have to pass the badge of its sender first.
+                let ahead = Rectangle { centre: label.centre.moved(flight.heading, height), ..label };
+                [label, ahead].iter().any(|label| {
+                    self.clearance(label) >= NARROW_RADIUS && !self.taken.iter().any(|it| it.overlaps(label))
+                })
             }
             false => self.clearance(&label) >= WORDS_RADIUS,
         };

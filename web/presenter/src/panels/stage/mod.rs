@@ -1,21 +1,20 @@
 //! The stage: the servers, the lanes between them, messages in flight, and clients.
 //!
-//! [`scene`] says what there is to show, with a file for each subject, and [`drawing`] turns that into figures.
+//! [`scene`] says what there is to show, with a file for each subject, and [`drawing`] turns that into figures. Each
+//! has one fixed place. Sentences stand in the [`note`] below the logs.
 
-pub mod callout;
+pub mod badge;
 pub mod clients;
 pub mod drawing;
 pub mod figure;
-mod focus;
 pub mod groups;
 pub mod labels;
 pub mod menu_layout;
-mod placement;
+pub mod note;
 pub mod scene;
 pub mod servers;
 pub mod shapes;
 pub mod slide;
-pub mod tags;
 mod tally;
 #[cfg(test)]
 mod tests;

@@ -1,24 +1,24 @@
 //! What the stage says about the present moment: the parts of the account that it has chosen.
 //! [`drawing`](super::drawing) gives them their places.
 
+use mini_raft_core::raft::NodeId;
 use mini_raft_course::parts::{Part, Parts};
 
-use super::callout::Callout;
+use super::badge::Tag;
 use super::clients::{ClientView, clients};
 use super::figure::Tone;
-use super::focus::{focus, subject};
 use super::groups::{GroupView, groups};
+use super::note::Rank;
 use super::servers::{Face, describe};
-use super::tags::TagText;
 use super::values::{shown_key, value_view};
 use crate::account::{Account, BRIEFLY};
 use crate::model::arrangement::Arrangement;
-use crate::model::messages_in_flight::ends;
-use crate::model::{Geometry, Names, RouteEnd};
+use crate::model::{Geometry, Names};
+use crate::msg::Selection;
 use crate::session::PageSession;
 use crate::t;
 
-/// Maximum width of a request or an entry in a callout, in multiples of the font's size.
+/// Maximum width of a request or an entry, in multiples of the font's size.
 pub(super) const SUBJECT_WIDTH: f64 = 13.0;
 
 /// What the stage says.
@@ -28,11 +28,8 @@ pub struct Scene {
     pub geometry: Geometry,
     /// The face of each server. Empty for a message log, which proves neither values nor what a server has counted.
     pub faces: Vec<Face>,
-    pub callouts: Vec<Callout>,
     pub clients: Vec<ClientView>,
     pub groups: Vec<GroupView>,
-    /// Whether the servers are on their way to other places.
-    pub is_gliding: bool,
 }
 
 /// The present moment of a run, and how much of it the page shows.
@@ -54,49 +51,27 @@ pub fn scene(session: &PageSession, parts: Parts) -> Scene {
     let mut scene = Scene {
         geometry: stage.geometry.clone(),
         faces: Vec::new(),
-        callouts: Vec::new(),
         clients: if parts.has(Part::Clients) { clients(&moment) } else { Vec::new() },
         groups: groups(&moment),
-        is_gliding: stage.is_gliding(),
     };
     if session.message_log().is_none() {
         let key = shown_key(&moment).filter(|_| parts.has(Part::Data));
         for (machine, news) in moment.account.world.machines().iter().zip(moment.account.log_events()) {
-            let (mut face, callout) = describe(&moment, machine, news, key.as_deref());
+            let mut face = describe(&moment, machine, news, key.as_deref());
             face.is_wrong |= face.is_deposed
-                && scene.clients.iter().any(|it| it.is_wrong() && it.server == Some(machine.id()));
+                && scene.clients.iter().any(|it| it.is_wrong && it.server == Some(machine.id()));
             scene.faces.push(face);
-            scene.callouts.extend(callout);
         }
     }
     if matches!(stage.geometry.arrangement, Arrangement::Pair(..)) {
-        (scene.callouts, scene.clients, scene.faces) = Default::default();
+        (scene.clients, scene.faces) = Default::default();
     }
-    make_room(session, &mut scene);
     for node in session.course.possible_winners(session.run()) {
         if let Some(face) = scene.faces.get_mut(node as usize) {
-            face.tag = Some(TagText::new(t!("could win"), Tone::Good));
+            (face.tags, face.counts) = (vec![Tag::new(t!("could win"), Tone::Good)], Vec::new());
         }
     }
-    focus(&moment, &mut scene);
     scene
-}
-
-/// Removes the callouts that would stand where messages wait. The logs show what a server counts, and a client's message
-/// says what it asks.
-fn make_room(session: &PageSession, Scene { geometry, callouts, clients, .. }: &mut Scene) {
-    let world = session.world();
-    for flight in world.flights().filter(|_| world.waits()) {
-        callouts.retain(|_| !geometry.is_narrow());
-        if let Some((RouteEnd::Client(position), server) | (server, RouteEnd::Client(position))) =
-            ends(world, geometry, &flight.from, &flight.to)
-        {
-            callouts.retain(|it| it.owner != server || it.is_wrong);
-            if let Some(client) = clients.get_mut(position as usize) {
-                client.callout.take_if(|it| !it.is_wrong);
-            }
-        }
-    }
 }
 
 /// Returns a number that changes whenever time alone may have changed the scene: all the time while the bar of a lease
@@ -127,7 +102,10 @@ impl<'a> Moment<'a> {
             parts,
             geometry: &session.player.stage.geometry,
             is_example: session.shows_example(),
-            subject: subject(session),
+            subject: match session.selection.current() {
+                Selection::Node(node) => Some(vec![NodeId(node).to_string()]),
+                _ => session.course.subject(session.run()),
+            },
             is_described: session.course.describes_present(session.run()),
             is_asked: session.asks_question(),
         }
@@ -143,8 +121,12 @@ impl<'a> Moment<'a> {
         self.subject.iter().flatten().any(|it| it == name)
     }
 
-    /// Whether a lesson describes this moment and names its subject, so that nothing else may stand out.
-    pub(super) fn shows_only_subject(&self) -> bool {
-        self.is_described && self.subject.is_some()
+    /// Returns the rank of the server or the client with this name. Beside the subject of a card, nothing stands out.
+    pub(super) fn rank(&self, name: &str, usual: Rank) -> Rank {
+        match self.subject {
+            _ if self.is_about(name) => Rank::Named,
+            Some(_) if self.is_described => Rank::Aside,
+            _ => usual,
+        }
     }
 }

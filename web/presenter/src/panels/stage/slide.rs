@@ -4,9 +4,12 @@ use mini_raft_core::raft::Index;
 use mini_raft_course::parts::Parts;
 
 use super::figure::{Figure, Picture};
+use super::note::{Report, reports};
+use super::scene::Scene;
 use crate::account::data::{Repeat, repeat};
 use crate::model::entry::EntryView;
-use crate::model::text_width::{fitted, regular_width, text_width};
+use crate::model::geometry::TEXT_SIZE;
+use crate::model::text_width::{fitted, regular_width, text_width, wrapped};
 use crate::model::{Point, Rectangle, hue};
 use crate::panels::logs::role::{role_word, without_vote};
 use crate::panels::logs::view::{LogView, logs_of};
@@ -33,8 +36,8 @@ pub struct SlideLogs {
     pub pictures: Vec<Picture>,
 }
 
-/// Draws the logs. `safe` has the last safe index of each, if *What if* asks for that.
-pub fn slide_logs(session: &PageSession, safe: &[u64]) -> SlideLogs {
+/// Draws the logs, and below them all reports of the scene. `safe` has the last safe index of each log, if *What if* asks for that.
+pub fn slide_logs(session: &PageSession, scene: &Scene, safe: &[u64]) -> SlideLogs {
     let LogView { rows: logs, built: (first, last), .. } =
         logs_of(session, None, COLUMNS_MAX, session.names().entry_words());
     let names = session.names();
@@ -114,6 +117,13 @@ pub fn slide_logs(session: &PageSession, safe: &[u64]) -> SlideLogs {
     let legend = |line, y| Figure::text("aside", line, Point { x: width / 2.0, y }, LEGEND_FONT);
     words.push(legend(key, bottom));
     words.extend((!safe.is_empty()).then(|| legend(t!("bar: safe · hatched: could be lost"), bottom + 18.0)));
+    let mut bottom = bottom + 18.0;
+    for sentence in reports(scene).iter().flat_map(Report::written) {
+        for line in wrapped(&names.in_text(&sentence), width / TEXT_SIZE) {
+            bottom += 18.0;
+            words.push(Figure::line("subject", line, Point { x: width / 2.0, y: bottom }, width));
+        }
+    }
     pictures.push(Picture { kind: "logs", figures: words, ..Picture::default() });
-    SlideLogs { size: (width.ceil(), bottom + CELL), pictures }
+    SlideLogs { size: (width.ceil(), bottom + CELL / 2.0), pictures }
 }

@@ -1,15 +1,15 @@
-//! The rows of the callout in which a candidate or a leader counts.
+//! What a candidate or a leader counts: the rows of its badge, and the sentences of the note.
 
-use mini_raft_core::raft::{Entry, EntryId, Index, Node, Payload, RoleName, Switchable};
+use std::collections::BTreeSet;
+
+use mini_raft_core::raft::{EntryId, Index, Node, Payload, RoleName, Switchable};
 use mini_raft_course::parts::Part;
 
-use super::callout::Row;
-use super::figure::Tone;
 use super::scene::{Moment, SUBJECT_WIDTH};
-use crate::account::tally::{Answer, Subject, Tally};
+use crate::account::tally::{Answer, Count, Subject, Tally};
 use crate::model::text_width::fitted;
 use crate::text::labels::{committed_word, entry_words};
-use crate::text::vote;
+use crate::text::{names, vote};
 use crate::{tr, trn};
 
 /// Returns the tally that the stage shows at this server, if any.
@@ -22,72 +22,89 @@ pub(super) fn tally(moment: &Moment, node: &Node<Switchable>) -> Option<Tally> {
     votes.or_else(|| if shows_copies { moment.account.copy_tally(node) } else { None })
 }
 
-/// Returns the name of an entry in a callout.
-pub(super) fn entry_name(entry: &Entry) -> String {
-    match &entry.payload {
-        Payload::Noop => tr!("its no-op"),
-        Payload::Configuration(members) if members.is_joint() => tr!("old + new members"),
-        payload => fitted(&entry_words(payload), SUBJECT_WIDTH),
+/// Returns the name of an entry in a sentence.
+pub(super) fn entry_name(moment: &Moment, id: EntryId) -> String {
+    match moment.account.entry(id).map(|entry| &entry.payload) {
+        Some(payload @ Payload::Command(_)) if !moment.account.is_by_hand() => {
+            format!("“{}”", fitted(&entry_words(payload), SUBJECT_WIDTH))
+        }
+        _ => tr!("entry {index}", index = id.index),
     }
 }
 
-pub(super) fn rows(moment: &Moment, node: &Node<Switchable>, tally: Tally) -> Vec<Row> {
-    let account = moment.account;
-    let name = |id: EntryId| node.log().get(id.index).map(entry_name).unwrap_or_default();
-    let mut rows = vec![Row::Title(match tally.subject {
-        // Translators: so many servers would vote for it.
-        Subject::Votes if node.role() == RoleName::PreCandidate => tr!("would you vote?"),
-        Subject::Votes if moment.explains(Part::Timers) && account.has_just_timed_out(node) => {
-            tr!("timer ran out")
-        }
-        Subject::Votes | Subject::Elected => tr!("votes"),
-        // By hand, more logs may have the entry than have said so.
-        Subject::Open(id) | Subject::OldTerm(id) if account.is_by_hand() => {
-            tr!("answers for entry {index}", index = id.index)
-        }
-        Subject::Open(id) | Subject::OldTerm(id) | Subject::Committed(id) => name(id),
-    })];
-    if let Subject::OldTerm(old) = tally.subject {
-        rows.extend(account.copies(node, old.index, Answer::Uncounted).into_iter().map(Row::Count));
-        rows.push(Row::Status(tr!("old term: not counted"), Tone::Notable));
-        rows.push(Row::Status(tr!("its entry of term {term}:", term = node.current_term()), Tone::Quiet));
-    }
-    let notes = [outcome(moment, node, &tally), obstacle(moment, node, &tally)];
-    rows.extend(tally.counts.into_iter().map(Row::Count).chain(notes.into_iter().flatten()));
-    rows
-}
-
-fn outcome(moment: &Moment, node: &Node<Switchable>, tally: &Tally) -> Option<Row> {
-    let answers = match (tally.subject, &tally.counts[..]) {
-        (Subject::Elected, _) => return Some(Row::Status(tr!("enough: elected"), Tone::Good)),
-        (Subject::Committed(_), _) => {
-            // Translators: {committed} is "committed" or "final".
-            return Some(Row::Status(
-                tr!("enough: {committed}", committed = committed_word(moment.parts)),
-                Tone::Good,
-            ));
-        }
-        (Subject::OldTerm(_), _) => return None,
-        (_, [answers]) => answers,
-        _ => return Some(Row::Detail(tr!("needs both majorities"))),
+/// Returns the rows of dots. The copies of an entry of an old term stand above those that count.
+pub(super) fn rows(moment: &Moment, node: &Node<Switchable>, tally: &Tally) -> Vec<Count> {
+    let old = match (tally.subject, &tally.counts[..]) {
+        (Subject::OldTerm(old), [_]) => moment.account.copies(node, old.index, Answer::Uncounted),
+        _ => Vec::new(),
     };
-    let (count, needed) = (answers.those(Answer::Yes).len(), answers.needed);
-    Some(Row::Detail(match node.role() {
-        _ if count == 0 && answers.those(Answer::Open).contains(&node.id()) => tr!("writing to its disk …"),
-        RoleName::PreCandidate => tr!("{count} would, needs {needed}"),
-        RoleName::Candidate => trn!("1 vote, needs {needed}", "{count} votes, needs {needed}", count),
-        _ => tr!("{count} confirmed, needs {needed}"),
-    }))
+    old.into_iter().chain(tally.counts.clone()).collect()
 }
 
-/// Says why answers do not count, or why all who refused did so.
-fn obstacle(moment: &Moment, node: &Node<Switchable>, tally: &Tally) -> Option<Row> {
-    let first = |answer| tally.counts.iter().flat_map(|count| count.those(answer)).next();
-    if let Some(voter) = first(Answer::Uncounted) {
-        return Some(Row::Status(crate::text::server::lost_disk(&moment.names.node(voter.0)), Tone::Notable));
-    }
-    first(Answer::No).filter(|_| moment.explains(Part::Roles))?;
+pub(super) fn sentences(moment: &Moment, node: &Node<Switchable>, tally: &Tally) -> Vec<String> {
+    let those = |answer| {
+        let voters = tally.counts.iter().flat_map(|count| count.those(answer));
+        Vec::from_iter(BTreeSet::from_iter(voters))
+    };
+    let (server, yes) = (node.id(), those(Answer::Yes));
+    let (count, servers) = (yes.len(), names(&yes));
+    let waits = |entry: String| match &tally.counts[..] {
+        // Translators: {entry} is “city = Oslo”, "entry 3" or "its entry of term 2".
+        [only] => trn!(
+            "{server} needs 1 more answer for {entry}.",
+            "{server} needs {count} more answers for {entry}.",
+            only.missing(),
+            count = only.missing()
+        ),
+        _ => tr!("{server} needs both majorities for {entry}."),
+    };
+    let mut all = match (tally.subject, &tally.counts[..]) {
+        (Subject::Votes, [Count { needed, .. }]) if node.role() == RoleName::PreCandidate => {
+            vec![tr!("{count} would vote for {server}, which needs {needed}.")]
+        }
+        (Subject::Votes, [Count { needed, .. }]) => {
+            vec![trn!(
+                "{server} counts 1 vote, and needs {needed}.",
+                "{server} counts {count} votes, and needs {needed}.",
+                count
+            )]
+        }
+        (Subject::Votes, _) => vec![tr!("{server} needs the votes of both majorities.")],
+        (Subject::Elected, _) => vec![tr!("{server} has enough votes: it is elected.")],
+        (Subject::Open(id), _) => vec![waits(entry_name(moment, id))],
+        (Subject::OldTerm(id), _) => vec![
+            tr!(
+                "{server} does not count copies of {entry}: its term is old.",
+                entry = entry_name(moment, id)
+            ),
+            waits(tr!("its entry of term {term}", term = node.current_term())),
+        ],
+        (Subject::Committed(id), _) => {
+            let (entry, committed) = (entry_name(moment, id), committed_word(moment.parts));
+            // Translators: {committed} is "committed" or "final".
+            vec![tr!("{server} has enough answers: {entry} is {committed}.")]
+        }
+    };
+    all.extend(
+        those(Answer::Uncounted).first().map(|voter| tr!("{voter} lost its disk, and does not count.")),
+    );
+    all.extend(refusal(moment, node).filter(|_| !those(Answer::No).is_empty()));
+    all.extend(match tally.subject {
+        Subject::Votes if moment.explains(Part::Timers) && moment.account.has_just_timed_out(node) => {
+            Some(tr!("Its timer ran out."))
+        }
+        _ if count == 0 => those(Answer::Open).contains(&server).then(|| tr!("It is writing to its disk.")),
+        Subject::Votes | Subject::Elected => None,
+        Subject::Open(_) | Subject::OldTerm(_) => Some(tr!("Confirmed: {servers}.")),
+        Subject::Committed(_) => Some(tr!("Confirmed first: {servers}.")),
+    });
+    all
+}
+
+/// Says why all who refused their votes did so.
+fn refusal(moment: &Moment, node: &Node<Switchable>) -> Option<String> {
     let mut reasons = moment.account.votes(node).missing().into_keys().filter(|why| why.is_refusal());
-    let tag = vote::tag_at_candidate(reasons.next()?).filter(|_| reasons.next().is_none())?;
-    Some(Row::Status(tag.to_owned(), Tone::Notable))
+    let reason = vote::tag_at_candidate(reasons.next()?)?;
+    // Translators: {reason} is a tag such as "voter already voted".
+    (reasons.next().is_none() && moment.explains(Part::Roles)).then(|| tr!("A refusal: {reason}."))
 }

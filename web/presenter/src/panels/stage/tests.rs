@@ -1,4 +1,4 @@
-//! Each picture appears where a run calls for it, and covers nothing.
+//! Each picture appears where a run calls for it.
 
 use std::collections::BTreeSet;
 
@@ -6,17 +6,16 @@ use mini_raft_core::scenario::{Scenario, builtin};
 use mini_raft_course::attempt::Page;
 use mini_raft_course::parts::Parts;
 
-use super::callout::{Callout, Row};
+use super::badge::badges;
 use super::drawing::drawing;
-use super::figure::{Picture, transform};
-use super::placement::Room;
+use super::note::{Rank, Report, note};
 use super::scene::{hides_data, scene};
 use super::servers::Face;
 use super::slide::slide_logs;
-use super::tags::tags;
+use crate::account::tally::Answer;
 use crate::model::arrangement::Arrangement;
 use crate::model::text_width::{fitted, text_width};
-use crate::model::{Overlays, Rectangle, WhatIfView, what_if_view};
+use crate::model::{Overlays, what_if_view};
 use crate::msg::{ClusterMsg, CourseMsg, Msg, PlaybackMsg, Selection, SelectionMsg};
 use crate::random_runs::{PAPER, playing, scenario, set};
 use crate::session::{Movement, PageSession};
@@ -33,7 +32,7 @@ fn assert_says(scenario: &Scenario, expected: &[&str]) {
         run_to(&mut session, ms);
         let scene = scene(&session, Parts::ALL);
         let drawing = drawing(&scene, &[]);
-        let pictures = [drawing.background, drawing.callouts, drawing.tags].into_iter().flatten();
+        let pictures = [drawing.background, drawing.badges].into_iter().flatten();
         said.extend(pictures.map(|picture| picture.sentence));
         said.extend(scene.faces.iter().filter_map(Face::sentence));
     }
@@ -69,11 +68,15 @@ fn two_crowns_are_no_conflict_unless_a_minority_may_commit() {
         {"at_ms": 900, "do": "set", "client": "guest", "key": "city", "value": "Rome"}"#;
     assert_says(
         &story("", steps),
-        &["1 of 3: cannot decide", "2 of 3: can decide", "1 confirmed, needs 2; lost its majority"],
+        &[
+            "1 of 3: cannot decide",
+            "2 of 3: can decide",
+            "1 more answer for “city = Oslo”. node-0 has lost its majority",
+        ],
     );
     assert_says(
         &story(r#""commit-majority""#, steps),
-        &["city is Rome; ≠ node-0", "missing in this leader", "committed here", "done, but lost"],
+        &["city is Rome; ≠ node-0", "leads without “city = Oslo”", "node-0 has committed", "done, but lost"],
     );
 }
 
@@ -90,8 +93,9 @@ fn a_broken_promise_stays_marked() {
         let mut session = playing(&scenario, 1.0);
         run_to(&mut session, 60_000);
         session.update(ClusterMsg::Crash(session.world().leader().expect("a leader").0));
-        let pictures = drawing(&scene(&session, Parts::ALL), &[]).callouts;
-        assert!(pictures.iter().any(|picture| picture.kind == "wrong"), "{:?}", scenario.setup.without);
+        let scene = scene(&session, Parts::ALL);
+        let is_in_note = note(&scene, 0.0).iter().any(|it| it.rank == Rank::Wrong);
+        assert!(is_in_note || scene.clients.iter().any(|it| it.is_wrong), "{:?}", scenario.setup.without);
     }
 }
 
@@ -105,7 +109,7 @@ fn a_candidate_says_why_it_asks() {
 fn a_late_snapshot_is_skipped() {
     let steps = r#"{"at_ms": 301, "do": "crash", "node": "node-2"}, {"at_ms": 400, "do": "snapshot", "node": "node-0"},
         {"at_ms": 401, "do": "delay", "kind": "install-snapshot", "by_ms": 500}, {"at_ms": 402, "do": "restart", "node": "node-2"}"#;
-    assert_says(&story("", steps), &["got a snapshot", "node-2: late snapshot skipped"]);
+    assert_says(&story("", steps), &["got a snapshot", "node-2 skips a late snapshot"]);
 }
 
 #[test]
@@ -117,13 +121,10 @@ fn an_old_leader_is_not_ruled_out_while_its_successor_has_the_entry() {
     let mut session = playing(&story("", steps), 1.0);
     run_to(&mut session, 390);
     let scene = scene(&session, Parts::ALL);
-    assert!(scene.faces[0].is_deposed && scene.callouts[0].sentence().ends_with("1 confirmed, needs 2."));
-    assert!(
-        drawing(&scene, &[])
-            .callouts
-            .iter()
-            .any(|it| it.sentence == "you: city = Oslo; waits for node-0; then 1 more.")
-    );
+    assert!(scene.faces[0].is_deposed);
+    let report = scene.faces[0].report.as_ref().expect("it counts");
+    assert_eq!(report.sentences, ["node-0 needs 1 more answer for “city = Oslo”.", "Confirmed: node-0."]);
+    assert_eq!(scene.clients[0].sentence(), "you: “city = Oslo”; waits for node-0; then 1 more.");
 }
 
 #[test]
@@ -132,7 +133,7 @@ fn a_change_of_members_counts_both_groups() {
     assert_says(
         &story("", steps),
         &[
-            "old 1 of 3, where 2 would do; new 0 of 2, where 2 would do",
+            "old 1 of 3, where 2 would do. new 0 of 2, where 2 would do",
             "node-1 and node-2: new members",
             "leaving",
             "its removal is committed",
@@ -143,30 +144,34 @@ fn a_change_of_members_counts_both_groups() {
 #[test]
 fn a_lease_on_a_slow_clock_outlasts_the_true_time() {
     let scenario = builtin("read_lease_beyond_drift_bound").expect("it is in the library").scenario();
-    assert_says(&scenario, &["% left; by true time: over", "old: out of date"]);
+    assert_says(&scenario, &["% left. By true time: over", "old: out of date"]);
 }
 
-/// Returns what the boxes on the stage say at the answer of a lesson.
-fn boxes_at_answer(lesson: u32) -> String {
+/// Returns what the note and the clients say at the answer of a lesson.
+fn words_at_answer(lesson: u32) -> String {
     let mut session = PageSession::new(1.0);
     session.update(Msg::OpenLink(format!("#lesson={lesson}")));
     let pages = &session.course.open().expect("it is open").attempt.pages;
     let answer = pages.iter().position(|page| *page == Page::Answer).expect("it has one");
     session.update(CourseMsg::GoTo(answer));
-    let pictures = drawing(&scene(&session, session.course.parts().expect("it is open")), &[]).callouts;
-    pictures.into_iter().filter(|it| ["callout", "wrong"].contains(&it.kind)).map(|it| it.sentence).collect()
+    let scene = scene(&session, session.course.parts().expect("it is open"));
+    note(&scene, f64::INFINITY)
+        .iter()
+        .flat_map(Report::written)
+        .chain(scene.clients.iter().map(|it| it.sentence()))
+        .collect()
 }
 
 #[test]
 fn a_stale_answer_stands_beside_the_lease_that_caused_it() {
-    let words = boxes_at_answer(11);
-    assert!(words.contains("out of date") && words.contains("by its slow clock"), "{words}");
+    let words = words_at_answer(11);
+    assert!(words.contains("out of date") && words.contains("By its slow clock"), "{words}");
 }
 
 #[test]
 fn a_tally_says_final_until_the_course_says_committed() {
-    assert!(boxes_at_answer(0).contains("enough: final"));
-    assert!(boxes_at_answer(2).contains("enough: committed"));
+    assert!(words_at_answer(0).contains("is final"));
+    assert!(words_at_answer(2).contains("is committed"));
 }
 
 #[test]
@@ -196,7 +201,8 @@ fn a_client_shows_a_very_long_value_on_a_phone() {
     let mut session = playing(&scenario(1, 5, PAPER), 1.0);
     session.update(Msg::StageSize { width: 360.0, height: 228.0 });
     session.update(set("city", &"W".repeat(40)));
-    let pictures = drawing(&scene(&session, Parts::ALL), &[]).callouts;
+    session.arrange(0.0, &|| Movement::Jump);
+    let pictures = drawing(&scene(&session, Parts::ALL), &[]).background;
     assert!(pictures.iter().any(|it| format!("{:?}", it.figures).contains("W…W")), "{pictures:?}");
 }
 
@@ -227,117 +233,35 @@ fn a_server_that_only_hears_makes_no_partition() {
     assert_eq!(Arrangement::of(session.world()), Arrangement::Ring);
 }
 
-/// Whether one of these tags shows the result of a tally that has found no place.
-fn has_tag(callout: &Callout, tags: &[Picture]) -> bool {
-    matches!(callout.rows.last(), Some(Row::Detail(words) | Row::Status(words, _))
-        if tags.iter().any(|tag| format!("{:?}", tag.figures).contains(words)))
+#[test]
+fn the_count_stops_at_the_majority_even_if_more_answers_arrive_with_it() {
+    let mut scenario = story("", r#"{"at_ms": 900, "do": "crash", "node": "node-2"}"#);
+    scenario.setup.nodes = 5;
+    let mut session = playing(&scenario, 1.0);
+    let counts = (300..400).filter_map(|ms| {
+        run_to(&mut session, ms);
+        Some(scene(&session, Parts::ALL).faces[0].counts.first()?.those(Answer::Yes).len())
+    });
+    assert_eq!(counts.max(), Some(3));
 }
 
 #[test]
-fn a_request_and_its_tally_find_room_at_every_size_and_cover_nothing() {
-    let sizes = [
-        (820.0, 440.0),
-        (553.0, 540.0),
-        (400.0, 500.0),
-        (390.0, 340.0),
-        (390.0, 300.0),
-        (830.0, 300.0),
-        (1100.0, 850.0),
-    ];
-    let mut left_out = Vec::new();
-    for (nodes, apart) in (1..=9).flat_map(|nodes| (0..=nodes / 2).map(move |apart| (nodes, apart))) {
-        let mut session = playing(&scenario(1, nodes, PAPER), 1.0);
-        run_to(&mut session, 1_000);
-        session.update(ClusterMsg::Partition((0..apart).collect()));
-        session.update(set("city", "Oslo"));
-        run_to(&mut session, 1_020);
-        for (width, height) in sizes {
-            session.update(Msg::StageSize { width, height });
-            let (scene, case) =
-                (scene(&session, Parts::ALL), format!("{apart} of {nodes} on {width} × {height}"));
-            let (drawing, geometry) = (drawing(&scene, &[]), &scene.geometry);
-            let shown = drawing.callouts.iter().filter(|picture| !picture.figures.is_empty()).count();
-            let is_tag = |it: &Picture| {
-                scene
-                    .callouts
-                    .iter()
-                    .any(|callout| callout.sentence() == it.sentence && has_tag(callout, &drawing.tags))
-            };
-            // On a phone, more than five servers leave no corner for a request that is not the subject.
-            let has_corners = nodes <= 5 || width > 390.0;
-            let is_left_out = |it: &Picture| {
-                ((it.kind == "callout" && !is_tag(it)) || (it.kind == "quiet" && has_corners))
-                    && it.figures.is_empty()
-            };
-            left_out.extend(
-                drawing.callouts.iter().filter(|it| is_left_out(it)).map(|it| format!("{}: {case}", it.kind)),
-            );
-            for (position, area) in drawing.taken.iter().enumerate().rev().take(shown) {
-                assert!(
-                    area.left() > 0.0 && area.right() < width && area.top() > 0.0 && area.bottom() < height,
-                    "{case}"
-                );
-                assert!(
-                    (0..nodes).all(|node| area.distance(geometry.node(node)) >= geometry.node_reach()),
-                    "{case}"
-                );
-                assert!(!drawing.taken[..position].iter().any(|other| other.overlaps(area)), "{case}");
-            }
+fn a_client_takes_the_side_of_the_server_that_it_first_asks_and_keeps_it() {
+    let steps = r#"{"at_ms": 500, "do": "timeout", "node": "node-1"},
+        {"at_ms": 600, "do": "get", "client": "you", "key": "city"},
+        {"at_ms": 601, "do": "crash", "node": "node-1"}"#;
+    let (mut session, mut seen) = (playing(&story("", steps), 1.0), BTreeSet::new());
+    let (mut first_asked, mut request) = (0, 0);
+    for ms in (300..2_000).step_by(5) {
+        run_to(&mut session, ms);
+        let Some(open) = session.world().clients().find_map(|it| it.operation()) else { continue };
+        if std::mem::replace(&mut request, open.request) != open.request {
+            first_asked = open.to.0;
         }
+        seen.insert((first_asked, open.to.0, session.player.stage.geometry.corners.side(0)));
     }
-    assert_eq!(left_out, [""; 0]);
-}
-
-#[test]
-fn every_callout_of_the_lessons_has_its_title_and_leaves_the_cut_in_sight() {
-    let (mut faults, mut boxes) = (Vec::new(), 0);
-    for lesson in 0..PageSession::new(1.0).course.syllabus.lessons().len() {
-        let mut session = PageSession::new(1.0);
-        session.update(Msg::OpenLink(format!("#lesson={lesson}")));
-        for page in 0..session.course.open().expect("it is open").attempt.pages.len() {
-            session.update(CourseMsg::GoTo(page));
-            session.arrange(0.0, &|| Movement::Jump);
-            for (width, height) in [(390.0, 320.0), (360.0, 228.0), (820.0, 438.0)] {
-                session.update(Msg::StageSize { width, height });
-                let parts = session.course.parts().expect("it is open");
-                let scene = scene(&session, parts);
-                let tags = tags(&scene, &session.stage().nodes, &WhatIfView::default(), parts);
-                let drawing = drawing(&scene, &tags);
-                for callout in scene.callouts.iter().filter(|it| it.is_subject) {
-                    let picture = drawing.callouts.iter().find(|it| it.sentence == callout.sentence());
-                    let picture = picture.expect("screen readers get it");
-                    let is_its_place = |area: &&Rectangle| {
-                        transform(area.centre, scene.geometry.text_scale()) == picture.transform
-                    };
-                    let is_fine = match (drawing.taken.iter().find(is_its_place), &callout.rows[0]) {
-                        (None, _) => has_tag(callout, &drawing.tags),
-                        (_, Row::Title(title))
-                            if !title
-                                .split(' ')
-                                .all(|word| format!("{:?}", picture.figures).contains(word)) =>
-                        {
-                            false
-                        }
-                        // On the smallest phones, the largest callouts must cover some of the cut.
-                        (Some(area), _) if width < 390.0 => {
-                            !Room::new(&scene.geometry).is_remote(callout.owner, area)
-                        }
-                        (Some(area), _) => Room::new(&scene.geometry).suits(callout.owner, area),
-                    };
-                    boxes += 1;
-                    if !is_fine {
-                        faults.push(format!(
-                            "{lesson}-{} at {width}: {} {:?}",
-                            page + 1,
-                            picture.sentence,
-                            picture.transform
-                        ));
-                    }
-                }
-            }
-        }
-    }
-    assert!(boxes > 50 && faults.is_empty(), "{faults:#?}");
+    assert!(seen.iter().all(|(first, _, side)| *side == Some(usize::from(*first == 1))), "{seen:?}");
+    assert!(seen.iter().any(|(first, now, _)| *first == 1 && *now != 1), "{seen:?}");
 }
 
 #[test]
@@ -359,22 +283,24 @@ fn a_long_name_of_a_city_is_whole_and_a_value_never_reads_as_a_term_or_a_role() 
 
 fn tag_words(session: &PageSession) -> Vec<String> {
     let what_if = what_if_view(session.world(), Overlays::default());
-    let tags = tags(&scene(session, Parts::ALL), &session.stage().nodes, &what_if, Parts::ALL);
-    tags.into_iter().map(|tag| tag.text.written()).collect()
+    let badges = badges(&scene(session, Parts::ALL), &session.stage().nodes, &what_if, Parts::ALL);
+    badges.into_iter().flat_map(|it| it.tags).map(|tag| tag.words).collect()
 }
 
 #[test]
-fn many_candidates_show_their_votes_in_tags_until_one_is_selected() {
+fn every_candidate_shows_its_count_and_the_note_names_two_or_the_selected_one() {
     let steps = (0..3).map(|node| format!(r#"{{"at_ms": 1, "do": "timeout", "node": "node-{node}"}}"#));
     let mut session = playing(&story("", &Vec::from_iter(steps).join(",")), 1.0);
     run_to(&mut session, 9);
     let subjects = |session: &PageSession| {
-        Vec::from_iter(scene(session, Parts::ALL).callouts.iter().map(|it| it.is_subject))
+        Vec::from_iter(
+            note(&scene(session, Parts::ALL), f64::INFINITY).iter().map(|it| it.sentences[0][..6].to_owned()),
+        )
     };
-    assert_eq!(tag_words(&session), ["1 vote"; 3]);
-    assert_eq!(subjects(&session), [false; 3]);
+    assert!(scene(&session, Parts::ALL).faces.iter().all(|it| it.counts[0].missing() == 1));
+    assert_eq!(subjects(&session), ["node-0", "node-1"]);
     session.update(SelectionMsg::Select(Selection::Node(1)));
-    assert_eq!(subjects(&session), [false, true, false]);
+    assert_eq!(subjects(&session), ["node-1"]);
 }
 
 #[test]
@@ -391,9 +317,14 @@ fn a_saved_picture_has_every_entry_and_hatches_those_that_could_be_lost() {
     let cut = r#"{"at_ms": 301, "do": "partition", "groups": [["node-0"], ["node-1", "node-2"]]}"#;
     let mut session = playing(&story("", cut), 1.0);
     run_to(&mut session, 350);
-    let logs = slide_logs(&session, &what_if_view(session.world(), Overlays::of_letters("F")).safe);
+    let logs = slide_logs(
+        &session,
+        &scene(&session, Parts::ALL),
+        &what_if_view(session.world(), Overlays::of_letters("F")).safe,
+    );
     let marks =
         logs.pictures.iter().map(|it| (it.kind, format!("{:?}", it.figures).contains("slide-unsafe")));
+    assert!(format!("{logs:?}").contains("Confirmed: node-0."));
     let committed = ("committed", false);
     assert_eq!(Vec::from_iter(marks), [committed, committed, committed, ("open", true), ("logs", false)]);
 }

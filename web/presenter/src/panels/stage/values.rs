@@ -5,11 +5,12 @@ use std::sync::Arc;
 use mini_raft_core::raft::{Index, NodeId};
 use mini_raft_core::sim::{Client, Machine};
 
+use super::figure::NARROWEST;
 use super::scene::Moment;
 use crate::account::data::{Agreement, LOOK_BACK, command, is_invented, value};
 use crate::i18n::in_english;
 use crate::model::stage::{MemberKind, NodeState};
-use crate::model::text_width::{fitted, is_wide, text_width};
+use crate::model::text_width::{fitted, text_width};
 use crate::text::is_you;
 use crate::{t, tr};
 
@@ -21,13 +22,9 @@ const NAME_ROOM: f64 = 76.0;
 /// The widths from which a name is narrowed and shortened, in multiples of its font's size.
 const NAME_WIDTH: f64 = 5.2;
 const NAME_WIDTH_MAX: f64 = 7.5;
-/// The room for a role inside a server, and for a role with its term beside it, likewise.
-const ROLE_WIDTH: f64 = 4.67;
-const ROLE_AND_TERM_WIDTH: f64 = 11.0;
-/// The share of its width that even a short role has inside a server, as in `style/stage/nodes.css`.
-const ROLE_SCALE: f64 = 0.86;
-/// The letters of a long value are narrowed to this share of their width. A longer one is shortened.
-const NARROWEST: f64 = 0.7;
+/// The room for a role in the middle of a server, and for the line below a value, in the units of its drawing.
+const ROLE_WIDTH: f64 = 80.0;
+const LAST_LINE_WIDTH: f64 = 76.0;
 
 /// A value in a server.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -135,15 +132,14 @@ pub fn term_label(term: u64) -> String {
     tr!("term {term}")
 }
 
-/// Returns the share of its width at which a role fits into a server.
-pub fn role_scale(role: &str) -> f64 {
-    // Square letters look wrong if they are condensed without need.
-    (ROLE_WIDTH / text_width(role)).min(if role.contains(is_wide) { 1.0 } else { ROLE_SCALE })
+/// Returns the share of its width at which a role fits into the middle of a server whose small words have this size.
+pub fn role_scale(role: &str, font: f64) -> f64 {
+    (ROLE_WIDTH / font.max(15.0) / text_width(role)).min(1.0)
 }
 
-/// The same for a role and a term beside a server.
-pub fn role_and_term_scale(role: &str, term: &str) -> f64 {
-    (ROLE_AND_TERM_WIDTH / text_width(&format!("{role} · {term}"))).min(1.0)
+/// The same for the last line in a server.
+pub fn last_line_scale(words: &str, font: f64) -> f64 {
+    (LAST_LINE_WIDTH / font / (0.9 * text_width(words))).min(1.0)
 }
 
 /// Returns a name as it fits into a server, and the width to which its letters must be narrowed, if any.

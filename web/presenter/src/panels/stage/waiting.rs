@@ -7,7 +7,7 @@ use mini_raft_course::moves::by_hand::is_for_moves;
 use crate::model::geometry::TEXT_SIZE;
 use crate::model::messages_in_flight::{ends, message_style};
 use crate::model::text_width::{fitted, text_width};
-use crate::model::{Geometry, LineSegment, MessageStyle, Point, Rectangle, RouteEnd};
+use crate::model::{Geometry, LineSegment, MessageStyle, Point, Rectangle};
 use crate::session::PageSession;
 use crate::text::labels::plain_words;
 use crate::tr;
@@ -96,9 +96,6 @@ pub fn waiting_links(session: &PageSession) -> Vec<WaitingLink> {
 pub fn stacks(links: &[WaitingLink], geometry: &Geometry, taken: &[Rectangle]) -> Vec<Stack> {
     let mut taken = taken.to_vec();
     taken.extend((0..geometry.nodes).map(|node| geometry.power_button(node)));
-    // A run by hand has more buttons than the corners of a narrow stage keep room for.
-    let corner = geometry.button_corners().into_iter().next().filter(|_| geometry.is_narrow());
-    taken.extend(corner.map(|it| Rectangle { height: 2.6 * it.height, ..it }));
     let first = taken.len();
     let mut placed = Vec::new();
     for link in links {
@@ -181,8 +178,7 @@ impl Stack {
         let centres =
             shifts.iter().flat_map(|shift| points.clone().map(move |at| Point { x: at.x - shift, ..at }));
         let cost = |area: Rectangle| {
-            let on_server =
-                |node| (geometry.reach(RouteEnd::Node(node)) - area.distance(geometry.node(node))).max(0.0);
+            let on_server = |node| (geometry.node_radius() - area.distance(geometry.node(node))).max(0.0);
             let on_other = |other: &Rectangle| {
                 (area.right().min(other.right()) - area.left().max(other.left())).max(0.0)
                     * (area.bottom().min(other.bottom()) - area.top().max(other.top())).max(0.0)

@@ -100,7 +100,7 @@ fn svg(frames: &[Frame]) -> String {
         let (x, y) = percent(*centre);
         lines.push(format!(
             r#"<svg x="{x:.1}%" y="{y:.1}%">{}</svg>"#,
-            in_units_of_stage(&server(&geometry, node, frames))
+            in_units_of_stage(&server(node, frames))
         ));
     }
     lines.join("\n") + "\n</svg>\n"
@@ -110,10 +110,8 @@ fn in_units_of_stage(markup: &str) -> String {
     format!(r#"<svg x="-1em" y="-1em" width="2em" height="2em" viewBox="-54 -54 108 108">{markup}</svg>"#)
 }
 
-/// Returns a group for each look that a server has. The style sheet shows its role and term beside it or inside it.
-fn server(geometry: &Geometry, node: usize, frames: &[Frame]) -> String {
-    let way = geometry.roles[node].centre.moved(geometry.node(node as u32), -1.0);
-    let beside = Point::default().moved(way, 1.0 / geometry.scale);
+/// Returns a group for each look that a server has. The style sheet shows its term in the long or the short form.
+fn server(node: usize, frames: &[Frame]) -> String {
     let states: Vec<_> = frames.iter().map(|frame| frame.servers[node]).collect();
     let (mut first, mut groups) = (0, String::new());
     for same in states.chunk_by(|one, other| one.0 == other.0) {
@@ -134,8 +132,8 @@ fn server(geometry: &Geometry, node: usize, frames: &[Frame]) -> String {
             "\n<g {shown}<g class=\"node\" data-shape=\"{word}\" data-timer=\"{has_timer}\"{hue}>\
              <circle class=\"node-track\" r=\"51.5\"/><circle class=\"node-body\" r=\"49\"/>{crown}</g>\
              <g class=\"node-text\" data-word=\"{word}\"{hue}><text class=\"node-name\">node-{node}</text>\
-             <text class=\"node-middle\">{role}</text><text class=\"node-last\">{short}</text>\
-             <text class=\"node-role\" transform=\"translate({beside})\">{role} · {long}</text></g>\
+             <text class=\"node-middle\">{role}</text><text class=\"node-last opening-short\">{short}</text>\
+             <text class=\"node-last opening-long\">{long}</text></g>\
              {ring}</g>"
         );
         first += same.len();

@@ -38,8 +38,6 @@ pub struct StageLayout {
     pub(in crate::session) pair: Option<(NodeId, NodeId)>,
     /// The width and the height that the page has reported, in CSS pixels.
     size: (f64, f64),
-    /// The number of clients that have a place.
-    clients: usize,
     glide: Option<Glide>,
     is_held: bool,
     placed: Vec<PlacedFlight>,
@@ -54,7 +52,6 @@ impl Default for StageLayout {
             geometry,
             pair: None,
             size,
-            clients: 0,
             glide: None,
             is_held: false,
             placed: Vec::new(),
@@ -87,7 +84,7 @@ impl StageLayout {
         movement: &dyn Fn() -> Movement,
     ) -> bool {
         self.is_held = false;
-        if self.wanted(world) != self.geometry.arrangement || world.clients().count() != self.clients {
+        if self.wanted(world) != self.geometry.arrangement {
             let (from, movement) = (self.geometry.clone(), movement());
             let moves =
                 from.nodes as usize == world.machines().len() && !from.keeps_seats_in(&self.wanted(world));
@@ -101,7 +98,7 @@ impl StageLayout {
                     Some(Glide { from, to: self.geometry.clone(), began_ms: wall_ms, shown_ms: f64::MIN });
             }
         }
-        let Some(glide) = self.glide.take() else { return false };
+        let Some(glide) = self.glide.take() else { return self.geometry.seat_clients(world) };
         let part = (wall_ms - glide.began_ms) / GLIDE_MS;
         // With a clock that stands still, the servers would never arrive.
         if part >= 1.0 || wall_ms < glide.shown_ms + 0.01 {
@@ -135,9 +132,8 @@ impl StageLayout {
 
     pub(in crate::session) fn resize(&mut self, size: (f64, f64)) {
         // The arrangement stays, because the pointer may be holding it.
-        (self.size, self.glide) = (size, None);
-        self.geometry =
-            Geometry::arranged(size, self.geometry.nodes, self.clients, self.geometry.arrangement.clone());
+        self.size = size;
+        self.lay_out(self.geometry.nodes, self.geometry.arrangement.clone());
     }
 
     /// Removes the lost messages that have been shown long enough. `wall_ms` is the current real time.
@@ -150,9 +146,14 @@ impl StageLayout {
     }
 
     pub(super) fn measure(&mut self, world: &World) {
-        (self.clients, self.glide) = (world.clients().count(), None);
-        self.geometry =
-            Geometry::arranged(self.size, world.machines().len() as u32, self.clients, self.wanted(world));
+        self.lay_out(world.machines().len() as u32, self.wanted(world));
+        self.geometry.seat_clients(world);
+    }
+
+    fn lay_out(&mut self, nodes: u32, arrangement: Arrangement) {
+        let corners = self.geometry.corners;
+        (self.geometry, self.glide) = (Geometry::arranged(self.size, nodes, arrangement), None);
+        self.geometry.corners = corners;
     }
 
     fn wanted(&self, world: &World) -> Arrangement {

@@ -186,9 +186,11 @@ fn messages_and_tags_have_the_typed_names_and_scripts_keep_the_ids() {
             assert_eq!([style.from, style.to], [flight.from.to_string(), flight.to.to_string()]);
             shown.extend([format!("{} → {}", card.from, card.to), card.words, style.label]);
         }
-        for picture in drawing(&scene(&session, Parts::ALL), &[]).callouts {
+        session.arrange(0.0, &|| crate::session::Movement::Jump);
+        let drawing = drawing(&scene(&session, Parts::ALL), &[]);
+        for picture in drawing.background.into_iter().chain(drawing.badges) {
             let words = |figure| if let Figure::Text { words, .. } = figure { Some(words) } else { None };
-            shown.extend(picture.sentence.split_once(';').map(|(start, _)| start.to_owned()));
+            shown.insert(session.names().in_text(&picture.sentence));
             shown.extend(picture.figures.into_iter().filter_map(words));
         }
     }
@@ -196,7 +198,7 @@ fn messages_and_tags_have_the_typed_names_and_scripts_keep_the_ids() {
         assert!(shown.contains(words), "{words} in {shown:#?}");
     }
     assert!(
-        shown.iter().any(|words| words.starts_with("S1: ")),
+        shown.iter().any(|words| words.starts_with("S1 has enough")),
         "a screen reader hears the name: {shown:#?}"
     );
     shown.retain(|words| {

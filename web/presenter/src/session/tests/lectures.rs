@@ -9,7 +9,7 @@ use mini_raft_course::what_if::logs::log_of;
 
 use super::by_hand::{TO_C, after, at_c, caption, logs, make, opened, typed, wait};
 use super::*;
-use crate::model::{Geometry, RouteEnd};
+use crate::model::Geometry;
 use crate::msg::{BranchMsg, ByHandMsg, ShareMsg};
 use crate::panels::by_hand::view::by_hand_view;
 use crate::panels::handout::slides::slides;
@@ -460,8 +460,7 @@ fn twenty_waiting_messages_cover_neither_a_server_nor_each_other() {
             let stacks = stacks(&waiting_links(&session), geometry, &[]);
             assert_eq!(stacks.iter().map(|it| it.link.messages.len()).sum::<usize>(), 20);
             for (position, stack) in stacks.iter().enumerate() {
-                let is_clear =
-                    |node| stack.area.distance(geometry.node(node)) >= geometry.reach(RouteEnd::Node(node));
+                let is_clear = |node| stack.area.distance(geometry.node(node)) >= geometry.node_radius();
                 assert!((0..5).all(is_clear), "{} on {width}", stack.link.name);
                 assert!(stacks[..position].iter().all(|other| !other.area.overlaps(&stack.area)));
             }

@@ -164,14 +164,14 @@ fn only_the_lesson_about_sessions_draws_the_number_of_a_request() {
             let words = |payload| text::labels::plain_words(session.world(), &session.names(), payload);
             messages.extend(session.world().flights().map(|flight| words(&flight.payload)));
             let scene = scene(&session, session.course.parts().expect("a lesson is open"));
-            clients.extend(scene.clients.iter().filter_map(|it| Some(it.callout.as_ref()?.sentence())));
+            clients.extend(scene.clients.iter().map(|it| it.sentence()));
         }
         let logs = simple_log_view(&session, None, 40);
         (messages, clients, Vec::from_iter(logs.rows[1].cells.iter().map(|cell| cell.label.to_string())))
     };
     let (messages, clients, entries) = words_while_played(at_task(12, 0));
     assert!(["#7 door = open", "#7 done"].iter().all(|words| messages.iter().any(|it| it == words)));
-    assert!(clients.iter().any(|it| it.starts_with("guest: #7 door = open")));
+    assert!(clients.iter().any(|it| it.starts_with("guest: “#7 door = open")));
     let requests = Vec::from_iter(entries.iter().filter(|it| it.contains("door")));
     assert_eq!(requests, ["#7 door = open", "#1 door = locked", "#7 door = open"]);
 

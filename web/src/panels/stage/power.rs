@@ -10,29 +10,29 @@ use super::nodes::node_signal;
 use crate::state::{deduplicated, use_dispatcher, use_shared};
 use crate::ui::{For, node_name};
 
-/// The badges of all nodes.
+/// The power buttons of all nodes.
 #[component]
-pub(super) fn Badges(stage: Signal<StageView>) -> impl IntoView {
+pub(super) fn PowerButtons(stage: Signal<StageView>) -> impl IntoView {
     let geometry = deduplicated(move || stage.read().geometry.clone());
     let count = deduplicated(move || stage.read().nodes.len() as u32);
     let percent = |part: f64, whole: f64| format!("{:.2}%", 100.0 * part / whole);
-    let badges = move |node: u32| {
+    let button = move |node: u32| {
         let view = node_signal(stage, node);
         view! {
             <div
-                class="node-badges"
+                class="power-place"
                 hidden=move || !geometry.read().shows(RouteEnd::Node(node))
-                style:left=move || geometry.with(|it| percent(it.node(node).x, it.width))
-                style:top=move || geometry.with(|it| percent(it.node(node).y, it.height))
-                style=("--scale", move || format!("{:.2}", geometry.read().scale))
+                style:left=move || geometry.with(|it| percent(it.power_button(node).centre.x, it.width))
+                style:top=move || geometry.with(|it| percent(it.power_button(node).centre.y, it.height))
+                style=("--size", move || format!("{:.1}px", geometry.read().power_button(node).width))
             >
                 <Power stage view node/>
             </div>
         }
     };
     view! {
-        <div class="badges" style:aspect-ratio=move || geometry.with(|it| format!("{} / {}", it.width, it.height))>
-            <For each=move || 0..count.get() key=|node| *node children=badges/>
+        <div class="power-buttons" style:aspect-ratio=move || geometry.with(|it| format!("{} / {}", it.width, it.height))>
+            <For each=move || 0..count.get() key=|node| *node children=button/>
         </div>
     }
 }

@@ -1,0 +1,55 @@
+// Finds what touches on the stage.
+
+/**
+ * Runs in the page. Returns the words and badges that intersect other words, a badge, a power button, a border or another
+ * server, and the crosses on which a tap would hit a power button or a server. Moving messages do not count.
+ */
+export function overlaps() {
+  const ring = document.querySelector(".run:not([inert]) .ring");
+  if (!ring?.checkVisibility()) return [];
+  const all = (selector) => [...ring.querySelectorAll(selector)].filter((it) => it.getBoundingClientRect().width > 0);
+  /** A rectangle whose corners have a radius. `inset` is the share of its height that is empty above and below. */
+  const shape = (element, { radius = 0, inset = 0 }) => {
+    const { x, y, width, height } = element.getBoundingClientRect();
+    const r = Math.min(radius, width / 2, height / 2);
+    const group = element.closest("[data-picture], .nodes > g, .waiting > g");
+    const name = `${group?.dataset.picture ?? element.getAttribute("class")} “${element.ariaLabel ?? (element.textContent || group?.querySelector("text")?.textContent)}”`;
+    return { x: x + width / 2, y: y + height / 2, w: width / 2 - r, h: height * (0.5 - inset) - r, r, group, name };
+  };
+  const touch = (a, b) => {
+    const [across, down] = [Math.abs(a.x - b.x) - a.w - b.w, Math.abs(a.y - b.y) - a.h - b.h];
+    return (across > 0 && down > 0 ? Math.hypot(across, down) : Math.max(across, down)) < a.r + b.r - 0.5;
+  };
+  const [servers, buttons] = [".node-body", ".power"].map((selector) => all(selector).map((it) => shape(it, { radius: Infinity })));
+  const crowns = all(".node-crown").map((it) => shape(it, { radius: 4 }));
+  const words = all(":is(.nodes, .pictures) text").map((it) => shape(it, { inset: 0.22 }));
+  const badges = all(":is([data-picture=tag], [data-picture=count]) > :first-child").map((it) => shape(it, { radius: 9 }));
+  const boxes = all(".client-box, .person").map((it) => shape(it, { radius: 8 }));
+  const waiting = all(".waiting rect[rx]").map((it) => shape(it, { radius: Infinity }));
+  const border = all(".crack").flatMap((path) => {
+    const matrix = path.getScreenCTM();
+    const points = [...path.getAttribute("d").matchAll(/([\d.]+) ([\d.]+)/g)].map(([, x, y]) => new DOMPoint(x, y).matrixTransform(matrix));
+    return points.map(({ x, y }) => ({ x, y, w: 0, h: 0, r: 1, name: "the border" }));
+  });
+
+  const faults = new Set();
+  const compare = (some, others, belongs = (a, b) => a.group === b.group) => {
+    for (const a of some) for (const b of others) if (!belongs(a, b) && touch(a, b)) faults.add(`${a.name} touches ${b.name}`);
+  };
+  const frames = [...badges, ...boxes, ...waiting];
+  compare(words, words, (a, b) => a === b);
+  compare([...words, ...frames], [...frames, ...buttons, ...crowns]);
+  compare([...words, ...badges, ...servers], border);
+  compare([...boxes, ...waiting, ...words.filter((it) => !it.group.dataset.picture)], servers);
+  compare(badges, servers, (badge, server) => Math.abs(badge.x - server.x) < 1 && badge.y > server.y);
+  const stage = ring.getBoundingClientRect();
+  for (const { x, y, w, h, r, name } of [...words, ...frames, ...buttons]) {
+    if (Math.min(x - w - stage.left, stage.right - x - w, y - h - stage.top, stage.bottom - y - h) < r - 1) faults.add(`${name} is off the stage`);
+  }
+  for (const cross of all(".lane-cross")) {
+    const { x, y } = shape(cross, {});
+    const hit = document.elementFromPoint(x, y)?.closest(".power, .node");
+    if (hit) faults.add(`a tap on the cross of ${cross.closest(".lane").dataset.link} hits “${hit.ariaLabel}”`);
+  }
+  return [...faults];
+}

@@ -1,0 +1,92 @@
+// Nothing on the stage touches anything else: in the course, in seeded runs and in a lecture, in each language.
+
+import assert from "node:assert/strict";
+import { readdirSync } from "node:fs";
+
+import { pageTest, sweep } from "./harness.mjs";
+import { overlaps } from "./overlaps.mjs";
+
+const SCREENS = {
+  "a phone": { viewport: { width: 360, height: 640 }, hasTouch: true },
+  "a laptop": { viewport: { width: 1366, height: 650 } },
+  "a projector": { viewport: { width: 1280, height: 720 }, fragment: "#projector" },
+};
+const SCENARIOS = ["majority_partition_continues", "member_replacement_in_one_step", "read_lease_beyond_drift_bound", "fault_churn_unreliable", "paper_figure7"];
+
+/** Runs in the page. Returns the faults, and how many moments and badges it has seen. */
+async function visit({ scenarios, lessons, language }) {
+  const found = { faults: [], moments: 0, badges: 0 };
+  const all = (selector) => [...document.querySelectorAll(selector)];
+  const frame = () => new Promise((drawn) => requestAnimationFrame(drawn));
+  const settle = async () => {
+    await frame();
+    do await frame();
+    while (document.querySelector('[data-clock][data-playing="true"]') && document.querySelector(".moves"));
+  };
+  const click = (target) => (target.dispatchEvent(new MouseEvent("click", { bubbles: true })), settle());
+  const open = async (link) => {
+    await new Promise((changed) => {
+      addEventListener("hashchange", changed, { once: true });
+      location.hash = `${link}&lang=${language}`;
+    });
+    await settle();
+  };
+  const check = async (place) => {
+    found.moments++;
+    found.badges += all("[data-picture=count], [data-picture=tag]").length;
+    const faults = window.overlaps();
+    const [run] = all('[data-view="play"] .run');
+    if (run && all("[data-node]").length <= 5 && run.scrollHeight > run.clientHeight + 1) faults.push(`Play has ${run.scrollHeight - run.clientHeight} px too many`);
+    found.faults.push(...faults.map((fault) => `${place}: ${fault}`));
+    await window.onPage?.(place);
+  };
+
+  const clock = document.querySelector("[data-clock]").dataset;
+  const press = (key) => (document.body.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true })), settle());
+  await press(" ");
+  for (const [untilUs, button] of [[600_000, ".split"], [1_300_000, ".heal-all"]]) {
+    while (clock.timeUs < untilUs) {
+      await check(`Play at ${clock.timeUs} µs`);
+      await frame();
+    }
+    await click(all(button)[0]);
+  }
+  await click(all(".by-hand-open")[0]);
+  for (const server of [0, 2]) {
+    await click(all("[data-node]")[server]);
+    await press("t");
+    for (let move = 0; move < 4; move++) {
+      await check(`lecture, server ${server}, move ${move}`);
+      await click(all(".waiting [aria-expanded]").at(-1));
+      await click(all(".waiting-menu [role=group] button")[0]);
+    }
+  }
+  for (const name of scenarios) {
+    for (const ms of [230, 1030, 1530, 2530]) {
+      await open(`s=${name}&t=${ms}000&view=play`);
+      await check(`${name} at ${ms} ms`);
+    }
+  }
+  for (let lesson = 0; lesson < lessons; lesson++) {
+    await open(`lesson=${lesson}`);
+    for (const step of all(".lesson-steps button").keys()) {
+      await click(all(".lesson-steps button")[step]);
+      await check(`lesson ${lesson}.${step + 1}`);
+    }
+  }
+  return found;
+}
+
+const LESSONS = readdirSync(new URL("../../lessons", import.meta.url)).filter((name) => !name.includes("questions")).length;
+
+for (const [name, { fragment = "#view=play", ...screen }] of sweep(Object.entries(SCREENS))) {
+  for (const language of ["en", "zh-Hans"]) {
+    const options = { ...screen, fragment: `${fragment}&lang=${language}`, firstVisit: true, reducedMotion: "reduce", speed: 55, frameMs: 0 };
+    pageTest(`Nothing on the stage overlaps on ${name}, in ${language}`, options, async ({ page }) => {
+      await page.evaluate(`window.overlaps = ${overlaps}; 0`);
+      const { faults, moments, badges } = await page.evaluate(visit, { scenarios: SCENARIOS, lessons: LESSONS, language });
+      assert.deepEqual(faults, []);
+      assert.ok(moments > 150 && badges > 50, `${badges} badges in ${moments} moments`);
+    });
+  }
+}
