@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use mini_raft_harness::chaos::nemesis::PartitionShape;
 use mini_raft_node::client::ApiRequest;
-use mini_raft_node::storage::{RealFiles, Remembered};
+use mini_raft_node::storage::{KnownAddresses, RealFiles, Remembered};
 
 use crate::fixture::{STEADY, TestCluster, let_pass, put_once, until};
 
@@ -75,9 +75,9 @@ fn each_node_is_back_after_a_list_that_moves_no_member() {
     }
 }
 
-/// Each node ends up on another branch, and no list has the hash of more than one.
+/// The longer list replaces an address only at node-2, which still has a mistyped one.
 #[test]
-fn nodes_come_together_although_their_right_lists_differ_in_length() {
+fn a_longer_list_takes_no_node_from_the_serving_ones_and_heals() {
     let (test, spare) = (founded(3), TestCluster::unstarted(1));
     let mistyped = test.peers(3).replace(test.url("node-0").as_str(), spare.url("node-0").as_str());
     test.kill_together(&test.ids());
@@ -86,12 +86,22 @@ fn nodes_come_together_although_their_right_lists_differ_in_length() {
     }
     test.leader_of(&test.others("node-0"));
     let longer = format!("{},node-3={}", test.peers(3), spare.url("node-0"));
-    for (id, list) in [("node-0", &test.peers(3)), ("node-1", &test.peers(3)), ("node-2", &longer)] {
+    for id in ["node-1", "node-2"] {
         until("a confirmed branch", || remembered(&test, id).addresses.before_branch.is_none());
-        test.kill(id);
-        test.spawn_with(id, &[STEADY, "--peers", list]);
     }
-    let branch = test.leader().branch;
-    test.restart_with("node-0", &[STEADY, "--peers", &longer]);
-    assert_eq!(test.leader().branch, branch);
+    for id in ["node-0", "node-1"] {
+        test.kill(id);
+        test.spawn_with(id, &[STEADY]);
+    }
+    let branch = test.leader_of(&test.others("node-2")).branch.unwrap_or_default();
+    until("a stored branch", || {
+        let is_stored = |it: KnownAddresses| it.before_branch.is_none() && it.branch == branch;
+        test.others("node-2").iter().all(|id| is_stored(remembered(&test, id).addresses))
+    });
+    for id in ["node-2", "node-0"] {
+        test.kill(id);
+        test.spawn_with(id, &[STEADY, "--peers", &longer]);
+    }
+    test.put("city", "Oslo");
+    test.restart_with("node-1", &[STEADY, "--peers", &longer]);
 }

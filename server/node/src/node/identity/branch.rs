@@ -85,9 +85,13 @@ fn follows(own: &Report, peer: &Report, list: &BTreeMap<NodeId, String>, found: 
             || *listed == own.authority && peer.reached.get(&own.id) == Some(&own.boot)
     });
     let is_empty = own.is_empty && own.members.is_empty() && own.branch.is_empty();
-    is_empty
-        || is_in_place && is_witness(peer) && agree(own, peer) && strength(peer) > strength(own)
-        || returns(own, peer) && size(own) * 2 <= peer.voters.len()
+    // A log from a third branch may be that of a copy. Only the operator can vouch for it, with one list for both nodes.
+    let origin = own.former_branch.as_ref().unwrap_or(&own.branch);
+    let has_same_list = peer.branch == hash_of(list) || peer.list == Some(hash_of(list));
+    let may_share_log = origin.is_empty() || *origin == peer.branch || has_same_list;
+    let is_one_cluster = is_in_place && may_share_log && is_witness(peer) && agree(own, peer);
+    let is_in_majority = size(own) * 2 > peer.voters.len();
+    is_empty || is_one_cluster && strength(peer) > strength(own) || returns(own, peer) && !is_in_majority
 }
 
 /// Whether two nodes reach the same process for each other and for each voter, or else use the same address for it.
@@ -142,6 +146,7 @@ mod tests {
             branch: String::new(),
             former_branch: None,
             reached: BTreeMap::new(),
+            list: Some(hash_of(&addresses)),
             promised_wait_us: None,
             replaces: None,
             id: NodeId(id),
@@ -203,6 +208,7 @@ mod tests {
         ];
         for (case, list, boots, expected) in cases {
             let own = Report { boot: BootId(boots[0]), ..reaching(boots, on("new", member(0, list))) };
+            let serving = Report { list: own.list.clone(), ..serving.clone() };
             assert_eq!(first_follows(list, &[&own, &serving]), expected, "{case}");
         }
         let elsewhere = Report { boot: BootId(6), ..reaching([0, 1, 2], on("new", member(0, "abc"))) };
@@ -211,6 +217,13 @@ mod tests {
             !follows(&elsewhere, &serving, &elsewhere.addresses, &found),
             "a copy with the original's flags"
         );
+    }
+
+    #[test]
+    fn a_copy_that_has_served_stays_a_stranger_in_the_place_of_its_original() {
+        let copy = Report { former_branch: Some("copy".to_owned()), ..on("new", member(0, "abc")) };
+        let original = Report { list: Some(hash_of(&BTreeMap::new())), ..with_leader(member(1, "abc")) };
+        assert!(!first_follows("abc", &[&copy, &original]));
     }
 
     #[test]

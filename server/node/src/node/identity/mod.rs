@@ -35,6 +35,7 @@ use super::handle::NodeHandle;
 use super::membership::Addresses;
 use super::peers::connection::PeerConnection;
 use super::random::{random, random_bytes};
+use crate::settings::peers::hash_of;
 use crate::settings::{NodeSettings, NodeTls};
 use crate::storage::Lineage;
 use crate::wire::{BootId, ClusterId, MemberCodec, Nonce, Rejected};
@@ -225,6 +226,7 @@ impl ClusterIdentity {
             former_branch: known.before_branch.map(|it| it.branch),
             addresses: addresses.all(),
             reached: state.reached.clone(),
+            list: (!state.reached.is_empty()).then(|| hash_of(addresses.proposed())),
             promised_wait_us: state.promises.own_us,
             replaces: state.lineage.replaces.clone(),
             id: *id,

@@ -35,6 +35,9 @@ pub(super) struct Report {
     /// The process that has answered for each node, while this one is refused or refuses others (`branch`).
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(super) reached: BTreeMap<NodeId, BootId>,
+    /// The hash of the `--peers` of this start; reported together with `reached`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) list: Option<String>,
     /// How long the node elects nobody after a message of its leader (`promises`).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) promised_wait_us: Option<u64>,
