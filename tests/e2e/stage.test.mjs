@@ -80,3 +80,13 @@ pageTest("The menu of a server covers no server, in a large window or a small on
     }
   }
 });
+
+pageTest("A tap on a cross between two close servers heals its link", { ...AT_START, viewport: { width: 390, height: 664 }, hasTouch: true }, async ({ page }) => {
+  const link = page.locator('[data-link="node-1:node-2"]');
+  await link.dispatchEvent("click");
+  await cutIs(page, "node-1", "node-2", true);
+  const { x, y, width, height } = await link.locator(".lane-cross").boundingBox();
+  await page.touchscreen.tap(x + width / 2, y + height / 2);
+  await cutIs(page, "node-1", "node-2", false);
+  await becomes(page, "node-2", { role: "follower" });
+});

@@ -39,7 +39,7 @@ pub fn choice(choice: Choice, names: &Names) -> String {
 /// Tells a candidate why a voter has refused. `None` if it has not, or if its reason is unknown.
 pub fn tag_at_candidate(why: NoVote) -> Option<&'static str> {
     match why {
-        // Translators: Tags with little room, which stand at the candidate.
+        // Translators: These follow "A refusal:" in the note below the logs.
         NoVote::MoreUpToDate => Some(t!("voter more up-to-date")),
         NoVote::AlreadyVoted => Some(t!("voter already voted")),
         NoVote::LaterTerm => Some(t!("voter in a later term")),

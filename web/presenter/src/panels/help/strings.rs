@@ -26,7 +26,7 @@ pub const BASIC_LEGEND: &[(Phrase, Phrase)] = &[
     ),
     (
         phrase!("Circles with a line"),
-        phrase!("the votes or confirmations that have arrived; up to the line is enough"),
+        phrase!("the votes or confirmations, counted until they reach the line, which is enough"),
     ),
     (phrase!("Pale, tilted crown"), phrase!("a leader that does not know yet that a later term has begun")),
     (phrase!("Grey; hatched"), phrase!("a server that has crashed; one that is paused")),

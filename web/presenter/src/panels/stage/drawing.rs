@@ -53,7 +53,13 @@ pub fn drawing(scene: &Scene, badges: &[Badge]) -> Drawing {
         let figures = match further.iter().position(|it| *it == position) {
             Some(1..) => Vec::new(),
             Some(0) if further.len() > 1 => {
-                person(geometry, position, client, &format!("+{}", further.len()))
+                let is_wrong = further.iter().any(|it| scene.clients[*it as usize].is_wrong);
+                person(
+                    geometry,
+                    position,
+                    &ClientView { is_wrong, ..client.clone() },
+                    &format!("+{}", further.len()),
+                )
             }
             _ => person(geometry, position, client, labels::client(&client.name)),
         };

@@ -60,7 +60,7 @@ pub(super) fn sentences(moment: &Moment, node: &Node<Switchable>, tally: &Tally)
     };
     let mut all = match (tally.subject, &tally.counts[..]) {
         (Subject::Votes, [Count { needed, .. }]) if node.role() == RoleName::PreCandidate => {
-            vec![tr!("{count} would vote for {server}, which needs {needed}.")]
+            vec![tr!("{server} would get {count} of {needed} needed votes.")]
         }
         (Subject::Votes, [Count { needed, .. }]) => {
             vec![trn!(
