@@ -10,7 +10,8 @@ use super::{Branch, BranchId, Branches, Origin};
 use crate::checked_run::{Deed, Run, StepOrigin};
 use crate::cluster::{Command, Event, Setup};
 use crate::json;
-use crate::scenario::{Scenario, Step, limits};
+use crate::scenario::read::Bounds;
+use crate::scenario::{Scenario, Step, fields, limits, read_step};
 use crate::timeline::Timeline;
 
 #[derive(Serialize, Deserialize)]
@@ -56,7 +57,7 @@ struct SavedPosition {
 }
 
 /// A command as a step of a scenario at time 0. Each is read alone, because a run may have more steps and last longer
-/// than a scenario.
+/// than a scenario. No settings apply to it: its own run has accepted it.
 #[derive(Serialize, Deserialize)]
 struct SavedCommand(String);
 
@@ -199,8 +200,12 @@ impl SavedCommand {
     }
 
     fn read(&self) -> Option<Command> {
-        let (version, nodes, step) = (Scenario::VERSION, limits::NODES, &self.0);
-        let scenario = format!(r#"{{"version":{version},"nodes":{nodes},"until_ms":1,"steps":[{step}]}}"#);
-        Some(Scenario::from_json(&scenario).ok()?.steps.pop()?.command)
+        let file =
+            fields::parse(&format!(r#"{{"version":{},"steps":[{}]}}"#, Scenario::VERSION, self.0)).ok()?;
+        let step = fields::file(&file, Scenario::VERSION, |file| {
+            read_step::steps(&file.required("steps"), &Bounds { nodes: limits::NODES, until: Micros::ZERO })
+                .pop()
+        });
+        Some(step.ok()?.command)
     }
 }
