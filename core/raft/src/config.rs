@@ -49,7 +49,10 @@ pub struct Config {
     pub max_entries_per_append: u32,
     /// The maximum number of bytes of commands in one AppendEntries. A single larger entry is still sent.
     pub max_bytes_per_append: u64,
-    /// The maximum number of unanswered AppendEntries with entries to one follower, at least 1.
+    /// The maximum number of unanswered AppendEntries with entries to one follower.
+    ///
+    /// 0 turns pipelining off, as in Figure 2: only a reply moves `next_index`, and each heartbeat and each proposal
+    /// sends the entries from there.
     pub max_inflight: u32,
     /// The number of unanswered bytes of commands at which a leader stops sending entries to a follower, until the
     /// follower answers. The last message may exceed it.
@@ -95,5 +98,9 @@ impl Config {
             seed: 0,
             facts: true,
         }
+    }
+
+    pub(crate) fn pipelines(&self) -> bool {
+        self.max_inflight > 0
     }
 }

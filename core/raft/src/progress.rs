@@ -34,7 +34,7 @@ pub struct Progress {
 /// How a leader sends entries to a follower.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ProgressState {
-    /// The leader does not know where the logs match, and sends one message at a time.
+    /// The leader does not know where the logs match, or pipelining is off. It sends one message at a time.
     Probe {
         /// Whether a message is unanswered. The next one waits for the reply, or for the next heartbeat.
         sent: bool,
@@ -119,6 +119,23 @@ impl Progress {
             }
         }
         news
+    }
+
+    /// Does the same without pipelining. A reply that brings nothing new leaves the last probe unanswered.
+    pub(crate) fn advance_probe(&mut self, match_index: Index) -> bool {
+        let was_sent = self.state == ProgressState::Probe { sent: true };
+        let is_new = self.advance(match_index);
+        if let ProgressState::Replicate { .. } = self.state {
+            self.state = ProgressState::Probe { sent: was_sent && !is_new };
+        }
+        is_new
+    }
+
+    /// Stops waiting for the reply to a probe.
+    pub(crate) fn probe_again(&mut self) {
+        if let ProgressState::Probe { sent } = &mut self.state {
+            *sent = false;
+        }
     }
 
     /// Starts to probe from `next_index`, because the logs do not match before it, or because a message was lost.

@@ -279,6 +279,13 @@ impl<R: Rules> Node<R> {
             .filter(|end| (self.lease_suspended_until..*end).contains(&self.now))
     }
 
+    /// Returns the round that a majority must answer for the oldest waiting read.
+    #[doc(hidden)] // For the page only; not promised.
+    pub fn round_of_read(&self) -> Option<u64> {
+        let Role::Leader(leader) = &self.role else { return None };
+        leader.reads.waiting.first().map(|read| read.round)
+    }
+
     /// Returns the latest lease of this leader in its local time, even if it has expired.
     #[doc(hidden)] // For the page only; not promised.
     pub fn lease(&self) -> Option<Range<Micros>> {

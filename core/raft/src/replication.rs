@@ -36,6 +36,9 @@ impl<R: Rules> Node<R> {
                 Entry { term, index: Index(index), payload: Payload::Command(proposal.command) }
             })
             .collect();
+        if !self.config.pipelines() {
+            leader.progress.values_mut().for_each(Progress::probe_again);
+        }
         self.note(out, || Fact::Proposed { first, count: entries.len() as u64 });
         self.append_own(entries.clone(), out);
         self.replicate_appended(entries, out);
@@ -59,12 +62,14 @@ impl<R: Rules> Node<R> {
 
     /// Records that a follower has this log up to `match_index` on stable storage (Figure 2, Leaders).
     pub(crate) fn matched(&mut self, from: NodeId, match_index: Index, out: &mut Output) {
-        let last = self.log.last().index;
+        let (last, pipelines) = (self.log.last().index, self.config.pipelines());
         let Some(progress) = self.progress_mut(from).filter(|_| match_index <= last) else {
             return;
         };
         let before = progress.match_index;
-        if progress.advance(match_index) {
+        let is_new =
+            if pipelines { progress.advance(match_index) } else { progress.advance_probe(match_index) };
+        if is_new {
             self.note(out, || Fact::MatchAdvanced { follower: from, from: before, to: match_index });
             self.advance_commit(out);
         }

@@ -76,6 +76,20 @@ fn replicate_window_is_freed_by_a_heartbeat() {
     assert_eq!(cluster.commands(1), ["a", "b"]);
 }
 
+/// Figure 2: without pipelining, a lost message is sent again with the next proposal, and nothing is refused.
+#[test]
+fn without_pipelining_only_a_reply_moves_next_index() {
+    let mut cluster = Cluster::with(2, |config| config.max_inflight = 0, []);
+    let next_index = |cluster: &Cluster| cluster.node(0).progress().map(|(_, it)| it.next_index).next();
+    cluster.elect(0);
+    cluster.propose(0, "a");
+    assert_eq!((cluster.take_messages_to(1).len(), next_index(&cluster)), (1, Some(Index(2))));
+    cluster.propose(0, "b");
+    cluster.deliver_all();
+    assert_eq!(next_index(&cluster), Some(Index(4)));
+    assert!(!cluster.has_fact(1, |fact| matches!(fact, crate::Fact::AppendRefused { .. })));
+}
+
 /// A follower ignores an AppendEntries with a gap, or with terms that no leader can have.
 #[test]
 fn malformed_appends_are_ignored() {

@@ -269,8 +269,8 @@ pub struct MessageFilter {
     /// How many messages. 0 selects none.
     ///
     /// A run by hand is the exception: there, [`Command::Hold`] with 0 and no other field makes the world wait until the
-    /// same [`Command::Release`]. Such a run begins without PreVote and CheckQuorum, with `max_entries_per_append` and
-    /// `max_inflight` of 1, a latency of exactly 1 ms, and a sync of exactly 0.1 ms.
+    /// same [`Command::Release`]. Such a run begins without PreVote and CheckQuorum, with `max_entries_per_append` of 1,
+    /// `max_inflight` of 0 or 1, a latency of exactly 1 ms, and a sync of exactly 0.1 ms.
     pub count: u32,
     /// Selects only the message with this id, for a person who picks one on the screen.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -24,7 +24,7 @@ impl Setup {
     /// Whether these are the settings of a run by hand. Elsewhere the count 0 selects no message, as programs expect.
     pub(crate) fn may_wait(&self) -> bool {
         let NodeSetup { pre_vote, check_quorum, max_entries_per_append, max_inflight, .. } = self.config;
-        (pre_vote, check_quorum, max_entries_per_append, max_inflight) == (false, false, 1, 1)
+        matches!((pre_vote, check_quorum, max_entries_per_append, max_inflight), (false, false, 1, 0 | 1))
             && self.network.latency == (Micros(1_000), Micros(1_000))
             && self.disk.sync == (Micros(100), Micros(100))
     }

@@ -98,15 +98,15 @@ fn config(field: &Field<'_>) -> Option<NodeSetup> {
     config.heartbeat = part("heartbeat_ms").millis(REAL_SPAN).unwrap_or(config.heartbeat);
     config.pre_vote = part("pre_vote").bool().unwrap_or(config.pre_vote);
     config.check_quorum = part("check_quorum").bool().unwrap_or(config.check_quorum);
-    for (name, max, limit) in [
-        ("max_entries_per_append", 10_000, &mut config.max_entries_per_append),
-        ("max_inflight", 10_000, &mut config.max_inflight),
-        ("max_bytes_per_append", limits::BYTES, &mut config.bytes.max_per_append),
-        ("max_inflight_bytes", limits::BYTES, &mut config.bytes.max_inflight),
-        ("max_uncommitted_bytes", limits::BYTES, &mut config.bytes.max_uncommitted),
-        ("snapshot_chunk_bytes", limits::BYTES, &mut config.bytes.snapshot_chunk),
+    for (name, range, limit) in [
+        ("max_entries_per_append", 1..=10_000, &mut config.max_entries_per_append),
+        ("max_inflight", 0..=10_000, &mut config.max_inflight),
+        ("max_bytes_per_append", 1..=limits::BYTES, &mut config.bytes.max_per_append),
+        ("max_inflight_bytes", 1..=limits::BYTES, &mut config.bytes.max_inflight),
+        ("max_uncommitted_bytes", 1..=limits::BYTES, &mut config.bytes.max_uncommitted),
+        ("snapshot_chunk_bytes", 1..=limits::BYTES, &mut config.bytes.snapshot_chunk),
     ] {
-        if let Some(count) = part(name).whole(1..=max) {
+        if let Some(count) = part(name).whole(range) {
             *limit = count as u32;
         }
     }

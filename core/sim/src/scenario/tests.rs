@@ -103,7 +103,7 @@ fn every_mistake_is_named_with_its_path() {
             "config.election_timeout_ms: the minimum is above the maximum",
         ),
         (r#""config":{"pre_vote":1}"#, "config.pre_vote: expected true or false, found the number 1"),
-        (r#""config":{"max_inflight":0}"#, "config.max_inflight: expected a whole number from 1 to 10000"),
+        (r#""config":{"max_inflight":-1}"#, "config.max_inflight: expected a whole number from 0 to 10000"),
         (r#""network":{"loss":1.01}"#, "network.loss: expected a number from 0 to 1, found the number 1.01"),
         (r#""network":{"loss":-0.1}"#, "network.loss: expected a number from 0 to 1"),
         (r#""network":{"latency_ms":[5]}"#, "network.latency_ms: expected two numbers, [min, max]"),

@@ -171,7 +171,7 @@ mod tests {
             ("disk.sync_ms[0]", ["0", "2"], ["-1", "3"]),
             ("disk.sync_ms[1]", ["0.5", "3600000"], ["0.4", "3600001"]),
             ("config.max_entries_per_append", ["1", "10000"], ["0", "10001"]),
-            ("config.max_inflight", ["1", "10000"], ["0", "10001"]),
+            ("config.max_inflight", ["0", "10000"], ["-1", "10001"]),
             ("config.snapshot_every", ["0", "1000"], ["-1", "x"]),
         ] {
             for value in good {
