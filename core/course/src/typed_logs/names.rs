@@ -23,8 +23,13 @@ impl TypedNames {
         )
     }
 
-    /// Returns the typed name of a node, if it differs from its name in the run.
+    /// Returns the typed name of a node, if it differs from its name in the run. A server that joins later is named
+    /// like one that the text has left without a name.
     pub fn get(&self, node: u32) -> Option<String> {
+        if let Some(joined) = (node as usize).checked_sub(self.0.len()) {
+            (0..self.0.len() as u32).find_map(|typed| self.get(typed))?;
+            return (self.0.len()..).map(super::usual_name).filter(|name| !self.0.contains(name)).nth(joined);
+        }
         let name = self.0.get(node as usize).filter(|name| **name != NodeId(node).to_string())?;
         // The reader writes `Node 1` as `node-1`, which in the run is another server.
         Some(name.replace("node-", "Node "))

@@ -58,7 +58,7 @@ impl Names {
     /// Returns the name of a node. Of a long name, this is the end, in which names usually differ.
     pub fn node(&self, node: u32) -> String {
         let Some(name) = self.of_log.as_ref().and_then(|names| names.get(node as usize)) else {
-            return self.typed.get(node).unwrap_or_else(|| NodeId(node).to_string());
+            return self.typed.get(node).map_or_else(|| NodeId(node).to_string(), isolated);
         };
         match name.chars().count() {
             ..=LETTERS_MAX => name.clone(),
@@ -91,6 +91,12 @@ impl Names {
             Endpoint::Client(id) => id.to_string(),
         }
     }
+}
+
+/// Keeps a name in a right-to-left script from reordering the arrows, numbers and names beside it.
+fn isolated(name: String) -> String {
+    let is_right_to_left = |letter| matches!(letter, '\u{590}'..='\u{8ff}' | '\u{fb1d}'..='\u{fefc}');
+    if name.contains(is_right_to_left) { format!("\u{2068}{name}\u{2069}") } else { name }
 }
 
 #[cfg(test)]

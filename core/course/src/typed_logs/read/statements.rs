@@ -11,6 +11,10 @@ pub(super) fn take_indexes(lines: &mut Vec<Vec<Token>>, notes: &mut Notes) -> Ve
         matches!(&token.kind, Kind::Name(name) | Kind::Item(name) if is_systematic(name))
             || token.kind.is_any(words::FOLLOWER)
     };
+    let begins_series = |token: &Token| {
+        matches!(&token.kind, Kind::Name(name) | Kind::Item(name)
+            if ["0", "1", "(a)", "leader"].iter().any(|end| name.to_lowercase().ends_with(end)))
+    };
     let has_name = |line: &[Token]| line.iter().any(|token| token.kind.is_name() || is_server(token));
     let length = |line: &[Token]| line.iter().filter(|token| token.kind.is_number()).count();
     let (mut rows, mut is_first) = (Vec::new(), true);
@@ -44,7 +48,12 @@ pub(super) fn take_indexes(lines: &mut Vec<Vec<Token>>, notes: &mut Notes) -> Ve
         } else {
             // It may be a log too, unless its name differs in kind from those below.
             let covers = below.iter().all(|other| length(other) <= numbers.len());
-            let is_likely = below[0].iter().any(is_server);
+            // `Ann: 1 2` is written like a log. As a header, it would span the logs, above the first of `S1`, `S2`, ….
+            let is_header = numbers.len() > 2
+                && below.iter().any(|other| length(other) == numbers.len())
+                && below[0].iter().any(begins_series);
+            let is_like_log = line[0].kind.is_name() && line[1].kind.is_label();
+            let is_likely = below[0].iter().any(is_server) && (is_header || !is_like_log);
             covers && (is_likely || numbers.len() > 2) && notes.choose(Choice::FirstRowIsIndexes, is_likely)
         };
         // After a name, `1 2 3` is that server's log.

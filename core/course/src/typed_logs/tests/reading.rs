@@ -32,6 +32,9 @@ fn the_same_logs_can_be_written_in_many_ways() {
 #[test]
 fn names_terms_empty_logs_and_crashes_are_understood() {
     for (text, link) in [
+        ("Ann: 1 2\nB: 1\nC: 1", "Ann=1,2/B=1/C=1"),
+        ("Ann: 1 2 3\nB: 1 2 3\nC: 1", "Ann=1,2,3/B=1,2,3/C=1"),
+        ("Ann: 1 2 3\nS1: 1 2", "Ann=1,2,3/S1=1,2"),
         ("(a) 1 1\n(b) 1", "a=1,1/b=1"),
         ("a 1 1\nb. 1\nc) 2", "a=1,1/b=1/c=2"),
         ("Server 1: 1 1\nnode-0 1\nalice: 2", "server-1=1,1/node-0=1/alice=2"),

@@ -97,8 +97,7 @@ pub fn labels(view: &TimelineView, width: f64) -> Vec<Label> {
         for mark in view.marks.iter().filter(|mark| mark.kind == kind) {
             let text = match mark.node {
                 Some(_) if kind == TimelineMarkKind::Election => word.to_owned(),
-                Some(node) if view.names.are_of_log() => format!("{word} {}", view.names.node(node)),
-                Some(node) => format!("{word} {node}"),
+                Some(node) => format!("{word} {}", view.names.node(node)),
                 None => word.to_owned(),
             };
             let x = axis.x(mark.at.0);
@@ -304,7 +303,10 @@ mod tests {
     fn labels_do_not_cover_each_other_and_the_graver_one_stays() {
         let texts = |width| labels(&view(), width).into_iter().map(|label| label.text).collect::<Vec<_>>();
         let wide = texts(1_000.0);
-        assert!(wide.contains(&"t4 node-2".to_owned()) && wide.contains(&"crash 1".to_owned()), "{wide:?}");
+        assert!(
+            wide.contains(&"t4 node-2".to_owned()) && wide.contains(&"crash node-1".to_owned()),
+            "{wide:?}"
+        );
         assert!(!wide.contains(&"election".to_owned()), "{wide:?}");
         assert!(wide.contains(&"2 s".to_owned()), "{wide:?}");
         let narrow = texts(120.0);
