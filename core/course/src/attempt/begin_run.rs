@@ -125,7 +125,11 @@ impl Attempt {
             }
             // The answer is about the lesson's own run, whatever the student has done to this one.
             (Page::Answer, _) => true,
-            (Page::Question, _) if self.proof_at.is_some() && run.now() != self.start_time() => true,
+            (Page::Question, _)
+                if self.proof_at.or(self.case_at).is_some() && run.now() != self.start_time() =>
+            {
+                true
+            }
             // What the earlier pages ask for must have happened, and what the student is about to watch must not.
             (_, RunOf::Cards(scene)) => {
                 let (done, start) = (self.cards_before(), self.start_time());
@@ -157,6 +161,9 @@ impl Attempt {
 
     /// The moment at which the current page begins: when the pages before it are done.
     pub(super) fn start_time(&self) -> Micros {
+        if let (Page::Question, Some(at)) = (self.page(), self.case_at) {
+            return at;
+        }
         let start = self.script().start.at;
         let RunOf::Cards(scene) = self.run_of_page() else { return start };
         let done = self.cards_before();

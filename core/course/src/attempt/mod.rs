@@ -41,6 +41,8 @@ pub struct Attempt {
     steps: Vec<usize>,
     /// When the condition of each page of a card comes true, if everything is done as the lesson says.
     card_times: Vec<Option<Micros>>,
+    /// The moment that a question about a server's decision describes, unless the lesson begins with it.
+    case_at: Option<Micros>,
     /// The moment that the page of the answer shows, unless a card decides that.
     proof_at: Option<Micros>,
     /// When the current card or task came true, if it has.
@@ -93,7 +95,9 @@ impl Attempt {
         // An answered question that stands alone opens with its answer.
         let page = usize::from(lesson.cards.is_empty() && progress.said.is_some());
         let state = AttemptState { progress, page, ..AttemptState::default() };
-        let attempt = Attempt { lesson, pages, state, steps, card_times, proof_at: None, met_at: None };
+        let case_at = lesson.moment_of_case();
+        let attempt =
+            Attempt { lesson, pages, state, steps, card_times, case_at, proof_at: None, met_at: None };
         Attempt { proof_at: attempt.find_proof(), ..attempt }
     }
 

@@ -38,8 +38,13 @@ pub struct Outline {
 }
 
 impl Outline {
-    /// What the run offers for a lesson. The two functions put a step and the name of a safety property into words.
-    pub fn suggestions(&self, step: fn(&Step) -> String, property: fn(&str) -> String) -> Suggestions {
+    /// What the run offers for a lesson. The functions put a step, a moment and the name of a safety property into words.
+    pub fn suggestions(
+        &self,
+        step: fn(&Step) -> String,
+        moment: &dyn Fn(Micros) -> String,
+        property: fn(&str) -> String,
+    ) -> Suggestions {
         let Some(goals) = self.goals(property) else {
             return Suggestions { is_too_long: true, ..Suggestions::default() };
         };
@@ -53,7 +58,7 @@ impl Outline {
         };
         Suggestions {
             steps: self.solution.iter().map(step).collect(),
-            answers: self.answers().into_iter().filter(fits).collect(),
+            answers: self.answers().into_iter().chain(self.decisions(moment)).filter(fits).collect(),
             goals,
             is_too_long: false,
         }
@@ -194,12 +199,11 @@ impl Outline {
                 &format!(r#"{{ "could_be_lost": "{node}" }}"#),
             )
         }));
-        answers.extend(self.decisions());
         answers
     }
 
     /// The first case of each situation in the run with the solution.
-    fn decisions(&self) -> Vec<Suggestion> {
+    fn decisions(&self, moment: &dyn Fn(Micros) -> String) -> Vec<Suggestion> {
         let mut events = Vec::new();
         let mut run =
             Run::new(self.start.scenario.setup.clone(), self.start.moments(&self.solution), &mut events);
@@ -218,7 +222,7 @@ impl Outline {
             situations.push(situation);
             let topic = format!("{node} {}", situation.words());
             suggestions.push(Suggestion {
-                name: format!("be the server: at {} ms, {topic}", case.at.0 / 1_000),
+                name: format!("be the server: {}, {topic}", moment(case.at)),
                 topic,
                 json: format!(r#"{{ "decides": "{node}", "from_ms": {} }}"#, case.at.as_millis_f64()),
             });

@@ -21,6 +21,16 @@ impl Lesson {
         Case::next(&mut run, self.until, &|message| message.to == node, &mut events)
     }
 
+    /// A moment at which the message of the case is about to arrive. `None` if its receiver is already waiting for it
+    /// when the lesson begins.
+    pub(crate) fn moment_of_case(&self) -> Option<Micros> {
+        let (case, mut run, mut events) = (self.case()?, self.run(), Vec::new());
+        run.run_until(self.start.at, &mut Vec::new());
+        run.run_until(case.at - Micros(1), &mut events);
+        events.iter().find(|event| event.node.is_some_and(|it| it == case.server.id || it == case.from))?;
+        Some(Micros(events.last()?.at.0.midpoint(case.at.0)))
+    }
+
     /// What follows if all servers decide as the student did. `None` if leaving out a rule does not lead to that answer.
     #[doc(hidden)] // For the page only; not promised.
     pub fn consequence(&self, case: &Case, is_answer: &dyn Fn(&Decision) -> bool) -> Option<Consequence> {

@@ -1,6 +1,7 @@
 //! Offers the run on the screen to a teacher who makes a lesson of it.
 
 use mini_raft_core::lesson::Lesson;
+use mini_raft_core::time::Micros;
 use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::authoring::{LessonForm, Outline, Suggestions};
 
@@ -42,9 +43,23 @@ pub fn lesson_key(run: &ActiveRun, form: &LessonForm) -> Option<String> {
 
 fn suggestions(run: &ActiveRun, form: &LessonForm) -> Suggestions {
     let suggest = |outline: Outline| {
-        outline.suggestions(|step| text::steps::step(step.at, &step.command), text::property)
+        outline.suggestions(
+            |step| text::steps::step(step.at, &step.command),
+            &|at| moment(run, at),
+            text::property,
+        )
     };
     outline(run, form).map(suggest).unwrap_or_default()
+}
+
+/// Names a moment by its move, or else by its time.
+fn moment(run: &ActiveRun, at: Micros) -> String {
+    let last = (1..).zip(run.moves()).take_while(|(_, steps)| steps[0].0 <= at).last();
+    match last.map(|(number, steps)| (number, Made::of(steps))) {
+        None | Some((_, Made::LetRun)) => format!("at {} ms", at.0 / 1_000),
+        Some((number, _)) if at > run.timeline().end() => format!("after move {number}"),
+        Some((number, made)) => format!("in move {number} ({})", strings::name(made)),
+    }
 }
 
 fn outline(run: &ActiveRun, form: &LessonForm) -> Option<Outline> {
