@@ -55,18 +55,16 @@ pub struct Case {
     pub content: Content,
     /// What the server does.
     pub decision: Decision,
-    /// The rules that the server applies, with their values.
-    pub facts: Vec<Fact>,
     /// The whole message, and all that it changes.
     pub delivery: Delivery,
 }
 
 /// Any message between servers, and what its receiver makes of it.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug)]
 pub struct Delivery {
     pub message: Message,
-    pub before: Server,
-    pub after: Server,
+    pub before: Node<Switchable>,
+    pub after: Node<Switchable>,
     /// The rules that the receiver applies, with their values.
     pub facts: Vec<Fact>,
 }
@@ -83,10 +81,6 @@ pub struct Server {
     pub commit_index: Index,
     /// The `match_index` of each follower, if it leads.
     pub matches: Vec<(NodeId, Index)>,
-    /// The last entry in its snapshot, after which `log` begins.
-    pub snapshot: EntryId,
-    /// The number of voters that are a majority.
-    pub majority: usize,
 }
 
 /// The part of a message that the decision depends on.
@@ -115,15 +109,22 @@ impl Delivery {
     pub fn of(world: &World, at: Micros, message: &Message) -> Option<Delivery> {
         let machine = world.machine(message.to)?;
         let (mut node, mut out) = (machine.node()?.clone(), Output::default());
-        let before = Server::of(&node);
+        let before = node.clone();
         node.step(machine.to_local(at), Input::Message(message.clone()), &mut out);
-        Some(Delivery { message: message.clone(), before, after: Server::of(&node), facts: out.facts })
+        Some(Delivery { message: message.clone(), before, after: node, facts: out.facts })
+    }
+}
+
+/// Nodes cannot be compared, so the facts stand for them.
+impl PartialEq for Delivery {
+    fn eq(&self, other: &Delivery) -> bool {
+        (&self.message, &self.facts) == (&other.message, &other.facts)
     }
 }
 
 impl Server {
     pub fn last(&self) -> EntryId {
-        self.log.last().copied().unwrap_or(self.snapshot)
+        self.log.last().copied().unwrap_or(EntryId::ZERO)
     }
 
     fn of(node: &Node<Switchable>) -> Server {
@@ -135,8 +136,6 @@ impl Server {
             log: node.log().iter_from(node.log().first_index()).map(|entry| entry.id()).collect(),
             commit_index: node.commit_index(),
             matches: node.progress().map(|(id, progress)| (id, progress.match_index)).collect(),
-            snapshot: node.log().snapshot_id(),
-            majority: node.configuration().quorum(),
         }
     }
 }
@@ -207,7 +206,7 @@ impl Case {
             return None;
         }
         let delivery = Delivery::of(world, at, message)?;
-        let Delivery { before: server, after, facts, .. } = delivery.clone();
+        let (server, Delivery { after, facts, .. }) = (Server::of(before), &delivery);
         let decision = facts.iter().find_map(|fact| match fact {
             Fact::VoteGranted { .. } => Some(Decision::GrantVote),
             Fact::VoteRefused {
@@ -218,11 +217,11 @@ impl Case {
                 ..
             } => Some(Decision::RefuseVote),
             Fact::AppendAccepted { .. } => {
-                let gone = server.log.iter().filter(|entry| !after.log.contains(entry));
+                let gone = server.log.iter().filter(|entry| !after.log().holds(**entry));
                 Some(Decision::AcceptEntries { removed: gone.map(|entry| entry.index).collect() })
             }
             Fact::MatchAdvanced { .. } if counts_everybody(before) => {
-                Some(Decision::CommitIndex(after.commit_index))
+                Some(Decision::CommitIndex(after.commit_index()))
             }
             _ => None,
         });
@@ -230,7 +229,7 @@ impl Case {
             |fact: &Fact| matches!(fact, Fact::AppendRefused { .. } | Fact::StaleTermIgnored { .. });
         let refusal = matches!(content, Content::Entries { .. }) && facts.iter().any(is_refused);
         let decision = decision.or(refusal.then_some(Decision::RefuseEntries))?;
-        Some(Case { at, server, from: message.from, term: message.term, content, decision, facts, delivery })
+        Some(Case { at, server, from: message.from, term: message.term, content, decision, delivery })
     }
 
     /// The `match_index` of each follower, once the leader has read the message.

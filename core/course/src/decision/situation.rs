@@ -33,7 +33,7 @@ impl Situation {
     /// lead to its refusal.
     pub(crate) fn of(case: &Case) -> Option<Situation> {
         let (server, ours) = (&case.server, case.server.last());
-        let find = |wanted: fn(&Fact) -> bool| case.facts.iter().find(|fact| wanted(fact));
+        let find = |wanted: fn(&Fact) -> bool| case.delivery.facts.iter().find(|fact| wanted(fact));
         Some(match (&case.content, &case.decision) {
             (Content::Vote { last }, Decision::GrantVote) => match last.index.cmp(&ours.index) {
                 _ if case.term == server.term && server.voted_for.is_some() => Situation::AsksAgain,

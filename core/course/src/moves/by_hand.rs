@@ -43,9 +43,14 @@ fn config() -> NodeSetup {
         pre_vote: false,
         check_quorum: false,
         max_entries_per_append: 1,
-        max_inflight: 1,
+        max_inflight: 0,
         ..NodeSetup::default()
     }
+}
+
+/// Released lectures send one message ahead, and their steps depend on that.
+fn is_config(given: &NodeSetup) -> bool {
+    *given == NodeSetup { max_inflight: given.max_inflight.min(1), ..config() }
 }
 
 fn network() -> NetworkSetup {
@@ -65,13 +70,13 @@ pub fn opening(scenario: &Scenario) -> Vec<KeyMoment> {
 
 /// Whether these are the settings for moves, with any logs, seed and rules.
 pub fn has_settings(given: &Setup) -> bool {
-    let Setup { nodes, seed, initial, without, .. } = given.clone();
-    *given == Setup { seed, without, ..setup(nodes, initial) }
+    let Setup { nodes, seed, config, initial, without, .. } = given.clone();
+    is_config(&config) && *given == Setup { seed, config, without, ..setup(nodes, initial) }
 }
 
 /// Whether a world has the settings for moves, which it loses by [`let_it_run`].
 pub fn is_for_moves(world: &World) -> bool {
-    world.setup().config == config() && *world.network().default_setup() == network()
+    is_config(&world.setup().config) && *world.network().default_setup() == network()
 }
 
 /// Returns the command that ends the moves: messages take their usual time again.

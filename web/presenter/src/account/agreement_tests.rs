@@ -7,8 +7,12 @@
 use std::collections::BTreeSet;
 
 use mini_raft_core::raft::{Index, NodeId};
+use mini_raft_core::rng::Rng;
+use mini_raft_core::sim::Endpoint;
+use mini_raft_course::moves::{Move, SmallMove};
 use mini_raft_course::parts::{Part, Parts};
 
+use super::checked::{Check, CommitCheck, Sign, Standing, VoteCheck};
 use super::commit::{Commit, commit_of};
 use super::health::Health;
 use super::logs::LogNews;
@@ -20,6 +24,7 @@ use super::violations::Offence;
 use super::votes::{Missing, NoVote};
 use crate::model::entry::Mark;
 use crate::msg::{ClusterMsg, CourseMsg, Msg, PlaybackMsg, Selection};
+use crate::panels::by_hand::view::by_hand_view;
 use crate::panels::caption::narrator::Narrator;
 use crate::panels::caption::statement::Statement;
 use crate::panels::caption::view::caption_view;
@@ -36,7 +41,7 @@ use crate::panels::stage::note::Rank;
 use crate::panels::stage::scene::{Scene, scene};
 use crate::panels::stage::slide::slide_logs;
 use crate::panels::state_machines::view::{RequestState, state_view};
-use crate::random_runs::{FRAMES, PAPER, RandomRun, playing, scenario, seeds, set};
+use crate::random_runs::{FRAMES, PAPER, RandomRun, lectures, playing, scenario, seeds, set};
 use crate::session::{EXAMPLE_LOG, Movement, PageSession};
 use crate::text;
 use crate::text::vote;
@@ -304,6 +309,36 @@ impl<'a> Screen<'a> {
         }
     }
 
+    /// The lecture and the inspector have the same lines, and these count as the receiver's tally does.
+    fn compare_delivery(&mut self, id: u64) {
+        let account = self.session.account();
+        let Some(checked) = account.checked(id) else { return };
+        let lines = by_hand_view(self.session).checked.expect("a delivery").lines;
+        let mut view = inspector_view_for(account, self.session.past(), Selection::Message(id), Parts::ALL);
+        let fields = view.sections.pop().expect("the lines").fields;
+        let same = fields
+            .iter()
+            .zip(&lines)
+            .filter(|(field, it)| field.name == it.rule && field.value.ends_with(&it.values));
+        self.agree("lines in the inspector", same.count() == lines.len(), &fields);
+        let Endpoint::Node(receiver) = checked.receiver else { return };
+        let node = account.node(receiver).expect("it runs");
+        for ((check, _), line) in
+            checked.lines.iter().zip(&lines).filter(|(_, it)| it.sign != Sign::NotReached)
+        {
+            let (kind, counts) = match check {
+                Check::Vote(VoteCheck::Majority { .. }) => {
+                    ("votes in the lines", account.vote_tally(node).expect("votes").counts)
+                }
+                Check::Commit(CommitCheck::NewOnMajority { copies, was: Standing::OnMinority }) => {
+                    ("copies in the lines", account.copies(node, copies.entry.index, Answer::Yes))
+                }
+                _ => continue,
+            };
+            self.agree(kind, line.values.ends_with(&text::tally::share(&counts)), &(line, counts));
+        }
+    }
+
     fn compare_health(&mut self) {
         let health = overview(self.session.account()).health;
         let (has_leader, is_stuck) =
@@ -392,6 +427,28 @@ fn all_parts_agree_in_random_runs() {
          entry of a crashed server, entries in the picture, side that decides, side that cannot decide, \
          news read aloud, old members, health in the caption, health in the inspector, state of the request, \
          server of the request",
+    );
+}
+
+#[test]
+fn all_parts_agree_in_random_lectures() {
+    let mut compared = BTreeSet::new();
+    for seed in seeds() {
+        let (mut rng, mut session) = (Rng::new(seed), lectures::lecture(seed));
+        for step in 0..40 {
+            let wanted = lectures::random_move(session.world(), &mut rng);
+            lectures::make(&mut session, wanted.clone());
+            let mut screen = Screen::of(&mut session, format!("lecture {seed}, move {step}"));
+            if let Move::Small(SmallMove::Deliver(id)) = wanted {
+                screen.compare_delivery(id);
+            }
+            compared.extend(screen.compare());
+        }
+    }
+    assert_compared(
+        &compared,
+        "lines in the inspector, votes in the lines, copies in the lines, votes in the inspector, old leader, \
+         entry in the inspector, entries in the picture",
     );
 }
 

@@ -9,7 +9,7 @@ use mini_raft_course::what_if::reach::works;
 use mini_raft_course::what_if::repair::{Back, win_once_back};
 use mini_raft_course::what_if::risk::{Risk, risk};
 
-use super::tally::Quorum;
+use super::tally::{Count, Quorum, counts_of};
 
 /// The state of an entry in the whole cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -174,6 +174,15 @@ pub fn fate(world: &World, node: NodeId, entry: EntryId) -> Fate {
     }
 }
 
+/// Returns which voters of a leader have an entry in their logs. The leader may know of fewer.
+pub fn holders(world: &World, leader: &Node<Switchable>, entry: EntryId) -> Vec<Count> {
+    let has = |machine: &Machine| {
+        log_of(machine).holds(entry)
+            || replica(world, machine, entry.index, Some(entry)) == Replica::InSnapshot
+    };
+    counts_of(leader, None, &|voter| world.machine(voter).is_some_and(has))
+}
+
 /// Returns what a server has at this index. `id` is the entry in question; `None` stands for the one in a snapshot.
 pub fn replica(world: &World, machine: &Machine, index: Index, id: Option<EntryId>) -> Replica {
     let log = log_of(machine);
@@ -204,13 +213,21 @@ pub(super) fn confirmation(
     voter: NodeId,
     index: Index,
 ) -> Confirmation {
-    let has_own = leader.durable_index() >= index || !leader.rules().keeps(Rule::LeaderCountsAfterSync);
     // A recording does not tell what a leader knows of lost disks, but the follower reports its own.
     let reports_loss =
         world.record().is_some() && world.machine(voter).and_then(|it| it.node()?.forgets()).is_some();
+    match known_confirmation(leader, voter, index) {
+        Confirmation::Counted if reports_loss && voter != leader.id() => Confirmation::LostDisk,
+        known => known,
+    }
+}
+
+/// Returns the same from the state of the leader alone.
+pub(super) fn known_confirmation(leader: &Node<Switchable>, voter: NodeId, index: Index) -> Confirmation {
+    let has_own = leader.durable_index() >= index || !leader.rules().keeps(Rule::LeaderCountsAfterSync);
     match leader.progress().find(|(id, _)| *id == voter) {
         Some((_, progress)) if progress.match_index < index => Confirmation::Awaited,
-        Some((_, progress)) if progress.forgetful.is_some() || reports_loss => Confirmation::LostDisk,
+        Some((_, progress)) if progress.forgetful.is_some() => Confirmation::LostDisk,
         Some(_) => Confirmation::Counted,
         None if voter == leader.id() && has_own => Confirmation::Counted,
         None => Confirmation::Awaited,

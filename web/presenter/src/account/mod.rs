@@ -11,6 +11,7 @@
 mod agreement_tests;
 pub mod announcements;
 pub mod campaign;
+pub mod checked;
 pub mod commit;
 pub mod crash;
 pub mod data;
@@ -19,6 +20,7 @@ pub mod election;
 pub mod health;
 pub mod leaderless;
 pub mod lease;
+pub mod lecture;
 pub mod logs;
 pub mod news;
 pub mod poll;
@@ -37,6 +39,7 @@ use mini_raft_core::raft::{Fact, Node, NodeId, Switchable};
 use mini_raft_core::run::Run;
 use mini_raft_core::sim::{Event, EventKind, Machine, World};
 use mini_raft_core::time::Micros;
+use mini_raft_core::timeline::Timeline;
 
 use crate::model::past_events::Past;
 
@@ -55,13 +58,16 @@ pub struct Account<'a> {
     pub world: &'a World,
     past: Past<'a>,
     checks: &'a Checks,
+    /// The whole run, if it is by hand.
+    lecture: Option<&'a Timeline>,
     /// When the present move of a run by hand began. Time stands still between moves, so news lasts for one move.
     move_began_at: Option<Micros>,
 }
 
 impl<'a> Account<'a> {
-    pub(crate) fn new(run: &'a Run, past: Past<'a>, move_began_at: Option<Micros>) -> Account<'a> {
-        Account { world: run.world(), past, checks: run.checks(), move_began_at }
+    pub(crate) fn new(run: &'a Run, past: Past<'a>, lecture: Option<&'a Timeline>) -> Account<'a> {
+        let move_began_at = lecture.and(run.journal().last()).map(|(at, _)| *at);
+        Account { world: run.world(), past, checks: run.checks(), lecture, move_began_at }
     }
 
     /// Whether the run waits after each move.

@@ -1,5 +1,7 @@
 //! What a candidate or a leader counts: the answers that have reached it, and how many it needs.
 
+use std::collections::BTreeSet;
+
 use mini_raft_core::raft::{Entry, EntryId, Fact, Index, Node, NodeId, RoleName, Rule, Rules, Switchable};
 use mini_raft_core::sim::Machine;
 
@@ -80,7 +82,21 @@ impl Quorum {
 impl Count {
     /// Returns how many more answers it needs.
     pub fn missing(&self) -> usize {
-        self.needed.saturating_sub(self.those(Answer::Yes).len())
+        self.needed.saturating_sub(self.yes())
+    }
+
+    /// Returns the number of answers that count.
+    pub fn yes(&self) -> usize {
+        self.those(Answer::Yes).len()
+    }
+
+    pub fn is_enough(&self) -> bool {
+        self.yes() >= self.needed
+    }
+
+    /// Unlike [`Count::is_enough`], this does not depend on the rules of the run.
+    pub(super) fn is_majority(&self) -> bool {
+        2 * self.yes() > self.answers.len()
     }
 
     pub fn those(&self, answer: Answer) -> Vec<NodeId> {
@@ -109,7 +125,7 @@ impl Account<'_> {
             Some((_, Vote::Refused(_))) => Answer::No,
             _ => Answer::Open,
         };
-        Some(Tally { subject, counts: counts(node, Rule::ElectionMajority, &answer) })
+        Some(Tally { subject, counts: counts(node, Some(Rule::ElectionMajority), &answer) })
     }
 
     /// Returns the copies for which a leader waits, or with which it has just committed.
@@ -145,7 +161,7 @@ impl Account<'_> {
             Confirmation::LostDisk => Answer::Uncounted,
             Confirmation::Counted | Confirmation::Awaited => Answer::Open,
         };
-        Some(Tally { subject, counts: counts(leader, Rule::CommitMajority, &answer) })
+        Some(Tally { subject, counts: counts(leader, Some(Rule::CommitMajority), &answer) })
     }
 
     /// Returns the copies of an entry that its leader knows of. A confirmed one is given the answer `confirmed`.
@@ -155,7 +171,7 @@ impl Account<'_> {
             Confirmation::LostDisk => Answer::Uncounted,
             Confirmation::Awaited => Answer::Open,
         };
-        counts(leader, Rule::CommitMajority, &answer)
+        counts(leader, Some(Rule::CommitMajority), &answer)
     }
 }
 
@@ -166,12 +182,30 @@ pub(super) fn last_old_entry(leader: &Node<Switchable>) -> Option<EntryId> {
     old.filter(|_| leader.rules().keeps(Rule::CommitOnlyCurrentTerm))
 }
 
-fn counts(node: &Node<Switchable>, rule: Rule, answer: &dyn Fn(NodeId) -> Answer) -> Vec<Count> {
+/// Returns the number of different voters whose answers count.
+pub fn total(counts: &[Count]) -> usize {
+    BTreeSet::from_iter(counts.iter().flat_map(|count| count.those(Answer::Yes))).len()
+}
+
+/// Counts the voters of a server that have said yes. `rule` asks for their majority, if a run can leave that out.
+pub(super) fn counts_of(
+    node: &Node<Switchable>,
+    rule: Option<Rule>,
+    is_yes: &dyn Fn(NodeId) -> bool,
+) -> Vec<Count> {
+    counts(node, rule, &|voter| if is_yes(voter) { Answer::Yes } else { Answer::Open })
+}
+
+fn counts(node: &Node<Switchable>, rule: Option<Rule>, answer: &dyn Fn(NodeId) -> Answer) -> Vec<Count> {
     let configuration = node.quorum_configuration();
     let count = |of, voters: &[NodeId]| {
         let mut answers: Vec<_> = voters.iter().map(|voter| (*voter, answer(*voter))).collect();
         answers.sort_unstable_by_key(|(voter, answer)| (*answer, *voter));
-        Count { of, answers, needed: Quorum::of(node, rule, voters).needed }
+        Count {
+            of,
+            answers,
+            needed: rule.map_or(voters.len() / 2 + 1, |rule| Quorum::of(node, rule, voters).needed),
+        }
     };
     match configuration.is_joint() {
         true => {

@@ -1,11 +1,15 @@
 //! Texts of *Be the server*: a case, its answers, the clause of Figure 2 that decides it, and what a mistake causes.
 
-use mini_raft_core::raft::{Entry, Fact, Index, Payload, VoteRefusal};
+use mini_raft_core::raft::{Entry, EntryId, Index, Payload};
 use mini_raft_course::decision::{Case, Consequence, Content, Decision, Harm};
 
 use super::labels::{NOOP_WORDS, entry_words};
 use super::vote::rule_for_you;
 use super::{entries, log_end, names, role, sentences};
+use crate::account::checked::{
+    AppendCheck, Check, Checked, CommitCheck, KnownCopies, LogChange, Sign, Terms, VoteCheck,
+};
+use crate::account::tally::total;
 use crate::i18n::Phrase;
 use crate::{phrase, tr, trn};
 
@@ -85,55 +89,59 @@ pub fn answer(decision: &Decision) -> String {
     }
 }
 
-/// Returns the clause of Figure 2 that decides the case: its name in bold, its rule, and the values of the core's facts.
+/// Returns the clause of Figure 2 that decides the case: its name in bold, its rule, and its values.
 pub fn clause(case: &Case) -> String {
-    // An append has the fact of its conflict before that of its acceptance, and the conflict says more.
-    let (name, words) =
-        case.facts.iter().find_map(|fact| of_fact(case, fact)).unwrap_or_else(|| too_few(case));
-    sentences([tr!("**The paper’s Figure 2, {section}.**", section = name), words])
+    let lines = Checked::of(&case.delivery).map(|checked| checked.lines).unwrap_or_default();
+    let (names, words): (Vec<_>, Vec<_>) =
+        lines.iter().filter_map(|(check, sign)| of_line(case, check, *sign)).unzip();
+    let title = names.last().map(|section| tr!("**The paper’s Figure 2, {section}.**"));
+    sentences(title.into_iter().chain(words))
 }
 
-fn of_fact(case: &Case, fact: &Fact) -> Option<(&'static str, String)> {
+/// Returns the clause of a line and its words, if the line explains the decision.
+fn of_line(case: &Case, check: &Check, sign: Sign) -> Option<(&'static str, String)> {
     let Case { from, term, server, .. } = case;
-    let old_term =
-        |own| tr!("Refuse a message of an old term. Its term is {term}, and yours is already {own}.");
-    Some(match fact {
-        Fact::VoteGranted { ours, theirs, .. } => {
-            let vote = match server.voted_for {
+    Some(match (check, sign) {
+        (Check::Commit(CommitCheck::OwnTerm { copies, .. }), _) => {
+            (LEADERS.get(), commit(case, copies.as_ref()))
+        }
+        (_, Sign::NotReached) => return None,
+        (Check::TermOfRequest(Terms { ours: own, .. }), Sign::Fails) => (
+            if matches!(case.content, Content::Vote { .. }) { "RequestVote 1" } else { "AppendEntries 1" },
+            tr!("Refuse a message of an old term. Its term is {term}, and yours is already {own}."),
+        ),
+        (&Check::Vote(VoteCheck::MayVote { vote, refusal, .. }), _) => {
+            let words = match (vote, sign) {
+                (Some(voted_for), Sign::Fails) if voted_for == server.id => {
+                    tr!("You have one vote in each term, and gave that of term {term} to yourself.")
+                }
+                (Some(voted_for), Sign::Fails) => {
+                    tr!("You have one vote in each term, and gave that of term {term} to {voted_for}.")
+                }
+                _ if refusal.is_some() => return None,
                 _ if *term > server.term => tr!("Term {term} is new to you, so your vote is free."),
-                Some(_) => tr!("{from} has your vote of term {term} already, and may ask again."),
-                None => tr!("Your vote of term {term} is free."),
-            };
-            ("RequestVote 2", sentences([vote, rule_for_you(*from, *ours, *theirs)]))
-        }
-        Fact::VoteRefused { why: VoteRefusal::LogNotUpToDate { ours, theirs }, .. } => {
-            ("RequestVote 2", rule_for_you(*from, *ours, *theirs))
-        }
-        Fact::VoteRefused { why: VoteRefusal::AlreadyVoted { voted_for }, .. } => {
-            let words = match *voted_for == server.id {
-                true => tr!("You have one vote in each term, and gave that of term {term} to yourself."),
-                false => tr!("You have one vote in each term, and gave that of term {term} to {voted_for}."),
+                (Some(_), _) => tr!("{from} has your vote of term {term} already, and may ask again."),
+                (None, _) => tr!("Your vote of term {term} is free."),
             };
             ("RequestVote 2", words)
         }
-        Fact::VoteRefused { why: VoteRefusal::StaleTerm { current_term }, .. } => {
-            ("RequestVote 1", old_term(current_term))
+        (&Check::Vote(VoteCheck::UpToDate { ours, theirs, .. }), _) => {
+            ("RequestVote 2", rule_for_you(*from, ours, theirs))
         }
-        Fact::StaleTermIgnored { current_term, .. } => ("AppendEntries 1", old_term(current_term)),
-        Fact::AppendRefused { prev_log, our_term, .. } => {
-            let (previous, index) = (log_end(*prev_log), prev_log.index);
-            let yours = match our_term {
-                Some(term) => tr!("That is {previous}, but your entry {index} has term {term}."),
-                None => {
-                    tr!("That is {previous}, but your log ends at index {last}.", last = server.last().index)
+        (&Check::Append(AppendCheck::Previous { theirs, ours, .. }), Sign::Fails) => {
+            let (previous, last) = (log_end(theirs), server.last().index);
+            let yours = match ours {
+                Some(EntryId { index, term }) => {
+                    tr!("That is {previous}, but your entry {index} has term {term}.")
                 }
+                None => tr!("That is {previous}, but your log ends at index {last}."),
             };
             (
                 "AppendEntries 2",
                 sentences([tr!("Accept entries only if you have the one before them."), yours]),
             )
         }
-        Fact::ConflictRemoved { ours, theirs, .. } => (
+        (Check::Append(AppendCheck::Keeps(LogChange { conflict: Some((ours, theirs)), .. })), _) => (
             "AppendEntries 3",
             tr!(
                 "Remove an entry that conflicts with a new one, and all after it. The first conflict is at index {index}: \
@@ -143,70 +151,63 @@ fn of_fact(case: &Case, fact: &Fact) -> Option<(&'static str, String)> {
                 theirs = theirs.term
             ),
         ),
-        Fact::AppendAccepted { prev_log, new_entries, verified, .. } => {
-            let fits = match prev_log.index {
-                Index::ZERO => tr!("Every log fits at its start, so you accept."),
-                _ => tr!("You have {entry}, so you accept.", entry = log_end(*prev_log)),
-            };
-            let last = server.last().index;
-            let rest = match new_entries {
-                0 if *verified < last => {
-                    tr!("So you keep {entries}.", entries = entries(verified.next(), last))
+        (Check::Append(AppendCheck::Keeps(change)), _) => {
+            let fits = match case.content {
+                Content::Entries { previous, .. } if previous.index > Index::ZERO => {
+                    tr!("You have {entry}, so you accept.", entry = log_end(previous))
                 }
-                0 => tr!("Nothing is new."),
-                _ => tr!("You add {entries}.", entries = entries(last.next(), *verified)),
+                _ => tr!("Every log fits at its start, so you accept."),
+            };
+            let rest = match (change.added, change.kept) {
+                (Some((first, last)), _) => tr!("You add {entries}.", entries = entries(first, last)),
+                (_, Some((first, last))) => tr!("So you keep {entries}.", entries = entries(first, last)),
+                _ => tr!("Nothing is new."),
             };
             (
                 "AppendEntries 2–4",
                 sentences([fits, tr!("Only a conflict removes entries, and there is none."), rest]),
             )
         }
-        Fact::Committed { from: before, to, .. } => {
-            let (index, count, entries) = (to, copies(case, *to), entries(before.next(), *to));
-            let why = trn!(
-                "You know only of your own copy of entry {index}, and it has your term: you commit {entries}.",
-                "You know of {count} copies of entry {index}, and it has your term: you commit {entries}.",
-                count
-            );
-            let rule =
-                tr!("Commit the last entry of your own term that is on a majority, and all before it.");
-            (LEADERS.get(), sentences([rule, why]))
-        }
-        Fact::OldTermNotCounted { entry, current_term } => {
-            let (index, term, count) = (entry.index, entry.term, copies(case, entry.index));
-            let why = trn!(
-                "You know only of your own copy of entry {index}, but its term is {term}, not {current_term}.",
-                "You know of {count} copies of entry {index}, but its term is {term}, not {current_term}.",
-                count
-            );
-            let stays = tr!("Your commit index stays {index}.", index = server.commit_index);
-            (LEADERS.get(), sentences([tr!("Count copies only for entries of your own term."), why, stays]))
-        }
         _ => return None,
     })
 }
 
-/// The clause for a leader that commits nothing, and has no fact about it: no further entry is on a majority.
-fn too_few(case: &Case) -> (&'static str, String) {
-    let (index, next) = (case.server.commit_index, case.server.commit_index.next());
-    let servers = case.server.matches.len() + 1;
-    let majority = servers / 2 + 1;
-    let why = match index == case.server.last().index {
-        true => tr!("All your entries are committed already."),
-        false => trn!(
+/// Explains a leader's commit index by the copies of the entry on which it depends.
+fn commit(case: &Case, copies: Option<&KnownCopies>) -> String {
+    let (before, current_term) = (case.server.commit_index, case.server.term);
+    let (rule, stays) =
+        (tr!("Commit only what is on a majority."), tr!("Your commit index stays {index}.", index = before));
+    let Some(copies) = copies else {
+        return sentences([rule, tr!("All your entries are committed already."), stays]);
+    };
+    let (EntryId { index, term }, count) = (copies.entry, total(&copies.counts));
+    if let Some(too_few) = copies.counts.iter().find(|it| !it.is_enough()) {
+        let (next, majority) = (index, too_few.needed);
+        let why = trn!(
             "You know only of your own copy of entry {next}, but a majority is {majority}.",
             "You know of {count} copies of entry {next}, but a majority is {majority}.",
-            copies(case, next),
-            count = copies(case, next)
-        ),
-    };
-    let rule = tr!("Commit only what is on a majority.");
-    (LEADERS.get(), sentences([rule, why, tr!("Your commit index stays {index}.")]))
-}
-
-/// Counts the copies of an entry that the leader knows of. The stage may show more, whose acknowledgements have not arrived.
-fn copies(case: &Case, index: Index) -> usize {
-    1 + case.matches().iter().filter(|(_, matched)| *matched >= index).count()
+            count
+        );
+        sentences([rule, why, stays])
+    } else if term == current_term {
+        let why = trn!(
+            "You know only of your own copy of entry {index}, and it has your term: you commit {entries}.",
+            "You know of {count} copies of entry {index}, and it has your term: you commit {entries}.",
+            count,
+            entries = entries(before.next(), index)
+        );
+        sentences([
+            tr!("Commit the last entry of your own term that is on a majority, and all before it."),
+            why,
+        ])
+    } else {
+        let why = trn!(
+            "You know only of your own copy of entry {index}, but its term is {term}, not {current_term}.",
+            "You know of {count} copies of entry {index}, but its term is {term}, not {current_term}.",
+            count
+        );
+        sentences([tr!("Count copies only for entries of your own term."), why, stays])
+    }
 }
 
 /// Says what has happened in a run in which all servers decide as the student did.
@@ -248,7 +249,7 @@ pub fn consequence(case: &Case, consequence: &Consequence) -> String {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::raft::{EntryId, NodeId};
+    use mini_raft_core::raft::NodeId;
     use mini_raft_course::syllabus::{Syllabus, Unit};
 
     use super::*;
@@ -261,7 +262,6 @@ mod tests {
         assert_eq!(answers.len(), 64);
     }
 
-    /// The clause without a fact is only for a leader whose next entry is on a minority.
     #[test]
     fn each_decision_cites_its_own_rule_of_figure_2() {
         for number in 1..=60 {

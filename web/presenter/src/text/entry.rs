@@ -5,9 +5,11 @@ use mini_raft_course::what_if::repair::Back;
 use mini_raft_course::what_if::risk::{Risk, Rival};
 
 use super::{clauses, entries, listed, log_end, names, sentences, vote};
+use crate::account::checked::KnownCopies;
 use crate::account::commit::Fate;
 use crate::account::difference::Difference;
 use crate::account::logs::LogNews;
+use crate::account::tally::{Count, total};
 use crate::model::entry::{EntryView, Mark};
 use crate::{t, tr, trn};
 
@@ -92,14 +94,11 @@ pub fn difference(difference: Difference) -> String {
     }
 }
 
-/// Says on how many of the servers an entry is, and what may yet become of it.
-pub fn fate(fate: &Fate, servers: usize) -> String {
-    let (EntryId { index, term }, copies) = (fate.entry, fate.copies);
-    let place = trn!(
-        "Entry {index} of term {term} is on {copies} of 1 server.",
-        "Entry {index} of term {term} is on {copies} of {servers} servers.",
-        servers
-    );
+/// Says on how many of the voters an entry is, and what may yet become of it.
+pub fn fate(fate: &Fate, holders: &[Count]) -> String {
+    let EntryId { index, term } = fate.entry;
+    // Translators: {voters} is a count such as "2 of 5 voters".
+    let place = tr!("Entry {index} of term {term} is on {voters}.", voters = super::tally::share(holders));
     let future = match &fate.risk {
         Risk::Rival(rival) => threat(rival.node, fate.back),
         _ if fate.is_committed => tr!("It is committed."),
@@ -108,9 +107,19 @@ pub fn fate(fate: &Fate, servers: usize) -> String {
     sentences([place, future])
 }
 
-/// Says that a leader does not commit an entry of an old term, although it knows of this many copies.
-pub fn not_counted(leader: NodeId, entry: EntryId, copies: usize) -> String {
-    let EntryId { index, term } = entry;
+/// Says that a leader commits an entry.
+pub fn counted(leader: &str, known: &KnownCopies) -> String {
+    let (index, copies) = (known.entry.index, total(&known.counts));
+    trn!(
+        "{leader} knows of 1 copy of entry {index}, and commits it.",
+        "{leader} knows of {copies} copies of entry {index}, and commits it.",
+        copies
+    )
+}
+
+/// Says that a leader does not commit an entry of an old term, although it knows of these copies.
+pub fn not_counted(leader: &str, known: &KnownCopies) -> String {
+    let (EntryId { index, term }, copies) = (known.entry, total(&known.counts));
     trn!(
         "{leader} knows of 1 copy of entry {index}, and still does not commit it: it is of the old term {term}.",
         "{leader} knows of {copies} copies of entry {index}, and still does not commit it: it is of the old term {term}.",

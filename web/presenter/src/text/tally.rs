@@ -43,6 +43,24 @@ pub fn spoken(count: &Count) -> String {
     clauses([Some(share), refused, uncounted].into_iter().flatten())
 }
 
+/// Says how many of the voters are counted.
+pub fn share(counts: &[Count]) -> String {
+    let share = |count: &Count| match (count.of, count.yes(), count.answers.len()) {
+        (Voters::All, yes, all) => trn!("{yes} of 1 voter", "{yes} of {all} voters", all),
+        (Voters::Old, yes, all) => trn!("{yes} of 1 old voter", "{yes} of {all} old voters", all),
+        (Voters::New, yes, all) => trn!("{yes} of 1 new voter", "{yes} of {all} new voters", all),
+    };
+    super::listed(counts.iter().map(share).collect())
+}
+
+/// Says why a count is not enough yet.
+pub fn lack(counts: &[Count]) -> String {
+    match counts {
+        [count] => tr!("It has {yes}, and needs {needed}.", yes = count.yes(), needed = count.needed),
+        _ => TWO_MAJORITIES.to_string(),
+    }
+}
+
 /// Says how many are enough.
 pub fn enough(Quorum { needed, voters }: Quorum) -> String {
     match needed > voters / 2 {

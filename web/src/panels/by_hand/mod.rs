@@ -6,7 +6,7 @@ use mini_raft_presenter::model::PageView;
 use mini_raft_presenter::msg::{ByHandMsg, Direction, Msg, PlaybackMsg};
 use mini_raft_presenter::panels::by_hand::view::{LogMark, Place};
 use mini_raft_presenter::t;
-use mini_raft_presenter::text::checked::{Checked, Line};
+use mini_raft_presenter::text::checked::{Checklist, Line};
 
 use crate::browser;
 use crate::state::{effect, use_dispatcher, use_shared};
@@ -55,12 +55,12 @@ pub fn LastChecked() -> impl IntoView {
 }
 
 #[component]
-pub fn CheckedBox(checked: Checked) -> impl IntoView {
+pub fn CheckedBox(checked: Checklist) -> impl IntoView {
     view! { <section class="checked"><h2>{sentence(&checked.title)}</h2>{checked_lines(checked)}</section> }
 }
 
 /// The lines of Figure 2, with the one in bold that has decided.
-pub fn checked_lines(Checked { lines, deciding, .. }: Checked) -> AnyView {
+pub fn checked_lines(Checklist { lines, deciding, .. }: Checklist) -> AnyView {
     let line = |(position, Line { rule, values, sign }): (usize, Line)| {
         let [name, picture, spoken] = sign.words();
         let values = (!values.is_empty()).then(|| view! { " " <span>{sentence(values)}</span> });

@@ -1,5 +1,6 @@
 //! Tells from the steps of a move which move it is, so that links and files need not store that.
 
+use mini_raft_core::raft::NodeId;
 use mini_raft_core::sim::command::MessageFilter;
 use mini_raft_core::sim::event::MessageKind;
 use mini_raft_core::sim::{Command, Target};
@@ -56,6 +57,17 @@ impl Made<'_> {
             Command::Network { .. } => Made::Resume,
             _ => Made::Fault(main),
         })
+    }
+
+    /// Whether a small move is about this server's heartbeat, or about a message from or to it.
+    pub(crate) fn involves(self, node: NodeId) -> bool {
+        match self {
+            Made::Heartbeat(it) | Made::Ask(&Command::Request { to: it, .. }) => it == node.into(),
+            Made::Deliver(it) | Made::Lose(it) | Made::Duplicate(it) => {
+                [it.from, it.to].contains(&Some(node.into()))
+            }
+            _ => false,
+        }
     }
 
     /// Whether it is about one timer or one message.

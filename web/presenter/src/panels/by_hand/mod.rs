@@ -2,6 +2,5 @@
 
 mod caption;
 pub(crate) mod made;
-mod requests;
 pub mod strings;
 pub mod view;

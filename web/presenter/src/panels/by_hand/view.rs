@@ -1,6 +1,6 @@
 //! The view of a run by hand.
 
-use mini_raft_core::raft::{Index, NodeId, Progress, ProgressState, RoleName};
+use mini_raft_core::raft::{Index, NodeId, Progress, RoleName};
 use mini_raft_core::sim::event::MessageKind;
 use mini_raft_core::sim::{Flight, Machine, World};
 use mini_raft_course::moves::{Move, leader_for};
@@ -11,10 +11,11 @@ use super::made::Made;
 use super::strings;
 use crate::account::logs::LogNews;
 use crate::account::poll::is_election_open;
+use crate::account::servers;
 use crate::panels::logs::notes::LogNote;
 use crate::panels::logs::view::LogView;
 use crate::session::{ActiveRun, PageSession};
-use crate::text::checked::Checked;
+use crate::text::checked::Checklist;
 use crate::text::labels::full_stop;
 use crate::text::moments::translated_title;
 use crate::text::sentences;
@@ -40,7 +41,7 @@ pub struct ByHandView {
     /// The move that the remark or the hint suggests, with its name.
     pub offer: Option<(String, Move)>,
     /// What the receiver of a message has checked, after it was delivered.
-    pub checked: Option<Checked>,
+    pub checked: Option<Checklist>,
     /// Whether a message waits.
     pub can_deliver: bool,
     /// The places in all logs.
@@ -98,7 +99,7 @@ pub fn by_hand_view(session: &PageSession) -> ByHandView {
             view.remark = sentences(without.iter().copied().map(strings::left_out));
         }
         Some(steps) if view.waits => {
-            let ended = Ended::new(run, steps);
+            let ended = Ended { account: session.account(), made: Made::of(steps) };
             (view.caption, view.checked) = ended.result();
             let (remark, offer) = ended.unasked_follower().unzip();
             (view.remark, view.offer) = (remark.or_else(|| ended.remark()).unwrap_or_default(), offer);
@@ -127,6 +128,8 @@ pub(crate) fn adapt_logs(logs: &mut LogView, run: &ActiveRun) {
     let made = last_move(run);
     for (node, note) in (0..).map(NodeId).zip(&mut logs.notes) {
         let is_told = match made {
+            // A short cut does not show how the leader finds the place at which the logs agree.
+            _ if matches!(note.news, Some(LogNews::Refused { .. } | LogNews::Matched { .. })) => false,
             Some(Made::Copy { to, .. }) => to == node.into() && !note.is_vote(),
             // The checked lines tell the rest.
             Some(Made::Deliver(_)) => matches!(note.news, Some(LogNews::Replaced { .. })),
@@ -154,21 +157,22 @@ pub(crate) fn is_about_votes(run: &ActiveRun) -> bool {
     has_delivered_vote || is_election_open(run.world())
 }
 
-/// Returns the latest leader's `next_index` for each follower that it does not know to be up to date.
-fn next_indexes(world: &World, made: Made) -> Vec<LogMark> {
-    let Some(leader) = world.leading().filter(|_| made.is_small()) else { return Vec::new() };
+/// Returns a leader's `next_index` for each follower that it does not know to be up to date. Of several leaders, this is
+/// the one that the move is about, or else the latest.
+pub(crate) fn next_indexes(world: &World, made: Made) -> Vec<LogMark> {
+    let leaders = || servers(world).filter(|it| it.role() == RoleName::Leader);
+    let leader = leaders().max_by_key(|it| (made.involves(it.id()), it.current_term()));
+    let Some(leader) = leader.filter(|_| made.is_small()) else { return Vec::new() };
     let behind = leader.progress().filter(|(_, progress)| progress.match_index < leader.log().last().index);
-    let mark = |(node, index): (NodeId, Index)| LogMark {
+    let mark = |(node, &Progress { next_index: index, .. }): (NodeId, &Progress)| LogMark {
         node: node.0,
         index: Some(index.0),
-        words: format!("next_index {index}"),
+        words: match leaders().count() {
+            1 => format!("next_index {index}"),
+            _ => tr!("{leader}’s next_index {index}", leader = leader.id()),
+        },
     };
-    // Once the logs match, the core advances its value when it sends. Figure 2 does so when the answer arrives.
-    let of_paper = |progress: &Progress| match progress.state {
-        ProgressState::Replicate { .. } => progress.match_index.next(),
-        _ => progress.next_index,
-    };
-    behind.map(|(node, progress)| (node, of_paper(progress))).map(mark).collect()
+    behind.map(mark).collect()
 }
 
 fn places(world: &World, machine: &Machine) -> Vec<Place> {

@@ -3,8 +3,9 @@
 use mini_raft_core::raft::{EntryId, Index};
 use mini_raft_course::decision::{Case, Content, Decision};
 
+use crate::account::checked::Checked;
 use crate::model::entry::Mark;
-use crate::text::checked::{Checked, checked};
+use crate::text::checked::{Checklist, checklist};
 use crate::text::{self, decision::answer};
 use crate::{t, tr};
 
@@ -22,7 +23,7 @@ pub struct CaseView {
     /// The possible answers.
     pub choices: Vec<ChoiceView>,
     /// What the server has checked, once it has decided.
-    pub checked: Option<Checked>,
+    pub checked: Option<Checklist>,
 }
 
 /// Some entries of a log.
@@ -77,7 +78,7 @@ impl CaseView {
             Decision::AcceptEntries { removed } => CaseView::of(case, case.server.commit_index, removed),
             _ => CaseView::asked(case),
         };
-        CaseView { checked: checked(&case.delivery), ..view }
+        CaseView { checked: Checked::of(&case.delivery).map(checklist), ..view }
     }
 
     /// The possible answers, for a handout.
@@ -252,7 +253,7 @@ mod tests {
             let marked: Vec<u64> = removed.map(|cell| cell.index).rev().collect();
             let is_right = |choice: &usize| asked.answer(*choice, &marked).as_ref() == Some(&case.decision);
             assert_eq!((0..asked.choices.len()).filter(is_right).count(), 1, "{number}");
-            let other = Case { decision: Decision::RefuseVote, facts: Vec::new(), ..case };
+            let other = Case { decision: Decision::RefuseVote, ..case };
             assert_eq!(CaseView::asked(&other), asked, "{number}");
         }
     }

@@ -289,7 +289,8 @@ pub fn inspector_view_of(account: Account, past: Past, selection: Selection) -> 
         Selection::Event(seq) => event::view(past, seq),
         Selection::Entry { node, index } => entry::view(world, NodeId(node), Index(index)),
     };
-    let Some(view) = view else { return missing_view(selection) };
+    let Some(mut view) = view else { return missing_view(selection) };
+    view.sections.extend(message::checked(account, past, selection));
     let to = |(how, event): (_, &Event)| RelatedView { event: event.seq, how, text: text::event(event) };
     let related = related(world, past, selection).into_iter().map(to).collect();
     InspectorView { subject: Subject::Selected(selection), related, ..view }

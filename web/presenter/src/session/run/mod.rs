@@ -185,9 +185,7 @@ impl ActiveRun {
     }
 
     pub(super) fn account(&self) -> Account<'_> {
-        let run = self.present();
-        let move_began_at = run.journal().last().map(|(at, _)| *at).filter(|_| self.is_by_hand());
-        Account::new(run, self.past(), move_began_at)
+        Account::new(self.present(), self.past(), self.is_by_hand().then(|| self.timeline()))
     }
 
     /// The next known events after the present moment, as far as they are remembered.

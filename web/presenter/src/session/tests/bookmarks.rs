@@ -2,13 +2,19 @@
 
 use mini_raft_core::judge::Standing;
 use mini_raft_core::kv::Op;
+use mini_raft_core::rng::Rng;
 use mini_raft_core::scenario::library;
 use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::authoring::LessonForm;
+use mini_raft_sweep::short_or_full;
 
 use super::recordings::recording;
 use super::*;
-use crate::msg::{BranchMsg, ClusterMsg, CourseMsg, Msg, PlaybackMsg, Unit};
+use crate::msg::{BranchMsg, ByHandMsg, ClusterMsg, CourseMsg, Msg, PlaybackMsg, Unit};
+use crate::panels::by_hand::view::by_hand_view;
+use crate::panels::logs::view::simple_log_view;
+use crate::random_runs::RandomRun;
+use crate::random_runs::lectures::{self, lecture, random_move};
 
 /// Returns the session of a page that was loaded again.
 pub(super) fn reloaded(before: &mut PageSession) -> PageSession {
@@ -33,8 +39,83 @@ fn assert_same(before: &PageSession, after: &PageSession) {
         )
     };
     assert_eq!(state(before), state(after));
+    let screen = |it: &PageSession| {
+        (it.view(), it.stage().nodes, simple_log_view(it, None, 12).rows, by_hand_view(it))
+    };
+    assert_eq!(screen(before), screen(after));
     assert_eq!(before.run().branch_milestones(), after.run().branch_milestones());
     assert_eq!((before.page(), before.progress()), (after.page(), after.progress()));
+}
+
+/// Asserts that a reload changes neither the present nor what Undo and Redo do.
+fn assert_survives_reload(before: &mut PageSession) {
+    let mut after = reloaded(before);
+    assert_same(before, &after);
+    for msg in [BranchMsg::Undo, BranchMsg::Redo] {
+        before.update(msg.clone());
+        after.update(msg);
+        assert_same(before, &after);
+    }
+}
+
+#[test]
+fn random_runs_survive_a_reload_at_any_moment() {
+    for seed in 0..short_or_full(9, 36) {
+        let mut run = RandomRun::new(seed);
+        (0..Rng::new(seed).below(600)).for_each(|_| run.frame());
+        assert_survives_reload(&mut run.session);
+    }
+}
+
+#[test]
+fn play_and_the_course_survive_a_reload_after_random_actions() {
+    let lessons =
+        (0..session().course.syllabus.lessons().len()).map(|it| format!("#lesson={it}.{}", 1 + it % 4));
+    let others = ["#view=play", "#decide=3", "#practice=3", "#logs=3/3,3,4/3,3,5", "#break=log-up-to-date"];
+    for (seed, link) in (0..).zip(lessons.chain(others.map(str::to_owned))) {
+        let (mut rng, mut session) = (Rng::new(seed), by_hand::opened(Msg::OpenLink(link)));
+        for action in [ClusterMsg::TimeOut, ClusterMsg::Isolate, ClusterMsg::Crash] {
+            session.update(action(rng.below(3) as u32));
+            session.update(PlaybackMsg::RunTo { at_us: session.now().0 + rng.below(200_000) });
+            assert_survives_reload(&mut session);
+        }
+    }
+}
+
+/// Returns the page of a student who solves a task by hand.
+fn task_by_hand() -> PageSession {
+    let teacher = by_hand::at_c();
+    let goal = lesson_suggestions(teacher.run()).goals.pop().expect("a goal").json;
+    let (text, _) = lesson_draft(teacher.run(), &LessonForm { goal, ..LessonForm::sample() });
+    let mut student = by_hand::opened(Msg::OpenFile { name: "lesson.json".to_owned(), text });
+    let pages = &student.course.open().expect("it is open").attempt.pages;
+    student.update(CourseMsg::GoTo(pages.iter().position(|it| *it == Page::Task(0)).expect("a task")));
+    student
+}
+
+#[test]
+fn random_lectures_and_tasks_by_hand_survive_a_reload_at_any_moment() {
+    for seed in 0..short_or_full(12, 48) {
+        let mut session = match seed % 6 {
+            0 => task_by_hand(),
+            1 => by_hand::opened(Msg::OpenLink("#s=paper_figure8_d&t=118000".to_owned())),
+            _ => lecture(seed),
+        };
+        assert!(session.run().is_by_hand());
+        let mut rng = Rng::new(seed);
+        for _ in 0..20 {
+            let wanted = random_move(session.world(), &mut rng);
+            match rng.below(10) {
+                0 => session.update(BranchMsg::Undo),
+                1 => session.update(ByHandMsg::GoTo(session.run().moves_begun() / 2)),
+                2 => session.update(ByHandMsg::Make(wanted)),
+                _ => lectures::make(&mut session, wanted),
+            }
+            if rng.chance(0.3) && session.refused_move().is_none() {
+                assert_survives_reload(&mut session);
+            }
+        }
+    }
 }
 
 fn play_for(session: &mut PageSession, us: u64) {

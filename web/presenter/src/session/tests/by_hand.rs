@@ -17,15 +17,12 @@ use crate::panels::stage::figure::Figure;
 use crate::panels::stage::scene::scene;
 use crate::panels::stage::view::message_view;
 use crate::panels::typed_logs::strings::EXAMPLES;
-use crate::panels::typed_logs::view::{Start, scenario, typed_view};
+use crate::panels::typed_logs::view::typed_view;
+use crate::random_runs::lectures::typed;
 
 /// Figure 8 up to (c).
 pub(super) const TO_C: &str = "lead 1, copy 2 2, crash 1, lead 5, crash 5, restart 1, lead 1, copy 3 2";
 const AT_C: &str = "124/12/12/1/13";
-
-pub(super) fn typed(text: &str) -> PageSession {
-    opened(Msg::OpenScenario(Box::new(scenario(text, Start::Logs).expect(text))))
-}
 
 pub(super) fn opened(msg: impl Into<Msg>) -> PageSession {
     let mut session = session();
@@ -80,13 +77,13 @@ fn the_caption_says_who_threatens_an_entry_and_who_refuses_a_vote() {
     let mut session = at_c();
     assert_eq!(
         caption(&session),
-        "Entry 2 of term 2 is on 3 of 5 servers. S5 could still replace it once it is back."
+        "Entry 2 of term 2 is on 3 of 5 voters. S5 could still replace it once it is back."
     );
     make(&mut session, "lead 4");
     assert!(caption(&session).ends_with("S1, S2 and S3 refuse: their logs are more up-to-date. S5 is down."));
     assert_eq!((logs(&session).as_str(), session.run().moves().len()), (AT_C, 8));
     make(&mut session, "copy 2 3, copy 3 3");
-    assert_eq!(caption(&session), "Entry 3 of term 4 is on 3 of 5 servers. It is committed.");
+    assert_eq!(caption(&session), "Entry 3 of term 4 is on 3 of 5 voters. It is committed.");
 }
 
 #[test]

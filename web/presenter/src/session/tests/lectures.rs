@@ -7,7 +7,7 @@ use mini_raft_course::moves::{Move, SmallMove};
 use mini_raft_course::parts::Parts;
 use mini_raft_course::what_if::logs::log_of;
 
-use super::by_hand::{TO_C, after, at_c, caption, logs, make, opened, typed, wait};
+use super::by_hand::{TO_C, after, at_c, caption, logs, make, opened, wait};
 use super::*;
 use crate::model::Geometry;
 use crate::msg::{BranchMsg, ByHandMsg, ShareMsg};
@@ -16,10 +16,11 @@ use crate::panels::handout::slides::slides;
 use crate::panels::logs::view::simple_log_view;
 use crate::panels::stage::waiting::{stacks, waiting_links};
 use crate::panels::typed_logs::view::{Start, scenario, typed_view};
+use crate::random_runs::lectures::typed;
 use crate::text::labels::entry_words;
 
 /// Chooses an item in the menu of a server, which counts from 1.
-fn choose(session: &mut PageSession, server: u32, name: &str) {
+pub(super) fn choose(session: &mut PageSession, server: u32, name: &str) {
     session.update(SelectionMsg::Select(Selection::Node(server - 1)));
     let items = session.menu().expect("it is open").items;
     let item = items.into_iter().find(|it| it.name == name && it.enabled).expect(name);
@@ -27,13 +28,13 @@ fn choose(session: &mut PageSession, server: u32, name: &str) {
 }
 
 /// Returns the messages that wait on a link, the oldest first.
-fn waiting(session: &PageSession, link: &str) -> Vec<u64> {
+pub(super) fn waiting(session: &PageSession, link: &str) -> Vec<u64> {
     let on_link = waiting_links(session).into_iter().filter(|it| it.name == link);
     on_link.flat_map(|it| it.messages).map(|it| it.id).collect()
 }
 
 /// Delivers the latest message of each of these links. Returns the last caption.
-fn deliver(session: &mut PageSession, links: &str) -> String {
+pub(super) fn deliver(session: &mut PageSession, links: &str) -> String {
     for link in links.split(", ") {
         let id = waiting(session, link).pop().expect(link);
         after(session, ClusterMsg::Release(id));
@@ -41,13 +42,13 @@ fn deliver(session: &mut PageSession, links: &str) -> String {
     caption(session)
 }
 
-fn deliver_all(session: &mut PageSession) -> String {
+pub(super) fn deliver_all(session: &mut PageSession) -> String {
     after(session, ByHandMsg::Make(Move::Small(SmallMove::DeliverAll)));
     assert_eq!(session.world().flights().count(), 0);
     caption(session)
 }
 
-fn signs(session: &PageSession) -> String {
+pub(super) fn signs(session: &PageSession) -> String {
     by_hand_view(session).checked.expect("a delivery").lines.iter().map(|line| line.sign.words()[1]).collect()
 }
 
@@ -55,7 +56,7 @@ fn remark(session: &PageSession) -> String {
     session.names().in_text(&by_hand_view(session).remark)
 }
 
-fn marks(session: &PageSession) -> String {
+pub(super) fn marks(session: &PageSession) -> String {
     let marks = by_hand_view(session).marks.into_iter().map(|it| format!("{} {}", NodeId(it.node), it.words));
     session.names().in_text(&marks.collect::<Vec<_>>().join(", "))
 }
@@ -208,11 +209,11 @@ fn an_append_counts_once_although_its_client_asks_two_leaders() {
     assert_eq!(read, Some(Ok(mini_raft_core::kv::Outcome::Value(Some("a".into())))));
 }
 
-fn send(session: &mut PageSession, op: Op, to: Option<u32>) -> String {
+pub(super) fn send(session: &mut PageSession, op: Op, to: Option<u32>) -> String {
     after(session, ClusterMsg::Request { op, to, once: false })
 }
 
-fn append() -> Op {
+pub(super) fn append() -> Op {
     Op::Append { key: "k".into(), value: "a".into() }
 }
 

@@ -13,6 +13,7 @@ mod files_and_links;
 mod first_minute;
 mod key_moments;
 mod languages;
+mod lecture_claims;
 mod lectures;
 mod live;
 mod menu;

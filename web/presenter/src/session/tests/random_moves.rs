@@ -16,14 +16,14 @@ use mini_raft_course::moves::{Move, Refusal, SmallMove};
 use mini_raft_course::what_if::logs::log_of;
 use mini_raft_sweep::short_or_full;
 
-use super::by_hand::{after, typed};
+use super::by_hand::after;
 use super::*;
+use crate::account::checked::Checked;
 use crate::msg::ByHandMsg;
 use crate::panels::by_hand::made::Made;
-use crate::panels::by_hand::view::by_hand_view;
-use crate::text::checked::{Checked, checked};
-
-const STARTS: [&str; 6] = ["1/1/1", "1/1/1/1/1", "455/4666/4666", "124/12/12/1/13", "1/1", "11/1/1/1"];
+use crate::panels::by_hand::view::{by_hand_view, next_indexes};
+use crate::random_runs::lectures::{STARTS, lecture, random_move, voters};
+use crate::text::checked::{Checklist, checklist};
 
 /// The state of Figure 2. A log is the terms of its entries.
 #[derive(Clone, Debug, PartialEq)]
@@ -50,7 +50,7 @@ impl State {
     }
 
     /// Handles a message by Figure 2. Returns the lines that it reaches, or `None` for another message.
-    fn receive(&mut self, message: &Message, servers: usize) -> Option<Lines> {
+    fn receive(&mut self, message: &Message, servers: usize, voters: usize) -> Option<Lines> {
         let (from, term, own) = (message.from, message.term.0, self.term);
         let (mut lines, terms) = (Lines::default(), compared(term, own));
         // A follower's line also names the term that it moves to.
@@ -85,10 +85,7 @@ impl State {
                 if lines.add(term == own, terms)
                     && lines.add(self.role == Some(RoleName::Candidate), "")
                     && lines.add(reply.vote_granted && self.votes.insert(from), voter)
-                    && lines.add(
-                        2 * self.votes.len() > servers,
-                        format!("{} {}", self.votes.len(), servers / 2 + 1),
-                    )
+                    && lines.add(2 * self.votes.len() > voters, format!("{} {}", self.votes.len(), voters))
                 {
                     let others = (0..servers as u32).map(NodeId).filter(|it| *it != message.to);
                     (self.role, self.votes) = (Some(RoleName::Leader), BTreeSet::new());
@@ -104,7 +101,7 @@ impl State {
             }
             Body::AppendEntriesReply(reply) => {
                 if lines.add(term == own, terms) && lines.add(self.role == Some(RoleName::Leader), "") {
-                    self.count(from, reply.outcome, servers, &mut lines);
+                    self.count(from, reply.outcome, voters, &mut lines);
                 }
             }
             _ => return None,
@@ -144,7 +141,15 @@ impl State {
         };
     }
 
-    fn count(&mut self, from: NodeId, outcome: AppendOutcome, servers: usize, lines: &mut Lines) {
+    fn copies(&self, index: usize, voters: usize) -> usize {
+        1 + self.matches.range(..NodeId(voters as u32)).filter(|it| *it.1 >= index).count()
+    }
+
+    fn on_majority(&self, voters: usize) -> usize {
+        (1..=self.log.len()).rfind(|index| 2 * self.copies(*index, voters) > voters).unwrap_or(0)
+    }
+
+    fn count(&mut self, from: NodeId, outcome: AppendOutcome, voters: usize, lines: &mut Lines) {
         let AppendOutcome::Success { match_index } = outcome else {
             // How far a leader goes back is not in Figure 2. The lecture with the repair tests that.
             return lines.push(false, None);
@@ -155,18 +160,56 @@ impl State {
         {
             return;
         }
+        let was = self.on_majority(voters).max(self.commit);
         self.matches.insert(from, index);
-        let copies = |index: usize| 1 + self.matches.values().filter(|it| **it >= index).count();
-        let open = (self.commit + 1..=self.log.len()).rfind(|index| 2 * copies(*index) > servers);
+        let open = Some(self.on_majority(voters)).filter(|index| *index > was);
         let values = match open.unwrap_or(index) {
-            index if index <= self.commit => index.to_string(),
-            index => format!("{index} {} {servers}", copies(index)),
+            index if index <= was => index.to_string(),
+            index => format!("{index} {} {voters}", self.copies(index, voters)),
         };
         lines.add(open.is_some(), values);
         let Some(open) = open else { return };
         let (term, own) = (self.log[open - 1], self.term);
         if lines.add(term == own, format!("{term} {} {own}", if term == own { '=' } else { '≠' })) {
             self.commit = open;
+        }
+    }
+}
+
+/// The reads that wait at a leader (thesis 6.4).
+#[derive(Default)]
+struct Reads {
+    /// Whether some have no round yet.
+    are_queued: bool,
+    /// The round of the leader's last message.
+    round: u64,
+    /// The last round before the open one, and the followers that have answered a later one.
+    open: Option<(u64, BTreeSet<NodeId>)>,
+}
+
+impl Reads {
+    fn of(world: &World) -> Vec<Reads> {
+        let round = |it: &Machine| it.node()?.progress().map(|(_, it)| it.round_answered).max();
+        world
+            .machines()
+            .iter()
+            .map(|it| Reads { round: round(it).unwrap_or(0), ..Reads::default() })
+            .collect()
+    }
+
+    /// Counts a voter's reply in the leader's term, and returns the number of confirmations if it is a new one.
+    fn count(&mut self, from: NodeId, round: u64, voters: usize) -> Option<usize> {
+        let (_, confirmed) = self.open.as_mut().filter(|(before, _)| round > *before)?;
+        let count = confirmed.insert(from).then_some(1 + confirmed.len())?;
+        self.open.take_if(|_| 2 * count > voters);
+        Some(count)
+    }
+
+    fn go_on(&mut self, own: &State) {
+        if own.role != Some(RoleName::Leader) {
+            *self = Reads::default();
+        } else if self.are_queued && self.open.is_none() && own.term_at(own.commit) == Some(own.term) {
+            (self.are_queued, self.open) = (false, Some((self.round, BTreeSet::new())));
         }
     }
 }
@@ -192,7 +235,18 @@ impl Lines {
         self.values.push(values);
     }
 
-    fn assert_shown(&self, shown: &Checked) {
+    /// Adds the count of a read. It takes the place of the lines about the log if the reply has no news for that.
+    fn add_read(&mut self, count: usize, voters: usize, has_news: bool) {
+        let deciding = self.deciding;
+        if !has_news {
+            self.signs.pop();
+            self.values.pop();
+        }
+        self.add(2 * count > voters, format!("{count} {voters}"));
+        self.deciding = deciding;
+    }
+
+    fn assert_shown(&self, shown: &Checklist) {
         let signs = shown.lines.iter().map(|line| line.sign.words()[1]).filter(|sign| *sign != "–");
         assert_eq!((&signs.collect::<String>(), shown.deciding), (&self.signs, self.deciding), "{shown:?}");
         for (line, expected) in shown.lines.iter().zip(&self.values) {
@@ -222,42 +276,28 @@ fn states(world: &World) -> Vec<State> {
     world.machines().iter().map(state).collect()
 }
 
-fn random_move(world: &World, rng: &mut Rng) -> Move {
-    let [node, other] = [(); 2].map(|()| NodeId(rng.below(world.machines().len() as u64) as u32));
-    let leader = world.leader().filter(|_| rng.chance(0.8)).unwrap_or(other);
-    let waiting: Vec<u64> = world.flights().map(|flight| flight.id).collect();
-    // Mostly a recent message, so that exchanges go on.
-    let among = if rng.chance(0.7) { 3 } else { waiting.len().max(1) };
-    let id = waiting.iter().rev().nth(rng.below(among as u64) as usize).copied().unwrap_or(u64::MAX);
-    let fault = |command| Move::Faults(vec![command]);
-    let last = log_of(&world.machines()[leader.0 as usize]).last().index;
-    Move::Small(match rng.below(40) {
-        0..3 => SmallMove::TimeOut(node),
-        3..6 => SmallMove::TimeOut(leader),
-        6 => SmallMove::Ask { to: leader, op: Op::Append { key: "x".into(), value: "a".into() } },
-        7 => SmallMove::Ask { to: node, op: Op::Get { key: "x".into() } },
-        8 => SmallMove::Lose(id),
-        9 | 10 => SmallMove::Duplicate(id),
-        11 => SmallMove::DeliverAll,
-        12 | 13 => return Move::Elect(node),
-        14 => return Move::Append { leader, op: None },
-        15..18 => return Move::Copy { to: node, up_to: Index(last.0.saturating_sub(rng.below(2))) },
-        18 => return fault(Command::Crash { node: leader.into() }),
-        19 | 20 => return fault(Command::Restart { node: node.into() }),
-        21 => return fault(Command::Cut { from: node.into(), to: leader.into(), both: rng.chance(0.5) }),
-        22 => return fault(Command::Heal { link: None }),
-        23 => SmallMove::AskAgain(node),
-        _ => SmallMove::Deliver(id),
-    })
-}
-
 /// Follows the timeouts and the deliveries of a move by Figure 2, and asserts that the servers have come to the same.
 /// Returns the kind and the lines of each message that Figure 2 has.
-fn check_servers(made: &Move, before: &World, events: &[Event], after: &World) -> Vec<(MessageKind, Lines)> {
+fn check_servers(
+    made: &Move,
+    before: &World,
+    events: &[Event],
+    after: &World,
+    reads: &mut [Reads],
+) -> Vec<(MessageKind, Lines)> {
     let (mut all, servers, mut lines) = (states(before), before.machines().len(), Vec::new());
+    let voters = voters(before);
+    let next_index = |world: &World, message: &Message| {
+        world
+            .machine(message.to)?
+            .node()?
+            .progress()
+            .find(|it| it.0 == message.from)
+            .map(|it| it.1.next_index)
+    };
     for event in events {
         let Some(node) = event.node else { continue };
-        let own = &mut all[node.0 as usize];
+        let (own, reads) = (&mut all[node.0 as usize], &mut reads[node.0 as usize]);
         match &event.kind {
             EventKind::Fault(Command::Timeout { .. }) if own.role != Some(RoleName::Leader) => {
                 own.follow(own.term + 1);
@@ -270,19 +310,67 @@ fn check_servers(made: &Move, before: &World, events: &[Event], after: &World) -
             EventKind::Restart { .. } => own.follow(own.term),
             EventKind::Deliver { payload, .. } => match &**payload {
                 NetworkPayload::Peer(message) => {
-                    lines.extend(own.receive(message, servers).map(|it| (payload.kind(), it)));
+                    let mut reached = own.receive(message, servers, voters);
+                    match (&message.body, &mut reached) {
+                        _ if message.term.0 != own.term => {}
+                        (Body::ReadIndex(_), _) => reads.are_queued = true,
+                        (Body::AppendEntriesReply(reply), Some(lines))
+                            if (message.from.0 as usize) < voters
+                                && let Some(count) = reads.count(message.from, reply.round, voters) =>
+                        {
+                            let goes_back = next_index(after, message) < next_index(before, message);
+                            lines.add_read(count, voters, lines.values.len() > 3 || goes_back);
+                        }
+                        _ => {}
+                    }
+                    lines.extend(reached.map(|it| (payload.kind(), it)));
                 }
-                NetworkPayload::Request { op, .. } if !matches!(op, Op::Get { .. }) => {
+                NetworkPayload::Request { op: Op::Get { .. }, .. } => reads.are_queued = true,
+                NetworkPayload::Request { .. } => {
                     own.log.extend((own.role == Some(RoleName::Leader)).then_some(own.term));
                 }
                 _ => {}
             },
+            _ if let Some((_, request)) = sent_append(event) => reads.round = request.round,
             _ => {}
         }
+        reads.go_on(own);
     }
     assert_eq!(states(after), all, "{made:?}");
     check_effect(made, before, events, &all);
     lines
+}
+
+fn sent_append(event: &Event) -> Option<(&Message, &AppendEntries)> {
+    let EventKind::Send { payload, .. } = &event.kind else { return None };
+    let NetworkPayload::Peer(message @ Message { body: Body::AppendEntries(request), .. }) = &**payload
+    else {
+        return None;
+    };
+    Some((message, request))
+}
+
+/// Asserts that a leader sends the entry at the `next_index` that the page shows, and that sending does not move it. The
+/// messages of a read have a later round than the one in `rounds`.
+fn check_sent(made: Made, before: &World, events: &[Event], after: &World, rounds: &[u64]) {
+    for (message, request) in events
+        .iter()
+        .filter_map(sent_append)
+        .filter(|_| made.is_small() && !matches!(made, Made::Duplicate(_)))
+    {
+        if request.round > rounds[message.from.0 as usize] {
+            continue;
+        }
+        let shown = |world| {
+            let mark = next_indexes(world, made).into_iter().find(|it| it.node == message.to.0)?;
+            assert!(
+                mark.words.starts_with("next_index") || mark.words.starts_with(&message.from.to_string())
+            );
+            mark.index
+        };
+        assert_eq!(request.entries.first().map(|it| it.index.0), shown(after), "{made:?}: {message:?}");
+        assert!(!matches!(made, Made::Heartbeat(_)) || shown(before) == shown(after), "{message:?}");
+    }
 }
 
 /// Asserts that a move has had its effect on the servers, and no other.
@@ -381,7 +469,11 @@ fn is_true(refusal: &Refusal, wanted: &Move, world: &World) -> bool {
     match (wanted, refusal) {
         (Move::Elect(node), Refusal::Leads(_)) => of(node).role == Some(RoleName::Leader),
         (Move::Elect(node), Refusal::CannotWin(_)) => {
-            2 * peers(world, *node).iter().filter(|at| end(&all[**at]) <= end(of(node))).count() <= all.len()
+            2 * peers(world, *node)
+                .iter()
+                .filter(|at| **at < voters(world) && end(&all[**at]) <= end(of(node)))
+                .count()
+                <= voters(world)
         }
         (Move::Append { leader, .. }, Refusal::NotLeader(_)) => of(leader).role != Some(RoleName::Leader),
         (Move::Copy { to, .. }, Refusal::NotReached(_)) => source(world, *to).is_none(),
@@ -419,7 +511,10 @@ fn check_messages(made: &Move, before: &World, after: &World) {
     let old = |id: &u64| before.flight(*id).expect("it has waited");
     let is_right = match made {
         Move::Small(SmallMove::TimeOut(node)) => {
-            let links = before.network().links().filter(|(from, _, link)| from == node && !link.cut);
+            let leads = states(before)[node.0 as usize].role == Some(RoleName::Leader);
+            let is_asked = |to: &NodeId| leads || (to.0 as usize) < voters(before);
+            let links =
+                before.network().links().filter(|(from, to, link)| from == node && is_asked(to) && !link.cut);
             // A follower that becomes a candidate also refuses its open reads.
             let to_servers = new.iter().map(|it| it.to.clone()).filter(|to| matches!(to, Endpoint::Node(_)));
             to_servers.eq(links.map(|it| it.1.into())) && new.iter().all(|it| it.from == (*node).into())
@@ -461,10 +556,11 @@ fn is_named_as(named: Made, made: &Move, before: &World) -> bool {
 
 #[test]
 fn each_move_has_its_effect_and_no_other_and_the_lines_are_those_of_figure_2() {
-    let starts = STARTS.map(|text| typed(text).run().present().clone());
+    let starts = Vec::from_iter((0..STARTS).map(|seed| lecture(seed).run().present().clone()));
     let mut seen = BTreeSet::new();
     for seed in 0..short_or_full(400, 3_000) {
         let (mut rng, mut run) = (Rng::new(seed), starts[seed as usize % starts.len()].clone());
+        let mut reads = Reads::of(run.world());
         for _ in 0..30 {
             let wanted = random_move(run.world(), &mut rng);
             let commands = match wanted.commands(&run) {
@@ -483,13 +579,23 @@ fn each_move_has_its_effect_and_no_other_and_the_lines_are_those_of_figure_2() {
                 "seed {seed}: {commands:?}"
             );
             check_messages(&wanted, &before, run.world());
+            let rounds = Vec::from_iter(reads.iter().map(|it| it.round));
+            check_sent(Made::of(&run.journal()[steps..]), &before, &events, run.world(), &rounds);
             if let (Some((kind, expected)), Move::Small(SmallMove::Deliver(id))) =
-                (check_servers(&wanted, &before, &events, run.world()).pop(), &wanted)
+                (check_servers(&wanted, &before, &events, run.world(), &mut reads).pop(), &wanted)
                 && let Some(NetworkPayload::Peer(message)) = before.flight(*id).map(|it| &*it.payload)
             {
-                let shown = Delivery::of(&before, before.now(), message).as_ref().and_then(checked);
-                expected.assert_shown(&shown.expect("lines"));
-                seen.insert((kind.as_str(), expected.signs));
+                let shown = Delivery::of(&before, before.now(), message)
+                    .as_ref()
+                    .and_then(Checked::of)
+                    .map(checklist);
+                let shown = shown.expect("lines");
+                expected.assert_shown(&shown);
+                seen.insert((
+                    kind.as_str(),
+                    shown.lines[shown.deciding].rule,
+                    shown.lines[shown.deciding].sign.words()[1],
+                ));
             }
         }
         let mut replay = Run::new(run.world().setup().clone(), run.journal().to_vec(), &mut Vec::new());
@@ -498,13 +604,14 @@ fn each_move_has_its_effect_and_no_other_and_the_lines_are_those_of_figure_2() {
         assert!(replay.checks().violations().is_empty(), "seed {seed}");
     }
     // Each line of the four messages has decided, and each message has passed all its lines.
-    assert_eq!(seen.len(), 4 + 5 + 4 + 6, "{seen:?}");
+    assert_eq!(seen.len(), 4 + 5 + 6 + 8, "{seen:?}");
 }
 
 #[test]
 fn the_page_shows_these_lines_after_each_delivery() {
     for seed in 0..short_or_full(12, 60) {
-        let (mut rng, mut session) = (Rng::new(seed), typed(STARTS[seed as usize % STARTS.len()]));
+        let (mut rng, mut session) = (Rng::new(seed), lecture(seed));
+        let mut reads = Reads::of(session.world());
         for _ in 0..30 {
             let (before, wanted) = (session.world().clone(), random_move(session.world(), &mut rng));
             after(&mut session, ByHandMsg::Make(wanted.clone()));
@@ -516,7 +623,7 @@ fn the_page_shows_these_lines_after_each_delivery() {
             }
             let events = session.past().events.iter().filter(|it| it.at > before.now());
             let events: Vec<Event> = events.cloned().collect();
-            let lines = check_servers(&wanted, &before, &events, session.world()).pop();
+            let lines = check_servers(&wanted, &before, &events, session.world(), &mut reads).pop();
             let arrives = events.iter().any(|it| matches!(it.kind, EventKind::Deliver { .. }));
             let is_delivery = arrives && matches!(wanted, Move::Small(SmallMove::Deliver(_)));
             assert_eq!(view.checked.is_some(), is_delivery, "seed {seed}: {wanted:?}");

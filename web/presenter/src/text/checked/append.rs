@@ -1,0 +1,75 @@
+//! The lines of an AppendEntries.
+
+use mini_raft_core::raft::{EntryId, Index};
+
+use super::{Ends, Words};
+use crate::account::checked::{AppendCheck, LogChange, Sign};
+use crate::text::{entries, log_end};
+use crate::{t, tr};
+
+pub(super) fn words(check: AppendCheck, sign: Sign, ends @ (leader, follower): Ends) -> Words {
+    match check {
+        AppendCheck::Previous { theirs, ours, is_ignored } => {
+            let EntryId { index, term } = theirs;
+            let values = match ours {
+                _ if index == Index::ZERO => tr!("every log fits at its start"),
+                Some(ours) if ours == theirs => tr!("both have entry {index} of t{term}"),
+                Some(ours) => differs(ours, theirs),
+                None => tr!("it has no entry {index}"),
+            };
+            let outcome = match sign {
+                Sign::Fails => {
+                    tr!("{follower} refuses {leader}: it does not have {entry}.", entry = log_end(theirs))
+                }
+                _ if is_ignored => {
+                    tr!("{follower} ignores {leader}: with all rules of Raft, no such message exists.")
+                }
+                _ => tr!("{follower} accepts the heartbeat of {leader}."),
+            };
+            (t!("Same entry before?"), values, outcome)
+        }
+        AppendCheck::Keeps(change) => {
+            let values = match (change.conflict, change.removed.map(range)) {
+                (Some((ours, theirs)), Some(_)) => tr!(
+                    "its entry {index} is t{own_term}, not t{other_term}, so it removes all from there",
+                    index = ours.index,
+                    own_term = ours.term,
+                    other_term = theirs.term
+                ),
+                (Some((ours, theirs)), None) => differs(ours, theirs),
+                (None, Some(removed)) => tr!("none conflicts, but it removes {removed}"),
+                (None, None) => tr!("it removes nothing"),
+            };
+            (t!("Can it keep its entries?"), values, changed(change, ends))
+        }
+        AppendCheck::Appends(change) => {
+            let values = change.added.map_or_else(|| tr!("appended" => "nothing"), range);
+            (t!("What does it append?"), values, changed(change, ends))
+        }
+        AppendCheck::Commits { from: was, to: is } => {
+            let values = if is > was { format!("{was} → {is}") } else { tr!("it stays {is}") };
+            (t!("How far does it commit?"), values, String::new())
+        }
+    }
+}
+
+fn changed(change: LogChange, (leader, follower): Ends) -> String {
+    match [change.removed, change.added, change.kept].map(|it| it.map(range)) {
+        [Some(removed), Some(new), _] => {
+            tr!("{follower} removes its {removed}, and takes {new} of {leader}.")
+        }
+        [Some(removed), ..] => tr!("{follower} removes its {removed}."),
+        [_, Some(new), _] => tr!("{follower} accepts {new} from {leader}."),
+        [.., Some(entries)] => tr!("{follower} finds nothing new and no conflict, so it keeps {entries}."),
+        _ => tr!("{follower} finds nothing new in the message of {leader}, and accepts it."),
+    }
+}
+
+fn differs(ours: EntryId, theirs: EntryId) -> String {
+    let (index, own_term, other_term) = (ours.index, ours.term, theirs.term);
+    tr!("its entry {index} is t{own_term}, not t{other_term}")
+}
+
+fn range((first, last): (Index, Index)) -> String {
+    entries(first, last)
+}

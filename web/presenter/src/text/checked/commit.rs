@@ -1,0 +1,77 @@
+//! The lines of the reply to an AppendEntries.
+
+use super::{Ends, Words};
+use crate::account::checked::{Acknowledgement, CommitCheck, Hint, Sign, Standing};
+use crate::text::{self, entry, sentences, tally};
+use crate::{t, tr};
+
+pub(super) fn words(check: &CommitCheck, sign: Sign, ends @ (follower, leader): Ends) -> Words {
+    match check {
+        CommitCheck::Leads(role) => (
+            t!("Does it still lead?"),
+            tr!("it is {role}", role = text::role(*role)),
+            tr!("{leader} does not lead, so the answer of {follower} changes nothing."),
+        ),
+        CommitCheck::Accepted(news) => accepted(*news, ends),
+        CommitCheck::NewOnMajority { copies, was } => {
+            let index = copies.entry.index;
+            let values = match was {
+                Standing::Committed => tr!("entry {index} is committed already"),
+                Standing::OnMajority => tr!("entry {index} was on one already"),
+                // Translators: {voters} is a count such as "2 of 5 voters".
+                Standing::OnMinority => {
+                    tr!("entry {index} on {voters}", voters = tally::share(&copies.counts))
+                }
+            };
+            (
+                t!("New on a majority?"),
+                values,
+                tr!("{leader} learns that {follower} has its log up to entry {index}."),
+            )
+        }
+        CommitCheck::OwnTerm { copies, term } => {
+            let words = copies.as_ref().map(|copies| {
+                let relation = if copies.entry.term == *term { '=' } else { '≠' };
+                let outcome = if sign == Sign::Fails { entry::not_counted } else { entry::counted };
+                (format!("t{} {relation} t{term}", copies.entry.term), outcome(leader, copies))
+            });
+            let (values, outcome) = words.unwrap_or_default();
+            (t!("Is that entry of its own term?"), values, outcome)
+        }
+        CommitCheck::Read(counts) => {
+            let counted = tr!("{leader} counts the answer of {follower} for the read.");
+            let result =
+                if sign == Sign::Fails { tally::lack(counts) } else { tr!("It answers the read now.") };
+            (
+                t!("Has a majority confirmed that it leads?"),
+                tally::share(counts),
+                sentences([counted, result]),
+            )
+        }
+    }
+}
+
+fn accepted(news: Acknowledgement, (follower, leader): Ends) -> Words {
+    let values = match news {
+        Acknowledgement::More { from, to } => format!("match_index {from} → {to}"),
+        Acknowledgement::Refused { from, to, .. } => tr!("no, next_index {from} → {to}"),
+        Acknowledgement::Known(match_index) => tr!("it knew of index {match_index} already"),
+        Acknowledgement::OutdatedRefusal => tr!("it refuses an earlier message"),
+    };
+    let outcome = match news {
+        Acknowledgement::Refused { to, hint, .. } => match hint {
+            None => tr!("{follower} has refused, so {leader} steps back to entry {to}."),
+            Some(Hint::Shorter) => {
+                tr!("The log of {follower} is shorter, so {leader} jumps back to entry {to}.")
+            }
+            Some(Hint::SharedTerm(term)) => tr!(
+                "{follower} has entries of term {term} there, so {leader} jumps back to entry {to}, after its own of that term."
+            ),
+            Some(Hint::ForeignTerm(term)) => tr!(
+                "{leader} has no entry of term {term}, so it jumps over all that {follower} has of it, to entry {to}."
+            ),
+        },
+        _ => tr!("{leader} learns nothing new from this answer of {follower}."),
+    };
+    (t!("Is more accepted?"), values, outcome)
+}

@@ -1,0 +1,115 @@
+//! The words for [what the receiver of a message has checked](crate::account::checked).
+
+mod append;
+mod commit;
+mod requests;
+mod vote;
+
+use mini_raft_core::raft::RoleName;
+
+use super::labels;
+use crate::account::checked::{Check, Checked, Sign, Terms};
+use crate::{t, tr};
+
+/// The checks of one receiver.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Checklist {
+    pub title: String,
+    pub lines: Vec<Line>,
+    /// The position of the line that has decided.
+    pub deciding: usize,
+    /// What the receiver has done, and why, in a sentence or two.
+    pub outcome: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Line {
+    /// A question, so that it does not read as a false statement where the answer is no.
+    pub rule: &'static str,
+    /// What the receiver has compared. Empty if it did not get here.
+    pub values: String,
+    pub sign: Sign,
+}
+
+/// The question of a line, its values, and the outcome if this line decides.
+type Words = (&'static str, String, String);
+
+/// The names of the sender and the receiver.
+type Ends<'a> = (&'a str, &'a str);
+
+impl Sign {
+    /// Returns its name for styles, its picture, and its words for a screen reader.
+    pub fn words(self) -> [&'static str; 3] {
+        match self {
+            Sign::Holds => ["holds", "✓", t!("check" => "yes")],
+            Sign::Fails => ["fails", "✕", t!("check" => "no")],
+            Sign::LeftOut => ["left-out", "!", t!("no, but the rule is left out")],
+            Sign::NotReached => ["not-reached", "–", t!("not checked")],
+        }
+    }
+}
+
+pub fn checklist(checked: Checked) -> Checklist {
+    let (sender, receiver) = (labels::endpoint(&checked.sender), labels::endpoint(&checked.receiver));
+    let ends = (&*sender, &*receiver);
+    let line = |&(ref check, sign): &(Check, Sign)| {
+        let (rule, values, outcome) = match check {
+            Check::TermOfRequest(terms) => term_of_request(*terms, ends),
+            Check::TermOfReply(terms) => term_of_reply(*terms, ends),
+            Check::Vote(check) => vote::words(check, sign, ends),
+            Check::Append(check) => append::words(*check, sign, ends),
+            Check::Commit(check) => commit::words(check, sign, ends),
+            Check::Request(check) => requests::words(check, sign, ends),
+        };
+        let values = match sign {
+            Sign::NotReached => String::new(),
+            Sign::LeftOut => tr!("{values} (rule left out)"),
+            Sign::Holds | Sign::Fails => values,
+        };
+        (Line { rule, values, sign }, outcome)
+    };
+    let (lines, mut outcomes): (Vec<Line>, Vec<String>) = checked.lines.iter().map(line).unzip();
+    let deciding = checked.deciding();
+    Checklist {
+        title: tr!("What {receiver} checked"),
+        lines,
+        deciding,
+        outcome: outcomes.swap_remove(deciding),
+    }
+}
+
+/// Returns the sign that stands between two values.
+fn relation<T: Ord + Copy>(left: T, right: T) -> char {
+    match left.cmp(&right) {
+        std::cmp::Ordering::Less => '<',
+        std::cmp::Ordering::Equal => '=',
+        std::cmp::Ordering::Greater => '>',
+    }
+}
+
+fn term_of_request(Terms { theirs, ours, is_adopted, lost_role }: Terms, (sender, receiver): Ends) -> Words {
+    let sign = relation(theirs, ours);
+    let values = match lost_role {
+        // Translators: {sign} is <, = or >. Such values stand beside their question, and have little room.
+        Some(_) => tr!("{theirs} {sign} {ours}, so it becomes a follower"),
+        None if is_adopted => tr!("{theirs} {sign} {ours}, so it takes term {theirs}"),
+        None => format!("{theirs} {sign} {ours}"),
+    };
+    let outcome =
+        tr!("{receiver} refuses {sender}: the message is of term {theirs}, and it is in term {ours}.");
+    (t!("Is the term new enough?"), values, outcome)
+}
+
+fn term_of_reply(Terms { theirs, ours, is_adopted, lost_role }: Terms, (sender, receiver): Ends) -> Words {
+    let values = match theirs > ours && is_adopted {
+        true => tr!("{theirs} > {ours}, so it is a follower in that term"),
+        false => format!("{theirs} {} {ours}", relation(theirs, ours)),
+    };
+    let outcome = match lost_role {
+        _ if theirs < ours => tr!("{receiver} ignores this answer of term {theirs}: it is in term {ours}."),
+        _ if !is_adopted => tr!("{receiver} ignores the later term {theirs}: a rule is left out."),
+        Some(RoleName::Leader) => tr!("{receiver} learns from {sender} of term {theirs}, and steps down."),
+        _ => tr!("{receiver} learns from {sender} of term {theirs}, and is a follower in it."),
+    };
+    (t!("Is the term its own?"), values, outcome)
+}

@@ -1,0 +1,94 @@
+//! The lines of the messages that serve clients.
+
+use mini_raft_core::sim::event::ClientAnswer;
+
+use super::{Ends, Words, relation};
+use crate::account::checked::{RequestCheck, Sign};
+use crate::{t, text, tr};
+
+pub(super) fn words(check: &RequestCheck, sign: Sign, (from, to): Ends) -> Words {
+    let (server, client, fails) = (to, to, sign == Sign::Fails);
+    let state = |role, term| tr!("it is {role} in term {term}", role = text::role(role));
+    match *check {
+        RequestCheck::LeadsForWrite { role, term, entry } => {
+            let outcome = match entry {
+                Some(index) => {
+                    tr!("{server} appends the request as entry {index}. It answers once that is committed.")
+                }
+                None => tr!("{server} does not lead, and refuses the request."),
+            };
+            (t!("Does it lead?"), state(role, term), outcome)
+        }
+        RequestCheck::KnowsLeader { role, term, asked } => {
+            let (values, outcome) = match asked {
+                Some(leader) => {
+                    (tr!("it follows {leader}"), tr!("{server} asks {leader} from which index it may read."))
+                }
+                None => (state(role, term), tr!("{server} knows no leader, and refuses the read.")),
+            };
+            (t!("Does it lead, or know who does?"), values, outcome)
+        }
+        RequestCheck::LeadsForFollower { role, term } => (
+            t!("Does it lead?"),
+            state(role, term),
+            tr!("{to} does not lead, and gives {from} no index to read at."),
+        ),
+        RequestCheck::TermOfQuestion { theirs: term, ours: own } => (
+            t!("Is the term new enough?"),
+            format!("{term} {} {own}", relation(term, own)),
+            tr!("{to} ignores this question of term {term}: it is in term {own}."),
+        ),
+        RequestCheck::CommittedInOwnTerm(index) => (
+            t!("Has it committed in its own term?"),
+            tr!("its commit index is {index}"),
+            tr!("{server} lets the read wait until it has committed an entry of its term."),
+        ),
+        RequestCheck::Confirmed(ref counts) => {
+            let outcome = match fails {
+                true => tr!("{server} holds the read back until a majority confirms that it still leads."),
+                false => tr!("{server} answers the read at once."),
+            };
+            (t!("Has a majority confirmed that it leads?"), text::tally::share(counts), outcome)
+        }
+        RequestCheck::IsReadOpen => {
+            let outcome = tr!("{to} has ended that read, so it has no use for the answer of {from}.");
+            (t!("Is the read still open?"), String::new(), outcome)
+        }
+        RequestCheck::GetsIndex(index) => (
+            t!("Does it get an index to read at?"),
+            index.map_or(tr!("none"), |index| tr!("index {index}")),
+            tr!("{from} does not lead, so {to} gives up the read."),
+        ),
+        RequestCheck::HasApplied { index, applied } => {
+            let outcome = match fails {
+                true => tr!("{to} lets the read wait until it has applied entry {index}."),
+                false => tr!("{to} has applied entry {index}, and answers the read itself."),
+            };
+            (
+                t!("Has it applied that entry?"),
+                format!("{applied} {} {index}", relation(applied, index)),
+                outcome,
+            )
+        }
+        RequestCheck::IsOpen(request) => (
+            t!("Does it still wait for this answer?"),
+            if fails { tr!("request {request} has ended") } else { tr!("request {request} is open") },
+            tr!("The client {client} ignores this answer: that request has ended."),
+        ),
+        RequestCheck::IsDone { ref answer, ref end, ref next } => {
+            let values = match answer {
+                ClientAnswer::Done { index, .. } => tr!("at index {index}"),
+                ClientAnswer::NotLeader { .. } => tr!("{from} does not lead"),
+                ClientAnswer::Unknown => tr!("{from} cannot tell"),
+            };
+            let outcome = match (end, next) {
+                (Some(end), _) => text::capital(text::event(end)),
+                (None, Some(to)) => tr!("The client {client} gets no result from {from}, and asks {to}."),
+                (None, None) => {
+                    tr!("The client {client} gets no result from {from}. Its request stays open.")
+                }
+            };
+            (t!("Is the request carried out?"), values, outcome)
+        }
+    }
+}
