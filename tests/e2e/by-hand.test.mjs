@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { assertSafe, becomes, chooseScenario, paused, switchView } from "./page-actions.mjs";
+import { assertSafe, becomes, chooseScenario, frame, paused, switchView } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 const PROJECTOR = { fragment: "#projector", viewport: { width: 1280, height: 720 }, reducedMotion: "reduce" };
@@ -137,7 +137,7 @@ pageTest("An old leader in a minority loses its entry in 12 clicks", PROJECTOR, 
   await teacher.copy(2, "S4", "S5");
   // What if the old leader gets another request?
   await teacher.press("Add an entry to S1");
-  await says(page, "Entry 4 of term 2 is on 1 of 5 servers");
+  await says(page, "Entry 4 of term 2 is on 1 of 5 voters");
   await becomes(page, "node-0", { role: "leader", commit: "0" });
   await teacher.press("Heal all");
   await teacher.copy(2, "S1");
@@ -191,7 +191,6 @@ pageTest("A client's answer is lost, and its append counts once", PROJECTOR, asy
   await teacher.choose("S2", "Ask again here");
   await page.getByRole("button", { name: "c1 → S2: deliver" }).press("Enter");
   await says(page, "S2 appends the request as entry 5");
-  await teacher.choose("S2", "Heartbeat");
   await page.locator(".waiting [data-latest]:focus").waitFor();
   await teacher.press("Deliver all");
   await says(page, "it counts once");
@@ -204,7 +203,7 @@ function idsOnPage(page) {
       ...["aria-label", "aria-description", "aria-valuetext", "title", "placeholder"].map((name) => element.getAttribute(name)),
       ...[...element.childNodes].filter((child) => child.nodeType === Node.TEXT_NODE).map((child) => child.data),
     ]);
-    return [...new Set(texts.filter((text) => /node-[0-4]/.test(text)))];
+    return [...new Set(texts.filter((text) => /node-\d|crash \d/.test(text)))];
   });
 }
 
@@ -270,7 +269,7 @@ pageTest("A long typed name stays inside its server", { ...PROJECTOR, fragment: 
 });
 
 pageTest("Typed names stand in every panel", { fragment: "#s=paper_figure8_e&t=150000" }, async ({ page }) => {
-  const linesWithIds = async () => (await page.locator(".page").innerText()).split("\n").filter((line) => /node-[0-4]/.test(line));
+  const linesWithIds = async () => (await page.locator(".page").innerText()).split("\n").filter((line) => /node-\d|crash \d/.test(line));
   await server(page, "S1").click();
   const found = await linesWithIds();
   await switchView(page, "Laboratory");
@@ -279,4 +278,67 @@ pageTest("Typed names stand in every panel", { fragment: "#s=paper_figure8_e&t=1
     found.push(...(await linesWithIds()));
   }
   assert.deepEqual(found, []);
+});
+
+/** Begins a lecture in which S1 has timed out. */
+async function afterTimeout(page) {
+  const teacher = new Teacher(page);
+  await button(page, "Teach by hand").click();
+  await teacher.choose("S1", "Time out");
+  return teacher;
+}
+
+pageTest("A lecture survives a reload, Enter goes from message to message, and Share offers slides first", PROJECTOR, async ({ page }) => {
+  await afterTimeout(page);
+  await page.reload();
+  await page.getByRole("button", { name: "S1 → S2: deliver" }).press("Enter");
+  await page.locator('.waiting [data-from="node-1"]:focus').press("Enter");
+  await page.locator('.waiting [data-to="node-2"]:focus').waitFor();
+
+  await button(page, "Share and save").click();
+  assert.equal(await page.locator("#share section button").first().innerText(), "Print the slides");
+  await page.evaluate(() => dispatchEvent(new Event("beforeprint")));
+  await page.emulateMedia({ media: "print" });
+  await page.locator(".slide").nth(3).waitFor();
+  assert.equal(await page.locator(".slide").getByText(/⋯|Page Down/).filter({ visible: true }).count(), 0);
+});
+
+pageTest("A long value stays within the caption", PROJECTOR, async ({ page }) => {
+  const teacher = await afterTimeout(page);
+  await page.getByLabel("Ask", { exact: true }).selectOption({ label: "S1" });
+  await page.getByLabel("Value", { exact: true }).fill("值".repeat(80));
+  await teacher.press("Send");
+  await says(page, "值值值");
+  const [room, words] = await Promise.all([".caption p", ".caption p > span"].map((it) => page.locator(it).boundingBox()));
+  assert.ok(words.height <= room.height && words.width <= room.width);
+});
+
+/** Returns the pairs of controls at the foot of the page that lie on each other. Runs in the page. */
+function overlappingControls() {
+  const all = [...document.querySelectorAll(":is(.foot, .card > footer) :is(a, button, input, ol):not(ol *)")];
+  const overlap = (one, other) =>
+    Math.min(one.right, other.right) - Math.max(one.left, other.left) > 1 && Math.min(one.bottom, other.bottom) - Math.max(one.top, other.top) > 1;
+  return all.flatMap((one, at) =>
+    all.slice(0, at)
+      .filter((other) => overlap(one.getBoundingClientRect(), other.getBoundingClientRect()))
+      .map((other) => `${one.ariaLabel ?? one.textContent} on ${other.ariaLabel ?? other.textContent}`));
+}
+
+pageTest("The buttons of an embedded lesson lie apart, also in a task by hand", PROJECTOR, async ({ page, newProfile }) => {
+  await (await afterTimeout(page)).press("Deliver all", "Share and save", "Make a lesson of this run");
+  const dialog = page.getByRole("dialog", { name: "Make a lesson of this run" });
+  for (const field of await dialog.locator(".author-fields textarea").all()) await field.fill("Let S1 lead.");
+  await dialog.getByText("The right answer").waitFor();
+  await frame(page);
+  const own = new URL(await dialog.getByLabel("Link to the lesson").inputValue()).hash;
+  for (const link of [`${own}&step=3`, "#lesson=3.5"]) {
+    const student = await newProfile();
+    await student.openPage(`${link}&embed=stage,logs`);
+    if (link.startsWith(own)) await new Teacher(student.page).choose("S1", "Time out");
+    for (const [width, height] of [[600, 790], [760, 790], [600, 560], [760, 560]]) {
+      await student.page.setViewportSize({ width, height });
+      await frame(student.page);
+      assert.deepEqual(await student.page.evaluate(overlappingControls), [], `${width} × ${height}`);
+    }
+  }
 });

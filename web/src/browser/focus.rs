@@ -24,6 +24,11 @@ pub fn focus_once_drawn(selector: &'static str) {
     once_drawn(Box::new(move || focus(selector)));
 }
 
+/// Like [`focus_once_drawn`], with the first of these selectors that matches an element then.
+pub fn focus_first_once_drawn(selectors: &'static [&'static str]) {
+    once_drawn(Box::new(move || selectors.iter().copied().find(|it| find(it).is_some()).map_or((), focus)));
+}
+
 /// Moves the focus to the first element that matches the selector, if the `Msg`s sent so far remove the element that
 /// has the focus now.
 pub fn catch_focus(selector: &'static str) {

@@ -34,7 +34,9 @@ pub use self::address::{
 };
 pub use self::clipboard::copy;
 pub use self::files::{download, on_file};
-pub use self::focus::{catch_focus, focus, focus_beside, focus_once_drawn, follow_focus};
+pub use self::focus::{
+    catch_focus, focus, focus_beside, focus_first_once_drawn, focus_once_drawn, follow_focus,
+};
 pub use self::forms::submit_forms;
 pub use self::image_export::{PictureFormat, save_picture};
 pub use self::input_method::leave_keys_to_input_method;

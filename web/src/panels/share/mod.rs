@@ -10,6 +10,7 @@ use mini_raft_presenter::model::RunSource;
 use mini_raft_presenter::model::address::works_for_others;
 use mini_raft_presenter::model::fragment::PANELS;
 use mini_raft_presenter::msg::{FileFormat, Msg, ShareMsg};
+use mini_raft_presenter::panels::handout::slides::has_slides;
 use mini_raft_presenter::session::{PageSession, ShareView};
 use mini_raft_presenter::{phrase, t, text, tr, trn};
 
@@ -41,12 +42,14 @@ fn Contents() -> impl IntoView {
     let source = run.view(Refresh::Event, PageSession::source);
     let screen = run.view(Refresh::Event, PageSession::link_to_screen);
     let shows_lesson = run.view(Refresh::Event, PageSession::shows_lesson);
+    let has_slides = run.view(Refresh::Event, has_slides);
     let detail =
         move || share.read().error_detail.clone().map(|detail| view! { " " <span lang="en">{detail}</span> });
     let is_file_first = !works_for_others(&browser::address());
     view! {
         <div class="help-scroll" tabindex="0" data-scrolls="">
             <p class="error" role="alert">{move || share.read().error.clone()}{detail}</p>
+            <Show when=move || has_slides.get()><Print has_slides=true/></Show>
             {is_file_first.then(|| view! { <OneFile is_primary=true/> })}
             <Show when=move || source.get() == RunSource::Simulation>
                 <Show when=move || shows_lesson.get() && !screen.read().is_empty()><LessonLink screen/></Show>
@@ -61,7 +64,7 @@ fn Contents() -> impl IntoView {
                 </div>
             </Show>
             <Pictures/>
-            <Show when=move || source.get() != RunSource::MessageLog><Print/></Show>
+            <Show when=move || source.get() != RunSource::MessageLog && !has_slides.get()><Print has_slides=false/></Show>
         </div>
     }
 }
@@ -312,7 +315,17 @@ fn Lesson() -> impl IntoView {
 }
 
 #[component]
-fn Print() -> impl IntoView {
+fn Print(has_slides: bool) -> impl IntoView {
+    let [title, button, about] = match has_slides {
+        true => [
+            t!("Slides"),
+            t!("Print the slides"),
+            t!("One page for each move. Choose “Save as PDF” to get a file."),
+        ],
+        false => {
+            [t!("On paper"), t!("Print a handout"), t!("This moment: its logs, and what the diagram shows")]
+        }
+    };
     let error = RwSignal::new(String::new());
     let print = move |_| {
         // The handout appears with this event, but is drawn only after this handler. The browser's own event comes too
@@ -333,10 +346,10 @@ fn Print() -> impl IntoView {
     };
     view! {
         <section>
-            <h3>{t!("On paper")}</h3>
+            <h3>{title}</h3>
             <p class="files">
-                <button type="button" on:click=print>{t!("Print a handout")}</button>
-                <span class="note">{t!("This moment: its logs, and what the diagram shows")}</span>
+                <button type="button" on:click=print>{button}</button>
+                <span class="note">{about}</span>
             </p>
             <p class="error" aria-live="assertive">{error}</p>
         </section>

@@ -7,10 +7,10 @@ use mini_raft_presenter::model::{Point, Rectangle, StageView};
 use mini_raft_presenter::msg::ClusterMsg;
 use mini_raft_presenter::panels::stage::waiting::{Form, Stack, WaitingLink, WaitingMessage};
 use mini_raft_presenter::{t, tr};
-use web_sys::KeyboardEvent;
+use web_sys::{KeyboardEvent, MouseEvent};
 
 use crate::browser;
-use crate::state::{effect, use_dispatcher};
+use crate::state::{effect, use_dispatcher, use_shared};
 use crate::ui::{For, Press, pressable};
 
 /// The name of the link whose menu is open, and the place of its button.
@@ -19,21 +19,13 @@ pub(super) type OpenMenu = RwSignal<Option<(String, Point)>>;
 #[component]
 pub(super) fn Waiting(stacks: Signal<Vec<Stack>>, open: OpenMenu) -> impl IntoView {
     let dispatcher = use_dispatcher();
-    // Somebody who delivers by keyboard goes on at the answer.
-    let follows = StoredValue::new(false);
-    effect(move || {
-        let has_new = stacks.read().iter().flat_map(|it| &it.link.messages).any(|it| it.is_latest);
-        if has_new && follows.get_value() {
-            follows.set_value(false);
-            browser::focus_once_drawn(".waiting [data-latest]");
-        }
-    });
+    let goes_on = focus_after_move();
     let stack = move |Stack { link, form, pills, menu: (words, area), angle, font, .. }| {
-        let is_alone = pills.is_empty();
+        let (is_alone, has_only_dots) = (pills.is_empty(), pills.len() == link.messages.len());
         let pill = |(message, area): (WaitingMessage, Rectangle)| {
             let WaitingMessage { id, style, words, is_latest, .. } = message;
             let deliver = move |press: Press| {
-                follows.set_value(press.by_keyboard);
+                goes_on(press.by_keyboard);
                 open.set(None);
                 dispatcher.send(ClusterMsg::Release(id));
                 browser::catch_focus(".stage-svg");
@@ -87,6 +79,7 @@ pub(super) fn Waiting(stacks: Signal<Vec<Stack>>, open: OpenMenu) -> impl IntoVi
                     role="button"
                     tabindex="0"
                     aria-label=tr!("{message}, {link}: all that waits", message = words, link = link.name)
+                    class:waiting-dots=has_only_dots
                     aria-expanded=move || is_open().to_string()
                     data-hue=latest.and_then(|it| it.style.hue)
                     data-latest=latest.filter(|it| it.is_latest).map(|_| "")
@@ -104,6 +97,24 @@ pub(super) fn Waiting(stacks: Signal<Vec<Stack>>, open: OpenMenu) -> impl IntoVi
         (it.link.name.clone(), messages, format!("{} {:.1}", it.area.centre, it.area.width))
     };
     view! { <g class="waiting" translate="no"><For each=move || stacks.get() key=key children=stack/></g> }
+}
+
+/// Returns a function to call when a move begins. If a key has made the move, the focus goes on once it has ended: to the
+/// answer, or else to the oldest message that waits, or else to a server.
+fn focus_after_move() -> impl Fn(bool) + Copy + Send + Sync {
+    let (view, follows) = (use_shared().by_hand, StoredValue::new(false));
+    effect(move || {
+        if view.read().waits && follows.get_value() {
+            follows.set_value(false);
+            browser::focus_first_once_drawn(&[
+                ".waiting [data-latest]",
+                ".waiting [role=button]",
+                "[data-node][data-role=leader]",
+                "[data-node]",
+            ]);
+        }
+    });
+    move |by_keyboard| follows.set_value(by_keyboard)
 }
 
 /// Draws words in a frame, with an arrow in this direction after them.
@@ -136,13 +147,15 @@ pub(super) fn WaitingMenu(
         stage.with(|_| ());
         open.set(None);
     });
+    let goes_on = focus_after_move();
     let close = move || {
         open.set(None);
         browser::focus(".stage-svg");
     };
     let row = move |WaitingMessage { id, words, style, .. }| {
         let action = |name: &'static str, msg: ClusterMsg| {
-            let choose = move |_| {
+            let choose = move |click: MouseEvent| {
+                goes_on(click.detail() == 0);
                 dispatcher.send(msg.clone());
                 close();
             };

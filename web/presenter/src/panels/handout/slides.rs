@@ -10,8 +10,8 @@ use crate::panels::stage::slide::{SlideLogs, slide_logs};
 use crate::panels::stage::waiting::{WaitingLink, waiting_links};
 use crate::session::{Movement, PageSession};
 
-/// The size of the stage on a slide, in CSS pixels.
-const STAGE: (f64, f64) = (760.0, 470.0);
+/// The size of the stage on a slide, in CSS pixels. The page has more room than this, so the labels grow.
+const STAGE: (f64, f64) = (560.0, 520.0);
 
 /// The page after one move.
 #[derive(Clone, Debug, PartialEq)]
@@ -23,10 +23,15 @@ pub struct Slide {
     pub logs: SlideLogs,
 }
 
-/// Returns a slide for the start and for each move, with these parts. None unless the run began as a lecture, and has moves.
+/// Whether the run began as a lecture and has moves. An open question is printed instead.
+pub fn has_slides(session: &PageSession) -> bool {
+    !session.run().moves().is_empty() && !session.has_open_question()
+}
+
+/// Returns a slide for the start and for each move, with these parts, if the run [has slides](has_slides).
 pub fn slides(session: &PageSession, parts: Parts) -> Vec<Slide> {
     let moves = session.run().moves().len();
-    if moves == 0 || session.has_open_question() {
+    if !has_slides(session) {
         return Vec::new();
     }
     let mut lecture = session.with_same_moves();
