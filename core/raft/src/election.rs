@@ -14,7 +14,7 @@ impl<R: Rules> Node<R> {
     /// Figure 2, Followers: tries to become leader, after an election timeout without a message from a leader.
     pub(crate) fn election_timed_out(&mut self, out: &mut Output) {
         if self.keeps_lease() {
-            // Only a timer set by `Input::SetElectionDeadline` expires so early.
+            // The timer was set by `Input::SetElectionDeadline`, or the promise is from before a restart.
             return self.postpone_election(self.lease_kept_until);
         }
         let leader = self.leader();

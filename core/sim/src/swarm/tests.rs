@@ -32,6 +32,16 @@ fn the_same_seed_is_the_same_run() {
     }
 }
 
+/// No seed draws this setting. The expectations are left out, because they assume the window that was drawn.
+#[test]
+fn runs_without_pipelining_are_safe() {
+    for seed in 0..60 {
+        let mut scenario = draw(seed);
+        (scenario.setup.config.max_inflight, scenario.expect) = (0, Vec::new());
+        assert_eq!(examine(&scenario, &mut Exercise::default()), None, "seed {seed}");
+    }
+}
+
 /// A failing scenario can be reduced, and still fails in the same way.
 #[test]
 fn a_failing_scenario_is_minimized() {
