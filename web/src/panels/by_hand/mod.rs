@@ -166,7 +166,7 @@ pub fn places(node: u32, column: impl Fn(u64) -> Option<u64> + Copy + Send + Syn
     let marks = move || view.get().marks.into_iter().filter(move |it| it.node == node);
     let mark = move |LogMark { index, words, .. }| {
         let arrow = move || {
-            let line = index.and_then(column)?;
+            let line = column(index)?;
             Some(
                 view! { <i class="next-arrow" role="presentation" style:grid-column=format!("{line} / span 1")></i> },
             )

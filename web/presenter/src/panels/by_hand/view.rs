@@ -54,8 +54,8 @@ pub struct ByHandView {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct LogMark {
     pub node: u32,
-    /// The index at which an arrow points, if they name one.
-    pub index: Option<u64>,
+    /// The index at which an arrow points.
+    pub index: u64,
     pub words: String,
 }
 
@@ -166,7 +166,7 @@ pub(crate) fn next_indexes(world: &World, made: Made) -> Vec<LogMark> {
     let behind = leader.progress().filter(|(_, progress)| progress.match_index < leader.log().last().index);
     let mark = |(node, &Progress { next_index: index, .. }): (NodeId, &Progress)| LogMark {
         node: node.0,
-        index: Some(index.0),
+        index: index.0,
         words: match leaders().count() {
             1 => format!("next_index {index}"),
             _ => tr!("{leader}’s next_index {index}", leader = leader.id()),

@@ -366,7 +366,7 @@ fn check_sent(made: Made, before: &World, events: &[Event], after: &World, round
             assert!(
                 mark.words.starts_with("next_index") || mark.words.starts_with(&message.from.to_string())
             );
-            mark.index
+            Some(mark.index)
         };
         assert_eq!(request.entries.first().map(|it| it.index.0), shown(after), "{made:?}: {message:?}");
         assert!(!matches!(made, Made::Heartbeat(_)) || shown(before) == shown(after), "{message:?}");
