@@ -5,7 +5,8 @@ use leptos::prelude::*;
 use mini_raft_presenter::model::entry::EntryView;
 use mini_raft_presenter::panels::handout::slides::{Slide, slides};
 use mini_raft_presenter::panels::handout::view::{BlockView, QuestionView, RowView, handout};
-use mini_raft_presenter::{t, tr};
+use mini_raft_presenter::panels::stage::note::note;
+use mini_raft_presenter::{t, text, tr};
 
 use super::by_hand::CheckedBox;
 use super::decision::Figure;
@@ -40,11 +41,16 @@ fn Sheets() -> impl IntoView {
             .marks
             .iter()
             .map(|it| tr!("{server}: {remark}", server = node_name(it.node)(), remark = it.words));
+        // The lines of a delivery take the place of the note.
+        let note = if words.checked.is_none() { note(&scene, f64::INFINITY) } else { Vec::new() };
+        let note =
+            note.iter().map(|it| view! { <p>{sentence(text::sentences(it.written()))}</p> }).collect_view();
         view! {
             <section class="slide">
                 <h1>{sentence(&words.moves[words.current])} <small>{number} " / " {count}</small></h1>
                 <StillStage stage scene waiting logs/>
                 <ul>{marks.map(|mark| view! { <li>{sentence(mark)}</li> }).collect_view()}</ul>
+                <aside>{note}</aside>
                 {words.checked.map(|checked| view! { <CheckedBox checked/> })}
                 <p>{sentence(words.caption)} " " <small>{sentence(words.remark)}</small></p>
             </section>

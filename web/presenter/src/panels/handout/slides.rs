@@ -44,7 +44,7 @@ pub fn slides(session: &PageSession, parts: Parts) -> Vec<Slide> {
             stage: lecture.stage(),
             scene: scene(&lecture, parts),
             waiting: waiting_links(&lecture),
-            logs: slide_logs(&lecture, &scene(&lecture, parts), &[]),
+            logs: slide_logs(&lecture, &Scene::default(), &[]),
         })
     };
     (0..=moves).filter_map(slide).collect()

@@ -9,10 +9,10 @@ use super::scene::Scene;
 use crate::account::data::{Repeat, repeat};
 use crate::model::entry::EntryView;
 use crate::model::geometry::TEXT_SIZE;
-use crate::model::text_width::{fitted, regular_width, text_width, wrapped};
+use crate::model::text_width::{fitted, text_width, wrapped};
 use crate::model::{Point, Rectangle, hue};
 use crate::panels::logs::role::{role_word, without_vote};
-use crate::panels::logs::view::{LogView, logs_of};
+use crate::panels::logs::view::{LogView, logs_of, simple_log_view};
 use crate::session::PageSession;
 use crate::t;
 use crate::text::server::short_term;
@@ -23,8 +23,9 @@ const COLUMNS_MAX: u64 = 12;
 /// With more columns than this, entries show only their terms.
 const LABELLED_MAX: u64 = 6;
 const NAME_WIDTH: f64 = 90.0;
-const LEGEND_WIDTH_MIN: f64 = 420.0;
-const LEGEND_FONT: f64 = 13.0;
+const WIDTH_MIN: f64 = 270.0;
+const WIDTH_WITH_REPORTS_MIN: f64 = 420.0;
+const SMALL_FONT: f64 = 14.0;
 const CELL: f64 = 46.0;
 const FONT: f64 = 16.0;
 
@@ -36,7 +37,7 @@ pub struct SlideLogs {
     pub pictures: Vec<Picture>,
 }
 
-/// Draws the logs, and below them all reports of the scene. `safe` has the last safe index of each log, if *What if* asks for that.
+/// Draws the logs and the votes, and below them all reports of the scene. `safe` has the last safe index of each log, if *What if* asks for that.
 pub fn slide_logs(session: &PageSession, scene: &Scene, safe: &[u64]) -> SlideLogs {
     let LogView { rows: logs, built: (first, last), .. } =
         logs_of(session, None, COLUMNS_MAX, session.names().entry_words());
@@ -54,7 +55,7 @@ pub fn slide_logs(session: &PageSession, scene: &Scene, safe: &[u64]) -> SlideLo
     let name = |row: usize| {
         let role = without_vote(&logs[row]).or_else(|| role_word(row as u32, &stage, Parts::ALL));
         let below = Point { x: NAME_WIDTH / 2.0, y: middle(row) + 19.0 };
-        let role = role.map(|role| Figure::text("aside", role, below, 12.0));
+        let role = role.map(|role| Figure::text("aside", role, below, SMALL_FONT));
         [text("subject", &names.node(row as u32), NAME_WIDTH / 2.0, middle(row))].into_iter().chain(role)
     };
     let (mut words, mut pictures, mut left) =
@@ -87,17 +88,17 @@ pub fn slide_logs(session: &PageSession, scene: &Scene, safe: &[u64]) -> SlideLo
                 false => Figure::rounded("slide-unsafe", area, 6.0),
             }));
             let (content, term) = (label(&entry), term_of(&entry));
-            let corner = Point { x: area.left() + 11.0, y: area.top() + 12.0 };
+            let corner = Point { x: area.left() + 12.0, y: area.top() + 14.0 };
             if entry.is_noop && last <= LABELLED_MAX {
                 figures.push(Figure::Path(
                     "slide-label",
                     format!("M{}l-2 -10 6 4 4 -6 4 6 6 -4 -2 10z", Point { x: x - 1.0, y: y + 6.0 }),
                 ));
-                figures.push(Figure::text("slide-label", &term, corner, 11.0));
+                figures.push(Figure::text("slide-label", &term, corner, SMALL_FONT));
             } else {
                 figures.push(text("slide-label", &content, x, y));
             }
-            figures.extend((content != term).then(|| Figure::text("slide-label", &term, corner, 11.0)));
+            figures.extend((content != term).then(|| Figure::text("slide-label", &term, corner, SMALL_FONT)));
             let repeated = session.world().machines().get(row).and_then(|it| repeat(it, Index(index)));
             let below = Point { x, y: area.bottom() + 8.5 };
             let is_skipped = matches!(repeated, Some(Repeat::Skipped));
@@ -111,14 +112,34 @@ pub fn slide_logs(session: &PageSession, scene: &Scene, safe: &[u64]) -> SlideLo
         }
         left += width;
     }
-    let key = t!("t2: term 2 · crown: new leader · filled: known as committed");
-    let legend_width = LEGEND_WIDTH_MIN.max(LEGEND_FONT * regular_width(key));
-    let (width, bottom) = (left.max(legend_width) + FONT, middle(logs.len()));
-    let legend = |line, y| Figure::text("aside", line, Point { x: width / 2.0, y }, LEGEND_FONT);
-    words.push(legend(key, bottom));
-    words.extend((!safe.is_empty()).then(|| legend(t!("bar: safe · hatched: could be lost"), bottom + 18.0)));
-    let mut bottom = bottom + 18.0;
-    for sentence in reports(scene).iter().flat_map(Report::written) {
+    if let Some(votes) = simple_log_view(session, None, COLUMNS_MAX).votes {
+        let width = FONT * (votes.width_em() + 1.0);
+        words.push(text("aside", &votes.title, left + width / 2.0, 0.7 * CELL));
+        for (row, cell) in votes.cells.iter().enumerate() {
+            let lines = wrapped(&cell.words, width / FONT);
+            let y = |line: usize| middle(row) + FONT * (line as f64 - (lines.len() - 1) as f64 / 2.0);
+            words.extend(
+                lines.iter().enumerate().map(|(at, line)| text("subject", line, left + width / 2.0, y(at))),
+            );
+        }
+        left += width;
+    }
+    let reports = reports(scene);
+    let width = left.max(if reports.is_empty() { WIDTH_MIN } else { WIDTH_WITH_REPORTS_MIN }) + FONT;
+    let mut legend =
+        wrapped(t!("t2: term 2 · crown: new leader · filled: known as committed"), width / TEXT_SIZE);
+    legend.extend((!safe.is_empty()).then(|| t!("bar: safe · hatched: could be lost")));
+    let mut bottom = middle(logs.len()) - 18.0;
+    for line in legend {
+        bottom += 18.0;
+        words.push(Figure::line(
+            "aside",
+            line.trim_matches([' ', '·']),
+            Point { x: width / 2.0, y: bottom },
+            width,
+        ));
+    }
+    for sentence in reports.iter().flat_map(Report::written) {
         for line in wrapped(&names.in_text(&sentence), width / TEXT_SIZE) {
             bottom += 18.0;
             words.push(Figure::line("subject", line, Point { x: width / 2.0, y: bottom }, width));
