@@ -89,7 +89,7 @@ pub fn SimpleLogs() -> impl IntoView {
             class:highlighted=move || shared.highlights(Part::Logs)
             hidden=move || !shared.shows(Part::Logs) && votes.read().is_none()
             data-logs=shows(Part::Logs)
-            data-votes=move || votes.read().is_some()
+            data-poll=move || votes.read().is_some()
             data-disks=move || shared.are_disks_the_subject.get()
             data-terms=shows(Part::Terms)
             data-marks=shows(Part::ReplicationMarks)

@@ -94,7 +94,7 @@ impl Badge {
             let y = ROW_HEIGHT * (row as f64 - (rows - 1) as f64 / 2.0);
             width = width.max(match self.counts.get(row) {
                 Some(count) => draw_count(count, y, room, &mut figures),
-                None => draw_words(&lines[row], y, room, &mut figures),
+                None => draw_words(&lines[row - self.counts.len()], y, room, &mut figures),
             });
         }
         let (width, height) = (width + 2.0 * PADDING, if rows == 1 { 20.0 } else { BADGE_HEIGHT });

@@ -12,12 +12,9 @@ use super::scene::{Moment, SUBJECT_WIDTH};
 use crate::account::requests::{Flaw, Progress, Request};
 use crate::model::text_width::fitted;
 use crate::session::EXAMPLE_CLIENT;
-use crate::text::is_you;
 use crate::text::labels::{self, op_words, outcome_words};
 use crate::{t, tr, trn};
 
-/// With more clients than this, only the user, those in a corner and those with a wrong answer show their requests.
-const SPEAKERS_MAX: usize = 3;
 /// The number of lines beside a client.
 pub(super) const LINES_MAX: usize = 3;
 const LEFT_OVER_AFTER: Micros = Micros::from_millis(600);
@@ -51,7 +48,6 @@ impl ClientView {
 
 pub(super) fn clients<'a>(moment: &Moment<'a>) -> Vec<ClientView> {
     let world = moment.account.world;
-    let are_few = world.clients().count() <= SPEAKERS_MAX;
     let view = |(position, client): (u32, &'a Client)| {
         let request = moment
             .account
@@ -59,11 +55,10 @@ pub(super) fn clients<'a>(moment: &Moment<'a>) -> Vec<ClientView> {
             .filter(|_| !(moment.is_example && is_left_over(client, world.now())));
         let is_wrong = request.is_some_and(|it| it.flaw.is_some());
         let room = if moment.geometry.request_width(position) > 0.0 { LINES_MAX } else { 0 };
-        let shown = request.filter(|_| room > 0 || are_few || is_wrong || is_you(client.id()));
-        let shows_source = |server| is_wrong || (shown.is_some() && moment.account.node(server).is_some());
+        let shows_source = |server| is_wrong || (room > 0 && moment.account.node(server).is_some());
         let server =
             request.and_then(|it| it.server).filter(|it| client.operation().is_some() || shows_source(*it));
-        let lines = shown.map(|request| lines(moment, client, &request)).unwrap_or_default();
+        let lines = request.map(|request| lines(moment, client, &request)).unwrap_or_default();
         let mut view = ClientView { name: client.id().to_string(), server, lines, is_wrong, report: None };
         if view.lines.len() > room {
             let rank = if is_wrong { Rank::Wrong } else { moment.rank(&view.name, Rank::Client) };

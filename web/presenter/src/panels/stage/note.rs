@@ -75,8 +75,14 @@ pub fn note(scene: &Scene, mut room: f64) -> Vec<Report> {
 pub fn reports(scene: &Scene) -> Vec<Report> {
     let of_servers = scene.faces.iter().filter_map(|face| face.report.clone());
     let of_clients = scene.clients.iter().filter_map(|client| client.report.clone());
-    let mut all =
-        Vec::from_iter(of_servers.chain(of_clients).chain(scene.groups.iter().filter_map(|it| it.report())));
+    // The clients without a corner are one list, unless one of them stands out.
+    let (listed, of_clients): (Vec<_>, Vec<_>) = of_clients.partition(|it| it.rank == Rank::Client);
+    let list = listed
+        .into_iter()
+        .reduce(|all, next| Report { sentences: [all.sentences, next.sentences].concat(), ..all });
+    let mut all = Vec::from_iter(
+        of_servers.chain(of_clients).chain(list).chain(scene.groups.iter().filter_map(|it| it.report())),
+    );
     all.sort_by_key(|it| std::cmp::Reverse(it.rank));
     all
 }
