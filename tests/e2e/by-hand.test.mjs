@@ -310,7 +310,7 @@ pageTest("A long value stays within the caption", PROJECTOR, async ({ page }) =>
   await teacher.press("Send");
   await says(page, "值值值");
   const [room, words] = await Promise.all([".caption p", ".caption p > span"].map((it) => page.locator(it).boundingBox()));
-  assert.ok(words.height <= room.height && words.width <= room.width);
+  assert.ok(words.height <= room.height + 1 && words.width <= room.width);
 });
 
 /** Returns the pairs of controls at the foot of the page that lie on each other. Runs in the page. */

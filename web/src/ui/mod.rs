@@ -37,7 +37,7 @@ pub use paths::Paths;
 pub use pointer::{handler_of, position_in_handler};
 pub use save_reminder::SaveReminder;
 pub use scroll::scroll_into_view;
-pub use sentence::{around, explained, explained_with, named, node_name, sentence};
+pub use sentence::{around, explained, explained_with, is_long, named, node_name, sentence};
 pub use size::watch_size;
 pub use slider::{Slider, SliderScale};
 pub use term::{Term, meanings};

@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use leptos::prelude::*;
+use mini_raft_presenter::model::text_width::text_width;
 use mini_raft_presenter::text::glossary::{self, Definition};
 use mini_raft_presenter::text::literals;
 
@@ -73,8 +74,15 @@ fn is_code(term: &str) -> bool {
     term.contains('_') || term.chars().skip(1).any(char::is_uppercase)
 }
 
+/// Whether a key or a value is too wide for a caption.
+pub fn is_long(literal: &str) -> bool {
+    const EM_MAX: f64 = 13.0;
+    text_width(literal) > EM_MAX
+}
+
 fn untranslated(words: String) -> AnyView {
-    view! { <span translate="no">{move || named(&words)}</span> }.into_any()
+    let is_long = is_long(&words);
+    view! { <span translate="no" class:long-literal=is_long>{move || named(&words)}</span> }.into_any()
 }
 
 fn marked(text: &str, marks: Vec<Mark>, literal: &dyn Fn(String) -> AnyView) -> AnyView {

@@ -227,7 +227,8 @@ pub fn command(done: &Command) -> String {
             let rate = format!("{rate:.2}");
             tr!("the clock of {node} runs {rate} times as fast as true time", node = target(*node))
         }
-        Command::Timeout { node } => tr!("the election timer of {node} runs out", node = target(*node)),
+        // In a lecture, this may be the heartbeat timer of a leader.
+        Command::Timeout { node } => tr!("the timer of {node} runs out", node = target(*node)),
         Command::Timers { how: TimerMove::Spread } => tr!("the election timers are set far apart"),
         Command::Timers { how: TimerMove::Align } => tr!("the election timers are set to one moment"),
         Command::Chance { seed } => tr!("random choices continue with seed {seed}"),

@@ -12,7 +12,7 @@ use mini_raft_presenter::panels::caption::view::{CaptionView, caption_view};
 
 use crate::browser;
 use crate::state::{Refresh, use_run};
-use crate::ui::{explained_with, named};
+use crate::ui::{explained_with, is_long, named};
 
 /// How often the caption looks whether the user still reads about one of its terms, in milliseconds.
 const HELD_MS: f64 = 250.0;
@@ -44,6 +44,7 @@ pub fn Caption() -> impl IntoView {
 fn words(view: &CaptionView) -> AnyView {
     explained_with(&view.text, &|literal| {
         let hue = view.servers.iter().find(|(name, _)| *name == literal).and_then(|(_, hue)| *hue);
-        view! { <b translate="no" data-hue=hue>{named(&literal)}</b> }.into_any()
+        view! { <b translate="no" data-hue=hue class:long-literal=is_long(&literal)>{named(&literal)}</b> }
+            .into_any()
     })
 }

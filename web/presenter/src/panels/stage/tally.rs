@@ -60,7 +60,7 @@ pub(super) fn sentences(moment: &Moment, node: &Node<Switchable>, tally: &Tally)
     };
     let mut all = match (tally.subject, &tally.counts[..]) {
         (Subject::Votes, [Count { needed, .. }]) if node.role() == RoleName::PreCandidate => {
-            vec![tr!("{server} would get {count} of {needed} needed votes.")]
+            vec![tr!("{server} can expect {count} of {needed} votes so far.")]
         }
         (Subject::Votes, [Count { needed, .. }]) => {
             vec![trn!(
