@@ -52,7 +52,9 @@ pub(super) fn take_indexes(lines: &mut Vec<Vec<Token>>, notes: &mut Notes) -> Ve
             let is_header = numbers.len() > 2
                 && below.iter().any(|other| length(other) == numbers.len())
                 && below[0].iter().any(begins_series);
-            let is_like_log = line[0].kind.is_name() && line[1].kind.is_label();
+            // The row of a table has a colon too, but not one that was typed after the name.
+            let is_like_log =
+                line[0].kind.is_name() && line[1].kind.is_label() && line[1].column > line[0].column;
             let is_likely = below[0].iter().any(is_server) && (is_header || !is_like_log);
             covers && (is_likely || numbers.len() > 2) && notes.choose(Choice::FirstRowIsIndexes, is_likely)
         };
