@@ -27,6 +27,12 @@ pub(super) fn reloaded(before: &mut PageSession) -> PageSession {
 }
 
 fn assert_same(before: &PageSession, after: &PageSession) {
+    assert_same_so_far(before, after);
+    assert_eq!(before.run().branch_milestones(), after.run().branch_milestones());
+}
+
+/// Leaves out the later marks of the timeline. After a Redo of several moves, they appear only when these are played.
+fn assert_same_so_far(before: &PageSession, after: &PageSession) {
     let state = |session: &PageSession| {
         let last_event = session.past().events.back().cloned();
         (
@@ -43,18 +49,24 @@ fn assert_same(before: &PageSession, after: &PageSession) {
         (it.view(), it.stage().nodes, simple_log_view(it, None, 12).rows, by_hand_view(it))
     };
     assert_eq!(screen(before), screen(after));
-    assert_eq!(before.run().branch_milestones(), after.run().branch_milestones());
+    let milestones = |it: &PageSession| {
+        let run = it.run();
+        Vec::from_iter(
+            run.branch_milestones().iter().take_while(|event| event.seq < run.event_count()).cloned(),
+        )
+    };
+    assert_eq!(milestones(before), milestones(after));
     assert_eq!((before.page(), before.progress()), (after.page(), after.progress()));
 }
 
 /// Asserts that a reload changes neither the present nor what Undo and Redo do.
 fn assert_survives_reload(before: &mut PageSession) {
     let mut after = reloaded(before);
-    assert_same(before, &after);
+    assert_same_so_far(before, &after);
     for msg in [BranchMsg::Undo, BranchMsg::Redo] {
         before.update(msg.clone());
         after.update(msg);
-        assert_same(before, &after);
+        assert_same_so_far(before, &after);
     }
 }
 

@@ -18,7 +18,7 @@ use mini_raft_sweep::short_or_full;
 
 use super::by_hand::after;
 use super::*;
-use crate::account::checked::Checked;
+use crate::account::checked::{Checked, Sign};
 use crate::msg::ByHandMsg;
 use crate::panels::by_hand::made::Made;
 use crate::panels::by_hand::view::{by_hand_view, next_indexes};
@@ -249,7 +249,8 @@ impl Lines {
     fn assert_shown(&self, shown: &Checklist) {
         let signs = shown.lines.iter().map(|line| line.sign.words()[1]).filter(|sign| *sign != "–");
         assert_eq!((&signs.collect::<String>(), shown.deciding), (&self.signs, self.deciding), "{shown:?}");
-        for (line, expected) in shown.lines.iter().zip(&self.values) {
+        for (line, expected) in shown.lines.iter().filter(|it| it.sign != Sign::NotReached).zip(&self.values)
+        {
             let parts = line.values.split(|it: char| !it.is_ascii_digit() && !"<=>≠≤≥".contains(it));
             let values = parts.filter(|part| !part.is_empty()).collect::<Vec<_>>().join(" ");
             assert!(expected.as_ref().is_none_or(|it| *it == values), "{expected:?}: {shown:?}");
