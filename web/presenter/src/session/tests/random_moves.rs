@@ -313,7 +313,7 @@ fn check_servers(
                 NetworkPayload::Peer(message) => {
                     let mut reached = own.receive(message, servers, voters);
                     match (&message.body, &mut reached) {
-                        _ if message.term.0 != own.term => {}
+                        _ if message.term.0 != own.term || own.role != Some(RoleName::Leader) => {}
                         (Body::ReadIndex(_), _) => reads.are_queued = true,
                         (Body::AppendEntriesReply(reply), Some(lines))
                             if (message.from.0 as usize) < voters
