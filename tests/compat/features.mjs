@@ -8,7 +8,7 @@ import * as cssTree from "css-tree";
 
 const { api, css, javascript } = createRequire(import.meta.url)("@mdn/browser-compat-data");
 
-/** README.md, docs/quickstart.md and web/assets/start.js name them too. */
+/** README.md and web/assets/start.js name them too. */
 const OLDEST = { chrome: 114, chrome_android: 114, firefox: 128, safari: 17, safari_ios: 17 };
 /** The latest edition of JavaScript whose whole syntax they know. */
 const ECMA_VERSION = 2023;
