@@ -3,15 +3,13 @@
 use leptos::mount::mount_to_body;
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
-use mini_raft_presenter::model::{PageView, fragment};
-use mini_raft_presenter::msg::Msg;
+use mini_raft_presenter::links::fragment;
+use mini_raft_presenter::msg::{Msg, PageView};
 use mini_raft_presenter::panels::lesson::view::{QuestionFigure, figure};
 use mini_raft_presenter::session::PageSession;
 use mini_raft_presenter::t;
 
 use crate::browser::{self, Connection, ServingNode, use_connection};
-use crate::frame_loop;
-use crate::keyboard;
 use crate::panels::author::Author;
 use crate::panels::by_hand::{ByHandButton, MoveCaption, MoveNote, Moves};
 use crate::panels::caption::Caption;
@@ -47,6 +45,7 @@ use crate::state::{
     set_root_attribute, use_dispatcher, use_preferences, use_run, use_shared,
 };
 use crate::ui::{For, InEnglish};
+use crate::{frame_loop, keyboard};
 
 /// Mounts the page in the document's body, once it is known whether a cluster node has served it. That decides what the
 /// page shows.

@@ -9,7 +9,7 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use leptos::prelude::{set_timeout, window_event_listener_untyped};
-use mini_raft_presenter::model::fragment;
+use mini_raft_presenter::links::fragment;
 use mini_raft_presenter::msg::Msg;
 use mini_raft_presenter::session::{Bookmark, PageSession, Subject, Tone};
 use mini_raft_presenter::text;

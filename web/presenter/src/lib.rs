@@ -1,6 +1,6 @@
 //! Everything that the page shows and does, as plain values: no Leptos and no browser, so its tests run natively.
 //!
-//! A [`msg::Msg`] changes the [`session::PageSession`]. The [`account`] says what has happened in its run, the [`model`]
+//! A [`msg::Msg`] changes the [`session::PageSession`]. The [`account`] says what has happened in its run, the [`cluster_view`]
 //! and the [`panels`] make view models of that, with the sentences of [`text`], and the components of `mini-raft-web`
 //! draw them. Only that crate uses this one, so nothing here is a stable interface.
 //!
@@ -24,15 +24,20 @@
 //!   skips the missed events, and the timeline shows a gap. If it does not read for a second, the node ends the stream.
 
 pub mod account;
+pub mod cluster_view;
+pub mod graphics;
+pub mod history;
 pub mod i18n;
 pub mod keyboard;
-pub mod model;
+pub mod links;
+pub mod message_log;
 pub mod msg;
 pub mod panels;
-#[cfg(test)]
-mod random_runs;
 mod released;
 pub mod session;
+pub mod stage_layout;
+#[cfg(test)]
+mod test_support;
 pub mod text;
 
 /// The few items of the core that components may name. Their crate does not depend on the core, so they cannot build

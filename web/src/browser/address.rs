@@ -4,7 +4,7 @@ use std::cell::RefCell;
 
 use js_sys::{Date, Math};
 use leptos::prelude::window;
-use mini_raft_presenter::model::fragment::{as_meant, split_language, with_language};
+use mini_raft_presenter::links::fragment::{as_meant, split_language, with_language};
 
 use super::{is_in_frame, listen};
 

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use js_sys::{Array, Uint8Array};
 use leptos::prelude::{document, window};
 use leptos::task::spawn_local;
-use mini_raft_presenter::model::message_log::is_message_log;
+use mini_raft_presenter::message_log::is_message_log;
 use mini_raft_presenter::shared::{Utf16, from_utf8};
 use mini_raft_presenter::text::share::NOT_SAVED;
 use wasm_bindgen::{JsCast, JsValue};

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use js_sys::Promise;
 use leptos::prelude::{document, window};
 use mini_raft_presenter::i18n::{self, Catalogue};
-use mini_raft_presenter::model::fragment;
+use mini_raft_presenter::links::fragment;
 use mini_raft_presenter::phrase;
 use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::{JsValue, wasm_bindgen};

@@ -7,8 +7,8 @@ use leptos::prelude::*;
 use mini_raft_course::parts::Part;
 use mini_raft_presenter::keyboard::keys::{KeyAction, action_of_key, action_of_remote};
 use mini_raft_presenter::keyboard::layout::latin;
-use mini_raft_presenter::model::{PageView, speed_at, step_of};
-use mini_raft_presenter::msg::{BranchMsg, Msg, OddsMsg, PlaybackMsg, Selection, SelectionMsg};
+use mini_raft_presenter::msg::{BranchMsg, Msg, OddsMsg, PageView, PlaybackMsg, Selection, SelectionMsg};
+use mini_raft_presenter::session::speed::{speed_at, step_of};
 use wasm_bindgen::JsCast;
 use web_sys::KeyboardEvent;
 

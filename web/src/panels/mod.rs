@@ -4,7 +4,7 @@
 //! `dashboard` has a table of nodes:
 //!
 //! - `web/presenter/src/panels/NAME/view.rs` derives the view model from the session. Its tests run natively, on a
-//!   `model::test_run::TestRun`.
+//!   `test_support::test_run::TestRun`.
 //! - `NAME/mod.rs` has the component. It gets the view model from [`RunHandle::view`](crate::state::RunHandle::view), makes
 //!   lists with `ui::For`, and sends `Msg`s. `use_dispatcher().select` keeps the tab, and `use_inspect` opens the inspector.
 //!   `tests.rs` tests it in a browser.

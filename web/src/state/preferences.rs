@@ -2,8 +2,10 @@
 
 use leptos::prelude::*;
 use mini_raft_course::authoring::LessonForm;
-use mini_raft_presenter::model::{Overlays, PageView, SPEED_DEFAULT, speed_at, step_of};
+use mini_raft_presenter::msg::PageView;
 use mini_raft_presenter::panels::state_machines::form::Operation;
+use mini_raft_presenter::panels::what_if::view::Overlays;
+use mini_raft_presenter::session::speed::{SPEED_DEFAULT, speed_at, step_of};
 use mini_raft_presenter::t;
 
 use super::effect;

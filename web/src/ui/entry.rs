@@ -2,7 +2,7 @@
 
 use leptos::html;
 use leptos::prelude::*;
-use mini_raft_presenter::model::entry::{Attribute, EntryView, Mark};
+use mini_raft_presenter::graphics::entry::{Attribute, EntryView, Mark};
 use mini_raft_presenter::{t, tr};
 
 use super::{Term, around};

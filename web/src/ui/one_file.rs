@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use mini_raft_presenter::model::address::works_for_others;
+use mini_raft_presenter::links::address::works_for_others;
 use mini_raft_presenter::session::PageFile;
 use mini_raft_presenter::{t, text};
 

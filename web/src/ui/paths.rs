@@ -1,7 +1,7 @@
 //! Drawings with many lines. Lines with the same look share one SVG path.
 
 use leptos::prelude::*;
-use mini_raft_presenter::model::PathView;
+use mini_raft_presenter::graphics::path::PathView;
 
 use crate::ui::For;
 

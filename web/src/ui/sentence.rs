@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use leptos::prelude::*;
-use mini_raft_presenter::model::text_width::text_width;
+use mini_raft_presenter::graphics::text_width::text_width;
 use mini_raft_presenter::text::glossary::{self, Definition};
 use mini_raft_presenter::text::literals;
 

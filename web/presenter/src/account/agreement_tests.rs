@@ -22,8 +22,8 @@ use super::states::State;
 use super::tally::{Answer, Count, Subject, Tally, Voters};
 use super::violations::Offence;
 use super::votes::{Missing, NoVote};
-use crate::model::entry::Mark;
-use crate::msg::{ClusterMsg, CourseMsg, Msg, PlaybackMsg, Selection};
+use crate::graphics::entry::Mark;
+use crate::msg::{ClusterMsg, CourseMsg, Msg, PlaybackMsg, Selection, is_you};
 use crate::panels::by_hand::view::by_hand_view;
 use crate::panels::caption::narrator::Narrator;
 use crate::panels::caption::statement::Statement;
@@ -41,8 +41,8 @@ use crate::panels::stage::note::Rank;
 use crate::panels::stage::scene::{Scene, scene};
 use crate::panels::stage::slide::slide_logs;
 use crate::panels::state_machines::view::{RequestState, state_view};
-use crate::random_runs::{FRAMES, PAPER, RandomRun, lectures, playing, scenario, seeds, set};
 use crate::session::{EXAMPLE_LOG, Movement, PageSession};
+use crate::test_support::random_runs::{FRAMES, PAPER, RandomRun, lectures, playing, scenario, seeds, set};
 use crate::text;
 use crate::text::vote;
 
@@ -370,7 +370,7 @@ impl<'a> Screen<'a> {
     fn compare_request(&mut self) {
         let account = self.session.account();
         let mut clients = account.world.clients().zip(&self.scene.clients);
-        let Some((client, shown)) = clients.find(|(client, _)| text::is_you(client.id())) else { return };
+        let Some((client, shown)) = clients.find(|(client, _)| is_you(client.id())) else { return };
         let Some(shown) = Some(shown.clone()).filter(|it| !it.lines.is_empty()) else { return };
         let listed = state_view(self.session).requests.remove(0);
         let is_waiting = listed.state == RequestState::Waiting;

@@ -4,7 +4,7 @@ use mini_raft_core::raft::{Body, Fact, Message, Node, NodeId, RoleName, Switchab
 use mini_raft_core::sim::{DropReason, Event, EventKind, NetworkPayload};
 
 use super::Account;
-use crate::model::past_events::Past;
+use crate::history::past_events::Past;
 
 /// The last election or pre-vote of a server, which it has not won.
 #[derive(Clone, Debug)]

@@ -1,13 +1,13 @@
 //! The data of the servers: their values, how these relate, and what became of a repeated request.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use mini_raft_core::kv::{KvCommand, Op};
-use mini_raft_core::raft::{Entry, Index, NodeId, Payload, Rule, Rules};
+use mini_raft_core::raft::{Entry, EntryId, Index, NodeId, Payload, Rule, Rules};
 use mini_raft_core::sim::{EventKind, Machine, World};
 
 use super::{A_WHILE, Account};
-use crate::model::log::has_only_term;
 
 /// How many entries are searched for a request.
 pub const LOOK_BACK: usize = 24;
@@ -129,4 +129,18 @@ pub fn is_invented(world: &World, machine: &Machine, key: &str) -> bool {
 
 fn differ(world: &World, one: &Machine, other: &Machine, key: &str) -> bool {
     value(world, one, key).zip(value(world, other, key)).is_some_and(|(one, other)| one != other)
+}
+
+/// Returns the keys that any state machine of these worlds has, in alphabetical order.
+pub fn all_keys<'a>(worlds: &[&'a World]) -> BTreeSet<&'a Arc<str>> {
+    let machines = worlds.iter().flat_map(|world| world.machines()).filter_map(Machine::kv);
+    machines.flat_map(|kv| kv.iter().map(|(key, _)| key)).collect()
+}
+
+/// Whether the scenario gives this entry by its term alone. The simulator invents a command for it, which is not drawn.
+pub fn has_only_term(world: &World, id: EntryId) -> bool {
+    let position = id.index.0.checked_sub(1).and_then(|position| usize::try_from(position).ok());
+    let at_index = world.setup().initial.disks.values().filter_map(|disk| disk.log.get(position?));
+    let mut given = at_index.filter(|entry| entry.term == id.term).peekable();
+    given.peek().is_some() && given.all(|entry| entry.set.is_none())
 }

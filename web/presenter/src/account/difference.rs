@@ -46,7 +46,7 @@ pub fn difference(world: &World) -> Option<Difference> {
 mod tests {
     use super::*;
     use crate::msg::{ClusterMsg, PlaybackMsg};
-    use crate::random_runs::{PAPER, playing, scenario, set};
+    use crate::test_support::random_runs::{PAPER, playing, scenario, set};
 
     #[test]
     fn each_difference_is_found_while_it_lasts() {

@@ -4,7 +4,7 @@ use mini_raft_core::raft::NodeId;
 use mini_raft_core::sim::{Command, EventKind, Machine, Target};
 
 use super::Account;
-use crate::model::fraction;
+use crate::graphics::scale::fraction;
 
 /// What is left of a lease, as fractions of it.
 #[derive(Clone, Copy, Debug, PartialEq)]

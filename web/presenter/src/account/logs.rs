@@ -8,10 +8,10 @@ use mini_raft_course::what_if::risk::Risk;
 use mini_raft_course::what_if::safety::keeps_promises;
 
 use super::commit::fate;
+use super::membership::{MemberKind, member};
 use super::tally::last_old_entry;
 use super::{A_WHILE, Account};
-use crate::model::past_events::Past;
-use crate::model::stage::{MemberKind, member};
+use crate::history::past_events::Past;
 
 /// So many new commands end the news of all logs, because the entries that it is about move out of sight.
 const PROPOSALS_MAX: usize = 2;

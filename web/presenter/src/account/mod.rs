@@ -22,6 +22,8 @@ pub mod leaderless;
 pub mod lease;
 pub mod lecture;
 pub mod logs;
+pub(crate) mod made_move;
+pub mod membership;
 pub mod news;
 pub mod poll;
 pub mod requests;
@@ -41,7 +43,7 @@ use mini_raft_core::sim::{Event, EventKind, Machine, World};
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::Timeline;
 
-use crate::model::past_events::Past;
+use crate::history::past_events::Past;
 
 /// How long an everyday result is news: a little longer than it usually takes to spread.
 pub const BRIEFLY: Micros = Micros::from_millis(70);

@@ -8,7 +8,7 @@ use mini_raft_core::time::Micros;
 use super::data::op_of;
 use super::votes::won_as_outsider;
 use super::{Account, BRIEFLY};
-use crate::model::past_events::Past;
+use crate::history::past_events::Past;
 
 /// Something that has happened.
 #[derive(Clone, Debug, PartialEq)]

@@ -9,7 +9,11 @@ use mini_raft_core::time::Micros;
 
 use super::data::op_of;
 use super::{A_WHILE, Account};
-use crate::text::is_you;
+use crate::msg::is_you;
+
+/// The client of Play's example. Links only count its requests, so its name must never change.
+pub(crate) const SCRIPTED_CLIENT: &str = "app";
+const LEFT_OVER_AFTER: Micros = Micros::from_millis(600);
 
 /// A request that is open, or has lately ended.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -143,4 +147,12 @@ impl<'a> Account<'a> {
                 && leader.log().get(index).and_then(op_of).as_ref() != Some(op)
         })
     }
+}
+
+/// Whether this is the client of Play's example, with a request that a fault has left without an answer. It does not ask
+/// again, and would only distract from the visitor's requests.
+pub(crate) fn is_left_over(client: &Client, now: Micros) -> bool {
+    let open = client.operation().map(|it| it.attempts == 1 && now > it.started_at + LEFT_OVER_AFTER);
+    let ended = client.last().map(|it| it.result.is_err() && now > it.started_at + LEFT_OVER_AFTER);
+    &*client.id().0 == SCRIPTED_CLIENT && open.or(ended) == Some(true)
 }

@@ -13,7 +13,7 @@ use super::election::{
 use super::sides::joint_configuration;
 use super::tally::Quorum;
 use super::{Account, servers};
-use crate::text::YOU;
+use crate::msg::YOU;
 
 type Server = Node<Switchable>;
 
@@ -274,7 +274,7 @@ mod tests {
     use mini_raft_core::sim::{Command, Initial, Setup};
 
     use super::*;
-    use crate::model::test_run::TestRun;
+    use crate::test_support::test_run::TestRun;
 
     /// Only node-0 reaches the others, and its log is the oldest.
     #[test]

@@ -17,7 +17,7 @@ use super::role::{Following, following};
 use crate::account::crash::crash_loss;
 use crate::msg::Selection;
 use crate::panels::inspector::answers;
-use crate::random_runs::{FRAMES, RandomRun, Verdicts, seeds};
+use crate::test_support::random_runs::{FRAMES, RandomRun, Verdicts, seeds};
 
 /// The claims about the future of a run, until the user goes back in time.
 #[derive(Default)]

@@ -2,8 +2,8 @@
 
 use mini_raft_course::parts::Part;
 
-use crate::model::what_if::Overlay;
 use crate::msg::{Direction, Follow, Msg, PlaybackMsg, Selection, SelectionMsg};
+use crate::panels::what_if::view::Overlay;
 
 /// Number of steps by which a key moves the speed slider.
 const STEPS_OF_A_KEY: i32 = 5;

@@ -1,5 +1,6 @@
 //! Messages that do something to the cluster.
 
+use mini_raft_core::kv::ClientId;
 use mini_raft_core::kv::Op;
 
 /// What the user does to the cluster. The session turns it into `Command`s for a simulation, or into HTTP requests
@@ -116,4 +117,12 @@ pub struct NetworkUpdate {
     pub loss: Option<f64>,
     /// The probability that a message arrives twice, from 0 to 1.
     pub duplicate: Option<f64>,
+}
+
+/// The client id of the requests that the user sends with the form.
+pub const YOU: &str = "you";
+
+/// Returns whether this client id stands for the user of the page.
+pub fn is_you(client: &ClientId) -> bool {
+    &*client.0 == YOU
 }

@@ -10,6 +10,7 @@ mod library;
 mod live;
 mod message_log;
 mod odds;
+mod page_view;
 mod playback;
 mod selection;
 mod share;
@@ -20,19 +21,19 @@ pub use mini_raft_course::syllabus::Unit;
 
 pub use self::branch::{BranchMsg, Comparison};
 pub use self::by_hand::ByHandMsg;
-pub use self::cluster::{ClusterMsg, MemberChange, NetworkUpdate};
+pub use self::cluster::{ClusterMsg, MemberChange, NetworkUpdate, YOU, is_you};
 pub use self::counterexample::CounterexampleMsg;
 pub use self::course::CourseMsg;
 pub use self::library::LibraryMsg;
 pub use self::live::{ClusterReply, LiveMsg};
 pub use self::message_log::MessageLogMsg;
 pub use self::odds::OddsMsg;
+pub use self::page_view::PageView;
 pub use self::playback::{BreakCondition, Breakpoint, PlaybackMsg};
 pub use self::selection::{FieldName, Follow, NodeField, Selection, SelectionMsg};
 pub use self::share::{FileFormat, ShareMsg};
 pub use self::view::{DiagramWindow, EventFilter, EventsAbout, ViewMsg};
 use crate::i18n::Phrase;
-use crate::model::PageView;
 
 /// A request of the user, or news from outside, for the session.
 #[derive(Clone, Debug, PartialEq)]

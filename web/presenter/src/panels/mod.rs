@@ -30,3 +30,4 @@ pub mod stage;
 pub mod state_machines;
 pub mod timeline;
 pub mod typed_logs;
+pub mod what_if;

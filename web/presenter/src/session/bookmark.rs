@@ -6,8 +6,8 @@ use serde::{Deserialize, Serialize};
 use super::course::LessonBookmark;
 use super::player::SIMULATE_EVENTS_MAX;
 use super::{NoticeView, PageSession, Tone};
-use crate::model::{PageView, fragment};
-use crate::msg::Unit;
+use crate::links::fragment;
+use crate::msg::{PageView, Unit};
 use crate::text;
 
 /// What the page shows, in a form that can be stored.

@@ -12,11 +12,11 @@ use mini_raft_course::what_if::ballot::ballot;
 
 use super::cluster::commands;
 use super::{NoticeView, PageSession, Tone};
+use crate::account::made_move::is_main;
+use crate::cluster_view::menu::{MenuItem, MenuView};
 use crate::i18n::{Phrase, in_english};
-use crate::model::{MenuItem, MenuView};
 use crate::msg::{BranchMsg, ByHandMsg, ClusterMsg, CourseMsg, Direction, Msg, PlaybackMsg, Selection};
-use crate::panels::by_hand::made::is_main;
-use crate::panels::by_hand::strings;
+use crate::text::by_hand;
 use crate::text::refusal::of_command;
 
 /// The logs with which Figure 8 begins.
@@ -39,7 +39,7 @@ impl PageSession {
             ByHandMsg::Begin if self.run().began_by_hand && !self.run().is_by_hand() => {
                 match self.run().has_time_for_moves() {
                     true => self.make_move(|_| Ok(resume())),
-                    false => self.player.notices.refuse(strings::TOO_LATE.get()),
+                    false => self.player.notices.refuse(by_hand::TOO_LATE.get()),
                 }
             }
             ByHandMsg::Begin => {
@@ -128,15 +128,15 @@ impl PageSession {
         };
         let (runs, leads) =
             (machine.status() == Status::Running, machine.node().map(Node::role) == Some(RoleName::Leader));
-        let mut first = vec![item(strings::ELECT.get(), 'L', ClusterMsg::Elect(node), runs && !leads)];
+        let mut first = vec![item(by_hand::ELECT.get(), 'L', ClusterMsg::Elect(node), runs && !leads)];
         // The item stays enabled, because a click on it shows who refuses.
         if !ballot(world, machine).could_win {
-            strings::WOULD_LOSE.get().clone_into(&mut first[0].why_not);
+            by_hand::WOULD_LOSE.get().clone_into(&mut first[0].why_not);
         }
         let timer = menu.items.iter().position(|it| matches!(it.msg, ClusterMsg::TimeOut(_)));
         first.extend(timer.map(|at| menu.items.remove(at)).filter(|_| !leads));
-        first.extend(leads.then(|| item(strings::HEARTBEAT.get(), 'T', ClusterMsg::Heartbeat(node), runs)));
-        let asks_again = |_| item(strings::ASK_AGAIN.get(), 'A', ClusterMsg::AskAgain(node), runs);
+        first.extend(leads.then(|| item(by_hand::HEARTBEAT.get(), 'T', ClusterMsg::Heartbeat(node), runs)));
+        let asks_again = |_| item(by_hand::ASK_AGAIN.get(), 'A', ClusterMsg::AskAgain(node), runs);
         first.extend(unanswered_client(world).filter(|_| world.waits()).map(asks_again));
         menu.items.splice(..0, first);
     }
@@ -151,7 +151,7 @@ impl PageSession {
     /// Why the last move was refused, until the run leaves that moment.
     pub fn refused_move(&self) -> Option<String> {
         self.refused_move.as_ref().map(|refused| match refused {
-            Refused::Move(refusal) => strings::refusal(refusal.clone()),
+            Refused::Move(refusal) => by_hand::refusal(refusal.clone()),
             Refused::Action(why) => why.to_string(),
             Refused::Command(why) => of_command(why),
             Refused::Forbidden(why) => self.course.words(self.run(), why).to_owned(),
@@ -199,7 +199,7 @@ impl PageSession {
         player.notices.dismiss();
         player.set_playing(made.is_ok());
         if replaces && made.is_ok() {
-            player.notices.show(NoticeView::short(Tone::Plain, strings::REPLACED.get()));
+            player.notices.show(NoticeView::short(Tone::Plain, by_hand::REPLACED.get()));
         }
         self.refused_move = made.err();
         // The card of a lesson takes the place of the caption.
@@ -240,15 +240,15 @@ fn move_of(msg: &ClusterMsg, world: &World) -> Result<Move, Phrase> {
         ClusterMsg::AskAgain(node) => Move::Small(SmallMove::AskAgain(NodeId(node))),
         // A write to "the leader" is a short cut until the lecture goes message by message.
         ClusterMsg::Request { ref op, to: None, .. } if !world.waits() && !matches!(op, Op::Get { .. }) => {
-            Move::Append { leader: world.leader().ok_or(strings::NO_LEADER)?, op: Some(op.clone()) }
+            Move::Append { leader: world.leader().ok_or(by_hand::NO_LEADER)?, op: Some(op.clone()) }
         }
         ClusterMsg::Request { ref op, to, .. } => {
-            let to = to.map(NodeId).or(world.leader()).ok_or(strings::NO_LEADER)?;
+            let to = to.map(NodeId).or(world.leader()).ok_or(by_hand::NO_LEADER)?;
             Move::Small(SmallMove::Ask { to, op: op.clone() })
         }
         _ => Some(commands(msg, world))
             .filter(|all| !all.is_empty() && all.iter().all(is_fault))
             .map(Move::Faults)
-            .ok_or(strings::NO_MOVE)?,
+            .ok_or(by_hand::NO_MOVE)?,
     })
 }

@@ -14,8 +14,9 @@ use mini_raft_course::what_if::reach::{reaches_majority, voting_node};
 use super::branches::Edit;
 use super::player::Player;
 use super::run::ActiveRun;
+use crate::account::requests::SCRIPTED_CLIENT;
 use crate::i18n::{Phrase, translate};
-use crate::model::fragment::ExampleRequests;
+use crate::links::fragment::ExampleRequests;
 use crate::{phrase, released, t, tr};
 
 const NAME: Phrase = phrase!("Five servers keep the same data");
@@ -65,7 +66,6 @@ const NAMES: Script = Script {
 };
 
 // Both scripts have the following constants, so these must never change either.
-pub(crate) const CLIENT: &str = "app";
 /// When the first request is sent, in milliseconds. It reaches the first leader between two heartbeats.
 const FIRST_MS: u64 = 780;
 const EVERY_MS: u64 = 1_000;
@@ -265,7 +265,7 @@ pub(super) fn forbids(run: &ActiveRun, commands: &[Command]) -> Option<&'static 
     trial.seek(run.now() + LOOK_AHEAD, &mut events);
     let ends = events.iter().filter_map(|event| match &event.kind {
         EventKind::Return { client, op, served_by, .. } if op.key() == key => {
-            let is_scripted = &*client.0 == CLIENT;
+            let is_scripted = &*client.0 == SCRIPTED_CLIENT;
             // A request that finds no majority now may get through at any time after a repair.
             Some((served_by.map_or(u64::MAX, |(_, index)| index.0), is_scripted))
         }
@@ -311,18 +311,22 @@ impl Script {
     /// Returns the request with this number, counted from 0.
     fn request(&self, number: usize) -> Step {
         let op = Op::Set { key: self.key.into(), value: self.values[number % self.values.len()].into() };
-        let command =
-            Command::Request { client: ClientId::new(CLIENT), op, to: Target::Leader, once: self.once };
+        let command = Command::Request {
+            client: ClientId::new(SCRIPTED_CLIENT),
+            op,
+            to: Target::Leader,
+            once: self.once,
+        };
         Step { at: Micros::from_millis(FIRST_MS + number as u64 * EVERY_MS), command }
     }
 }
 
 fn client(run: &ActiveRun) -> Option<&Client> {
-    run.world().clients().find(|client| &*client.id().0 == CLIENT).filter(|_| is(&run.scenario))
+    run.world().clients().find(|client| &*client.id().0 == SCRIPTED_CLIENT).filter(|_| is(&run.scenario))
 }
 
 pub(super) fn is_scripted(command: &Command) -> bool {
-    matches!(command, Command::Request { client, .. } if &*client.0 == CLIENT)
+    matches!(command, Command::Request { client, .. } if &*client.0 == SCRIPTED_CLIENT)
 }
 
 fn drop_later_requests(timeline: &mut Timeline) {

@@ -4,10 +4,11 @@
 use mini_raft_course::faq::{Entry, entries};
 
 use super::open::go_to_linked_moment;
+use super::speed::speed_between;
 use super::{PageSession, Tone};
 use crate::i18n::translation_in;
-use crate::model::fragment::Fragment;
-use crate::model::{PageView, speed_between};
+use crate::links::fragment::Fragment;
+use crate::msg::PageView;
 
 impl PageSession {
     /// The question whose answer the page shows.

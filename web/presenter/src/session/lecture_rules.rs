@@ -9,7 +9,7 @@ use mini_raft_course::moves::by_hand::next_rest;
 
 use super::settings::{settings_view, with_settings};
 use super::{NoticeView, PageSession, Tone};
-use crate::panels::by_hand::strings;
+use crate::text::by_hand;
 
 impl PageSession {
     /// Leaves a rule out, or puts it back. The steps of a move fit only what happened in it, so the lecture ends before
@@ -30,7 +30,7 @@ impl PageSession {
         }
         self.player.load(new, None);
         self.go_to_move(begun);
-        let words = strings::rule_switched(rule, is_back, self.run().moves().len() < count);
+        let words = by_hand::rule_switched(rule, is_back, self.run().moves().len() < count);
         self.player.notices.show_until_play(NoticeView::short(Tone::Plain, words));
     }
 }

@@ -30,6 +30,7 @@ mod run;
 mod selection;
 mod settings;
 mod share;
+pub mod speed;
 #[cfg(test)]
 mod tests;
 mod view_options;
@@ -45,7 +46,6 @@ pub use self::course::{
     CheckedChoice, Course, Highlight, OpenLesson, choices, lesson_draft, lesson_key, lesson_suggestions,
     named_node, question_suggestions,
 };
-pub(crate) use self::example::CLIENT as EXAMPLE_CLIENT;
 pub(crate) use self::example::{free_client, without_old_count};
 pub use self::library::Library;
 pub use self::live::LiveCluster;
@@ -62,10 +62,9 @@ pub use self::settings::SettingsView;
 use self::settings::settings_view;
 pub use self::share::{PageFile, ShareView};
 pub use self::view_options::ViewOptions;
-use crate::model::PageView;
 use crate::msg::{
-    Comparison, CourseMsg, Direction, Follow, LibraryMsg, LiveMsg, Msg, OddsMsg, PlaybackMsg, Selection,
-    SelectionMsg,
+    Comparison, CourseMsg, Direction, Follow, LibraryMsg, LiveMsg, Msg, OddsMsg, PageView, PlaybackMsg,
+    Selection, SelectionMsg,
 };
 use crate::text;
 

@@ -5,8 +5,8 @@ use mini_raft_core::scenario::{self, Scenario};
 use mini_raft_course::typed_logs::TypedLogs;
 
 use super::{NoticeView, PageSession, Player, RecordingLoader, Tone, example};
-use crate::model::PageView;
-use crate::model::fragment::{self, ExampleRequests, Fragment};
+use crate::links::fragment::{self, ExampleRequests, Fragment};
+use crate::msg::PageView;
 use crate::text::share::mistakes;
 use crate::{i18n, text, tr};
 

@@ -6,10 +6,13 @@ use mini_raft_core::timeline::{BranchId, Timeline};
 use super::cluster::commands;
 use super::{ActiveRun, Case, PageSession};
 use crate::account::Account;
+use crate::cluster_view::menu::{MenuView, menu_view};
+use crate::cluster_view::nodes::{StageView, stage_view};
+use crate::cluster_view::run_source::RunSource;
+use crate::history::past_events::Past;
 use crate::i18n::is_translated;
-use crate::model::past_events::Past;
-use crate::model::{MenuView, Names, RunSource, StageView, menu_view, stage_view};
 use crate::msg::Comparison;
+use crate::text::Names;
 use crate::tr;
 
 impl PageSession {

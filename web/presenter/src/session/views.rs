@@ -1,8 +1,7 @@
 //! Which view shows the run: Play, Learn or the laboratory.
 
 use super::{NoticeView, PageSession, Tone, example};
-use crate::model::PageView;
-use crate::msg::{CourseMsg, LibraryMsg, Selection};
+use crate::msg::{CourseMsg, LibraryMsg, PageView, Selection};
 use crate::t;
 
 impl PageSession {

@@ -4,9 +4,8 @@ use mini_raft_core::sim::Command;
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::{Branch, BranchId, Branches, Origin};
 
-use super::{command, moment};
+use super::{Names, command, moment};
 use crate::i18n::Phrase;
-use crate::model::Names;
 use crate::msg::Direction;
 use crate::{phrase, t, tr, trn};
 

@@ -303,7 +303,7 @@ mod tests {
     use mini_raft_core::sim::{Command, Target};
 
     use super::*;
-    use crate::model::test_run::TestRun;
+    use crate::test_support::test_run::TestRun;
 
     #[test]
     fn a_note_counts_the_logs_with_an_entry_and_says_none_in_words() {

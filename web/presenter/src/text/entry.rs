@@ -10,7 +10,7 @@ use crate::account::commit::Fate;
 use crate::account::difference::Difference;
 use crate::account::logs::LogNews;
 use crate::account::tally::{Count, total};
-use crate::model::entry::{EntryView, Mark};
+use crate::graphics::entry::{EntryView, Mark};
 use crate::{t, tr, trn};
 
 /// Reads out what the picture of an entry in a server's log says. `committed` is the word of the legend.

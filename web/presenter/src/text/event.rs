@@ -10,10 +10,11 @@ use super::fact::fact;
 use super::labels::{self, endpoint};
 use super::sentence::{Sentence, detailed, plain};
 use super::{
-    capital, clauses, entries, enumerated, is_you, log_end, message_name, op, payload_label, percent,
-    property, refusal, span, target,
+    capital, clauses, entries, enumerated, log_end, message_name, op, payload_label, percent, property,
+    refusal, span, target,
 };
 use crate::i18n::is_translated;
+use crate::msg::is_you;
 use crate::released::finding;
 use crate::{t, tr, trn};
 
@@ -362,7 +363,7 @@ mod tests {
     use mini_raft_core::time::Micros;
 
     use super::*;
-    use crate::text::YOU;
+    use crate::msg::YOU;
 
     fn at_node(node: u32, kind: EventKind) -> Event {
         Event { seq: 0, at: Micros::ZERO, cause: None, node: Some(NodeId(node)), term: Term(3), kind }

@@ -6,9 +6,10 @@ use mini_raft_core::sim::event::ClientAnswer;
 use mini_raft_core::sim::{Endpoint, NetworkPayload, World};
 use mini_raft_course::parts::{Part, Parts};
 
+use super::Names;
+use crate::account::data::has_only_term;
 use crate::i18n::Phrase;
-use crate::model::Names;
-use crate::model::log::has_only_term;
+use crate::msg::YOU;
 use crate::{phrase, t, tr, trn};
 
 /// Maximum number of characters of an operation or a value.
@@ -161,7 +162,7 @@ pub(crate) fn outcome_words(outcome: &Outcome) -> &'static str {
 
 /// Returns the name of the client with this id.
 pub(crate) fn client(id: &str) -> &str {
-    if id == super::YOU { t!("name of the user's client" => "you") } else { id }
+    if id == YOU { t!("name of the user's client" => "you") } else { id }
 }
 
 /// Returns the name of a sender or a receiver, for a sentence.

@@ -5,7 +5,8 @@ use mini_raft_core::sim::NetworkPayload;
 use mini_raft_core::sim::event::ClientAnswer;
 
 use super::labels::full_stop;
-use super::{entries, is_you, labels, log_end, op, outcome, vote};
+use super::{entries, labels, log_end, op, outcome, vote};
+use crate::msg::is_you;
 use crate::{tr, trn};
 
 /// Returns the short name of a message: `AppendEntries with 2 entries`, `heartbeat`, `vote granted`.

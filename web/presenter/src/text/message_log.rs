@@ -6,7 +6,7 @@ use crate::phrase;
 use mini_raft_audit::{EventKind, Finding, Message, Sent};
 
 use super::plural;
-use crate::model::MessageLog;
+use crate::message_log::MessageLog;
 
 /// Describes every message log.
 pub const ABOUT: &str = "The messages of a Raft program. What happened cannot be changed.";

@@ -8,6 +8,7 @@
 
 pub mod branches;
 pub mod breakpoints;
+pub mod by_hand;
 pub mod checked;
 pub mod condition;
 pub mod decision;
@@ -29,32 +30,32 @@ pub mod statement;
 pub mod steps;
 pub mod tally;
 pub mod vote;
+pub mod what_if;
 
 mod event;
 mod fact;
 mod literals;
 mod message;
+mod names;
 mod sentence;
 
 pub(crate) use event::{brief_event, drop_reason};
 pub use event::{command, event, outcome};
 pub use literals::literals;
 pub use message::{message, message_name};
+pub use names::Names;
 
 use std::borrow::Borrow;
 
 use mini_raft_core::check::Property;
-use mini_raft_core::kv::{ClientId, KvCommand, Op};
+use mini_raft_core::kv::{KvCommand, Op};
 use mini_raft_core::raft::{EntryId, Index, NodeId, Payload, RoleName};
 use mini_raft_core::sim::command::Target;
 use mini_raft_core::time::Micros;
 
+use crate::graphics::text_width::is_wide;
 use crate::i18n::{Phrase, is_translated};
-use crate::model::text_width::is_wide;
 use crate::{phrase, t, tr, trn};
-
-/// The client id of the requests that the user sends with the form.
-pub const YOU: &str = "you";
 
 /// Notice when the page cannot change to a language.
 pub const LANGUAGE_MISSING: Phrase =
@@ -246,11 +247,6 @@ pub fn role(role: RoleName) -> &'static str {
         RoleName::Candidate => t!("a candidate"),
         RoleName::Leader => t!("the leader"),
     }
-}
-
-/// Returns whether this client id stands for the user of the page.
-pub fn is_you(client: &ClientId) -> bool {
-    &*client.0 == YOU
 }
 
 /// Returns the name of a command's target: a node, or a role such as `the leader`.

@@ -74,7 +74,7 @@ mod tests {
 
     use super::*;
     use crate::i18n::{Catalogue, set_catalogue};
-    use crate::model::test_run::TestRun;
+    use crate::test_support::test_run::TestRun;
 
     #[test]
     fn a_refusal_of_the_simulator_is_translated_with_its_server() {

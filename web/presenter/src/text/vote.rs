@@ -4,11 +4,10 @@ use std::fmt::Display;
 
 use mini_raft_core::raft::{EntryId, NodeId, Term, VoteRefusal};
 
-use super::{log_end, names, sentences, server};
+use super::{Names, log_end, names, sentences, server};
 use crate::account::poll::Choice;
 use crate::account::votes::{Missing, NoVote};
 use crate::i18n::Phrase;
-use crate::model::Names;
 use crate::{phrase, t, tr, trn};
 
 /// The label of the message with a vote.

@@ -2,8 +2,7 @@
 
 use leptos::prelude::*;
 use mini_raft_course::moves::{Move, SmallMove};
-use mini_raft_presenter::model::PageView;
-use mini_raft_presenter::msg::{ByHandMsg, Direction, Msg, PlaybackMsg};
+use mini_raft_presenter::msg::{ByHandMsg, Direction, Msg, PageView, PlaybackMsg};
 use mini_raft_presenter::panels::by_hand::view::{LogMark, Place};
 use mini_raft_presenter::t;
 use mini_raft_presenter::text::checked::{Checklist, Line};

@@ -4,7 +4,7 @@
 mod tests;
 
 use leptos::prelude::*;
-use mini_raft_presenter::model::hue;
+use mini_raft_presenter::graphics::term_colour::hue;
 use mini_raft_presenter::msg::Selection;
 use mini_raft_presenter::panels::dashboard::view::{
     MetricRow, MetricsTable, NodeRow, Overview, health_words, metrics, overview,

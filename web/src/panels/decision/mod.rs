@@ -2,9 +2,8 @@
 
 use leptos::prelude::*;
 use mini_raft_course::answer::AnswerPart;
-use mini_raft_presenter::model::entry::{EntryView, Mark};
-use mini_raft_presenter::panels::decision::view::CaseView;
-use mini_raft_presenter::panels::decision::view::{CellView, ChoiceView, FollowerView, RowView};
+use mini_raft_presenter::graphics::entry::{EntryView, Mark};
+use mini_raft_presenter::panels::decision::view::{CaseView, CellView, ChoiceView, FollowerView, RowView};
 use mini_raft_presenter::{t, tr};
 
 use super::by_hand::checked_lines;

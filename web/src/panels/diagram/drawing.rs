@@ -2,10 +2,10 @@
 //! again.
 
 use leptos::prelude::*;
-use mini_raft_presenter::model::PathView;
-use mini_raft_presenter::model::diagram_data::Lifeline;
-use mini_raft_presenter::model::geometry::line;
-use mini_raft_presenter::model::{Point, hue};
+use mini_raft_presenter::graphics::path::PathView;
+use mini_raft_presenter::graphics::plane::{Point, line};
+use mini_raft_presenter::graphics::term_colour::hue;
+use mini_raft_presenter::history::diagram_data::Lifeline;
 use mini_raft_presenter::panels::diagram::bars::{bars, labels};
 use mini_raft_presenter::panels::diagram::hit_test::{Hit, selected};
 use mini_raft_presenter::panels::diagram::layout::DiagramLayout;

@@ -1,8 +1,8 @@
 //! Handles the pointer, the wheel and the keys on the diagram.
 
 use leptos::prelude::*;
-use mini_raft_presenter::model::Point;
-use mini_raft_presenter::model::diagram_data::EventTime;
+use mini_raft_presenter::graphics::plane::Point;
+use mini_raft_presenter::history::diagram_data::EventTime;
 use mini_raft_presenter::msg::{DiagramWindow, SelectionMsg, ViewMsg};
 use mini_raft_presenter::panels::diagram::hit_test::{Hit, hit, neighbour, selected};
 use web_sys::{KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};

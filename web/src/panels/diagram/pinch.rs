@@ -1,6 +1,6 @@
 //! Zooming with two fingers.
 
-use mini_raft_presenter::model::Point;
+use mini_raft_presenter::graphics::plane::Point;
 use web_sys::{MouseEvent, PointerEvent};
 
 /// The fingers on the diagram.

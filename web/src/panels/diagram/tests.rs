@@ -1,8 +1,8 @@
 //! Tests of the diagram in a real browser.
 
 use leptos::prelude::*;
-use mini_raft_presenter::model::NodeState;
-use mini_raft_presenter::model::diagram_data::Lifeline;
+use mini_raft_presenter::graphics::node_state::NodeState;
+use mini_raft_presenter::history::diagram_data::Lifeline;
 use mini_raft_presenter::msg::{DiagramWindow, Msg, ViewMsg};
 use mini_raft_presenter::panels::diagram::view::{Band, DiagramView};
 use wasm_bindgen_test::wasm_bindgen_test;

@@ -6,7 +6,7 @@ mod steps;
 mod tests;
 
 use leptos::prelude::*;
-use mini_raft_presenter::model::hue;
+use mini_raft_presenter::graphics::term_colour::hue;
 use mini_raft_presenter::msg::{EventFilter, EventsAbout, Selection, SelectionMsg, ViewMsg};
 use mini_raft_presenter::panels::events::view::{EventLine, latest};
 use mini_raft_presenter::shared::Micros;

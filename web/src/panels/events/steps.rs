@@ -2,7 +2,7 @@
 //! a new branch.
 
 use leptos::prelude::*;
-use mini_raft_presenter::model::RunSource;
+use mini_raft_presenter::cluster_view::run_source::RunSource;
 use mini_raft_presenter::msg::{BranchMsg, PlaybackMsg};
 use mini_raft_presenter::panels::events::steps::{StepLine, StepsView, steps};
 use mini_raft_presenter::shared::Micros;

@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 use mini_raft_course::faq::{Entry, headings};
 use mini_raft_presenter::i18n::translate;
-use mini_raft_presenter::model::{PageView, fragment};
-use mini_raft_presenter::msg::{LibraryMsg, Msg, PlaybackMsg, Unit};
+use mini_raft_presenter::links::fragment;
+use mini_raft_presenter::msg::{LibraryMsg, Msg, PageView, PlaybackMsg, Unit};
 use mini_raft_presenter::panels::faq::search::Search;
 use mini_raft_presenter::text::glossary;
 use mini_raft_presenter::{t, tr, trn};

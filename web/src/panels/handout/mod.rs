@@ -2,7 +2,7 @@
 //! hand, its slides. It exists only while the browser prints.
 
 use leptos::prelude::*;
-use mini_raft_presenter::model::entry::EntryView;
+use mini_raft_presenter::graphics::entry::EntryView;
 use mini_raft_presenter::panels::handout::slides::{Slide, slides};
 use mini_raft_presenter::panels::handout::view::{BlockView, QuestionView, RowView, handout};
 use mini_raft_presenter::panels::stage::note::note;

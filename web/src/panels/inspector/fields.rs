@@ -1,7 +1,8 @@
 //! The fields of the selected item. Each field is highlighted for a moment when its value changes.
 
 use leptos::prelude::*;
-use mini_raft_presenter::model::{fraction, hue};
+use mini_raft_presenter::graphics::scale::fraction;
+use mini_raft_presenter::graphics::term_colour::hue;
 use mini_raft_presenter::msg::{FieldName, Follow, NodeField, SelectionMsg};
 use mini_raft_presenter::panels::inspector::view::{FieldView, InspectorView, PeerRow};
 use mini_raft_presenter::text::glossary;

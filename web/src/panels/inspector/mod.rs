@@ -5,7 +5,7 @@ mod fields;
 mod tests;
 
 use leptos::prelude::*;
-use mini_raft_presenter::model::hue;
+use mini_raft_presenter::graphics::term_colour::hue;
 use mini_raft_presenter::msg::{ClusterMsg, Selection, SelectionMsg};
 use mini_raft_presenter::panels::inspector::view;
 use mini_raft_presenter::panels::inspector::view::{InspectorView, LinkSettings, Why, inspector_view};

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use mini_raft_core::raft::Clause;
-use mini_raft_presenter::model::related_events::Relation;
+use mini_raft_presenter::history::related_events::Relation;
 use mini_raft_presenter::msg::{
     ClusterMsg, FieldName, Follow, Msg, NetworkUpdate, NodeField, Selection, SelectionMsg,
 };

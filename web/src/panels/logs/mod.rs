@@ -10,11 +10,11 @@ mod tests;
 use leptos::html;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use mini_raft_presenter::model::Overlay;
 use mini_raft_presenter::msg::{Selection, ViewMsg};
 use mini_raft_presenter::panels::logs::axis::{Axis, px};
 use mini_raft_presenter::panels::logs::cell::{BuiltColumns, cell_id};
 use mini_raft_presenter::panels::logs::view::{LogView, entry_of, log_view, next_entry};
+use mini_raft_presenter::panels::what_if::view::Overlay;
 use web_sys::{Event, KeyboardEvent};
 
 use self::row::{Columns, Row};

@@ -1,7 +1,7 @@
 //! The log of one node in the strip.
 
 use leptos::prelude::*;
-use mini_raft_presenter::model::log::LogProgress;
+use mini_raft_presenter::cluster_view::log::LogProgress;
 use mini_raft_presenter::panels::logs::axis::{AxisStart, GAP_PX, NAME_PX, START_PX, px};
 use mini_raft_presenter::panels::logs::cell::{BuiltColumns, LogCellView, cell_views};
 use mini_raft_presenter::panels::logs::role::without_vote;

@@ -5,12 +5,13 @@
 use leptos::html;
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
-use mini_raft_presenter::model::log::LogRow;
-use mini_raft_presenter::model::{Overlay, hue};
+use mini_raft_presenter::cluster_view::log::LogRow;
+use mini_raft_presenter::graphics::term_colour::hue;
 use mini_raft_presenter::msg::Selection;
 use mini_raft_presenter::panels::logs::cell::cell_id;
 use mini_raft_presenter::panels::logs::fit::fit;
 use mini_raft_presenter::panels::logs::view::{LogView, fitted_log_view, next_entry};
+use mini_raft_presenter::panels::what_if::view::Overlay;
 use mini_raft_presenter::text::labels::committed_word;
 use mini_raft_presenter::{t, tr};
 use web_sys::{Element, Event, KeyboardEvent, MouseEvent};

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
-use mini_raft_presenter::model::log::LogProgress;
+use mini_raft_presenter::cluster_view::log::LogProgress;
 use mini_raft_presenter::panels::logs::cell::cell_views;
 use mini_raft_presenter::panels::logs::notes::{Compared, LogNote};
 use mini_raft_presenter::panels::logs::role::{is_latest_leader, role_word, without_vote};

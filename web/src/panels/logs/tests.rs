@@ -1,7 +1,7 @@
 //! Tests of the log strip in a real browser: the attributes that tests and scripts rely on.
 
 use leptos::prelude::*;
-use mini_raft_presenter::model::log::{LogCell, LogIndexes, LogProgress, LogRow};
+use mini_raft_presenter::cluster_view::log::{LogCell, LogIndexes, LogProgress, LogRow};
 use mini_raft_presenter::msg::{Msg, Selection, SelectionMsg};
 use mini_raft_presenter::panels::logs::axis::{Axis, AxisStart, COLUMN_PX};
 use mini_raft_presenter::panels::logs::view::LogView;

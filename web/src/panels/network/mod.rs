@@ -4,7 +4,7 @@
 mod tests;
 
 use leptos::prelude::*;
-use mini_raft_presenter::model::RunSource;
+use mini_raft_presenter::cluster_view::run_source::RunSource;
 use mini_raft_presenter::msg::{ClusterMsg, MemberChange};
 use mini_raft_presenter::panels::network::view::{NODES_MAX, NetworkView, network_view};
 use mini_raft_presenter::session::PageSession;

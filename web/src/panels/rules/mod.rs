@@ -2,8 +2,7 @@
 //! see `panels::counterexample`.
 
 use leptos::prelude::*;
-use mini_raft_presenter::model::PageView;
-use mini_raft_presenter::msg::{ByHandMsg, CounterexampleMsg};
+use mini_raft_presenter::msg::{ByHandMsg, CounterexampleMsg, PageView};
 use mini_raft_presenter::panels::rules::view::{RuleGroupView, RuleView, groups};
 use mini_raft_presenter::{t, tr};
 

@@ -5,10 +5,10 @@ mod tests;
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
+use mini_raft_presenter::cluster_view::run_source::RunSource;
 use mini_raft_presenter::i18n::Phrase;
-use mini_raft_presenter::model::RunSource;
-use mini_raft_presenter::model::address::works_for_others;
-use mini_raft_presenter::model::fragment::PANELS;
+use mini_raft_presenter::links::address::works_for_others;
+use mini_raft_presenter::links::fragment::PANELS;
 use mini_raft_presenter::msg::{FileFormat, Msg, ShareMsg};
 use mini_raft_presenter::panels::handout::slides::has_slides;
 use mini_raft_presenter::session::{PageSession, ShareView};

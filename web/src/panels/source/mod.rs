@@ -5,7 +5,7 @@
 mod tests;
 
 use leptos::prelude::*;
-use mini_raft_presenter::model::RunSource;
+use mini_raft_presenter::cluster_view::run_source::RunSource;
 use mini_raft_presenter::msg::PlaybackMsg;
 use mini_raft_presenter::panels::source::view::source_view;
 use mini_raft_presenter::t;

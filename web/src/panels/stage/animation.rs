@@ -3,14 +3,16 @@
 
 use leptos::prelude::*;
 use mini_raft_course::parts::{Part, Parts};
-use mini_raft_presenter::model::{
-    Geometry, MessageShape, MessageStyle, Motion, PlacedFlight, Rectangle, RouteEnd,
-};
+use mini_raft_presenter::graphics::plane::Rectangle;
 use mini_raft_presenter::msg::Selection;
 use mini_raft_presenter::panels::stage::labels::{LABELS_MAX, Labels};
 use mini_raft_presenter::panels::stage::shapes::{PILL_HEIGHT, pill_width, reach};
 use mini_raft_presenter::panels::stage::timers::timers;
 use mini_raft_presenter::session::{Movement, PageSession};
+use mini_raft_presenter::stage_layout::geometry::{Geometry, RouteEnd};
+use mini_raft_presenter::stage_layout::messages_in_flight::{
+    MessageShape, MessageStyle, Motion, PlacedFlight,
+};
 use web_sys::Element;
 
 use super::canvas::Canvas;

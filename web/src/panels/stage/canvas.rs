@@ -5,9 +5,12 @@ use std::f64::consts::{FRAC_PI_2, TAU};
 use std::rc::Rc;
 
 use leptos::prelude::*;
-use mini_raft_presenter::model::{Geometry, HUES, MessageShape, Point, Rectangle};
+use mini_raft_presenter::graphics::plane::{Point, Rectangle};
+use mini_raft_presenter::graphics::term_colour::HUES;
 use mini_raft_presenter::panels::stage::shapes::{PILL_HEIGHT, reach};
 use mini_raft_presenter::panels::stage::timers::TimerRing;
+use mini_raft_presenter::stage_layout::geometry::Geometry;
+use mini_raft_presenter::stage_layout::messages_in_flight::MessageShape;
 use web_sys::{Element, HtmlCanvasElement};
 
 use super::sprite::{Surface, paint};

@@ -2,10 +2,10 @@
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
-use mini_raft_presenter::model::split::small_side;
-use mini_raft_presenter::model::{MessageShape, PageView};
-use mini_raft_presenter::msg::ClusterMsg;
+use mini_raft_presenter::msg::{ClusterMsg, PageView};
 use mini_raft_presenter::panels::stage::shapes::draw;
+use mini_raft_presenter::stage_layout::messages_in_flight::MessageShape;
+use mini_raft_presenter::stage_layout::split::small_side;
 use mini_raft_presenter::t;
 
 use super::note::Note;

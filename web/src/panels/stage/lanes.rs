@@ -3,10 +3,11 @@
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
-use mini_raft_presenter::model::geometry::translate;
-use mini_raft_presenter::model::{LaneView, RouteEnd};
+use mini_raft_presenter::cluster_view::nodes::LaneView;
+use mini_raft_presenter::graphics::plane::translate;
 use mini_raft_presenter::msg::{ClusterMsg, Selection};
 use mini_raft_presenter::panels::stage::view::LinksView;
+use mini_raft_presenter::stage_layout::geometry::RouteEnd;
 use mini_raft_presenter::{t, tr};
 use web_sys::{KeyboardEvent, MouseEvent};
 

@@ -1,8 +1,10 @@
 //! A line that the user draws across the stage, or around nodes, to partition the cluster.
 
 use leptos::prelude::*;
-use mini_raft_presenter::model::{Geometry, Point, StageView};
+use mini_raft_presenter::cluster_view::nodes::StageView;
+use mini_raft_presenter::graphics::plane::Point;
 use mini_raft_presenter::msg::ClusterMsg;
+use mini_raft_presenter::stage_layout::geometry::Geometry;
 use web_sys::PointerEvent;
 
 use crate::state::{Dispatcher, use_dispatcher};

@@ -3,9 +3,12 @@
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use mini_raft_course::parts::Part;
-use mini_raft_presenter::model::{Geometry, MenuItem, PageView, Point, StageView};
-use mini_raft_presenter::msg::{Direction, Msg, Selection, SelectionMsg, ViewMsg};
+use mini_raft_presenter::cluster_view::menu::MenuItem;
+use mini_raft_presenter::cluster_view::nodes::StageView;
+use mini_raft_presenter::graphics::plane::Point;
+use mini_raft_presenter::msg::{Direction, Msg, PageView, Selection, SelectionMsg, ViewMsg};
 use mini_raft_presenter::panels::stage::view::MessageView;
+use mini_raft_presenter::stage_layout::geometry::Geometry;
 use mini_raft_presenter::t;
 use web_sys::MouseEvent;
 

@@ -3,9 +3,10 @@
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
-use mini_raft_presenter::model::{MessageShape, MessageStyle, Motion, Point};
+use mini_raft_presenter::graphics::plane::Point;
 use mini_raft_presenter::msg::Selection;
 use mini_raft_presenter::panels::stage::shapes::draw;
+use mini_raft_presenter::stage_layout::messages_in_flight::{MessageShape, MessageStyle, Motion};
 use web_sys::{Element, Event};
 
 use super::canvas::Sprite;

@@ -21,7 +21,7 @@ mod what_if;
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
-use mini_raft_presenter::model::StageView;
+use mini_raft_presenter::cluster_view::nodes::StageView;
 use mini_raft_presenter::msg::{ClusterMsg, Msg, Selection};
 use mini_raft_presenter::panels::stage::badge::badges;
 use mini_raft_presenter::panels::stage::drawing::drawing;

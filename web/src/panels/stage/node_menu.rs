@@ -3,7 +3,8 @@
 use leptos::html;
 use leptos::prelude::*;
 use mini_raft_course::parts::{Part, Parts};
-use mini_raft_presenter::model::{MenuItem, MenuView, StageView};
+use mini_raft_presenter::cluster_view::menu::{MenuItem, MenuView};
+use mini_raft_presenter::cluster_view::nodes::StageView;
 use mini_raft_presenter::msg::{Selection, SelectionMsg};
 use mini_raft_presenter::panels::stage::menu_layout::{item_size, menu_layout};
 use mini_raft_presenter::text::clauses;

@@ -3,10 +3,11 @@
 use leptos::prelude::*;
 use mini_raft_course::glossary;
 use mini_raft_course::parts::{Part, Parts};
+use mini_raft_presenter::account::membership::MemberKind;
+use mini_raft_presenter::cluster_view::nodes::{NodeView, StageView};
+use mini_raft_presenter::graphics::node_state::NodeState;
+use mini_raft_presenter::graphics::term_colour::hue;
 use mini_raft_presenter::i18n::{self, in_english};
-use mini_raft_presenter::model::stage::MemberKind;
-use mini_raft_presenter::model::what_if::Chance;
-use mini_raft_presenter::model::{Geometry, NodeState, NodeView, RouteEnd, StageView, hue};
 use mini_raft_presenter::msg::Selection;
 use mini_raft_presenter::panels::stage::scene::Scene;
 use mini_raft_presenter::panels::stage::servers::Face;
@@ -15,6 +16,8 @@ use mini_raft_presenter::panels::stage::timers::timer_sentences;
 use mini_raft_presenter::panels::stage::values::{
     ValueView, WIDTH, fitted_name, last_line_scale, role_scale, term_label,
 };
+use mini_raft_presenter::panels::what_if::view::Chance;
+use mini_raft_presenter::stage_layout::geometry::{Geometry, RouteEnd};
 use mini_raft_presenter::text::server::{OLD_LEADER, short_term};
 
 use crate::state::{Refresh, deduplicated, use_dispatcher, use_run, use_shared};

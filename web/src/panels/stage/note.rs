@@ -1,7 +1,7 @@
 //! The note below the logs.
 
 use leptos::prelude::*;
-use mini_raft_presenter::model::PageView;
+use mini_raft_presenter::msg::PageView;
 use mini_raft_presenter::panels::stage::note::{Rank, Report, note};
 use mini_raft_presenter::text::sentences;
 

@@ -2,8 +2,10 @@
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
-use mini_raft_presenter::model::{NodeState, NodeView, RouteEnd, StageView};
+use mini_raft_presenter::cluster_view::nodes::{NodeView, StageView};
+use mini_raft_presenter::graphics::node_state::NodeState;
 use mini_raft_presenter::msg::{ClusterMsg, SelectionMsg};
+use mini_raft_presenter::stage_layout::geometry::RouteEnd;
 use mini_raft_presenter::tr;
 
 use super::nodes::node_signal;

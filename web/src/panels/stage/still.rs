@@ -2,13 +2,14 @@
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Parts;
-use mini_raft_presenter::model::{StageView, WhatIfView};
+use mini_raft_presenter::cluster_view::nodes::StageView;
 use mini_raft_presenter::panels::stage::badge::badges;
 use mini_raft_presenter::panels::stage::drawing::{Drawing, drawing};
 use mini_raft_presenter::panels::stage::scene::Scene;
 use mini_raft_presenter::panels::stage::slide::SlideLogs;
 use mini_raft_presenter::panels::stage::view::links_view;
 use mini_raft_presenter::panels::stage::waiting::{WaitingLink, stacks};
+use mini_raft_presenter::panels::what_if::view::WhatIfView;
 
 use super::lanes::Lanes;
 use super::nodes::Nodes;

@@ -5,12 +5,17 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use leptos::prelude::*;
-use mini_raft_presenter::model::{
-    Geometry, LaneView, MenuItem, MessageShape, MessageStyle, MessageWords, Motion, NodeState, NodeView,
-    Overlays, PlacedFlight, Point, StageView, menu_view,
-};
+use mini_raft_presenter::cluster_view::menu::{MenuItem, menu_view};
+use mini_raft_presenter::cluster_view::nodes::{LaneView, NodeView, StageView};
+use mini_raft_presenter::graphics::node_state::NodeState;
+use mini_raft_presenter::graphics::plane::Point;
 use mini_raft_presenter::msg::{ClusterMsg, Msg, Selection, SelectionMsg};
 use mini_raft_presenter::panels::stage::view::{MessageView, links_view};
+use mini_raft_presenter::panels::what_if::view::Overlays;
+use mini_raft_presenter::stage_layout::geometry::Geometry;
+use mini_raft_presenter::stage_layout::messages_in_flight::{
+    MessageShape, MessageStyle, MessageWords, Motion, PlacedFlight,
+};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::Animation;

@@ -2,8 +2,8 @@
 
 use leptos::html;
 use leptos::prelude::*;
-use mini_raft_presenter::model::geometry::line;
-use mini_raft_presenter::model::{Point, Rectangle, StageView};
+use mini_raft_presenter::cluster_view::nodes::StageView;
+use mini_raft_presenter::graphics::plane::{Point, Rectangle, line};
 use mini_raft_presenter::msg::ClusterMsg;
 use mini_raft_presenter::panels::stage::waiting::{Form, Stack, WaitingLink, WaitingMessage};
 use mini_raft_presenter::{t, tr};

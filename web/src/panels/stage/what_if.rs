@@ -1,8 +1,8 @@
 //! The switches of the overlays of *What if …*.
 
 use leptos::prelude::*;
-use mini_raft_presenter::model::what_if::Overlay;
-use mini_raft_presenter::model::what_if::strings::{about, overlay as name};
+use mini_raft_presenter::panels::what_if::strings::{about, overlay as name};
+use mini_raft_presenter::panels::what_if::view::Overlay;
 use mini_raft_presenter::t;
 use mini_raft_presenter::text::lesson::ANSWER_FIRST;
 

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
-use mini_raft_presenter::model::{PageView, RunSource};
-use mini_raft_presenter::msg::ClusterMsg;
+use mini_raft_presenter::cluster_view::run_source::RunSource;
+use mini_raft_presenter::msg::{ClusterMsg, PageView};
 use mini_raft_presenter::panels::experiment::view::{CITIES, next_city};
 use mini_raft_presenter::panels::state_machines::form::Operation;
 use mini_raft_presenter::panels::state_machines::view::MachinesView;

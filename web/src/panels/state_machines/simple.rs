@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
-use mini_raft_presenter::model::text_width::text_width;
+use mini_raft_presenter::graphics::text_width::text_width;
 use mini_raft_presenter::panels::checks::view::ChecksView;
 use mini_raft_presenter::panels::state_machines::view::{MachinesView, RequestState, state_view};
 use mini_raft_presenter::t;

@@ -2,8 +2,7 @@
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
-use mini_raft_presenter::model::PageView;
-use mini_raft_presenter::msg::LibraryMsg;
+use mini_raft_presenter::msg::{LibraryMsg, PageView};
 use mini_raft_presenter::panels::experiment::view::has_experiments;
 use mini_raft_presenter::panels::stage::note::note;
 use mini_raft_presenter::t;

@@ -7,8 +7,7 @@ mod tools;
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
-use mini_raft_presenter::model::PageView;
-use mini_raft_presenter::msg::Msg;
+use mini_raft_presenter::msg::{Msg, PageView};
 use mini_raft_presenter::t;
 use web_sys::MouseEvent;
 

@@ -8,7 +8,7 @@ use crate::account::campaign::{Campaign, Reply};
 use crate::account::leaderless::{Outlook, Stuck};
 use crate::account::role::{Following, Origin, Silence};
 use crate::account::votes::{Elected, Vote, Votes};
-use crate::random_runs::witness::{Witness, is_majority};
+use crate::test_support::random_runs::witness::{Witness, is_majority};
 
 pub(super) fn new_role(event: &Event) -> Option<RoleName> {
     if let EventKind::Fact(Fact::RoleChanged { to, .. }) = event.kind { Some(to) } else { None }

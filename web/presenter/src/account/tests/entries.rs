@@ -8,7 +8,7 @@ use mini_raft_course::what_if::risk::{Risk, Rival};
 
 use crate::account::commit::{Commit, Copies, NotCounted, Replica};
 use crate::account::crash::CrashLoss;
-use crate::random_runs::witness::{Witness, is_majority};
+use crate::test_support::random_runs::witness::{Witness, is_majority};
 
 pub(super) fn lost_a_disk(witness: &Witness) -> bool {
     witness.servers.iter().any(|it| it.was_ever_wiped)

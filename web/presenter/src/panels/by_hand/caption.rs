@@ -8,13 +8,13 @@ use mini_raft_course::moves::{Move, SmallMove, unanswered_client};
 use mini_raft_course::what_if::ballot::ballot;
 use mini_raft_course::what_if::logs::log_of;
 
-use super::made::Made;
-use super::strings::{left_out, name};
 use crate::account::Account;
 use crate::account::commit::{fate, holders};
 use crate::account::data::Repeat;
 use crate::account::lecture::{LostElection, OldEntry, Unasked};
+use crate::account::made_move::Made;
 use crate::account::tally::total;
+use crate::text::by_hand::{left_out, name};
 use crate::text::checked::{Checklist, checklist};
 use crate::text::labels::{self, full_stop};
 use crate::text::{self, entry, listed, sentences};

@@ -1,6 +1,4 @@
 //! What a run by hand adds to the page: its moves, the places in the logs that make one, and its caption.
 
 mod caption;
-pub(crate) mod made;
-pub mod strings;
 pub mod view;

@@ -7,9 +7,8 @@ use mini_raft_course::moves::{Move, leader_for};
 use mini_raft_course::what_if::logs::log_of;
 
 use super::caption::{Ended, opening, under_way};
-use super::made::Made;
-use super::strings;
 use crate::account::logs::LogNews;
+use crate::account::made_move::Made;
 use crate::account::poll::is_election_open;
 use crate::account::servers;
 use crate::panels::logs::notes::LogNote;
@@ -18,7 +17,7 @@ use crate::session::{ActiveRun, PageSession};
 use crate::text::checked::Checklist;
 use crate::text::labels::full_stop;
 use crate::text::moments::translated_title;
-use crate::text::sentences;
+use crate::text::{by_hand, sentences};
 use crate::tr;
 
 /// The moves of a run, and those that are possible in its logs. Empty for a run that is not by hand.
@@ -82,7 +81,7 @@ pub fn by_hand_view(session: &PageSession) -> ByHandView {
     let (moves, current) = (run.moves(), run.moves_begun());
     let names = [tr!("name of a move" => "Start")]
         .into_iter()
-        .chain(moves.iter().map(|steps| strings::name(Made::of(steps))));
+        .chain(moves.iter().map(|steps| by_hand::name(Made::of(steps))));
     let mut view = ByHandView { moves: names.collect(), current, ..ByHandView::default() };
     // A click completes the present move first, so the places are those after it.
     let mut ended = run.present().clone();
@@ -96,7 +95,7 @@ pub fn by_hand_view(session: &PageSession) -> ByHandView {
     match moves[..current].last() {
         None => {
             [view.caption, view.hint] = opening(run.world(), !moves.is_empty());
-            view.remark = sentences(without.iter().copied().map(strings::left_out));
+            view.remark = sentences(without.iter().copied().map(by_hand::left_out));
         }
         Some(steps) if view.waits => {
             let ended = Ended { account: session.account(), made: Made::of(steps) };

@@ -10,8 +10,8 @@ use super::statement::Statement;
 use crate::account::election::slow_network;
 use crate::account::news::{Importance, News};
 use crate::account::states::State;
-use crate::model::RunSource;
-use crate::model::text_width::is_wide;
+use crate::cluster_view::run_source::RunSource;
+use crate::graphics::text_width::is_wide;
 use crate::session::PageSession;
 use crate::text::statement::obstacle;
 

@@ -9,14 +9,12 @@ use crate::account::data::op_of;
 use crate::account::news::News;
 use crate::account::states::State;
 use crate::account::tally::Quorum;
-use crate::model::PageView;
-use crate::msg::{ClusterMsg, LibraryMsg, Msg, PlaybackMsg};
-use crate::random_runs::witness::{Server, Witness, is_majority};
-use crate::random_runs::{
+use crate::msg::{ClusterMsg, LibraryMsg, Msg, PageView, PlaybackMsg, YOU};
+use crate::session::PageSession;
+use crate::test_support::random_runs::witness::{Server, Witness, is_majority};
+use crate::test_support::random_runs::{
     FRAME_MS, FRAMES, PAPER, RandomRun, Verdicts, latency, playing, scenario, seeds, set,
 };
-use crate::session::PageSession;
-use crate::text::YOU;
 
 /// The number of characters that fit into the caption.
 const LENGTH_MAX: usize = 110;

@@ -3,7 +3,7 @@
 use mini_raft_core::sim::{Machine, World};
 
 use super::narrator::Line;
-use crate::model::hue;
+use crate::graphics::term_colour::hue;
 
 /// The text of the caption, and the colours of the servers that it names.
 #[derive(Clone, Debug, PartialEq)]

@@ -7,8 +7,8 @@ use mini_raft_core::raft::{Index, Log, NodeId};
 use mini_raft_core::sim::{Machine, Status, World};
 use mini_raft_course::what_if::logs::log_of;
 
-use crate::model::all_keys;
-use crate::model::log::{LogRow, log_rows};
+use crate::account::data::all_keys;
+use crate::cluster_view::log::{LogRow, log_rows};
 use crate::msg::Comparison;
 use crate::session::PageSession;
 use crate::text;
@@ -209,7 +209,7 @@ mod tests {
     use mini_raft_core::sim::{Command, Setup, Target};
 
     use super::*;
-    use crate::model::test_run::TestRun;
+    use crate::test_support::test_run::TestRun;
 
     fn two() -> (TestRun, TestRun) {
         let mut pair = [0, 1].map(|_| {

@@ -5,8 +5,10 @@ use mini_raft_core::time::Micros;
 
 use crate::account::Account;
 use crate::account::health::Health;
-use crate::model::fraction;
-use crate::model::stage::{MemberKind, NodeState, NodeView, node_view};
+use crate::account::membership::MemberKind;
+use crate::cluster_view::nodes::{NodeView, node_view};
+use crate::graphics::node_state::NodeState;
+use crate::graphics::scale::fraction;
 use crate::session::PageSession;
 use crate::text;
 
@@ -208,7 +210,7 @@ mod tests {
     use mini_raft_core::sim::{Command, Setup, Target};
 
     use super::*;
-    use crate::model::test_run::TestRun;
+    use crate::test_support::test_run::TestRun;
 
     #[test]
     fn health_depends_on_the_nodes_that_the_leader_reaches() {

@@ -4,7 +4,7 @@ use mini_raft_core::raft::{EntryId, Index};
 use mini_raft_course::decision::{Case, Content, Decision};
 
 use crate::account::checked::Checked;
-use crate::model::entry::Mark;
+use crate::graphics::entry::Mark;
 use crate::text::checked::{Checklist, checklist};
 use crate::text::{self, decision::answer};
 use crate::{t, tr};

@@ -5,11 +5,11 @@ use super::layout::DiagramLayout;
 use super::paths::add_to;
 use super::strings;
 use super::view::DiagramView;
-use crate::model::PathView;
-use crate::model::Point;
-use crate::model::client_calls::{Call, CallLook};
-use crate::model::diagram_data::Lifeline;
-use crate::model::text_width::text_width;
+use crate::graphics::path::PathView;
+use crate::graphics::plane::Point;
+use crate::graphics::text_width::text_width;
+use crate::history::client_calls::{Call, CallLook};
+use crate::history::diagram_data::Lifeline;
 
 /// Half the width of a bar.
 pub(super) const HALF_PX: f64 = 7.5;
@@ -65,8 +65,8 @@ pub(super) fn ends(call: &Call, view: &DiagramView, layout: &DiagramLayout) -> (
 mod tests {
     use super::super::view::diagram_of;
     use super::*;
-    use crate::model::test_run::TestRun;
     use crate::msg::DiagramWindow;
+    use crate::test_support::test_run::TestRun;
 
     #[test]
     fn a_bar_is_open_below_until_its_operation_ends_and_has_words_where_there_is_room() {

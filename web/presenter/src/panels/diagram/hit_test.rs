@@ -4,9 +4,9 @@ use super::layout::DiagramLayout;
 use super::paths::ends;
 use super::view::{Arrow, DiagramView};
 use super::{bars, strings};
-use crate::model::Point;
-use crate::model::client_calls::Call;
-use crate::model::diagram_data::{EventTime, Lifeline};
+use crate::graphics::plane::Point;
+use crate::history::client_calls::Call;
+use crate::history::diagram_data::{EventTime, Lifeline};
 
 /// Maximum distance between the pointer and the item that it points at.
 const REACH_PX: f64 = 9.0;
@@ -101,8 +101,8 @@ fn distance(at: Point, from: Point, to: Point) -> f64 {
 mod tests {
     use super::super::view::diagram_of;
     use super::*;
-    use crate::model::test_run::TestRun;
     use crate::msg::DiagramWindow;
+    use crate::test_support::test_run::TestRun;
 
     fn view() -> (DiagramView, DiagramLayout) {
         let (sample, _) = TestRun::with_leader();

@@ -1,9 +1,10 @@
 //! The layout of the diagram, in CSS pixels.
 
 use super::view::DiagramView;
-use crate::model::diagram_data::Lifeline;
-use crate::model::text_width::text_width;
-use crate::model::{Point, first_round};
+use crate::graphics::plane::Point;
+use crate::graphics::scale::first_round;
+use crate::graphics::text_width::text_width;
+use crate::history::diagram_data::Lifeline;
 
 /// Height of the names of the lines at the top.
 const HEAD_PX: f64 = 26.0;

@@ -2,10 +2,9 @@
 
 use super::layout::DiagramLayout;
 use super::view::{Arrow, DiagramView};
-use crate::model::PathView;
-use crate::model::Point;
-use crate::model::diagram_data::{Lifeline, MarkKind, SentMessage};
-use crate::model::geometry::line;
+use crate::graphics::path::PathView;
+use crate::graphics::plane::{Point, line};
+use crate::history::diagram_data::{Lifeline, MarkKind, SentMessage};
 
 /// Length of the strokes of an arrow's head.
 const HEAD_PX: f64 = 6.0;
@@ -116,8 +115,8 @@ mod tests {
 
     use super::super::view::diagram_of;
     use super::*;
-    use crate::model::test_run::TestRun;
     use crate::msg::DiagramWindow;
+    use crate::test_support::test_run::TestRun;
 
     #[test]
     fn arrows_of_one_style_share_a_path_and_none_is_missing() {

@@ -2,8 +2,8 @@
 
 use super::layout::DiagramLayout;
 use super::view::{Arrow, DiagramView};
-use crate::model::Point;
-use crate::model::message_log::Proof;
+use crate::graphics::plane::Point;
+use crate::message_log::Proof;
 
 /// Distance between a number and its line, and minimum distance between two numbers.
 const NUMBER_PX: f64 = 17.0;

@@ -4,10 +4,11 @@ use mini_raft_core::kv::{Op, Outcome};
 use mini_raft_core::sim::event::ClientError;
 use mini_raft_core::time::Micros;
 
-use crate::model::client_calls::Call;
-use crate::model::diagram_data::{DiagramMark, MarkKind, SentMessage};
+use crate::history::client_calls::Call;
+use crate::history::diagram_data::{DiagramMark, MarkKind, SentMessage};
+use crate::msg::YOU;
 use crate::released::finding;
-use crate::text::{YOU, moment, op, op_label, outcome, plural, span};
+use crate::text::{moment, op, op_label, outcome, plural, span};
 
 /// Returns the short name of a line: for a node, its number.
 pub fn short_line(name: &str) -> &str {
@@ -106,7 +107,7 @@ mod tests {
     use mini_raft_core::scenario::builtin;
 
     use super::*;
-    use crate::model::client_calls::Calls;
+    use crate::history::client_calls::Calls;
 
     #[test]
     fn a_stale_read_says_what_it_should_have_seen() {

@@ -5,15 +5,15 @@ use mini_raft_core::raft::Fact;
 use mini_raft_core::sim::{Event, EventKind, World};
 
 use super::proof::with_proof;
-use crate::model::Names;
-use crate::model::causes::{CausesView, chain};
-use crate::model::client_calls::Call;
-use crate::model::diagram_data::{DiagramData, DiagramMark, EventTime, Lifeline, SentMessage, StateChange};
-use crate::model::message_log::ProofStep;
-use crate::model::past_events::Past;
-use crate::model::stage::NodeState;
+use crate::graphics::node_state::NodeState;
+use crate::history::causes::{CausesView, chain};
+use crate::history::client_calls::Call;
+use crate::history::diagram_data::{DiagramData, DiagramMark, EventTime, Lifeline, SentMessage, StateChange};
+use crate::history::past_events::Past;
+use crate::message_log::ProofStep;
 use crate::msg::DiagramWindow;
 use crate::session::PageSession;
+use crate::text::Names;
 
 /// Maximum number of drawn messages. If there are more, the light ones are left out first, then the oldest.
 const DRAWN_MAX: usize = 2_500;
@@ -258,9 +258,9 @@ mod tests {
     use mini_raft_core::raft::NodeId;
 
     use super::*;
-    use crate::model::causes::causes_view;
-    use crate::model::test_run::TestRun;
+    use crate::history::causes::causes_view;
     use crate::msg::{FileFormat, Msg, PlaybackMsg, ShareMsg};
+    use crate::test_support::test_run::TestRun;
 
     fn view(sample: &TestRun, window: DiagramWindow) -> DiagramView {
         diagram_of(sample.world(), sample.past(), window)

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use mini_raft_core::raft::Fact;
 use mini_raft_core::sim::{Event, EventKind};
 
-use crate::model::is_listed;
+use crate::history::event_filter::is_listed;
 use crate::msg::{EventFilter, EventsAbout};
 use crate::session::{PageSession, Tone};
 use crate::text;
@@ -82,7 +82,7 @@ fn tone(kind: &EventKind) -> Tone {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::test_run::TestRun;
+    use crate::test_support::test_run::TestRun;
 
     fn texts(sample: &TestRun, filter: EventFilter) -> Vec<String> {
         lines(&sample.events, sample.important.milestones(), filter)

@@ -12,9 +12,9 @@ use mini_raft_course::what_if::reach::{groups, has_broken_link};
 use super::view::next_city;
 use crate::account::election::{has_lost_disk, reaches_majority, voting_node};
 use crate::account::states::State;
-use crate::model::split::small_side;
 use crate::msg::{ClusterMsg, LibraryMsg, Msg};
 use crate::session::{PageSession, free_client};
+use crate::stage_layout::split::small_side;
 use crate::{t, tr};
 
 /// What the card says and offers.

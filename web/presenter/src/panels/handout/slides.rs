@@ -2,7 +2,7 @@
 
 use mini_raft_course::parts::Parts;
 
-use crate::model::StageView;
+use crate::cluster_view::nodes::StageView;
 use crate::msg::{ByHandMsg, Msg};
 use crate::panels::by_hand::view::{ByHandView, by_hand_view};
 use crate::panels::stage::scene::{Scene, scene};

@@ -4,12 +4,11 @@ use mini_raft_core::lesson::Question;
 use mini_raft_course::attempt::Page;
 use mini_raft_course::parts::Part;
 
-use crate::model::entry::EntryView;
-use crate::model::log::{LogRow, log_rows};
+use crate::cluster_view::log::{LogRow, log_rows};
+use crate::graphics::entry::EntryView;
 use crate::panels::decision::view::CaseView;
 use crate::session::{PageSession, choices};
-use crate::text;
-use crate::{tr, trn};
+use crate::{text, tr, trn};
 
 /// The number of entries side by side, so that each is readable on a sheet in portrait.
 const COLUMNS: u64 = 8;

@@ -1,6 +1,6 @@
 //! The sentences of a chain of causes.
 
-use crate::model::causes::RootCause;
+use crate::history::causes::RootCause;
 
 /// Describes the origin of a chain of causes.
 pub(super) fn root(root: RootCause) -> &'static str {

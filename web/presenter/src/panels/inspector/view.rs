@@ -19,8 +19,8 @@ use mini_raft_core::sim::{Event, World};
 use mini_raft_course::parts::{Part, Parts};
 
 use crate::account::Account;
-use crate::model::past_events::Past;
-use crate::model::related_events::{Relation, related};
+use crate::history::past_events::Past;
+use crate::history::related_events::{Relation, related};
 use crate::msg::{FieldName, NodeField, Selection};
 use crate::session::PageSession;
 use crate::{t, text, tr};

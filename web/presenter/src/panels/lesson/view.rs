@@ -10,11 +10,11 @@ use mini_raft_course::syllabus::Syllabus;
 
 use super::checklist::{PartView, TaskState, checklist};
 use super::strings;
-use crate::model::text_width::text_width;
+use crate::graphics::text_width::text_width;
 use crate::msg::{CourseMsg, Unit};
-use crate::panels::by_hand::strings::LET_IT_RUN;
 use crate::panels::decision::view::CaseView;
 use crate::session::{OpenLesson, PageSession, choices};
+use crate::text::by_hand::LET_IT_RUN;
 use crate::text::lesson::log;
 use crate::text::{self, decision};
 use crate::{t, tr};

@@ -2,11 +2,10 @@
 
 use mini_raft_course::parts::Parts;
 
-use crate::model::Names;
-use crate::model::entry::EntryView;
-use crate::model::log::{CellProof, CellState, LogCell, LogRow};
+use crate::cluster_view::log::{CellProof, CellState, LogCell, LogRow};
+use crate::graphics::entry::EntryView;
 use crate::text::labels::committed_word;
-use crate::text::{clauses, entry};
+use crate::text::{Names, clauses, entry};
 use crate::{t, tr};
 
 /// An entry as one node has it.

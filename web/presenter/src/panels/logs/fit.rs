@@ -3,8 +3,8 @@
 
 use super::view::LogView;
 use super::votes::VoteColumn;
-use crate::model::log::LogRow;
-use crate::model::text_width::{regular_width, text_width};
+use crate::cluster_view::log::LogRow;
+use crate::graphics::text_width::{regular_width, text_width};
 use crate::text::labels::snapshot_words;
 
 const NAME_EM: f64 = 5.4;
@@ -91,7 +91,7 @@ pub fn fit(view: &LogView, width_px: f64, may_drop_labels: bool) -> Fit {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::log::LogCell;
+    use crate::cluster_view::log::LogCell;
 
     /// Figure 7 fits a phone.
     #[test]

@@ -8,10 +8,10 @@ use mini_raft_course::what_if::logs::log_of;
 
 use super::cell::LogCellView;
 use crate::account::Account;
-use crate::account::data::{Repeat, repeat};
+use crate::account::data::{Repeat, has_only_term, repeat};
 use crate::account::logs::LogNews;
-use crate::model::entry::{EntryView, Mark};
-use crate::model::log::{LogCell, LogRow, has_only_term};
+use crate::cluster_view::log::{LogCell, LogRow};
+use crate::graphics::entry::{EntryView, Mark};
 use crate::text::labels::{entry_words, snapshot_words};
 use crate::text::{self, sentences};
 use crate::tr;

@@ -2,9 +2,10 @@
 
 use mini_raft_course::parts::{Part, Parts};
 
-use crate::model::StageView;
-use crate::model::log::LogRow;
-use crate::model::stage::{MemberKind, NodeState};
+use crate::account::membership::MemberKind;
+use crate::cluster_view::log::LogRow;
+use crate::cluster_view::nodes::StageView;
+use crate::graphics::node_state::NodeState;
 use crate::text::server::OLD_LEADER;
 
 /// Returns why a running node has no vote. It is then part of no majority, however long its log is.

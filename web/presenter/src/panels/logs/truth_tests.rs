@@ -9,11 +9,11 @@ use super::subject::{are_disks_the_subject, are_logs_the_subject};
 use super::view::simple_log_view;
 use crate::account::logs::LogNews;
 use crate::account::poll::Choice;
-use crate::model::entry::Mark;
+use crate::graphics::entry::Mark;
 use crate::msg::{CourseMsg, Msg};
-use crate::random_runs::witness::Witness;
-use crate::random_runs::{FRAMES, RandomRun, Verdicts, seeds};
 use crate::session::PageSession;
+use crate::test_support::random_runs::witness::Witness;
+use crate::test_support::random_runs::{FRAMES, RandomRun, Verdicts, seeds};
 
 #[test]
 fn each_mark_in_the_logs_is_true() {

@@ -15,8 +15,8 @@ use super::notes::{LogNote, log_notes, mark_skipped, note, remark};
 use super::votes::{VoteColumn, vote_column};
 use crate::account::crash::crash_loss;
 use crate::account::logs::LogNews;
-use crate::model::log::{LogProgress, LogRow, log_rows};
-use crate::model::text_width::text_width;
+use crate::cluster_view::log::{LogProgress, LogRow, log_rows};
+use crate::graphics::text_width::text_width;
 use crate::msg::{Selection, Unit};
 use crate::panels::by_hand::view::adapt_logs;
 use crate::session::PageSession;
@@ -254,8 +254,8 @@ mod tests {
     use mini_raft_course::what_if::logs::running;
 
     use super::*;
-    use crate::model::log::CellState;
-    use crate::model::test_run::TestRun;
+    use crate::cluster_view::log::CellState;
+    use crate::test_support::test_run::TestRun;
 
     fn log_view_of(world: &World, selection: Selection, first: Option<u64>, columns: u64) -> LogView {
         logs_in(world, selection, |last| window(first, columns, last), text::payload_label)

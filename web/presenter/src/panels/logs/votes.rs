@@ -4,7 +4,7 @@ use mini_raft_course::parts::{Part, Parts};
 
 use super::notes::LogNote;
 use crate::account::poll::{Choice, Poll, poll};
-use crate::model::text_width::{regular_width, text_width};
+use crate::graphics::text_width::{regular_width, text_width};
 use crate::panels::by_hand::view::is_about_votes;
 use crate::session::PageSession;
 use crate::text::vote;

@@ -2,8 +2,7 @@
 
 use mini_raft_audit::{EventKind, Finding, Hint};
 
-use crate::model::MessageLog;
-use crate::model::message_log::message_of;
+use crate::message_log::{MessageLog, message_of};
 use crate::session::{EXAMPLE_LOG, PageSession};
 use crate::text::{self, count, moment, plural};
 

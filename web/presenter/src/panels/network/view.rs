@@ -40,7 +40,7 @@ mod tests {
     use mini_raft_core::sim::{Command, Target};
 
     use super::*;
-    use crate::model::test_run::TestRun;
+    use crate::test_support::test_run::TestRun;
 
     #[test]
     fn cut_directions_and_nodes_are_counted() {

@@ -1,6 +1,6 @@
 //! Histograms: the number of futures for each range of a measured value.
 
-use crate::model::first_round;
+use crate::graphics::scale::first_round;
 
 /// Maximum number of bars in a chart.
 const BARS_MAX: u64 = 50;

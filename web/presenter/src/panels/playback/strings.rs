@@ -21,7 +21,7 @@ pub fn speed_words(speed: f64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::{SLIDER_STEPS, SPEED_DEFAULT, speed_at};
+    use crate::session::speed::{SLIDER_STEPS, SPEED_DEFAULT, speed_at};
 
     #[test]
     fn speeds_have_short_labels() {

@@ -5,8 +5,8 @@ use mini_raft_core::raft::NodeId;
 use mini_raft_core::scenario::Scenario;
 use mini_raft_core::sim::{Command, Target};
 
-use crate::model::Geometry;
-use crate::model::geometry::line;
+use crate::graphics::plane::line;
+use crate::stage_layout::geometry::Geometry;
 
 /// The width and height of the drawing, in its own units.
 pub const SIZE: f64 = 200.0;

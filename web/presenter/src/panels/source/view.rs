@@ -1,6 +1,6 @@
 //! The view of the source.
 
-use crate::model::RunSource;
+use crate::cluster_view::run_source::RunSource;
 use crate::session::PageSession;
 use crate::text::{live, message_log, record};
 use crate::{t, tr};

@@ -5,10 +5,14 @@ use mini_raft_course::parts::{Part, Parts};
 use super::figure::{Figure, Picture, Tone, transform};
 use super::scene::Scene;
 use crate::account::tally::{Answer, Count};
-use crate::model::geometry::{BADGE_HEIGHT, TEXT_SIZE};
-use crate::model::text_width::{text_width, wrapped};
-use crate::model::what_if::{Chance, strings};
-use crate::model::{Geometry, NodeState, NodeView, Point, Rectangle, RouteEnd, WhatIfView, hue};
+use crate::cluster_view::nodes::NodeView;
+use crate::graphics::node_state::NodeState;
+use crate::graphics::plane::{Point, Rectangle};
+use crate::graphics::term_colour::hue;
+use crate::graphics::text_width::{text_width, wrapped};
+use crate::panels::what_if::strings;
+use crate::panels::what_if::view::{Chance, WhatIfView};
+use crate::stage_layout::geometry::{BADGE_HEIGHT, Geometry, RouteEnd, TEXT_SIZE};
 use crate::text::{self, clauses, short_index};
 use crate::tr;
 

@@ -4,20 +4,17 @@ use mini_raft_core::kv::{Op, Outcome};
 use mini_raft_core::raft::NodeId;
 use mini_raft_core::sim::Client;
 use mini_raft_core::sim::event::ClientError;
-use mini_raft_core::time::Micros;
 
 use super::figure::Tone;
 use super::note::{Rank, Report};
 use super::scene::{Moment, SUBJECT_WIDTH};
-use crate::account::requests::{Flaw, Progress, Request};
-use crate::model::text_width::fitted;
-use crate::session::EXAMPLE_CLIENT;
+use crate::account::requests::{Flaw, Progress, Request, is_left_over};
+use crate::graphics::text_width::fitted;
 use crate::text::labels::{self, op_words, outcome_words};
 use crate::{t, tr, trn};
 
 /// The number of lines beside a client.
 pub(super) const LINES_MAX: usize = 3;
-const LEFT_OVER_AFTER: Micros = Micros::from_millis(600);
 
 /// A client on the stage.
 #[derive(Clone, Debug, PartialEq)]
@@ -85,14 +82,6 @@ fn lines(moment: &Moment, client: &Client, request: &Request) -> Vec<(String, To
     let queue = (count > 0).then(|| trn!("then 1 more", "then {count} more", count));
     let details = [source, wait, queue].into_iter().flatten().map(|words| (words, Tone::Quiet));
     [(title, Tone::Notable), status].into_iter().chain(details).collect()
-}
-
-/// Whether this is the client of Play's example, with a request that a fault has left without an answer. It does not ask
-/// again, and would only distract from the visitor's requests.
-pub(crate) fn is_left_over(client: &Client, now: Micros) -> bool {
-    let open = client.operation().map(|it| it.attempts == 1 && now > it.started_at + LEFT_OVER_AFTER);
-    let ended = client.last().map(|it| it.result.is_err() && now > it.started_at + LEFT_OVER_AFTER);
-    &*client.id().0 == EXAMPLE_CLIENT && open.or(ended) == Some(true)
 }
 
 /// Says what has become of a request. `server` is the name of the one that it is with.

@@ -5,9 +5,9 @@ use super::clients::{ClientView, LINES_MAX};
 use super::figure::{Figure, NARROWEST, Picture, transform};
 use super::groups::{GroupKind, GroupView, SiteView};
 use super::scene::Scene;
-use crate::model::geometry::{CLIENT_SIZE, SITE_NAME_SIZE, TEXT_SIZE, line};
-use crate::model::text_width::{text_width, wrapped};
-use crate::model::{Geometry, LineSegment, Point, Rectangle, RouteEnd};
+use crate::graphics::plane::{LineSegment, Point, Rectangle, line};
+use crate::graphics::text_width::{text_width, wrapped};
+use crate::stage_layout::geometry::{CLIENT_SIZE, Geometry, RouteEnd, SITE_NAME_SIZE, TEXT_SIZE};
 use crate::text::{self, labels};
 
 /// The head and the shoulders of a client, from the middle of its area.

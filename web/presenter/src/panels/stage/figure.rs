@@ -1,9 +1,9 @@
 //! The paths and words of which the pictures on the stage consist. Their colours come from the style sheet.
 
 use super::shapes::rounded_path;
-use crate::model::geometry::{TEXT_SIZE, translate};
-use crate::model::text_width::{fitted, text_width};
-use crate::model::{Point, Rectangle};
+use crate::graphics::plane::{Point, Rectangle, translate};
+use crate::graphics::text_width::{fitted, text_width};
+use crate::stage_layout::geometry::TEXT_SIZE;
 
 /// Letters are narrowed to this share of their width. Longer words are shortened.
 pub(super) const NARROWEST: f64 = 0.7;

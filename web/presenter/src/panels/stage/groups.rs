@@ -9,7 +9,7 @@ use super::figure::Tone;
 use super::note::{Rank, Report};
 use super::scene::Moment;
 use crate::account::sides::{Power, Side, are_old_voters_released, joint_configuration};
-use crate::model::arrangement::Arrangement;
+use crate::stage_layout::arrangement::Arrangement;
 use crate::{t, text, tr};
 
 /// A group with its heading.

@@ -1,8 +1,9 @@
 //! Finds room for the labels of messages. A message keeps its shape on its way: if its link is too short for its
 //! label, or is cut, it is a small mark from the start.
 
-use crate::model::geometry::NODE_RADIUS;
-use crate::model::{Geometry, PlacedFlight, Point, Rectangle};
+use crate::graphics::plane::{Point, Rectangle};
+use crate::stage_layout::geometry::{Geometry, NODE_RADIUS};
+use crate::stage_layout::messages_in_flight::PlacedFlight;
 
 /// Maximum number of messages with words. If more are in flight, nobody could read them, and all are marks.
 pub const LABELS_MAX: usize = 20;
@@ -135,7 +136,8 @@ impl Labels {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::{Motion, RouteEnd};
+    use crate::stage_layout::geometry::RouteEnd;
+    use crate::stage_layout::messages_in_flight::Motion;
 
     fn flight(geometry: &Geometry, to: u32, part: f64) -> PlacedFlight {
         let lane = geometry.lane(RouteEnd::Node(1), RouteEnd::Node(to));

@@ -1,7 +1,9 @@
 //! Finds a place for a node's menu at which it covers no node.
 
-use crate::model::text_width::regular_width;
-use crate::model::{Geometry, MenuItem, Point, Rectangle};
+use crate::cluster_view::menu::MenuItem;
+use crate::graphics::plane::{Point, Rectangle};
+use crate::graphics::text_width::regular_width;
+use crate::stage_layout::geometry::Geometry;
 
 /// The sizes of the menu's parts in CSS pixels, as in `style/stage/menu.css`.
 const ITEM_WIDTH_MIN: f64 = 152.0;

@@ -1,7 +1,7 @@
 //! The note below the logs. It says in sentences what the stage shows of one server, or of two that are to be compared.
 
 use super::scene::Scene;
-use crate::model::text_width::text_width;
+use crate::graphics::text_width::text_width;
 use crate::{text, tr};
 
 /// What there is to say about a server, a client or a group of servers.

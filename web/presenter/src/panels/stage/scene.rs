@@ -12,11 +12,12 @@ use super::note::Rank;
 use super::servers::{Face, describe};
 use super::values::{shown_key, value_view};
 use crate::account::{Account, BRIEFLY};
-use crate::model::arrangement::Arrangement;
-use crate::model::{Geometry, Names};
 use crate::msg::Selection;
 use crate::session::PageSession;
+use crate::stage_layout::arrangement::Arrangement;
+use crate::stage_layout::geometry::Geometry;
 use crate::t;
+use crate::text::Names;
 
 /// Maximum width of a request or an entry, in multiples of the font's size.
 pub(super) const SUBJECT_WIDTH: f64 = 13.0;

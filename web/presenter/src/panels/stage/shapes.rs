@@ -2,8 +2,9 @@
 
 use std::f64::consts::SQRT_2;
 
-use crate::model::text_width::text_width;
-use crate::model::{MessageShape, Point};
+use crate::graphics::plane::Point;
+use crate::graphics::text_width::text_width;
+use crate::stage_layout::messages_in_flight::MessageShape;
 
 const TICK: &str = r#"<path class="mark" d="M-3.6 0.2l2.6 2.8 4.8 -5.8"/>"#;
 const CROSS: &str = r#"<path class="mark" d="M-3 -3l6 6m0 -6l-6 6"/>"#;

@@ -7,7 +7,7 @@ use mini_raft_course::parts::Part;
 
 use super::scene::{Moment, SUBJECT_WIDTH};
 use crate::account::tally::{Answer, Count, Subject, Tally};
-use crate::model::text_width::fitted;
+use crate::graphics::text_width::fitted;
 use crate::text::labels::{committed_word, entry_words};
 use crate::text::{self, names, vote};
 use crate::{tr, trn};

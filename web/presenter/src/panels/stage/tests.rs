@@ -13,12 +13,12 @@ use super::scene::{hides_data, scene};
 use super::servers::Face;
 use super::slide::slide_logs;
 use crate::account::tally::Answer;
-use crate::model::arrangement::Arrangement;
-use crate::model::text_width::{fitted, text_width};
-use crate::model::{Overlays, what_if_view};
+use crate::graphics::text_width::{fitted, text_width};
 use crate::msg::{ClusterMsg, CourseMsg, Msg, PlaybackMsg, Selection, SelectionMsg};
-use crate::random_runs::{PAPER, playing, scenario, set};
+use crate::panels::what_if::view::{Overlays, what_if_view};
 use crate::session::{Movement, PageSession};
+use crate::stage_layout::arrangement::Arrangement;
+use crate::test_support::random_runs::{PAPER, playing, scenario, set};
 
 fn run_to(session: &mut PageSession, ms: u64) {
     session.update(PlaybackMsg::RunTo { at_us: 1_000 * ms });

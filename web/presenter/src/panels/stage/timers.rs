@@ -2,7 +2,7 @@
 
 use mini_raft_core::sim::{Machine, Status, World};
 
-use crate::model::{HUES, hue};
+use crate::graphics::term_colour::{HUES, hue};
 use crate::{text, tr};
 
 /// The ring around a node, which shows its election timer.
@@ -51,7 +51,7 @@ fn running(machine: &Machine, world: &World) -> Option<(f64, Option<u8>)> {
 mod tests {
 
     use super::*;
-    use crate::model::test_run::TestRun;
+    use crate::test_support::test_run::TestRun;
 
     #[test]
     fn followers_have_a_timer_that_runs_down_and_the_leader_has_none() {

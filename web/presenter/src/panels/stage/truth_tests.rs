@@ -15,10 +15,10 @@ use super::tally::tally;
 use super::values::shown_key;
 use crate::account::data::Agreement;
 use crate::account::tally::{Answer, Count, Subject, Tally};
-use crate::model::text_width::fitted;
-use crate::random_runs::witness::Witness;
-use crate::random_runs::{FRAMES, RandomRun, Verdicts, seeds};
+use crate::graphics::text_width::fitted;
 use crate::session::Movement;
+use crate::test_support::random_runs::witness::Witness;
+use crate::test_support::random_runs::{FRAMES, RandomRun, Verdicts, seeds};
 
 /// Frames that follow each other seldom differ.
 const FRAMES_APART: usize = 6;

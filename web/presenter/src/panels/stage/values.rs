@@ -8,10 +8,11 @@ use mini_raft_core::sim::{Client, Machine};
 use super::figure::NARROWEST;
 use super::scene::Moment;
 use crate::account::data::{Agreement, LOOK_BACK, command, is_invented, value};
+use crate::account::membership::MemberKind;
+use crate::graphics::node_state::NodeState;
+use crate::graphics::text_width::{fitted, text_width};
 use crate::i18n::in_english;
-use crate::model::stage::{MemberKind, NodeState};
-use crate::model::text_width::{fitted, text_width};
-use crate::text::is_you;
+use crate::msg::is_you;
 use crate::{t, tr};
 
 /// The room for a value in a server, and the largest size of its font, in the units of the server's drawing.

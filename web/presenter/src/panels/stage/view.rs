@@ -1,9 +1,14 @@
-//! The view models of the selected message and of the links. Those of the nodes and their menus are in `model`, because
-//! the keys and other panels need them, too.
+//! The view models of the selected message and of the links. Those of the nodes and their menus are in `cluster_view`,
+//! because the keys and other panels need them, too.
 
-use crate::model::messages_in_flight::{ends, hue_of};
-use crate::model::{Geometry, LaneView, MenuItem, NodeState, Point, StageView, message_items};
+use crate::cluster_view::menu::{MenuItem, message_items};
+use crate::cluster_view::nodes::{LaneView, StageView};
+use crate::graphics::node_state::NodeState;
+use crate::graphics::plane::Point;
+use crate::graphics::term_colour::hue_of;
 use crate::session::PageSession;
+use crate::stage_layout::geometry::Geometry;
+use crate::stage_layout::messages_in_flight::ends;
 use crate::text::labels::plain_words;
 use crate::text::message_name;
 

@@ -4,11 +4,11 @@ use mini_raft_core::raft::{AppendOutcome, Body};
 use mini_raft_core::sim::{Flight, NetworkPayload};
 use mini_raft_course::moves::by_hand::is_for_moves;
 
-use crate::model::geometry::TEXT_SIZE;
-use crate::model::messages_in_flight::{ends, message_style};
-use crate::model::text_width::{fitted, text_width};
-use crate::model::{Geometry, LineSegment, MessageStyle, Point, Rectangle};
+use crate::graphics::plane::{LineSegment, Point, Rectangle};
+use crate::graphics::text_width::{fitted, text_width};
 use crate::session::PageSession;
+use crate::stage_layout::geometry::{Geometry, TEXT_SIZE};
+use crate::stage_layout::messages_in_flight::{MessageStyle, ends, message_style};
 use crate::text::labels::plain_words;
 use crate::tr;
 

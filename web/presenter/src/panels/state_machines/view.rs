@@ -5,8 +5,8 @@ use std::sync::Arc;
 use mini_raft_core::sim::{Machine, World};
 
 use crate::account::Account;
+use crate::account::data::all_keys;
 use crate::account::requests::{Progress, UserRequest};
-use crate::model::all_keys;
 use crate::session::PageSession;
 use crate::{text, tr};
 
@@ -178,7 +178,7 @@ mod tests {
     use mini_raft_core::sim::{Command, Target};
 
     use super::*;
-    use crate::model::test_run::TestRun;
+    use crate::test_support::test_run::TestRun;
 
     fn values(view: &MachinesView, key: &str) -> Vec<(Option<String>, bool)> {
         let row = view.keys.iter().find(|row| &*row.key == key).expect("the key is shown");

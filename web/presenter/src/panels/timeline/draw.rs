@@ -1,10 +1,10 @@
 //! Draws the timeline as paths and labels, for a strip of a given width.
 
 use super::view::{LeadershipView, TimelineView};
-use crate::model::PathView;
-use crate::model::text_width::text_width;
-use crate::model::timeline_summary::{TimelineMark, TimelineMarkKind};
-use crate::model::{HUES, hue};
+use crate::graphics::path::PathView;
+use crate::graphics::term_colour::{HUES, hue};
+use crate::graphics::text_width::text_width;
+use crate::history::timeline_summary::{TimelineMark, TimelineMarkKind};
 use crate::tr;
 
 /// Vertical positions on the strip, in CSS pixels from its top. `style/timeline.css` sets the strip's height.

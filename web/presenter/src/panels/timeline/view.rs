@@ -3,10 +3,10 @@
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::{BranchId, Branches, parting};
 
-use crate::model::Names;
-use crate::model::first_round;
-use crate::model::timeline_summary::{TimelineMark, TimelineSummary};
+use crate::graphics::scale::first_round;
+use crate::history::timeline_summary::{TimelineMark, TimelineSummary};
 use crate::session::PageSession;
+use crate::text::Names;
 use crate::{i18n, text};
 
 /// Number of equal intervals, over the whole width, for which commits are counted.
@@ -193,8 +193,8 @@ fn branch_views(branches: &Branches) -> Vec<BranchView> {
 mod tests {
 
     use super::*;
-    use crate::model::test_run::TestRun;
-    use crate::model::timeline_summary::TimelineMarkKind;
+    use crate::history::timeline_summary::TimelineMarkKind;
+    use crate::test_support::test_run::TestRun;
 
     fn summary(sample: &TestRun) -> TimelineSummary {
         let mut summary = TimelineSummary::default();

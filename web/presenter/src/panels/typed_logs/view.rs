@@ -5,7 +5,7 @@ use mini_raft_course::typed_logs::{Existence, Fate, LeaderConflict, Outlook, Typ
 
 use super::reading::{ReadingNote, notes};
 use super::strings::{self, Names};
-use crate::model::entry::{EntryView, Mark};
+use crate::graphics::entry::{EntryView, Mark};
 use crate::text::entry::once;
 
 /// The logs of a text, and the answers.

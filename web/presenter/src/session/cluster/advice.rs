@@ -10,9 +10,9 @@ use mini_raft_course::what_if::ballot::ballot;
 use mini_raft_course::what_if::reach::reaches_majority;
 
 use crate::account::election::{best_ballot, can_elect};
-use crate::model::what_if::strings;
 use crate::msg::{ClusterMsg, Msg};
 use crate::session::player::{NoticeView, Tone};
+use crate::text::what_if;
 use crate::{t, text, tr};
 
 /// Time within which the election begins, in addition to the delays of messages.
@@ -81,7 +81,7 @@ pub(super) fn of_wait(until: Micros) -> NoticeView {
 /// Explains why a vote cannot be split if no node can win, and offers to bring back all nodes.
 fn of_lost_majority(world: &World) -> NoticeView {
     let why = best_ballot(world)
-        .map(|best| text::sentences([strings::could_win(best.node), strings::ballot(&best)]));
+        .map(|best| text::sentences([what_if::could_win(best.node), what_if::ballot(&best)]));
     let title = t!("Nobody can win an election now: no server can get a majority of the votes.");
     let notice = NoticeView::new(Tone::Plain, title, why.into_iter().collect());
     let mut msgs: Vec<ClusterMsg> = world.machines().iter().filter_map(brings_back).collect();
@@ -135,7 +135,7 @@ fn of_time_out(world: &World, machine: &Machine, heard: Option<NodeId>) -> Notic
                 ));
             }
             let title = tr!("{node} cannot win an election now.");
-            NoticeView::new(Tone::Plain, title, vec![strings::ballot(&ballot)])
+            NoticeView::new(Tone::Plain, title, vec![what_if::ballot(&ballot)])
         }
     }
 }

@@ -8,9 +8,8 @@ use mini_raft_core::sim::{Command, Target, World};
 use mini_raft_core::time::Micros;
 use mini_raft_course::what_if::reach;
 
-use crate::msg::{ClusterMsg, MemberChange, NetworkUpdate};
-use crate::text::{self, YOU};
-use crate::{t, trn};
+use crate::msg::{ClusterMsg, MemberChange, NetworkUpdate, YOU};
+use crate::{t, text, trn};
 
 /// Returns the commands that carry out an action, in order.
 pub(in crate::session) fn commands(msg: &ClusterMsg, world: &World) -> Vec<Command> {

@@ -8,8 +8,8 @@ pub(super) use self::commands::commands;
 use self::commands::{beyond_limits, refused_change};
 use super::selection::message_beside;
 use super::{NoticeView, PageSession, example};
-use crate::model::{PageView, message_items, msg_of_key};
-use crate::msg::{ClusterMsg, Direction, Selection};
+use crate::cluster_view::menu::{message_items, msg_of_key};
+use crate::msg::{ClusterMsg, Direction, PageView, Selection};
 use crate::text::refusal::of_command;
 
 impl PageSession {

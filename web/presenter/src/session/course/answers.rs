@@ -9,8 +9,8 @@ use mini_raft_course::decision::{Case, Decision};
 use mini_raft_course::progress::LessonProgress;
 
 use super::released_answers;
-use crate::model::what_if::reasons::reasons;
 use crate::msg::Unit;
+use crate::session::course::reasons::reasons;
 use crate::text::{self, condition, lesson as texts};
 use crate::{t, tr, trn};
 

@@ -6,11 +6,11 @@ use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::authoring::{LessonForm, Outline, Suggestions};
 
 use super::answers::in_words;
+use crate::account::made_move::Made;
 use crate::msg::Unit;
-use crate::panels::by_hand::made::Made;
-use crate::panels::by_hand::strings;
 use crate::session::run::ActiveRun;
 use crate::text;
+use crate::text::by_hand;
 
 /// Returns what this run offers for a lesson with a task.
 pub fn lesson_suggestions(run: &ActiveRun) -> Suggestions {
@@ -19,7 +19,7 @@ pub fn lesson_suggestions(run: &ActiveRun) -> Suggestions {
     let moves = run.moves();
     let steps = run.timeline().journal().iter().rev().zip(offered.steps.drain(..).rev()).rev();
     let words = steps.filter_map(|(step, words)| match moves.iter().find(|it| it[0].0 == step.0) {
-        Some(it) => std::ptr::eq(step, &it[0]).then(|| strings::name(Made::of(it))),
+        Some(it) => std::ptr::eq(step, &it[0]).then(|| by_hand::name(Made::of(it))),
         None => Some(words),
     });
     Suggestions { steps: words.collect(), ..offered }
@@ -58,7 +58,7 @@ fn moment(run: &ActiveRun, at: Micros) -> String {
     match last.map(|(number, steps)| (number, Made::of(steps))) {
         None | Some((_, Made::LetRun)) => format!("at {} ms", at.0 / 1_000),
         Some((number, _)) if at > run.timeline().end() => format!("after move {number}"),
-        Some((number, made)) => format!("in move {number} ({})", strings::name(made)),
+        Some((number, made)) => format!("in move {number} ({})", by_hand::name(made)),
     }
 }
 

@@ -4,6 +4,7 @@
 pub(super) mod answers;
 mod author;
 mod open_lesson;
+mod reasons;
 pub(super) mod released_answers;
 mod shown_parts;
 #[cfg(test)]
@@ -29,7 +30,7 @@ use self::unfinished_tasks::UnfinishedTasks;
 use super::outbox::{Download, Outbox};
 use super::player::Player;
 use super::run::ActiveRun;
-use crate::model::fragment::{LessonLink, lesson_link};
+use crate::links::fragment::{LessonLink, lesson_link};
 use crate::msg::{CourseMsg, Direction, Selection, Unit};
 use crate::text::refusal::of_command;
 

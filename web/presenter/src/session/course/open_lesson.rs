@@ -17,10 +17,10 @@ use mini_raft_course::syllabus::Syllabus;
 
 use super::answers::{CheckedChoice, checked_choices, in_words, right_answer, stored_answer};
 use super::unfinished_tasks::UnfinishedTasks;
-use crate::model::{SPEED_DEFAULT, speed_between};
 use crate::msg::{Selection, Unit};
 use crate::session::player::{Handover, NoticeView, Player, SLICE, Tone};
 use crate::session::run::ActiveRun;
+use crate::session::speed::{SPEED_DEFAULT, speed_between};
 use crate::{i18n, text};
 
 /// Lessons are faster than scenarios by this factor, because the student waits for one thing at a time.

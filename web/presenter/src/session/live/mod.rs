@@ -13,7 +13,7 @@ use super::outbox::Outbox;
 use super::player::Player;
 use super::recording::play_recording;
 use super::run::ActiveRun;
-use crate::model::RunSource;
+use crate::cluster_view::run_source::RunSource;
 use crate::msg::{ClusterMsg, LiveMsg};
 use crate::text;
 

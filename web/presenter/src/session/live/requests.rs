@@ -12,10 +12,10 @@ use mini_raft_core::time::Micros;
 use serde_json::{Value, json};
 
 use super::Feed;
-use crate::msg::{ClusterMsg, ClusterReply, MemberChange};
+use crate::msg::{ClusterMsg, ClusterReply, MemberChange, YOU};
 use crate::session::outbox::ClusterRequest;
 use crate::session::player::Notices;
-use crate::text::{self, YOU};
+use crate::text;
 
 /// How long a node stays paused, in milliseconds.
 const PAUSE_MS: u32 = 5_000;

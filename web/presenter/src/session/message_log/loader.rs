@@ -13,9 +13,9 @@ use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::Timeline;
 use serde::Deserialize;
 
-use crate::model::message_log::{Conversion, LogFile, is_message_log};
-use crate::model::{MessageLog, SPEED_DEFAULT};
+use crate::message_log::{Conversion, LogFile, MessageLog, is_message_log};
 use crate::session::player::{Handover, NoticeView, Player, Tone};
+use crate::session::speed::SPEED_DEFAULT;
 use crate::session::{ActiveRun, Outbox};
 use crate::text::message_log as strings;
 use crate::{t, text};

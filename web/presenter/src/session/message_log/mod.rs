@@ -7,8 +7,8 @@ use mini_raft_core::time::Micros;
 
 pub use self::loader::{EXAMPLE, LogLoader};
 use super::PageSession;
-use crate::model::message_log::Proof;
-use crate::model::{MessageLog, SPEED_DEFAULT, clamp_speed};
+use super::speed::{SPEED_DEFAULT, clamp_speed};
+use crate::message_log::{MessageLog, Proof};
 use crate::msg::{DiagramWindow, Direction, MessageLogMsg, Msg, PlaybackMsg, Selection, SelectionMsg};
 use crate::{i18n, text};
 

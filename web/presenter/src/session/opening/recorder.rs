@@ -9,11 +9,16 @@ use std::collections::BTreeMap;
 use std::{env, fs};
 
 use super::FRAME_MS;
-use crate::model::{Geometry, NodeState, PageView, Point, SPEED_DEFAULT, hue};
+use crate::graphics::node_state::NodeState;
+use crate::graphics::plane::Point;
+use crate::graphics::term_colour::hue;
+use crate::msg::PageView;
 use crate::panels::stage::shapes::{CROWN, figure};
 use crate::panels::stage::timers::{TimerRing, timers};
 use crate::panels::stage::values::term_label;
 use crate::session::PageSession;
+use crate::session::speed::SPEED_DEFAULT;
+use crate::stage_layout::geometry::Geometry;
 use crate::text::server::short_term;
 
 const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../assets/opening.svg");

@@ -60,7 +60,7 @@ mod tests {
     use mini_raft_core::raft::NodeId;
 
     use super::*;
-    use crate::model::test_run::TestRun;
+    use crate::test_support::test_run::TestRun;
 
     fn stopping(sample: &TestRun, when: BreakCondition, node: Option<u32>) -> Vec<&Event> {
         let point = Breakpoint { when, node, on: true };

@@ -5,7 +5,10 @@ use std::sync::Arc;
 
 use mini_raft_core::sim::{DropReason, Endpoint, Event, EventKind, NetworkPayload, World};
 
-use crate::model::{Geometry, MessageStyle, Motion, Names, PlacedFlight, Point, ends, message_style};
+use crate::graphics::plane::Point;
+use crate::stage_layout::geometry::Geometry;
+use crate::stage_layout::messages_in_flight::{MessageStyle, Motion, PlacedFlight, ends, message_style};
+use crate::text::Names;
 
 /// How long a lost message is shown, in milliseconds of real time.
 const LOSS_MS: f64 = 900.0;

@@ -13,8 +13,8 @@ use mini_raft_course::what_if::reach::are_connected;
 use super::Player;
 use crate::account::election::{reaches, reaches_majority, voting_node};
 use crate::account::servers;
+use crate::msg::YOU;
 use crate::session::run::ActiveRun;
-use crate::text::YOU;
 
 /// Votes are under way.
 const VOTING: f64 = 0.75;

@@ -4,9 +4,9 @@ use mini_raft_core::scenario::Scenario;
 use mini_raft_core::time::Micros;
 use mini_raft_course::moves::by_hand;
 
-use crate::model::{SPEED_DEFAULT, clamp_speed, speed_before, speed_between};
 use crate::session::example;
 use crate::session::run::ActiveRun;
+use crate::session::speed::{SPEED_DEFAULT, clamp_speed, speed_before, speed_between};
 
 /// The state of playback. Speeds are simulated seconds for each real second.
 pub struct Playback {

@@ -7,9 +7,10 @@ use mini_raft_course::sites::Site;
 
 use super::fading_messages::FadingMessages;
 use super::pace::flies_in_move;
-use crate::model::arrangement::Arrangement;
-use crate::model::{Geometry, MessageStyle, PlacedFlight, message_style, place_flights};
 use crate::session::ActiveRun;
+use crate::stage_layout::arrangement::Arrangement;
+use crate::stage_layout::geometry::Geometry;
+use crate::stage_layout::messages_in_flight::{MessageStyle, PlacedFlight, message_style, place_flights};
 
 /// How long the servers take to reach other places, in milliseconds of real time.
 const GLIDE_MS: f64 = 450.0;

@@ -4,7 +4,7 @@
 use mini_raft_core::scenario::Scenario;
 
 use super::{Announcer, Breakpoints, Changes, KeyMoments, NoticeView, Player, SIMULATE_EVENTS_MAX, Tone};
-use crate::model::MessageLog;
+use crate::message_log::MessageLog;
 use crate::msg::{Breakpoint, LibraryMsg};
 use crate::session::run::ActiveRun;
 use crate::text::branches::{KEPT, RETURN};

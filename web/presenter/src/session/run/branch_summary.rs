@@ -6,7 +6,9 @@ use mini_raft_core::sim::Event;
 use mini_raft_core::time::Micros;
 use mini_raft_course::experiments::ResultHistory;
 
-use crate::model::{TimelineSummary, is_branch_milestone, push_bounded};
+use crate::history::important_events::is_branch_milestone;
+use crate::history::push_bounded;
+use crate::history::timeline_summary::TimelineSummary;
 
 /// Maximum number of events that are kept one by one: role changes, votes, crashes, and requests of the user.
 const MILESTONES_MAX: usize = 4_000;

@@ -10,7 +10,8 @@ use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::BranchId;
 
 use super::branch_summary::BranchSummary;
-use crate::model::{ImportantEvents, push_bounded};
+use crate::history::important_events::ImportantEvents;
+use crate::history::push_bounded;
 
 /// Maximum number of past events that are kept for the inspector and the list of events.
 const PAST_MAX: usize = 2_000;

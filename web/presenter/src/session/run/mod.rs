@@ -23,9 +23,10 @@ pub(super) use self::as_scenario::scenario_of;
 use self::branch_summary::BranchSummary;
 use self::history::{EventHistory, first_wanted};
 use crate::account::Account;
-use crate::model::Names;
-use crate::model::past_events::Past;
-use crate::model::{MessageLog, TimelineSummary};
+use crate::history::past_events::Past;
+use crate::history::timeline_summary::TimelineSummary;
+use crate::message_log::MessageLog;
+use crate::text::Names;
 
 /// Real time between the opening of a scenario and the first election timeout, in seconds.
 const LEAD_S: f64 = 0.05;
@@ -316,7 +317,7 @@ mod tests {
     use mini_raft_core::scenario::library;
 
     use super::*;
-    use crate::model::SPEED_DEFAULT;
+    use crate::session::speed::SPEED_DEFAULT;
 
     /// At the initial speed, the page shows the election of a leader within two seconds of real time.
     #[test]

@@ -3,7 +3,7 @@
 use mini_raft_core::raft::{Body, Fact, HardState, Message, NodeId, RoleName};
 use mini_raft_core::sim::{Endpoint, Event, EventKind, NetworkPayload, World};
 
-use crate::model::past_events::Past;
+use crate::history::past_events::Past;
 use crate::msg::{FieldName, NodeField};
 
 /// Returns the last event that changed this field, if it is remembered.
@@ -73,7 +73,7 @@ fn moves_next(kind: &EventKind, of: NodeId) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::test_run::{TestRun, other_than};
+    use crate::test_support::test_run::{TestRun, other_than};
     use crate::text;
 
     #[test]

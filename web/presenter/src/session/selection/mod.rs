@@ -11,10 +11,10 @@ use self::find_event::find_event;
 use self::last_change::last_change;
 use super::player::{Changes, NoticeView, Player, Tone};
 use super::run::ActiveRun;
+use crate::history::event_filter::is_listed;
+use crate::history::past_events::Past;
+use crate::history::related_events::{Relation, reason, related};
 use crate::i18n::Phrase;
-use crate::model::is_listed;
-use crate::model::past_events::Past;
-use crate::model::related_events::{Relation, reason, related};
 use crate::msg::{Direction, EventFilter, Follow, Selection, SelectionMsg};
 use crate::{phrase, text};
 

@@ -14,7 +14,7 @@ use super::library::Library;
 use super::outbox::{Download, Outbox};
 use super::player::Player;
 use super::run::ActiveRun;
-use crate::model::fragment;
+use crate::links::fragment;
 use crate::msg::{FileFormat, ShareMsg};
 use crate::{i18n, text};
 

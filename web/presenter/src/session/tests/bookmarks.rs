@@ -13,8 +13,8 @@ use super::*;
 use crate::msg::{BranchMsg, ByHandMsg, ClusterMsg, CourseMsg, Msg, PlaybackMsg, Unit};
 use crate::panels::by_hand::view::by_hand_view;
 use crate::panels::logs::view::simple_log_view;
-use crate::random_runs::RandomRun;
-use crate::random_runs::lectures::{self, lecture, random_move};
+use crate::test_support::random_runs::RandomRun;
+use crate::test_support::random_runs::lectures::{self, lecture, random_move};
 
 /// Returns the session of a page that was loaded again.
 pub(super) fn reloaded(before: &mut PageSession) -> PageSession {

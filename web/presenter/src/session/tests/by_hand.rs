@@ -18,7 +18,7 @@ use crate::panels::stage::scene::scene;
 use crate::panels::stage::view::message_view;
 use crate::panels::typed_logs::strings::EXAMPLES;
 use crate::panels::typed_logs::view::typed_view;
-use crate::random_runs::lectures::typed;
+use crate::test_support::random_runs::lectures::typed;
 
 /// Figure 8 up to (c).
 pub(super) const TO_C: &str = "lead 1, copy 2 2, crash 1, lead 5, crash 5, restart 1, lead 1, copy 3 2";

@@ -3,7 +3,7 @@
 use mini_raft_core::sim::EventKind;
 
 use super::*;
-use crate::model::causes::{RootCause, chain};
+use crate::history::causes::{RootCause, chain};
 use crate::msg::{ClusterMsg, FieldName, LibraryMsg, NodeField, PlaybackMsg, SelectionMsg};
 use crate::session::selection::{FORGOTTEN_FIELD, NO_CAUSE};
 

@@ -12,10 +12,10 @@ use super::*;
 use crate::account::data::command;
 use crate::account::servers;
 use crate::account::states::State;
-use crate::model::split::small_side;
-use crate::msg::{BranchMsg, MemberChange, ShareMsg};
+use crate::msg::{BranchMsg, MemberChange, ShareMsg, is_you};
 use crate::panels::experiment::view::{ExperimentView, experiment_view};
-use crate::random_runs::set;
+use crate::stage_layout::split::small_side;
+use crate::test_support::random_runs::set;
 
 fn card(session: &PageSession) -> ExperimentView {
     experiment_view(session).expect("Play has experiments")
@@ -366,7 +366,7 @@ fn one_click_leaves_the_leader_in_a_minority_and_its_client_on_that_side() {
         session.player.stage.arrange(session.player.run.world(), 0.0, &|| Movement::Jump);
         play_until(&mut session, "a second leader", |it| it.world().leader() != Some(NodeId(leader)));
         if down == leader {
-            let you = session.world().clients().position(|it| text::is_you(it.id())).expect("it has sent");
+            let you = session.world().clients().position(|it| is_you(it.id())).expect("it has sent");
             let corner = session.player.stage.geometry.corners.side(you as u32);
             assert_eq!(corner, Some(usize::from(side.contains(&1))), "node-{leader}");
         }

@@ -4,8 +4,7 @@ use mini_raft_course::faq::entries;
 use mini_raft_course::syllabus::Syllabus;
 
 use super::*;
-use crate::model::PageView;
-use crate::msg::{CourseMsg, ShareMsg, Unit};
+use crate::msg::{CourseMsg, PageView, ShareMsg, Unit};
 use crate::panels::checks::view::checks_view;
 
 const LINK: &str = "#faq=returning-server";

@@ -4,9 +4,9 @@ use mini_raft_core::scenario::link::to_link;
 use serde_json::json;
 
 use super::*;
-use crate::model::{PageView, SPEED_DEFAULT};
-use crate::msg::{BranchMsg, MemberChange, ShareMsg};
-use crate::random_runs::set;
+use crate::msg::{BranchMsg, MemberChange, PageView, ShareMsg, YOU};
+use crate::session::speed::SPEED_DEFAULT;
+use crate::test_support::random_runs::set;
 
 /// Returns Play after so many seconds.
 pub(super) fn after(seconds: f64) -> PageSession {
@@ -40,7 +40,7 @@ fn has_leader(session: &PageSession) -> bool {
 }
 
 fn is_answered(session: &PageSession) -> bool {
-    session.world().clients().any(|client| &*client.id().0 == text::YOU && client.last().is_some())
+    session.world().clients().any(|client| &*client.id().0 == YOU && client.last().is_some())
 }
 
 pub(super) fn crash_leader(session: &mut PageSession) {

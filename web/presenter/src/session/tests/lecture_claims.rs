@@ -11,7 +11,7 @@ use crate::msg::{ByHandMsg, CourseMsg};
 use crate::panels::by_hand::view::by_hand_view;
 use crate::panels::logs::view::simple_log_view;
 use crate::panels::stage::waiting::waiting_links;
-use crate::random_runs::lectures::{typed, with_learner};
+use crate::test_support::random_runs::lectures::{typed, with_learner};
 
 const ADD: ByHandMsg = ByHandMsg::Make(Move::Append { leader: NodeId(0), op: None });
 

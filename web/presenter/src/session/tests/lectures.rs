@@ -9,14 +9,14 @@ use mini_raft_course::what_if::logs::log_of;
 
 use super::by_hand::{TO_C, after, at_c, caption, logs, make, opened, wait};
 use super::*;
-use crate::model::Geometry;
 use crate::msg::{BranchMsg, ByHandMsg, ShareMsg};
 use crate::panels::by_hand::view::by_hand_view;
 use crate::panels::handout::slides::slides;
 use crate::panels::logs::view::simple_log_view;
 use crate::panels::stage::waiting::{stacks, waiting_links};
 use crate::panels::typed_logs::view::{Start, scenario, typed_view};
-use crate::random_runs::lectures::typed;
+use crate::stage_layout::geometry::Geometry;
+use crate::test_support::random_runs::lectures::typed;
 use crate::text::labels::entry_words;
 
 /// Chooses an item in the menu of a server, which counts from 1.

@@ -2,7 +2,7 @@
 
 use super::recordings::recording;
 use super::*;
-use crate::model::RunSource;
+use crate::cluster_view::run_source::RunSource;
 use crate::msg::{BreakCondition, Breakpoint, ClusterMsg, ClusterReply, LibraryMsg, LiveMsg, PlaybackMsg};
 use crate::session::live::GAP_MIN;
 

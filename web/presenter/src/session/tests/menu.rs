@@ -1,7 +1,8 @@
 //! What the items of a node's menu do to the cluster.
 
 use super::*;
-use crate::model::{NodeState, menu_view};
+use crate::cluster_view::menu::menu_view;
+use crate::graphics::node_state::NodeState;
 
 /// Returns a session in which all nodes know the leader, and a follower.
 fn with_follower() -> (PageSession, u32) {

@@ -3,9 +3,10 @@
 use serde_json::{Value, json};
 
 use super::*;
-use crate::model::log::CellProof;
-use crate::model::{NodeState, PageView, RunSource};
-use crate::msg::MessageLogMsg;
+use crate::cluster_view::log::CellProof;
+use crate::cluster_view::run_source::RunSource;
+use crate::graphics::node_state::NodeState;
+use crate::msg::{MessageLogMsg, PageView};
 use crate::text;
 
 /// A log that a test writes. Its servers are `a`, `b` and `c`.

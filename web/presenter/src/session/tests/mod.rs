@@ -44,8 +44,8 @@ use mini_raft_course::progress::LessonProgress;
 
 use super::player::SLICE;
 use super::*;
-use crate::model::Motion;
 use crate::msg::{ClusterMsg, Direction, LibraryMsg, MemberChange, Msg, PlaybackMsg, SelectionMsg};
+use crate::stage_layout::messages_in_flight::Motion;
 
 /// The duration of a frame at 60 frames a second, in milliseconds.
 const FRAME_MS: f64 = 1_000.0 / 60.0;
@@ -78,7 +78,7 @@ impl PageSession {
 }
 
 pub(super) fn session() -> PageSession {
-    PageSession::new(crate::model::SPEED_DEFAULT)
+    PageSession::new(crate::session::speed::SPEED_DEFAULT)
 }
 
 /// Plays frames until `done` returns true. Panics after ten minutes of playback.

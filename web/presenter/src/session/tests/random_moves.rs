@@ -19,10 +19,10 @@ use mini_raft_sweep::short_or_full;
 use super::by_hand::after;
 use super::*;
 use crate::account::checked::{Checked, Sign};
+use crate::account::made_move::Made;
 use crate::msg::ByHandMsg;
-use crate::panels::by_hand::made::Made;
 use crate::panels::by_hand::view::{by_hand_view, next_indexes};
-use crate::random_runs::lectures::{STARTS, lecture, random_move, voters};
+use crate::test_support::random_runs::lectures::{STARTS, lecture, random_move, voters};
 use crate::text::checked::{Checklist, checklist};
 
 /// The state of Figure 2. A log is the terms of its entries.

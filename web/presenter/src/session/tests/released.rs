@@ -10,8 +10,8 @@ use mini_raft_course::parts::{Part, Parts};
 use serde_json::Value;
 
 use super::*;
-use crate::model::{PageView, RunSource};
-use crate::msg::{CourseMsg, Msg, Unit};
+use crate::cluster_view::run_source::RunSource;
+use crate::msg::{CourseMsg, Msg, PageView, Unit};
 
 macro_rules! released {
     ($path:literal) => {

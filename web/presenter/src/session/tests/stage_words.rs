@@ -6,12 +6,12 @@ use mini_raft_core::sim::{Endpoint, EventKind};
 use serde_json::json;
 
 use crate::i18n::{Catalogue, set_catalogue};
-use crate::model::{PageView, SPEED_DEFAULT};
-use crate::msg::{ByHandMsg, ClusterMsg, Direction, Msg, PlaybackMsg, ShareMsg};
+use crate::msg::{ByHandMsg, ClusterMsg, Direction, Msg, PageView, PlaybackMsg, ShareMsg, YOU};
 use crate::panels::by_hand::view::by_hand_view;
 use crate::panels::handout::view::handout;
 use crate::panels::stage::menu_layout::item_size;
 use crate::session::PageSession;
+use crate::session::speed::SPEED_DEFAULT;
 use crate::text;
 
 /// A scenario of the library with key moments.
@@ -107,7 +107,7 @@ fn the_users_client_is_translated_as_a_receiver() {
     let mut sent = session.run().past().events.iter().filter(|it| matches!(it.kind, EventKind::Send { .. }));
     let mut event = sent.next().expect("a message").clone();
     if let EventKind::Send { to, .. } = &mut event.kind {
-        *to = Endpoint::Client(ClientId::new(text::YOU));
+        *to = Endpoint::Client(ClientId::new(YOU));
     }
     translate("name of the user's client\u{4}you", "你");
     assert!(text::event(&event).contains('你'));

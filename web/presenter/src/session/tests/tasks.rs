@@ -2,7 +2,7 @@
 
 use super::bookmarks::reloaded;
 use super::*;
-use crate::model::PageView::{Laboratory, Learn, Play};
+use crate::msg::PageView::{Laboratory, Learn, Play};
 use crate::msg::{CourseMsg, Unit};
 use crate::panels::lesson::view::lesson_view;
 use crate::panels::logs::view::simple_log_view;
@@ -140,7 +140,7 @@ fn a_task_plays_quickly_through_the_timeout_of_a_client_unless_the_student_sets_
     let seconds_beside_new_leader = |speed: Option<f64>| {
         let mut session = at_task(0, 0);
         session.update(ClusterMsg::Crash(0));
-        session.update(crate::random_runs::set("city", "Paris"));
+        session.update(crate::test_support::random_runs::set("city", "Paris"));
         speed.into_iter().for_each(|speed| session.update(PlaybackMsg::SetSpeed(speed)));
         session.update(PlaybackMsg::Play);
         play_until(&mut session, "a new leader", |session| session.world().leader().is_some());

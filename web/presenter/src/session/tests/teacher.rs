@@ -6,9 +6,9 @@ use mini_raft_course::parts::Part;
 use mini_raft_course::what_if::repair::Back;
 
 use super::*;
-use crate::model::what_if::{Chance, Overlays, what_if_view};
 use crate::msg::CourseMsg;
 use crate::panels::lesson::view::lesson_view;
+use crate::panels::what_if::view::{Chance, Overlays, what_if_view};
 
 const FIGURE_7: &str = "#logs=1,1,1,4,4,5,5,6,6,6/1,1,1,4,4,5,5,6,6/1,1,1,4/1,1,1,4,4,5,5,6,6,6,6/\
                         1,1,1,4,4,5,5,6,6,6,7,7/1,1,1,4,4,4,4/1,1,1,2,2,2,3,3,3,3,3";

@@ -3,7 +3,8 @@
 use mini_raft_core::sim::{Event, EventKind};
 
 use super::*;
-use crate::model::{TimelineSummary, is_listed};
+use crate::history::event_filter::is_listed;
+use crate::history::timeline_summary::TimelineSummary;
 use crate::msg::{
     BranchMsg, ClusterMsg, EventFilter, EventsAbout, Follow, Msg, PlaybackMsg, SelectionMsg, ViewMsg,
 };

@@ -1,9 +1,9 @@
 //! Play, Learn and the laboratory show the same run, and each kind of link and file opens in its view.
 
 use super::*;
-use crate::model::PageView::{Laboratory, Learn, Play};
-use crate::model::SPEED_DEFAULT;
+use crate::msg::PageView::{Laboratory, Learn, Play};
 use crate::msg::{CourseMsg, Unit};
+use crate::session::speed::SPEED_DEFAULT;
 
 fn first_visit() -> PageSession {
     PageSession::in_view(Play, SPEED_DEFAULT)

@@ -275,9 +275,9 @@ mod tests {
     use mini_raft_core::sim::{Command, Setup, Target};
 
     use super::*;
-    use crate::model::test_run::TestRun;
     use crate::msg::Selection;
     use crate::panels::inspector::view::inspector_view_of;
+    use crate::test_support::test_run::TestRun;
 
     /// Returns the answer to the question why the entry at `index` of this node is committed or not.
     fn answer(sample: &TestRun, node: NodeId, index: u64) -> String {

@@ -5,7 +5,7 @@ use mini_raft_core::sim::{Event, EventKind, NetworkPayload};
 
 use super::message_fields::message_fields;
 use super::{ChainView, FieldView, InspectorView, Past, RelatedView, Relation, Section, Why};
-use crate::model::causes::{RootCause, cause_of, chain};
+use crate::history::causes::{RootCause, cause_of, chain};
 use crate::panels::inspector::strings;
 use crate::text;
 

@@ -4,7 +4,7 @@ use mini_raft_core::raft::NodeId;
 use mini_raft_core::sim::{Endpoint, World};
 
 use super::{FieldView, InspectorView, LinkSettings, Section};
-use crate::model::RunSource;
+use crate::cluster_view::run_source::RunSource;
 use crate::msg::{ClusterMsg, NetworkUpdate};
 use crate::{text, tr};
 

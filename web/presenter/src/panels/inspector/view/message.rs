@@ -7,8 +7,8 @@ use mini_raft_core::time::Micros;
 use super::message_fields::message_fields;
 use super::{FieldView, InspectorView, Past, Section, Why};
 use crate::account::Account;
-use crate::model::causes::cause_of;
-use crate::model::related_events::sending;
+use crate::history::causes::cause_of;
+use crate::history::related_events::sending;
 use crate::msg::Selection;
 use crate::text;
 

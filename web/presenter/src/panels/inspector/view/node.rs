@@ -8,7 +8,7 @@ use mini_raft_core::sim::{Machine, Status, World};
 use super::{FieldView, InspectorView, Past, PeerRow, Section, Why, campaign, entry, event, what_if};
 use crate::account::Account;
 use crate::account::role::{Origin, following};
-use crate::model::related_events::{first_open, reason};
+use crate::history::related_events::{first_open, reason};
 use crate::msg::FieldName;
 use crate::{t, text, tr};
 

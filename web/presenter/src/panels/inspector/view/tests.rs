@@ -7,9 +7,9 @@ use mini_raft_core::sim::{Command, EventKind, Target};
 use mini_raft_core::time::Micros;
 
 use super::*;
-use crate::model::RunSource;
-use crate::model::test_run::{TestRun, other_than};
+use crate::cluster_view::run_source::RunSource;
 use crate::msg::{LibraryMsg, PlaybackMsg, SelectionMsg};
+use crate::test_support::test_run::{TestRun, other_than};
 use crate::text;
 
 fn inspect(sample: &TestRun, selection: Selection) -> InspectorView {

@@ -9,8 +9,8 @@ use super::Why;
 use super::event::STABLE;
 use crate::account::commit::fate;
 use crate::account::crash::crash_loss;
-use crate::model::what_if::strings;
 use crate::text;
+use crate::text::what_if;
 
 const UP_TO_DATE: Clause = Clause { section: "§5.4.1", rule: text::vote::RULE };
 const COMPLETE: Clause = Clause {
@@ -21,14 +21,14 @@ const COMPLETE: Clause = Clause {
 /// Answers whether this node could win an election now.
 pub(super) fn could_win(world: &World, machine: &Machine) -> Why {
     let answer =
-        text::sentences([strings::ballot(&ballot(world, machine)), strings::once_back(world, machine)]);
-    Why::new(strings::could_win(machine.id()), answer, UP_TO_DATE)
+        text::sentences([what_if::ballot(&ballot(world, machine)), what_if::once_back(world, machine)]);
+    Why::new(what_if::could_win(machine.id()), answer, UP_TO_DATE)
 }
 
 /// Answers what this node would lose if it crashed now.
 pub(super) fn would_lose(machine: &Machine) -> Why {
     let question = format!("What would {} lose if it crashed now?", machine.id());
-    Why::new(question, strings::crash_loss(&crash_loss(machine)), STABLE)
+    Why::new(question, what_if::crash_loss(&crash_loss(machine)), STABLE)
 }
 
 /// Answers whether this entry of a node's log can still be lost.

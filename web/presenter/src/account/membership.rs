@@ -1,0 +1,50 @@
+//! Whether a server belongs to the cluster, and whether it votes.
+
+use mini_raft_core::raft::{Node, NodeId};
+use mini_raft_core::sim::{Machine, World};
+
+use crate::t;
+
+/// The membership of a node in the cluster.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum MemberKind {
+    /// Votes, and counts towards a quorum.
+    #[default]
+    Voter,
+    /// Receives the log, but does not count towards a quorum.
+    Learner,
+    /// Does not belong to the cluster.
+    Outside,
+    /// Receives the log, but has no vote: it has lost its disk, and no longer knows for whom it voted.
+    Forgetful,
+}
+
+impl MemberKind {
+    /// Returns the word for a follower with this membership.
+    pub fn follower(self) -> &'static str {
+        match self {
+            MemberKind::Voter => t!("follower"),
+            MemberKind::Learner => t!("learner"),
+            MemberKind::Outside => t!("no member"),
+            MemberKind::Forgetful => t!("role" => "no vote"),
+        }
+    }
+}
+
+/// Returns the membership of a node, according to the leader's configuration, or to its own while nobody leads.
+pub(crate) fn member(world: &World, id: NodeId) -> MemberKind {
+    let node = world.machine(id).and_then(Machine::node);
+    let voter = match node.and_then(Node::forgets) {
+        Some(_) => MemberKind::Forgetful,
+        None => MemberKind::Voter,
+    };
+    let own = node.filter(|node| node.forgets().is_none() && world.record().is_none());
+    let Some(configuration) = world.leading().or(own).map(Node::configuration) else { return voter };
+    if configuration.is_voter(id) {
+        voter
+    } else if configuration.learners().contains(&id) {
+        MemberKind::Learner
+    } else {
+        MemberKind::Outside
+    }
+}

@@ -1,0 +1,306 @@
+//! The menus of a node and of a message: the possible actions, and which of them make sense now.
+
+use mini_raft_core::sim::{Flight, World};
+use mini_raft_course::parts::Part;
+
+use super::nodes::{NodeView, StageView};
+use crate::account::membership::MemberKind;
+use crate::graphics::node_state::NodeState;
+use crate::msg::{ClusterMsg, MemberChange};
+use crate::{t, text};
+
+/// The rate of a fast clock, which gains a second in each second.
+const FAST_CLOCK: f64 = 2.0;
+/// The range of a slow disk's sync times, in milliseconds.
+const SLOW_SYNC_MS: (f64, f64) = (50.0, 100.0);
+
+/// The menu of the selected node.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct MenuView {
+    pub node: u32,
+    /// Its name, role and term.
+    pub title: String,
+    pub items: Vec<MenuItem>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct MenuItem {
+    pub name: &'static str,
+    /// The letter key that performs the same action, while the menu's node or message is selected or has the focus.
+    pub key: char,
+    pub msg: ClusterMsg,
+    /// Whether it makes sense now.
+    pub applies: bool,
+    /// Whether it makes sense now, and is allowed.
+    pub enabled: bool,
+    /// Why the action is impossible in this kind of run, or a warning if it is enabled all the same. Otherwise empty.
+    pub why_not: String,
+}
+
+impl MenuItem {
+    /// The part of the page that this action belongs to.
+    pub fn part(&self) -> Part {
+        match self.msg {
+            ClusterMsg::Crash(_) | ClusterMsg::Restart(_) => Part::Power,
+            ClusterMsg::Pause(_) | ClusterMsg::Resume(_) => Part::Pause,
+            ClusterMsg::TimeOut(_) | ClusterMsg::Elect(_) | ClusterMsg::Heartbeat(_) => Part::Timeout,
+            ClusterMsg::AskAgain(_) => Part::Requests,
+            ClusterMsg::TransferTo(_) => Part::Transfer,
+            ClusterMsg::TakeSnapshot(_) => Part::Snapshot,
+            ClusterMsg::WipeDisk(_) => Part::Wipe,
+            ClusterMsg::Isolate(_) | ClusterMsg::Rejoin(_) => Part::Cuts,
+            ClusterMsg::Clock { .. } | ClusterMsg::Disk { .. } => Part::Hardware,
+            ClusterMsg::Member { .. } => Part::Members,
+            _ => Part::MessageActions,
+        }
+    }
+
+    /// What an action on a node does, in a few words that need no knowledge of Raft. Empty for an action on a message.
+    pub fn plain_words(&self) -> &'static str {
+        match self.msg {
+            ClusterMsg::Crash(_) => t!("switch it off"),
+            ClusterMsg::Restart(_) => t!("switch it on"),
+            ClusterMsg::Pause(_) => t!("freeze it"),
+            ClusterMsg::Resume(_) => t!("let it go on"),
+            ClusterMsg::TimeOut(_) => t!("make it ask to lead"),
+            ClusterMsg::Elect(_) => t!("play a whole election"),
+            ClusterMsg::Heartbeat(_) => t!("send to all followers"),
+            ClusterMsg::AskAgain(_) => t!("send the request again"),
+            ClusterMsg::TransferTo(_) => t!("hand it the crown"),
+            ClusterMsg::TakeSnapshot(_) => t!("save data, trim log"),
+            ClusterMsg::WipeDisk(_) => t!("erase all it stored"),
+            ClusterMsg::Isolate(_) => t!("cut all its links"),
+            ClusterMsg::Rejoin(_) => t!("repair its links"),
+            // Translators: the line below "Fast clock".
+            ClusterMsg::Clock { rate: FAST_CLOCK, .. } => t!("twice the speed"),
+            ClusterMsg::Clock { .. } => t!("the right speed"),
+            ClusterMsg::Disk { sync_ms: Some(_), .. } => t!("it writes slowly"),
+            ClusterMsg::Disk { .. } => t!("it writes quickly"),
+            // Translators: the line below "Make a voter".
+            ClusterMsg::Member { change: MemberChange::Add, .. } => t!("its vote counts"),
+            ClusterMsg::Member { change: MemberChange::Learn, .. } => t!("gets the log, no vote"),
+            // Translators: the line below "Remove".
+            ClusterMsg::Member { change: MemberChange::Remove, .. } => t!("from the cluster"),
+            _ => "",
+        }
+    }
+
+    /// What stands below its name: a warning, or else its plain words.
+    pub fn second_line(&self) -> &str {
+        if self.enabled && !self.why_not.is_empty() { &self.why_not } else { self.plain_words() }
+    }
+}
+
+/// Builds the menu of this node.
+pub fn menu_view(stage: &StageView, node: u32) -> Option<MenuView> {
+    let view = stage.nodes.iter().find(|view| view.node == node)?;
+    Some(MenuView { node, title: view.label(), items: items(stage, view) })
+}
+
+/// Returns the action of a letter key, if it makes sense now.
+pub fn msg_of_key(items: &[MenuItem], key: char) -> Option<ClusterMsg> {
+    items.iter().find(|item| item.enabled && item.key == key).map(|item| item.msg.clone())
+}
+
+fn items(stage: &StageView, view: &NodeView) -> Vec<MenuItem> {
+    let node = view.node;
+    let down = view.state == NodeState::Down;
+    let paused = matches!(view.state, NodeState::Paused | NodeState::Silent);
+    let runs = !down && !paused;
+    let votes = view.member == MemberKind::Voter;
+    let leads = view.state == NodeState::Leader;
+    let another_leads =
+        stage.nodes.iter().any(|other| other.state == NodeState::Leader && other.node != node);
+    let mut own = stage.lanes.iter().filter(|lane| lane.from == node || lane.to == node);
+    let any_cut = own.clone().any(|lane| lane.cut);
+    let any_whole = own.any(|lane| !lane.cut);
+    let item = |name, key, msg, applies| {
+        let why_not = stage.source.forbids(&msg).to_owned();
+        MenuItem { name, key, msg, applies, enabled: applies && why_not.is_empty(), why_not }
+    };
+    let has_leader = leads || another_leads;
+    let member = |name, key, change| item(name, key, ClusterMsg::Member { node, change }, has_leader);
+    let (joins, learns) = match view.member {
+        MemberKind::Voter | MemberKind::Forgetful => (
+            member(t!("action on a server" => "Remove"), 'A', MemberChange::Remove),
+            member(t!("Make a learner"), 'J', MemberChange::Learn),
+        ),
+        MemberKind::Learner => (
+            member(t!("Make a voter"), 'A', MemberChange::Add),
+            member(t!("action on a server" => "Remove"), 'J', MemberChange::Remove),
+        ),
+        MemberKind::Outside => (
+            member(t!("Add as a voter"), 'A', MemberChange::Add),
+            member(t!("Add as a learner"), 'J', MemberChange::Learn),
+        ),
+    };
+    let rate = if view.has_wrong_clock { 1.0 } else { FAST_CLOCK };
+    let sync_ms = (!view.is_slow).then_some(SLOW_SYNC_MS);
+    vec![
+        item(t!("action on a server" => "Crash"), 'C', ClusterMsg::Crash(node), !down),
+        item(t!("action on a server" => "Restart"), 'R', ClusterMsg::Restart(node), down),
+        item(t!("action on a server" => "Pause"), 'P', ClusterMsg::Pause(node), runs),
+        item(t!("action on a server" => "Resume"), 'U', ClusterMsg::Resume(node), paused),
+        item(t!("action on a server" => "Time out"), 'T', ClusterMsg::TimeOut(node), runs && !leads),
+        item(t!("Transfer leadership"), 'L', ClusterMsg::TransferTo(node), runs && another_leads && votes),
+        item(t!("Take snapshot"), 'S', ClusterMsg::TakeSnapshot(node), runs && view.commit_index > 0),
+        item(t!("Wipe disk"), 'W', ClusterMsg::WipeDisk(node), down),
+        item(t!("action on a server" => "Isolate"), 'I', ClusterMsg::Isolate(node), any_whole),
+        item(t!("action on a server" => "Heal"), 'H', ClusterMsg::Rejoin(node), any_cut),
+        item(
+            if view.has_wrong_clock { t!("True clock") } else { t!("Fast clock") },
+            'K',
+            ClusterMsg::Clock { node, rate },
+            true,
+        ),
+        item(
+            if view.is_slow { t!("Usual disk") } else { t!("Slow disk") },
+            'O',
+            ClusterMsg::Disk { node, sync_ms },
+            true,
+        ),
+        joins,
+        learns,
+    ]
+}
+
+/// Returns the menu items of a message. A message that waits at a paused node has already arrived: only the release of
+/// a message that was held back is still possible.
+pub fn message_items(world: &World, flight: &Flight, delay_ms: u32) -> Vec<MenuItem> {
+    let (id, held, under_way) = (flight.id, flight.held(), !flight.waiting);
+    let hold = if held { ClusterMsg::Release(id) } else { ClusterMsg::Hold(id) };
+    let why_not = if world.record().is_some() { text::live::NO_MESSAGES.get() } else { "" };
+    let item = |name, key, msg, applies| {
+        let enabled = applies && why_not.is_empty();
+        MenuItem { name, key, msg, applies, enabled, why_not: why_not.to_owned() }
+    };
+    vec![
+        item(t!("action on a message" => "Drop"), 'D', ClusterMsg::Drop(id), under_way),
+        item(
+            if held { t!("action on a message" => "Release") } else { t!("action on a message" => "Hold") },
+            'H',
+            hold,
+            held || under_way,
+        ),
+        item(t!("action on a message" => "Duplicate"), 'U', ClusterMsg::Duplicate(id), under_way),
+        item(
+            t!("action on a message" => "Delay"),
+            'L',
+            ClusterMsg::Delay { message: id, ms: delay_ms },
+            under_way,
+        ),
+    ]
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+    use crate::cluster_view::nodes::LaneView;
+
+    fn stage(roles: &[NodeState]) -> StageView {
+        let lane = |from, to| LaneView { from, to, cut: false, is_broken: false, selected: false };
+        StageView {
+            nodes: (0..)
+                .zip(roles)
+                .map(|(node, role)| NodeView { node, state: *role, commit_index: 1, ..NodeView::default() })
+                .collect(),
+            lanes: vec![lane(0, 1), lane(1, 0)],
+            ..StageView::default()
+        }
+    }
+
+    fn enabled(stage: &StageView, node: u32) -> Vec<&'static str> {
+        let menu = menu_view(stage, node).expect("the node exists");
+        menu.items.iter().filter(|item| item.enabled).map(|item| item.name).collect()
+    }
+
+    #[test]
+    fn only_possible_actions_are_enabled() {
+        let stage = stage(&[NodeState::Leader, NodeState::Follower, NodeState::Down, NodeState::Paused]);
+        assert_eq!(
+            enabled(&stage, 0),
+            [
+                "Crash",
+                "Pause",
+                "Take snapshot",
+                "Isolate",
+                "Fast clock",
+                "Slow disk",
+                "Remove",
+                "Make a learner"
+            ]
+        );
+        assert_eq!(
+            enabled(&stage, 1),
+            [
+                "Crash",
+                "Pause",
+                "Time out",
+                "Transfer leadership",
+                "Take snapshot",
+                "Isolate",
+                "Fast clock",
+                "Slow disk",
+                "Remove",
+                "Make a learner"
+            ]
+        );
+        assert_eq!(enabled(&stage, 2)[..2], ["Restart", "Wipe disk"]);
+        assert_eq!(enabled(&stage, 3)[..2], ["Crash", "Resume"]);
+    }
+
+    #[test]
+    fn what_was_done_to_a_node_can_be_undone() {
+        let mut stage = stage(&[NodeState::Leader, NodeState::Follower]);
+        stage.nodes[1] = NodeView {
+            has_wrong_clock: true,
+            is_slow: true,
+            member: MemberKind::Learner,
+            ..stage.nodes[1].clone()
+        };
+        let enabled = enabled(&stage, 1);
+        for name in ["True clock", "Usual disk", "Make a voter", "Remove"] {
+            assert!(enabled.contains(&name), "{enabled:?}");
+        }
+        stage.nodes.remove(0);
+        let menu = menu_view(&stage, 1).expect("the node exists");
+        let changes = |item: &&MenuItem| matches!(item.msg, ClusterMsg::Member { .. });
+        assert!(menu.items.iter().filter(changes).all(|item| !item.enabled), "nobody leads who could do it");
+    }
+
+    #[test]
+    fn a_cut_node_can_be_healed() {
+        let mut stage = stage(&[NodeState::Leader, NodeState::Follower]);
+        stage.lanes.iter_mut().for_each(|lane| lane.cut = true);
+        let enabled = enabled(&stage, 1);
+        assert!(enabled.contains(&"Heal") && !enabled.contains(&"Isolate"));
+    }
+
+    #[test]
+    fn shortcuts_act_like_the_enabled_menu_items() {
+        let stage = stage(&[NodeState::Leader, NodeState::Down]);
+        let leader = menu_view(&stage, 0).expect("node 0");
+        assert_eq!(msg_of_key(&leader.items, 'C'), Some(ClusterMsg::Crash(0)));
+        assert_eq!(msg_of_key(&leader.items, 'R'), None);
+        let down = menu_view(&stage, 1).expect("node 1");
+        assert_eq!(msg_of_key(&down.items, 'R'), Some(ClusterMsg::Restart(1)));
+    }
+
+    #[test]
+    fn each_action_on_a_node_has_its_own_plain_words() {
+        let menu = menu_view(&stage(&[NodeState::Leader]), 0).expect("node 0");
+        let words: BTreeSet<_> = menu.items.iter().map(MenuItem::plain_words).collect();
+        assert!(words.len() == menu.items.len() && !words.contains(""), "{words:?}");
+    }
+
+    #[test]
+    fn no_two_items_share_a_key() {
+        let menu = menu_view(&stage(&[NodeState::Leader]), 0).expect("node 0");
+        let mut keys: Vec<char> = menu.items.iter().map(|item| item.key).collect();
+        keys.sort_unstable();
+        keys.dedup();
+        assert_eq!(keys.len(), menu.items.len());
+    }
+}

@@ -1,0 +1,86 @@
+//! What the messages of a log show of its servers at a moment: their logs, and how certain their roles and terms are.
+
+use std::ops::Range;
+
+use mini_raft_audit::{Certainty, LogEntry, Role, ServerState};
+use mini_raft_core::time::Micros;
+
+use super::log::{CellProof, LogCell, LogRow};
+use super::nodes::NodeView;
+use crate::message_log::{MessageLog, unsigned};
+
+impl MessageLog {
+    /// Adds to the view of a node what only the history knows.
+    pub fn complete(&self, view: &mut NodeView, at: Micros) {
+        let state = self.server(view.node, at);
+        view.is_role_inferred =
+            state.running && !state.paused && !matches!(state.role, Some((_, Certainty::Known)));
+        view.is_term_inferred = !matches!(state.term, Some((_, Certainty::Known)));
+        if let (Some((index, Certainty::Known)), Some((Role::Leader, _))) = (state.commit_index, state.role) {
+            view.commit_index = unsigned(index);
+        }
+        view.last_index = state.last_index.map_or(0, unsigned);
+    }
+
+    /// Returns the first index of the logs, and the last index of the longest.
+    pub fn indexes(&self, at: Micros) -> (u64, u64) {
+        let first = unsigned(self.history.first_index()).max(1);
+        let lasts = (0..self.history.servers as u32).filter_map(|node| self.server(node, at).last_index);
+        (first, lasts.max().map_or(0, unsigned).max(first - 1))
+    }
+
+    /// Returns the logs, with the entries in this range of indexes.
+    pub fn rows(&self, at: Micros, indexes: Range<u64>) -> Vec<LogRow> {
+        let row = |node: u32| {
+            let state = self.server(node, at);
+            let entries = self.entries(node, at, &indexes);
+            LogRow {
+                node,
+                up: state.running,
+                last: state.last_index.map_or(0, unsigned),
+                cells: entries.iter().map(cell).collect(),
+                proofs: entries.iter().map(proof).collect(),
+                ..LogRow::default()
+            }
+        };
+        (0..self.history.servers as u32).map(row).collect()
+    }
+
+    /// Returns the first line that sends the entry that a server has at this index.
+    pub fn line_of_entry(&self, node: u32, index: u64, at: Micros) -> Option<u64> {
+        self.entries(node, at, &(index..index + 1)).first()?.line
+    }
+
+    fn entries(&self, node: u32, at: Micros, indexes: &Range<u64>) -> Vec<LogEntry> {
+        let signed = |index: u64| i64::try_from(index).unwrap_or(i64::MAX);
+        self.history.log(node as usize, self.line_at(at), signed(indexes.start)..signed(indexes.end))
+    }
+
+    fn server(&self, node: u32, at: Micros) -> ServerState {
+        self.history.server(node as usize, self.line_at(at))
+    }
+}
+
+fn cell(entry: &LogEntry) -> LogCell {
+    let label = entry.command.as_deref().map_or("?".to_owned(), label).into();
+    LogCell { index: unsigned(entry.index), term: entry.term.map_or(0, unsigned), label, is_noop: false }
+}
+
+/// Returns a command in JSON as a label. Of an object, only the values are left, because a cell is narrow. The key and
+/// the value of a store come first.
+fn label(command: &str) -> String {
+    let Some(fields) = command.strip_prefix("{\"") else { return command.trim_matches('"').to_owned() };
+    let fields = fields.split(",\"").filter_map(|field| field.rsplit_once("\":"));
+    let (store, rest): (Vec<_>, Vec<_>) =
+        fields.partition(|(name, _)| ["key", "value"].iter().any(|first| name.eq_ignore_ascii_case(first)));
+    let values = store.iter().chain(&rest).map(|(_, value)| value.trim_matches(['"', '}']));
+    values.collect::<Vec<_>>().join(" ")
+}
+
+fn proof(entry: &LogEntry) -> CellProof {
+    match (entry.term, entry.certainty) {
+        (None, _) => CellProof::Unknown,
+        (Some(_), Certainty::Known) => CellProof::Known,
+        (Some(_), Certainty::Inferred) => CellProof::Inferred,
+    }
+}

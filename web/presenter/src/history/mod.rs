@@ -1,0 +1,20 @@
+//! What the page remembers of a run: its events, with their causes and effects.
+
+pub mod causes;
+pub mod client_calls;
+pub mod diagram_data;
+pub mod event_filter;
+pub mod important_events;
+pub mod past_events;
+pub mod related_events;
+pub mod timeline_summary;
+
+use std::collections::VecDeque;
+
+/// Adds an item to a list of at most `most` items. If the list is full, the oldest item is removed.
+pub(crate) fn push_bounded<T>(list: &mut VecDeque<T>, item: T, most: usize) {
+    if list.len() == most {
+        list.pop_front();
+    }
+    list.push_back(item);
+}

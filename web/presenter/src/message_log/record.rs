@@ -1,0 +1,292 @@
+//! Turns the lines of a message log into the events of a recording.
+//!
+//! The events have Raft's own messages between servers, crashes, pauses, the role and term of each server, and the
+//! findings. Other lines have a moment, but no event.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use mini_raft_audit::{self as audit, History, Position, Report, Role};
+use mini_raft_core::kv::KvMachine;
+use mini_raft_core::raft::{
+    AppendEntries, AppendEntriesReply, AppendOutcome, Body, Configuration, Entry, EntryId, HardState, Index,
+    InstallSnapshot, InstallSnapshotReply, Message, NodeId, Payload, RequestVote, RoleName, Sight, Term,
+    VoteReply,
+};
+use mini_raft_core::sim::event::Violation;
+use mini_raft_core::sim::{DropReason, Event, EventKind, NetworkPayload, Record};
+use mini_raft_core::time::Micros;
+
+use super::{LogFile, MessageLog, routes};
+use crate::history::diagram_data::EventTime;
+
+/// The latest moment: twelve days. The timeline could not label more.
+const MOMENT_US_MAX: u64 = 1 << 40;
+/// A message that never arrives counts as lost, unless it was sent less than this before the end of the log.
+const LOST_AFTER_US: u64 = 1_000_000;
+
+/// Makes the record of a log, a few lines at a time, and notes in the log where its lines and messages are in it.
+pub struct Conversion {
+    log: MessageLog,
+    builder: Builder,
+}
+
+impl Conversion {
+    /// Begins with an audited log. `line_starts` has the first byte of each line that the audit has read, and the end
+    /// of the last one.
+    pub fn new(file: LogFile, line_starts: Vec<usize>, report: Report, history: History) -> Conversion {
+        let servers = history.servers;
+        let mut builder = Builder {
+            record: Record::of_messages(history.names[..servers].into()),
+            at: Micros::ZERO,
+            configuration: Arc::new(Configuration::of_size(servers as u32)),
+            states: vec![(RoleName::Follower, Term::ZERO); servers],
+            under_way: BTreeMap::new(),
+            entries: BTreeMap::new(),
+        };
+        (0..servers).for_each(|node| builder.add_state(node));
+        let routes = routes(&history);
+        let log =
+            MessageLog { file, report, history, line_starts, times: Vec::new(), routes, flights: Vec::new() };
+        Conversion { log, builder }
+    }
+
+    /// Whether all lines are converted.
+    pub fn is_done(&self) -> bool {
+        self.log.times.len() == self.log.history.events.len()
+    }
+
+    /// Converts at most this many further lines.
+    pub fn advance(&mut self, lines: usize) {
+        let Conversion { log, builder } = self;
+        for position in (log.times.len()..log.history.events.len()).take(lines) {
+            let t_us = log.history.events[position].t_us.min(MOMENT_US_MAX);
+            builder.at = Micros(t_us.max(builder.at.0 + 1));
+            builder.add_line(log, position);
+        }
+        builder.record.extend_to(builder.at);
+    }
+
+    /// Returns the log, and the record that plays it.
+    pub fn finish(self) -> (MessageLog, Record) {
+        (self.log, self.builder.record)
+    }
+}
+
+struct Builder {
+    record: Record,
+    /// The moment of the present line.
+    at: Micros,
+    configuration: Arc<Configuration>,
+    /// The role and the term of each server, as far as the record goes.
+    states: Vec<(RoleName, Term)>,
+    /// The messages under way, each with the id of the flight that ends next.
+    under_way: BTreeMap<usize, (u64, Arc<NetworkPayload>)>,
+    /// The entries of a term between two indexes. Leaders send the same ones again and again.
+    entries: BTreeMap<(i64, i64, i64), Arc<[Entry]>>,
+}
+
+impl Builder {
+    fn add_line(&mut self, log: &mut MessageLog, position: usize) {
+        let event = &log.history.events[position];
+        let (line, kind) = (event.line, event.kind);
+        let server = log.actor(event).filter(|actor| *actor < log.history.servers);
+        if let Some(node) = server {
+            self.follow_state(log, node, line, kind);
+        }
+        log.times.push(EventTime { at_us: self.at.0, event: self.record.next() });
+        match kind {
+            audit::EventKind::Send(message) => self.send(log, message),
+            audit::EventKind::Deliver(message) => self.end(log, message),
+            audit::EventKind::Drop(message) if log.routes[message].deliveries == 0 => self.end(log, message),
+            audit::EventKind::Crash(_) => self.add(server, EventKind::Crash { lost: None }),
+            audit::EventKind::Restart(node) => {
+                self.states[node].0 = RoleName::Follower;
+                let (hard_state, last) = (self.hard_state(node), EntryId::ZERO);
+                self.add(server, EventKind::Restart { hard_state, last, snapshot_index: Index::ZERO });
+            }
+            audit::EventKind::Wipe(_) => self.add(server, EventKind::Wipe),
+            audit::EventKind::Pause(_) => self.add(server, EventKind::Pause),
+            audit::EventKind::Resume(_) => self.add(server, EventKind::Resume),
+            audit::EventKind::Drop(_) | audit::EventKind::Apply { .. } => {}
+        }
+        for finding in log.report.findings.iter().filter(|finding| finding.line == line) {
+            let accused = log.report.nodes.iter().position(|name| Some(name) == finding.node.as_ref());
+            let nodes = accused.map(|node| NodeId(node as u32)).into_iter().collect();
+            let violation =
+                Violation { property: finding.rule, detail: finding.story(), indexes: Vec::new(), nodes };
+            self.add(None, EventKind::Violation(violation));
+        }
+    }
+
+    /// Adds the role and the term of a server, if this line changes them.
+    fn follow_state(&mut self, log: &MessageLog, node: usize, line: u64, kind: audit::EventKind) {
+        let state = log.history.server(node, line);
+        let role = match state.role {
+            Some((Role::Leader, _)) => RoleName::Leader,
+            Some((Role::Candidate, _)) => RoleName::Candidate,
+            Some((Role::Follower, _)) | None => RoleName::Follower,
+        };
+        let now = (role, state.term.map_or(self.states[node].1, |(term, _)| Term(unsigned(term))));
+        // The events of a restart and of a resume have the state themselves.
+        let is_running = state.running && !state.paused && !matches!(kind, audit::EventKind::Resume(_));
+        if is_running
+            && std::mem::replace(&mut self.states[node], now) != now
+            && !matches!(kind, audit::EventKind::Restart(_))
+        {
+            self.add_state(node);
+        }
+    }
+
+    fn add_state(&mut self, node: usize) {
+        let sight = Sight {
+            hard_state: self.hard_state(node),
+            role: self.states[node].0,
+            leader: None,
+            commit_index: Index::ZERO,
+            last_applied: Index::ZERO,
+            durable_index: Index::ZERO,
+            before: EntryId::ZERO,
+            entries: Arc::from([]),
+            configuration: (Index::ZERO, self.configuration.clone()),
+            votes_granted: Vec::new(),
+            progress: Vec::new(),
+        };
+        self.add(Some(node), EventKind::Sight { node: Arc::new(sight), kv: Arc::new(KvMachine::new()) });
+    }
+
+    fn hard_state(&self, node: usize) -> HardState {
+        HardState { current_term: self.states[node].1, ..HardState::default() }
+    }
+
+    fn send(&mut self, log: &mut MessageLog, message: usize) {
+        let Some(peer) = self.message(&log.history, message) else { return };
+        let (from, to, payload) = (peer.from, peer.to, Arc::new(NetworkPayload::Peer(peer)));
+        let (first, route) = (log.flights.len() as u64, &mut log.routes[message]);
+        route.flight = Some(first);
+        for flight in first..first + route.deliveries.max(1) {
+            log.flights.push(message);
+            let kind = EventKind::Send {
+                message: flight,
+                from: from.into(),
+                to: to.into(),
+                payload: payload.clone(),
+            };
+            self.add(Some(from.0 as usize), kind);
+        }
+        self.under_way.insert(message, (first, payload));
+        let events = &log.history.events;
+        let is_old = events.last().is_some_and(|last| last.t_us - events[route.sent].t_us > LOST_AFTER_US);
+        if route.end.is_none() && is_old {
+            self.end(log, message);
+        }
+    }
+
+    /// Ends the next flight of a message. It arrives, unless the message never does.
+    fn end(&mut self, log: &MessageLog, message: usize) {
+        let Some((flight, payload)) = self.under_way.remove(&message) else { return };
+        if log.flights.get(flight as usize + 1) == Some(&message) {
+            self.under_way.insert(message, (flight + 1, payload.clone()));
+        }
+        let sent = &log.history.messages[message];
+        let (from, to) = (NodeId(sent.src as u32).into(), NodeId(sent.dest as u32).into());
+        match log.routes[message].deliveries {
+            0 => {
+                self.add(None, EventKind::Drop { message: flight, from, to, payload, why: DropReason::Lost })
+            }
+            _ => self.add(Some(sent.dest), EventKind::Deliver { message: flight, from, to, payload }),
+        }
+    }
+
+    fn add(&mut self, node: Option<usize>, kind: EventKind) {
+        let term = node.map_or(Term::ZERO, |node| self.states[node].1);
+        let node = node.map(|node| NodeId(node as u32));
+        self.record.add(Event { seq: 0, at: self.at, cause: None, node, term, kind });
+    }
+
+    /// Returns a message of Raft between two servers, as far as the stage and the diagram show it.
+    fn message(&mut self, history: &History, message: usize) -> Option<Message> {
+        let sent = &history.messages[message];
+        if sent.src.max(sent.dest) >= history.servers || sent.src == sent.dest {
+            return None;
+        }
+        let request = sent.reply_to.map(|request| history.messages[request].message);
+        let asked = request.and_then(|request| request.term());
+        let term = sent.message.term().or(asked).map_or(self.states[sent.src].1, |term| Term(unsigned(term)));
+        let ask = |request: audit::VoteRequest| RequestVote {
+            campaign_term: term,
+            last_log: entry_id(request.last_log),
+            leadership_transfer: false,
+        };
+        let campaign_term = asked.map_or(term, |term| Term(unsigned(term)));
+        let vote = |vote_granted| VoteReply { campaign_term, vote_granted };
+        let body = match sent.message {
+            audit::Message::RequestVote(request) => Body::RequestVote(ask(request)),
+            audit::Message::PreVote(request) => Body::PreVote(ask(request)),
+            audit::Message::RequestVoteReply { granted, .. } => Body::RequestVoteReply(vote(granted)),
+            audit::Message::PreVoteReply { granted, .. } => Body::PreVoteReply(vote(granted)),
+            audit::Message::AppendEntries(append) => Body::AppendEntries(AppendEntries {
+                prev_log: entry_id(append.prev_log),
+                entries: self
+                    .entries
+                    .entry((append.term, append.prev_log.index, append.last.index))
+                    .or_insert_with(|| entries(append))
+                    .clone(),
+                leader_commit: Index(unsigned(append.leader_commit)),
+                round: 0,
+            }),
+            audit::Message::AppendEntriesReply { success, .. } => {
+                let outcome = append_outcome(request, success);
+                Body::AppendEntriesReply(AppendEntriesReply { round: 0, forgetful: None, outcome })
+            }
+            audit::Message::InstallSnapshot(snapshot) => Body::InstallSnapshot(InstallSnapshot {
+                last_included: entry_id(snapshot.last_included),
+                configuration: self.configuration.clone(),
+                offset: 0,
+                data: Arc::from([]),
+                done: true,
+                round: 0,
+            }),
+            audit::Message::InstallSnapshotReply { .. } => Body::InstallSnapshotReply(InstallSnapshotReply {
+                round: 0,
+                forgetful: None,
+                next_offset: 0,
+                match_index: Index::ZERO,
+            }),
+            audit::Message::ClientRequest | audit::Message::ClientReply | audit::Message::Other => {
+                return None;
+            }
+        };
+        Some(Message { from: NodeId(sent.src as u32), to: NodeId(sent.dest as u32), term, body })
+    }
+}
+
+/// Returns placeholders for the entries of a request. The stage shows their number, in the colour of the request.
+fn entries(append: audit::Append) -> Arc<[Entry]> {
+    let term = Term(unsigned(append.term));
+    let entry = |index| Entry { term, index: Index(unsigned(index)), payload: Payload::Noop };
+    (append.prev_log.index + 1..=append.last.index).map(entry).collect()
+}
+
+fn append_outcome(request: Option<audit::Message>, success: bool) -> AppendOutcome {
+    match request {
+        _ if !success => AppendOutcome::Failure {
+            prev_log_index: Index::ZERO,
+            conflict_term: None,
+            conflict_index: Index::ZERO,
+        },
+        Some(audit::Message::AppendEntries(append)) if append.entries() > 0 => {
+            AppendOutcome::Success { match_index: Index(unsigned(append.last.index)) }
+        }
+        _ => AppendOutcome::Success { match_index: Index::ZERO },
+    }
+}
+
+fn entry_id(position: Position) -> EntryId {
+    EntryId::new(unsigned(position.term), unsigned(position.index))
+}
+
+/// Some programs say -1 where the paper says 0.
+pub(crate) fn unsigned(number: i64) -> u64 {
+    number.max(0).unsigned_abs()
+}

@@ -1,0 +1,398 @@
+//! The positions and the appearance of messages in flight.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use mini_raft_core::raft::{AppendOutcome, Body, Index, Message};
+use mini_raft_core::sim::{DropReason, Endpoint, Machine, NetworkPayload, World};
+
+use super::geometry::{Geometry, RouteEnd};
+use crate::graphics::plane::{LineSegment, Point};
+use crate::graphics::term_colour::{hue, hue_of};
+use crate::text::labels::{paper_words, plain_words};
+use crate::text::{Names, message_name};
+use crate::tr;
+
+/// Maximum number of boxes in the picture of an AppendEntries. If it has more entries, it shows their number.
+const BOXES_MAX: usize = 4;
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct PlacedFlight {
+    pub id: u64,
+    /// Its position on the stage.
+    pub at: Point,
+    /// Its direction, as a step of one pixel.
+    pub heading: Point,
+    pub motion: Motion,
+    /// Where it ends, if its link is cut.
+    pub cut: Option<Point>,
+    /// Whether its receiver is down. It is then faint, and has no words.
+    pub is_quiet: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Motion {
+    /// It is on its way.
+    Flying,
+    /// It is held back by the user.
+    Held,
+    /// It is lost, and fades.
+    Lost,
+}
+
+/// The appearance of a message, which stays the same for the whole flight.
+#[derive(Clone, Debug, PartialEq)]
+pub struct MessageStyle {
+    /// The kind, as in the trace.
+    pub kind: &'static str,
+    /// The sender, for scripts.
+    pub from: String,
+    /// The receiver, for scripts.
+    pub to: String,
+    /// Its small mark, which is shown where there is no room for words.
+    pub shape: MessageShape,
+    /// What it says. `None` for a heartbeat and its answer, which stay small.
+    pub words: Option<MessageWords>,
+    /// The hue of its term; none for a client's message.
+    pub hue: Option<u8>,
+    /// The accessible name.
+    pub label: String,
+}
+
+/// What a message says.
+#[derive(Clone, Debug, PartialEq)]
+pub struct MessageWords {
+    /// In everyday words: `vote for me?`.
+    pub plain: String,
+    /// In the words of the paper: `RequestVote`.
+    pub paper: String,
+    /// Whether it is a request, and not an answer.
+    pub request: bool,
+}
+
+/// The shape of a message, which depends on its kind.
+#[derive(Clone, Debug, PartialEq)]
+pub enum MessageShape {
+    /// RequestVote: a diamond; hollow for a PreVote.
+    VoteRequest { pre_vote: bool },
+    /// The reply to either of them: a diamond with a tick or a cross.
+    VoteReply {
+        /// Whether it replies to a PreVote.
+        pre_vote: bool,
+        /// Whether the vote is granted.
+        granted: bool,
+    },
+    /// AppendEntries without entries: a dot.
+    Heartbeat,
+    /// A reply to AppendEntries that tells the leader nothing new: a small ring.
+    HeartbeatReply,
+    /// AppendEntries: a box for each entry in the hue of its term, or a number if they are many.
+    Entries {
+        /// The hues of the first entries.
+        hues: Vec<u8>,
+        /// The number of entries.
+        count: usize,
+    },
+    /// The reply to AppendEntries: a circle with a tick or a cross.
+    AppendReply {
+        /// Whether the log matched.
+        accepted: bool,
+    },
+    /// InstallSnapshot: a stack.
+    Snapshot,
+    /// The reply to InstallSnapshot: a square with a tick.
+    SnapshotReply,
+    /// TimeoutNow: a flash.
+    TimeoutNow,
+    /// A client's message, or one about a read: a small pill; filled for a request.
+    Call { request: bool },
+    /// Any message with its words: a pill; filled for a request.
+    Pill { words: String, request: bool },
+}
+
+/// Maximum number of messages that are drawn, the oldest ones first. More would be unreadable, and slow down the page.
+const PLACED_MAX: usize = 1_000;
+/// The least distance between a message and its duplicate, before scaling.
+const DUPLICATE_GAP: f64 = 20.0;
+
+/// Adds the present positions of the messages in flight to `placed`.
+pub fn place_flights(world: &World, geometry: &Geometry, placed: &mut Vec<PlacedFlight>) {
+    let now = world.now();
+    // Hundreds of messages share a few lanes, so each lane is computed only once.
+    let mut lanes: Vec<((RouteEnd, RouteEnd), LineSegment)> = Vec::new();
+    // A duplicate shares the payload of its original. These are the latest copy's place on its lane, and its distance from it.
+    let mut copies: BTreeMap<*const NetworkPayload, (Point, f64)> = BTreeMap::new();
+    for flight in world.flights().take(PLACED_MAX) {
+        let Some(ends) = ends(world, geometry, &flight.from, &flight.to) else {
+            continue;
+        };
+        let lane = match lanes.iter().find(|(between, _)| *between == ends) {
+            Some((_, lane)) => *lane,
+            None => {
+                let lane = geometry.lane(ends.0, ends.1);
+                lanes.push((ends, lane));
+                lane
+            }
+        };
+        let motion = if flight.held() { Motion::Held } else { Motion::Flying };
+        let cut = matches!(flight.lost, Some((_, DropReason::Cut))).then(|| geometry.cut(ends, &lane));
+        // A delayed message is lost later than at half-time.
+        let at =
+            geometry.on_lane(ends, &lane, flight.progress(now).min(if cut.is_some() { 0.5 } else { 1.0 }));
+        let (heading, payload) = (lane.heading(), Arc::as_ptr(&flight.payload));
+        let aside = copies.get(&payload).map_or(0.0, |(other, aside)| {
+            let gap = DUPLICATE_GAP * geometry.text_scale();
+            aside + (gap.powi(2) - at.distance(*other).powi(2)).max(0.0).sqrt()
+        });
+        copies.insert(payload, (at, aside));
+        let at = at.moved(Point { x: -heading.y, y: heading.x }, aside);
+        placed.push(PlacedFlight {
+            id: flight.id,
+            at,
+            heading,
+            motion,
+            cut,
+            is_quiet: is_down(world, &flight.to),
+        });
+    }
+}
+
+/// Whether this is a crashed server. A real one from which nothing was ever heard may well run.
+fn is_down(world: &World, endpoint: &Endpoint) -> bool {
+    let Endpoint::Node(id) = endpoint else { return false };
+    world.machine(*id).is_some_and(|machine| machine.boots() > 0 && machine.node().is_none())
+}
+
+/// The ends of a message's way, if both are on the stage.
+pub(crate) fn ends(
+    world: &World,
+    geometry: &Geometry,
+    from: &Endpoint,
+    to: &Endpoint,
+) -> Option<(RouteEnd, RouteEnd)> {
+    let end = |endpoint: &Endpoint| match endpoint {
+        Endpoint::Node(id) => Some(RouteEnd::Node(id.0)),
+        Endpoint::Client(id) => {
+            let position = world.clients().position(|client| client.id() == id)?;
+            Some(RouteEnd::Client(position as u32))
+        }
+    };
+    Some((end(from)?, end(to)?)).filter(|(from, to)| geometry.shows(*from) && geometry.shows(*to))
+}
+
+/// Returns the appearance of a message.
+pub fn message_style(
+    world: &World,
+    names: &Names,
+    from: &Endpoint,
+    to: &Endpoint,
+    payload: &NetworkPayload,
+) -> MessageStyle {
+    let ids = Names::for_scripts(world);
+    let shape = shape(world, payload);
+    let request = match &shape {
+        MessageShape::VoteReply { .. } | MessageShape::AppendReply { .. } | MessageShape::SnapshotReply => {
+            false
+        }
+        MessageShape::Call { request } => *request,
+        _ => true,
+    };
+    let words = || MessageWords {
+        plain: plain_words(world, names, payload),
+        paper: paper_words(world, names, payload),
+        request,
+    };
+    MessageStyle {
+        kind: payload.kind().as_str(),
+        label: tr!(
+            "{message} from {sender} to {receiver}",
+            message = message_name(payload),
+            sender = names.shown(from),
+            receiver = names.shown(to)
+        ),
+        words: (!shape.is_heartbeat()).then(words),
+        hue: hue_of(payload),
+        from: ids.endpoint(from),
+        to: ids.endpoint(to),
+        shape,
+    }
+}
+
+impl MessageShape {
+    /// Whether this is a heartbeat, or the answer to one.
+    pub fn is_heartbeat(&self) -> bool {
+        matches!(self, MessageShape::Heartbeat | MessageShape::HeartbeatReply)
+    }
+}
+
+fn shape(world: &World, payload: &NetworkPayload) -> MessageShape {
+    let NetworkPayload::Peer(message) = payload else {
+        return MessageShape::Call { request: matches!(payload, NetworkPayload::Request { .. }) };
+    };
+    match &message.body {
+        Body::RequestVote(_) => MessageShape::VoteRequest { pre_vote: false },
+        Body::PreVote(_) => MessageShape::VoteRequest { pre_vote: true },
+        Body::RequestVoteReply(reply) => {
+            MessageShape::VoteReply { pre_vote: false, granted: reply.vote_granted }
+        }
+        Body::PreVoteReply(reply) => MessageShape::VoteReply { pre_vote: true, granted: reply.vote_granted },
+        Body::AppendEntries(append) if append.entries.is_empty() => MessageShape::Heartbeat,
+        Body::AppendEntries(append) => MessageShape::Entries {
+            hues: append.entries.iter().take(BOXES_MAX).filter_map(|entry| hue(entry.term.0)).collect(),
+            count: append.entries.len(),
+        },
+        Body::AppendEntriesReply(reply) => match reply.outcome {
+            AppendOutcome::Success { match_index } if !is_news(world, message, match_index) => {
+                MessageShape::HeartbeatReply
+            }
+            outcome => {
+                MessageShape::AppendReply { accepted: matches!(outcome, AppendOutcome::Success { .. }) }
+            }
+        },
+        Body::InstallSnapshot(_) => MessageShape::Snapshot,
+        Body::InstallSnapshotReply(_) => MessageShape::SnapshotReply,
+        Body::TimeoutNow => MessageShape::TimeoutNow,
+        Body::ReadIndex(_) => MessageShape::Call { request: true },
+        Body::ReadIndexReply(_) => MessageShape::Call { request: false },
+    }
+}
+
+/// Whether this reply confirms more entries than its leader knows of. A reply does not say which request it answers.
+fn is_news(world: &World, reply: &Message, match_index: Index) -> bool {
+    if Names::for_scripts(world).are_of_log() {
+        // What the leader knows is unknown there. Only the reply to a request with entries has an index.
+        return match_index > Index::ZERO;
+    }
+    let leader = world.machine(reply.to).and_then(Machine::node);
+    leader.is_some_and(|leader| {
+        leader.progress().any(|(follower, known)| follower == reply.from && known.match_index < match_index)
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use mini_raft_core::raft::NodeId;
+    use mini_raft_core::sim::command::MessageFilter;
+    use mini_raft_core::sim::{Command, Initial, Setup};
+
+    use super::*;
+    use crate::test_support::test_run::TestRun;
+
+    fn placed(sample: &TestRun) -> Vec<PlacedFlight> {
+        let mut placed = Vec::new();
+        place_flights(sample.world(), &Geometry::default(), &mut placed);
+        placed
+    }
+
+    /// Every message is on the lane from its sender to its receiver, as far along as it has come.
+    #[test]
+    fn each_message_is_on_its_own_lane() {
+        let (mut sample, _) = TestRun::with_leader();
+        sample.set("city", "Oslo");
+        sample.run_until(|world| world.flights().count() >= 4);
+        sample.run_for(2);
+        let (world, geometry) = (sample.world(), Geometry::default());
+        let placed = placed(&sample);
+        assert_eq!(placed.len(), world.flights().count());
+        let mut lanes = Vec::new();
+        for (flight, placed) in world.flights().zip(&placed) {
+            let (from, to) =
+                ends(world, &geometry, &flight.from, &flight.to).expect("both ends are on the stage");
+            let at = geometry.on_lane((from, to), &geometry.lane(from, to), flight.progress(world.now()));
+            assert!(placed.id == flight.id && placed.at.distance(at) < 1e-6);
+            lanes.push((from, to));
+        }
+        lanes.dedup();
+        assert!(lanes.len() >= 2, "messages to one node only prove little: {lanes:?}");
+    }
+
+    /// A message that is kept back stands still while time goes on.
+    #[test]
+    fn a_message_that_is_kept_back_stays_where_it_is() {
+        let (mut sample, _) = TestRun::with_leader();
+        sample.run_until(|world| world.flights().next().is_some());
+        let id = sample.world().flights().next().expect("one is under way").id;
+        let only = MessageFilter { kind: None, from: None, to: None, count: 1, id: Some(id) };
+        sample.command(Command::Hold(only));
+        let of_it = |sample: &TestRun| placed(sample).into_iter().find(|flight| flight.id == id);
+        let before = of_it(&sample).expect("it is shown");
+        sample.run_for(100);
+        assert_eq!(before.motion, Motion::Held);
+        assert_eq!(of_it(&sample), Some(before));
+    }
+
+    #[test]
+    fn a_duplicate_never_hides_behind_its_original() {
+        let (mut sample, _) = TestRun::with_leader();
+        sample.run_until(|world| world.flights().any(|it| it.sent_at == world.now()));
+        let id = sample.world().flights().last().expect("one has just left").id;
+        sample.command(Command::Duplicate(MessageFilter {
+            kind: None,
+            from: None,
+            to: None,
+            count: 1,
+            id: Some(id),
+        }));
+        let [.., original, copy] = placed(&sample)[..] else { panic!("two are under way") };
+        assert_eq!(original.id, id);
+        assert!(original.at.distance(copy.at) > 15.0, "{original:?} {copy:?}");
+    }
+
+    #[test]
+    fn only_messages_to_a_crashed_server_are_quiet() {
+        let (mut sample, leader) = TestRun::with_leader();
+        let crashed = NodeId((leader.0 + 1) % 5);
+        sample.crash(crashed);
+        sample.run_until(|world| world.flights().any(|it| it.to == Endpoint::Node(crashed)));
+        for (flight, placed) in sample.world().flights().zip(placed(&sample)) {
+            assert_eq!(placed.is_quiet, flight.to == Endpoint::Node(crashed));
+        }
+    }
+
+    /// Returns the different things that the messages between nodes say during the next 200 ms.
+    fn said(sample: &mut TestRun) -> Vec<String> {
+        let mut said = Vec::new();
+        for _ in 0..200 {
+            let world = sample.world();
+            for flight in world.flights().filter(|flight| hue_of(&flight.payload).is_some()) {
+                let words =
+                    message_style(world, &Names::default(), &flight.from, &flight.to, &flight.payload).words;
+                said.extend(words.map(|words| words.plain));
+            }
+            sample.run_for(1);
+        }
+        said.sort_unstable();
+        said.dedup();
+        said
+    }
+
+    #[test]
+    fn only_messages_with_news_have_words() {
+        let mut sample = TestRun::new(Setup::default());
+        sample.run_until(|world| world.leader().is_some());
+        let first = said(&mut sample);
+        assert!(first.contains(&"I am the leader".to_owned()), "{first:?}");
+        assert_eq!(said(&mut sample), [""; 0], "heartbeats and their answers stay small");
+        sample.set("city", "Oslo");
+        assert_eq!(said(&mut sample), ["city = Oslo", "got it"]);
+    }
+
+    #[test]
+    fn a_message_names_an_entry_by_its_index_if_only_its_term_was_given() {
+        let initial = Initial::of_terms(&[vec![1, 1], vec![1, 1], vec![1]]);
+        let mut sample = TestRun::new(Setup { nodes: 3, initial, ..Setup::default() });
+        sample.run_until(|world| world.leader().is_some());
+        let said = said(&mut sample);
+        assert!(said.contains(&"entry 2".to_owned()), "{said:?}");
+    }
+
+    #[test]
+    fn a_request_for_votes_has_the_colour_of_the_term_it_is_about() {
+        let mut sample = TestRun::new(Setup::default());
+        sample.run_until(|world| world.flights().next().is_some());
+        let flight = sample.world().flights().next().expect("one is under way");
+        let face =
+            message_style(sample.world(), &Names::default(), &flight.from, &flight.to, &flight.payload);
+        assert_eq!((face.shape, face.hue), (MessageShape::VoteRequest { pre_vote: true }, hue(1)));
+    }
+}

@@ -1,0 +1,94 @@
+//! The names of the moves, and why one is refused.
+
+use mini_raft_core::raft::Rule;
+use mini_raft_core::sim::Command;
+use mini_raft_core::sim::command::MessageFilter;
+use mini_raft_core::sim::event::MessageKind;
+use mini_raft_course::moves::Refusal;
+
+use super::labels::{self, full_stop};
+use super::refusal::of_command;
+use super::{capital, sentences, tally};
+use crate::account::made_move::Made;
+use crate::i18n::{Phrase, translate};
+use crate::{phrase, tr};
+
+pub(crate) const ELECT: Phrase = phrase!("Make it the leader");
+pub(crate) const HEARTBEAT: Phrase = phrase!("Heartbeat");
+pub(crate) const ASK_AGAIN: Phrase = phrase!("Ask again here");
+pub(crate) const LET_IT_RUN: Phrase = phrase!("Let it run");
+pub(crate) const WOULD_LOSE: Phrase = phrase!("it would lose: see why");
+pub(crate) const NO_LEADER: Phrase =
+    phrase!("Nobody leads. Choose the server to ask, or make one the leader.");
+pub(crate) const NO_MOVE: Phrase = phrase!("You cannot do that by hand. Press “Let it run” first.");
+
+pub(crate) const REPLACED: Phrase = phrase!("This move replaces the later ones. “Undo” brings them back.");
+pub(crate) const TOO_LATE: Phrase =
+    phrase!("this lecture is too long for a link to replay; go back to an earlier moment first");
+
+/// `is_shorter` says whether moves are gone.
+pub(crate) fn rule_switched(rule: Rule, is_back: bool, is_shorter: bool) -> String {
+    let switched = match is_back {
+        true => tr!("This rule holds again: {rule}", rule = translate(rule.about())),
+        false => left_out(rule),
+    };
+    match is_shorter {
+        true => sentences([switched, tr!("The lecture now ends before the first move that this changes.")]),
+        false => switched,
+    }
+}
+
+pub(crate) fn left_out(rule: Rule) -> String {
+    tr!("This rule is left out: {rule}", rule = translate(rule.about()))
+}
+
+pub(crate) fn name(made: Made) -> String {
+    match made {
+        Made::Elect(node) => tr!("name of a move" => "{node} leads"),
+        Made::Append(to) => tr!("name of a move" => "{to} adds"),
+        Made::Copy { to, .. } => tr!("copy to {to}"),
+        Made::TimeOut(node) => tr!("{node} times out"),
+        Made::Heartbeat(node) => tr!("name of a move" => "{node} sends"),
+        Made::Ask(Command::Request { client, .. }) => {
+            tr!("{client} sends", client = labels::client(&client.0))
+        }
+        Made::Deliver(MessageFilter { kind, from, to, .. }) => match (from, to) {
+            (Some(from), Some(to)) if kind.is_some_and(is_answer) => tr!("{from} answers {to}"),
+            (Some(from), Some(to)) => tr!("{from} asks {to}"),
+            (Some(from), None) => tr!("{from} answers a client"),
+            (None, Some(to)) => tr!("a client asks {to}"),
+            (None, None) => tr!("name of a move" => "deliver"),
+        },
+        Made::Lose(_) => tr!("name of a move" => "lose"),
+        Made::Duplicate(_) => tr!("name of a move" => "duplicate"),
+        Made::DeliverAll => tr!("name of a move" => "all delivered"),
+        Made::Resume => tr!("name of a move" => "by hand"),
+        Made::Fault(Command::Crash { node }) => tr!("{node} crashes"),
+        Made::Fault(Command::Restart { node }) => tr!("{node} restarts"),
+        Made::Fault(Command::Resume { node }) => tr!("{node} resumes"),
+        Made::Fault(Command::Cut { .. } | Command::Partition { .. }) => tr!("name of a move" => "cut"),
+        Made::Fault(Command::Heal { .. }) => tr!("name of a move" => "heal"),
+        Made::LetRun | Made::Ask(_) | Made::Fault(_) => tr!("name of a move" => "it runs"),
+    }
+}
+
+fn is_answer(kind: MessageKind) -> bool {
+    use MessageKind::{AppendEntriesReply, InstallSnapshotReply, ReadIndexReply, RequestVoteReply};
+    matches!(kind, RequestVoteReply | AppendEntriesReply | InstallSnapshotReply | ReadIndexReply)
+}
+
+pub(crate) fn refusal(refusal: Refusal) -> String {
+    match refusal {
+        Refusal::Leads(server) => full_stop(&tr!("{server} leads already")),
+        Refusal::CannotWin(ballot) if ballot.votes.is_empty() => {
+            tr!("{node} is down. Restart it first.", node = ballot.node)
+        }
+        Refusal::CannotWin(ballot) => tally::ballot(&ballot),
+        Refusal::NotLeader(node) => tr!("{node} is not a leader, so it cannot add entries."),
+        Refusal::NotReached(node) => tr!("No leader reaches {node}."),
+        Refusal::NothingToCopy => tr!("The leader has no new entry for that index."),
+        Refusal::NotWaiting => tr!("That message is not waiting."),
+        Refusal::Impossible(why) => full_stop(&capital(of_command(&why))),
+        Refusal::TooLong => tr!("That is too much for one move. Take a smaller step, or let it run."),
+    }
+}

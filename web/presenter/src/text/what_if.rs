@@ -1,0 +1,138 @@
+//! The texts of *What if …*: who could win an election, and what a crash would lose.
+
+use mini_raft_core::raft::NodeId;
+use mini_raft_core::sim::{Machine, World};
+use mini_raft_course::what_if::ballot::{Ballot, Eligibility};
+use mini_raft_course::what_if::repair::{Back, win_once_back};
+
+use super::{TWO_MAJORITIES, entries, names, sentences, server, vote};
+use crate::account::crash::CrashLoss;
+use crate::account::votes::would_miss;
+use crate::{t, tr, trn};
+
+/// Returns the question that [`ballot`] answers.
+pub fn could_win(node: NodeId) -> String {
+    tr!("Could {node} win an election now?")
+}
+
+/// Describes who would vote for a node, and who would refuse and why.
+pub fn ballot(ballot: &Ballot) -> String {
+    let obstacle = match ballot.standing {
+        Eligibility::Down => Some(server::are_down(&[ballot.node])),
+        Eligibility::Paused => Some(server::are_paused(&[ballot.node])),
+        Eligibility::NoVoter => Some(tr!("It has no vote, so it cannot ask to lead.")),
+        Eligibility::LostDisk => Some(server::lost_disks(&[ballot.node])),
+        Eligibility::Stands | Eligibility::Leads => None,
+    };
+    if let Some(obstacle) = obstacle {
+        return sentences([t!("could it win?" => "No."), &obstacle]);
+    }
+    let granted = ballot.granted();
+    let answer = match (ballot.standing, ballot.could_win) {
+        (Eligibility::Leads, true) => t!("It is the leader, and could win again."),
+        (Eligibility::Leads, false) => t!("It is the leader, but would not win again."),
+        (_, true) => t!("Yes, if it asked now and the voters ignored any current leader."),
+        (_, false) => t!("could it win?" => "No."),
+    };
+    let (count, needed, voters) = (granted.len(), ballot.needed, names(&granted));
+    let votes = trn!(
+        "It would get 1 vote ({voters}) and needs {needed}.",
+        "It would get {count} votes ({voters}) and needs {needed}.",
+        count
+    );
+    let mut all = vec![answer.to_owned(), votes];
+    all.extend((!ballot.could_win && count >= needed).then(|| TWO_MAJORITIES.to_string()));
+    all.extend(ballot.refused().map(|(voter, why)| vote::would_refuse(voter, &why)));
+    if let Some((term, refused)) = &ballot.first_try {
+        all.push(tr!("But its first try, in term {term}, would fail."));
+        all.extend(refused.iter().map(|(voter, why)| vote::would_refuse(*voter, why)));
+        all.push(tr!("In a new term, it would win."));
+    }
+    let mut absent = would_miss(ballot);
+    absent.retain(|why, _| !why.is_refusal());
+    sentences(all.into_iter().chain(vote::missing(&absent)))
+}
+
+/// Says that a node could win once it is back. Empty if it could win now, or not even then.
+pub fn once_back(world: &World, machine: &Machine) -> String {
+    match win_once_back(world, machine) {
+        Some((Back::Itself, _)) => tr!("It could win once it is back."),
+        Some((Back::All, _)) => tr!("It could win once all are back."),
+        None => String::new(),
+    }
+}
+
+/// Describes what a crash would lose of the state that a node must not forget, for the English laboratory.
+pub fn crash_loss(loss: &CrashLoss) -> String {
+    let mut all = Vec::new();
+    if let Some((first, last)) = loss.entries {
+        all.push(format!("From its log: {}, not on its disk yet.", entries(first, last)));
+    }
+    if let Some((candidate, term)) = loss.vote {
+        all.push(format!("Its vote for {candidate} in term {term}, which it has not told anybody yet."));
+    } else if let Some((term, kept)) = loss.term {
+        all.push(format!("Its term: it is in term {term}, and its disk has term {kept}."));
+    }
+    if let Some((first, last)) = loss.returns {
+        all.push(format!("Entries that it removed would return to its log: {}.", entries(first, last)));
+    }
+    if all.is_empty() {
+        return "Nothing that it must remember: its term, its vote and its log are on its disk. It learns its role, its \
+                commit index and its state machine again."
+            .to_owned();
+    }
+    all.push(
+        "No other server relies on this: messages that depend on a write wait until it is on disk."
+            .to_owned(),
+    );
+    sentences(all)
+}
+
+#[cfg(test)]
+mod tests {
+    use mini_raft_core::raft::{EntryId, Index, Term, VoteRefusal};
+    use mini_raft_course::what_if::ballot::LikelyVote;
+
+    use super::*;
+
+    #[test]
+    fn a_ballot_says_who_would_refuse_and_who_cannot_be_asked() {
+        let refused = VoteRefusal::LogNotUpToDate { ours: EntryId::new(2, 9), theirs: EntryId::new(2, 7) };
+        let answer = ballot(&Ballot {
+            node: NodeId(1),
+            standing: Eligibility::Stands,
+            votes: vec![
+                (NodeId(0), LikelyVote::Refused(refused)),
+                (NodeId(1), LikelyVote::Granted),
+                (NodeId(2), LikelyVote::Down),
+                (NodeId(3), LikelyVote::Unreachable),
+                (NodeId(4), LikelyVote::Unreachable),
+            ],
+            needed: 3,
+            could_win: false,
+            first_try: None,
+        });
+        assert_eq!(
+            answer,
+            "No. It would get 1 vote (node-1) and needs 3. node-0 would refuse: its log is more up-to-date \
+             (it ends with entry 9 of term 2, the candidate's with entry 7 of term 2). node-2 is down. node-3 and \
+             node-4 are cut off from it."
+        );
+    }
+
+    #[test]
+    fn a_crash_says_what_is_not_on_disk() {
+        let loss = CrashLoss {
+            entries: Some((Index(5), Index(6))),
+            vote: Some((NodeId(3), Term(4))),
+            term: Some((Term(4), Term(3))),
+            returns: None,
+        };
+        assert_eq!(
+            crash_loss(&loss),
+            "From its log: entries 5 to 6, not on its disk yet. Its vote for node-3 in term 4, which it has not told \
+             anybody yet. No other server relies on this: messages that depend on a write wait until it is on disk."
+        );
+        assert!(crash_loss(&CrashLoss::default()).starts_with("Nothing that it must remember"));
+    }
+}
