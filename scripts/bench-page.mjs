@@ -144,7 +144,7 @@ async function firstVisit(url) {
     const look = () => {
       const time = document.querySelector("[data-clock]")?.dataset.timeUs;
       first ??= time;
-      const turned = document.querySelector(".opening-timer path")?.transform.animVal[0]?.angle;
+      const turned = document.querySelector(".loading-timer path")?.transform.animVal[0]?.angle;
       if (turned > 0 || time !== first) times.motion ??= performance.now();
       if (document.querySelector(".node-menu button")) times.click ??= performance.now();
       else document.querySelector("[data-node]")?.dispatchEvent(new MouseEvent("click", { bubbles: true }));

@@ -44,7 +44,7 @@ function lookAtPhone() {
   if (root.scrollHeight > innerHeight || root.scrollWidth > innerWidth) faults.push("the page scrolls");
 
   for (const run of all(".run")) if (run.scrollHeight > run.clientHeight + 1) faults.push(`the run has ${run.scrollHeight - run.clientHeight} px too many`);
-  const inSight = all(".node-body, .stage-actions > button, .lesson > footer > button, .foot button:not(li > *), .caption p, .experiment, .replica-row > .replica-name");
+  const inSight = all(".node-body, .stage-actions > button, .lesson > footer > button, .foot button:not(li > *), .caption p, .experiment, .simple-row > .simple-name");
   for (const part of inSight) {
     const { left, right, top, bottom } = part.getBoundingClientRect();
     const onTop = document.elementFromPoint((left + right) / 2, (top + bottom) / 2);

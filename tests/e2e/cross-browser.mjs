@@ -126,8 +126,8 @@ async function playsRecording(page) {
   const site = await serveSite({ withholds: ".wasm" });
   try {
     await page.visit(site.url);
-    await page.until("a timer runs down", () => document.querySelector(".opening-timer path")?.transform.animVal[0]?.angle > 0);
-    await page.until("a server leads", () => document.querySelector(".opening .node-crown").getBoundingClientRect().width > 0);
+    await page.until("a timer runs down", () => document.querySelector(".loading-timer path")?.transform.animVal[0]?.angle > 0);
+    await page.until("a server leads", () => document.querySelector(".loading-animation .node-crown").getBoundingClientRect().width > 0);
     await page.run(() => (window.complaints = []));
   } finally {
     await site.close();

@@ -93,14 +93,14 @@ for (const fragment of ["#lang=zh-Hans", "#lang=zh-Hans&view=play"]) {
   pageTest(`At ${fragment}, the loading screen plays and shows no English`, { ...NO_WORKER, firstVisit: true }, async ({ page, url }) => {
     const [program, language] = [await holdBack(page, /\.wasm$/), await holdBack(page, /\/language-/)];
     await page.goto(url + fragment);
-    await page.locator(".opening").waitFor();
+    await page.locator(".loading-animation").waitFor();
     assert.doesNotMatch(await page.locator("#start-status").innerText(), /\w/);
     assert.ok(await page.getByText(HEADING).isHidden());
     language();
     await page.getByRole("heading", { name: chinese(HEADING) }).waitFor();
     await page.getByText(chinese("Loading"), { exact: true }).waitFor();
     assert.equal(await page.title(), chinese("Mini-Raft: five Raft nodes in your browser"));
-    assert.equal(await page.locator(".opening .node-word:visible").count(), 0);
+    assert.equal(await page.locator(".loading-animation .node-word:visible").count(), 0);
     program();
     await speaks(page, "zh-Hans");
   });

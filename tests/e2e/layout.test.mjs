@@ -54,7 +54,7 @@ pageTest("The rows of the logs stay in place when entries are replaced", { viewp
   const topsAt = async (us) => {
     await openPage(`#s=replicate_figure7_logs_converge&t=${us}&view=play`);
     await page.locator(`[data-clock][data-time-us="${us}"]`).waitFor();
-    return page.locator(".replica-row").evaluateAll((rows) => rows.map((row) => Math.round(row.getBoundingClientRect().top)));
+    return page.locator(".simple-row").evaluateAll((rows) => rows.map((row) => Math.round(row.getBoundingClientRect().top)));
   };
   assert.deepEqual(await topsAt(1_000), await topsAt(375_000));
   await page.locator('[data-look="removed"]').first().waitFor();

@@ -43,7 +43,7 @@ pageTest("Play is one screen, and its form and controls wait behind buttons", { 
   for (const slider of ["Speed", "Moment"]) assert.ok(await isInSight(page.getByRole("slider", { name: slider })), slider);
   await button(page, "Send …").tap();
   await page.getByRole("textbox", { name: "Value" }).fill("Bergen");
-  assert.ok(await isInSight(page.locator(".replica-row").last()), "the form covers the logs");
+  assert.ok(await isInSight(page.locator(".simple-row").last()), "the form covers the logs");
   await button(page, "Send").tap();
   await button(page, "Send").waitFor({ state: "hidden" });
   await play(page);
@@ -91,7 +91,7 @@ pageTest("A server's menu and the verdicts on a task are in sight", { ...PHONE, 
 
 pageTest("A phone held sideways has the arrangement of a laptop", { ...PHONE, viewport: { width: 667, height: 375 }, fragment: "#lesson=5.2" }, async ({ page }) => {
   await eventually(page, "the logs are beside the stage, and the words below it", () => {
-    const [ring, logs, words] = [".ring", ".replicas", ".lesson-say"].map((it) => document.querySelector(it)?.getBoundingClientRect());
+    const [ring, logs, words] = [".ring", ".simple-logs", ".lesson-say"].map((it) => document.querySelector(it)?.getBoundingClientRect());
     return words && logs.left >= ring.right && words.top >= ring.bottom && document.documentElement.scrollHeight <= innerHeight;
   });
   assert.ok(await isInSight(page.locator(".lesson-next")));

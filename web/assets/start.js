@@ -30,7 +30,7 @@
   } else {
     window.program = prepare();
     window.firstRequest = askWhoServes();
-    window.firstRequest.response.then(playOpening);
+    window.firstRequest.response.then(playAnimation);
   }
   anticipateLook();
 
@@ -120,10 +120,10 @@
 
   /**
    * Replaces the still ring by the recorded beginning of Play, if Play will open and play by itself. The program goes
-   * on from the moment that the recording shows (web/src/browser/opening.rs).
+   * on from the moment that the recording shows (web/src/browser/loading_screen.rs).
    */
-  function playOpening(response) {
-    if (document.readyState === "loading") return document.addEventListener("readystatechange", playOpening.bind(null, response), { once: true });
+  function playAnimation(response) {
+    if (document.readyState === "loading") return document.addEventListener("readystatechange", playAnimation.bind(null, response), { once: true });
     var recording = document.getElementById("recording");
     var link = location.hash.replace(/[#&]lang=[^&]*/, "");
     var view = link ? link.replace(/^[#&]view=/, "") : stored("view") || "play";

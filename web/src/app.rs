@@ -34,9 +34,9 @@ use crate::panels::scenarios::Scenarios;
 use crate::panels::share::Share;
 use crate::panels::sidebar::Sidebar;
 use crate::panels::sign_in::SignIn;
+use crate::panels::simple_sidebar::SimpleSidebar;
 use crate::panels::stage::{Footer, Stage};
 use crate::panels::state_machines::RequestForm;
-use crate::panels::summary::Summary;
 use crate::panels::timeline::Timeline;
 use crate::panels::top_bar::TopBar;
 use crate::panels::typed_logs::TypedLogs;
@@ -79,7 +79,7 @@ fn mount(node: RwSignal<Option<ServingNode>>) {
         provide_context(LanguageChoice::new(run, dispatcher));
         provide_context(SharedViews::new(run, prefs));
         let played_ms = browser::end_loading();
-        run.update(|session| session.continue_opening(played_ms));
+        run.update(|session| session.catch_up_with_animation(played_ms));
         let news = RwSignal::new(String::new());
         frame_loop::start(run, dispatcher, prefs, connection, news);
         follow_layout(prefs);
@@ -197,7 +197,7 @@ fn Run() -> impl IntoView {
             <Stage/>
             <div class="words">{words}</div>
             <div class="beside" inert=move || figure.get().is_some()>
-                <Show when=has_all fallback=Summary>
+                <Show when=has_all fallback=SimpleSidebar>
                     <InEnglish><Logs/></InEnglish>
                     <Footer/>
                     <Show when=move || shared.shows_message_log() fallback=Sidebar><MessageLogSide/></Show>

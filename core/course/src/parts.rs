@@ -61,7 +61,7 @@ pub enum Part {
     /// The inspector, which explains what is selected.
     Inspector,
     /// The buttons *What if …* and *Break it …*.
-    Experiments,
+    WhatIf,
     /// Everything else that the laboratory has.
     Laboratory,
 }
@@ -98,7 +98,7 @@ impl Part {
         ("leaders", Part::Leaders),
         ("checks", Part::Checks),
         ("inspector", Part::Inspector),
-        ("experiments", Part::Experiments),
+        ("experiments", Part::WhatIf),
         ("laboratory", Part::Laboratory),
     ];
 

@@ -282,7 +282,7 @@ impl Search {
             steps: Vec::new(),
             until,
             guide: Guide {
-                hides: Parts::of(&[Part::Clients, Part::ReplicationMarks, Part::Experiments]),
+                hides: Parts::of(&[Part::Clients, Part::ReplicationMarks, Part::WhatIf]),
                 ..Guide::default()
             },
         })

@@ -40,7 +40,7 @@ pub(crate) fn add_program(root: &Path, folder: &Path) -> Result<()> {
          <script type=\"module\">import init from \"./{name}.js\"; window.program?.start(init);</script>"
     );
     insert_at(&mut html, SCRIPTS_MARKER, &scripts)?;
-    let recording = read(&root.join("web/assets/opening.svg"))?;
+    let recording = read(&root.join("web/assets/loading-animation.svg"))?;
     insert_at(&mut html, RECORDING_MARKER, &format!("<template id=\"recording\">{recording}</template>"))?;
     write(&page, &marked_as_utf8(&html))
 }

@@ -1,6 +1,6 @@
 //! Everything that the page shows and does, as plain values: no Leptos and no browser, so its tests run natively.
 //!
-//! A [`msg::Msg`] changes the [`session::PageSession`]. The [`account`] says what has happened in its run, the [`cluster_view`]
+//! A [`msg::Msg`] changes the [`session::PageSession`]. The [`analysis`] says what has happened in its run, the [`cluster_view`]
 //! and the [`panels`] make view models of that, with the sentences of [`text`], and the components of `mini-raft-web`
 //! draw them. Only that crate uses this one, so nothing here is a stable interface.
 //!
@@ -23,7 +23,7 @@
 //! - The page of a node plays `/v1/cluster/events` with a delay of a tenth of a second. If it falls three seconds behind, it
 //!   skips the missed events, and the timeline shows a gap. If it does not read for a second, the node ends the stream.
 
-pub mod account;
+pub mod analysis;
 pub mod cluster_view;
 pub mod graphics;
 pub mod history;
@@ -33,9 +33,9 @@ pub mod links;
 pub mod message_log;
 pub mod msg;
 pub mod panels;
-mod released;
 pub mod session;
 pub mod stage_layout;
+mod stored_english;
 #[cfg(test)]
 mod test_support;
 pub mod text;

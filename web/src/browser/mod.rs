@@ -12,10 +12,10 @@ mod http;
 mod image_export;
 mod input_method;
 mod language;
+mod loading_screen;
 mod message_log;
 mod node;
 mod one_file;
-mod opening;
 mod storage;
 mod tab_storage;
 mod tooltip;
@@ -44,10 +44,10 @@ pub use self::language::{
     ENGLISH, Language, language, languages, load_catalogue, own_tag, preferred_language, set_language,
     take_first_language, with_language,
 };
+pub use self::loading_screen::end_loading;
 pub use self::message_log::fetch_message_log;
 pub use self::node::{Connection, ServingNode, SignInError, once_node_is_known, use_connection};
 pub use self::one_file::save_page;
-pub use self::opening::end_loading;
 pub use self::storage::{Storage, is_storage_persistent, on_stored, persist_storage};
 pub use self::tab_storage::{store_bookmark, store_in_tab, take_bookmark};
 pub use self::tooltip::{explain_terms, is_term_in_use};

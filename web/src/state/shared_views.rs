@@ -93,7 +93,7 @@ const PLAY: &[Part] = &[
 const NOT_BY_HAND: &[Part] = &[Part::Timers];
 
 /// The parts of the laboratory that a message log lacks: they change the run, or show what messages do not prove.
-const NOT_OF_LOG: &[Part] = &[Part::Timers, Part::Power, Part::Cuts, Part::Checks, Part::Experiments];
+const NOT_OF_LOG: &[Part] = &[Part::Timers, Part::Power, Part::Cuts, Part::Checks, Part::WhatIf];
 
 /// The current scenario, and the names of all scenarios.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -126,11 +126,10 @@ impl SharedViews {
                 parts.without(Parts::of(NOT_BY_HAND))
             }
             (Some(parts), _) => parts,
-            (None, PageView::Play) if is_by_hand.get() => Parts::of(PLAY)
-                .with(Part::Experiments)
-                .with(Part::RequestOptions)
-                .without(Parts::of(NOT_BY_HAND)),
-            (None, PageView::Play) if prefs.projector.get() => Parts::of(PLAY).with(Part::Experiments),
+            (None, PageView::Play) if is_by_hand.get() => {
+                Parts::of(PLAY).with(Part::WhatIf).with(Part::RequestOptions).without(Parts::of(NOT_BY_HAND))
+            }
+            (None, PageView::Play) if prefs.projector.get() => Parts::of(PLAY).with(Part::WhatIf),
             (None, PageView::Learn) if faq_entry.read().is_some() => {
                 Parts::of(PLAY).with(Part::Indexes).with(Part::PreCandidates)
             }
@@ -204,7 +203,7 @@ fn proof_causes(session: &PageSession) -> CausesView {
 }
 
 fn shown_overlays(chosen: Overlays, parts: Parts, is_asked: bool) -> Overlays {
-    if parts.has(Part::Experiments) && !is_asked { chosen } else { Overlays::default() }
+    if parts.has(Part::WhatIf) && !is_asked { chosen } else { Overlays::default() }
 }
 
 fn scenario_view(session: &PageSession) -> ScenarioView {

@@ -8,8 +8,8 @@ use mini_raft_core::raft::{EntryId, Index, Log, Payload};
 use mini_raft_core::sim::World;
 use mini_raft_course::what_if::logs::{committed_up_to, log_of};
 
-use crate::account::data::has_only_term;
-use crate::account::membership::{MemberKind, member};
+use crate::analysis::data::has_only_term;
+use crate::analysis::membership::{MemberKind, member};
 use crate::graphics::entry::{EntryView, Mark};
 
 /// The log of one node.

@@ -4,7 +4,7 @@ use mini_raft_core::sim::{Flight, World};
 use mini_raft_course::parts::Part;
 
 use super::nodes::{NodeView, StageView};
-use crate::account::membership::MemberKind;
+use crate::analysis::membership::MemberKind;
 use crate::graphics::node_state::NodeState;
 use crate::msg::{ClusterMsg, MemberChange};
 use crate::{t, text};

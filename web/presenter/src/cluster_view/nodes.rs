@@ -5,8 +5,8 @@ use mini_raft_core::sim::{Machine, Status, World};
 use mini_raft_course::what_if::reach;
 
 use super::run_source::RunSource;
-use crate::account::membership::{MemberKind, member};
-use crate::account::role::is_deposed;
+use crate::analysis::membership::{MemberKind, member};
+use crate::analysis::role::is_deposed;
 use crate::graphics::node_state::NodeState;
 use crate::msg::Selection;
 use crate::stage_layout::geometry::Geometry;

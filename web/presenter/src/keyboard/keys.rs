@@ -38,7 +38,7 @@ impl KeyAction {
             KeyAction::Send(Msg::Selection(SelectionMsg::StepEvent(_) | SelectionMsg::Follow(_))) => {
                 Some(Part::Inspector)
             }
-            KeyAction::Odds | KeyAction::Rules | KeyAction::Toggle(_) => Some(Part::Experiments),
+            KeyAction::Odds | KeyAction::Rules | KeyAction::Toggle(_) => Some(Part::WhatIf),
             KeyAction::Breakpoints | KeyAction::Send(Msg::Playback(PlaybackMsg::SkipAhead)) => {
                 Some(Part::Laboratory)
             }

@@ -8,7 +8,7 @@
 //! `s` is the scenario ([`mini_raft_core::scenario::link`]) or the name of one in the library, and `t` is the moment in
 //! microseconds. `view` names the view, and `projector` adapts the page to a projector. Two parts are for an embedded
 //! page: `embed` has the visible panels, and `play` starts the playback at once. With `demo=90` or `app=90`, the
-//! scenario is Play's example, and lacks the first 90 requests of its client, which the page knows.
+//! scenario is Play's scenario, and lacks the first 90 requests of its client, which the page knows.
 
 use mini_raft_core::scenario::limits;
 use mini_raft_core::text::steers;
@@ -24,8 +24,8 @@ pub const PANELS: [&str; 4] = ["stage", "logs", "side", "top"];
 pub struct Fragment<'f> {
     /// The encoded scenario, or its name in the library. `None` for the scenario with which the page opens.
     pub scenario: Option<&'f str>,
-    /// The requests of the client of Play's example that are added to the encoded scenario.
-    pub app_requests: Option<ExampleRequests>,
+    /// The requests of the client of Play's scenario that are added to the encoded scenario.
+    pub scripted_requests: Option<ScriptedRequests>,
     /// The lesson to open, instead of a scenario.
     pub lesson: Option<LessonLink>,
     /// The id of the common question to open. Empty for their list.
@@ -66,21 +66,21 @@ impl Fragment<'_> {
     }
 }
 
-/// The first so many requests of the client of Play's example.
+/// The first so many requests of the client of Play's scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ExampleRequests {
+pub enum ScriptedRequests {
     /// `demo` in a link: they change a city.
     Cities(usize),
     /// `app` in a link: they change a name.
     Names(usize),
 }
 
-impl ExampleRequests {
+impl ScriptedRequests {
     /// The name and the value of their part of a link.
     pub(crate) fn part(self) -> (&'static str, usize) {
         match self {
-            ExampleRequests::Cities(count) => ("demo", count),
-            ExampleRequests::Names(count) => ("app", count),
+            ScriptedRequests::Cities(count) => ("demo", count),
+            ScriptedRequests::Names(count) => ("app", count),
         }
     }
 }
@@ -158,8 +158,9 @@ fn parts(text: &str) -> Result<Fragment<'_>, String> {
             "s" => fragment.scenario = Some(value),
             "demo" | "app" => {
                 let count = value.parse().map_err(|_| format!("{name}: expected a number, as in 90"))?;
-                let of_script = if name == "app" { ExampleRequests::Names } else { ExampleRequests::Cities };
-                let before = fragment.app_requests.replace(of_script(count));
+                let of_script =
+                    if name == "app" { ScriptedRequests::Names } else { ScriptedRequests::Cities };
+                let before = fragment.scripted_requests.replace(of_script(count));
                 if before.is_some_and(|before| before.part().0 != name) {
                     return Err("demo and app: expected only one of them".to_owned());
                 }
@@ -216,7 +217,7 @@ fn parts(text: &str) -> Result<Fragment<'_>, String> {
     if fragment.step > 0 && fragment.own.is_none() {
         return Err("step: only for own; a step of the course is written as in lesson=3.2".to_owned());
     }
-    if let Some((name, _)) = fragment.app_requests.map(ExampleRequests::part)
+    if let Some((name, _)) = fragment.scripted_requests.map(ScriptedRequests::part)
         && !fragment.scenario.is_some_and(|link| link.contains('.'))
     {
         return Err(format!("{name}: only for an encoded scenario"));
@@ -267,7 +268,7 @@ mod tests {
         let whole = format!("{written}&embed=stage,logs&play&projector");
         let read = Fragment {
             scenario: Some("1.abc"),
-            app_requests: None,
+            scripted_requests: None,
             lesson: None,
             faq: None,
             own: None,

@@ -8,7 +8,7 @@ pub enum LibraryMsg {
     /// Loads the scenario at this position of the library. Position 0 is free play.
     Load(usize),
     /// Shows the scenario with which Play opens.
-    LoadExample,
+    LoadPlayScenario,
     /// Returns to the run that the user changed before another run replaced it.
     ReturnToPrevious,
 }

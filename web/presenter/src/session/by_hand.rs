@@ -12,7 +12,7 @@ use mini_raft_course::what_if::ballot::ballot;
 
 use super::cluster::commands;
 use super::{NoticeView, PageSession, Tone};
-use crate::account::made_move::is_main;
+use crate::analysis::made_move::is_main;
 use crate::cluster_view::menu::{MenuItem, MenuView};
 use crate::i18n::{Phrase, in_english};
 use crate::msg::{BranchMsg, ByHandMsg, ClusterMsg, CourseMsg, Direction, Msg, PlaybackMsg, Selection};

@@ -3,7 +3,7 @@
 use mini_raft_core::scenario::{self, Scenario};
 use mini_raft_core::time::Micros;
 
-use super::example;
+use super::play_scenario;
 use super::player::Player;
 use super::run::ActiveRun;
 use crate::msg::LibraryMsg;
@@ -37,13 +37,13 @@ impl Library {
             LibraryMsg::Restart { .. } if player.run.is_recording() => player.seek(Micros::ZERO),
             LibraryMsg::Restart { seed } => player.restart(seed),
             LibraryMsg::Load(position) => self.load(position, player),
-            LibraryMsg::LoadExample
-                if !example::is(&player.run.scenario)
-                    && player.previous_scenario().is_some_and(example::is) =>
+            LibraryMsg::LoadPlayScenario
+                if !play_scenario::is(&player.run.scenario)
+                    && player.previous_scenario().is_some_and(play_scenario::is) =>
             {
                 player.return_to_previous();
             }
-            LibraryMsg::LoadExample => player.load(example::scenario(), None),
+            LibraryMsg::LoadPlayScenario => player.load(play_scenario::new(), None),
             LibraryMsg::ReturnToPrevious => player.return_to_previous(),
         }
     }

@@ -13,16 +13,16 @@ mod by_hand;
 mod cluster;
 pub mod counterexample;
 mod course;
-mod example;
 mod faq;
 mod lecture_rules;
 mod library;
 mod live;
+mod loading_animation;
 mod message_log;
 pub mod odds;
 mod open;
-mod opening;
 mod outbox;
+mod play_scenario;
 mod player;
 mod queries;
 mod recording;
@@ -46,12 +46,12 @@ pub use self::course::{
     CheckedChoice, Course, Highlight, OpenLesson, choices, lesson_draft, lesson_key, lesson_suggestions,
     named_node, question_suggestions,
 };
-pub(crate) use self::example::{free_client, without_old_count};
 pub use self::library::Library;
 pub use self::live::LiveCluster;
 pub use self::message_log::{EXAMPLE as EXAMPLE_LOG, LogLoader};
 use self::odds::OddsState;
 pub use self::outbox::{ClusterRequest, Download, Outbox, WorkerTask};
+pub(crate) use self::play_scenario::{free_client, without_old_count};
 pub use self::player::{
     Announcer, Breakpoints, Movement, NoticeView, Notices, Offer, Playback, Player, StageLayout, Tone,
 };
@@ -241,7 +241,7 @@ impl PageSession {
                 self.deselect_message_in_play();
             }
             Msg::Branch(msg) => {
-                example::keep_client_in_step(player, |player| self.branching.update(msg, player))
+                play_scenario::keep_client_in_step(player, |player| self.branching.update(msg, player))
             }
             Msg::ByHand(msg) => self.update_by_hand(msg),
             Msg::Library(msg) => self.library.update(msg, player),

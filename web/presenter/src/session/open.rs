@@ -4,8 +4,8 @@ use mini_raft_core::scenario::link::{LinkFault, from_link, text_from_link};
 use mini_raft_core::scenario::{self, Scenario};
 use mini_raft_course::typed_logs::TypedLogs;
 
-use super::{NoticeView, PageSession, Player, RecordingLoader, Tone, example};
-use crate::links::fragment::{self, ExampleRequests, Fragment};
+use super::{NoticeView, PageSession, Player, RecordingLoader, Tone, play_scenario};
+use crate::links::fragment::{self, Fragment, ScriptedRequests};
 use crate::msg::PageView;
 use crate::text::share::mistakes;
 use crate::{i18n, text, tr};
@@ -147,7 +147,7 @@ impl PageSession {
         };
         match scenario::library().iter().position(|builtin| builtin.stem == linked) {
             Some(position) => self.library.load(position, player),
-            None => player.load(scenario_of_link(linked, parsed.app_requests)?, None),
+            None => player.load(scenario_of_link(linked, parsed.scripted_requests)?, None),
         }
         go_to_linked_moment(&parsed, player);
         Ok(())
@@ -172,16 +172,16 @@ impl PageSession {
     }
 }
 
-fn scenario_of_link(link: &str, app_requests: Option<ExampleRequests>) -> Result<Scenario, LinkError> {
+fn scenario_of_link(link: &str, scripted_requests: Option<ScriptedRequests>) -> Result<Scenario, LinkError> {
     let scenario = from_link(link).map_err(|error| match error {
         LinkFault::Scenario(found) => {
             LinkError { cause: "its scenario is wrong".to_owned(), details: mistakes(&found) }
         }
         other => other.to_string().into(),
     })?;
-    let Some(requests) = app_requests else { return Ok(scenario) };
+    let Some(requests) = scripted_requests else { return Ok(scenario) };
     let (name, _) = requests.part();
-    example::unabridged(scenario, requests)
+    play_scenario::unabridged(scenario, requests)
         .ok_or_else(|| format!("{name}: the run has fewer requests").into())
 }
 

@@ -5,7 +5,7 @@ use mini_raft_core::timeline::{BranchId, Timeline};
 
 use super::cluster::commands;
 use super::{ActiveRun, Case, PageSession};
-use crate::account::Account;
+use crate::analysis::Analysis;
 use crate::cluster_view::menu::{MenuView, menu_view};
 use crate::cluster_view::nodes::{StageView, stage_view};
 use crate::cluster_view::run_source::RunSource;
@@ -31,9 +31,9 @@ impl PageSession {
         self.run().past()
     }
 
-    /// The account of the present moment.
-    pub fn account(&self) -> Account<'_> {
-        self.run().account()
+    /// The analysis of the present moment.
+    pub fn analysis(&self) -> Analysis<'_> {
+        self.run().analysis()
     }
 
     /// Whether the session shows a simulation, a recording, a message log or a live cluster.
@@ -71,7 +71,7 @@ impl PageSession {
             None if is_translated() && self.counterexample().is_some() => {
                 tr!("A run in which rules are left out")
             }
-            _ => super::example::run_name(self.run()),
+            _ => super::play_scenario::run_name(self.run()),
         }
     }
 

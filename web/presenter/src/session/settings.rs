@@ -7,7 +7,7 @@ use mini_raft_course::typed_logs::TypedNames;
 use super::course::Course;
 use super::player::Player;
 use crate::text::settings::SETTINGS;
-use crate::{released, text};
+use crate::{stored_english, text};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SettingsView {
@@ -61,7 +61,7 @@ pub(super) fn with_settings(scenario: &Scenario, typed: Vec<String>) -> Result<S
                 other.key_moments = by_hand::opening(&other);
                 let about = format!("{}, with other settings than its own.", text::scenario(&other.name));
                 other.about = TypedNames::of(scenario).after(&about);
-                let name = released::changed_name(&other.name);
+                let name = stored_english::changed_name(&other.name);
                 if name.chars().count() <= limits::LABEL_CHARS {
                     other.name = name;
                 }

@@ -1,9 +1,9 @@
 //! What the panels show of the run: their windows, their filter, and the delay that the user has typed.
 
-use super::{ActiveRun, example};
+use super::{ActiveRun, play_scenario};
 use crate::msg::{DiagramWindow, EventFilter, ViewMsg};
 
-/// The time that the diagram shows of Play's example, whose messages are slow, in microseconds.
+/// The time that the diagram shows of Play's scenario, whose messages are slow, in microseconds.
 const EXAMPLE_SPAN_US: u64 = 1_200_000;
 /// Default delay for messages that the user delays, in milliseconds.
 const DELAY_MS_DEFAULT: u32 = 100;
@@ -55,7 +55,8 @@ impl ViewOptions {
         // A span that the user has chosen stays.
         let usual_us = DiagramWindow::default().span_us;
         if [usual_us, EXAMPLE_SPAN_US].contains(&self.diagram_window.span_us) {
-            self.diagram_window.span_us = if example::is(&run.scenario) { EXAMPLE_SPAN_US } else { usual_us };
+            self.diagram_window.span_us =
+                if play_scenario::is(&run.scenario) { EXAMPLE_SPAN_US } else { usual_us };
         }
         self.event_filter.node = None;
         self.diagram_window.end_us = None;

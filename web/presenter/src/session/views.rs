@@ -1,6 +1,6 @@
 //! Which view shows the run: Play, Learn or the laboratory.
 
-use super::{NoticeView, PageSession, Tone, example};
+use super::{NoticeView, PageSession, Tone, play_scenario};
 use crate::msg::{CourseMsg, LibraryMsg, PageView, Selection};
 use crate::t;
 
@@ -9,7 +9,7 @@ impl PageSession {
     pub fn in_view(view: PageView, speed: f64) -> PageSession {
         let mut session = PageSession { chosen_view: view, ..PageSession::new(speed) };
         if view != PageView::Laboratory {
-            session.update(LibraryMsg::LoadExample);
+            session.update(LibraryMsg::LoadPlayScenario);
         }
         session
     }
@@ -25,8 +25,8 @@ impl PageSession {
     }
 
     /// Whether the run is the one with which Play opens.
-    pub fn shows_example(&self) -> bool {
-        example::is(&self.run().scenario)
+    pub fn shows_play_scenario(&self) -> bool {
+        play_scenario::is(&self.run().scenario)
     }
 
     /// Whether playback is slow while something happens, and fast through mere waiting. That is so in Play until the user
@@ -57,7 +57,7 @@ impl PageSession {
         self.player.revision += 1;
         match self.chosen_view {
             PageView::Laboratory => self.library.load(0, &mut self.player),
-            PageView::Play | PageView::Learn => self.player.load(example::scenario(), None),
+            PageView::Play | PageView::Learn => self.player.load(play_scenario::new(), None),
         }
         self.propagate();
     }

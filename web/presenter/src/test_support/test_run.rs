@@ -8,7 +8,7 @@ use mini_raft_core::run::Run;
 use mini_raft_core::sim::{Command, Event, Setup, Target, World};
 use mini_raft_core::time::Micros;
 
-use crate::account::Account;
+use crate::analysis::Analysis;
 use crate::history::important_events::ImportantEvents;
 use crate::history::past_events::Past;
 use crate::msg::YOU;
@@ -57,8 +57,8 @@ impl TestRun {
         Past { events: &self.events, important: &self.important }
     }
 
-    pub(crate) fn account(&self) -> Account<'_> {
-        Account::new(&self.run, self.past(), None)
+    pub(crate) fn analysis(&self) -> Analysis<'_> {
+        Analysis::new(&self.run, self.past(), None)
     }
 
     pub(crate) fn run_for(&mut self, millis: u64) {

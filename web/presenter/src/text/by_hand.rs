@@ -9,7 +9,7 @@ use mini_raft_course::moves::Refusal;
 use super::labels::{self, full_stop};
 use super::refusal::of_command;
 use super::{capital, sentences, tally};
-use crate::account::made_move::Made;
+use crate::analysis::made_move::Made;
 use crate::i18n::{Phrase, translate};
 use crate::{phrase, tr};
 

@@ -6,10 +6,10 @@ use mini_raft_course::decision::{Case, Consequence, Content, Decision, Harm};
 use super::labels::{NOOP_WORDS, entry_words};
 use super::vote::rule_for_you;
 use super::{entries, log_end, names, role, sentences};
-use crate::account::checked::{
+use crate::analysis::checked::{
     AppendCheck, Check, Checked, CommitCheck, KnownCopies, LogChange, Sign, Terms, VoteCheck,
 };
-use crate::account::tally::total;
+use crate::analysis::tally::total;
 use crate::i18n::Phrase;
 use crate::{phrase, tr, trn};
 

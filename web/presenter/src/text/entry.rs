@@ -5,11 +5,11 @@ use mini_raft_course::what_if::repair::Back;
 use mini_raft_course::what_if::risk::{Risk, Rival};
 
 use super::{clauses, entries, listed, log_end, names, sentences, server, vote};
-use crate::account::checked::KnownCopies;
-use crate::account::commit::Fate;
-use crate::account::difference::Difference;
-use crate::account::logs::LogNews;
-use crate::account::tally::{Count, total};
+use crate::analysis::checked::KnownCopies;
+use crate::analysis::commit::Fate;
+use crate::analysis::difference::Difference;
+use crate::analysis::logs::LogNews;
+use crate::analysis::tally::{Count, total};
 use crate::graphics::entry::{EntryView, Mark};
 use crate::{t, tr, trn};
 

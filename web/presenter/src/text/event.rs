@@ -15,7 +15,7 @@ use super::{
 };
 use crate::i18n::is_translated;
 use crate::msg::is_you;
-use crate::released::finding;
+use crate::stored_english::finding;
 use crate::{t, tr, trn};
 
 /// Describes an event in a sentence.

@@ -7,7 +7,7 @@ use mini_raft_core::sim::{Endpoint, NetworkPayload, World};
 use mini_raft_course::parts::{Part, Parts};
 
 use super::Names;
-use crate::account::data::has_only_term;
+use crate::analysis::data::has_only_term;
 use crate::i18n::Phrase;
 use crate::msg::YOU;
 use crate::{phrase, t, tr, trn};

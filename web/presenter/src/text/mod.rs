@@ -1,4 +1,4 @@
-//! Sentences that several parts of the page show: the values of the [`account`](crate::account), events and messages,
+//! Sentences that several parts of the page show: the values of the [`analysis`](crate::analysis), events and messages,
 //! notices about opened files and links, and reasons for refusals. A file has the tags and the sentences of one subject.
 //! The sentences of a single panel are in its folder, and a short one with a single use stands where it is used.
 //!

@@ -4,7 +4,7 @@ use mini_raft_core::kv::{Op, Outcome};
 use mini_raft_core::sim::event::ClientError;
 
 use super::{outcome, span};
-use crate::account::requests::{Flaw, Progress, Request, UserRequest};
+use crate::analysis::requests::{Flaw, Progress, Request, UserRequest};
 use crate::{tr, trn};
 
 /// Says where a request is or how it has ended, with its time and its index.

@@ -5,8 +5,8 @@ use mini_raft_core::check::Property;
 use mini_raft_core::raft::NodeId;
 
 use super::names;
-use crate::account::data::Repeat;
-use crate::account::news::News;
+use crate::analysis::data::Repeat;
+use crate::analysis::news::News;
 use crate::i18n::Phrase;
 use crate::{phrase, t, tr, trn};
 

@@ -1,4 +1,4 @@
-//! The states and the news of the account, each as one short sentence.
+//! The states and the news of the analysis, each as one short sentence.
 //!
 //! A sentence begins with a fact about this run, and most end with the rule of Raft behind it, or with what to do. Where
 //! Raft cannot keep its promises, such a rule may be false, so those statements have a second sentence without it.
@@ -10,9 +10,9 @@ use mini_raft_course::what_if::safety::keeps_promises;
 
 use super::labels::full_stop;
 use super::{literals, names, refusal, sentences, tally, vote};
-use crate::account::news::News;
-use crate::account::states::State;
-use crate::account::tally::Quorum;
+use crate::analysis::news::News;
+use crate::analysis::states::State;
+use crate::analysis::tally::Quorum;
 use crate::{t, tr, trn};
 
 /// Maximum number of characters of a key or a value.

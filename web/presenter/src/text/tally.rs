@@ -6,9 +6,9 @@ use mini_raft_core::raft::Term;
 use mini_raft_course::what_if::ballot::Ballot;
 
 use super::{TWO_MAJORITIES, clauses, names, sentences, vote};
-use crate::account::sides::Power;
-use crate::account::tally::{Answer, Count, Quorum, Voters};
-use crate::account::votes::{Elected, Vote, Votes, would_miss};
+use crate::analysis::sides::Power;
+use crate::analysis::tally::{Answer, Count, Quorum, Voters};
+use crate::analysis::votes::{Elected, Vote, Votes, would_miss};
 use crate::{t, tr, trn};
 
 /// Returns the tag that tells the two counts of a change of members apart.

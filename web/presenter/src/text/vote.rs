@@ -5,8 +5,8 @@ use std::fmt::Display;
 use mini_raft_core::raft::{EntryId, NodeId, Term, VoteRefusal};
 
 use super::{Names, log_end, names, sentences, server};
-use crate::account::poll::Choice;
-use crate::account::votes::{Missing, NoVote};
+use crate::analysis::poll::Choice;
+use crate::analysis::votes::{Missing, NoVote};
 use crate::i18n::Phrase;
 use crate::{phrase, t, tr, trn};
 

@@ -6,8 +6,8 @@ use mini_raft_course::what_if::ballot::{Ballot, Eligibility};
 use mini_raft_course::what_if::repair::{Back, win_once_back};
 
 use super::{TWO_MAJORITIES, entries, names, sentences, server, vote};
-use crate::account::crash::CrashLoss;
-use crate::account::votes::would_miss;
+use crate::analysis::crash::CrashLoss;
+use crate::analysis::votes::would_miss;
 use crate::{t, tr, trn};
 
 /// Returns the question that [`ballot`] answers.

@@ -1,6 +1,6 @@
 //! The caption under the stage: one true statement at a time about what happens, why, and what the cluster waits for.
 //!
-//! The account of the run has the statements, the `narrator` chooses one, and `text::statement` words it. The caption
+//! The analysis of the run has the statements, the `narrator` chooses one, and `text::statement` words it. The caption
 //! is no live region, because screen readers already hear the same events from the session's announcer. They hear
 //! from the caption only that the cluster is stuck, and what the key moment of a common question shows.
 

@@ -17,7 +17,7 @@ use crate::ui::{For, Term, explained, node_name};
 #[component]
 pub fn Dashboard() -> impl IntoView {
     let run = use_run();
-    let cluster = run.view(Refresh::Event, |session| overview(session.account()));
+    let cluster = run.view(Refresh::Event, |session| overview(session.analysis()));
     let metrics = run.view(Refresh::Text, metrics);
     view! {
         <div class="dashboard">

@@ -1,7 +1,7 @@
 //! Tests of the dashboard in a real browser.
 
 use leptos::prelude::*;
-use mini_raft_presenter::account::health::Health;
+use mini_raft_presenter::analysis::health::Health;
 use mini_raft_presenter::msg::{Msg, Selection, SelectionMsg};
 use mini_raft_presenter::panels::dashboard::view::{MetricRow, MetricsTable, NodeRow, Overview};
 use wasm_bindgen_test::wasm_bindgen_test;

@@ -86,7 +86,7 @@ fn Contents() -> impl IntoView {
 pub fn Answer(entry: &'static Entry) -> impl IntoView {
     let (dispatcher, open, open_lesson) = (use_dispatcher(), use_open_answer(), use_open_lesson());
     let close = move |_| {
-        dispatcher.send(LibraryMsg::LoadExample);
+        dispatcher.send(LibraryMsg::LoadPlayScenario);
         browser::focus_once_drawn(".course-start .primary");
     };
     let again =

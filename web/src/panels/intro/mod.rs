@@ -12,8 +12,8 @@ use crate::ui::{InEnglish, explained};
 #[component]
 pub fn Intro() -> impl IntoView {
     let scenario = use_shared().scenario;
-    let is_free =
-        use_run().view(Refresh::Event, |session| session.shows_example() || session.run().is_free_play());
+    let is_free = use_run()
+        .view(Refresh::Event, |session| session.shows_play_scenario() || session.run().is_free_play());
     let line = Memo::new(move |_| if is_free.get() { String::new() } else { scenario.read().about.clone() });
     view! {
         <div class="hint" lang="en" role="status" tabindex=move || (!line.read().is_empty()).then_some("0")>

@@ -87,7 +87,7 @@ pub fn SimpleLogs() -> impl IntoView {
     let shows = move |part| move || shared.shows(part).to_string();
     view! {
         <div
-            class="replicas"
+            class="simple-logs"
             class:highlighted=move || shared.highlights(Part::Logs)
             hidden=move || !shared.shows(Part::Logs) && votes.read().is_none()
             data-logs=shows(Part::Logs)
@@ -100,7 +100,7 @@ pub fn SimpleLogs() -> impl IntoView {
         >
             <h2>{around(t!("{log}: the changes, in order"), view! { <b><Term id="log">{t!("Log")}</Term></b> })}</h2>
             <div
-                class="replica-scroll"
+                class="simple-scroll"
                 role="grid"
                 tabindex="0"
                 data-scrolls=""
@@ -113,7 +113,7 @@ pub fn SimpleLogs() -> impl IntoView {
                 on:click=click
             >
                 <div
-                    class="replica-grid"
+                    class="simple-grid"
                     role="presentation"
                     data-many=move || { view.read().rows.len() > 5 }
                     style=("--columns", move || (indexes().count() + 2).to_string())
@@ -122,17 +122,17 @@ pub fn SimpleLogs() -> impl IntoView {
                     style=("--fit", move || format!("{:.1}px", fit.get().font_px))
                     style=("--widths", move || fit.get().columns)
                 >
-                    <div class="replica-indexes" class:highlighted=move || shared.highlights(Part::Indexes) role="row">
-                        <span class="replica-name" role="columnheader"><Show when=move || shared.shows(Part::Indexes) fallback=move || move || if shared.shows(Part::Logs) { t!("entry") } else { t!("server") }><Term id="index"/></Show></span>
+                    <div class="simple-indexes" class:highlighted=move || shared.highlights(Part::Indexes) role="row">
+                        <span class="simple-name" role="columnheader"><Show when=move || shared.shows(Part::Indexes) fallback=move || move || if shared.shows(Part::Logs) { t!("entry") } else { t!("server") }><Term id="index"/></Show></span>
                         <i role="presentation"></i>
                         <For each=indexes key=|index| *index let:index><span role="columnheader">{mini_raft_presenter::text::short_index(index)}</span></For>
-                        {move || votes.get().map(|(title, _)| view! { <div class="replica-vote" role="columnheader">{title}</div> })}
+                        {move || votes.get().map(|(title, _)| view! { <div class="simple-vote" role="columnheader">{title}</div> })}
                     </div>
                     <For each=nodes key=|node| *node let:node><Row view node selected/></For>
                 </div>
             </div>
             <Key view/>
-            <p class="replica-remark" aria-hidden="true">{move || sentence(remark.get())}</p>
+            <p class="simple-remark" aria-hidden="true">{move || sentence(remark.get())}</p>
         </div>
     }
 }
@@ -150,7 +150,7 @@ fn Key(view: Signal<LogView>) -> impl IntoView {
         move || hue(view.read().rows.iter().find_map(|row| row.cells.first()).map_or(1, |cell| cell.term));
     let unless = move |has: fn(&LogRow) -> bool| move || !view.read().rows.iter().any(has);
     view! {
-        <ul class="replica-key" aria-label=t!("How an entry is drawn")>
+        <ul class="simple-key" aria-label=t!("How an entry is drawn")>
             <li data-unused=unless(|row| row.last > 0)>
                 <i class="entry" data-hue=hue data-look="committed"></i><span>{move || known_as(committed_word(shared.parts.get()))}</span>
                 <i class="entry" data-hue=hue data-look="open"></i>{t!("legend" => "not yet")}
@@ -167,7 +167,7 @@ fn Key(view: Signal<LogView>) -> impl IntoView {
                 hidden=move || !shared.shows(Part::ReplicationMarks)
                 data-unused=unless(|row| row.progress.is_some())
             >
-                <i class="replica-match"></i><Term id="match-index"/><i class="replica-next"></i><Term id="next-index"/>
+                <i class="simple-match"></i><Term id="match-index"/><i class="simple-next"></i><Term id="next-index"/>
             </li>
             <li data-key="unsynced" hidden=move || !shared.are_disks_the_subject.get() data-unused=unless(|row| row.reach.durable < row.last)>
                 <i class="entry" data-unsynced="" data-tag=ram()></i><Term id="sync">{t!("not on disk yet")}</Term>

@@ -44,7 +44,7 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, selected: Memo<Option<(u32, 
     let mark = move |name: &'static str, index: u64, from: u64, to: u64| {
         view! {
             <i
-                class=format!("replica-{name}")
+                class=format!("simple-{name}")
                 role="presentation"
                 data-mark=name
                 title=tr!("{field} of {server}: {index}", field = format!("{name}_index"), server = node_name(node)())
@@ -66,13 +66,13 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, selected: Memo<Option<(u32, 
     let line_after = move || line_before(row.read().last.min(built.get().1) + 1).to_string();
     view! {
         <div
-            class="replica-row"
+            class="simple-row"
             role="row"
             data-down=move || (!row.read().up).to_string()
             data-recedes=move || view.read().receding.contains(&node)
             style=("--end", line_after)
         >
-            <span class="replica-name" role="rowheader" data-leader=move || leads().to_string()>
+            <span class="simple-name" role="rowheader" data-leader=move || leads().to_string()>
                 <span translate="no" class:highlighted=move || shared.highlight.read().nodes.contains(&node)>
                     {node_name(node)}
                 </span>
@@ -80,7 +80,7 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, selected: Memo<Option<(u32, 
                 <small>{move || role.get()}</small>
             </span>
             <span
-                class="replica-snapshot"
+                class="simple-snapshot"
                 class:snapshot=move || { snapshot.get() > 0 }
                 role=move || if snapshot.get() == 0 { "presentation" } else { "gridcell" }
                 style:grid-column-end=move || line_before(snapshot.get().min(built.get().1) + 1).to_string()
@@ -89,7 +89,7 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, selected: Memo<Option<(u32, 
             </span>
             <Cells cells/>
             {move || shared.is_by_hand.get().then(|| places(node, column))}
-            <i class="replica-earlier" aria-hidden="true" hidden=move || row.read().last == 0></i>
+            <i class="simple-earlier" aria-hidden="true" hidden=move || row.read().last == 0></i>
             {move || progress.get().map(marks)}
             {move || vote.get().map(vote_cell)}
             {move || spoken(note.get())}
@@ -105,7 +105,7 @@ fn line_before(index: u64, first: u64) -> u64 {
 
 fn vote_cell(cell: VoteCell) -> AnyView {
     let is_name = cell.is_name();
-    view! { <div class="replica-vote" role="gridcell" data-name=is_name translate=is_name.then_some("no")>{cell.words}</div> }.into_any()
+    view! { <div class="simple-vote" role="gridcell" data-name=is_name translate=is_name.then_some("no")>{cell.words}</div> }.into_any()
 }
 
 /// A note for screen readers.
@@ -125,8 +125,8 @@ fn below(LogNote { name, below, .. }: LogNote, first: u64) -> AnyView {
     (!below.is_empty())
         .then(|| {
             view! {
-                <div class="replica-below" aria-hidden="true">
-                    <div class="replica-name"><small>{sentence(name)}</small></div>
+                <div class="simple-below" aria-hidden="true">
+                    <div class="simple-name"><small>{sentence(name)}</small></div>
                     {below.into_iter().map(place).collect_view()}
                 </div>
             }

@@ -9,8 +9,8 @@ use mini_raft_presenter::stage_layout::split::small_side;
 use mini_raft_presenter::t;
 
 use super::note::Note;
-use super::what_if::WhatIf;
 use crate::browser;
+use crate::panels::what_if::WhatIf;
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run, use_shared};
 use crate::ui::{CloseButton, around, explained, meanings};
 
@@ -43,7 +43,7 @@ pub fn Footer() -> impl IntoView {
         (false, false) => t!("Partition the network"),
     };
     view! {
-        <div class="stage-foot" data-experiments=move || shared.shows(Part::Experiments)>
+        <div class="stage-foot" data-experiments=move || shared.shows(Part::WhatIf)>
             <Note/>
             <Show when=move || !is_simple()>
                 <Legend/>
@@ -53,11 +53,11 @@ pub fn Footer() -> impl IntoView {
             </Show>
             <div
                 class="stage-actions"
-                data-introduced=move || shared.highlights(Part::Experiments).then_some("true")
+                data-introduced=move || shared.highlights(Part::WhatIf).then_some("true")
                 role="group"
                 aria-label=t!("The whole cluster")
             >
-                <Show when=move || shared.shows(Part::Experiments)><WhatIf/></Show>
+                <Show when=move || shared.shows(Part::WhatIf)><WhatIf/></Show>
                 <button
                     class="split"
                     type="button"
@@ -90,7 +90,7 @@ pub fn Footer() -> impl IntoView {
                     type="button"
                     title=t!("See what happens without a rule of Raft (!)")
                     aria-haspopup="dialog"
-                    hidden=move || !shared.shows(Part::Experiments)
+                    hidden=move || !shared.shows(Part::WhatIf)
                     on:click=move |_| rules_open.set(true)
                 >
                     {t!("Break it …")}

@@ -17,7 +17,6 @@ mod still;
 #[cfg(test)]
 mod tests;
 mod waiting;
-mod what_if;
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use mini_raft_course::glossary;
 use mini_raft_course::parts::{Part, Parts};
-use mini_raft_presenter::account::membership::MemberKind;
+use mini_raft_presenter::analysis::membership::MemberKind;
 use mini_raft_presenter::cluster_view::nodes::{NodeView, StageView};
 use mini_raft_presenter::graphics::node_state::NodeState;
 use mini_raft_presenter::graphics::term_colour::hue;

@@ -47,8 +47,8 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
         }
     });
     let page_view = use_preferences().view;
-    let city =
-        use_run().view(Refresh::Event, |session| session.shows_example().then(|| next_city(session.world())));
+    let city = use_run()
+        .view(Refresh::Event, |session| session.shows_play_scenario().then(|| next_city(session.world())));
     let is_typed = StoredValue::new(false);
     effect(move || {
         let is_offered = !is_typed.get_value() && CITIES.contains(&value.read_untracked().as_str());

@@ -35,7 +35,7 @@ pub fn SimpleData() -> impl IntoView {
             (true, false) => None,
         };
         let note = move || {
-            note().map(|note| view! { <td class="replica-note" colspan=keys.read().len().max(1)>{note}</td> })
+            note().map(|note| view! { <td class="simple-note" colspan=keys.read().len().max(1)>{note}</td> })
         };
         view! {
             <tr>
@@ -53,7 +53,7 @@ pub fn SimpleData() -> impl IntoView {
     };
     view! {
         <div
-            class="replica-data"
+            class="simple-data"
             class:for-screen-readers=move || !is_open()
             hidden=move || !shared.shows(Part::Data)
             tabindex=move || is_open().then_some("0")

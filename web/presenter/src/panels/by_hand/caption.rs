@@ -8,12 +8,12 @@ use mini_raft_course::moves::{Move, SmallMove, unanswered_client};
 use mini_raft_course::what_if::ballot::ballot;
 use mini_raft_course::what_if::logs::log_of;
 
-use crate::account::Account;
-use crate::account::commit::{fate, holders};
-use crate::account::data::Repeat;
-use crate::account::lecture::{LostElection, OldEntry, Unasked};
-use crate::account::made_move::Made;
-use crate::account::tally::total;
+use crate::analysis::Analysis;
+use crate::analysis::commit::{fate, holders};
+use crate::analysis::data::Repeat;
+use crate::analysis::lecture::{LostElection, OldEntry, Unasked};
+use crate::analysis::made_move::Made;
+use crate::analysis::tally::total;
 use crate::text::by_hand::{left_out, name};
 use crate::text::checked::{Checklist, checklist};
 use crate::text::labels::{self, full_stop};
@@ -22,7 +22,7 @@ use crate::{t, tr, trn};
 
 /// A move that has ended.
 pub(super) struct Ended<'a> {
-    pub(super) account: Account<'a>,
+    pub(super) analysis: Analysis<'a>,
     pub(super) made: Made<'a>,
 }
 
@@ -73,7 +73,7 @@ impl Ended<'_> {
     /// Returns what the move has led to, and after a delivery what the receiver has checked.
     pub(super) fn result(&self) -> (String, Option<Checklist>) {
         if let Made::Deliver(MessageFilter { id: Some(id), .. }) = self.made
-            && let Some(checked) = self.account.checked(*id).map(checklist)
+            && let Some(checked) = self.analysis.checked(*id).map(checklist)
         {
             return (checked.outcome.clone(), Some(checked));
         }
@@ -82,19 +82,21 @@ impl Ended<'_> {
 
     /// Returns what a class easily misses.
     pub(super) fn remark(&self) -> Option<String> {
-        let account = self.account;
-        let repeated = account.repeated_entry().map(|(node, index, repeat)| match repeat {
+        let analysis = self.analysis;
+        let repeated = analysis.repeated_entry().map(|(node, index, repeat)| match repeat {
             Repeat::Skipped => tr!("Entry {index} repeats a request, so {node} skips it: it counts once."),
             Repeat::AppliedTwice => tr!("Entry {index} repeats a request, and {node} applies it again."),
         });
-        (repeated.or_else(|| account.released_read().map(text::event)))
-            .or_else(|| account.lost_election().filter(|_| self.made == Made::DeliverAll).map(lost_election))
-            .or_else(|| account.is_all_cut_off().then(|| tr!("The links are cut, so the messages are lost.")))
+        (repeated.or_else(|| analysis.released_read().map(text::event)))
+            .or_else(|| analysis.lost_election().filter(|_| self.made == Made::DeliverAll).map(lost_election))
+            .or_else(|| {
+                analysis.is_all_cut_off().then(|| tr!("The links are cut, so the messages are lost."))
+            })
     }
 
     /// Says that a client waits in vain, and returns the move with which it asks the leader, with its name.
     pub(super) fn retry(&self) -> Option<(String, (String, Move))> {
-        let world = self.account.world;
+        let world = self.analysis.world;
         let ((client, open), leader) = (unanswered_client(world)?, world.leader()?);
         let end = Endpoint::Client(client.clone());
         let is_lost = matches!(self.made, Made::Lose(it) if it.from.is_none() || it.to.is_none());
@@ -111,7 +113,7 @@ impl Ended<'_> {
 
     /// Returns what the teacher can do next.
     pub(super) fn hint(&self) -> &'static str {
-        let world = self.account.world;
+        let world = self.analysis.world;
         match (self.made, world.flights().any(Flight::held)) {
             _ if self.old_entry().is_some_and(|it| !it.is_committed) => {
                 // Translators: "Break it …" is a button.
@@ -137,7 +139,7 @@ impl Ended<'_> {
     /// with which it learns of one more, with its name.
     pub(super) fn unasked_follower(&self) -> Option<(String, (String, Move))> {
         let Unasked { leader, follower: to, known } =
-            self.account.unasked_follower().filter(|_| matches!(self.made, Made::Copy { .. }))?;
+            self.analysis.unasked_follower().filter(|_| matches!(self.made, Made::Copy { .. }))?;
         let (index, up_to, known) = (known.entry.index, known.entry.index.next(), total(&known.counts));
         let hint = trn!(
             "{leader} has not asked {to} yet, so it knows of only 1 copy of entry {index}.",
@@ -149,7 +151,7 @@ impl Ended<'_> {
     }
 
     fn caption(&self) -> Option<String> {
-        let world = self.account.world;
+        let world = self.analysis.world;
         let machine = |target: Target| world.machine(world.find(target).ok()?);
         let last_entry = |leader: Target, of: Target| {
             let (node, last) = machine(of).map(|it| (it.id(), log_of(it).last()))?;
@@ -180,7 +182,7 @@ impl Ended<'_> {
                 tr!("{to} is down, so the message is lost.")
             }
             Made::Deliver(message) => {
-                text::capital(text::event(self.account.result_of_delivery(message.id?)?))
+                text::capital(text::event(self.analysis.result_of_delivery(message.id?)?))
             }
             Made::Ask(Command::Request { client, op, to, .. }) => {
                 let attempts = world.clients().find(|it| it.id() == client)?.operation()?.attempts;
@@ -212,14 +214,14 @@ impl Ended<'_> {
 
     fn old_entry(&self) -> Option<OldEntry> {
         let Made::Copy { to: Target::Node(to), .. } = self.made else { return None };
-        self.account.old_entry_on_majority(to)
+        self.analysis.old_entry_on_majority(to)
     }
 
     /// Says whether the messages of *Deliver all* have arrived.
     fn arrivals(&self) -> String {
-        let mut missed = self.account.missed_receivers();
+        let mut missed = self.analysis.missed_receivers();
         // These lie at a paused server.
-        missed.extend(self.account.world.flights().map(|flight| &flight.to));
+        missed.extend(self.analysis.world.flights().map(|flight| &flight.to));
         match missed.is_empty() {
             true => tr!("All messages have arrived."),
             false => tr!(

@@ -7,10 +7,10 @@ use mini_raft_course::moves::{Move, leader_for};
 use mini_raft_course::what_if::logs::log_of;
 
 use super::caption::{Ended, opening, under_way};
-use crate::account::logs::LogNews;
-use crate::account::made_move::Made;
-use crate::account::poll::is_election_open;
-use crate::account::servers;
+use crate::analysis::logs::LogNews;
+use crate::analysis::made_move::Made;
+use crate::analysis::poll::is_election_open;
+use crate::analysis::servers;
 use crate::panels::logs::notes::LogNote;
 use crate::panels::logs::view::LogView;
 use crate::session::{ActiveRun, PageSession};
@@ -98,7 +98,7 @@ pub fn by_hand_view(session: &PageSession) -> ByHandView {
             view.remark = sentences(without.iter().copied().map(by_hand::left_out));
         }
         Some(steps) if view.waits => {
-            let ended = Ended { account: session.account(), made: Made::of(steps) };
+            let ended = Ended { analysis: session.analysis(), made: Made::of(steps) };
             (view.caption, view.checked) = ended.result();
             let (remark, offer) = ended.unasked_follower().unzip();
             (view.remark, view.offer) = (remark.or_else(|| ended.remark()).unwrap_or_default(), offer);

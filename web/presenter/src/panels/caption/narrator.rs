@@ -7,9 +7,9 @@ use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::BranchId;
 
 use super::statement::Statement;
-use crate::account::election::slow_network;
-use crate::account::news::{Importance, News};
-use crate::account::states::State;
+use crate::analysis::election::slow_network;
+use crate::analysis::news::{Importance, News};
+use crate::analysis::states::State;
 use crate::cluster_view::run_source::RunSource;
 use crate::graphics::text_width::is_wide;
 use crate::session::PageSession;
@@ -82,7 +82,7 @@ impl Position {
 impl Narrator {
     /// Returns the line to show at this real time. While it `is_held`, it changes only to stay true.
     pub fn update(&mut self, session: &PageSession, now_ms: f64, is_held: bool) -> Line {
-        let states = session.account().states();
+        let states = session.analysis().states();
         self.obstacle = match &states[0] {
             state if state.is_deadlock() || matches!(state, State::TooSlow(_)) => Some(state.clone()),
             // Leaders come and go while messages are too slow, and the obstacle is not new each time.
@@ -158,7 +158,7 @@ impl Narrator {
     /// Returns the next statement while the run plays, and the number of the first event that is still news after it.
     fn next(&self, session: &PageSession, states: &[State]) -> (Statement, u64) {
         let (world, wait) = (session.world(), WAIT_MS_MAX * session.player.playback.speed());
-        let all = session.account().news_from(self.news_from, world.now() - Micros::from_millis_f64(wait));
+        let all = session.analysis().news_from(self.news_from, world.now() - Micros::from_millis_f64(wait));
         // Of equally important news, this takes the latest.
         let best =
             all.filter(|(news, _)| is_worth_telling(news, states)).max_by_key(|(news, _)| news.importance());
@@ -175,7 +175,7 @@ impl Narrator {
 
 /// Returns the statement about the present moment, for somebody who has not seen what led to it.
 fn at_this_moment(session: &PageSession, states: &[State]) -> Statement {
-    match session.account().latest_news().filter(|news| is_worth_telling(news, states)) {
+    match session.analysis().latest_news().filter(|news| is_worth_telling(news, states)) {
         Some(news) => Statement::News(news),
         None => Statement::State(states[0].clone()),
     }
@@ -192,7 +192,7 @@ fn has_acted(session: &PageSession, since: Position) -> bool {
     let run = session.run().present();
     if matches!(session.source(), RunSource::Live { .. }) {
         // A real cluster has no scenario, and reports what was done to it.
-        let mut news = session.account().news_from(since.events, Micros::ZERO);
+        let mut news = session.analysis().news_from(since.events, Micros::ZERO);
         return news.any(|(news, _)| news.importance() == Importance::Action);
     }
     run.journal().len() > since.commands && run.last_deed().is_some_and(|deed| deed.place >= since.commands)

@@ -2,8 +2,8 @@
 
 use mini_raft_core::sim::World;
 
-use crate::account::news::{Importance, News};
-use crate::account::states::State;
+use crate::analysis::news::{Importance, News};
+use crate::analysis::states::State;
 use crate::text;
 
 /// Something that is true of a run.

@@ -5,10 +5,10 @@ use mini_raft_core::sim::{Command, Endpoint, Event, EventKind, Target};
 
 use super::narrator::{Line, Narrator};
 use super::statement::Statement;
-use crate::account::data::op_of;
-use crate::account::news::News;
-use crate::account::states::State;
-use crate::account::tally::Quorum;
+use crate::analysis::data::op_of;
+use crate::analysis::news::News;
+use crate::analysis::states::State;
+use crate::analysis::tally::Quorum;
 use crate::msg::{ClusterMsg, LibraryMsg, Msg, PageView, PlaybackMsg, YOU};
 use crate::session::PageSession;
 use crate::test_support::random_runs::witness::{Server, Witness, is_majority};
@@ -283,7 +283,7 @@ fn every_statement_is_reached_and_is_true_and_fits() {
         for frame in 0..FRAMES {
             run.frame();
             let line = narrator.update(&run.session, frame as f64 * FRAME_MS, false);
-            for state in run.session.account().states() {
+            for state in run.session.analysis().states() {
                 verdicts.judge(&run, "State", &state, run.witness.confirms_state(&state));
             }
             if last.as_ref() == Some(&line) && matches!(line.statement, Statement::News(_)) {

@@ -2,10 +2,10 @@
 
 use mini_raft_core::check::{Checks, Property};
 
-use crate::account::difference::difference;
+use crate::analysis::difference::difference;
 use crate::i18n::Phrase;
-use crate::released;
 use crate::session::PageSession;
+use crate::stored_english;
 use crate::{phrase, t, text, trn};
 
 /// Maximum number of violations with details. The others are only counted.
@@ -102,7 +102,7 @@ fn checks_view_of(checks: &Checks) -> ChecksView {
                 event: *event,
                 at_us: None,
                 property: text::property(violation.property),
-                detail: released::finding(&violation.detail),
+                detail: stored_english::finding(&violation.detail),
             })
             .collect(),
     }

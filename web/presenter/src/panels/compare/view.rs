@@ -7,7 +7,7 @@ use mini_raft_core::raft::{Index, Log, NodeId};
 use mini_raft_core::sim::{Machine, Status, World};
 use mini_raft_course::what_if::logs::log_of;
 
-use crate::account::data::all_keys;
+use crate::analysis::data::all_keys;
 use crate::cluster_view::log::{LogRow, log_rows};
 use crate::msg::Comparison;
 use crate::session::PageSession;

@@ -7,8 +7,8 @@ use mini_raft_core::sim::{Event, EventKind};
 use super::consequence::{behaviour, consequence, why_harmless};
 use super::strings;
 use crate::msg::{CounterexampleMsg, Msg, PlaybackMsg, SelectionMsg};
-use crate::released;
 use crate::session::{Case, PageSession};
+use crate::stored_english;
 use crate::text;
 use crate::{t, tr, trn};
 
@@ -147,7 +147,7 @@ fn cards(rules: &[Rule], why: &Explanation) -> Vec<ExplanationCardView> {
     let mut harmed = match why.broken.as_ref().map(|event| &event.kind) {
         Some(EventKind::Violation(violation)) => {
             vec![
-                released::finding(&violation.detail),
+                stored_english::finding(&violation.detail),
                 tr!("This breaks a law: {law}.", law = text::property(violation.property)),
             ]
         }

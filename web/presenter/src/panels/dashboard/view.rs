@@ -3,9 +3,9 @@
 use mini_raft_core::metrics::{MetricsView, SecondView};
 use mini_raft_core::time::Micros;
 
-use crate::account::Account;
-use crate::account::health::Health;
-use crate::account::membership::MemberKind;
+use crate::analysis::Analysis;
+use crate::analysis::health::Health;
+use crate::analysis::membership::MemberKind;
 use crate::cluster_view::nodes::{NodeView, node_view};
 use crate::graphics::node_state::NodeState;
 use crate::graphics::scale::fraction;
@@ -173,11 +173,11 @@ fn spark(values: impl Iterator<Item = f64>) -> String {
 }
 
 /// Returns the state of the cluster.
-pub fn overview(account: Account) -> Overview {
-    let world = account.world;
+pub fn overview(analysis: Analysis) -> Overview {
+    let world = analysis.world;
     let views: Vec<NodeView> = world.machines().iter().map(|it| node_view(world, it, false)).collect();
     let mut overview = Overview {
-        health: account.health(),
+        health: analysis.health(),
         term: views.iter().map(|view| view.term).max().unwrap_or(0),
         nodes: views.iter().map(node_row).collect(),
         ..Overview::default()
@@ -215,7 +215,7 @@ mod tests {
     #[test]
     fn health_depends_on_the_nodes_that_the_leader_reaches() {
         let (mut sample, leader) = TestRun::with_leader();
-        let health = |sample: &TestRun| overview(sample.account()).health;
+        let health = |sample: &TestRun| overview(sample.analysis()).health;
         assert_eq!(health(&sample), Health::Healthy);
         let others: Vec<NodeId> = (0..5).map(NodeId).filter(|id| *id != leader).collect();
         sample.crash(others[0]);
@@ -232,7 +232,7 @@ mod tests {
         for other in (0..5).map(NodeId).filter(|id| *id != leader) {
             sample.command(Command::Cut { from: Target::Node(other), to: Target::Node(leader), both: false });
         }
-        assert_eq!(overview(sample.account()).health, Health::NoLeader);
+        assert_eq!(overview(sample.analysis()).health, Health::NoLeader);
     }
 
     #[test]
@@ -240,7 +240,7 @@ mod tests {
         let health = |ms| {
             let mut setup = Setup::default();
             setup.network.latency = (Micros::from_millis(ms), Micros::from_millis(ms));
-            health_words(overview(TestRun::new(setup).account()).health).2
+            health_words(overview(TestRun::new(setup).analysis()).health).2
         };
         assert_eq!(health(50), "an election is under way, or about to begin");
         assert_eq!(health(250), "votes take about 500 ms to arrive, but a timer runs out after about 225 ms");
@@ -256,14 +256,14 @@ mod tests {
         sample.command(Command::Wipe { node: lost });
         sample.command(Command::Restart { node: lost });
         sample.run_for(300);
-        let view = overview(sample.account());
+        let view = overview(sample.analysis());
         assert_eq!(view.nodes[others[0].0 as usize].state, "no vote");
         assert_eq!((view.nodes.len(), view.leaders, view.followers, view.without_vote), (5, 1, 3, 1));
         assert_eq!(view.health, Health::Degraded);
         sample.crash(others[1]);
-        assert_eq!(overview(sample.account()).health, Health::Degraded);
+        assert_eq!(overview(sample.analysis()).health, Health::Degraded);
         sample.crash(leader);
-        assert_eq!(overview(sample.account()).health, Health::NoMajority);
+        assert_eq!(overview(sample.analysis()).health, Health::NoMajority);
     }
 
     /// Two of three new voters are down, although three of the five old ones run.
@@ -273,18 +273,18 @@ mod tests {
         let others: Vec<Target> = (0..5).map(NodeId).filter(|id| *id != leader).map(Target::Node).collect();
         let remove = others[2..].to_vec();
         sample.command(Command::Members { add: vec![], remove, learners: vec![] });
-        assert_eq!(overview(sample.account()).health, Health::Healthy);
+        assert_eq!(overview(sample.analysis()).health, Health::Healthy);
         sample.command(Command::Crash { node: others[0] });
-        assert_eq!(overview(sample.account()).health, Health::Degraded);
+        assert_eq!(overview(sample.analysis()).health, Health::Degraded);
         sample.command(Command::Crash { node: others[1] });
-        assert_eq!(overview(sample.account()).health, Health::NoMajority);
+        assert_eq!(overview(sample.analysis()).health, Health::NoMajority);
     }
 
     #[test]
     fn nodes_are_counted_by_their_state() {
         let (mut sample, leader) = TestRun::with_leader();
         sample.crash(NodeId((leader.0 + 1) % 5));
-        let view = overview(sample.account());
+        let view = overview(sample.analysis());
         assert_eq!(
             (view.nodes.len(), view.leaders, view.followers, view.candidates, view.unreachable),
             (5, 1, 3, 0, 1)

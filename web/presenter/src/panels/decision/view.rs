@@ -3,7 +3,7 @@
 use mini_raft_core::raft::{EntryId, Index};
 use mini_raft_course::decision::{Case, Content, Decision};
 
-use crate::account::checked::Checked;
+use crate::analysis::checked::Checked;
 use crate::graphics::entry::Mark;
 use crate::text::checked::{Checklist, checklist};
 use crate::text::{self, decision::answer};

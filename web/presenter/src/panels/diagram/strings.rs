@@ -7,7 +7,7 @@ use mini_raft_core::time::Micros;
 use crate::history::client_calls::Call;
 use crate::history::diagram_data::{DiagramMark, MarkKind, SentMessage};
 use crate::msg::YOU;
-use crate::released::finding;
+use crate::stored_english::finding;
 use crate::text::{moment, op, op_label, outcome, plural, span};
 
 /// Returns the short name of a line: for a node, its number.

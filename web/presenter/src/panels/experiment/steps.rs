@@ -10,8 +10,8 @@ use mini_raft_course::experiments::{CLIENTS, Experiment, Results, SERVERS};
 use mini_raft_course::what_if::reach::{groups, has_broken_link};
 
 use super::view::next_city;
-use crate::account::election::{has_lost_disk, reaches_majority, voting_node};
-use crate::account::states::State;
+use crate::analysis::election::{has_lost_disk, reaches_majority, voting_node};
+use crate::analysis::states::State;
 use crate::msg::{ClusterMsg, LibraryMsg, Msg};
 use crate::session::{PageSession, free_client};
 use crate::stage_layout::split::small_side;
@@ -40,7 +40,7 @@ pub(super) fn next_step(experiment: Option<Experiment>, session: &PageSession) -
     let Some(experiment) = experiment else { return watch(t!("Well done! Why does it work?")) };
     let world = session.world();
     let leader = world.leading().filter(|leader| reaches_majority(world, leader.id()));
-    let state = session.account().states().swap_remove(0);
+    let state = session.analysis().states().swap_remove(0);
     let lost_disks = world.machines().iter().filter(|machine| has_lost_disk(world, machine)).count();
     let now = Situation { world, results: session.run().results(), state, leader };
     match experiment {
@@ -51,7 +51,7 @@ pub(super) fn next_step(experiment: Option<Experiment>, session: &PageSession) -
         _ if now.results.has_lost_voter() || lost_disks > 1 || matches!(now.state, State::TooSlow(_)) => {
             Step {
                 sentence: t!("The experiment cannot work in this run any more."),
-                button: Some((tr!("Start over"), vec![LibraryMsg::LoadExample.into()])),
+                button: Some((tr!("Start over"), vec![LibraryMsg::LoadPlayScenario.into()])),
             }
         }
         Experiment::WriteToBothSides => now.write_to_both_sides(),

@@ -8,7 +8,7 @@ use crate::msg::{Msg, PlaybackMsg};
 use crate::session::PageSession;
 use crate::{t, tr};
 
-/// The values that the card and the form offer, one after the other. The example's client writes none of them.
+/// The values that the card and the form offer, one after the other. The scripted client writes none of them.
 pub const CITIES: [&str; 4] = ["Oslo", "Paris", "Rome", "Seoul"];
 
 /// The card with the next experiment.
@@ -37,9 +37,9 @@ impl ExperimentView {
     }
 }
 
-/// Whether this is Play's example, with the five servers and the rules that the experiments need.
+/// Whether this is Play's scenario, with the five servers and the rules that the experiments need.
 pub fn has_experiments(session: &PageSession) -> bool {
-    session.shows_example()
+    session.shows_play_scenario()
         && session.world().machines().len() == SERVERS
         && !session.world().setup().config.check_quorum
 }

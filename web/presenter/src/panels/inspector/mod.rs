@@ -9,6 +9,6 @@ pub(crate) fn answers(
     session: &crate::session::PageSession,
     selection: crate::msg::Selection,
 ) -> Vec<String> {
-    let view = view::inspector_view_of(session.account(), session.past(), selection);
+    let view = view::inspector_view_of(session.analysis(), session.past(), selection);
     view.why.into_iter().chain(view.more).map(|why| why.answer).collect()
 }

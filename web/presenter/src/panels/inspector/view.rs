@@ -18,7 +18,7 @@ use mini_raft_core::raft::{Clause, Index, NodeId, Term};
 use mini_raft_core::sim::{Event, World};
 use mini_raft_course::parts::{Part, Parts};
 
-use crate::account::Account;
+use crate::analysis::Analysis;
 use crate::history::past_events::Past;
 use crate::history::related_events::{Relation, related};
 use crate::msg::{FieldName, NodeField, Selection};
@@ -170,8 +170,8 @@ impl InspectorView {
     }
 
     /// Keeps only the main explanation of what the student has selected, or the directions of a link.
-    fn for_lesson(self, account: Account, parts: Parts) -> InspectorView {
-        let world = account.world;
+    fn for_lesson(self, analysis: Analysis, parts: Parts) -> InspectorView {
+        let world = analysis.world;
         let in_plain_words = match self.subject {
             Subject::Nothing | Subject::Leader(_) => {
                 let heading = tr!("Click a server to see why it has its role.");
@@ -189,7 +189,7 @@ impl InspectorView {
                 answer: why.question,
                 ..why
             }),
-            _ => self.node().and_then(|id| plain::why_in_role(account, NodeId(id))),
+            _ => self.node().and_then(|id| plain::why_in_role(analysis, NodeId(id))),
         };
         let why = in_plain_words.or(self.why).map(|why| Why { rule: None, event: None, ..why });
         InspectorView {
@@ -252,7 +252,7 @@ pub fn inspector_view(session: &PageSession, parts: Parts) -> InspectorView {
         return InspectorView::default();
     }
     let view = session.selection.with_known_events(&session.player, |past| {
-        inspector_view_for(session.account(), past, selection, parts)
+        inspector_view_for(session.analysis(), past, selection, parts)
     });
     let link = view.link.and_then(|link| link::editable_settings(link, session.source()));
     let view = InspectorView { link, jump_count: session.player.jump_count, ..view };
@@ -261,36 +261,36 @@ pub fn inspector_view(session: &PageSession, parts: Parts) -> InspectorView {
 
 /// Builds the inspector of an item, for a page that shows these parts.
 pub(crate) fn inspector_view_for(
-    account: Account,
+    analysis: Analysis,
     past: Past,
     selection: Selection,
     parts: Parts,
 ) -> InspectorView {
-    let view = inspector_view_of(account, past, selection);
-    if parts.has(Part::Laboratory) { view } else { view.for_lesson(account, parts) }
+    let view = inspector_view_of(analysis, past, selection);
+    if parts.has(Part::Laboratory) { view } else { view.for_lesson(analysis, parts) }
 }
 
 /// Builds the inspector of an item. If nothing is selected, this is the leader. `past` has the events that it links to.
-pub fn inspector_view_of(account: Account, past: Past, selection: Selection) -> InspectorView {
-    let world = account.world;
+pub fn inspector_view_of(analysis: Analysis, past: Past, selection: Selection) -> InspectorView {
+    let world = analysis.world;
     let view = match selection {
         Selection::Nothing => {
             let leader = world.leader().and_then(|leader| {
                 Some(InspectorView {
                     subject: Subject::Leader(leader.0),
-                    ..node::view(account, past, leader)?
+                    ..node::view(analysis, past, leader)?
                 })
             });
-            return leader.unwrap_or_else(|| leaderless::view(&account.outlook()));
+            return leader.unwrap_or_else(|| leaderless::view(&analysis.outlook()));
         }
-        Selection::Node(id) => node::view(account, past, NodeId(id)),
+        Selection::Node(id) => node::view(analysis, past, NodeId(id)),
         Selection::Message(id) => message::view(world, past, id),
         Selection::Link { from, to } => link::view(world, NodeId(from), NodeId(to)),
         Selection::Event(seq) => event::view(past, seq),
         Selection::Entry { node, index } => entry::view(world, NodeId(node), Index(index)),
     };
     let Some(mut view) = view else { return missing_view(selection) };
-    view.sections.extend(message::checked(account, past, selection));
+    view.sections.extend(message::checked(analysis, past, selection));
     let to = |(how, event): (_, &Event)| RelatedView { event: event.seq, how, text: text::event(event) };
     let related = related(world, past, selection).into_iter().map(to).collect();
     InspectorView { subject: Subject::Selected(selection), related, ..view }

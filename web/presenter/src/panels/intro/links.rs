@@ -4,7 +4,7 @@
 
 use mini_raft_core::time::Micros;
 
-use crate::released;
+use crate::stored_english;
 use crate::text::moments::typed;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -31,7 +31,7 @@ pub fn parts(text: &str) -> Vec<TextPart> {
         let Some(unit) = unit else { continue };
         let is_moment = match unit {
             " s" => number.split_once('.').is_some_and(|(_, behind)| behind.len() == 3),
-            _ => released::introduces_moment(&text[..start]),
+            _ => stored_english::introduces_moment(&text[..start]),
         };
         let written = &text[start..at + unit.len()];
         if let Some(moment) = typed(written).filter(|_| is_moment) {

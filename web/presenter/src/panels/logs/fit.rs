@@ -1,4 +1,4 @@
-//! Fits the logs of Play and Learn into their width. The widths here estimate those of `style/replicas.css`, in units of
+//! Fits the logs of Play and Learn into their width. The widths here estimate those of `style/logs/simple.css`, in units of
 //! the font size.
 
 use super::view::LogView;

@@ -7,9 +7,9 @@ use mini_raft_core::sim::World;
 use mini_raft_course::what_if::logs::log_of;
 
 use super::cell::LogCellView;
-use crate::account::Account;
-use crate::account::data::{Repeat, has_only_term, repeat};
-use crate::account::logs::LogNews;
+use crate::analysis::Analysis;
+use crate::analysis::data::{Repeat, has_only_term, repeat};
+use crate::analysis::logs::LogNews;
 use crate::cluster_view::log::{LogCell, LogRow};
 use crate::graphics::entry::{EntryView, Mark};
 use crate::text::labels::{entry_words, snapshot_words};
@@ -68,10 +68,10 @@ pub struct Compared {
 }
 
 /// Returns the note of each server, for logs whose first column has this index.
-pub fn log_notes(account: Account, first: u64) -> Vec<LogNote> {
-    let (news, mut notes) = (account.log_news(), Vec::<LogNote>::new());
-    for (machine, own) in account.world.machines().iter().zip(&news) {
-        let mut note = own.as_ref().map(|own| note(account, machine.id(), own)).unwrap_or_default();
+pub fn log_notes(analysis: Analysis, first: u64) -> Vec<LogNote> {
+    let (news, mut notes) = (analysis.log_news(), Vec::<LogNote>::new());
+    for (machine, own) in analysis.world.machines().iter().zip(&news) {
+        let mut note = own.as_ref().map(|own| note(analysis, machine.id(), own)).unwrap_or_default();
         // Snapshots have a column before the first.
         note.below.retain(|it| *it.indexes.end() >= first || matches!(own, Some(LogNews::Skipped(_))));
         note.wrong = news.iter().flatten().find_map(|any| match any {
@@ -139,19 +139,19 @@ pub(super) fn remark(notes: &[LogNote], named: &[u32]) -> String {
 const REMOVED_MAX: usize = 12;
 
 /// Returns the note that shows the news of a server's log.
-pub(super) fn note(account: Account, node: NodeId, news: &LogNews) -> LogNote {
+pub(super) fn note(analysis: Analysis, node: NodeId, news: &LogNews) -> LogNote {
     let label = |entry: Option<&Entry>| {
-        let entry = entry.filter(|entry| !has_only_term(account.world, entry.id()));
+        let entry = entry.filter(|entry| !has_only_term(analysis.world, entry.id()));
         entry.map(|entry| entry_words(&entry.payload)).unwrap_or_default()
     };
     let name = |id: EntryId| {
-        Some(label(account.entry(id)))
+        Some(label(analysis.entry(id)))
             .filter(|it| !it.is_empty())
             .unwrap_or_else(|| tr!("entry {index}", index = id.index))
     };
     let compared = |id: EntryId, mark, agrees| Compared {
         indexes: id.index.0..=id.index.0,
-        entry: EntryView { label: label(account.entry(id)).into(), ..EntryView::new(id.term.0, mark) },
+        entry: EntryView { label: label(analysis.entry(id)).into(), ..EntryView::new(id.term.0, mark) },
         agrees: Some(agrees),
     };
     let words = text::entry::news(node, news, &name);
@@ -171,7 +171,7 @@ pub(super) fn note(account: Account, node: NodeId, news: &LogNews) -> LogNote {
         LogNews::Replaced { matched, first, last, seq, .. } => {
             note.name = tr!("name of a line of entries below a log" => "it had");
             note.below.extend((matched.index > Index::ZERO).then(|| compared(matched, Mark::Plain, true)));
-            let before = account.entries_before(seq, node, first.index);
+            let before = analysis.entries_before(seq, node, first.index);
             for index in (first.index.0..=last.0).take(REMOVED_MAX) {
                 let (old, is_first) =
                     (before.iter().find(|old| old.index.0 == index), index == first.index.0);

@@ -2,7 +2,7 @@
 
 use mini_raft_course::parts::{Part, Parts};
 
-use crate::account::membership::MemberKind;
+use crate::analysis::membership::MemberKind;
 use crate::cluster_view::log::LogRow;
 use crate::cluster_view::nodes::StageView;
 use crate::graphics::node_state::NodeState;

@@ -7,8 +7,8 @@ use mini_raft_course::attempt::{Page, pages};
 use super::notes::{LogNote, remark};
 use super::subject::{are_disks_the_subject, are_logs_the_subject};
 use super::view::simple_log_view;
-use crate::account::logs::LogNews;
-use crate::account::poll::Choice;
+use crate::analysis::logs::LogNews;
+use crate::analysis::poll::Choice;
 use crate::graphics::entry::Mark;
 use crate::msg::{CourseMsg, Msg};
 use crate::session::PageSession;
@@ -39,7 +39,7 @@ fn each_mark_in_the_logs_is_true() {
 fn judge(run: &RandomRun, verdicts: &mut Verdicts) {
     let (session, witness) = (&run.session, &run.witness);
     let view = simple_log_view(session, None, 8);
-    let news = session.account().log_news();
+    let news = session.analysis().log_news();
     for ((row, note), news) in view.rows.iter().zip(&view.notes).zip(&news) {
         let (node, server) = (NodeId(row.node), witness.server(NodeId(row.node)));
         for cell in &row.cells {

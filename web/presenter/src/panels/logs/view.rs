@@ -13,8 +13,8 @@ use super::axis::{Axis, AxisStart, COLUMN_PX};
 use super::fit::fit;
 use super::notes::{LogNote, log_notes, mark_skipped, note, remark};
 use super::votes::{VoteColumn, vote_column};
-use crate::account::crash::crash_loss;
-use crate::account::logs::LogNews;
+use crate::analysis::crash::crash_loss;
+use crate::analysis::logs::LogNews;
 use crate::cluster_view::log::{LogProgress, LogRow, log_rows};
 use crate::graphics::text_width::text_width;
 use crate::msg::{Selection, Unit};
@@ -120,7 +120,7 @@ fn labelled_log_view(
     view.widest_name = all_names.max_by(|a, b| text_width(a).total_cmp(&text_width(b))).unwrap_or_default();
     // Logs are compared by their terms, which the first lesson has not introduced.
     if session.course.parts().is_none_or(|parts| parts.has(Part::Terms)) {
-        view.notes = log_notes(session.account(), view.built.0);
+        view.notes = log_notes(session.analysis(), view.built.0);
     }
     view.votes = vote_column(session, &view.notes);
     if session.run().is_by_hand() {
@@ -141,7 +141,7 @@ fn labelled_log_view(
             session.world().machine(*node).and_then(|machine| crash_loss(machine).vote)
         && let Some(own) = view.notes.get_mut(node.0 as usize)
     {
-        *own = note(session.account(), *node, &LogNews::UnsyncedVote(candidate));
+        *own = note(session.analysis(), *node, &LogNews::UnsyncedVote(candidate));
     }
     mark_skipped(&mut view.notes, &view.rows, session.world());
     let named = session.course.highlight(session.run()).nodes;

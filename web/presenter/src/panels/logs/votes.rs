@@ -3,7 +3,7 @@
 use mini_raft_course::parts::{Part, Parts};
 
 use super::notes::LogNote;
-use crate::account::poll::{Choice, Poll, poll};
+use crate::analysis::poll::{Choice, Poll, poll};
 use crate::graphics::text_width::{regular_width, text_width};
 use crate::panels::by_hand::view::is_about_votes;
 use crate::session::PageSession;
@@ -54,7 +54,7 @@ pub(super) fn vote_column(session: &PageSession, notes: &[LogNote]) -> Option<Vo
         _ if !parts.has(Part::Timers) && !parts.has(Part::Terms) => false,
         _ if !parts.has(Part::Logs) => true,
         run if run.is_by_hand() => is_about_votes(run),
-        _ => notes.iter().any(LogNote::is_vote) || session.account().is_election_news(),
+        _ => notes.iter().any(LogNote::is_vote) || session.analysis().is_election_news(),
     };
     let Poll { term, choices } =
         is_shown.then(|| poll(session.world(), |node| notes.get(node.0 as usize)?.news.as_ref()))?;

@@ -4,7 +4,7 @@ use mini_raft_course::parts::{Part, Parts};
 
 use super::figure::{Figure, Picture, Tone, transform};
 use super::scene::Scene;
-use crate::account::tally::{Answer, Count};
+use crate::analysis::tally::{Answer, Count};
 use crate::cluster_view::nodes::NodeView;
 use crate::graphics::node_state::NodeState;
 use crate::graphics::plane::{Point, Rectangle};

@@ -8,7 +8,7 @@ use mini_raft_core::sim::event::ClientError;
 use super::figure::Tone;
 use super::note::{Rank, Report};
 use super::scene::{Moment, SUBJECT_WIDTH};
-use crate::account::requests::{Flaw, Progress, Request, is_left_over};
+use crate::analysis::requests::{Flaw, Progress, Request, is_left_over};
 use crate::graphics::text_width::fitted;
 use crate::text::labels::{self, op_words, outcome_words};
 use crate::{t, tr, trn};
@@ -44,15 +44,15 @@ impl ClientView {
 }
 
 pub(super) fn clients<'a>(moment: &Moment<'a>) -> Vec<ClientView> {
-    let world = moment.account.world;
+    let world = moment.analysis.world;
     let view = |(position, client): (u32, &'a Client)| {
         let request = moment
-            .account
+            .analysis
             .request(client)
-            .filter(|_| !(moment.is_example && is_left_over(client, world.now())));
+            .filter(|_| !(moment.is_play_scenario && is_left_over(client, world.now())));
         let is_wrong = request.is_some_and(|it| it.flaw.is_some());
         let room = if moment.geometry.request_width(position) > 0.0 { LINES_MAX } else { 0 };
-        let shows_source = |server| is_wrong || (room > 0 && moment.account.node(server).is_some());
+        let shows_source = |server| is_wrong || (room > 0 && moment.analysis.node(server).is_some());
         let server =
             request.and_then(|it| it.server).filter(|it| client.operation().is_some() || shows_source(*it));
         let lines = request.map(|request| lines(moment, client, &request)).unwrap_or_default();
@@ -75,7 +75,8 @@ fn lines(moment: &Moment, client: &Client, request: &Request) -> Vec<(String, To
     let name = request.server.map(|server| moment.names.node(server.0));
     let status = status(request, name.as_deref());
     let source = request.flaw.and(name).map(|server| tr!("answered by {server}"));
-    let next = if moment.account.world.waits() { tr!("can ask again") } else { tr!("waits for its timeout") };
+    let next =
+        if moment.analysis.world.waits() { tr!("can ask again") } else { tr!("waits for its timeout") };
     let wait = (request.progress == Progress::WaitsInVain).then_some(next);
     let count = client.queued();
     // Translators: after a client’s request: so many more wait for their turn.

@@ -8,7 +8,7 @@ use mini_raft_course::sites::Site;
 use super::figure::Tone;
 use super::note::{Rank, Report};
 use super::scene::Moment;
-use crate::account::sides::{Power, Side, are_old_voters_released, joint_configuration};
+use crate::analysis::sides::{Power, Side, are_old_voters_released, joint_configuration};
 use crate::stage_layout::arrangement::Arrangement;
 use crate::{t, text, tr};
 
@@ -76,8 +76,8 @@ impl GroupKind {
 
 /// Returns the groups. There are none while the servers sit in groups that no longer exist.
 pub(super) fn groups(moment: &Moment) -> Vec<GroupView> {
-    match (&moment.geometry.arrangement, joint_configuration(moment.account.world)) {
-        (shown, _) if *shown != Arrangement::of(moment.account.world) => Vec::new(),
+    match (&moment.geometry.arrangement, joint_configuration(moment.analysis.world)) {
+        (shown, _) if *shown != Arrangement::of(moment.analysis.world) => Vec::new(),
         (Arrangement::Partition(groups), _) => groups.iter().map(|group| side(moment, group)).collect(),
         (_, Some(joint)) => {
             vec![
@@ -99,7 +99,7 @@ pub(super) fn site(moment: &Moment, site: &Site) -> SiteView {
         other => other,
     };
     let servers = text::names(&site.servers);
-    let sentence = match site.servers.iter().any(|id| moment.account.node(*id).is_some()) {
+    let sentence = match site.servers.iter().any(|id| moment.analysis.node(*id).is_some()) {
         true => tr!("The site {name} has {servers}."),
         false => tr!("The site {name}, with {servers}, is down."),
     };
@@ -108,7 +108,7 @@ pub(super) fn site(moment: &Moment, site: &Site) -> SiteView {
 
 fn side(moment: &Moment, servers: &[NodeId]) -> GroupView {
     let view = |kind, lines, tone| GroupView { kind, servers: servers.to_vec(), heading: (lines, tone) };
-    let Some(Side { share, power }) = moment.account.side(servers) else {
+    let Some(Side { share, power }) = moment.analysis.side(servers) else {
         return view(GroupKind::Minority, vec![tr!("down")], Tone::Quiet);
     };
     if !moment.explains(Part::Roles) {
@@ -131,13 +131,13 @@ fn side(moment: &Moment, servers: &[NodeId]) -> GroupView {
 
 fn members(moment: &Moment, kind: GroupKind, voters: &[NodeId]) -> GroupView {
     let is_old = kind == GroupKind::OldMembers;
-    let is_over = is_old && are_old_voters_released(moment.account.world);
+    let is_over = is_old && are_old_voters_released(moment.analysis.world);
     let name = if is_old { tr!("old members") } else { tr!("new members") };
     let heading = match is_over {
         true => (vec![name, tr!("no longer needed")], Tone::Quiet),
         false => (vec![name], Tone::Notable),
     };
     let servers =
-        moment.account.world.machines().iter().map(Machine::id).filter(|id| voters.contains(id)).collect();
+        moment.analysis.world.machines().iter().map(Machine::id).filter(|id| voters.contains(id)).collect();
     GroupView { kind, servers, heading }
 }

@@ -1,4 +1,4 @@
-//! What the stage says about the present moment: the parts of the account that it has chosen.
+//! What the stage says about the present moment: the parts of the analysis that it has chosen.
 //! [`drawing`](super::drawing) gives them their places.
 
 use mini_raft_core::raft::NodeId;
@@ -11,7 +11,7 @@ use super::groups::{GroupView, SiteView, groups, site};
 use super::note::Rank;
 use super::servers::{Face, describe};
 use super::values::{shown_key, value_view};
-use crate::account::{Account, BRIEFLY};
+use crate::analysis::{Analysis, BRIEFLY};
 use crate::msg::Selection;
 use crate::session::PageSession;
 use crate::stage_layout::arrangement::Arrangement;
@@ -36,12 +36,12 @@ pub struct Scene {
 
 /// The present moment of a run, and how much of it the page shows.
 pub(super) struct Moment<'a> {
-    pub(super) account: Account<'a>,
+    pub(super) analysis: Analysis<'a>,
     pub(super) names: Names,
     pub(super) parts: Parts,
     pub(super) geometry: &'a Geometry,
-    /// Whether the run is the example of Play.
-    pub(super) is_example: bool,
+    /// Whether the run is Play's scenario.
+    pub(super) is_play_scenario: bool,
     subject: Option<Vec<String>>,
     is_described: bool,
     is_asked: bool,
@@ -59,7 +59,7 @@ pub fn scene(session: &PageSession, parts: Parts) -> Scene {
     };
     if session.message_log().is_none() {
         let key = shown_key(&moment).filter(|_| parts.has(Part::Data));
-        for (machine, news) in moment.account.world.machines().iter().zip(moment.account.log_events()) {
+        for (machine, news) in moment.analysis.world.machines().iter().zip(moment.analysis.log_events()) {
             let mut face = describe(&moment, machine, news, key.as_deref());
             face.is_wrong |= face.is_deposed
                 && scene.clients.iter().any(|it| it.is_wrong && it.server == Some(machine.id()));
@@ -89,7 +89,7 @@ pub fn tick(session: &PageSession) -> u64 {
 pub fn hides_data(session: &PageSession) -> bool {
     let moment = Moment::of(session, Parts::ALL);
     let Some(shown) = shown_key(&moment) else { return false };
-    moment.account.world.machines().iter().any(|machine| {
+    moment.analysis.world.machines().iter().any(|machine| {
         let mut pairs = machine.kv().into_iter().flat_map(|kv| kv.iter());
         pairs.any(|(key, value)| {
             *key != shown || value_view(&moment, machine, key).is_some_and(|it| it.words != **value)
@@ -100,11 +100,11 @@ pub fn hides_data(session: &PageSession) -> bool {
 impl<'a> Moment<'a> {
     pub(super) fn of(session: &'a PageSession, parts: Parts) -> Moment<'a> {
         Moment {
-            account: session.account(),
+            analysis: session.analysis(),
             names: session.names(),
             parts,
             geometry: &session.player.stage.geometry,
-            is_example: session.shows_example(),
+            is_play_scenario: session.shows_play_scenario(),
             subject: match session.selection.current() {
                 Selection::Node(node) => Some(vec![NodeId(node).to_string()]),
                 _ => session.course.subject(session.run()),

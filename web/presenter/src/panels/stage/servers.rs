@@ -10,13 +10,13 @@ use super::note::{Rank, Report};
 use super::scene::Moment;
 use super::tally::{self, entry_name, tally};
 use super::values::{ValueView, value_view};
-use crate::account::data::{Agreement, Repeat};
-use crate::account::election::{has_lost_disk, reaches_majority};
-use crate::account::logs::LogNews;
-use crate::account::role::{is_deposed, is_leaving};
-use crate::account::sides::joint_configuration;
-use crate::account::tally::{Count, Subject, Tally};
-use crate::account::violations::Offence;
+use crate::analysis::data::{Agreement, Repeat};
+use crate::analysis::election::{has_lost_disk, reaches_majority};
+use crate::analysis::logs::LogNews;
+use crate::analysis::role::{is_deposed, is_leaving};
+use crate::analysis::sides::joint_configuration;
+use crate::analysis::tally::{Count, Subject, Tally};
+use crate::analysis::violations::Offence;
 use crate::text::labels::full_stop;
 use crate::{t, text, tr};
 
@@ -55,9 +55,9 @@ impl Face {
 pub(super) fn describe(moment: &Moment, machine: &Machine, news: Option<LogNews>, key: Option<&str>) -> Face {
     let value = key.and_then(|key| value_view(moment, machine, key));
     let agreement = value.as_ref().map_or(Agreement::Current, |value| value.agreement);
-    let offence = moment.account.offence(machine.id()).filter(|_| moment.explains(Part::Checks));
+    let offence = moment.analysis.offence(machine.id()).filter(|_| moment.explains(Part::Checks));
     let node = machine.node().filter(|_| moment.parts.has(Part::Roles));
-    let is_deposed = node.is_some_and(|node| is_deposed(moment.account.world, node));
+    let is_deposed = node.is_some_and(|node| is_deposed(moment.analysis.world, node));
     let (server, tally) = (machine.id(), node.and_then(|node| tally(moment, node)));
     let bars = lease_bars(moment, machine).unwrap_or_default();
     let mut sentences = Vec::from_iter(offence.map(|it| offence_sentence(moment, server, it)));
@@ -90,7 +90,7 @@ pub(super) fn describe(moment: &Moment, machine: &Machine, news: Option<LogNews>
         sentences.extend(face.tag_in_row().map(|words| tr!("{name}: {words}.", name = server)));
         let rank = match node.map(Node::role) {
             _ if !bars.is_empty() => Rank::Lease,
-            Some(RoleName::Leader) if !is_deposed && reaches_majority(moment.account.world, server) => {
+            Some(RoleName::Leader) if !is_deposed && reaches_majority(moment.analysis.world, server) => {
                 Rank::Leader
             }
             Some(RoleName::Candidate | RoleName::PreCandidate) => Rank::Candidate,
@@ -113,7 +113,7 @@ fn tag(
     news: Option<LogNews>,
     agreement: Agreement,
 ) -> Option<(&'static str, Tone)> {
-    let (world, shows_logs) = (moment.account.world, moment.parts.has(Part::Logs));
+    let (world, shows_logs) = (moment.analysis.world, moment.parts.has(Part::Logs));
     let votes_before_and_after = joint_configuration(world)
         .map(|it| [it.outgoing(), it.voters()].map(|voters| voters.contains(&machine.id())));
     if has_lost_disk(world, machine) {
@@ -123,8 +123,8 @@ fn tag(
     } else if votes_before_and_after == Some([true, false]) || is_leaving(world, machine.id()) {
         Some((text::server::LEAVING.get(), Tone::Notable))
     } else if shows_logs
-        && !moment.is_example
-        && let Some(repeat) = moment.account.latest_repeat(machine)
+        && !moment.is_play_scenario
+        && let Some(repeat) = moment.analysis.latest_repeat(machine)
     {
         Some((text::server::repeat(repeat), if repeat == Repeat::Skipped { Tone::Quiet } else { Tone::Bad }))
     } else if shows_logs && matches!(news, Some(LogNews::Installed(_))) {
@@ -144,7 +144,7 @@ fn role_sentences(
     news: Option<&LogNews>,
     is_deposed: bool,
 ) -> Vec<String> {
-    let (world, server) = (moment.account.world, node.id());
+    let (world, server) = (moment.analysis.world, node.id());
     // An old leader may still commit an entry that its successor has too.
     let may_commit = tally.is_some_and(|tally| match tally.subject {
         Subject::Open(entry) | Subject::OldTerm(entry) => {
@@ -153,7 +153,7 @@ fn role_sentences(
         _ => true,
     });
     let mut all = tally.map(|tally| tally::sentences(moment, node, tally)).unwrap_or_default();
-    if let Some(why) = moment.account.step_down(server).and_then(|it| text::server::step_down(&it)) {
+    if let Some(why) = moment.analysis.step_down(server).and_then(|it| text::server::step_down(&it)) {
         all.push(tr!("{server} gave up its crown: {why}."));
     } else if let Some(LogNews::Skipped(last)) = news {
         all.push(tr!("{server} skips a late snapshot: it already has entries 1 to {last}."));
@@ -178,7 +178,7 @@ fn offence_sentence(moment: &Moment, server: NodeId, offence: Offence) -> String
 
 /// Returns a leader's lease as bars that run out: by its own clock, and by any clock that differs.
 fn lease_bars(moment: &Moment, machine: &Machine) -> Option<Vec<(String, u8)>> {
-    let lease = moment.account.lease(machine).filter(|_| moment.parts.has(Part::Reads))?;
+    let lease = moment.analysis.lease(machine).filter(|_| moment.parts.has(Part::Reads))?;
     let bar = |clock: &str, left: f64| match (100.0 * left).ceil() as u8 {
         // Translators: a lease has run out. {clock} is a phrase such as "by its clock".
         0 => (tr!("{clock}: over"), 0),

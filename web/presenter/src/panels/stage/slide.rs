@@ -6,7 +6,7 @@ use mini_raft_course::parts::Parts;
 use super::figure::{Figure, Picture};
 use super::note::{Report, reports};
 use super::scene::Scene;
-use crate::account::data::{Repeat, repeat};
+use crate::analysis::data::{Repeat, repeat};
 use crate::graphics::entry::EntryView;
 use crate::graphics::plane::{Point, Rectangle};
 use crate::graphics::term_colour::hue;

@@ -6,7 +6,7 @@ use mini_raft_core::raft::{EntryId, Index, Node, Payload, RoleName, Switchable};
 use mini_raft_course::parts::Part;
 
 use super::scene::{Moment, SUBJECT_WIDTH};
-use crate::account::tally::{Answer, Count, Subject, Tally};
+use crate::analysis::tally::{Answer, Count, Subject, Tally};
 use crate::graphics::text_width::fitted;
 use crate::text::labels::{committed_word, entry_words};
 use crate::text::{self, names, vote};
@@ -18,16 +18,16 @@ pub(super) fn tally(moment: &Moment, node: &Node<Switchable>) -> Option<Tally> {
     let has_copy =
         moment.parts.has(Part::Logs) && node.progress().any(|(_, it)| it.match_index > Index::ZERO);
     let shows_copies = moment.explains(Part::Logs) || node.configuration().is_joint();
-    let votes = if has_copy { None } else { moment.account.vote_tally(node) };
+    let votes = if has_copy { None } else { moment.analysis.vote_tally(node) };
     votes
-        .or_else(|| if shows_copies { moment.account.copy_tally(node) } else { None })
-        .or_else(|| if moment.explains(Part::Reads) { moment.account.read_tally(node) } else { None })
+        .or_else(|| if shows_copies { moment.analysis.copy_tally(node) } else { None })
+        .or_else(|| if moment.explains(Part::Reads) { moment.analysis.read_tally(node) } else { None })
 }
 
 /// Returns the name of an entry in a sentence.
 pub(super) fn entry_name(moment: &Moment, id: EntryId) -> String {
-    match moment.account.entry(id).map(|entry| &entry.payload) {
-        Some(payload @ Payload::Command(_)) if !moment.account.is_by_hand() => {
+    match moment.analysis.entry(id).map(|entry| &entry.payload) {
+        Some(payload @ Payload::Command(_)) if !moment.analysis.is_by_hand() => {
             format!("“{}”", fitted(&entry_words(payload), SUBJECT_WIDTH))
         }
         _ => tr!("entry {index}", index = id.index),
@@ -37,7 +37,7 @@ pub(super) fn entry_name(moment: &Moment, id: EntryId) -> String {
 /// Returns the rows of dots. The copies of an entry of an old term stand above those that count.
 pub(super) fn rows(moment: &Moment, node: &Node<Switchable>, tally: &Tally) -> Vec<Count> {
     let old = match (tally.subject, &tally.counts[..]) {
-        (Subject::OldTerm(old), [_]) => moment.account.copies(node, old.index, Answer::Uncounted),
+        (Subject::OldTerm(old), [_]) => moment.analysis.copies(node, old.index, Answer::Uncounted),
         _ => Vec::new(),
     };
     old.into_iter().chain(tally.counts.clone()).collect()
@@ -88,7 +88,7 @@ pub(super) fn sentences(moment: &Moment, node: &Node<Switchable>, tally: &Tally)
     all.extend(those(Answer::Uncounted).first().map(|voter| text::server::lost_disks(&[*voter])));
     all.extend(refusal(moment, node).filter(|_| !those(Answer::No).is_empty()));
     all.extend(match tally.subject {
-        Subject::Votes if moment.explains(Part::Timers) && moment.account.has_just_timed_out(node) => {
+        Subject::Votes if moment.explains(Part::Timers) && moment.analysis.has_just_timed_out(node) => {
             Some(tr!("Its timer ran out."))
         }
         _ if count == 0 => those(Answer::Open).contains(&server).then(|| tr!("It is writing to its disk.")),
@@ -101,7 +101,7 @@ pub(super) fn sentences(moment: &Moment, node: &Node<Switchable>, tally: &Tally)
 
 /// Says why all who refused their votes did so.
 fn refusal(moment: &Moment, node: &Node<Switchable>) -> Option<String> {
-    let mut reasons = moment.account.votes(node).missing().into_iter().filter(|(why, _)| why.is_refusal());
+    let mut reasons = moment.analysis.votes(node).missing().into_iter().filter(|(why, _)| why.is_refusal());
     let (why, voters) = reasons.next()?;
     vote::briefly(why, voters.len()).filter(|_| reasons.next().is_none() && moment.explains(Part::Roles))
 }

@@ -12,7 +12,7 @@ use super::note::{Rank, Report, note};
 use super::scene::{hides_data, scene};
 use super::servers::Face;
 use super::slide::slide_logs;
-use crate::account::tally::Answer;
+use crate::analysis::tally::Answer;
 use crate::graphics::text_width::{fitted, text_width};
 use crate::msg::{ClusterMsg, CourseMsg, Msg, PlaybackMsg, Selection, SelectionMsg};
 use crate::panels::what_if::view::{Overlays, what_if_view};

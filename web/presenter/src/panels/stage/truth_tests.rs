@@ -13,8 +13,8 @@ use super::groups::GroupKind;
 use super::scene::{Moment, scene};
 use super::tally::tally;
 use super::values::shown_key;
-use crate::account::data::Agreement;
-use crate::account::tally::{Answer, Count, Subject, Tally};
+use crate::analysis::data::Agreement;
+use crate::analysis::tally::{Answer, Count, Subject, Tally};
 use crate::graphics::text_width::fitted;
 use crate::session::Movement;
 use crate::test_support::random_runs::witness::Witness;
@@ -57,7 +57,7 @@ fn judge_tallies(run: &RandomRun, verdicts: &mut Verdicts) {
     let (moment, witness) = (Moment::of(&run.session, Parts::ALL), &run.witness);
     for id in witness.ids() {
         let server = witness.server(id);
-        let Some(tally) = moment.account.node(id).and_then(|node| tally(&moment, node)) else {
+        let Some(tally) = moment.analysis.node(id).and_then(|node| tally(&moment, node)) else {
             let is_idle =
                 server.role.is_none_or(|role| role == RoleName::Leader && server.commit == server.last.index);
             verdicts.judge(run, "Tally", &None::<Tally>, is_idle);

@@ -7,8 +7,8 @@ use mini_raft_core::sim::{Client, Machine};
 
 use super::figure::NARROWEST;
 use super::scene::Moment;
-use crate::account::data::{Agreement, LOOK_BACK, command, is_invented, value};
-use crate::account::membership::MemberKind;
+use crate::analysis::data::{Agreement, LOOK_BACK, command, is_invented, value};
+use crate::analysis::membership::MemberKind;
 use crate::graphics::node_state::NodeState;
 use crate::graphics::text_width::{fitted, text_width};
 use crate::i18n::in_english;
@@ -48,16 +48,16 @@ pub struct ValueView {
 
 /// Returns the key that all servers show: one on which they disagree, or the user's, or the one last asked for.
 pub(super) fn shown_key(moment: &Moment) -> Option<Arc<str>> {
-    let world = moment.account.world;
+    let world = moment.analysis.world;
     let keys = || {
         world.machines().iter().flat_map(|machine| {
             let pairs = machine.kv().into_iter().flat_map(|kv| kv.iter().take(LOOK_BACK));
             pairs.map(|it| it.0).filter(move |key| !is_invented(world, machine, key))
         })
     };
-    if moment.account.is_broken()
+    if moment.analysis.is_broken()
         && let Some(key) =
-            keys().find(|key| world.machines().iter().any(|it| moment.account.opponent(it, key).is_some()))
+            keys().find(|key| world.machines().iter().any(|it| moment.analysis.opponent(it, key).is_some()))
     {
         return Some(key.clone());
     }
@@ -78,7 +78,7 @@ pub(super) fn shown_key(moment: &Moment) -> Option<Arc<str>> {
 
 /// Returns a server's value of this key. A crashed server has none: it rebuilds its data from the log.
 pub(super) fn value_view(moment: &Moment, machine: &Machine, key: &str) -> Option<ValueView> {
-    let (world, agreement) = (moment.account.world, moment.account.agreement(machine, key)?);
+    let (world, agreement) = (moment.analysis.world, moment.analysis.agreement(machine, key)?);
     if is_invented(world, machine, key) {
         return None;
     }

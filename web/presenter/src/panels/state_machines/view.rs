@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use mini_raft_core::sim::{Machine, World};
 
-use crate::account::Account;
-use crate::account::data::all_keys;
-use crate::account::requests::{Progress, UserRequest};
+use crate::analysis::Analysis;
+use crate::analysis::data::all_keys;
+use crate::analysis::requests::{Progress, UserRequest};
 use crate::session::PageSession;
 use crate::{text, tr};
 
@@ -120,11 +120,11 @@ impl RequestState {
 }
 
 pub fn state_view(session: &PageSession) -> MachinesView {
-    MachinesView { requests: requests(session.account()), ..state_view_of(session.world()) }
+    MachinesView { requests: requests(session.analysis()), ..state_view_of(session.world()) }
 }
 
 /// Returns the user's latest requests and their results, the newest first.
-fn requests(account: Account) -> Vec<RequestView> {
+fn requests(analysis: Analysis) -> Vec<RequestView> {
     let view = |own: UserRequest| RequestView {
         request: own.number,
         asked: text::op(own.request.op),
@@ -136,7 +136,7 @@ fn requests(account: Account) -> Vec<RequestView> {
             _ => RequestState::Waiting,
         },
     };
-    account.user_requests().take(REQUESTS_MAX).map(view).collect()
+    analysis.user_requests().take(REQUESTS_MAX).map(view).collect()
 }
 
 fn state_view_of(world: &World) -> MachinesView {
@@ -215,13 +215,13 @@ mod tests {
     fn a_request_says_who_answered_at_which_index_and_how_long_it_took() {
         let (mut sample, leader) = TestRun::with_leader();
         sample.set("city", "Oslo");
-        let waiting = requests(sample.account());
+        let waiting = requests(sample.analysis());
         assert_eq!(waiting[0].asked, "set “city” to “Oslo”");
         assert_eq!(waiting[0].state, RequestState::Waiting);
         sample.run_for(400);
         sample.ask(Op::Get { key: "city".into() });
         sample.run_for(400);
-        let [get, set] = &requests(sample.account())[..] else { panic!("two requests") };
+        let [get, set] = &requests(sample.analysis())[..] else { panic!("two requests") };
         assert_eq!(set.state, RequestState::Done);
         assert_eq!(
             [&waiting[0], set, get].map(RequestView::in_plain_words),
@@ -245,7 +245,7 @@ mod tests {
         let (mut sample, leader) = TestRun::with_leader();
         sample.set("city", "Oslo");
         sample.run_for(5);
-        let shown = requests(sample.account());
+        let shown = requests(sample.analysis());
         assert_eq!(shown[0].outcome, format!("sent to {leader}, 5.0 ms so far"));
     }
 

@@ -4,7 +4,7 @@ use mini_raft_core::raft::{Node, Switchable};
 use mini_raft_course::what_if::repair::Back;
 
 use super::view::{Chance, Overlay};
-use crate::account::crash::CrashLoss;
+use crate::analysis::crash::CrashLoss;
 use crate::{t, tr};
 
 /// Returns the name of an overlay, for its switch.

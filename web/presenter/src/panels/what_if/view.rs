@@ -7,7 +7,7 @@ use mini_raft_course::what_if::repair::{Back, win_once_back};
 use mini_raft_course::what_if::safety::safe_up_to;
 
 use super::strings;
-use crate::account::crash::crash_loss;
+use crate::analysis::crash::crash_loss;
 use crate::text::clauses;
 
 /// The choice of the overlays that are shown.

@@ -9,7 +9,7 @@ use mini_raft_course::moves::split_vote;
 use mini_raft_course::what_if::ballot::ballot;
 use mini_raft_course::what_if::reach::reaches_majority;
 
-use crate::account::election::{best_ballot, can_elect};
+use crate::analysis::election::{best_ballot, can_elect};
 use crate::msg::{ClusterMsg, Msg};
 use crate::session::player::{NoticeView, Tone};
 use crate::text::what_if;

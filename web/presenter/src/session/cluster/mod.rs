@@ -7,7 +7,7 @@ mod commands;
 pub(super) use self::commands::commands;
 use self::commands::{beyond_limits, refused_change};
 use super::selection::message_beside;
-use super::{NoticeView, PageSession, example};
+use super::{NoticeView, PageSession, play_scenario};
 use crate::cluster_view::menu::{message_items, msg_of_key};
 use crate::msg::{ClusterMsg, Direction, PageView, Selection};
 use crate::text::refusal::of_command;
@@ -42,32 +42,32 @@ impl PageSession {
                 return Ok(());
             }
         };
-        let is_play = self.view() == PageView::Play && self.shows_example();
+        let is_play = self.view() == PageView::Play && self.shows_play_scenario();
         if is_play {
-            commands.iter_mut().for_each(|command| example::simplify_request(command, run.world()));
+            commands.iter_mut().for_each(|command| play_scenario::simplify_request(command, run.world()));
         }
         let forbidden_in_run =
-            || self.course.forbids(run, &commands).or_else(|| example::forbids(run, &commands));
+            || self.course.forbids(run, &commands).or_else(|| play_scenario::forbids(run, &commands));
         if let Some(why) = refused_change(&commands, run.world()).or_else(forbidden_in_run) {
             return Err(why.to_owned());
         }
         let advice = advice::on(msg, &commands, run.present())
             .or(at.filter(|at| *at > run.now()).map(advice::of_wait));
-        let at = at.or_else(|| example::end_of_race(run, &commands));
+        let at = at.or_else(|| play_scenario::end_of_race(run, &commands));
         self.course.stop_demo();
         if let Some(at) = at {
             self.player.go_to(at);
         }
         let began_branch = self.player.execute(&commands).map_err(|why| of_command(&why))?;
         if !self.shows_lesson() {
-            example::stop_client_if_needed(&mut self.player.run);
+            play_scenario::stop_client_if_needed(&mut self.player.run);
         }
         if is_play {
-            example::simplify_open_requests(&mut self.player.run);
+            play_scenario::simplify_open_requests(&mut self.player.run);
         }
         self.after_playing();
-        // The later steps of Play's example are only its client's requests.
-        let later = if self.shows_example() { 0..0 } else { self.run().later_steps() };
+        // The later steps of Play's scenario are only its client's requests.
+        let later = if self.shows_play_scenario() { 0..0 } else { self.run().later_steps() };
         let news = self.branching.notice_after_commands(began_branch, later, &self.player);
         if let Some(notice) = advice.into_iter().chain(news).reduce(NoticeView::and) {
             self.player.notices.show_until_play(notice);

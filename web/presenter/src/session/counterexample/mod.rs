@@ -16,7 +16,7 @@ use super::outbox::{Outbox, WorkerTask};
 use super::player::{NoticeView, Player, Tone};
 use super::run::ActiveRun;
 use crate::msg::CounterexampleMsg;
-use crate::{i18n, released, text};
+use crate::{i18n, stored_english, text};
 
 /// How long the run with all rules goes on after the property broke in the other one, so that both can be played side by
 /// side.
@@ -134,7 +134,7 @@ impl Counterexamples {
     ) -> Result<Outcome, String> {
         if link.starts_with("1.") {
             let scenario = from_link(link).map_err(|error| error.to_string())?;
-            let aim = released::aim(&scenario);
+            let aim = stored_english::aim(&scenario);
             return self
                 .show(scenario, aim, player)
                 .ok_or_else(|| i18n::in_english(|| text::rules::SHOWS_NOTHING.to_string()));

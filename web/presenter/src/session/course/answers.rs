@@ -8,7 +8,7 @@ use mini_raft_course::answer::{AnswerPart, is_same_answer};
 use mini_raft_course::decision::{Case, Decision};
 use mini_raft_course::progress::LessonProgress;
 
-use super::released_answers;
+use super::stored_answers;
 use crate::msg::Unit;
 use crate::session::course::reasons::reasons;
 use crate::text::{self, condition, lesson as texts};
@@ -60,7 +60,7 @@ pub(super) fn stored_answer(
 ) -> Option<Vec<AnswerPart>> {
     match &progress.answer {
         Some(answer) => (is_same_answer(answer, right) != progress.missed).then(|| answer.clone()),
-        None => released_answers::read(progress.said.as_deref()?, question),
+        None => stored_answers::read(progress.said.as_deref()?, question),
     }
 }
 

@@ -6,7 +6,7 @@ use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::authoring::{LessonForm, Outline, Suggestions};
 
 use super::answers::in_words;
-use crate::account::made_move::Made;
+use crate::analysis::made_move::Made;
 use crate::msg::Unit;
 use crate::session::run::ActiveRun;
 use crate::text;

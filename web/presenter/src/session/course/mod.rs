@@ -5,8 +5,8 @@ pub(super) mod answers;
 mod author;
 mod open_lesson;
 mod reasons;
-pub(super) mod released_answers;
 mod shown_parts;
+pub(super) mod stored_answers;
 #[cfg(test)]
 mod tests;
 mod unfinished_tasks;

@@ -4,8 +4,8 @@ use mini_raft_core::lesson::{Lesson, Mark, Question, RightAnswer};
 use mini_raft_course::attempt::Attempt;
 use mini_raft_course::what_if::ballot::{Ballot, ballot};
 
-use crate::account::commit::fate;
-use crate::account::votes::would_miss;
+use crate::analysis::commit::fate;
+use crate::analysis::votes::would_miss;
 use crate::text::entry::risk_briefly;
 use crate::text::{TWO_MAJORITIES, sentences, vote, what_if};
 use crate::{tr, trn};

@@ -1,8 +1,8 @@
-//! The announcements for screen readers: the account of the run, in the words of the caption.
+//! The announcements for screen readers: the analysis of the run, in the words of the caption.
 
-use crate::account::Account;
-use crate::account::announcements::Announcement;
-use crate::account::news::Importance;
+use crate::analysis::Analysis;
+use crate::analysis::announcements::Announcement;
+use crate::analysis::news::Importance;
 use crate::text::{self, statement};
 
 /// What a screen reader has not announced yet.
@@ -16,15 +16,15 @@ pub struct Announcer {
 
 impl Announcer {
     /// Notes what has happened from the event `seq` on.
-    pub(super) fn observe(&mut self, account: Account, seq: u64) {
-        let world = account.world;
-        for announcement in account.announcements(seq) {
+    pub(super) fn observe(&mut self, analysis: Analysis, seq: u64) {
+        let world = analysis.world;
+        for announcement in analysis.announcements(seq) {
             match announcement {
                 Announcement::News(news) if news.importance() == Importance::Routine => {
                     self.committed = Some(statement::news(&news, world));
                 }
                 // "A majority is enough to go on" would mislead. The caption announces the deadlock itself.
-                Announcement::News(news) if account.states()[0].is_deadlock() => {
+                Announcement::News(news) if analysis.states()[0].is_deadlock() => {
                     self.say(statement::bare_news(&news));
                 }
                 Announcement::News(news) => self.say(statement::news(&news, world)),

@@ -28,7 +28,7 @@ pub use self::stage::{Movement, StageLayout};
 pub(super) use self::switch_run::Handover;
 use self::switch_run::PreviousRun;
 use super::run::ActiveRun;
-use crate::account::news::only_steers_move;
+use crate::analysis::news::only_steers_move;
 use crate::i18n::in_english;
 use crate::msg::{BreakCondition, Breakpoint, PlaybackMsg};
 use crate::{text, tr};
@@ -373,9 +373,9 @@ impl Player {
 
     /// Announces what has happened from this event on, if there is one.
     fn announce_from(&mut self, first: Option<u64>) {
-        // The account says more than the messages of a log prove.
+        // The analysis says more than the messages of a log prove.
         if let Some(seq) = first.filter(|_| self.run.message_log.is_none()) {
-            self.announcer.observe(self.run.account(), seq);
+            self.announcer.observe(self.run.analysis(), seq);
         }
     }
 

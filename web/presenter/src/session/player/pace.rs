@@ -11,8 +11,8 @@ use mini_raft_course::moves::by_hand::LATENCY;
 use mini_raft_course::what_if::reach::are_connected;
 
 use super::Player;
-use crate::account::election::{reaches, reaches_majority, voting_node};
-use crate::account::servers;
+use crate::analysis::election::{reaches, reaches_majority, voting_node};
+use crate::analysis::servers;
 use crate::msg::YOU;
 use crate::session::run::ActiveRun;
 

@@ -4,7 +4,7 @@ use mini_raft_core::scenario::Scenario;
 use mini_raft_core::time::Micros;
 use mini_raft_course::moves::by_hand;
 
-use crate::session::example;
+use crate::session::play_scenario;
 use crate::session::run::ActiveRun;
 use crate::session::speed::{SPEED_DEFAULT, clamp_speed, speed_before, speed_between};
 
@@ -113,8 +113,8 @@ impl Playback {
 }
 
 fn own_speed(scenario: &Scenario) -> f64 {
-    match example::is(scenario) {
-        true => clamp_speed(example::speed(scenario)),
+    match play_scenario::is(scenario) {
+        true => clamp_speed(play_scenario::speed(scenario)),
         false if by_hand::has_settings(&scenario.setup) => SPEED_DEFAULT,
         false => speed_between(scenario.key_moments.iter().map(|moment| moment.at)),
     }

@@ -22,7 +22,7 @@ use mini_raft_course::sites::Site;
 pub(super) use self::as_scenario::scenario_of;
 use self::branch_summary::BranchSummary;
 use self::history::{EventHistory, first_wanted};
-use crate::account::Account;
+use crate::analysis::Analysis;
 use crate::history::past_events::Past;
 use crate::history::timeline_summary::TimelineSummary;
 use crate::message_log::MessageLog;
@@ -88,7 +88,7 @@ impl ActiveRun {
     }
 
     /// Starts a scenario, and advances it to shortly before the first election timeout or the first step, so that
-    /// nobody has to wait for them at this speed. Only Play's example opens at its very start: a visitor reads the
+    /// nobody has to wait for them at this speed. Only Play's scenario opens at its very start: a visitor reads the
     /// headline first.
     pub(super) fn start(
         scenario: Scenario,
@@ -110,7 +110,7 @@ impl ActiveRun {
         let first_step = scenario.steps.iter().map(|step| step.at).min();
         let lead = Micros::from_millis_f64((LEAD_S * 1_000.0 * speed).min(LEAD_MS_MAX));
         if let Some(at) = [first_timeout, first_step].into_iter().flatten().min()
-            && !super::example::is(&scenario)
+            && !super::play_scenario::is(&scenario)
         {
             timeline.seek(at - lead, &mut events);
         }
@@ -192,8 +192,8 @@ impl ActiveRun {
         Past { events: self.history.past(), important: self.history.important() }
     }
 
-    pub(super) fn account(&self) -> Account<'_> {
-        Account::new(self.present(), self.past(), self.is_by_hand().then(|| self.timeline()))
+    pub(super) fn analysis(&self) -> Analysis<'_> {
+        Analysis::new(self.present(), self.past(), self.is_by_hand().then(|| self.timeline()))
     }
 
     /// The next known events after the present moment, as far as they are remembered.
@@ -217,10 +217,10 @@ impl ActiveRun {
         self.history.summary().results.after(self.event_count())
     }
 
-    /// The time of the last step that is no request of the example's client. A link has its sender's actions as steps.
+    /// The time of the last step that is no request of the scripted client. A link has its sender's actions as steps.
     pub(crate) fn last_action_at(&self) -> Option<Micros> {
         let mut steps = self.present().journal().iter();
-        steps.rfind(|(_, command)| !super::example::is_scripted(command)).map(|(at, _)| *at)
+        steps.rfind(|(_, command)| !super::play_scenario::is_scripted(command)).map(|(at, _)| *at)
     }
 
     /// The positions of the future steps in the journal.

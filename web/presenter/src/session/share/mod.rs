@@ -9,9 +9,9 @@ use mini_raft_core::scenario::{self, Scenario, limits};
 use self::export::{rust_test, shiviz, slug, trace};
 pub use self::page_file::PageFile;
 use super::counterexample::Counterexamples;
-use super::example;
 use super::library::Library;
 use super::outbox::{Download, Outbox};
+use super::play_scenario;
 use super::player::Player;
 use super::run::ActiveRun;
 use crate::links::fragment;
@@ -98,7 +98,7 @@ impl ShareView {
 
 /// Returns the part of a link that stands for the scenario: its name if it is in the library, and otherwise its content.
 fn link_of(scenario: &Scenario, library: &Library) -> Result<String, TooLong> {
-    if let Some((rest, requests)) = example::abridged(scenario) {
+    if let Some((rest, requests)) = play_scenario::abridged(scenario) {
         let (name, count) = requests.part();
         return Ok(format!("{}&{name}={count}", to_link(&rest)?));
     }

@@ -8,13 +8,13 @@ use super::session;
 use crate::msg::{CourseMsg, Msg};
 use crate::panels::lesson::view::{AnswerView, ChoiceSign, lesson_view};
 use crate::session::PageSession;
-use crate::session::course::released_answers;
+use crate::session::course::stored_answers;
 
 impl PageSession {
     /// Answers the open question with the choices that have these words.
     pub(crate) fn answer_with(&mut self, words: &[&str]) {
         let question = &self.course.open().expect("a question is open").attempt.lesson.prediction.answer;
-        let parts = words.iter().flat_map(|words| released_answers::read(words, question).expect(words));
+        let parts = words.iter().flat_map(|words| stored_answers::read(words, question).expect(words));
         let answer = CourseMsg::Answer(parts.collect());
         self.update(answer);
     }

@@ -9,9 +9,9 @@ use mini_raft_course::what_if::reach::{are_connected, has_broken_link, reaches_m
 use super::bookmarks::reloaded;
 use super::first_minute::{after, crash_leader, watch};
 use super::*;
-use crate::account::data::command;
-use crate::account::servers;
-use crate::account::states::State;
+use crate::analysis::data::command;
+use crate::analysis::servers;
+use crate::analysis::states::State;
 use crate::msg::{BranchMsg, MemberChange, ShareMsg, is_you};
 use crate::panels::experiment::view::{ExperimentView, experiment_view};
 use crate::stage_layout::split::small_side;
@@ -172,7 +172,7 @@ impl Visitor<'_> {
             let (name, msgs) = step.button.unwrap_or_default();
             // The only advice that the caption gives here is to heal a link.
             let is_disconnected = has_broken_link(self.session.world())
-                && self.session.account().states()[0] == State::Disconnected;
+                && self.session.analysis().states()[0] == State::Disconnected;
             assert!(!is_disconnected || name == "Heal the links", "case {}: {name}", self.case);
             let journal = self.session.run().present().journal();
             has_started_over |=
@@ -197,7 +197,7 @@ fn after_any_taps_the_card_leads_to_all_results_and_ticks_off_only_those() {
     let (mut session, mut started_over) = (after(0.0), 0);
     for case in 0..cases {
         let mut rng = Rng::new(case);
-        session.update(LibraryMsg::LoadExample);
+        session.update(LibraryMsg::LoadPlayScenario);
         let mut visitor = Visitor::new(&mut session, case);
         visitor.wait(rng.below(30));
         for _ in 0..rng.below(25) {
@@ -311,7 +311,7 @@ fn a_tie_is_called_a_tie_and_a_paused_run_gets_a_button() {
     session.update(PlaybackMsg::Pause);
     assert_eq!(press(&mut session), "Go on");
     play_until(&mut session, "a tie", |it| card(it).step.sentence.starts_with("A tie"));
-    assert!(text::statement::state(&session.account().states()[0], session.world()).starts_with("A tie"));
+    assert!(text::statement::state(&session.analysis().states()[0], session.world()).starts_with("A tie"));
 }
 
 #[test]

@@ -15,9 +15,9 @@ pub(super) fn after(seconds: f64) -> PageSession {
     session
 }
 
-/// Opens a link to the example that ends with these parts.
+/// Opens a link to Play's scenario that ends with these parts.
 fn linked(parts: &str) -> PageSession {
-    let packed = to_link(&Scenario { steps: Vec::new(), ..example::scenario() }).expect("it is short");
+    let packed = to_link(&Scenario { steps: Vec::new(), ..play_scenario::new() }).expect("it is short");
     let mut session = after(0.0);
     session.update(Msg::OpenLink(format!("#s={packed}&{parts}")));
     session
@@ -160,7 +160,7 @@ fn the_link_is_short_and_has_the_whole_run() {
         let (link, mut other) = (session.share.fragment.clone(), after(0.0));
         assert!(link.len() <= 220 && link.contains("&demo="), "{link}");
         other.update(Msg::OpenLink(link));
-        assert!(other.shows_example());
+        assert!(other.shows_play_scenario());
         assert_eq!(other.run().timeline().journal(), session.run().timeline().journal());
         assert_eq!(other.past().events.back(), session.past().events.back());
     }
@@ -195,13 +195,13 @@ fn a_link_that_counts_requests_keeps_its_meaning() {
 #[test]
 fn more_servers_are_not_called_five() {
     let name =
-        |session: &PageSession| example::without_old_count(session.run(), &session.run().scenario.name);
+        |session: &PageSession| play_scenario::without_old_count(session.run(), &session.run().scenario.name);
     let mut session = after(15.0);
     assert_eq!(name(&session), "Five servers keep the same data");
     session.update(ClusterMsg::Member { node: 5, change: MemberChange::Add });
     assert_eq!(name(&session), "Servers keep the same data");
 
-    let mut scenario = example::scenario();
+    let mut scenario = play_scenario::new();
     scenario.setup.nodes = 9;
     session.update(Msg::OpenFile { name: "nine.json".to_owned(), text: scenario.to_json() });
     assert_eq!((session.stage().nodes.len(), &*name(&session)), (9, "Servers keep the same data"));
@@ -209,13 +209,13 @@ fn more_servers_are_not_called_five() {
 
 #[test]
 fn the_title_does_not_make_a_scenario_that_of_play() {
-    let play = example::scenario();
+    let play = play_scenario::new();
     let namesake = json!({ "version": 1, "name": play.name, "nodes": 5, "until_ms": 1000 }).to_string();
     let renamed = Scenario { name: "五台服务器".to_owned(), ..play };
     let without_client = Scenario { steps: Vec::new(), ..renamed.clone() };
     for (text, is_play) in [(namesake, false), (renamed.to_json(), true), (without_client.to_json(), true)] {
         let mut session = after(0.0);
         session.update(Msg::OpenFile { name: "run.json".to_owned(), text: text.clone() });
-        assert_eq!(session.shows_example(), is_play, "{text}");
+        assert_eq!(session.shows_play_scenario(), is_play, "{text}");
     }
 }

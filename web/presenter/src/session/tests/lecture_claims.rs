@@ -142,7 +142,7 @@ fn a_question_is_named_by_its_move_and_the_stage_shows_its_moment() {
         let mut student = opened(Msg::OpenFile { name: "lesson.json".to_owned(), text });
         student.update(CourseMsg::GoTo(1));
         let asked = student.course.open().and_then(|it| it.case.clone()).expect("a case").server;
-        let shown = student.account().node(asked.id).expect("it runs");
+        let shown = student.analysis().node(asked.id).expect("it runs");
         assert_eq!(
             (shown.role(), shown.current_term(), shown.log().last(), shown.commit_index()),
             (asked.role, asked.term, asked.last(), asked.commit_index),

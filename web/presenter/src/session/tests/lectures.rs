@@ -62,7 +62,7 @@ pub(super) fn marks(session: &PageSession) -> String {
 }
 
 fn role(session: &PageSession, server: u32) -> (RoleName, u64) {
-    let node = session.account().node(NodeId(server - 1)).expect("it runs");
+    let node = session.analysis().node(NodeId(server - 1)).expect("it runs");
     (node.role(), node.current_term().0)
 }
 

@@ -18,8 +18,8 @@ use mini_raft_sweep::short_or_full;
 
 use super::by_hand::after;
 use super::*;
-use crate::account::checked::{Checked, Sign};
-use crate::account::made_move::Made;
+use crate::analysis::checked::{Checked, Sign};
+use crate::analysis::made_move::Made;
 use crate::msg::ByHandMsg;
 use crate::panels::by_hand::view::{by_hand_view, next_indexes};
 use crate::test_support::random_runs::lectures::{STARTS, lecture, random_move, voters};

@@ -53,8 +53,8 @@ fn the_changed_example_returns_after_a_lesson() {
     let before = moment(&session);
     session.update(CourseMsg::Open(Unit::Lesson(1)));
     session.update(Msg::SwitchView(Play));
-    assert!(session.view() == Play && !session.shows_example());
-    session.update(LibraryMsg::LoadExample);
+    assert!(session.view() == Play && !session.shows_play_scenario());
+    session.update(LibraryMsg::LoadPlayScenario);
     assert_eq!(moment(&session), before);
 }
 

@@ -6,7 +6,7 @@ use mini_raft_core::raft::NodeId;
 use mini_raft_core::sim::{Client, World};
 
 use super::{Geometry, RouteEnd};
-use crate::account::requests::is_left_over;
+use crate::analysis::requests::is_left_over;
 use crate::graphics::plane::{LineSegment, Point, Rectangle};
 
 /// The width and the height of a client without its request, before [`Geometry::text_scale`].

@@ -10,7 +10,7 @@ use mini_raft_core::raft::{
 };
 use mini_raft_core::sim::{Command, Event, EventKind, NetworkPayload, NetworkSetup, Setup, Target};
 
-use crate::account::election::SlowNetwork;
+use crate::analysis::election::SlowNetwork;
 use crate::session::PageSession;
 
 /// What the events say about the cluster.

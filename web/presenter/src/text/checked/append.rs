@@ -3,7 +3,7 @@
 use mini_raft_core::raft::{EntryId, Index};
 
 use super::{Ends, Words};
-use crate::account::checked::{AppendCheck, LogChange, Sign};
+use crate::analysis::checked::{AppendCheck, LogChange, Sign};
 use crate::text::labels::full_stop;
 use crate::text::{entries, log_end};
 use crate::{t, tr};

@@ -1,7 +1,7 @@
 //! The lines of the reply to an AppendEntries.
 
 use super::{Ends, Words};
-use crate::account::checked::{Acknowledgement, CommitCheck, Hint, Sign, Standing};
+use crate::analysis::checked::{Acknowledgement, CommitCheck, Hint, Sign, Standing};
 use crate::text::labels::full_stop;
 use crate::text::{self, entry, sentences, tally};
 use crate::{t, tr};

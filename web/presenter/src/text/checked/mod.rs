@@ -1,4 +1,4 @@
-//! The words for [what the receiver of a message has checked](crate::account::checked).
+//! The words for [what the receiver of a message has checked](crate::analysis::checked).
 
 mod append;
 mod commit;
@@ -8,7 +8,7 @@ mod vote;
 use mini_raft_core::raft::RoleName;
 
 use super::labels;
-use crate::account::checked::{Check, Checked, Sign, Terms};
+use crate::analysis::checked::{Check, Checked, Sign, Terms};
 use crate::{t, tr};
 
 /// The checks of one receiver.

@@ -3,7 +3,7 @@
 use mini_raft_core::sim::event::ClientAnswer;
 
 use super::{Ends, Words, relation};
-use crate::account::checked::{RequestCheck, Sign};
+use crate::analysis::checked::{RequestCheck, Sign};
 use crate::text::labels::full_stop;
 use crate::{t, text, tr};
 

@@ -3,8 +3,8 @@
 use mini_raft_core::raft::{RoleName, VoteRefusal};
 
 use super::{Ends, Words, relation};
-use crate::account::checked::{Ballot, Sign, VoteCheck};
-use crate::account::tally::total;
+use crate::analysis::checked::{Ballot, Sign, VoteCheck};
+use crate::analysis::tally::total;
 use crate::text::labels::full_stop;
 use crate::text::{self, tally, vote};
 use crate::{t, tr};

@@ -1,12 +1,12 @@
-//! Words the account of elections: the votes of a candidate, why a node did not win, and why a follower does not lead.
+//! Words the analysis of elections: the votes of a candidate, why a node did not win, and why a follower does not lead.
 
 use mini_raft_core::raft::{Clause, Node, NodeId, RoleReason, Switchable, VoteRefusal};
 use mini_raft_core::sim::DropReason;
 
 use super::Why;
-use crate::account::campaign::{Campaign, Reply, Round};
-use crate::account::role::{Following, Silence};
-use crate::account::votes::Votes;
+use crate::analysis::campaign::{Campaign, Reply, Round};
+use crate::analysis::role::{Following, Silence};
+use crate::analysis::votes::Votes;
 use crate::text::{self, drop_reason};
 use crate::tr;
 

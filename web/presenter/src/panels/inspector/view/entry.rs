@@ -7,7 +7,7 @@ use mini_raft_course::what_if::logs::log_of;
 use mini_raft_course::what_if::safety::is_durability_guaranteed;
 
 use super::{FieldView, InspectorView, Section, Why, what_if};
-use crate::account::commit::{Commit, Copies, NotCounted, Replica, commit_of, replica};
+use crate::analysis::commit::{Commit, Copies, NotCounted, Replica, commit_of, replica};
 use crate::{t, text, tr, trn};
 
 const MAJORITY: Clause = Clause {
@@ -282,7 +282,7 @@ mod tests {
     /// Returns the answer to the question why the entry at `index` of this node is committed or not.
     fn answer(sample: &TestRun, node: NodeId, index: u64) -> String {
         let entry = Selection::Entry { node: node.0, index };
-        inspector_view_of(sample.account(), sample.past(), entry)
+        inspector_view_of(sample.analysis(), sample.past(), entry)
             .why
             .map(|why| why.answer)
             .unwrap_or_default()

@@ -4,9 +4,9 @@ use mini_raft_core::raft::{Clause, Fact, VoteRefusal};
 use mini_raft_course::what_if::ballot::Ballot;
 
 use super::{InspectorView, Why, campaign};
-use crate::account::leaderless::{Outlook, Stuck};
-use crate::account::tally::Quorum;
-use crate::account::votes::Votes;
+use crate::analysis::leaderless::{Outlook, Stuck};
+use crate::analysis::tally::Quorum;
+use crate::analysis::votes::Votes;
 use crate::text;
 
 const MAJORITY: Clause = Clause {

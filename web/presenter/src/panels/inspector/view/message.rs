@@ -6,7 +6,7 @@ use mini_raft_core::time::Micros;
 
 use super::message_fields::message_fields;
 use super::{FieldView, InspectorView, Past, Section, Why};
-use crate::account::Account;
+use crate::analysis::Analysis;
 use crate::history::causes::cause_of;
 use crate::history::related_events::sending;
 use crate::msg::Selection;
@@ -60,13 +60,13 @@ pub(super) fn view(world: &World, past: Past, id: u64) -> Option<InspectorView> 
 }
 
 /// Returns what the receiver has checked, if a message or its arrival is selected.
-pub(super) fn checked(account: Account, past: Past, selection: Selection) -> Option<Section> {
+pub(super) fn checked(analysis: Analysis, past: Past, selection: Selection) -> Option<Section> {
     let id = match selection {
         Selection::Message(id) => id,
         Selection::Event(seq) if let EventKind::Deliver { message, .. } = past.event(seq)?.kind => message,
         _ => return None,
     };
-    let lines = text::checked::checklist(account.checked(id)?).lines.into_iter();
+    let lines = text::checked::checklist(analysis.checked(id)?).lines.into_iter();
     let fields =
         lines.map(|line| FieldView::new(line.rule, format!("{} {}", line.sign.words()[1], line.values)));
     Some(Section::new("What the receiver checked", "", fields.collect()))

@@ -6,8 +6,8 @@ use mini_raft_core::raft::{
 use mini_raft_core::sim::{Machine, Status, World};
 
 use super::{FieldView, InspectorView, Past, PeerRow, Section, Why, campaign, entry, event, what_if};
-use crate::account::Account;
-use crate::account::role::{Origin, following};
+use crate::analysis::Analysis;
+use crate::analysis::role::{Origin, following};
 use crate::history::related_events::{first_open, reason};
 use crate::msg::FieldName;
 use crate::{t, text, tr};
@@ -16,10 +16,10 @@ use crate::{t, text, tr};
 const KEYS_MAX: usize = 8;
 
 /// Returns the view of a node, or `None` if there is no such node.
-pub(super) fn view(account: Account, past: Past, id: NodeId) -> Option<InspectorView> {
-    let world = account.world;
+pub(super) fn view(analysis: Analysis, past: Past, id: NodeId) -> Option<InspectorView> {
+    let world = analysis.world;
     let machine = world.machine(id)?;
-    let mut view = InspectorView { why: why(account, past, machine), ..InspectorView::default() };
+    let mut view = InspectorView { why: why(analysis, past, machine), ..InspectorView::default() };
     match machine.node() {
         None if machine.boots() == 0 => view.heading = "It has not reported its state yet".to_owned(),
         None => {
@@ -33,15 +33,15 @@ pub(super) fn view(account: Account, past: Past, id: NodeId) -> Option<Inspector
             view.heading = heading(machine.status(), node);
             view.term = Some(node.current_term().0);
             view.sections.push(persistent(world, node));
-            view.sections.push(volatile(account, node));
+            view.sections.push(volatile(analysis, node));
             if node.role() == RoleName::Leader {
                 view.peers = peers(node);
                 let section = Section::new("Leader state", "what it knows of the others", Vec::new());
                 view.sections.push(Section { has_peers: true, ..section });
             }
             view.sections.push(state_machine(machine));
-            view.more.extend(why_leader(account, past, machine));
-            view.more.extend(account.last_campaign(node).and_then(|last| campaign::why_not_won(&last)));
+            view.more.extend(why_leader(analysis, past, machine));
+            view.more.extend(analysis.last_campaign(node).and_then(|last| campaign::why_not_won(&last)));
             view.more.extend(following(world, machine).and_then(|it| campaign::why_follower(node, it)));
             view.more.push(what_if::could_win(world, machine));
             view.more.push(what_if::would_lose(machine));
@@ -96,7 +96,7 @@ fn persistent(world: &World, node: &Node<Switchable>) -> Section {
     Section::new("Persistent state", "kept on disk", fields)
 }
 
-fn volatile(account: Account, node: &Node<Switchable>) -> Section {
+fn volatile(analysis: Analysis, node: &Node<Switchable>) -> Section {
     let mut fields = vec![
         FieldView { is_explained: true, ..FieldView::new("state", node.role()) }
             .of_node(node.id(), FieldName::State),
@@ -105,7 +105,7 @@ fn volatile(account: Account, node: &Node<Switchable>) -> Section {
         FieldView::new("last_applied", node.last_applied()).of_node(node.id(), FieldName::LastApplied),
     ];
     if let RoleName::Candidate | RoleName::PreCandidate = node.role() {
-        let votes = account.votes(node);
+        let votes = analysis.votes(node);
         let name = if votes.pre_vote { "pre-votes" } else { "votes" };
         fields.push(FieldView::new(name, text::names(&votes.counted())));
         fields.push(FieldView::new("needed", votes.quorum.needed));
@@ -197,30 +197,30 @@ fn log_range(log: &Log) -> String {
     if log.snapshot_id().index.0 == 0 { entries } else { format!("{entries}, after a snapshot") }
 }
 
-fn why(account: Account, past: Past, machine: &Machine) -> Option<Why> {
-    let world = account.world;
+fn why(analysis: Analysis, past: Past, machine: &Machine) -> Option<Why> {
+    let world = analysis.world;
     let Some(node) = machine.node() else {
-        return (machine.boots() > 0).then(|| why_in_state(account, past, machine));
+        return (machine.boots() > 0).then(|| why_in_state(analysis, past, machine));
     };
     let event = reason(world, past, machine).map(|event| event.seq);
     Some(match (first_open(world, node), node.role()) {
         (Some(open), _) => Why { event, ..entry::why_not_committed_by(world, node, open) },
         _ if node.forgets().is_some() => why_no_vote(node),
         (_, RoleName::Candidate | RoleName::PreCandidate) => {
-            Why { event, ..campaign::why_not_leader(&account.votes(node)) }
+            Why { event, ..campaign::why_not_leader(&analysis.votes(node)) }
         }
-        _ => why_in_state(account, past, machine),
+        _ => why_in_state(analysis, past, machine),
     })
 }
 
 /// Explains why a leader leads, while the first question about it is why an entry is not committed.
-fn why_leader(account: Account, past: Past, machine: &Machine) -> Option<Why> {
-    first_open(account.world, machine.node()?).map(|_| why_in_state(account, past, machine))
+fn why_leader(analysis: Analysis, past: Past, machine: &Machine) -> Option<Why> {
+    first_open(analysis.world, machine.node()?).map(|_| why_in_state(analysis, past, machine))
 }
 
 /// Explains the state of a node by the event that led to it.
-fn why_in_state(account: Account, past: Past, machine: &Machine) -> Why {
-    let Origin { status, role, event } = account.origin(machine);
+fn why_in_state(analysis: Analysis, past: Past, machine: &Machine) -> Why {
+    let Origin { status, role, event } = analysis.origin(machine);
     let server = machine.id();
     let question = match role {
         _ if status == Status::Paused => tr!("Why is {server} paused?"),

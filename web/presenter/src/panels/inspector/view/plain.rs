@@ -5,9 +5,9 @@ use mini_raft_core::sim::{Status, World};
 use mini_raft_course::what_if::logs::log_of;
 
 use super::{Why, campaign, entry};
-use crate::account::Account;
-use crate::account::commit::{Commit, commit_of};
-use crate::account::role::{Following, following};
+use crate::analysis::Analysis;
+use crate::analysis::commit::{Commit, commit_of};
+use crate::analysis::role::{Following, following};
 use crate::{t, text, tr};
 
 fn why(question: String, answer: impl Into<String>) -> Why {
@@ -15,8 +15,8 @@ fn why(question: String, answer: impl Into<String>) -> Why {
 }
 
 /// Explains the role of a server. Returns `None` if it has lost its disk, which its main question explains.
-pub(super) fn why_in_role(account: Account, server: NodeId) -> Option<Why> {
-    let machine = account.world.machine(server)?;
+pub(super) fn why_in_role(analysis: Analysis, server: NodeId) -> Option<Why> {
+    let machine = analysis.world.machine(server)?;
     let is_silent = || tr!("Why is {server} silent?");
     let Some(node) = machine.node() else {
         return Some(why(
@@ -32,14 +32,14 @@ pub(super) fn why_in_role(account: Account, server: NodeId) -> Option<Why> {
             let won = || tr!("It won the election of term {term}.", term = node.current_term());
             why(
                 tr!("Why is {server} the leader?"),
-                account.elected(node).as_ref().map_or_else(won, text::tally::elected),
+                analysis.elected(node).as_ref().map_or_else(won, text::tally::elected),
             )
         }
         RoleName::Follower => {
-            why(tr!("Why is {server} a follower?"), follows(server, following(account.world, machine)?)?)
+            why(tr!("Why is {server} a follower?"), follows(server, following(analysis.world, machine)?)?)
         }
         RoleName::PreCandidate | RoleName::Candidate => {
-            why(tr!("Why has {server} not won?"), text::tally::votes(&account.votes(node)))
+            why(tr!("Why has {server} not won?"), text::tally::votes(&analysis.votes(node)))
         }
     })
 }

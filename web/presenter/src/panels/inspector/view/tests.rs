@@ -13,7 +13,7 @@ use crate::test_support::test_run::{TestRun, other_than};
 use crate::text;
 
 fn inspect(sample: &TestRun, selection: Selection) -> InspectorView {
-    inspector_view_of(sample.account(), sample.past(), selection)
+    inspector_view_of(sample.analysis(), sample.past(), selection)
 }
 
 fn value(view: &InspectorView, section: &str, name: &str) -> Option<String> {

@@ -7,8 +7,8 @@ use mini_raft_course::what_if::ballot::ballot;
 
 use super::Why;
 use super::event::STABLE;
-use crate::account::commit::fate;
-use crate::account::crash::crash_loss;
+use crate::analysis::commit::fate;
+use crate::analysis::crash::crash_loss;
 use crate::text;
 use crate::text::what_if;
 

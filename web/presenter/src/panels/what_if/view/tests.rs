@@ -10,7 +10,7 @@ use mini_raft_core::timeline::Timeline;
 use mini_raft_course::what_if::ballot::{Ballot, LikelyVote};
 
 use super::*;
-use crate::account::crash::CrashLoss;
+use crate::analysis::crash::CrashLoss;
 use crate::test_support::test_run::{TestRun, other_than};
 
 fn ballot_of(world: &World, node: NodeId) -> Ballot {

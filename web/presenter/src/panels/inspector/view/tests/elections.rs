@@ -11,7 +11,7 @@ fn answer_to(sample: &TestRun, node: NodeId, question: &str) -> Why {
 }
 
 fn in_lesson(sample: &TestRun, node: NodeId, parts: &[Part]) -> InspectorView {
-    inspect(sample, Selection::Node(node.0)).for_lesson(sample.account(), Parts::of(parts))
+    inspect(sample, Selection::Node(node.0)).for_lesson(sample.analysis(), Parts::of(parts))
 }
 
 #[test]
@@ -135,7 +135,7 @@ fn a_lesson_explains_only_what_is_selected_and_names_no_fields() {
     let parts = Parts::of(&[Part::Inspector, Part::ReplicationMarks]);
     let [nothing, node, message] =
         [Selection::Nothing, Selection::Node(leader.0), Selection::Message(flight.id)]
-            .map(|selection| inspect(&sample, selection).for_lesson(sample.account(), parts));
+            .map(|selection| inspect(&sample, selection).for_lesson(sample.analysis(), parts));
     assert_eq!(nothing.why, None);
     assert!(node.sections.is_empty() && message.sections.is_empty());
     assert_eq!(answer(&message), text::message(&flight.payload));
@@ -146,7 +146,7 @@ fn a_lesson_offers_both_directions_of_a_link() {
     let (mut sample, _) = TestRun::with_leader();
     sample.command(Command::Cut { from: Target::Node(NodeId(3)), to: Target::Node(NodeId(1)), both: false });
     let view = inspect(&sample, Selection::Link { from: 3, to: 1 });
-    let view = view.for_lesson(sample.account(), Parts::of(&[Part::Cuts]));
+    let view = view.for_lesson(sample.analysis(), Parts::of(&[Part::Cuts]));
     let directions: Vec<_> = view.directions.iter().map(|link| (link.from, link.to, link.cut)).collect();
     assert_eq!(directions, [(1, 3, false), (3, 1, true)]);
 }

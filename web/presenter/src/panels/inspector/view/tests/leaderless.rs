@@ -3,7 +3,7 @@
 use mini_raft_core::raft::RoleName;
 
 use super::*;
-use crate::account::election::candidates;
+use crate::analysis::election::candidates;
 
 #[test]
 fn without_a_leader_the_real_situation_is_described() {

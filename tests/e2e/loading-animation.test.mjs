@@ -1,0 +1,89 @@
+// The recorded beginning of Play, which the page shows while its program arrives.
+
+import assert from "node:assert/strict";
+
+import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
+import { leader, time } from "./page-actions.mjs";
+
+const FIRST = { open: false, firstVisit: true, serviceWorkers: "block" };
+
+/** Opens the page, and holds its program back. Returns the function that lets it arrive. */
+async function withoutProgram(page, url) {
+  let arrive;
+  const arrived = new Promise((resolve) => (arrive = resolve));
+  await page.route(/\.wasm$/, (route) => arrived.then(() => route.continue()));
+  await page.goto(url);
+  // The page decides when it knows who serves it.
+  await page.evaluate(() => window.firstRequest.response.then(() => {}));
+  return arrive;
+}
+
+/** Stops the recording at this second. Returns the name and the role of each server that it shows there. */
+function showAt(page, seconds) {
+  return page.locator(".loading-animation").evaluate(async (recording, seconds) => {
+    // In Chromium, each nested SVG has a clock of its own.
+    for (const part of [recording, ...recording.querySelectorAll("svg")]) {
+      part.pauseAnimations();
+      part.setCurrentTime(seconds);
+    }
+    await new Promise(requestAnimationFrame);
+    const shown = [...recording.querySelectorAll(".node-text")].filter((words) => words.getBoundingClientRect().width > 0);
+    return shown.map(({ children: [name, role] }) => `${name.textContent} ${role.textContent}`);
+  }, seconds);
+}
+
+for (const [seconds, role] of [[1, "follower"], [5.5, "candidate"], [60, "leader"]]) {
+  pageTest(`The program goes on from the moment at which the recording shows a ${role}`, FIRST, async ({ page, url }) => {
+    // The page's first frame sees the moment at which the program took over.
+    await page.addInitScript(() => addEventListener("TrunkApplicationStarted", () => (window.holdsFrames = true)));
+    const arrive = await withoutProgram(page, url);
+    await eventually(page, "the recording plays", () => document.querySelector(".loading-timer path").transform.animVal[0]?.angle > 0);
+    const shown = await showAt(page, seconds);
+    assert.ok(shown.length === 5 && shown.some((server) => server.endsWith(role)), `${shown}`);
+    assert.ok(await page.getByRole("progressbar").isVisible());
+    arrive();
+    await page.locator("[data-node]").first().waitFor({ state: "attached" });
+    const servers = await page.locator("[data-node]").evaluateAll((all) => all.map(({ dataset }) => `${dataset.node} ${dataset.role}`));
+    assert.deepEqual(servers, shown);
+    assert.ok((await time(page)) > 0);
+    await page.evaluate(() => (window.holdsFrames = false));
+    await leader(page);
+  });
+}
+
+pageTest("The recording shows four requests for votes on their ways, and is accessible", FIRST, async ({ page, url }) => {
+  await withoutProgram(page, url);
+  await showAt(page, 5);
+  const places = await page.locator(".loading-animation use:visible").evaluateAll((all) => all.map((it) => JSON.stringify(it.getBoundingClientRect())));
+  assert.equal(new Set(places).size, 4);
+  await showAt(page, 60);
+  assert.deepEqual(await accessibilityFindings(page), []);
+});
+
+for (const [who, options, fragment = "", headers] of [
+  ["a link to a lesson", FIRST, "#lesson=3"],
+  ["a link to a run", FIRST, "#s=default&view=play"],
+  ["a visitor who has chosen the laboratory", { ...FIRST, firstVisit: false }],
+  ["a visitor who prefers reduced motion", { ...FIRST, reducedMotion: "reduce" }],
+  ["the page of a node", FIRST, "", { "served-by": "node-0" }],
+]) {
+  pageTest(`The ring stands still for ${who}`, options, async ({ page, url }) => {
+    if (headers) await page.route(url, (route) => (route.request().method() === "HEAD" ? route.fulfill({ headers }) : route.fallback()));
+    await withoutProgram(page, url + fragment);
+    assert.equal(await page.locator(".loading-animation").count(), 0);
+    assert.ok(await page.locator(".loading-ring > svg").isVisible());
+  });
+}
+
+pageTest("A reload, which restores the visitor's run, shows no recording", { ...FIRST, open: true }, async ({ page }) => {
+  await page.route(/\.wasm$/, () => {});
+  await page.reload();
+  await page.evaluate(() => window.firstRequest.response.then(() => {}));
+  assert.equal(await page.locator(".loading-animation").count(), 0);
+});
+
+pageTest("A pasted link gets a title and a description", { open: false }, async ({ url }) => {
+  // A chat program reads the page without running it.
+  const html = await (await fetch(url)).text();
+  for (const property of ["title", "description"]) assert.match(html, new RegExp(`property="og:${property}"\\s+content="[^"]{20,}"`));
+});

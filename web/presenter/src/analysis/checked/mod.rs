@@ -1,0 +1,154 @@
+//! What the receiver of a message has checked, line by line as in Figure 2, or as in §8 for clients and reads.
+//!
+//! The facts of the core say where the receiver stopped. The values say whether a line holds. Where it went on although
+//! a line does not hold, the run leaves out a rule.
+
+mod append;
+mod commit;
+mod requests;
+mod vote;
+
+use mini_raft_core::raft::{Body, Fact, RoleName, Term};
+use mini_raft_core::sim::{Endpoint, EventKind, NetworkPayload};
+use mini_raft_core::time::Micros;
+use mini_raft_course::decision::Delivery;
+
+pub use self::append::{AppendCheck, LogChange};
+pub use self::commit::{Acknowledgement, CommitCheck, Hint, KnownCopies, Standing};
+use self::requests::Arrival;
+pub use self::requests::RequestCheck;
+pub use self::vote::{Ballot, VoteCheck};
+use super::Analysis;
+
+/// The checks of one receiver.
+#[derive(Clone, Debug)]
+pub struct Checked {
+    pub sender: Endpoint,
+    pub receiver: Endpoint,
+    pub lines: Vec<(Check, Sign)>,
+    /// The position of the line that has decided, unless that is the last one.
+    decided_at: Option<usize>,
+}
+
+/// One question of a receiver, with the values that answer it.
+#[derive(Clone, Debug)]
+pub enum Check {
+    TermOfRequest(Terms),
+    TermOfReply(Terms),
+    Vote(VoteCheck),
+    Append(AppendCheck),
+    Commit(CommitCheck),
+    Request(RequestCheck),
+}
+
+/// The term of a message, and that of its receiver.
+#[derive(Clone, Copy, Debug)]
+pub struct Terms {
+    pub theirs: Term,
+    pub ours: Term,
+    pub is_adopted: bool,
+    /// The role that the receiver has given up.
+    pub lost_role: Option<RoleName>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Sign {
+    Holds,
+    Fails,
+    /// It fails, but this run leaves out its rule.
+    LeftOut,
+    /// An earlier line has decided.
+    NotReached,
+}
+
+impl Analysis<'_> {
+    /// Returns the checks for a message that has arrived in a run by hand. `None` if the paper has none for it.
+    pub fn checked(self, message: u64) -> Option<Checked> {
+        let end = self.past.end_of(message)?;
+        let EventKind::Deliver { from, to, payload, .. } = &end.kind else { return None };
+        let mut run = self.lecture?.at(end.at - Micros(1));
+        while run.next_at()? <= end.at {
+            let (before, mut events) = (run.world().clone(), Vec::new());
+            run.step(&mut events);
+            if events.first() == Some(end) {
+                let arrival = Arrival { before: &before, after: run.world(), events: &events };
+                return arrival.checked(from, to, payload).or_else(|| match &**payload {
+                    NetworkPayload::Peer(message) => Checked::of(&Delivery::of(&before, end.at, message)?),
+                    _ => None,
+                });
+            }
+        }
+        None
+    }
+}
+
+impl Checked {
+    /// Returns the checks for a message between servers. `None` if Figure 2 does not decide what happens to it.
+    pub fn of(delivery: &Delivery) -> Option<Checked> {
+        let Delivery { message, facts, .. } = delivery;
+        if facts.iter().any(|it| matches!(it, Fact::OldAnswerIgnored { .. } | Fact::DiskLossNoticed { .. })) {
+            return None;
+        }
+        let mut checked = Checked::new(message.from.into(), message.to.into());
+        match &message.body {
+            Body::RequestVote(request) => checked.vote_request(delivery, request.last_log),
+            Body::RequestVoteReply(reply) => checked.vote_reply(delivery, reply),
+            Body::AppendEntries(request) => checked.append_request(delivery, request),
+            Body::AppendEntriesReply(reply) => checked.append_reply(delivery, reply),
+            _ => return None,
+        }
+        Some(checked)
+    }
+
+    /// Returns the position of the line that has decided.
+    pub fn deciding(&self) -> usize {
+        self.decided_at.unwrap_or(self.lines.len() - 1)
+    }
+
+    fn new(sender: Endpoint, receiver: Endpoint) -> Checked {
+        Checked { sender, receiver, lines: Vec::new(), decided_at: None }
+    }
+
+    /// Adds a line. The first one that fails decides.
+    fn add(&mut self, check: Check, sign: Sign) {
+        let sign = if self.decided_at.is_some() { Sign::NotReached } else { sign };
+        if sign == Sign::Fails {
+            self.decided_at = Some(self.lines.len());
+        }
+        self.lines.push((check, sign));
+    }
+
+    fn term_of_request(&mut self, delivery: &Delivery, goes_on: bool) {
+        let terms = Terms::of(delivery);
+        self.add(Check::TermOfRequest(terms), Sign::of(goes_on).by_rule(terms.theirs >= terms.ours));
+    }
+
+    fn term_of_reply(&mut self, delivery: &Delivery) {
+        let terms = Terms::of(delivery);
+        let is_counted = delivery.facts.iter().any(|fact| matches!(fact, Fact::VoteCounted { .. }));
+        let holds = terms.theirs == terms.ours;
+        self.add(Check::TermOfReply(terms), Sign::of(holds || is_counted).by_rule(holds));
+    }
+}
+
+impl Terms {
+    fn of(Delivery { message, before, after, .. }: &Delivery) -> Terms {
+        Terms {
+            theirs: message.term,
+            ours: before.current_term(),
+            is_adopted: after.current_term() != before.current_term(),
+            lost_role: Some(before.role()).filter(|role| *role != after.role()),
+        }
+    }
+}
+
+impl Sign {
+    fn of(goes_on: bool) -> Sign {
+        if goes_on { Sign::Holds } else { Sign::Fails }
+    }
+
+    /// Corrects the sign of a line whose rule a run can leave out.
+    fn by_rule(self, holds: bool) -> Sign {
+        if self == Sign::Holds && !holds { Sign::LeftOut } else { self }
+    }
+}

@@ -1,0 +1,174 @@
+//! What a receiver checks of the messages that serve clients (§8). Figure 2 does not have them.
+
+use mini_raft_core::kv::{ClientId, Op};
+use mini_raft_core::raft::{Body, Fact, Index, Node, NodeId, RoleName, Rule, Rules, Switchable, Term};
+use mini_raft_core::sim::event::ClientAnswer;
+use mini_raft_core::sim::{Endpoint, Event, EventKind, NetworkPayload, World};
+
+use super::{Check, Checked, Sign};
+use crate::analysis::tally::{Count, counts_of};
+
+#[derive(Clone, Debug)]
+pub enum RequestCheck {
+    /// `entry` is where a leader has appended the write.
+    LeadsForWrite {
+        role: RoleName,
+        term: Term,
+        entry: Option<Index>,
+    },
+    /// `asked` is the leader to which a follower has turned with a read.
+    KnowsLeader {
+        role: RoleName,
+        term: Term,
+        asked: Option<NodeId>,
+    },
+    LeadsForFollower {
+        role: RoleName,
+        term: Term,
+    },
+    TermOfQuestion {
+        theirs: Term,
+        ours: Term,
+    },
+    CommittedInOwnTerm(Index),
+    Confirmed(Vec<Count>),
+    IsReadOpen,
+    GetsIndex(Option<Index>),
+    HasApplied {
+        index: Index,
+        applied: Index,
+    },
+    /// Whether the client waits for the request with this number.
+    IsOpen(u64),
+    /// `end` is the event with which the request has ended, and `next` the server that the client asks now.
+    IsDone {
+        answer: ClientAnswer,
+        end: Option<Box<Event>>,
+        next: Option<Endpoint>,
+    },
+}
+
+type Lines = Vec<(RequestCheck, Sign)>;
+
+/// The delivery of one message.
+pub(super) struct Arrival<'a> {
+    pub(super) before: &'a World,
+    pub(super) after: &'a World,
+    pub(super) events: &'a [Event],
+}
+
+impl Arrival<'_> {
+    /// `None` for a message that serves no client.
+    pub(super) fn checked(
+        &self,
+        from: &Endpoint,
+        to: &Endpoint,
+        payload: &NetworkPayload,
+    ) -> Option<Checked> {
+        let node = if let Endpoint::Node(id) = to { self.after.machine(*id)?.node() } else { None };
+        let lines = match payload {
+            NetworkPayload::Request { op: Op::Get { .. }, .. } => self.read(node?),
+            NetworkPayload::Request { .. } => self.write(node?)?,
+            NetworkPayload::Reply { client, request, answer } => self.answer(client, *request, answer),
+            NetworkPayload::Peer(message) => match message.body {
+                Body::ReadIndex(_) => self.read_index(node?, message.term),
+                Body::ReadIndexReply(reply) => self.read_index_reply(node?, reply.read_index),
+                _ => return None,
+            },
+        };
+        let mut checked = Checked::new(from.clone(), to.clone());
+        lines.into_iter().for_each(|(check, sign)| checked.add(Check::Request(check), sign));
+        Some(checked)
+    }
+
+    /// `None` if a leader refuses, as it does while it hands over.
+    fn write(&self, node: &Node<Switchable>) -> Option<Lines> {
+        let (role, term) = (node.role(), node.current_term());
+        let entry =
+            self.fact(|fact| if let Fact::Proposed { first, .. } = fact { Some(*first) } else { None });
+        (entry.is_some() || role != RoleName::Leader)
+            .then(|| vec![(RequestCheck::LeadsForWrite { role, term, entry }, Sign::of(entry.is_some()))])
+    }
+
+    fn read(&self, node: &Node<Switchable>) -> Lines {
+        let (role, term) = (node.role(), node.current_term());
+        let asked =
+            self.fact(|it| if let Fact::ReadIndexAsked { leader } = it { Some(*leader) } else { None });
+        let is_refused = self.has(|fact| matches!(fact, Fact::ReadRefused { .. }));
+        let mut lines = vec![(RequestCheck::KnowsLeader { role, term, asked }, Sign::of(!is_refused))];
+        if asked.is_none() {
+            lines.extend(self.as_leader(node));
+        }
+        lines
+    }
+
+    fn read_index(&self, node: &Node<Switchable>, theirs: Term) -> Lines {
+        let (role, ours) = (node.role(), node.current_term());
+        let is_ignored = self.has(|fact| matches!(fact, Fact::StaleTermIgnored { .. }))
+            && node.rules().keeps(Rule::StaleTermRejected);
+        let first = [
+            (RequestCheck::LeadsForFollower { role, term: ours }, Sign::of(role == RoleName::Leader)),
+            (RequestCheck::TermOfQuestion { theirs, ours }, Sign::of(!is_ignored).by_rule(theirs >= ours)),
+        ];
+        first.into_iter().chain(self.as_leader(node)).collect()
+    }
+
+    /// Returns what a leader checks before it answers a read.
+    fn as_leader(&self, node: &Node<Switchable>) -> Lines {
+        let is_own = node.log().term_at(node.commit_index()) == Some(node.current_term());
+        let waits = self.has(|fact| matches!(fact, Fact::ReadWaitsForCommit { .. }));
+        let answers = self.sent().any(|(_, payload)| match payload {
+            NetworkPayload::Peer(message) => matches!(message.body, Body::ReadIndexReply(_)),
+            _ => true,
+        });
+        let counts = counts_of(node, None, &|voter| voter == node.id());
+        let sign = Sign::of(answers).by_rule(counts.iter().all(Count::is_majority));
+        vec![
+            (RequestCheck::CommittedInOwnTerm(node.commit_index()), Sign::of(!waits).by_rule(is_own)),
+            (RequestCheck::Confirmed(counts), sign),
+        ]
+    }
+
+    fn read_index_reply(&self, node: &Node<Switchable>, index: Option<Index>) -> Lines {
+        let waits = self.has(|fact| matches!(fact, Fact::ReadWaitsForApply { .. }));
+        let answers = self.sent().any(|(_, payload)| match payload {
+            NetworkPayload::Reply { answer, .. } => {
+                index.is_none() || matches!(answer, ClientAnswer::Done { .. })
+            }
+            _ => false,
+        });
+        let applied = node.last_applied();
+        vec![
+            (RequestCheck::IsReadOpen, Sign::of(waits || answers)),
+            (RequestCheck::GetsIndex(index), Sign::of(index.is_some())),
+            (RequestCheck::HasApplied { index: index.unwrap_or_default(), applied }, Sign::of(!waits)),
+        ]
+    }
+
+    fn answer(&self, client: &ClientId, request: u64, answer: &ClientAnswer) -> Lines {
+        let open = self.before.clients().find(|it| it.id() == client).and_then(|it| it.operation());
+        let end =
+            self.events.iter().find(|it| matches!(it.kind, EventKind::Return { .. })).cloned().map(Box::new);
+        let (next, is_done) =
+            (self.sent().next().map(|it| it.0.clone()), matches!(answer, ClientAnswer::Done { .. }));
+        vec![
+            (RequestCheck::IsOpen(request), Sign::of(open.is_some_and(|it| it.request == request))),
+            (RequestCheck::IsDone { answer: answer.clone(), end, next }, Sign::of(is_done)),
+        ]
+    }
+
+    fn fact<T>(&self, pick: impl Fn(&Fact) -> Option<T>) -> Option<T> {
+        self.events.iter().find_map(|it| if let EventKind::Fact(fact) = &it.kind { pick(fact) } else { None })
+    }
+
+    fn has(&self, is_such: impl Fn(&Fact) -> bool) -> bool {
+        self.fact(|fact| is_such(fact).then_some(())).is_some()
+    }
+
+    fn sent(&self) -> impl Iterator<Item = (&Endpoint, &NetworkPayload)> {
+        self.events.iter().filter_map(|event| match &event.kind {
+            EventKind::Send { to, payload, .. } => Some((to, &**payload)),
+            _ => None,
+        })
+    }
+}

@@ -1,0 +1,80 @@
+//! What a voter checks of a RequestVote, and a candidate of the reply.
+
+use mini_raft_core::raft::{EntryId, Fact, NodeId, RoleName, Rule, Term, VoteRefusal, VoteReply};
+use mini_raft_course::decision::Delivery;
+
+use super::{Check, Checked, Sign, Terms};
+use crate::analysis::tally::{Count, counts_of};
+
+#[derive(Clone, Debug)]
+pub enum VoteCheck {
+    /// `vote` is the one that the voter had given in this term.
+    MayVote {
+        voter: NodeId,
+        term: Term,
+        vote: Option<NodeId>,
+        refusal: Option<VoteRefusal>,
+    },
+    /// The last entries of the two logs.
+    UpToDate {
+        terms: Terms,
+        theirs: EntryId,
+        ours: EntryId,
+    },
+    IsCandidate(RoleName),
+    IsNew(Ballot),
+    Majority {
+        term: Term,
+        counts: Vec<Count>,
+    },
+}
+
+/// What a reply is worth to a candidate.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Ballot {
+    Counted,
+    Refused,
+    Repeated,
+    /// It answers the request of this earlier term.
+    Outdated(Term),
+}
+
+impl Checked {
+    pub(super) fn vote_request(&mut self, delivery: &Delivery, theirs: EntryId) {
+        let Delivery { message, before, facts, .. } = delivery;
+        let (voter, term, ours) = (message.to, message.term, before.log().last());
+        let refusal = facts.iter().find_map(|fact| match fact {
+            Fact::VoteRefused { why, .. } => Some(*why),
+            _ => None,
+        });
+        self.term_of_request(delivery, !matches!(refusal, Some(VoteRefusal::StaleTerm { .. })));
+
+        let vote = before.voted_for().filter(|_| before.current_term() == term);
+        let goes_on = matches!(refusal, None | Some(VoteRefusal::LogNotUpToDate { .. }));
+        let sign = Sign::of(goes_on).by_rule(vote.is_none_or(|it| it == message.from));
+        self.add(Check::Vote(VoteCheck::MayVote { voter, term, vote, refusal }), sign);
+
+        let sign = Sign::of(refusal.is_none()).by_rule(theirs >= ours);
+        self.add(Check::Vote(VoteCheck::UpToDate { terms: Terms::of(delivery), theirs, ours }), sign);
+    }
+
+    pub(super) fn vote_reply(&mut self, delivery: &Delivery, reply: &VoteReply) {
+        let Delivery { message, before, after, facts } = delivery;
+        let (role, term) = (before.role(), before.current_term());
+        self.term_of_reply(delivery);
+        self.add(Check::Vote(VoteCheck::IsCandidate(role)), Sign::of(role == RoleName::Candidate));
+
+        let ballot = match reply.vote_granted {
+            _ if facts.iter().any(|fact| matches!(fact, Fact::VoteCounted { .. })) => Ballot::Counted,
+            _ if reply.campaign_term != term => Ballot::Outdated(reply.campaign_term),
+            true => Ballot::Repeated,
+            false => Ballot::Refused,
+        };
+        self.add(Check::Vote(VoteCheck::IsNew(ballot)), Sign::of(ballot == Ballot::Counted));
+
+        let has_voted = |voter| voter == message.from || before.votes_granted().any(|it| it == voter);
+        let counts = counts_of(before, Some(Rule::ElectionMajority), &has_voted);
+        let sign = Sign::of(after.role() == RoleName::Leader).by_rule(counts.iter().all(Count::is_majority));
+        self.add(Check::Vote(VoteCheck::Majority { term, counts }), sign);
+    }
+}

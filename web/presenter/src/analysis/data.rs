@@ -1,0 +1,146 @@
+//! The data of the servers: their values, how these relate, and what became of a repeated request.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use mini_raft_core::kv::{KvCommand, Op};
+use mini_raft_core::raft::{Entry, EntryId, Index, NodeId, Payload, Rule, Rules};
+use mini_raft_core::sim::{EventKind, Machine, World};
+
+use super::{A_WHILE, Analysis};
+
+/// How many entries are searched for a request.
+pub const LOOK_BACK: usize = 24;
+
+/// How a server's value relates to those of the others.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Agreement {
+    /// No running server has a newer one.
+    Current,
+    /// Another server has applied more of the same log, and has a newer value.
+    Behind,
+    /// This other server has a different value, and waiting will not cure that.
+    Disagrees(NodeId),
+}
+
+/// What a server did with an entry that repeats an earlier request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Repeat {
+    Skipped,
+    AppliedTwice,
+}
+
+impl Agreement {
+    /// The name in `data-agreement`.
+    pub fn name(self) -> &'static str {
+        match self {
+            Agreement::Current => "current",
+            Agreement::Behind => "behind",
+            Agreement::Disagrees(_) => "disagrees",
+        }
+    }
+}
+
+impl Analysis<'_> {
+    /// Returns how a server's value of this key relates to those of the others. `None` while it is down.
+    pub fn agreement(self, machine: &Machine, key: &str) -> Option<Agreement> {
+        let applied = machine.node()?.last_applied();
+        let newest =
+            self.world.machines().iter().max_by_key(|it| it.node().map(|node| node.last_applied()))?;
+        Some(match self.opponent(machine, key) {
+            Some(other) => Agreement::Disagrees(other),
+            None if applied < newest.node()?.last_applied() && differ(self.world, machine, newest, key) => {
+                Agreement::Behind
+            }
+            None => Agreement::Current,
+        })
+    }
+
+    /// Returns a server with another value that has applied as many entries, or different ones.
+    pub fn opponent(self, machine: &Machine, key: &str) -> Option<NodeId> {
+        let own = machine.node().filter(|_| self.is_broken())?;
+        let others = self.world.machines().iter().filter(|other| differ(self.world, machine, other, key));
+        let opponent = others.filter_map(Machine::node).find(|other| {
+            let shared = own.last_applied().min(other.last_applied());
+            own.last_applied() == other.last_applied()
+                || own
+                    .log()
+                    .get(shared)
+                    .zip(other.log().get(shared))
+                    .is_some_and(|(ours, theirs)| ours != theirs)
+        });
+        opponent.map(|node| node.id())
+    }
+
+    /// Returns what a server did with the request that it has lately applied, if that was a repeat.
+    pub fn latest_repeat(self, machine: &Machine) -> Option<Repeat> {
+        let mut own = self.recent(A_WHILE).filter(|event| event.node == Some(machine.id()));
+        let latest = own.find_map(|event| match &event.kind {
+            EventKind::Apply { entry, outcome: Some(_), .. } => Some(Some(entry.index)),
+            EventKind::Restart { .. } => Some(None),
+            _ => None,
+        });
+        repeat(machine, latest.flatten()?)
+    }
+}
+
+/// Returns what a server did with the entry at this index, if it has applied it and an earlier one has the same request.
+pub fn repeat(machine: &Machine, index: Index) -> Option<Repeat> {
+    let node = machine.node().filter(|node| index <= node.last_applied())?;
+    let own = command(node.log().get(index)?)?;
+    let earlier = (1..index.0).rev().take(LOOK_BACK).filter_map(|index| node.log().get(Index(index)));
+    let before = earlier.filter_map(command).find(|other| other.client == own.client)?;
+    // A request that found no session had no effect, and comes again with another stamp.
+    if (before.request, before.stamp.map(|it| it.since)) != (own.request, own.stamp.map(|it| it.since)) {
+        return None;
+    }
+    if !node.rules().keeps(Rule::RequestAppliedOnce) {
+        return Some(Repeat::AppliedTwice);
+    }
+    machine.kv()?.session(&own.client).map(|_| Repeat::Skipped)
+}
+
+/// Returns the operation in an entry, if it has one.
+pub fn op_of(entry: &Entry) -> Option<Op> {
+    command(entry).map(|command| command.op)
+}
+
+/// Returns the request in an entry.
+pub fn command(entry: &Entry) -> Option<KvCommand> {
+    let Payload::Command(bytes) = &entry.payload else { return None };
+    KvCommand::decode(bytes).ok()
+}
+
+/// Returns a server's value, if it is known whether it has one. A recording that begins late may lack keys.
+pub fn value(world: &World, machine: &Machine, key: &str) -> Option<Option<Arc<str>>> {
+    let value = machine.kv()?.get(key);
+    let is_complete = world.record().is_none() || machine.node()?.log().first_index() == Index(1);
+    (value.is_some() || is_complete).then_some(value)
+}
+
+/// Whether a server's value comes from an entry that shows only its term, so that nobody could tell where it is from.
+pub fn is_invented(world: &World, machine: &Machine, key: &str) -> bool {
+    let own = value(world, machine, key).flatten();
+    let given = world.setup().initial.disks.values().map(|disk| disk.log.len()).max().unwrap_or(0);
+    let entries = (1..=given as u64).rev().filter_map(|index| machine.node()?.log().get(Index(index)));
+    let mut hidden = entries.filter(|entry| has_only_term(world, entry.id())).filter_map(command);
+    own.is_some_and(|value| hidden.any(|it| it.op == Op::Set { key: key.into(), value: value.clone() }))
+}
+
+fn differ(world: &World, one: &Machine, other: &Machine, key: &str) -> bool {
+    value(world, one, key).zip(value(world, other, key)).is_some_and(|(one, other)| one != other)
+}
+
+/// Returns the keys that any state machine of these worlds has, in alphabetical order.
+pub fn all_keys<'a>(worlds: &[&'a World]) -> BTreeSet<&'a Arc<str>> {
+    let machines = worlds.iter().flat_map(|world| world.machines()).filter_map(Machine::kv);
+    machines.flat_map(|kv| kv.iter().map(|(key, _)| key)).collect()
+}
+
+/// Whether the scenario gives this entry by its term alone. The simulator invents a command for it, which is not drawn.
+pub fn has_only_term(world: &World, id: EntryId) -> bool {
+    let position = id.index.0.checked_sub(1).and_then(|position| usize::try_from(position).ok());
+    let at_index = world.setup().initial.disks.values().filter_map(|disk| disk.log.get(position?));
+    let mut given = at_index.filter(|entry| entry.term == id.term).peekable();
+    given.peek().is_some() && given.all(|entry| entry.set.is_none())
+}

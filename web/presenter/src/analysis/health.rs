@@ -1,0 +1,36 @@
+//! The states of a cluster, summed up in one verdict.
+
+use super::Analysis;
+use super::election::{SlowNetwork, reaches};
+use super::states::State;
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Health {
+    /// The leader reaches all voters.
+    Healthy,
+    /// The leader reaches a majority, but not all voters.
+    Degraded,
+    /// There is no leader with a majority, but a majority could elect one.
+    #[default]
+    NoLeader,
+    /// There is no leader with a majority, and votes take longer than the timers.
+    TooSlow(SlowNetwork),
+    /// Nothing can be committed until somebody mends the cluster.
+    NoMajority,
+}
+
+impl Analysis<'_> {
+    pub fn health(self) -> Health {
+        let reaches_all = |leader| {
+            let voters = self.node(leader).map(|node| node.configuration().all_voters()).unwrap_or_default();
+            voters.into_iter().all(|voter| reaches(self.world, leader, voter))
+        };
+        let verdict = |state| match state {
+            State::Leading { leader } if reaches_all(leader) => Some(Health::Healthy),
+            State::Leading { .. } | State::Degraded { .. } => Some(Health::Degraded),
+            State::TooSlow(slow) => Some(Health::TooSlow(slow)),
+            _ => state.is_deadlock().then_some(Health::NoMajority),
+        };
+        self.states().into_iter().find_map(verdict).unwrap_or(Health::NoLeader)
+    }
+}

@@ -1,0 +1,327 @@
+//! What has happened: the news in the remembered events.
+
+use mini_raft_core::kv::Op;
+use mini_raft_core::raft::{EntryId, Fact, Index, NodeId, Payload, Refusal, RoleName, RoleReason, Term};
+use mini_raft_core::sim::{Command, DropReason, Event, EventKind, Machine, Target, World};
+use mini_raft_core::time::Micros;
+
+use super::data::op_of;
+use super::votes::won_as_outsider;
+use super::{Analysis, BRIEFLY};
+use crate::history::past_events::Past;
+
+/// Something that has happened.
+#[derive(Clone, Debug, PartialEq)]
+pub enum News {
+    /// A check has found a violation.
+    Violation,
+    /// The user has sent a request.
+    Requested {
+        op: Op,
+    },
+    Crashed {
+        node: NodeId,
+        was_leader: bool,
+    },
+    Restarted {
+        node: NodeId,
+        is_empty: bool,
+    },
+    Wiped {
+        node: NodeId,
+    },
+    Paused {
+        node: NodeId,
+    },
+    Resumed {
+        node: NodeId,
+    },
+    /// One link was cut, in one direction or in both.
+    Cut {
+        from: NodeId,
+        to: NodeId,
+        both: bool,
+    },
+    /// Several links were cut at once.
+    Partitioned,
+    /// Links were healed. If it was only one, these are its ends.
+    Healed {
+        link: Option<(NodeId, NodeId)>,
+    },
+    /// The user has dropped a message.
+    Dropped,
+    /// A leader has begun to transfer its leadership.
+    Transfer {
+        from: NodeId,
+        to: NodeId,
+    },
+    /// A leader was asked to make these servers voters, to remove these, and to make these learners.
+    ChangeAsked {
+        add: Vec<NodeId>,
+        remove: Vec<NodeId>,
+        learners: Vec<NodeId>,
+    },
+    /// A leader has refused a change of members, or given it up.
+    ChangeRefused {
+        leader: NodeId,
+        refusal: Refusal,
+    },
+    /// A leader has committed a configuration that is not joint, with so many voters and learners.
+    MembersCommitted {
+        leader: NodeId,
+        voters: usize,
+        learners: usize,
+    },
+    /// A leader has stepped down because it is no voter any more.
+    Retired {
+        node: NodeId,
+    },
+    Won {
+        node: NodeId,
+        term: Term,
+        votes: u32,
+    },
+    /// A leader has heard of a later term.
+    Deposed {
+        node: NodeId,
+        by: NodeId,
+        term: Term,
+    },
+    /// A leader has stepped down because of CheckQuorum.
+    Resigned {
+        node: NodeId,
+    },
+    /// A follower has removed this many entries that conflict with the leader's.
+    Replaced {
+        node: NodeId,
+        count: u64,
+    },
+    SnapshotInstalled {
+        node: NodeId,
+    },
+    /// A leader has committed a command. This has no count, because the tally on the stage goes on growing.
+    Committed {
+        leader: NodeId,
+        op: Op,
+    },
+}
+
+/// How much a piece of news matters, from the least to the most.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Importance {
+    /// It happens all the time in a healthy cluster.
+    Routine,
+    /// The leader or the members have changed, or a log was repaired.
+    Change,
+    /// The user or the scenario has done it.
+    Action,
+    Violation,
+}
+
+impl News {
+    pub fn importance(&self) -> Importance {
+        match self {
+            News::Committed { .. } => Importance::Routine,
+            News::Won { .. }
+            | News::Deposed { .. }
+            | News::Resigned { .. }
+            | News::Retired { .. }
+            | News::MembersCommitted { .. }
+            | News::Replaced { .. }
+            | News::SnapshotInstalled { .. } => Importance::Change,
+            News::Violation => Importance::Violation,
+            _ => Importance::Action,
+        }
+    }
+
+    /// Whether this makes the news just before it needless. One action of the user may change several links.
+    pub(super) fn includes(&self, earlier: &News) -> bool {
+        match (self, earlier) {
+            (News::Partitioned, News::Cut { .. } | News::Partitioned)
+            | (News::Healed { link: None }, News::Healed { .. }) => true,
+            (News::Cut { from, to, both: true }, News::Cut { from: one, to: other, .. }) => {
+                [(from, to), (to, from)].contains(&(one, other))
+            }
+            (News::Healed { .. }, _) => self == earlier,
+            _ => false,
+        }
+    }
+}
+
+impl<'a> Analysis<'a> {
+    /// Returns the news of the present moment, for somebody who has not seen what led to it. An election ends it.
+    pub fn latest_news(self) -> Option<News> {
+        let events = self.milestones(0, self.since(BRIEFLY)).into_iter();
+        events.take_while(|event| !begins_election(event)).find_map(|event| self.news_in(event))
+    }
+
+    /// Returns the news from the event `seq` and the moment `at` on, in order, each with the number of its event.
+    pub fn news_from(self, seq: u64, at: Micros) -> impl Iterator<Item = (News, u64)> {
+        let events = self.milestones(seq, at).into_iter().rev();
+        events.filter_map(move |event| Some((self.news_in(event)?, event.seq)))
+    }
+
+    /// Returns why a server has just stopped leading, if it has.
+    pub fn step_down(self, id: NodeId) -> Option<News> {
+        let change = self.latest_facts(id).find(|fact| matches!(fact, Fact::RoleChanged { .. }))?;
+        let Fact::RoleChanged { from: RoleName::Leader, term, .. } = change else { return None };
+        of_fact(change, id, *term, self.world)
+    }
+
+    pub(super) fn news_in(self, event: &Event) -> Option<News> {
+        news(event, self.world, self.past)
+    }
+
+    /// Returns the events that may be news, the latest first.
+    pub(super) fn milestones(self, seq: u64, at: Micros) -> Vec<&'a Event> {
+        let is_recent = |event: &&Event| event.seq >= seq && event.at >= at;
+        let mut events: Vec<&Event> = self.past.important.milestones().rev().take_while(is_recent).collect();
+        for request in self.past.important.requests().filter(is_recent) {
+            events.insert(events.partition_point(|later| later.seq > request.seq), request);
+        }
+        events.retain(|event| !(self.is_by_hand() && only_steers_move(event)));
+        events
+    }
+}
+
+pub(super) fn begins_election(event: &Event) -> bool {
+    matches!(
+        event.kind,
+        EventKind::Fact(Fact::RoleChanged { to: RoleName::Candidate | RoleName::PreCandidate, .. })
+    )
+}
+
+/// Whether, in a run by hand, this event only keeps other messages and timers out of a move. The stage draws none of
+/// that, so no part tells of it.
+pub fn only_steers_move(event: &Event) -> bool {
+    match &event.kind {
+        EventKind::Fault(Command::Cut { .. } | Command::Heal { .. } | Command::Partition { .. }) => false,
+        EventKind::Fault(_) | EventKind::Drop { why: DropReason::ByHand, .. } => true,
+        _ => false,
+    }
+}
+
+/// Returns the news in an event, if it has any.
+fn news(event: &Event, world: &World, past: Past) -> Option<News> {
+    Some(match (&event.kind, event.node) {
+        (EventKind::Violation(_), _) => News::Violation,
+        (EventKind::Invoke { op, .. }, _) => News::Requested { op: op.clone() },
+        (EventKind::Fault(command), _) => return of_command(command, event, world, past),
+        (EventKind::Fact(fact), Some(node)) => return of_fact(fact, node, event.term, world),
+        (EventKind::Crash { .. }, Some(node)) => {
+            News::Crashed { node, was_leader: led_before(event, node, past) }
+        }
+        (EventKind::Restart { hard_state, last, .. }, Some(node)) => {
+            // The first start of a server is no news.
+            world.machine(node).filter(|machine| machine.boots() > 1)?;
+            News::Restarted {
+                node,
+                is_empty: hard_state.current_term == Term::ZERO && *last == EntryId::ZERO,
+            }
+        }
+        (EventKind::Wipe, Some(node)) => News::Wiped { node },
+        (EventKind::Pause, Some(node)) => News::Paused { node },
+        (EventKind::Resume, Some(node)) => News::Resumed { node },
+        _ => return None,
+    })
+}
+
+fn of_fact(fact: &Fact, node: NodeId, term: Term, world: &World) -> Option<News> {
+    Some(match *fact {
+        Fact::RoleChanged { term, why: RoleReason::ElectionWon { votes, .. }, .. } => {
+            let winner = world.machine(node).and_then(Machine::node).filter(|it| it.current_term() == term);
+            News::Won { node, term, votes: votes.saturating_sub(winner.is_some_and(won_as_outsider).into()) }
+        }
+        Fact::RoleChanged { from: RoleName::Leader, why, .. } => match why {
+            RoleReason::HigherTerm { from, term, .. } => News::Deposed { node, by: from, term },
+            RoleReason::QuorumLost { .. } => News::Resigned { node },
+            RoleReason::Removed { .. } => News::Retired { node },
+            _ => return None,
+        },
+        Fact::TransferStarted { to } => News::Transfer { from: node, to },
+        Fact::ConflictRemoved { ours, last, .. } => {
+            News::Replaced { node, count: (last.0 + 1).saturating_sub(ours.index.0) }
+        }
+        Fact::SnapshotInstalled { .. } => News::SnapshotInstalled { node },
+        Fact::ChangeRefused { refusal } => News::ChangeRefused { leader: node, refusal },
+        Fact::Committed { from, to, .. } => {
+            let mut logs = world.machines().iter().filter_map(Machine::node).map(|server| server.log());
+            let log = logs.find(|log| log.get(to).is_some_and(|entry| entry.term == term))?;
+            let committed = (from.0 + 1..=to.0).rev().map_while(|index| log.get(Index(index)));
+            let mut configurations = committed.filter_map(|entry| match &entry.payload {
+                // A new leader commits old entries again, and those are no news.
+                Payload::Configuration(configuration) if entry.term == term => Some(configuration),
+                _ => None,
+            });
+            match configurations.find(|configuration| !configuration.is_joint()) {
+                Some(members) => {
+                    let (voters, learners) = (members.voters().len(), members.learners().len());
+                    News::MembersCommitted { leader: node, voters, learners }
+                }
+                None => News::Committed { leader: node, op: op_of(log.get(to)?)? },
+            }
+        }
+        _ => return None,
+    })
+}
+
+fn of_command(command: &Command, event: &Event, world: &World, past: Past) -> Option<News> {
+    // One action of the user may be several commands, at the same moment.
+    let is_simultaneous = |other: &Event| other.at == event.at;
+    let links = |of: fn(&Command) -> Option<(NodeId, NodeId, bool)>| -> Vec<(NodeId, NodeId, bool)> {
+        let earlier = past.important.milestones().rev().skip_while(|other| other.seq > event.seq);
+        let link =
+            |other: &Event| if let EventKind::Fault(command) = &other.kind { of(command) } else { None };
+        earlier.take_while(|other| is_simultaneous(other)).map_while(link).collect()
+    };
+    Some(match command {
+        Command::Cut { .. } => match one_link(&links(cut_link)) {
+            Some((from, to, both)) => News::Cut { from, to, both },
+            None => News::Partitioned,
+        },
+        Command::Heal { .. } => {
+            News::Healed { link: one_link(&links(healed_link)).map(|(from, to, _)| (from, to)) }
+        }
+        Command::Partition { groups } if groups.iter().any(|group| group.len() == world.machines().len()) => {
+            News::Healed { link: None }
+        }
+        Command::Partition { .. } => News::Partitioned,
+        Command::Members { add, remove, learners } => {
+            let ids = |targets: &[Target]| targets.iter().filter_map(|it| world.find(*it).ok()).collect();
+            News::ChangeAsked { add: ids(add), remove: ids(remove), learners: ids(learners) }
+        }
+        Command::Drop(filter) if filter.id.is_some() => News::Dropped,
+        _ => return None,
+    })
+}
+
+fn cut_link(command: &Command) -> Option<(NodeId, NodeId, bool)> {
+    match *command {
+        Command::Cut { from: Target::Node(from), to: Target::Node(to), both } => Some((from, to, both)),
+        _ => None,
+    }
+}
+
+fn healed_link(command: &Command) -> Option<(NodeId, NodeId, bool)> {
+    let Command::Heal { link: Some(link) } = command else { return None };
+    cut_link(&Command::Cut { from: link.from, to: link.to, both: link.both })
+}
+
+/// Returns the ends of the link, and whether both directions are meant, if these are all the same link.
+fn one_link(links: &[(NodeId, NodeId, bool)]) -> Option<(NodeId, NodeId, bool)> {
+    let (from, to, _) = *links.last()?;
+    let is_same = links.iter().all(|(one, other, _)| [(from, to), (to, from)].contains(&(*one, *other)));
+    is_same.then(|| (from, to, links.iter().any(|(one, _, both)| *both || *one == to)))
+}
+
+/// Whether a node was a leader just before this event.
+fn led_before(event: &Event, node: NodeId, past: Past) -> bool {
+    let mut earlier = past.important.changes(node).filter(|change| change.seq < event.seq);
+    let role = earlier.find_map(|change| match &change.kind {
+        EventKind::Fact(Fact::RoleChanged { to, .. }) => Some(*to),
+        EventKind::Sight { node, .. } => Some(node.role),
+        EventKind::Restart { .. } => Some(RoleName::Follower),
+        _ => None,
+    });
+    role == Some(RoleName::Leader)
+}

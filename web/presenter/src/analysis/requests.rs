@@ -1,0 +1,158 @@
+//! What has become of the request of each client.
+
+use mini_raft_core::check::Property;
+use mini_raft_core::kv::{Op, Outcome};
+use mini_raft_core::raft::{Index, NodeId};
+use mini_raft_core::sim::event::ClientError;
+use mini_raft_core::sim::{Client, Event, EventKind, NetworkPayload};
+use mini_raft_core::time::Micros;
+
+use super::data::op_of;
+use super::{A_WHILE, Analysis};
+use crate::msg::is_you;
+
+/// The client of Play's scenario. Links only count its requests, so its name must never change.
+pub(crate) const SCRIPTED_CLIENT: &str = "app";
+const LEFT_OVER_AFTER: Micros = Micros::from_millis(600);
+
+/// A request that is open, or has lately ended.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Request<'a> {
+    pub op: &'a Op,
+    /// The server for which its client waits, or from which it has its answer. A recording does not say which was asked.
+    pub server: Option<NodeId>,
+    pub progress: Progress<'a>,
+    /// How its answer breaks a promise.
+    pub flaw: Option<Flaw>,
+}
+
+/// A request of the user, however old.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct UserRequest<'a> {
+    pub number: u64,
+    pub request: Request<'a>,
+    /// How long it took, or has taken so far.
+    pub took: Micros,
+    /// The index at which it was answered.
+    pub index: Option<Index>,
+    /// The number of later requests that wait for its end.
+    pub queued: usize,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Progress<'a> {
+    LooksForLeader,
+    Waits,
+    AsksAgain,
+    /// Nothing is on its way for the client, and its server is down or its last message was lost.
+    WaitsInVain,
+    Ended(&'a Result<Outcome, ClientError>),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Flaw {
+    /// A read has returned an old value.
+    OutOfDate,
+    /// A leader lacks this write, although it was confirmed.
+    Lost,
+    Wrong,
+}
+
+impl<'a> Analysis<'a> {
+    /// Returns the open request of a client, or the one that has lately ended.
+    pub fn request(self, client: &'a Client) -> Option<Request<'a>> {
+        let Some(operation) = client.operation() else { return self.ended_request(client) };
+        let server = (operation.awaiting && self.world.record().is_none()).then_some(operation.to);
+        let progress = match server {
+            None if !operation.awaiting => Progress::LooksForLeader,
+            Some(to) if self.waits_in_vain(client, to) => Progress::WaitsInVain,
+            Some(_) if operation.attempts > 1 => Progress::AsksAgain,
+            _ => Progress::Waits,
+        };
+        Some(Request { op: &operation.op, server, progress, flaw: None })
+    }
+
+    /// Returns the remembered requests of the user, the newest first.
+    pub fn user_requests(self) -> impl Iterator<Item = UserRequest<'a>> {
+        let events = move || self.past.important.requests().rev();
+        events().filter_map(move |began| {
+            let EventKind::Invoke { request: number, ref op, .. } = began.kind else { return None };
+            let end = events().find_map(|event| match event.kind {
+                EventKind::Return { request, served_by, .. } if request == number => Some((event, served_by)),
+                _ => None,
+            });
+            if let Some((end, served_by)) = end {
+                let (took, index) = (end.at - began.at, served_by.map(|(_, index)| index));
+                return Some(UserRequest { number, request: self.ended_by(end)?, took, index, queued: 0 });
+            }
+            let is_busy = |client: &&Client| client.operation().is_some_and(|it| it.request == number);
+            let client = self.world.clients().find(|client| is_you(client.id())).filter(is_busy);
+            let waits = Request { op, server: None, progress: Progress::Waits, flaw: None };
+            Some(UserRequest {
+                number,
+                request: client.and_then(|client| self.request(client)).unwrap_or(waits),
+                took: self.world.now() - began.at,
+                index: None,
+                queued: client.map_or(0, Client::queued),
+            })
+        })
+    }
+
+    fn waits_in_vain(self, own: &Client, server: NodeId) -> bool {
+        let is_own = |payload: &NetworkPayload| match payload {
+            NetworkPayload::Request { client, .. } | NetworkPayload::Reply { client, .. } => {
+                client == own.id()
+            }
+            NetworkPayload::Peer(_) => false,
+        };
+        let is_loss = |event: &Event| match &event.kind {
+            EventKind::Drop { payload, .. } if is_own(payload) => Some(true),
+            EventKind::Deliver { payload, .. } if is_own(payload) => Some(false),
+            _ => None,
+        };
+        !self.world.flights().any(|flight| is_own(&flight.payload))
+            && (self.node(server).is_none() || self.past.events.iter().rev().find_map(is_loss) == Some(true))
+    }
+
+    fn ended_request(self, own: &Client) -> Option<Request<'a>> {
+        let is_own =
+            |event: &&Event| matches!(&event.kind, EventKind::Return { client, .. } if client == own.id());
+        let event = self.past.important.milestones().rev().find(is_own)?;
+        // In a broken run, an earlier answer may be what a later one contradicts.
+        self.ended_by(event).filter(|_| event.at >= self.since(A_WHILE) || self.is_broken())
+    }
+
+    /// Returns the request that this event ends.
+    fn ended_by(self, event: &'a Event) -> Option<Request<'a>> {
+        let EventKind::Return { op, result, served_by, .. } = &event.kind else { return None };
+        let holds = |property| self.checks.status(property).holds();
+        let flaw = if self.violations(Property::Linearizability).any(|(seq, _)| *seq == event.seq) {
+            let is_old = matches!(op, Op::Get { .. })
+                && holds(Property::ExactlyOnce)
+                && holds(Property::StateMachineSafety);
+            Some(if is_old { Flaw::OutOfDate } else { Flaw::Wrong })
+        } else {
+            let has_written = matches!(result, Ok(Outcome::Done | Outcome::Swapped(true)));
+            served_by.filter(|(_, index)| has_written && self.is_lost(op, *index)).map(|_| Flaw::Lost)
+        };
+        let server = served_by.map(|(node, _)| node);
+        Some(Request { op, server, progress: Progress::Ended(result), flaw })
+    }
+
+    /// Whether a leader that lacks committed entries lacks this write.
+    fn is_lost(self, op: &Op, index: Index) -> bool {
+        self.world.leading().is_some_and(|leader| {
+            self.violations(Property::LeaderCompleteness).any(|(_, it)| it.nodes == [leader.id()])
+                && index >= leader.log().first_index()
+                && leader.log().get(index).and_then(op_of).as_ref() != Some(op)
+        })
+    }
+}
+
+/// Whether this is the client of Play's scenario, with a request that a fault has left without an answer. It does not ask
+/// again, and would only distract from the visitor's requests.
+pub(crate) fn is_left_over(client: &Client, now: Micros) -> bool {
+    let open = client.operation().map(|it| it.attempts == 1 && now > it.started_at + LEFT_OVER_AFTER);
+    let ended = client.last().map(|it| it.result.is_err() && now > it.started_at + LEFT_OVER_AFTER);
+    &*client.id().0 == SCRIPTED_CLIENT && open.or(ended) == Some(true)
+}

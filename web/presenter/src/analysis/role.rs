@@ -1,0 +1,119 @@
+//! Why a server has its role: the event that led to it, and what keeps a follower from asking for votes.
+
+use mini_raft_core::raft::{Fact, Node, NodeId, RoleName, RoleReason, Switchable};
+use mini_raft_core::sim::{Event, EventKind, Machine, Status, World};
+
+use super::Analysis;
+use super::election::works;
+
+/// The state of a server, and the event that led to it.
+#[derive(Clone, Copy, Debug)]
+pub struct Origin<'a> {
+    /// Whether the server runs.
+    pub status: Status,
+    /// Its role, unless it is down.
+    pub role: Option<RoleName>,
+    /// `None` if the state has never changed, or if the event is no longer remembered.
+    pub event: Option<&'a Event>,
+}
+
+/// Why a follower does not ask for votes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Following {
+    Paused,
+    LostDisk,
+    /// It is no voter.
+    NoVote,
+    /// It knows of no leader, and its timer runs.
+    NoLeader,
+    /// It follows a leader.
+    Leader {
+        leader: NodeId,
+        /// Why no messages of that leader reach it; `None` if they do.
+        silence: Option<Silence>,
+    },
+}
+
+/// Why a follower no longer hears from the leader of its term.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Silence {
+    /// The leader has crashed.
+    Down,
+    Paused,
+    /// That server is no leader any more.
+    SteppedDown,
+    /// That server leads a later term.
+    Reelected,
+    /// The follower is not in the leader's configuration.
+    Removed,
+    /// The link from the leader delivers nothing.
+    CutOff,
+}
+
+impl<'a> Analysis<'a> {
+    /// Returns the state of a server, and the event that led to it.
+    pub fn origin(self, machine: &Machine) -> Origin<'a> {
+        let (status, role) = (machine.status(), machine.node().map(Node::role));
+        Origin { status, role, event: self.past.important.last_of(machine.id()) }
+    }
+
+    /// Whether its timer has given a server its role.
+    pub(super) fn has_timed_out(self, id: NodeId) -> bool {
+        self.past.important.last_of(id).is_some_and(|event| {
+            matches!(event.kind, EventKind::Fact(Fact::RoleChanged { why: RoleReason::ElectionTimeout, .. }))
+        })
+    }
+
+    /// Whether its timer has just made a server a candidate, and nobody has answered. Its ring is already full again.
+    pub fn has_just_timed_out(self, node: &Node<Switchable>) -> bool {
+        self.has_timed_out(node.id())
+            && self.latest_facts(node.id()).any(|fact| matches!(fact, Fact::RoleChanged { .. }))
+            && node.votes_granted().chain(node.votes_denied()).all(|id| id == node.id())
+    }
+}
+
+/// Whether a server leads a term that a later leader has ended.
+pub fn is_deposed(world: &World, node: &Node<Switchable>) -> bool {
+    node.role() == RoleName::Leader
+        && world.leading().is_some_and(|it| node.current_term() < it.current_term())
+}
+
+/// Whether the change of members that the leader has begun removes this voter, which may be the leader itself.
+pub fn is_leaving(world: &World, id: NodeId) -> bool {
+    world.leading().is_some_and(|leader| {
+        let members = leader.configuration();
+        (members.outgoing().contains(&id) || id == leader.id())
+            && !members.voters().contains(&id)
+            && !members.learners().contains(&id)
+    })
+}
+
+/// Returns why a follower does not ask for votes. `None` for any other server.
+pub fn following(world: &World, machine: &Machine) -> Option<Following> {
+    let node = machine.node().filter(|node| node.role() == RoleName::Follower)?;
+    Some(match node.leader() {
+        _ if node.forgets().is_some() => Following::LostDisk,
+        _ if !node.may_campaign() => Following::NoVote,
+        _ if machine.status() == Status::Paused => Following::Paused,
+        Some(leader) => Following::Leader { leader, silence: silence(world, node, leader) },
+        None => Following::NoLeader,
+    })
+}
+
+fn silence(world: &World, follower: &Node<Switchable>, leader: NodeId) -> Option<Silence> {
+    let machine = known(world, leader)?;
+    Some(match machine.node() {
+        None => Silence::Down,
+        Some(node) if node.role() != RoleName::Leader => Silence::SteppedDown,
+        Some(_) if machine.status() == Status::Paused => Silence::Paused,
+        Some(node) if node.current_term() > follower.current_term() => Silence::Reelected,
+        Some(node) if !node.configuration().members().contains(&follower.id()) => Silence::Removed,
+        Some(_) if !works(world, leader, follower.id()) => Silence::CutOff,
+        Some(_) => return None,
+    })
+}
+
+/// Returns a server, unless it is a real one from which nothing was ever heard.
+pub(super) fn known(world: &World, id: NodeId) -> Option<&Machine> {
+    world.machine(id).filter(|machine| machine.boots() > 0)
+}

@@ -1,0 +1,75 @@
+//! The groups of servers that count for themselves: the sides of a partition, and the old and the new members.
+
+use mini_raft_core::raft::{Configuration, Node, NodeId, RoleName, Rule, Rules, Switchable};
+use mini_raft_core::sim::World;
+use mini_raft_course::what_if::ballot::ballot;
+
+use super::election::{configuration_of, reaches, voting_node};
+use super::role::is_deposed;
+use super::tally::Subject;
+use super::{Analysis, servers};
+
+/// A side of a partition on which a server is up.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Side {
+    /// Its running voters, and all voters. `None` if it has none, and during a change of members.
+    pub share: Option<(usize, usize)>,
+    pub power: Power,
+}
+
+/// What a side can do.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Power {
+    /// One of its servers leads and reaches enough voters, or could be elected.
+    CanDecide,
+    /// Its leader reaches enough voters, but does not count their copies of an old entry (§5.4.2).
+    NoCommitYet,
+    CannotDecide,
+}
+
+impl Analysis<'_> {
+    /// Returns the side of a partition that has these servers. `None` if all have crashed.
+    pub fn side(self, ids: &[NodeId]) -> Option<Side> {
+        let world = self.world;
+        let newest = ids.iter().filter_map(|id| self.node(*id)).max_by_key(|node| node.log().last())?;
+        let configuration = configuration_of(world, world.machine(newest.id())?);
+        let voters = configuration.voters();
+        let count = voters.iter().filter(|id| ids.contains(id) && voting_node(world, **id).is_some()).count();
+        let connected = || {
+            ids.iter().filter_map(|id| voting_node(world, *id)).filter(|node| {
+                let short = usize::from(!node.rules().keeps(Rule::CommitMajority));
+                node.quorum_configuration().decides(short, |voter| reaches(world, node.id(), voter))
+            })
+        };
+        let waits = |node| self.copy_tally(node).is_some_and(|it| matches!(it.subject, Subject::OldTerm(_)));
+        let decides = |node: &Node<Switchable>| {
+            // Where a minority may commit, an old leader still does.
+            (node.role() == RoleName::Leader
+                && (!is_deposed(world, node) || !world.setup().without.is_empty()))
+                || world.machine(node.id()).is_some_and(|machine| ballot(world, machine).could_win)
+        };
+        let power = match connected().any(decides) {
+            true if connected().any(waits) => Power::NoCommitYet,
+            true => Power::CanDecide,
+            false => Power::CannotDecide,
+        };
+        Some(Side { share: (count > 0 && !configuration.is_joint()).then_some((count, voters.len())), power })
+    }
+}
+
+/// Returns the old and the new voters, until the leader has committed the end of their change.
+pub fn joint_configuration(world: &World) -> Option<&Configuration> {
+    let Some(leader) = world.leading() else {
+        let newest = servers(world).max_by_key(|node| node.log().last())?;
+        return Some(newest.configuration()).filter(|it| it.is_joint());
+    };
+    // A later leader may merely not know yet that the change is over.
+    let is_own = leader.log().term_at(leader.configuration_index()) == Some(leader.current_term());
+    let applied = is_own.then(|| &**leader.applied_configuration());
+    [leader.configuration()].into_iter().chain(applied).find(|it| it.is_joint())
+}
+
+/// Whether the leader of a change of members no longer counts the old voters.
+pub fn are_old_voters_released(world: &World) -> bool {
+    world.leading().is_some_and(|leader| !leader.quorum_configuration().is_joint())
+}

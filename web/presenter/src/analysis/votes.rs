@@ -1,0 +1,190 @@
+//! The votes of an election: those that a candidate has, those that it lacks and why, and those with which it won.
+
+use std::collections::BTreeMap;
+
+use mini_raft_core::raft::{
+    Fact, Node, NodeId, RoleName, RoleReason, Rule, Rules, Switchable, Term, VoteRefusal,
+};
+use mini_raft_core::sim::EventKind;
+use mini_raft_course::what_if::ballot::{Ballot, LikelyVote};
+
+use super::Analysis;
+use super::role::known;
+use super::tally::Quorum;
+
+/// The votes that a candidate or a pre-candidate has now.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Votes {
+    pub node: NodeId,
+    /// Whether it is a pre-candidate.
+    pub pre_vote: bool,
+    /// The term that it wants to lead.
+    pub term: Term,
+    /// Each voter of its configuration. A server that is being removed is not among them.
+    pub votes: Vec<(NodeId, Vote)>,
+    /// How many it needs; of the new voters, if the configuration is joint.
+    pub quorum: Quorum,
+    /// Whether it also needs a majority of the old voters.
+    pub is_joint: bool,
+}
+
+/// What a candidate has of one voter.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Vote {
+    /// The candidate has counted the vote.
+    Counted,
+    /// This is its own vote, which counts once it is on its disk.
+    NotOnDisk,
+    /// It has received a refusal, with this reason if that is remembered.
+    Refused(Option<VoteRefusal>),
+    /// It has no answer, and the voter is down.
+    Down,
+    /// It has no answer.
+    Awaited,
+}
+
+/// Why a candidate lacks the vote of a server. It has no values, so several servers can share it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum NoVote {
+    MoreUpToDate,
+    AlreadyVoted,
+    LaterTerm,
+    HasLeader,
+    /// It has promised a leader to ignore candidates for a while, and may know no leader any more.
+    KeepsLease,
+    LostDisk,
+    /// It has refused, and the reason is no longer remembered.
+    Refused,
+    Awaited,
+    Down,
+    Paused,
+    CutOff,
+}
+
+/// The voters whose votes are missing, by reason.
+pub type Missing = BTreeMap<NoVote, Vec<NodeId>>;
+
+/// The election that a leader has won.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Elected {
+    /// The servers whose votes it had counted when it won. A vote that arrives later decides nothing.
+    pub voters: Vec<NodeId>,
+    /// The number of votes that it needed.
+    pub needed: usize,
+    /// Whether that is a majority. It is less in a run without that rule.
+    pub is_majority: bool,
+}
+
+impl From<VoteRefusal> for NoVote {
+    fn from(why: VoteRefusal) -> NoVote {
+        match why {
+            VoteRefusal::LogNotUpToDate { .. } => NoVote::MoreUpToDate,
+            VoteRefusal::AlreadyVoted { .. } => NoVote::AlreadyVoted,
+            VoteRefusal::StaleTerm { .. } => NoVote::LaterTerm,
+            VoteRefusal::LeaderAlive { .. } => NoVote::HasLeader,
+            VoteRefusal::LeaseKept { .. } => NoVote::KeepsLease,
+            VoteRefusal::LostDisk => NoVote::LostDisk,
+        }
+    }
+}
+
+impl NoVote {
+    /// Whether the voter itself has said no.
+    pub fn is_refusal(self) -> bool {
+        !matches!(self, NoVote::Awaited | NoVote::Down | NoVote::Paused | NoVote::CutOff)
+    }
+}
+
+impl Votes {
+    /// Returns the voters whose votes the candidate has counted.
+    pub fn counted(&self) -> Vec<NodeId> {
+        self.votes.iter().filter(|(_, vote)| *vote == Vote::Counted).map(|(voter, _)| *voter).collect()
+    }
+
+    pub fn missing(&self) -> Missing {
+        by_reason(&self.votes, |vote| match vote {
+            Vote::Counted | Vote::NotOnDisk => None,
+            Vote::Refused(why) => Some(why.map_or(NoVote::Refused, NoVote::from)),
+            Vote::Down => Some(NoVote::Down),
+            Vote::Awaited => Some(NoVote::Awaited),
+        })
+    }
+}
+
+/// Returns the votes that a server would lack if it asked now.
+pub fn would_miss(ballot: &Ballot) -> Missing {
+    by_reason(&ballot.votes, |vote| match vote {
+        LikelyVote::Granted => None,
+        LikelyVote::Refused(why) => Some(why.into()),
+        LikelyVote::Down => Some(NoVote::Down),
+        LikelyVote::Paused => Some(NoVote::Paused),
+        LikelyVote::Unreachable => Some(NoVote::CutOff),
+    })
+}
+
+/// Whether a server was no voter any more when it won. It voted for itself then, but that did not count (thesis 4.2.2).
+pub(super) fn won_as_outsider(leader: &Node<Switchable>) -> bool {
+    !leader.configuration().is_voter(leader.id())
+        && leader.log().term_at(leader.configuration_index()) < Some(leader.current_term())
+}
+
+fn by_reason<T: Copy>(votes: &[(NodeId, T)], reason: fn(T) -> Option<NoVote>) -> Missing {
+    let mut missing = Missing::new();
+    for (voter, why) in votes.iter().filter_map(|(voter, vote)| Some((*voter, reason(*vote)?))) {
+        missing.entry(why).or_default().push(voter);
+    }
+    missing
+}
+
+impl Analysis<'_> {
+    /// Returns the votes of a candidate or a pre-candidate.
+    pub fn votes(self, node: &Node<Switchable>) -> Votes {
+        let (id, configuration) = (node.id(), node.quorum_configuration());
+        let pre_vote = node.role() == RoleName::PreCandidate;
+        let term = if pre_vote { node.current_term().next() } else { node.current_term() };
+        let reason = |voter| {
+            self.past.on_node(voter).rev().find_map(|event| match event.kind {
+                EventKind::Fact(Fact::VoteRefused { candidate, campaign_term, pre_vote: is_pre, why }) => {
+                    ((candidate, campaign_term, is_pre) == (id, term, pre_vote)).then_some(why)
+                }
+                _ => None,
+            })
+        };
+        let vote = |voter| match voter {
+            _ if node.votes_granted().any(|granted| granted == voter) => Vote::Counted,
+            _ if voter == id => Vote::NotOnDisk,
+            _ if node.votes_denied().any(|denied| denied == voter) => Vote::Refused(reason(voter)),
+            _ if known(self.world, voter).is_some_and(|machine| machine.node().is_none()) => Vote::Down,
+            _ => Vote::Awaited,
+        };
+        Votes {
+            node: id,
+            pre_vote,
+            term,
+            votes: configuration.all_voters().into_iter().map(|voter| (voter, vote(voter))).collect(),
+            quorum: Quorum::of(node, Rule::ElectionMajority, configuration.voters()),
+            is_joint: configuration.is_joint(),
+        }
+    }
+
+    /// Returns how a leader was elected. `None` if the server does not lead, or if its votes are no longer remembered.
+    pub fn elected(self, node: &Node<Switchable>) -> Option<Elected> {
+        let (mut voters, mut won) = (Vec::new(), None);
+        for event in self.past.important.elections(node.id()).filter(|it| it.term == node.current_term()) {
+            match event.kind {
+                EventKind::Fact(Fact::VoteCounted { voter, .. }) => voters.push(voter),
+                EventKind::Fact(Fact::RoleChanged {
+                    why: RoleReason::ElectionWon { votes, needed }, ..
+                }) => {
+                    won = Some((votes as usize, needed as usize));
+                }
+                _ => {}
+            }
+        }
+        let (_, needed) =
+            won.filter(|(votes, _)| node.role() == RoleName::Leader && voters.len() >= *votes)?;
+        voters.retain(|voter| *voter != node.id() || !won_as_outsider(node));
+        voters.sort_unstable();
+        Some(Elected { voters, needed, is_majority: node.rules().keeps(Rule::ElectionMajority) })
+    }
+}

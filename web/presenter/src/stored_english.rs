@@ -1,0 +1,87 @@
+//! Reads the facts that released links and files have only as English words.
+//!
+//! The constants are parts of those formats: never translate or reword them. `mini-raft-course` has two more of the kind,
+//! in `moves::by_hand::start` and `TypedNames::of`, and `session/course/stored_answers.rs` reads stored answers.
+
+use mini_raft_core::counterexample::Aim;
+use mini_raft_core::scenario::Scenario;
+
+/// The end of the name of a scenario whose settings were changed.
+const CHANGED: &str = ", changed";
+/// The end of the name of a counterexample that aims at harm.
+const HARMED: &str = ": somebody is harmed";
+/// The word in a description after which a time in milliseconds is a moment.
+const AT: &str = "at";
+/// The possessive of the user's client id in a finding.
+const YOURS: &str = "you's";
+/// The word that a finding may have before an entry.
+const ENTRY: &str = "entry ";
+
+/// Returns the name for a scenario with other settings. A second change keeps it.
+pub(crate) fn changed_name(name: &str) -> String {
+    [name.strip_suffix(CHANGED).unwrap_or(name), CHANGED].concat()
+}
+
+/// Returns the aim of the counterexample in a link.
+pub(crate) fn aim(counterexample: &Scenario) -> Aim {
+    if counterexample.name.ends_with(HARMED) { Aim::Harm } else { Aim::Law }
+}
+
+/// Whether the time that follows this part of a description is a moment, and no duration.
+pub(crate) fn introduces_moment(before: &str) -> bool {
+    let last_word =
+        before.strip_suffix(' ').and_then(|it| it.rsplit(|sign: char| !sign.is_alphabetic()).next());
+    last_word == Some(AT)
+}
+
+/// Makes the finding of a check readable. Traces write an entry as `3@2`, which becomes `entry 3 of term 2`. The client
+/// `you` is the user, so `you's` becomes `your`.
+pub(crate) fn finding(detail: &str) -> String {
+    let mut text = String::with_capacity(detail.len() + 32);
+    for word in detail.split_inclusive(' ') {
+        if word.trim_end() == YOURS {
+            text += if text.is_empty() { "Your " } else { "your " };
+            continue;
+        }
+        let digits = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
+        let end = word.trim_end_matches(|end: char| !end.is_ascii_digit()).len();
+        match word[..end].split_once('@') {
+            Some((index, term)) if digits(index) && digits(term) => {
+                let noun = if text.to_ascii_lowercase().ends_with(ENTRY) { "" } else { ENTRY };
+                text += &format!("{noun}{index} of term {term}{}", &word[end..]);
+            }
+            _ => text += word,
+        }
+    }
+    text
+}
+
+#[cfg(test)]
+mod tests {
+    use mini_raft_core::counterexample::stored;
+    use mini_raft_core::raft::Rule;
+
+    use super::*;
+
+    #[test]
+    fn the_name_of_each_stored_counterexample_tells_its_aim() {
+        for wanted in [Aim::Law, Aim::Harm] {
+            let all = Vec::from_iter(Rule::ALL.iter().filter_map(|rule| stored(*rule, wanted)));
+            assert!(!all.is_empty() && all.iter().all(|scenario| aim(scenario) == wanted), "{wanted:?}");
+        }
+    }
+
+    #[test]
+    fn a_finding_names_entries_as_a_reader_does() {
+        assert_eq!(
+            finding("In the log of node-1, entry 3@3 follows 2@2; elsewhere it follows 2@1."),
+            "In the log of node-1, entry 3 of term 3 follows entry 2 of term 2; elsewhere it follows entry 2 of term 1."
+        );
+        assert_eq!(finding("Entry 3@3 of node-1"), "Entry 3 of term 3 of node-1");
+        assert_eq!(finding("c1 told \"a@b.no\" and 3 @ 2."), "c1 told \"a@b.no\" and 3 @ 2.");
+        assert_eq!(
+            finding("you's request 2 read \"a\", after you's request 1."),
+            "Your request 2 read \"a\", after your request 1."
+        );
+    }
+}

@@ -1,0 +1,74 @@
+//! The column beside the stage in Play and Learn: each server's log and data, and the inspector.
+
+use leptos::prelude::*;
+use mini_raft_course::parts::Part;
+use mini_raft_presenter::msg::{LibraryMsg, PageView};
+use mini_raft_presenter::panels::experiment::view::has_experiments;
+use mini_raft_presenter::panels::stage::note::note;
+use mini_raft_presenter::t;
+
+use super::by_hand::LastChecked;
+use super::experiment::Experiment;
+use super::faq::Answer;
+use super::inspector::Inspector;
+use super::logs::SimpleLogs;
+use super::settings::TimerSettings;
+use super::stage::Footer;
+use super::state_machines::SimpleData;
+use crate::browser;
+use crate::state::{Refresh, use_dispatcher, use_preferences, use_run, use_shared};
+use crate::ui::TypeLogsButton;
+
+/// The column. Parts that a lesson has not introduced are hidden, but keep their `data-` attributes for scripts.
+#[component]
+pub fn SimpleSidebar() -> impl IntoView {
+    let (shared, view) = (use_shared(), use_preferences().view);
+    // On a phone, the note takes the place of the legend, unless the card introduces a mark of that.
+    let has_note = Memo::new(move |_| {
+        !shared.highlights(Part::ReplicationMarks) && !note(&shared.scene.read(), 0.0).is_empty()
+    });
+    view! {
+        <aside class="simple-sidebar" data-note=move || has_note.get() aria-label=t!("Logs and data")>
+            <Show when=move || view.get() == PageView::Play><Headline/><Experiment/></Show>
+            {move || shared.faq_entry.get().map(|entry| view! { <Answer entry/> })}
+            <Show when=move || shared.shows(Part::TimerSettings)><TimerSettings/></Show>
+            <SimpleLogs/>
+            <Footer/>
+            <LastChecked/>
+            <SimpleData/>
+            <Show when=move || shared.shows(Part::Inspector)><Inspector/></Show>
+        </aside>
+    }
+}
+
+/// Says what Raft is. If Play shows another run than its own, it names that run, and leads back.
+#[component]
+fn Headline() -> impl IntoView {
+    let (dispatcher, scenario) = (use_dispatcher(), use_shared().scenario);
+    let is_play_scenario = use_run().view(Refresh::Event, has_experiments);
+    let is_by_hand = use_shared().is_by_hand;
+    let go_back = move |_| {
+        dispatcher.send(LibraryMsg::LoadPlayScenario);
+        // The focused button disappears.
+        browser::focus_once_drawn(".stage-svg");
+    };
+    let name = move || scenario.with(|scenario| scenario.names[scenario.current].clone());
+    let other = move || {
+        view! {
+            <h2>{name}</h2>
+            <p class="other-run">
+                <Show when=move || !is_by_hand.get()><span>{t!("Raft keeps the same data on several servers, even when some of them fail.")} " "</span></Show>
+                <button class="link" type="button" on:click=go_back>{t!("Back to the first example")}</button>
+            </p>
+            <Show when=move || is_by_hand.get()><TypeLogsButton class="other-logs"/></Show>
+        }
+    };
+    view! {
+        <header class="headline">
+            <Show when=move || is_play_scenario.get() fallback=other>
+                <h2>{t!("Raft keeps five servers in agreement.")}</h2>
+                <p>{t!("It is the consensus algorithm inside etcd, Consul and CockroachDB.")}</p>
+            </Show>
+        </header>
+    }
+}

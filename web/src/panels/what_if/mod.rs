@@ -1,0 +1,61 @@
+//! The switches of the overlays of *What if …*.
+
+use leptos::prelude::*;
+use mini_raft_presenter::panels::what_if::strings::{about, overlay as name};
+use mini_raft_presenter::panels::what_if::view::Overlay;
+use mini_raft_presenter::t;
+use mini_raft_presenter::text::lesson::ANSWER_FIRST;
+
+use crate::state::{use_preferences, use_shared};
+use crate::ui::{CloseButton, meanings};
+
+/// A button, and the list of switches that it opens.
+#[component]
+pub fn WhatIf() -> impl IntoView {
+    let (prefs, is_asked) = (use_preferences(), use_shared().is_asked);
+    let is_on = move || !prefs.overlays.get().letters().is_empty();
+    view! {
+        <button
+            class="what-if-open"
+            type="button"
+            popovertarget="what-if"
+            data-on=move || is_on().to_string()
+            disabled=move || is_asked.get()
+            title=move || is_asked.get().then_some(ANSWER_FIRST.get())
+        >
+            {t!("What if …")}
+        </button>
+        <div class="what-if" id="what-if" popover="auto" role="group" aria-labelledby="what-if-title">
+            <header><h2 id="what-if-title">{t!("What if, at a glance")}</h2><CloseButton popover="what-if"/></header>
+            {Overlay::ALL.map(|overlay| view! { <Switch overlay/> })}
+            // This button also closes the list.
+            <button
+                type="button"
+                popovertarget="what-if"
+                popovertargetaction="hide"
+                on:click=move |_| prefs.odds_open.set(true)
+            >
+                {t!("Odds: a thousand futures from here")}
+            </button>
+        </div>
+    }
+}
+
+#[component]
+fn Switch(overlay: Overlay) -> impl IntoView {
+    let shown = use_preferences().overlays;
+    view! {
+        <label title=meanings(about(overlay))>
+            <input
+                type="checkbox"
+                aria-label=name(overlay)
+                prop:checked=move || shown.get().shows(overlay)
+                on:change=move |_| shown.update(|shown| *shown = shown.toggled(overlay))
+            />
+            <span>
+                {name(overlay)} " " <kbd translate="no" aria-hidden="true">{overlay.letter().to_string()}</kbd>
+                <small>{about(overlay)}</small>
+            </span>
+        </label>
+    }
+}
