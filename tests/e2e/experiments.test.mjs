@@ -8,7 +8,7 @@ import { assertSafe, holds, speed, viewIs } from "./page-actions.mjs";
 
 const VISITOR = { firstVisit: true, reducedMotion: "reduce" };
 
-pageTest("A visitor who follows the card gets through the five experiments with its button", VISITOR, followCard);
+pageTest("A visitor who follows the card gets through all experiments with its button", VISITOR, followCard);
 pageTest("So does a visitor with a phone", { ...VISITOR, viewport: { width: 360, height: 640 }, hasTouch: true }, followCard);
 
 async function followCard({ page }) {
@@ -21,20 +21,24 @@ async function followCard({ page }) {
   await installWalk(page);
   // A double click takes one step. A visitor who taps reads first, or the browser would count two taps as one double tap.
   const press = (button) => (isPhone ? page.waitForTimeout(600).then(() => button.tap()) : button.click({ clickCount: 2, delay: 100 }));
-  for (const [buttons, result] of [
-    [["Go on", "Switch it off"], "Another server leads"],
-    [["Send Oslo"], "A majority stored"],
-    [["Keep two on", "Send Paris", "Switch one on"], "three servers, not two"],
-    [["Switch all on", "Split it", "Send Rome", "Send Seoul"], "Only the large side said yes"],
-    [["Heal the links"], "without a majority is gone"],
-  ]) {
-    for (const name of buttons) await press(card.getByRole("button", { name, exact: true }));
-    await card.getByText(result).waitFor();
-    assert.deepEqual(await page.evaluate(() => window.look()), [], result);
+  // The presenter's tests know each step and each result. Here, the card alone leads the way.
+  const dots = await card.locator(".experiment-dots i").all();
+  assert.ok(dots.length >= 5);
+  for (const dot of dots) {
+    const tick = dot.and(card.locator(".done"));
+    for (;;) {
+      await tick.or(card.getByRole("button")).first().waitFor({ state: "attached" });
+      if (await tick.count()) break;
+      const button = card.getByRole("button", { name: await card.getByRole("button").textContent(), exact: true });
+      await press(button);
+      await button.waitFor({ state: "detached" });
+    }
+    await card.locator(".experiment-success", { hasText: "✓" }).waitFor();
+    assert.deepEqual(await page.evaluate(() => window.look()), [], await card.textContent());
+    if (dot === dots[4]) await holds(page, "city", "Seoul");
   }
-  await holds(page, "city", "Seoul");
   await assertSafe(page);
-  assert.equal(await page.locator(".experiment-count").textContent(), "All 5 done");
+  assert.equal(await page.locator(".experiment-count").textContent(), `All ${dots.length} done`);
   await card.getByRole("button", { name: "To the course" }).click();
   await viewIs(page, "learn");
 }

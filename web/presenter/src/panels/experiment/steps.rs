@@ -1,4 +1,4 @@
-//! The next step towards the result of an experiment, from whatever state the visitor has left.
+//! The next step towards the result of an experiment, from whatever state the visitor has left, and its words.
 //!
 //! A step depends only on the present. So the visitor can act directly at any time, and a result that has moved out of
 //! reach is simply set up again.
@@ -60,6 +60,18 @@ pub(super) fn next_step(experiment: Option<Experiment>, session: &PageSession) -
         Experiment::CrashLeader => now.crash_leader(),
         Experiment::Write => now.write(),
         Experiment::LeaveTwo => now.leave_two(),
+    }
+}
+
+/// Says what an experiment has shown.
+pub(super) fn success(experiment: Experiment) -> &'static str {
+    // Translators: these say what an experiment has shown. Each has one short line on a phone.
+    match experiment {
+        Experiment::CrashLeader => t!("Another server leads now."),
+        Experiment::Write => t!("A majority stored the change."),
+        Experiment::LeaveTwo => t!("It takes three servers, not two."),
+        Experiment::WriteToBothSides => t!("Only the large side said yes."),
+        Experiment::Heal => t!("An entry without a majority is gone."),
     }
 }
 

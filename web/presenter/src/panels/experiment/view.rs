@@ -3,10 +3,10 @@
 use mini_raft_core::sim::{Client, World};
 use mini_raft_course::experiments::{CLIENTS, Experiment, SERVERS};
 
-use super::steps::{Step, next_step};
+use super::steps::{Step, next_step, success};
 use crate::msg::{Msg, PlaybackMsg};
 use crate::session::PageSession;
-use crate::{t, tr};
+use crate::tr;
 
 /// The values that the card and the form offer, one after the other. The scripted client writes none of them.
 pub const CITIES: [&str; 4] = ["Oslo", "Paris", "Rome", "Seoul"];
@@ -76,15 +76,4 @@ pub fn next_city(world: &World) -> &'static str {
     let own = world.clients().filter(|client| CLIENTS.contains(&&*client.id().0));
     let sent: usize = own.map(|client: &Client| client.requests() as usize + client.queued()).sum();
     CITIES[sent % CITIES.len()]
-}
-
-fn success(experiment: Experiment) -> &'static str {
-    // Translators: these five say what an experiment has shown. Each has one short line on a phone.
-    match experiment {
-        Experiment::CrashLeader => t!("Another server leads now."),
-        Experiment::Write => t!("A majority stored the change."),
-        Experiment::LeaveTwo => t!("It takes three servers, not two."),
-        Experiment::WriteToBothSides => t!("Only the large side said yes."),
-        Experiment::Heal => t!("An entry without a majority is gone."),
-    }
 }

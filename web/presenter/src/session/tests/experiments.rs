@@ -69,7 +69,7 @@ fn open_entries(world: &World) -> Vec<(NodeId, EntryId)> {
 struct Visitor<'a> {
     session: &'a mut PageSession,
     case: u64,
-    done: [bool; 5],
+    done: [bool; Experiment::ALL.len()],
     /// The servers that have crashed as leaders.
     crashed_leaders: Vec<NodeId>,
     /// Whether a request has been open while at most two servers ran.
@@ -81,7 +81,14 @@ struct Visitor<'a> {
 impl Visitor<'_> {
     fn new(session: &mut PageSession, case: u64) -> Visitor<'_> {
         let (crashed_leaders, cut_off_entries) = (Vec::new(), Vec::new());
-        Visitor { session, case, done: [false; 5], crashed_leaders, has_waited: false, cut_off_entries }
+        Visitor {
+            session,
+            case,
+            done: Default::default(),
+            crashed_leaders,
+            has_waited: false,
+            cut_off_entries,
+        }
     }
 
     /// Does something, and checks what that has ticked off.
@@ -106,15 +113,17 @@ impl Visitor<'_> {
         let world = self.session.world();
         let done = Experiment::ALL.map(|it| self.session.run().results().is_done(it));
         let has_answer = clients(world).any(|it| it.last().is_some_and(|last| last.result.is_ok()));
-        for position in (0..5).filter(|position| done[*position] && !self.done[*position]) {
-            let is_shown = match position {
+        for position in (0..done.len()).filter(|position| done[*position] && !self.done[*position]) {
+            let is_shown = match Experiment::ALL[position] {
                 // The winner may already have heard of a later term.
-                0 => self.session.past().events.iter().filter(|it| it.seq >= first_event).any(|event| {
-                    matches!(event.kind, EventKind::Fact(Fact::RoleChanged { to: RoleName::Leader, .. }))
-                        && self.crashed_leaders.iter().any(|old| Some(*old) != event.node)
-                }),
-                1 => has_answer,
-                2 => {
+                Experiment::CrashLeader => {
+                    self.session.past().events.iter().filter(|it| it.seq >= first_event).any(|event| {
+                        matches!(event.kind, EventKind::Fact(Fact::RoleChanged { to: RoleName::Leader, .. }))
+                            && self.crashed_leaders.iter().any(|old| Some(*old) != event.node)
+                    })
+                }
+                Experiment::Write => has_answer,
+                Experiment::LeaveTwo => {
                     self.has_waited
                         && world.machines().iter().any(|it| {
                             entries(it)
@@ -122,8 +131,8 @@ impl Visitor<'_> {
                                 .any(|entry| world.committed_term_at(entry.index) == Some(entry.term))
                         })
                 }
-                3 => has_answer && waiting >= 2 && has_two_sides,
-                _ => at_risk.iter().any(|(id, entry)| {
+                Experiment::WriteToBothSides => has_answer && waiting >= 2 && has_two_sides,
+                Experiment::Heal => at_risk.iter().any(|(id, entry)| {
                     world.committed_term_at(entry.index) != Some(entry.term)
                         && world
                             .machine(*id)
@@ -227,7 +236,10 @@ fn the_button_alone_shows_each_result_in_turn() {
         .enumerate()
         {
             for name in buttons {
-                assert_eq!(card(&session).heading(), format!("Try this · {} of 5", position + 1));
+                assert_eq!(
+                    card(&session).heading(),
+                    format!("Try this · {} of {}", position + 1, Experiment::ALL.len())
+                );
                 assert_eq!((&*press(&mut session), card(&session).success), (*name, None), "case {case}");
                 watch(&mut session, (case % 3) as f64 / 2.0);
             }
@@ -326,7 +338,7 @@ fn a_value_that_is_sent_just_after_the_demos_does_not_overtake_it() {
 
 #[test]
 fn ticks_belong_to_the_moment_of_the_run() {
-    let is_ticked = |session: &PageSession| card(session).done == [true, false, false, false, false];
+    let is_ticked = |session: &PageSession| card(session).done.iter().rposition(|it| *it) == Some(0);
     let mut session = after(12.0);
     let before = session.now().0 - 1;
     crash_leader(&mut session);
