@@ -6,6 +6,14 @@
 use mini_raft_core::counterexample::Aim;
 use mini_raft_core::scenario::Scenario;
 
+/// The name of Play's scenario, and its description for each script of its client.
+pub(crate) const PLAY: &str = "Five servers keep the same data";
+pub(crate) const ABOUT_CITIES: &str = "Five servers run Raft as the paper describes it, without PreVote and \
+                                       CheckQuorum. A client changes a city until you step in.";
+pub(crate) const ABOUT_NAMES: &str = "Five servers run Raft as the paper describes it, without PreVote and \
+                                      CheckQuorum. A client changes a name until you send a request.";
+/// The name that [`TypedLogs::by_hand`](mini_raft_course::typed_logs::TypedLogs::by_hand) gives.
+const BY_HAND: &str = "By hand";
 /// The end of the name of a scenario whose settings were changed.
 const CHANGED: &str = ", changed";
 /// The end of the name of a counterexample that aims at harm.
@@ -16,6 +24,35 @@ const AT: &str = "at";
 const YOURS: &str = "you's";
 /// The word that a finding may have before an entry.
 const ENTRY: &str = "entry ";
+
+/// A name that the page, and no user, has given to a scenario.
+pub(crate) enum GivenName {
+    Play,
+    PlayWithoutCount,
+    ByHand,
+}
+
+impl GivenName {
+    /// Also returns whether the settings have been changed since.
+    pub(crate) fn read(stored: &str) -> Option<(GivenName, bool)> {
+        let original = stored.strip_suffix(CHANGED);
+        let given = match original.unwrap_or(stored) {
+            PLAY => GivenName::Play,
+            BY_HAND => GivenName::ByHand,
+            name if name == without_count(PLAY) => GivenName::PlayWithoutCount,
+            _ => return None,
+        };
+        Some((given, original.is_some()))
+    }
+}
+
+/// Takes the number of servers out of the name or the description of Play's scenario. Other words stay as they are.
+pub(crate) fn without_count(stored: &str) -> String {
+    match stored {
+        PLAY | ABOUT_CITIES | ABOUT_NAMES => stored.replacen("Five servers", "Servers", 1),
+        _ => stored.to_owned(),
+    }
+}
 
 /// Returns the name for a scenario with other settings. A second change keeps it.
 pub(crate) fn changed_name(name: &str) -> String {

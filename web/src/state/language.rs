@@ -3,7 +3,6 @@
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use mini_raft_presenter::msg::Msg;
-use mini_raft_presenter::text::LANGUAGE_MISSING;
 
 use super::{Dispatcher, RunHandle};
 use crate::browser::{self, ENGLISH, Storage};
@@ -30,7 +29,7 @@ impl LanguageChoice {
         let (shown, linked) = (browser::language(), browser::linked_language());
         let is_missing = linked.as_ref().is_some_and(|tag| browser::own_tag(tag).as_ref() != Some(&shown));
         if is_missing {
-            dispatcher.send(Msg::Warn(LANGUAGE_MISSING));
+            dispatcher.send(Msg::LanguageMissing);
         }
         let chosen = linked.filter(|_| !is_missing).or_else(|| Storage::Local.get(STORED));
         let is_made = RwSignal::new(chosen.is_some() || shown != ENGLISH);
@@ -68,7 +67,7 @@ impl LanguageChoice {
             }
             self.awaited.set(None);
             if needs_catalogue && catalogue.is_none() {
-                return self.dispatcher.send(Msg::Warn(LANGUAGE_MISSING));
+                return self.dispatcher.send(Msg::LanguageMissing);
             }
             if is_new {
                 // At once: the dispatcher would deliver it in the new language.

@@ -103,6 +103,8 @@ pub enum Msg {
     DismissNotice,
     /// Says that the page is about to change its language.
     LeaveLanguage,
+    /// Says that the page cannot load the language that was asked for.
+    LanguageMissing,
     /// Passes on a part of the worker's output.
     WorkerOutput(String),
 }
@@ -134,6 +136,7 @@ impl Msg {
             | Msg::RefuseFile { .. }
             | Msg::Warn(_)
             | Msg::LeaveLanguage
+            | Msg::LanguageMissing
             | Msg::DismissNotice => false,
             // A search replaces the run only with its last part, which the message does not tell.
             Msg::WorkerOutput(_) => false,

@@ -2,7 +2,7 @@
 //! (`web/assets/loading-animation.svg`).
 
 #[cfg(test)]
-mod recorder;
+mod tests;
 
 use super::PageSession;
 

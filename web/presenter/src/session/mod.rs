@@ -275,6 +275,7 @@ impl PageSession {
             Msg::ApplySettings(typed) => self.settings.apply(typed, player, &mut self.course),
             Msg::Warn(problem) => player.notices.show(NoticeView::short(Tone::Bad, problem.get())),
             Msg::LeaveLanguage => player.notices.leave_language(),
+            Msg::LanguageMissing => player.notices.show_language_error(),
             Msg::DismissNotice => player.notices.dismiss(),
             Msg::WorkerOutput(part) if self.counterexamples.is_searching() => {
                 let outcome = self.counterexamples.on_worker_output(&part, player, outbox);

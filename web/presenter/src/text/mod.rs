@@ -57,10 +57,6 @@ use crate::graphics::text_width::is_wide;
 use crate::i18n::{Phrase, is_translated};
 use crate::{phrase, t, tr, trn};
 
-/// Notice when the page cannot change to a language.
-pub const LANGUAGE_MISSING: Phrase =
-    phrase!("The page cannot load that language: it is missing, or the connection has failed.");
-
 /// The reason why a request is not sent: browsers remove `.` and `..` from the path of a URL.
 pub const UNREACHABLE_KEY: Phrase =
     phrase!("A browser cannot ask for the keys . and .., so use another one.");

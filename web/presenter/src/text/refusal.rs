@@ -35,8 +35,8 @@ pub(super) fn of_transfer(why: TransferFailure) -> String {
     }
 }
 
-/// Translates why the simulator cannot do a command. It gives its reason as English, which traces contain, so this
-/// looks for the sentence that reads the same. Any other reason stays English.
+/// Translates why the simulator cannot do a command. The core's errors are promised as strings, so this is the one
+/// place that compares the page's words: it looks for the sentence that reads the same. Any other reason stays English.
 pub fn of_command(english: &str) -> String {
     // Traces keep their words, and the page says what its stage shows.
     let english = english
@@ -44,55 +44,76 @@ pub fn of_command(english: &str) -> String {
         .replace("leads, but is not running", "leads, but is paused")
         .replace("is not running", "is down or paused");
     let subject = english.split(' ').find(|word| word.ends_with(char::is_numeric)).unwrap_or_default();
-    let (server, id) = (subject, subject);
-    let reasons = || {
-        [
-            tr!("{server} is down already"),
-            tr!("{server} is not down"),
-            tr!("{server} is not down, so it cannot lose its disk"),
-            tr!("{server} is down or paused"),
-            tr!("{server} is not paused"),
-            tr!("{server} leads, and has no election timer"),
-            tr!("{server} leads already"),
-            tr!("{server} leads, but is paused"),
-            tr!("{server} has applied nothing since its last snapshot"),
-            tr!("message {id} is not under way"),
-            tr!("no election timer is running"),
-            tr!("there is no leader"),
-            tr!("there is no running follower"),
-            tr!("there is no running candidate"),
-        ]
-    };
+    let reasons = || command_reasons(subject, subject);
     let found = in_english(reasons).into_iter().zip(reasons()).find(|(original, _)| *original == english);
     found.map_or(english, |(_, translation)| translation)
 }
 
+fn command_reasons(server: &str, id: &str) -> [String; 14] {
+    [
+        tr!("{server} is down already"),
+        tr!("{server} is not down"),
+        tr!("{server} is not down, so it cannot lose its disk"),
+        tr!("{server} is down or paused"),
+        tr!("{server} is not paused"),
+        tr!("{server} leads, and has no election timer"),
+        tr!("{server} leads already"),
+        tr!("{server} leads, but is paused"),
+        tr!("{server} has applied nothing since its last snapshot"),
+        tr!("message {id} is not under way"),
+        tr!("no election timer is running"),
+        tr!("there is no leader"),
+        tr!("there is no running follower"),
+        tr!("there is no running candidate"),
+    ]
+}
+
 #[cfg(test)]
 mod tests {
+    use mini_raft_core::sim::command::{MessageFilter, TimerMove};
     use mini_raft_core::sim::{Command, Target};
-    use serde_json::json;
+    use serde_json::{Map, json};
 
     use super::*;
     use crate::i18n::{Catalogue, set_catalogue};
-    use crate::test_support::test_run::TestRun;
+    use crate::test_support::test_run::{TestRun, other_than};
 
     #[test]
-    fn a_refusal_of_the_simulator_is_translated_with_its_server() {
-        let (run, leader) = TestRun::with_leader();
-        let refusal = |command| {
-            let why = run.world().clone().command(&command, &mut Vec::new()).unwrap_err();
-            of_command(&why)
-        };
-        let messages = json!({
-            "{server} is not down": ["Działa {server}"],
-            "{server} is not down, so it cannot lose its disk": ["Ma dysk {server}"],
-            "{server} leads, and has no election timer": ["Przewodzi {server}"],
-        });
+    fn each_refusal_of_the_simulator_is_translated_with_its_server() {
+        let keys = command_reasons("{server}", "{id}");
+        let messages = Map::from_iter(keys.map(|key| (key.clone(), json!([format!("¡{key}!")]))));
         set_catalogue(Catalogue::read(&json!({ "plurals": [], "messages": messages }).to_string()));
-        assert_eq!(refusal(Command::Restart { node: Target::Leader }), format!("Działa {leader}"));
-        assert_eq!(refusal(Command::Timeout { node: Target::Leader }), format!("Przewodzi {leader}"));
-        assert_eq!(refusal(Command::Wipe { node: Target::Leader }), format!("Ma dysk {leader}"));
-        assert_eq!(of_command("node-1 is not running"), "node-1 is down or paused");
+
+        let (run, leader) = TestRun::with_entry();
+        let (node, follower) = (Target::Node(leader), Target::Node(other_than(leader, 1)));
+        let crash = |step| Command::Crash { node: other_than(leader, step).into() };
+        let crash_all = [0, 1, 2, 3, 4].map(crash);
+        let missing = MessageFilter { id: Some(99_999), kind: None, from: None, to: None, count: 1 };
+        let cases: [(&[Command], Command); 14] = [
+            (&[crash(0)], crash(0)),
+            (&[], Command::Restart { node }),
+            (&[], Command::Wipe { node }),
+            (&[crash(0)], Command::Pause { node }),
+            (&[], Command::Resume { node }),
+            (&[], Command::Timeout { node }),
+            (&[], Command::Transfer { to: node }),
+            (&[Command::Pause { node }], Command::Transfer { to: follower }),
+            (&[Command::Snapshot { node }], Command::Snapshot { node }),
+            (&[], Command::Drop(missing)),
+            (&crash_all, Command::Timers { how: TimerMove::Spread }),
+            (&crash_all, Command::Crash { node: Target::Leader }),
+            (&crash_all, Command::Crash { node: Target::Follower }),
+            (&[], Command::Crash { node: Target::Candidate }),
+        ];
+        let refusals = cases.map(|(before, refused)| {
+            let mut world = run.world().clone();
+            for command in before {
+                world.command(command, &mut Vec::new()).expect("it can be done");
+            }
+            of_command(&world.command(&refused, &mut Vec::new()).unwrap_err())
+        });
+        assert_eq!(refusals, command_reasons(&leader.to_string(), "99999"));
+        assert!(refusals.iter().all(|it| it.starts_with('¡')), "{refusals:?}");
         assert_eq!(of_command("node-1 is named twice"), "node-1 is named twice");
     }
 }

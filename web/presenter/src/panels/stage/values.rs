@@ -2,16 +2,13 @@
 
 use std::sync::Arc;
 
-use mini_raft_core::raft::{Index, NodeId};
+use mini_raft_core::raft::Index;
 use mini_raft_core::sim::{Client, Machine};
 
 use super::figure::NARROWEST;
 use super::scene::Moment;
 use crate::analysis::data::{Agreement, LOOK_BACK, command, is_invented, value};
-use crate::analysis::membership::MemberKind;
-use crate::graphics::node_state::NodeState;
 use crate::graphics::text_width::{fitted, text_width};
-use crate::i18n::in_english;
 use crate::msg::is_you;
 use crate::{t, tr};
 
@@ -26,6 +23,8 @@ const NAME_WIDTH_MAX: f64 = 7.5;
 /// The room for a role in the middle of a server, and for the line below a value, in the units of its drawing.
 const ROLE_WIDTH: f64 = 80.0;
 const LAST_LINE_WIDTH: f64 = 76.0;
+/// A value that begins with one of these words gets quotes, in every language.
+const RESERVED_WORDS: &str = "node term follower pre candidate leader learner down paused silent no not";
 
 /// A value in a server.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -92,7 +91,7 @@ pub(super) fn value_view(moment: &Moment, machine: &Machine, key: &str) -> Optio
     let has_others =
         machines.iter().filter_map(Machine::kv).any(|kv| kv.iter().any(|(other, _)| **other != *key));
     let has_traffic = world.clients().any(|client| client.setup().is_some());
-    let is_quoted = in_english(|| looks_like_label(words));
+    let is_quoted = looks_like_label(words);
     let is_number = words.starts_with(|it: char| it.is_ascii_digit());
     let least = moment.geometry.node_font().ceil();
     let words = fitted(words, WIDTH / least / NARROWEST);
@@ -115,17 +114,10 @@ pub(super) fn value_view(moment: &Moment, machine: &Machine, key: &str) -> Optio
     })
 }
 
-/// Whether a value begins with the same word as one of the other lines in a server.
+/// Whether a value begins like a name, a term or a role.
 fn looks_like_label(value: &str) -> bool {
-    fn first_word(text: &str) -> &str {
-        text.split(|it: char| !it.is_alphabetic()).next().unwrap_or_default()
-    }
-    use NodeState::{Candidate, Down, Leader, Paused, PreCandidate, Silent, Unheard};
-    let states = [Leader, Candidate, PreCandidate, Down, Unheard, Paused, Silent].map(NodeState::word);
-    let members = [MemberKind::Voter, MemberKind::Learner, MemberKind::Outside, MemberKind::Forgetful];
-    let (name, term, word) = (NodeId(0).to_string(), term_label(0), first_word(value).to_lowercase());
-    let mut labels = states.into_iter().chain(members.map(MemberKind::follower)).chain([&*name, &*term]);
-    labels.any(|label| first_word(label) == word)
+    let first_word = value.split(|it: char| !it.is_alphabetic()).next().unwrap_or_default();
+    RESERVED_WORDS.split(' ').any(|reserved| reserved.eq_ignore_ascii_case(first_word))
 }
 
 /// Returns the words for a server's term.
@@ -146,4 +138,24 @@ pub fn last_line_scale(words: &str, font: f64) -> f64 {
 /// Returns a name as it fits into a server, and the width to which its letters must be narrowed, if any.
 pub fn fitted_name(name: &str) -> (String, Option<f64>) {
     (fitted(name, NAME_WIDTH_MAX), (text_width(name) > NAME_WIDTH).then_some(NAME_ROOM))
+}
+
+#[cfg(test)]
+mod tests {
+    use mini_raft_core::raft::NodeId;
+
+    use super::*;
+    use crate::analysis::membership::MemberKind::{self, Forgetful, Learner, Outside, Voter};
+    use crate::graphics::node_state::NodeState::{
+        self, Candidate, Down, Leader, Paused, PreCandidate, Silent, Unheard,
+    };
+
+    #[test]
+    fn no_value_can_pass_for_another_line_in_a_server() {
+        let states = [Leader, Candidate, PreCandidate, Down, Unheard, Paused, Silent].map(NodeState::word);
+        let members = [Voter, Learner, Outside, Forgetful].map(MemberKind::follower);
+        for line in states.into_iter().chain(members).chain([&*NodeId(0).to_string(), &*term_label(0)]) {
+            assert!(looks_like_label(line), "{line}");
+        }
+    }
 }

@@ -30,6 +30,8 @@ struct CurrentNotice {
     until_play: bool,
     /// Whether the notice has no time limit.
     stays: bool,
+    /// Whether a change of the language makes the notice untrue.
+    is_about_language: bool,
     /// When the notice was first shown, in milliseconds of real time.
     since_ms: Option<f64>,
 }
@@ -81,6 +83,12 @@ impl Notices {
         self.show(NoticeView::with_english_lines(Tone::Bad, title, why));
     }
 
+    pub(in crate::session) fn show_language_error(&mut self) {
+        let title = tr!("The page cannot load that language: it is missing, or the connection has failed.");
+        self.show(NoticeView::short(Tone::Bad, title));
+        self.notice.is_about_language = true;
+    }
+
     /// Removes the notice if it was meant only for the pause that ends now.
     pub(in crate::session) fn dismiss_pause_notice(&mut self) {
         if self.notice.until_play {
@@ -106,7 +114,7 @@ impl Notices {
     pub(in crate::session) fn leave_language(&mut self) {
         self.clear_refusal();
         let view = &mut self.notice.view;
-        if view.tone != Tone::Bad || view.title == text::LANGUAGE_MISSING.get() {
+        if view.tone != Tone::Bad || self.notice.is_about_language {
             self.dismiss();
         } else if !is_translated() {
             view.english = view.lines.iter().chain([&view.title]).cloned().collect();

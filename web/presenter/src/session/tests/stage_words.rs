@@ -96,7 +96,7 @@ fn only_an_error_outlasts_a_change_of_language() {
     };
     let error = after(Msg::OpenLink("#s=broken".to_owned()));
     assert!(error.english.contains(&error.title));
-    assert_eq!(after(Msg::Warn(text::LANGUAGE_MISSING)).title, "");
+    assert_eq!(after(Msg::LanguageMissing).title, "");
     assert_eq!(after(Msg::OpenLink("#lesson=3.99".to_owned())).title, "");
 }
 
