@@ -18,5 +18,6 @@ mod protocol;
 mod questions;
 mod refused_steps;
 mod scenarios;
+mod structure;
 mod trace;
 mod without;

@@ -1,8 +1,23 @@
 //! Everything that the page shows and does, as plain values: no Leptos and no browser, so its tests run natively.
+//! Only the components of `mini-raft-web` use this crate, so nothing here is a stable interface.
 //!
-//! A [`msg::Msg`] changes the [`session::PageSession`]. The [`analysis`] says what has happened in its run, the [`cluster_view`]
-//! and the [`panels`] make view models of that, with the sentences of [`text`], and the components of `mini-raft-web`
-//! draw them. Only that crate uses this one, so nothing here is a stable interface.
+//! # The folders, from the bottom up
+//! Each imports only from those before it. Tests may import from all, and share the runs of `test_support`.
+//!
+//! - [`i18n`]: translates words.
+//! - `stored_english`: reads the facts that links and files have only as English words.
+//! - [`graphics`]: points, paths, the widths of words, the colours of terms, the look of an entry.
+//! - [`msg`]: everything that a component can ask of the session.
+//! - [`links`]: reads and writes the page's links.
+//! - [`history`]: the remembered events of a run, with their causes and effects.
+//! - [`message_log`]: the message log of any Raft program, as a recording.
+//! - [`analysis`]: what has just happened and what holds now, as typed values.
+//! - [`text`]: the sentences for those values, and all others that several panels share.
+//! - [`stage_layout`]: where servers, clients and messages stand on the stage.
+//! - [`cluster_view`]: the nodes, logs and menus that several panels show.
+//! - [`session`]: the run on the screen, and how each message changes it.
+//! - [`panels`]: the view model and the own words of each panel.
+//! - [`keyboard`]: what the shortcuts mean.
 //!
 //! # What the page remembers of a run
 //! | Method of [`session::ActiveRun`] | Content | Also after the moment on the screen? |
