@@ -28,7 +28,7 @@ fn a_task_that_playing_loses_says_to_act_first() {
         let (attempt, mut run) = first_task(number);
         play(&mut run, 3_000);
         let is_lost = matches!(attempt.standing(&run), Some(Standing::Failed(_)));
-        assert!(!is_lost || attempt.text().contains("Act before you play"), "lesson {number}");
+        assert!(!is_lost || attempt.text().contains("Act while time is stopped"), "lesson {number}");
     }
 }
 

@@ -68,7 +68,7 @@ fn SettingsForm(
             view! { <Field setting name limits position typed field_error/> }
         });
     let (title, submit) = match only_timers {
-        true => (t!("The length of the timers"), t!("Begin anew with these")),
+        true => (t!("The length of the timers"), t!("Use this timeout")),
         false => ("How the run begins", "Begin anew with these"),
     };
     view! {
