@@ -155,7 +155,7 @@ update-test: ## Build the releases, and update a cluster of each node by node wh
 golden: ## Update the output in tests/golden/ and the recorded beginning of Play; review the difference before you commit it
 	@scripts/setup.sh rust
 	UPDATE_GOLDENFILES=1 cargo test --locked -p mini-raft-golden
-	UPDATE_GOLDENFILES=1 cargo test --locked -p mini-raft-presenter the_recording_is_up_to_date
+	UPDATE_GOLDENFILES=1 cargo test --locked -p mini-raft-presenter the_animation_is_up_to_date
 
 .PHONY: wasm-test
 wasm-test: ## Test the page's parts as wasm in headless Chromium

@@ -27,7 +27,7 @@ export function testIn(browser, missing, start) {
     try {
       const page = userActions(engine);
       await page.open(`${site.url}#view=laboratory`);
-      const parts = { replacesLeader, goesBackInTime, closesLists, showsPlayAndLearn, worksOffline, playsRecording, placesTooltips, opensSavedFiles };
+      const parts = { replacesLeader, goesBackInTime, closesLists, showsPlayAndLearn, worksOffline, playsAnimation, placesTooltips, opensSavedFiles };
       for (const [name, part] of Object.entries(parts)) {
         await context.test(name, async () => {
           await part(page, site);
@@ -122,7 +122,7 @@ async function showsPlayAndLearn(page) {
 }
 
 /** The host stalls the program, so the recorded beginning of Play goes on to its end. */
-async function playsRecording(page) {
+async function playsAnimation(page) {
   const site = await serveSite({ withholds: ".wasm" });
   try {
     await page.visit(site.url);

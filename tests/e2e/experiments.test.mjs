@@ -24,12 +24,14 @@ async function followCard({ page }) {
   // The presenter's tests know each step and each result. Here, the card alone leads the way.
   const dots = await card.locator(".experiment-dots i").all();
   assert.ok(dots.length >= 5);
+  const pressed = [];
   for (const dot of dots) {
     const tick = dot.and(card.locator(".done"));
     for (;;) {
       await tick.or(card.getByRole("button")).first().waitFor({ state: "attached" });
       if (await tick.count()) break;
-      const button = card.getByRole("button", { name: await card.getByRole("button").textContent(), exact: true });
+      pressed.push(await card.getByRole("button").textContent());
+      const button = card.getByRole("button", { name: pressed.at(-1), exact: true });
       await press(button);
       await button.waitFor({ state: "detached" });
     }
@@ -37,6 +39,7 @@ async function followCard({ page }) {
     assert.deepEqual(await page.evaluate(() => window.look()), [], await card.textContent());
     if (dot === dots[4]) await holds(page, "city", "Seoul");
   }
+  for (const name of ["Send Paris", "Send Rome"]) assert.ok(pressed.includes(name), `a double click took two steps: ${pressed}`);
   await assertSafe(page);
   assert.equal(await page.locator(".experiment-count").textContent(), `All ${dots.length} done`);
   await card.getByRole("button", { name: "To the course" }).click();

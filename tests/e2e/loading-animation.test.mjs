@@ -18,26 +18,26 @@ async function withoutProgram(page, url) {
   return arrive;
 }
 
-/** Stops the recording at this second. Returns the name and the role of each server that it shows there. */
+/** Stops the animation at this second. Returns the name and the role of each server that it shows there. */
 function showAt(page, seconds) {
-  return page.locator(".loading-animation").evaluate(async (recording, seconds) => {
+  return page.locator(".loading-animation").evaluate(async (animation, seconds) => {
     // In Chromium, each nested SVG has a clock of its own.
-    for (const part of [recording, ...recording.querySelectorAll("svg")]) {
+    for (const part of [animation, ...animation.querySelectorAll("svg")]) {
       part.pauseAnimations();
       part.setCurrentTime(seconds);
     }
     await new Promise(requestAnimationFrame);
-    const shown = [...recording.querySelectorAll(".node-text")].filter((words) => words.getBoundingClientRect().width > 0);
+    const shown = [...animation.querySelectorAll(".node-text")].filter((words) => words.getBoundingClientRect().width > 0);
     return shown.map(({ children: [name, role] }) => `${name.textContent} ${role.textContent}`);
   }, seconds);
 }
 
 for (const [seconds, role] of [[1, "follower"], [5.5, "candidate"], [60, "leader"]]) {
-  pageTest(`The program goes on from the moment at which the recording shows a ${role}`, FIRST, async ({ page, url }) => {
+  pageTest(`The program goes on from the moment at which the animation shows a ${role}`, FIRST, async ({ page, url }) => {
     // The page's first frame sees the moment at which the program took over.
     await page.addInitScript(() => addEventListener("TrunkApplicationStarted", () => (window.holdsFrames = true)));
     const arrive = await withoutProgram(page, url);
-    await eventually(page, "the recording plays", () => document.querySelector(".loading-timer path").transform.animVal[0]?.angle > 0);
+    await eventually(page, "the animation plays", () => document.querySelector(".loading-timer path").transform.animVal[0]?.angle > 0);
     const shown = await showAt(page, seconds);
     assert.ok(shown.length === 5 && shown.some((server) => server.endsWith(role)), `${shown}`);
     assert.ok(await page.getByRole("progressbar").isVisible());
@@ -51,7 +51,7 @@ for (const [seconds, role] of [[1, "follower"], [5.5, "candidate"], [60, "leader
   });
 }
 
-pageTest("The recording shows four requests for votes on their ways, and is accessible", FIRST, async ({ page, url }) => {
+pageTest("The animation shows four requests for votes on their ways, and is accessible", FIRST, async ({ page, url }) => {
   await withoutProgram(page, url);
   await showAt(page, 5);
   const places = await page.locator(".loading-animation use:visible").evaluateAll((all) => all.map((it) => JSON.stringify(it.getBoundingClientRect())));
@@ -75,7 +75,7 @@ for (const [who, options, fragment = "", headers] of [
   });
 }
 
-pageTest("A reload, which restores the visitor's run, shows no recording", { ...FIRST, open: true }, async ({ page }) => {
+pageTest("A reload, which restores the visitor's run, shows no animation", { ...FIRST, open: true }, async ({ page }) => {
   await page.route(/\.wasm$/, () => {});
   await page.reload();
   await page.evaluate(() => window.firstRequest.response.then(() => {}));

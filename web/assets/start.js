@@ -120,19 +120,19 @@
 
   /**
    * Replaces the still ring by the recorded beginning of Play, if Play will open and play by itself. The program goes
-   * on from the moment that the recording shows (web/src/browser/loading_screen.rs).
+   * on from the moment that the animation shows (web/src/browser/loading_screen.rs).
    */
   function playAnimation(response) {
     if (document.readyState === "loading") return document.addEventListener("readystatechange", playAnimation.bind(null, response), { once: true });
-    var recording = document.getElementById("recording");
+    var animation = document.getElementById("animation");
     var link = location.hash.replace(/[#&]lang=[^&]*/, "");
     var view = link ? link.replace(/^[#&]view=/, "") : stored("view") || "play";
     var isOfNode = response && response.headers.has("served-by");
     // After a reload or Back, the entry of the history has a name, and the program restores its run.
     var isNew = history.state === null;
-    if (recording && !problem && view === "play" && !isOfNode && isNew && !matchMedia("(prefers-reduced-motion)").matches) {
+    if (animation && !problem && view === "play" && !isOfNode && isNew && !matchMedia("(prefers-reduced-motion)").matches) {
       // Firefox starts the clock of a copy, but not that of the elements that it has parsed.
-      recording.previousElementSibling.replaceWith(document.importNode(recording.content, true));
+      animation.previousElementSibling.replaceWith(document.importNode(animation.content, true));
     }
   }
 

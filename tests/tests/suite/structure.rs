@@ -18,7 +18,7 @@ fn children(parent: &str) -> BTreeSet<String> {
 /// Returns the first part of each path after `crate::`, also within braces.
 fn imports(code: &str) -> impl Iterator<Item = &str> {
     let paths = code.split("crate::").skip(1).flat_map(|rest| match rest.strip_prefix('{') {
-        Some(list) => Vec::from_iter(list.split(['}', ';']).take(1).flat_map(|list| list.split(','))),
+        Some(list) => Vec::from_iter(list.split(';').take(1).flat_map(|list| list.split(','))),
         None => vec![rest],
     });
     paths.filter_map(|path| path.trim().split(|sign: char| !sign.is_alphanumeric() && sign != '_').next())
@@ -39,6 +39,9 @@ fn a_folder_of_the_presenter_imports_only_from_those_listed_before_it() {
         let own = rank(folder).unwrap_or_else(|| panic!("lib.rs does not list {folder}"));
         let lines = file.text.lines().take_while(|line| *line != "mod tests {");
         let code = Vec::from_iter(lines.filter(|line| !line.trim().starts_with("//"))).concat();
+        // Enough steps of `super::` lead to the crate too.
+        let depth = file.path.trim_end_matches("/mod.rs")[PRESENTER.len()..].matches('/').count();
+        let code = code.replace(&"super::".repeat(depth), "crate::");
         let above = imports(&code).filter(|other| rank(other) > Some(own));
         wrong.extend(above.map(|other| format!("{} imports {other}", file.path)));
     }

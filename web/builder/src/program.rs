@@ -1,4 +1,4 @@
-//! Adds the scripts that download and start the page's wasm program, its languages, and the recording that plays
+//! Adds the scripts that download and start the page's wasm program, its languages, and the animation that plays
 //! meanwhile.
 
 use std::fs;
@@ -10,9 +10,9 @@ use crate::files::{files_in, integrity, marked_as_utf8, read, write};
 use crate::html::{insert_at, tags};
 use crate::languages::compile_all;
 
-/// The comments in `index.html` that mark the places of the scripts and of the recording.
+/// The comments in `index.html` that mark the places of the scripts and of the animation.
 const SCRIPTS_MARKER: &str = "<!-- The scripts that start the program come here";
-const RECORDING_MARKER: &str = "<!-- The recorded beginning of Play comes here";
+const ANIMATION_MARKER: &str = "<!-- The recorded beginning of Play comes here";
 /// How wasm-bindgen ends the name of the program. Its JavaScript has `.js` instead.
 const WASM_ENDING: &str = "_bg.wasm";
 
@@ -40,8 +40,8 @@ pub(crate) fn add_program(root: &Path, folder: &Path) -> Result<()> {
          <script type=\"module\">import init from \"./{name}.js\"; window.program?.start(init);</script>"
     );
     insert_at(&mut html, SCRIPTS_MARKER, &scripts)?;
-    let recording = read(&root.join("web/assets/loading-animation.svg"))?;
-    insert_at(&mut html, RECORDING_MARKER, &format!("<template id=\"recording\">{recording}</template>"))?;
+    let animation = read(&root.join("web/assets/loading-animation.svg"))?;
+    insert_at(&mut html, ANIMATION_MARKER, &format!("<template id=\"animation\">{animation}</template>"))?;
     write(&page, &marked_as_utf8(&html))
 }
 

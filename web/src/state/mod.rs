@@ -16,7 +16,6 @@ pub(crate) use dispatcher::use_inspect;
 pub use dispatcher::{Dispatcher, use_dispatcher};
 pub use effect::effect;
 pub use language::LanguageChoice;
-pub use mini_raft_presenter::msg::PageView;
 pub use preferences::{
     ColourTheme, Preferences, RequestFields, is_small_window, remember_view, set_root_attribute, tab,
     use_preferences,

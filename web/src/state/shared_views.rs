@@ -7,7 +7,7 @@ use mini_raft_presenter::cluster_view::nodes::StageView;
 use mini_raft_presenter::graphics::plane::Rectangle;
 use mini_raft_presenter::history::causes::{CausesView, causes_view};
 use mini_raft_presenter::i18n::translate;
-use mini_raft_presenter::msg::Selection;
+use mini_raft_presenter::msg::{PageView, Selection};
 use mini_raft_presenter::panels::by_hand::view::{ByHandView, by_hand_view};
 use mini_raft_presenter::panels::logs::subject::{are_disks_the_subject, are_logs_the_subject};
 use mini_raft_presenter::panels::stage::scene::{Scene, hides_data, scene, tick};
@@ -16,7 +16,7 @@ use mini_raft_presenter::panels::what_if::view::{Overlays, WhatIfView, what_if_v
 use mini_raft_presenter::session::{Highlight, PageSession};
 use mini_raft_presenter::text::{Names, scenario_name};
 
-use super::{PageView, Preferences, Refresh, RunHandle, deduplicated};
+use super::{Preferences, Refresh, RunHandle, deduplicated};
 
 #[derive(Clone, Copy)]
 pub struct SharedViews {

@@ -53,7 +53,7 @@ impl Serialize for Target {
 /// - `core/sim/src/swarm/faults.rs`: whether random runs contain the step, and `mends` in `core/sim/src/swarm/coverage.rs`: whether
 ///   it repairs something
 /// - `EVENTS` in `core/sim/src/scenario/event_like.rs`: which of its fields an expectation can name
-/// - `web/presenter/src/panels/scenarios/thumbnail.rs` and `kind_of` in `web/presenter/src/model/timeline_summary.rs`: whether the picture of a scenario
+/// - `web/presenter/src/panels/scenarios/thumbnail.rs` and `kind_of` in `web/presenter/src/history/timeline_summary.rs`: whether the picture of a scenario
 ///   and the timeline show it
 #[derive(Clone, Debug, PartialEq, serde::Serialize)]
 #[serde(tag = "do", rename_all = "kebab-case")]

@@ -3,8 +3,6 @@
 use mini_raft_core::raft::{Node, NodeId};
 use mini_raft_core::sim::{Machine, World};
 
-use crate::t;
-
 /// The membership of a node in the cluster.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum MemberKind {
@@ -17,18 +15,6 @@ pub enum MemberKind {
     Outside,
     /// Receives the log, but has no vote: it has lost its disk, and no longer knows for whom it voted.
     Forgetful,
-}
-
-impl MemberKind {
-    /// Returns the word for a follower with this membership.
-    pub fn follower(self) -> &'static str {
-        match self {
-            MemberKind::Voter => t!("follower"),
-            MemberKind::Learner => t!("learner"),
-            MemberKind::Outside => t!("no member"),
-            MemberKind::Forgetful => t!("role" => "no vote"),
-        }
-    }
 }
 
 /// Returns the membership of a node, according to the leader's configuration, or to its own while nobody leads.

@@ -10,6 +10,7 @@ use crate::analysis::role::is_deposed;
 use crate::graphics::node_state::NodeState;
 use crate::msg::Selection;
 use crate::stage_layout::geometry::Geometry;
+use crate::text::server::follower;
 use crate::text::{Names, clauses};
 use crate::tr;
 
@@ -86,7 +87,7 @@ impl NodeView {
     /// its vote.
     pub fn word(&self) -> &'static str {
         match (self.state, self.member) {
-            (NodeState::Follower, member) => member.follower(),
+            (NodeState::Follower, member) => follower(member),
             (state, _) => state.word(),
         }
     }

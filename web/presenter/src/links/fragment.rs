@@ -8,7 +8,7 @@
 //! `s` is the scenario ([`mini_raft_core::scenario::link`]) or the name of one in the library, and `t` is the moment in
 //! microseconds. `view` names the view, and `projector` adapts the page to a projector. Two parts are for an embedded
 //! page: `embed` has the visible panels, and `play` starts the playback at once. With `demo=90` or `app=90`, the
-//! scenario is Play's scenario, and lacks the first 90 requests of its client, which the page knows.
+//! scenario is that of Play, and lacks the first 90 requests of its client, which the page knows.
 
 use mini_raft_core::scenario::limits;
 use mini_raft_core::text::steers;

@@ -4,7 +4,7 @@ use super::{ActiveRun, play_scenario};
 use crate::msg::{DiagramWindow, EventFilter, ViewMsg};
 
 /// The time that the diagram shows of Play's scenario, whose messages are slow, in microseconds.
-const EXAMPLE_SPAN_US: u64 = 1_200_000;
+const PLAY_SPAN_US: u64 = 1_200_000;
 /// Default delay for messages that the user delays, in milliseconds.
 const DELAY_MS_DEFAULT: u32 = 100;
 /// Number of columns in the log strip until the page reports how many fit.
@@ -54,9 +54,9 @@ impl ViewOptions {
     pub(super) fn on_new_run(&mut self, run: &ActiveRun) {
         // A span that the user has chosen stays.
         let usual_us = DiagramWindow::default().span_us;
-        if [usual_us, EXAMPLE_SPAN_US].contains(&self.diagram_window.span_us) {
+        if [usual_us, PLAY_SPAN_US].contains(&self.diagram_window.span_us) {
             self.diagram_window.span_us =
-                if play_scenario::is(&run.scenario) { EXAMPLE_SPAN_US } else { usual_us };
+                if play_scenario::is(&run.scenario) { PLAY_SPAN_US } else { usual_us };
         }
         self.event_filter.node = None;
         self.diagram_window.end_us = None;

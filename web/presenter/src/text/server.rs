@@ -6,6 +6,7 @@ use mini_raft_core::raft::NodeId;
 
 use super::names;
 use crate::analysis::data::Repeat;
+use crate::analysis::membership::MemberKind;
 use crate::analysis::news::News;
 use crate::i18n::Phrase;
 use crate::{phrase, t, tr, trn};
@@ -73,4 +74,14 @@ pub fn offence(property: Property) -> &'static str {
 /// Returns a term as it stands in an entry, or in a small server: `t2`.
 pub fn short_term(term: u64) -> String {
     format!("t{term}")
+}
+
+/// Returns the word for a follower with this membership.
+pub fn follower(member: MemberKind) -> &'static str {
+    match member {
+        MemberKind::Voter => t!("follower"),
+        MemberKind::Learner => t!("learner"),
+        MemberKind::Outside => t!("no member"),
+        MemberKind::Forgetful => t!("role" => "no vote"),
+    }
 }

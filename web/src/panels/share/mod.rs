@@ -9,7 +9,7 @@ use mini_raft_presenter::cluster_view::run_source::RunSource;
 use mini_raft_presenter::i18n::Phrase;
 use mini_raft_presenter::links::address::works_for_others;
 use mini_raft_presenter::links::fragment::PANELS;
-use mini_raft_presenter::msg::{FileFormat, Msg, ShareMsg};
+use mini_raft_presenter::msg::{FileFormat, Msg, PageView, ShareMsg};
 use mini_raft_presenter::panels::handout::slides::has_slides;
 use mini_raft_presenter::session::{PageSession, ShareView};
 use mini_raft_presenter::{phrase, t, text, tr, trn};
@@ -17,7 +17,7 @@ use mini_raft_presenter::{phrase, t, text, tr, trn};
 use super::diagram::Diagram;
 use crate::browser::{self, PictureFormat, use_connection};
 use crate::panels::stage::SlideLogs;
-use crate::state::{PageView, Preferences, Refresh, use_dispatcher, use_preferences, use_run, use_shared};
+use crate::state::{Preferences, Refresh, use_dispatcher, use_preferences, use_run, use_shared};
 use crate::ui::{CopyField, LocalLinkWarning, Modal, SaveOneFile};
 
 /// Chat programs refuse longer links.

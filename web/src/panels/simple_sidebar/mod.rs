@@ -45,7 +45,7 @@ pub fn SimpleSidebar() -> impl IntoView {
 #[component]
 fn Headline() -> impl IntoView {
     let (dispatcher, scenario) = (use_dispatcher(), use_shared().scenario);
-    let is_play_scenario = use_run().view(Refresh::Event, has_experiments);
+    let shows_experiments = use_run().view(Refresh::Event, has_experiments);
     let is_by_hand = use_shared().is_by_hand;
     let go_back = move |_| {
         dispatcher.send(LibraryMsg::LoadPlayScenario);
@@ -65,7 +65,7 @@ fn Headline() -> impl IntoView {
     };
     view! {
         <header class="headline">
-            <Show when=move || is_play_scenario.get() fallback=other>
+            <Show when=move || shows_experiments.get() fallback=other>
                 <h2>{t!("Raft keeps five servers in agreement.")}</h2>
                 <p>{t!("It is the consensus algorithm inside etcd, Consul and CockroachDB.")}</p>
             </Show>

@@ -87,6 +87,19 @@ pub(super) fn state_word(view: &NodeView, parts: Parts) -> Option<&'static str> 
     }
 }
 
+/// Returns the entry of the glossary that explains [`state_word`].
+fn glossary_id(view: &NodeView, parts: Parts) -> Option<&'static str> {
+    match (view.state, view.member) {
+        _ if !parts.has(Part::Roles) => None,
+        (NodeState::Leader, _) => Some("leader"),
+        (NodeState::PreCandidate, _) if parts.has(Part::PreCandidates) => Some("pre-candidate"),
+        (NodeState::Candidate | NodeState::PreCandidate, _) => Some("candidate"),
+        (NodeState::Follower, MemberKind::Voter) => Some("follower"),
+        (NodeState::Follower, MemberKind::Learner) => Some("learner"),
+        _ => None,
+    }
+}
+
 /// Returns the words for a node's term, if it is known and terms have been introduced.
 pub(super) fn term_words(view: &NodeView, parts: Parts) -> Option<String> {
     (parts.has(Part::Terms) && view.state != NodeState::Unheard).then(|| term_label(view.term))
@@ -101,10 +114,9 @@ fn Button(view: Signal<NodeView>, face: Memo<Face>, node: u32, focus_menu: RwSig
         focus_menu.set(press.by_keyboard);
         dispatcher.select(Selection::Node(node));
     };
-    // The glossary knows a role by its English word.
-    let word = Memo::new(move |_| in_english(|| state_word(&view.read(), shared.parts.get())));
+    let role = Memo::new(move |_| glossary_id(&view.read(), shared.parts.get()));
     let meaning = move || {
-        let role = word
+        let role = role
             .get()
             .and_then(glossary::definition)
             .map(|definition| i18n::translate(definition.meaning).to_owned());
@@ -125,7 +137,7 @@ fn Button(view: Signal<NodeView>, face: Memo<Face>, node: u32, focus_menu: RwSig
             tabindex="0"
             data-node=format!("node-{node}")
             data-role=move || view.read().state.name()
-            data-shape=move || word.get().map(|_| view.read().state.name())
+            data-shape=move || state_word(&view.read(), shared.parts.get()).map(|_| view.read().state.name())
             data-term=move || view.read().term
             data-commit=move || view.read().commit_index
             data-last-index=move || view.read().last_index

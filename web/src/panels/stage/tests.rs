@@ -9,7 +9,7 @@ use mini_raft_presenter::cluster_view::menu::{MenuItem, menu_view};
 use mini_raft_presenter::cluster_view::nodes::{LaneView, NodeView, StageView};
 use mini_raft_presenter::graphics::node_state::NodeState;
 use mini_raft_presenter::graphics::plane::Point;
-use mini_raft_presenter::msg::{ClusterMsg, Msg, Selection, SelectionMsg};
+use mini_raft_presenter::msg::{ClusterMsg, Msg, PageView, Selection, SelectionMsg};
 use mini_raft_presenter::panels::stage::view::{MessageView, links_view};
 use mini_raft_presenter::panels::what_if::view::Overlays;
 use mini_raft_presenter::stage_layout::geometry::Geometry;
@@ -26,7 +26,7 @@ use super::node_menu::NodeMenu;
 use super::nodes::Nodes;
 use super::power::PowerButtons;
 use super::what_if::WhatIf;
-use crate::state::{PageView, use_preferences};
+use crate::state::use_preferences;
 use crate::test_support::{Mounted, attribute, settled};
 
 fn leader() -> NodeView {

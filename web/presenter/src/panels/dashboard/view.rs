@@ -11,6 +11,7 @@ use crate::graphics::node_state::NodeState;
 use crate::graphics::scale::fraction;
 use crate::session::PageSession;
 use crate::text;
+use crate::text::server::follower;
 
 /// The state of a cluster and its nodes.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -198,7 +199,7 @@ pub fn overview(analysis: Analysis) -> Overview {
 
 fn node_row(view: &NodeView) -> NodeRow {
     let state = match view.state {
-        NodeState::Follower => view.member.follower(),
+        NodeState::Follower => follower(view.member),
         state => state.name(),
     };
     NodeRow { node: view.node, state, term: view.term, commit: view.commit_index, log: view.last_index }

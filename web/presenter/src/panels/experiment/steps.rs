@@ -1,4 +1,4 @@
-//! The next step towards the result of an experiment, from whatever state the visitor has left, and its words.
+//! The next step of an experiment, from whatever state the visitor has left, and the sentence for its result.
 //!
 //! A step depends only on the present. So the visitor can act directly at any time, and a result that has moved out of
 //! reach is simply set up again.

@@ -6,11 +6,11 @@ use crate::analysis::membership::MemberKind;
 use crate::cluster_view::log::LogRow;
 use crate::cluster_view::nodes::StageView;
 use crate::graphics::node_state::NodeState;
-use crate::text::server::OLD_LEADER;
+use crate::text::server::{OLD_LEADER, follower};
 
 /// Returns why a running node has no vote. It is then part of no majority, however long its log is.
 pub fn without_vote(row: &LogRow) -> Option<&'static str> {
-    (row.up && row.member != MemberKind::Voter).then(|| row.member.follower())
+    (row.up && row.member != MemberKind::Voter).then(|| follower(row.member))
 }
 
 /// Returns the role of a server, in words that a student of these parts knows. A follower needs none.

@@ -28,6 +28,8 @@ const DOT_WIDTH: (f64, f64) = (8.5, 15.0);
 pub struct Tag {
     pub(super) words: String,
     tone: Tone,
+    /// Whether the role of the server says the same.
+    pub(super) repeats_role: bool,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -41,7 +43,11 @@ pub struct Badge {
 
 impl Tag {
     pub(super) fn new(words: impl Into<String>, tone: Tone) -> Tag {
-        Tag { words: words.into(), tone }
+        Tag { words: words.into(), tone, repeats_role: false }
+    }
+
+    pub(super) fn old_leader() -> Tag {
+        Tag { repeats_role: true, ..Tag::new(text::server::OLD_LEADER.get(), Tone::Notable) }
     }
 }
 

@@ -39,7 +39,7 @@ pub struct Face {
 impl Face {
     /// Returns the tags whose place a count has taken. An old leader is known by its role.
     pub fn tag_in_row(&self) -> Option<String> {
-        let tags = self.tags.iter().map(|tag| &tag.words).filter(|it| *it != text::server::OLD_LEADER.get());
+        let tags = self.tags.iter().filter(|tag| !tag.repeats_role).map(|tag| &tag.words);
         Some(text::clauses(tags)).filter(|words| !words.is_empty() && !self.counts.is_empty())
     }
 
@@ -76,7 +76,7 @@ pub(super) fn describe(moment: &Moment, machine: &Machine, news: Option<LogNews>
     }
     let mut tags = Vec::from_iter(match agreement {
         Agreement::Disagrees(other) => Some(Tag::new(format!("≠ {}", moment.names.node(other.0)), Tone::Bad)),
-        _ if is_deposed => Some(Tag::new(text::server::OLD_LEADER.get(), Tone::Notable)),
+        _ if is_deposed => Some(Tag::old_leader()),
         _ => tag(moment, machine, news, agreement).map(|(words, tone)| Tag::new(words, tone)),
     });
     if machine.clock_rate() != 1.0 {

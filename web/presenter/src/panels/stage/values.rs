@@ -145,15 +145,16 @@ mod tests {
     use mini_raft_core::raft::NodeId;
 
     use super::*;
-    use crate::analysis::membership::MemberKind::{self, Forgetful, Learner, Outside, Voter};
+    use crate::analysis::membership::MemberKind::{Forgetful, Learner, Outside, Voter};
     use crate::graphics::node_state::NodeState::{
         self, Candidate, Down, Leader, Paused, PreCandidate, Silent, Unheard,
     };
+    use crate::text::server::follower;
 
     #[test]
     fn no_value_can_pass_for_another_line_in_a_server() {
         let states = [Leader, Candidate, PreCandidate, Down, Unheard, Paused, Silent].map(NodeState::word);
-        let members = [Voter, Learner, Outside, Forgetful].map(MemberKind::follower);
+        let members = [Voter, Learner, Outside, Forgetful].map(follower);
         for line in states.into_iter().chain(members).chain([&*NodeId(0).to_string(), &*term_label(0)]) {
             assert!(looks_like_label(line), "{line}");
         }

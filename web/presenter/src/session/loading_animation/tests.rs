@@ -1,4 +1,4 @@
-//! Records the beginning of Play as an animated SVG, and tests that the page has that recording. `make golden` writes
+//! Records the beginning of Play as an animated SVG, and tests that the page has that animation. `make golden` writes
 //! it anew.
 //!
 //! The SVG has the classes of the stage, and the box of the still ring in `index.html`, which runs through the centres
@@ -198,7 +198,7 @@ fn animate(element: &str, unit: &str, first: usize, values: &[f64]) -> String {
 }
 
 #[test]
-fn the_recording_is_up_to_date() {
+fn the_animation_is_up_to_date() {
     let recorded = svg(&frames());
     if env::var_os("UPDATE_GOLDENFILES").is_some() {
         fs::write(FILE, &recorded).expect("the file can be written");

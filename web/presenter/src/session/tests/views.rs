@@ -47,7 +47,7 @@ fn a_step_shows_no_message_that_was_lost_before_it() {
 }
 
 #[test]
-fn the_changed_example_returns_after_a_lesson() {
+fn the_changed_play_scenario_returns_after_a_lesson() {
     let mut session = first_visit();
     session.update(ClusterMsg::Crash(0));
     let before = moment(&session);
@@ -59,7 +59,7 @@ fn the_changed_example_returns_after_a_lesson() {
 }
 
 #[test]
-fn an_action_in_the_example_brings_no_notice_about_its_later_requests() {
+fn an_action_in_the_play_scenario_brings_no_notice_about_its_later_requests() {
     let mut session = first_visit();
     session.update(ClusterMsg::Crash(0));
     assert_eq!(session.notice().title, "");
@@ -115,7 +115,7 @@ fn a_bookmark_keeps_the_view_and_an_older_one_opens_the_laboratory() {
 
 /// The seconds are those of a viewer at the speed at which Play opens, whichever speed the laboratory has.
 #[test]
-fn the_example_soon_has_a_leader_and_keeps_changing_its_data_for_ten_minutes() {
+fn the_play_scenario_soon_has_a_leader_and_keeps_changing_its_data_for_ten_minutes() {
     let mut session = PageSession::in_view(Play, 10.0);
     let mut watch = |seconds: u32| {
         (0..seconds * 10).for_each(|_| session.advance(100.0, || false));
