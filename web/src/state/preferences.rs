@@ -268,7 +268,7 @@ const SMALL_WINDOW: &str = "(max-width: 760px), (max-height: 560px)";
 
 /// Returns whether the window has a small width or height.
 pub fn is_small_window() -> bool {
-    window().match_media(SMALL_WINDOW).ok().flatten().is_some_and(|media| media.matches())
+    browser::media_matches(SMALL_WINDOW)
 }
 
 /// The stored value of a disabled preference.

@@ -1,5 +1,6 @@
 //! The element under the pointer, and the pointer's position in it.
 
+use mini_raft_presenter::graphics::plane::Point;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event, MouseEvent};
 
@@ -9,7 +10,7 @@ pub fn handler_of(event: &Event) -> Element {
 }
 
 /// Returns the position of the pointer in that element: the distances from its left edge and from its top.
-pub fn position_in_handler(event: &MouseEvent) -> (f64, f64) {
+pub fn position_in_handler(event: &MouseEvent) -> Point {
     let edge = handler_of(event).get_bounding_client_rect();
-    (f64::from(event.client_x()) - edge.left(), f64::from(event.client_y()) - edge.top())
+    Point { x: f64::from(event.client_x()) - edge.left(), y: f64::from(event.client_y()) - edge.top() }
 }

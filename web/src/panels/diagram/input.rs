@@ -34,7 +34,7 @@ impl DiagramState {
     pub(super) fn turn_wheel(self, event: &WheelEvent) {
         let turn = wheel_turn(event);
         if turn.is_pinch {
-            let part = self.part_at(position_of(event).y);
+            let part = self.part_at(position_in_handler(event).y);
             // After zooming, the pointer is over something else.
             self.hover.set(None);
             self.zoom(turn.zoom, Some(part));
@@ -175,11 +175,6 @@ impl DiagramState {
     }
 
     fn under(self, event: &MouseEvent) -> Option<Hit> {
-        hit(&self.view.read(), &self.layout.read(), position_of(event))
+        hit(&self.view.read(), &self.layout.read(), position_in_handler(event))
     }
-}
-
-fn position_of(event: &MouseEvent) -> Point {
-    let (x, y) = position_in_handler(event);
-    Point { x, y }
 }

@@ -17,6 +17,7 @@ use web_sys::Element;
 
 use super::canvas::Canvas;
 use super::messages::{LAYER, MessageElement};
+use crate::browser::{media_matches, prefers_reduced_motion};
 
 /// While no pointer is over the stage, the invisible elements of flying messages follow their pictures in batches: so many
 /// elements, once in so many frames. Moving hundreds at once would take the browser half of a frame.
@@ -49,15 +50,11 @@ pub fn movement() -> Movement {
     // After a touch, an element stays hovered although no finger is there.
     if media_matches("(hover: hover)") && matches!(document().query_selector(pointed_at), Ok(Some(_))) {
         Movement::Hold
-    } else if media_matches("(prefers-reduced-motion: reduce)") {
+    } else if prefers_reduced_motion() {
         Movement::Jump
     } else {
         Movement::Glide
     }
-}
-
-fn media_matches(query: &str) -> bool {
-    window().match_media(query).ok().flatten().is_some_and(|media| media.matches())
 }
 
 impl Animation {

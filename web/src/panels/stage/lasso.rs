@@ -35,13 +35,13 @@ impl Lasso {
         if let Some(target) = target {
             // This fails if the pointer is already gone, and then nothing is drawn.
             let _ = target.set_pointer_capture(event.pointer_id());
-            self.drawn.set(vec![at(event)]);
+            self.drawn.set(vec![position_in_handler(event)]);
         }
     }
 
     pub(super) fn extend(self, event: &PointerEvent) {
         if !self.drawn.read_untracked().is_empty() {
-            self.drawn.update(|path| path.push(at(event)));
+            self.drawn.update(|path| path.push(position_in_handler(event)));
         }
     }
 
@@ -63,12 +63,6 @@ impl Lasso {
         let step = |(position, at)| if position == 0 { format!("M{at}") } else { format!("L{at}") };
         self.drawn.get().into_iter().enumerate().map(step).collect()
     }
-}
-
-/// Returns the position of the pointer on the stage.
-fn at(event: &PointerEvent) -> Point {
-    let (x, y) = position_in_handler(event);
-    Point { x, y }
 }
 
 /// Returns the nodes inside the drawn loop, or else those on one side of the drawn line. Returns none if the drawing

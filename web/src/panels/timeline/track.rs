@@ -122,7 +122,7 @@ impl TimelineState {
 
     /// Returns the moment under the pointer.
     fn moment_at(self, event: &MouseEvent) -> u64 {
-        self.axis().moment(position_in_handler(event).0)
+        self.axis().moment(position_in_handler(event).x)
     }
 
     fn press_key(self, event: &KeyboardEvent) {

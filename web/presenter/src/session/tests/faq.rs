@@ -9,12 +9,6 @@ use crate::panels::checks::view::checks_view;
 
 const LINK: &str = "#faq=returning-server";
 
-fn opened(link: &str) -> PageSession {
-    let mut session = session();
-    session.update(Msg::OpenLink(link.to_owned()));
-    session
-}
-
 fn shown(session: &PageSession) -> Option<&'static str> {
     session.faq_entry().map(|entry| &*entry.id)
 }
@@ -39,13 +33,13 @@ fn every_run_makes_its_point_within_half_a_minute() {
 /// The list of the checks opens at a violation that nothing explains, and would cover the answer.
 #[test]
 fn an_answer_explains_the_violation_in_its_run() {
-    let checks = checks_view(&opened("#faq=vote-on-disk&embed"));
+    let checks = checks_view(&at_link("#faq=vote-on-disk&embed"));
     assert!(checks.violations > 0 && checks.is_explained);
 }
 
 #[test]
 fn the_caption_is_not_said_of_a_run_that_the_user_has_changed() {
-    let mut session = opened(LINK);
+    let mut session = at_link(LINK);
     session.update(ClusterMsg::Crash(4));
     session.update(PlaybackMsg::RunTo { at_us: session.faq_entry().expect("it stays").span().1.0 });
     assert_eq!(session.faq_caption(), None);
@@ -53,18 +47,18 @@ fn the_caption_is_not_said_of_a_run_that_the_user_has_changed() {
 
 #[test]
 fn an_answer_is_shared_embedded_and_saved_by_its_id() {
-    let mut session = opened(LINK);
+    let mut session = at_link(LINK);
     session.update(ShareMsg::Refresh);
     assert_eq!([session.link_to_screen(), Subject::link(&session)], [LINK; 2]);
-    assert_eq!(shown(&opened(&session.page_file(false).link)), shown(&session));
-    let embedded = opened(&format!("{LINK}&embed=stage,logs"));
+    assert_eq!(shown(&at_link(&session.page_file(false).link)), shown(&session));
+    let embedded = at_link(&format!("{LINK}&embed=stage,logs"));
     assert!(embedded.faq_caption().is_some() && !embedded.player.is_playing());
-    assert!(opened(&format!("{LINK}&embed=stage&play")).player.is_playing());
+    assert!(at_link(&format!("{LINK}&embed=stage&play")).player.is_playing());
 }
 
 #[test]
 fn an_answer_replaces_a_lesson_and_returns_after_a_reload() {
-    let mut session = opened("#lesson=1");
+    let mut session = at_link("#lesson=1");
     session.update(Msg::OpenLink(format!("{LINK}&embed")));
     let (bookmark, subject) = (Bookmark::of(&session), Subject::of(&session));
     session.update(Msg::SwitchView(PageView::Play));
@@ -77,7 +71,7 @@ fn an_answer_replaces_a_lesson_and_returns_after_a_reload() {
 #[test]
 fn a_link_without_an_id_opens_the_list_and_an_unknown_id_is_an_error() {
     for (link, is_wrong) in [("#faq", false), ("#faq=", false), ("#faq=no-such-id", true)] {
-        let session = opened(link);
+        let session = at_link(link);
         assert!(session.outbox.opens_faq != is_wrong && shown(&session).is_none(), "{link}");
         assert_eq!(session.notice().tone == Tone::Bad, is_wrong, "{link}");
     }

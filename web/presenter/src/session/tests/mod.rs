@@ -81,6 +81,13 @@ pub(super) fn session() -> PageSession {
     PageSession::new(crate::session::speed::SPEED_DEFAULT)
 }
 
+/// Returns a new session that has opened this link.
+fn at_link(link: &str) -> PageSession {
+    let mut session = session();
+    session.update(Msg::OpenLink(link.to_owned()));
+    session
+}
+
 /// Plays frames until `done` returns true. Panics after ten minutes of playback.
 pub(super) fn play_until(session: &mut PageSession, what: &str, done: impl Fn(&PageSession) -> bool) {
     for _ in 0..36_000 {
