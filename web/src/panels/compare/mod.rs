@@ -65,7 +65,7 @@ fn Dialog() -> impl IntoView {
                     </div>
                     <button class="square" type="button" aria-label="Close" on:click=move |_| stop()>"✕"</button>
                 </header>
-                <div class="help-scroll compare-scroll" tabindex="0" data-scrolls="">
+                <div class="help-scroll" tabindex="0" data-scrolls="">
                     {move || view.read().as_ref().map(contents)}
                 </div>
             </div>
@@ -92,7 +92,7 @@ fn contents(view: &CompareView) -> impl IntoView + use<> {
     let first = view.first.as_ref();
     let position = first.map(|first| format!("node-{}:{}", first.node, first.index));
     view! {
-        <div class="compare-all">
+        <div>
             <dl class="compare-sides">
                 {view.sides.iter().zip(SIDES).map(|(of, sign)| side(of, sign)).collect_view()}
             </dl>

@@ -127,7 +127,7 @@ fn Metric(row: Signal<MetricRow>) -> impl IntoView {
     let bar = move || format!("{:.1}", 100.0 * row.read().bar.unwrap_or(0.0));
     view! {
         <li class="metric">
-            <span class="metric-name">{move || row.read().name}</span>
+            <span>{move || row.read().name}</span>
             <b class="metric-value">{move || row.read().value.clone()}</b>
             <span class="metric-note">{move || row.read().note.clone()}</span>
             <svg class="metric-bar" viewBox="0 0 100 4" preserveAspectRatio="none" aria-hidden="true">

@@ -71,7 +71,7 @@ fn Moment() -> impl IntoView {
                 <p>{view.moment}</p>
             </header>
             {view.question.map(|question| view! { <Question question/> })}
-            <section class="handout-logs" hidden=!has_logs>
+            <section hidden=!has_logs>
                 <h2>{t!("Logs")}</h2>
                 <ul class="logs-legend"><EntryKey/></ul>
                 {(!view.left_out.is_empty()).then(|| view! { <p>{view.left_out}</p> })}

@@ -57,7 +57,7 @@ fn Card(view: Memo<LessonView>) -> impl IntoView {
     let back = move || {
         view! {
             <p class="lesson-say">{t!("The page shows another run.")}</p>
-            <footer><button class="lesson-return primary" type="button" on:click=go_back>{t!("Back to the lesson")}</button></footer>
+            <footer><button class="primary" type="button" on:click=go_back>{t!("Back to the lesson")}</button></footer>
         }
     };
     view! {
@@ -289,7 +289,6 @@ fn Links(view: Memo<LessonView>, pages: Pages) -> impl IntoView {
             <button type="button" on:click=move |_| send(CourseMsg::Hint)>{t!("Hint")}</button>
         </Show>
         <button
-            class="lesson-back"
             type="button"
             disabled=move || !view.read().can_go_back && !pages.has_previous()
             on:click=move |_| turn(Direction::Previous)

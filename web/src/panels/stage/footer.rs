@@ -114,7 +114,7 @@ fn Legend() -> impl IntoView {
     let item = |(shape, meaning): (MessageShape, &'static str)| {
         view! {
             <li>
-                <svg class="legend-shape" viewBox="-14 -11 28 22" width="28" height="22" aria-hidden="true">
+                <svg viewBox="-14 -11 28 22" width="28" height="22" aria-hidden="true">
                     <g class="message" data-hue="1" inner_html=draw(&shape)></g>
                 </svg>
                 {explained(meaning)}

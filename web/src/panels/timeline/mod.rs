@@ -43,7 +43,7 @@ pub fn Timeline() -> impl IntoView {
             data-end-us=move || view.read().end_us
         >
             <Show when=move || shared.shows(Part::Laboratory)><InEnglish><Branches view/></InEnglish></Show>
-            <div class="time-strip">
+            <div>
                 <Track state/>
                 <div class="time-branches">
                     <For each=others key=Clone::clone let:branch><Bar state branch/></For>
