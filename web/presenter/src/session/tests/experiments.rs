@@ -223,18 +223,16 @@ fn after_any_taps_the_card_leads_to_all_results_and_ticks_off_only_those() {
 
 #[test]
 fn the_button_alone_shows_each_result_in_turn() {
+    let table: [_; Experiment::ALL.len()] = [
+        (&["Switch it off"][..], "Another server"),
+        (&["Send Oslo"], "A majority"),
+        (&["Keep two on", "Send Paris", "Switch one on"], "It takes three servers"),
+        (&["Switch all on", "Split it", "Send Rome", "Send Seoul"], "Only the large side"),
+        (&["Heal the links"], "An entry without a majority"),
+    ];
     for case in 0..6 {
         let mut session = after(case as f64 * 5.0);
-        for (position, (buttons, result)) in [
-            (&["Switch it off"][..], "Another server"),
-            (&["Send Oslo"], "A majority"),
-            (&["Keep two on", "Send Paris", "Switch one on"], "It takes three servers"),
-            (&["Switch all on", "Split it", "Send Rome", "Send Seoul"], "Only the large side"),
-            (&["Heal the links"], "An entry without a majority"),
-        ]
-        .into_iter()
-        .enumerate()
-        {
+        for (position, (buttons, result)) in table.into_iter().enumerate() {
             for name in buttons {
                 assert_eq!(
                     card(&session).heading(),
