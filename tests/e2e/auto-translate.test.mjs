@@ -100,7 +100,7 @@ function go(page, fragment) {
 async function sideBySide({ page, newProfile }, translator) {
   const plain = await newProfile();
   // The plain page lacks the script under test, so a fault of it cannot spoil both pages alike.
-  await plain.page.route("**/translation-*.js", (route) => route.fulfill({ contentType: "text/javascript", body: "" }));
+  await plain.page.route("**/auto-translate-guard-*.js", (route) => route.fulfill({ contentType: "text/javascript", body: "" }));
   await plain.openPage();
   const translate = await translatorOf(page, translator);
   const translated = await translate();
