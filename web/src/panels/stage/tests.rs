@@ -1,9 +1,6 @@
 //! Tests of the stage in a real browser: the attributes that tests and scripts rely on, and the `Msg`s that the stage
 //! sends.
 
-use std::cell::Cell;
-use std::rc::Rc;
-
 use leptos::prelude::*;
 use mini_raft_presenter::cluster_view::menu::{MenuItem, menu_view};
 use mini_raft_presenter::cluster_view::nodes::{LaneView, NodeView, StageView};
@@ -11,7 +8,6 @@ use mini_raft_presenter::graphics::node_state::NodeState;
 use mini_raft_presenter::graphics::plane::Point;
 use mini_raft_presenter::msg::{ClusterMsg, Msg, PageView, Selection, SelectionMsg};
 use mini_raft_presenter::panels::stage::view::{MessageView, links_view};
-use mini_raft_presenter::panels::what_if::view::Overlays;
 use mini_raft_presenter::stage_layout::geometry::Geometry;
 use mini_raft_presenter::stage_layout::messages_in_flight::{
     MessageShape, MessageStyle, MessageWords, Motion, PlacedFlight,
@@ -25,7 +21,6 @@ use super::messages::Messages;
 use super::node_menu::NodeMenu;
 use super::nodes::Nodes;
 use super::power::PowerButtons;
-use super::what_if::WhatIf;
 use crate::state::use_preferences;
 use crate::test_support::{Mounted, attribute, settled};
 
@@ -274,24 +269,4 @@ async fn the_animation_reuses_the_elements_of_messages() {
     assert_eq!(mounted.count("[data-message]"), 1);
     animation.place(&[at(3, 6.0), at(4, 5.0)], &Geometry::default(), true, None, face);
     assert_eq!((mounted.count("[data-message]"), mounted.count(".message")), (2, elements));
-}
-
-#[wasm_bindgen_test]
-async fn the_switches_show_and_change_the_choice() {
-    let choice = Rc::new(Cell::new(None));
-    let used = choice.clone();
-    let mounted = Mounted::new(move || {
-        let overlays = use_preferences().overlays;
-        overlays.set(Overlays::of_letters("F"));
-        used.set(Some(overlays));
-        view! { <div><WhatIf/></div> }
-    });
-    settled().await;
-    let choice = choice.get().expect("the view was made");
-    let on =
-        || mounted.all("input").iter().filter(|input| input.matches(":checked").unwrap_or(false)).count();
-    assert_eq!(on(), 1);
-    mounted.send("[aria-label='Who could win an election']", "change");
-    settled().await;
-    assert_eq!((choice.get_untracked().letters().as_str(), on()), ("VF", 2));
 }

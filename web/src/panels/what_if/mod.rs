@@ -1,5 +1,8 @@
 //! The switches of the overlays of *What if …*.
 
+#[cfg(test)]
+mod tests;
+
 use leptos::prelude::*;
 use mini_raft_presenter::panels::what_if::strings::{about, overlay as name};
 use mini_raft_presenter::panels::what_if::view::Overlay;
