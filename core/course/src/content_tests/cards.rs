@@ -116,7 +116,7 @@ fn the_pages_of_lessons_0_to_5_describe_the_run() {
     let world = world_at(4, "node-1 was early enough");
     assert_eq!([0, 2, 3].map(|id| node(&world, id).voted_for() == Some(NodeId(1))), [true, true, false]);
 
-    let world = world_at(5, "the guess is 4");
+    let world = world_at(5, "it guesses entry 4");
     assert_eq!([0, 2].map(|id| last(&world, id)), [EntryId::new(1, 3), EntryId::new(3, 4)]);
     let world = world_at(5, "The logs agreed up to entry 2");
     assert_eq!(last(&world, 0), last(&world, 2));
@@ -155,7 +155,7 @@ fn the_pages_of_lessons_6_to_16_describe_the_run() {
         (Some(NodeId(0)), 1, RoleName::Follower)
     );
 
-    let world = world_at(11, "the lease goes on");
+    let world = world_at(11, "says that it is not over");
     let lease = node(&world, 0).lease().expect("it still leads");
     assert!(world.machines()[0].to_local(world.now()) < lease.end && lease.end < world.now());
     assert_eq!(city(&world_at(11, "still has Oslo"), 0).as_deref(), Some("Oslo"));
@@ -200,11 +200,11 @@ fn a_page_has_messages_in_flight_only_if_it_talks_about_them() {
         (12, "sends copies", &[AppendEntries, AppendEntriesReply]),
         (13, "is on its way", &[AppendEntries]),
         (13, "first sends", &[AppendEntries]),
-        (13, "The first answer", &[AppendEntriesReply]),
+        (13, "its own copy counts", &[AppendEntriesReply]),
         (14, "sends its snapshot", &[InstallSnapshot]),
         (14, "The late", &[InstallSnapshot]),
         // At these pages, heartbeats and their answers overlap, so some are always in flight.
-        (0, "has caught up", &[AppendEntries]),
+        (0, "has Rome too", &[AppendEntries]),
         (2, "next message told them", &[AppendEntries, AppendEntriesReply]),
         (14, "still on its way", &[InstallSnapshot, AppendEntries]),
     ];
