@@ -10,7 +10,7 @@ use crate::state::{Refresh, use_preferences, use_run};
 use crate::ui::{FaqButton, TypeLogsButton};
 
 /// Play says this without reading the lessons.
-const FIRST_LESSON: Phrase = phrase!("first lesson: 3 minutes");
+const FIRST_LESSON: Phrase = phrase!("first lesson: 4 minutes");
 
 /// The button that opens the next lesson.
 #[component]
