@@ -155,7 +155,7 @@ fn the_pages_of_lessons_6_to_16_describe_the_run() {
         (Some(NodeId(0)), 1, RoleName::Follower)
     );
 
-    let world = world_at(11, "says that it is not over");
+    let world = world_at(11, "the lease is not over");
     let lease = node(&world, 0).lease().expect("it still leads");
     assert!(world.machines()[0].to_local(world.now()) < lease.end && lease.end < world.now());
     assert_eq!(city(&world_at(11, "still has Oslo"), 0).as_deref(), Some("Oslo"));
@@ -189,7 +189,7 @@ fn a_page_has_messages_in_flight_only_if_it_talks_about_them() {
     let subjects: &[(usize, &str, &[MessageKind])] = &[
         (0, "Copies are on their way", &[AppendEntries]),
         (1, "asks the others", &[RequestVote]),
-        (2, "its copies are on their way", &[AppendEntries]),
+        (2, "Copies of the entry are on", &[AppendEntries]),
         (2, "will write its copy", &[AppendEntries]),
         (2, "copies are still on their way", &[AppendEntries, AppendEntriesReply, ClientReply]),
         (2, "answer to the client is on its way", &[AppendEntries, AppendEntriesReply, ClientReply]),
@@ -200,7 +200,7 @@ fn a_page_has_messages_in_flight_only_if_it_talks_about_them() {
         (12, "sends copies", &[AppendEntries, AppendEntriesReply]),
         (13, "is on its way", &[AppendEntries]),
         (13, "first sends", &[AppendEntries]),
-        (13, "its own copy counts", &[AppendEntriesReply]),
+        (13, "counts the answers", &[AppendEntriesReply]),
         (14, "sends its snapshot", &[InstallSnapshot]),
         (14, "The late", &[InstallSnapshot]),
         // At these pages, heartbeats and their answers overlap, so some are always in flight.
