@@ -24,7 +24,7 @@ async function followCard({ page }) {
   // The presenter's tests know each step and each result. Here, the card alone leads the way.
   const dots = await card.locator(".experiment-dots i").all();
   assert.ok(dots.length >= 5);
-  const pressed = [];
+  const [pressed, results] = [[], new Set()];
   for (const dot of dots) {
     const tick = dot.and(card.locator(".done"));
     for (;;) {
@@ -35,11 +35,12 @@ async function followCard({ page }) {
       await press(button);
       await button.waitFor({ state: "detached" });
     }
-    await card.locator(".experiment-success", { hasText: "✓" }).waitFor();
+    results.add(await card.locator(".experiment-success", { hasText: "✓" }).textContent());
     assert.deepEqual(await page.evaluate(() => window.look()), [], await card.textContent());
     if (dot === dots[4]) await holds(page, "city", "Seoul");
   }
   for (const name of ["Send Paris", "Send Rome"]) assert.ok(pressed.includes(name), `a double click took two steps: ${pressed}`);
+  assert.equal(results.size, dots.length, `each experiment has its own result: ${[...results]}`);
   await assertSafe(page);
   assert.equal(await page.locator(".experiment-count").textContent(), `All ${dots.length} done`);
   await card.getByRole("button", { name: "To the course" }).click();
