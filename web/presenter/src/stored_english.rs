@@ -39,19 +39,16 @@ impl GivenName {
         let given = match original.unwrap_or(stored) {
             PLAY => GivenName::Play,
             BY_HAND => GivenName::ByHand,
-            name if name == without_count(PLAY) => GivenName::PlayWithoutCount,
+            name if without_count(PLAY).as_deref() == Some(name) => GivenName::PlayWithoutCount,
             _ => return None,
         };
         Some((given, original.is_some()))
     }
 }
 
-/// Takes the number of servers out of the name or the description of Play's scenario. Other words stay as they are.
-pub(crate) fn without_count(stored: &str) -> String {
-    match stored {
-        PLAY | ABOUT_CITIES | ABOUT_NAMES => stored.replacen("Five servers", "Servers", 1),
-        _ => stored.to_owned(),
-    }
+/// Takes the number of servers out of the name or the description of Play's scenario. `None` for other words.
+pub(crate) fn without_count(stored: &str) -> Option<String> {
+    [PLAY, ABOUT_CITIES, ABOUT_NAMES].contains(&stored).then(|| stored.replacen("Five servers", "Servers", 1))
 }
 
 /// Returns the name for a scenario with other settings. A second change keeps it.

@@ -83,9 +83,10 @@ pub(super) fn is(scenario: &Scenario) -> bool {
 
 /// Returns the name or the description of a run, without the number of servers if its settings or steps change that.
 pub(crate) fn without_old_count(run: &ActiveRun, words: &str) -> String {
+    let Some(shorter) = stored_english::without_count(words) else { return words.to_owned() };
     let has_other_count = run.scenario.setup.nodes != EMPTY.setup.nodes
         || run.timeline().journal().iter().any(|(_, command)| matches!(command, Command::Members { .. }));
-    if has_other_count { stored_english::without_count(words) } else { words.to_owned() }
+    if has_other_count { shorter } else { words.to_owned() }
 }
 
 /// Returns the name of a run as the page shows it. Only a name that the page has given is translated.
