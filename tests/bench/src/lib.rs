@@ -1,4 +1,4 @@
-//! The simulator at work, for measuring: natively in `src/bin/simulator.rs`, and as wasm in `scripts/cluster-sim.mjs`,
+//! The simulator at work, for measuring: natively in `src/bin/simulator.rs`, and as wasm in `scripts/bench-sim.mjs`,
 //! which calls [`simulate_seconds`].
 
 use mini_raft_core::run::Run;

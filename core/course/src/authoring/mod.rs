@@ -19,7 +19,7 @@ pub use self::form::{LessonForm, Suggestion, Suggestions, label};
 use crate::decision::Case;
 use crate::decision::situation::Situation;
 use crate::lesson::{Lesson, Mark, Question, RightAnswer, StartingPoint};
-use crate::moves::by_hand::{WAIT, is_for_moves, next_rest, opening};
+use crate::moves::by_hand::{WAIT, fixed_key_moments, is_for_moves, next_rest};
 use crate::typed_logs::TypedNames;
 use crate::what_if::logs::log_of;
 use crate::what_if::repair::repair_all;
@@ -141,7 +141,7 @@ impl Outline {
             let name = format!("{key} = {value} is written to a log, and later vanishes from all logs");
             goals.push((name, Check::Then(vanishes)));
         }
-        let is_by_hand = !opening(&self.start.scenario).is_empty() && is_for_moves(start.world());
+        let is_by_hand = !fixed_key_moments(&self.start.scenario).is_empty() && is_for_moves(start.world());
         if let Some(last) = self.solution.last().filter(|_| is_by_hand) {
             let mut moved = self.start.play(&self.solution, Vec::new(), last.at)?;
             moved.run_until(next_rest(&moved), &mut Vec::new());
@@ -302,7 +302,7 @@ fn starting_point(original: &Scenario, timeline: &Timeline, steps: Vec<Step>, at
         steps,
         until: original.until.max(at),
         expect: Vec::new(),
-        key_moments: opening(original),
+        key_moments: fixed_key_moments(original),
         ..original.clone()
     };
     StartingPoint { scenario, at }

@@ -126,7 +126,7 @@ pub(super) fn start(object: &Object<'_>) -> Option<StartingPoint> {
     };
     let at = at?;
     scenario.steps.retain(|step| step.at <= at);
-    (scenario.expect, scenario.key_moments) = (Vec::new(), by_hand::opening(&scenario));
+    (scenario.expect, scenario.key_moments) = (Vec::new(), by_hand::fixed_key_moments(&scenario));
     Some(StartingPoint { scenario, at })
 }
 

@@ -13,7 +13,7 @@ use mini_raft_sim::cluster::{Command, DiskSetup, Initial, NetworkSetup, NodeSetu
 use mini_raft_sim::scenario::{KeyMoment, Scenario, limits};
 
 /// The title of the key moment at which the moves begin. Links depend on it.
-pub const OPENING: &str = "By hand: nothing happens until you say so";
+pub const START_TITLE: &str = "By hand: nothing happens until you say so";
 /// The time from the end of a move to the commands of the next.
 pub const GAP: Micros = Micros(1);
 /// The time that each message takes. Moves end at its multiples.
@@ -59,12 +59,12 @@ fn network() -> NetworkSetup {
 
 /// Returns the moment at which the moves of a scenario begin. `None` if it is no run by hand.
 pub fn start(scenario: &Scenario) -> Option<Micros> {
-    let first = scenario.key_moments.first().filter(|first| first.title == OPENING)?;
+    let first = scenario.key_moments.first().filter(|first| first.title == START_TITLE)?;
     has_settings(&scenario.setup).then_some(first.at)
 }
 
 /// Returns the key moments that hold whatever the steps are: the first of a run by hand, and none of any other.
-pub fn opening(scenario: &Scenario) -> Vec<KeyMoment> {
+pub fn fixed_key_moments(scenario: &Scenario) -> Vec<KeyMoment> {
     start(scenario).map(|_| scenario.key_moments[..1].to_vec()).unwrap_or_default()
 }
 

@@ -7,7 +7,7 @@ use mini_raft_sim::scenario::{Scenario, limits};
 
 use super::read::shortened;
 
-const OPENING: &str = "Your names: ";
+const PREFIX: &str = "Your names: ";
 
 /// The typed name of each node, by id. A run that did not begin with typed logs has none.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -16,7 +16,7 @@ pub struct TypedNames(pub(super) Vec<String>);
 impl TypedNames {
     /// Reads the names that [`TypedNames::after`] has written.
     pub fn of(scenario: &Scenario) -> TypedNames {
-        let pairs = scenario.about.rsplit_once(OPENING).and_then(|(_, pairs)| pairs.strip_suffix('.'));
+        let pairs = scenario.about.rsplit_once(PREFIX).and_then(|(_, pairs)| pairs.strip_suffix('.'));
         let name = |(id, pair): (u32, &str)| pair.strip_prefix(&format!("{} = ", NodeId(id))).map(shortened);
         TypedNames(
             pairs.and_then(|pairs| (0..).zip(pairs.split(", ")).map(name).collect()).unwrap_or_default(),
@@ -37,13 +37,13 @@ impl TypedNames {
 
     /// Returns a description without the names at its end.
     pub fn strip(about: &str) -> &str {
-        about.rsplit_once(OPENING).map_or(about, |(text, _)| text.trim_end())
+        about.rsplit_once(PREFIX).map_or(about, |(text, _)| text.trim_end())
     }
 
     /// Returns a description for a scenario: as much of this text as fits, and then the names.
     pub fn after(&self, text: &str) -> String {
         let pairs: Vec<_> = (0..).zip(&self.0).map(|(id, name)| format!("{} = {name}", NodeId(id))).collect();
-        let names = if pairs.is_empty() { String::new() } else { format!(" {OPENING}{}.", pairs.join(", ")) };
+        let names = if pairs.is_empty() { String::new() } else { format!(" {PREFIX}{}.", pairs.join(", ")) };
         let room = limits::ABOUT_CHARS.saturating_sub(names.chars().count());
         String::from_iter(text.chars().take(room).chain(names.chars())).trim_start().to_owned()
     }

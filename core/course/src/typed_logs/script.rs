@@ -26,9 +26,9 @@ impl TypedLogs {
             _ => self.begin(of_followers.setup.initial),
         };
         cause(&mut trial, of_followers.steps.into_iter().map(|crash| crash.command).collect())?;
-        let opening = KeyMoment { at: trial.run.now(), title: by_hand::OPENING.to_owned() };
+        let start = KeyMoment { at: trial.run.now(), title: by_hand::START_TITLE.to_owned() };
         let about = "The run waits after each move. No server begins in a lower term than the entries that are given.";
-        Some(self.scenario_of(trial, "By hand", about, vec![opening]))
+        Some(self.scenario_of(trial, "By hand", about, vec![start]))
     }
 
     fn begin(&self, initial: Initial) -> Trial {

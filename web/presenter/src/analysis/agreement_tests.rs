@@ -23,7 +23,7 @@ use super::tally::{Answer, Count, Subject, Tally, Voters};
 use super::violations::Offence;
 use super::votes::{Missing, NoVote};
 use crate::graphics::entry::Mark;
-use crate::msg::{ClusterMsg, CourseMsg, Msg, PlaybackMsg, Selection, is_you};
+use crate::msg::{ClusterMsg, CourseMsg, PlaybackMsg, Selection, is_you};
 use crate::panels::by_hand::view::by_hand_view;
 use crate::panels::caption::narrator::Narrator;
 use crate::panels::caption::statement::Statement;
@@ -42,6 +42,7 @@ use crate::panels::stage::scene::{Scene, scene};
 use crate::panels::stage::slide::slide_logs;
 use crate::panels::state_machines::view::{RequestState, state_view};
 use crate::session::{EXAMPLE_LOG, Movement, PageSession};
+use crate::test_support::opened;
 use crate::test_support::random_runs::{FRAMES, PAPER, RandomRun, lectures, playing, scenario, seeds, set};
 use crate::text;
 use crate::text::vote;
@@ -457,12 +458,6 @@ fn all_parts_agree_in_random_lectures() {
         "lines in the inspector, votes in the lines, copies in the lines, votes in the inspector, old leader, \
          entry in the inspector, entries in the picture",
     );
-}
-
-fn opened(link: &str) -> PageSession {
-    let mut session = PageSession::new(1.0);
-    session.update(Msg::OpenLink(link.to_owned()));
-    session
 }
 
 #[test]

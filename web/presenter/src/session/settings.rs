@@ -58,7 +58,7 @@ pub(super) fn with_settings(scenario: &Scenario, typed: Vec<String>) -> Result<S
                 // The expectations and key moments describe the run with the old settings.
                 other.expect.clear();
                 // Without a rule, a run by hand stays one.
-                other.key_moments = by_hand::opening(&other);
+                other.key_moments = by_hand::fixed_key_moments(&other);
                 let about = format!("{}, with other settings than its own.", text::scenario(&other.name));
                 other.about = TypedNames::of(scenario).after(&about);
                 let name = stored_english::changed_name(&other.name);

@@ -4,7 +4,7 @@ use mini_raft_core::raft::NodeId;
 use mini_raft_core::sim::World;
 use mini_raft_course::what_if::reach::{groups, has_broken_link, voting_node};
 
-pub fn is_split(world: &World) -> bool {
+fn is_split(world: &World) -> bool {
     has_broken_link(world) && groups(world).len() > 1
 }
 

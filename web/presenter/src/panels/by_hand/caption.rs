@@ -26,7 +26,7 @@ pub(super) struct Ended<'a> {
     pub(super) made: Made<'a>,
 }
 
-pub(super) fn opening(world: &World, has_moves: bool) -> [String; 2] {
+pub(super) fn before_first_move(world: &World, has_moves: bool) -> [String; 2] {
     match world.leading() {
         _ if has_moves => {
             [tr!("The lecture begins with these logs."), tr!("The run waits. Page Down plays the next move.")]

@@ -6,7 +6,7 @@ use mini_raft_core::sim::{Flight, Machine, World};
 use mini_raft_course::moves::{Move, leader_for};
 use mini_raft_course::what_if::logs::log_of;
 
-use super::caption::{Ended, opening, under_way};
+use super::caption::{Ended, before_first_move, under_way};
 use crate::analysis::logs::LogNews;
 use crate::analysis::made_move::Made;
 use crate::analysis::poll::is_election_open;
@@ -94,7 +94,7 @@ pub fn by_hand_view(session: &PageSession) -> ByHandView {
     view.without = without.iter().map(|rule| rule.name()).collect();
     match moves[..current].last() {
         None => {
-            [view.caption, view.hint] = opening(run.world(), !moves.is_empty());
+            [view.caption, view.hint] = before_first_move(run.world(), !moves.is_empty());
             view.remark = sentences(without.iter().copied().map(by_hand::left_out));
         }
         Some(steps) if view.waits => {

@@ -10,8 +10,8 @@ use super::view::simple_log_view;
 use crate::analysis::logs::LogNews;
 use crate::analysis::poll::Choice;
 use crate::graphics::entry::Mark;
-use crate::msg::{CourseMsg, Msg};
-use crate::session::PageSession;
+use crate::msg::CourseMsg;
+use crate::test_support::opened;
 use crate::test_support::random_runs::witness::Witness;
 use crate::test_support::random_runs::{FRAMES, RandomRun, Verdicts, seeds};
 
@@ -111,12 +111,6 @@ fn has_happened(news: &LogNews, note: &LogNote, node: NodeId, witness: &Witness)
         // These runs keep all rules.
         LogNews::Lacks { .. } | LogNews::Mismatched(_) => false,
     }
-}
-
-fn opened(link: &str) -> PageSession {
-    let mut session = PageSession::new(1.0);
-    session.update(Msg::OpenLink(link.to_owned()));
-    session
 }
 
 fn notes_at_answer(lesson: u32) -> Vec<LogNote> {
