@@ -1,4 +1,4 @@
-//! The states and the news of the analysis, each as one short sentence.
+//! The states and the news of the analysis, each as one sentence of at most 110 characters, which fit the caption.
 //!
 //! A sentence begins with a fact about this run, and most end with the rule of Raft behind it, or with what to do. Where
 //! Raft cannot keep its promises, such a rule may be false, so those statements have a second sentence without it.

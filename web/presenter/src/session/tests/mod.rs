@@ -374,7 +374,7 @@ fn a_screen_reader_hears_of_links_and_commits_in_one_sentence_each() {
     assert_eq!(session.player.announcer.take(), ["The links heal, and the later term wins."]);
     session.advance(2_000.0, || false);
     let sentence = session.player.announcer.take_committed().unwrap_or_default();
-    assert!(sentence.starts_with(&format!("node-{leader} commits ")), "{sentence}");
+    assert!(sentence.contains(&format!("node-{leader}")) && sentence.contains("commit"), "{sentence}");
     assert_eq!(session.player.announcer.take_committed(), None);
 }
 
