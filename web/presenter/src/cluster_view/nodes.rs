@@ -48,6 +48,8 @@ pub struct NodeView {
     pub selected: bool,
     /// Its membership in the cluster, according to the leader.
     pub member: MemberKind,
+    /// Whether a lesson's question is open.
+    pub is_asked: bool,
     /// Whether its clock runs fast or slow. A tag of its face has the rate.
     pub has_wrong_clock: bool,
     /// Whether its disk has another sync time than the default of this run.
@@ -70,9 +72,14 @@ pub struct LaneView {
 }
 
 impl NodeView {
+    /// The membership that the page shows. What a lost disk means for the vote may be the answer to an open question.
+    pub fn shown_member(&self) -> MemberKind {
+        if self.is_asked && self.member == MemberKind::Forgetful { MemberKind::Voter } else { self.member }
+    }
+
     /// The accessible name, such as `node-0, leader, term 3`.
     pub fn label(&self) -> String {
-        let state = match (self.state, self.member) {
+        let state = match (self.state, self.shown_member()) {
             (NodeState::Follower, MemberKind::Forgetful) => tr!("no vote since it lost its disk"),
             // Scripts find a server by this name.
             (NodeState::Down, _) => tr!("crashed"),
@@ -86,7 +93,7 @@ impl NodeView {
     /// Returns the word for its state. A follower without a vote has a word of its own, because a candidate cannot win
     /// its vote.
     pub fn word(&self) -> &'static str {
-        match (self.state, self.member) {
+        match (self.state, self.shown_member()) {
             (NodeState::Follower, member) => follower(member),
             (state, _) => state.word(),
         }

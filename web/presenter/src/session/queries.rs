@@ -93,6 +93,7 @@ impl PageSession {
             self.selection.current(),
             self.source(),
         );
+        view.nodes.iter_mut().for_each(|node| node.is_asked = self.has_open_question());
         // Scripts find the servers of all other runs as `node-0, leader, term 3`.
         if self.run().began_by_hand {
             let names = self.names();

@@ -89,7 +89,7 @@ pub(super) fn state_word(view: &NodeView, parts: Parts) -> Option<&'static str> 
 
 /// Returns the entry of the glossary that explains [`state_word`].
 fn glossary_id(view: &NodeView, parts: Parts) -> Option<&'static str> {
-    match (view.state, view.member) {
+    match (view.state, view.shown_member()) {
         _ if !parts.has(Part::Roles) => None,
         (NodeState::Leader, _) => Some("leader"),
         (NodeState::PreCandidate, _) if parts.has(Part::PreCandidates) => Some("pre-candidate"),
@@ -132,6 +132,7 @@ fn Button(view: Signal<NodeView>, face: Memo<Face>, node: u32, focus_menu: RwSig
     view! {
         <g
             class="node"
+            class:no-vote=move || view.read().shown_member() != MemberKind::Voter
             class:highlighted=is_highlighted
             role="button"
             tabindex="0"

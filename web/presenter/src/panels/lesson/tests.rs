@@ -360,6 +360,16 @@ fn a_link_to_a_step_behind_the_last_one_says_so() {
 }
 
 #[test]
+fn a_server_without_its_disk_shows_that_it_has_no_vote_only_after_the_answer() {
+    for (session, is_told) in
+        [(crate::test_support::opened("#lesson=9.3"), false), (answered("#lesson=9.3", &["No."]), true)]
+    {
+        let node = &session.stage().nodes[4];
+        assert_eq!([node.word(), &node.label()].map(|it| it.contains("no vote")), [is_told; 2]);
+    }
+}
+
+#[test]
 fn the_stage_gives_its_verdict_only_after_the_answer() {
     let note_at = |mut session: PageSession, page| {
         session.update(CourseMsg::GoTo(page));
