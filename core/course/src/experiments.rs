@@ -54,7 +54,8 @@ pub struct Results {
 /// A write of the visitor that is not committed, and may still be.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Write {
-    request: (ClientId, u64),
+    /// Its client, and its number there.
+    pub request: (ClientId, u64),
     sent_at: Micros,
     /// Whether its client still waits for an answer.
     pub is_awaited: bool,

@@ -38,7 +38,7 @@ pub fn Footer() -> impl IntoView {
     };
     // Translators: these buttons are narrow on a phone. Keep them short.
     let draw = move || match (draws.get(), is_simple()) {
-        (true, _) => t!("Draw a line through the ring"),
+        (true, _) => t!("Draw a line now"),
         (false, true) => t!("Draw a split"),
         (false, false) => t!("Partition the network"),
     };

@@ -5,8 +5,8 @@
 
 use mini_raft_core::kv::Op;
 use mini_raft_core::raft::{EntryId, Node, NodeId, RoleName, Switchable};
-use mini_raft_core::sim::{Machine, Status, World};
-use mini_raft_course::experiments::{CLIENTS, Experiment, Results, SERVERS};
+use mini_raft_core::sim::{Client, Machine, Status, World};
+use mini_raft_course::experiments::{CLIENTS, Experiment, Results, SERVERS, Write};
 use mini_raft_course::what_if::reach::{groups, has_broken_link};
 
 use super::view::next_city;
@@ -97,15 +97,17 @@ impl Situation<'_> {
     }
 
     fn leave_two(&self) -> Step {
-        let (writes, running) = (self.results.writes(), SERVERS - self.stopped().count());
-        if running <= SERVERS / 2 {
+        if self.stopped().count() > SERVERS / 2 {
+            let leader = self.world.leader().and_then(|id| voting_node(self.world, id));
+            let writes =
+                Vec::from_iter(self.results.writes().iter().filter(|it| self.may_commit(it, leader)));
             let third = self.stopped().filter(|it| !has_lost_disk(self.world, it)).take(1).map(switch_on);
-            return match self.world.leader().filter(|id| voting_node(self.world, *id).is_some()) {
+            return match leader {
                 _ if writes.iter().any(|it| self.results.waits_in_vain(it, self.world.now())) => {
                     offer(t!("No answer yet. What if a server comes back?"), tr!("Switch one on"), third)
                 }
                 _ if writes.iter().any(|it| it.is_awaited) => watch(t!("Will the servers answer “done”?")),
-                Some(leader) => self.send(t!("Can so few servers store a city?"), leader),
+                Some(leader) => self.send(t!("Can so few servers store a city?"), leader.id()),
                 None => self.switch_all_on(),
             };
         }
@@ -119,6 +121,13 @@ impl Situation<'_> {
         let crashes = others.filter(|id| *id != leader.id() && Some(*id) != follower);
         let sentence = t!("What if only the leader and one other are on?");
         offer(sentence, tr!("Keep two on"), crashes.map(|id| ClusterMsg::Crash(id.0)))
+    }
+
+    /// A write that is sent only once can be lost, although its client waits on.
+    fn may_commit(&self, write: &Write, leader: Option<&Node<Switchable>>) -> bool {
+        let client = self.world.clients().find(|client| *client.id() == write.request.0);
+        client.and_then(Client::operation).is_some_and(|it| !it.is_asked_once())
+            || write.stored.is_some_and(|(_, entry)| leader.is_none_or(|it| it.log().holds(entry)))
     }
 
     fn write_to_both_sides(&self) -> Step {
@@ -151,9 +160,7 @@ impl Situation<'_> {
         };
         match self.results.minority_entries().find(is_doomed) {
             None => self.write_to_both_sides(),
-            Some(_) if has_broken_link(self.world) => {
-                heal(t!("The sides have different cities. Which one stays?"))
-            }
+            Some(_) if has_broken_link(self.world) => heal(t!("Will the small side keep its new entry?")),
             Some((holder, _)) if self.stopped().any(|it| it.id() == holder) => self.switch_all_on(),
             Some(_) => self.await_leader(t!("Watch the logs.")),
         }

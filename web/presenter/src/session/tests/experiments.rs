@@ -177,7 +177,7 @@ impl Visitor<'_> {
     /// Returns whether the card has had to start over, although the members are the same.
     fn follow_card(&mut self, rng: &mut Rng) -> bool {
         let (mut told, mut has_started_over) = (Vec::new(), false);
-        while let ExperimentView { next: Some(_), step, .. } = card(self.session) {
+        while let ExperimentView { next: Some(next), step, .. } = card(self.session) {
             let (name, msgs) = step.button.unwrap_or_default();
             // The only advice that the caption gives here is to heal a link.
             let is_disconnected = has_broken_link(self.session.world())
@@ -191,7 +191,11 @@ impl Visitor<'_> {
                 self.update(msg);
                 assert_eq!(self.session.refusal(), None, "case {}: {name}", self.case);
             }
-            told.push((step.sentence, name));
+            // Three servers may have to come back one by one, and an unlucky election may spoil a try.
+            let presses = told.iter().filter(|(at, _, button)| (*at, button) == (next, &name)).count();
+            let only_waits = ["", "Go on"].contains(&&*name);
+            assert!(only_waits || presses < 3, "case {} goes in a circle: {told:?}", self.case);
+            told.push((next, step.sentence, name));
             assert!(told.len() < 300, "case {} never ends: {:?}", self.case, &told[280..]);
             self.wait(1 + rng.below(6));
         }
