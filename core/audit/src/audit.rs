@@ -89,9 +89,10 @@ impl Audit {
     /// delivered an answer between servers, and a later line that shows a change of members withdraws them.
     pub fn findings(&self) -> impl Iterator<Item = &Finding> {
         let is_guessed = self.guesses.unconfirmed().is_some();
-        let is_in_doubt =
-            move |it: &Finding| self.needs_mapping() || is_guessed && Gap::Guess.hides_finding(it);
-        self.judge.findings().filter(move |it| !is_in_doubt(it))
+        self.judge.findings().filter(move |finding| {
+            let rests_on_guess = is_guessed && Gap::Guess.hides_finding(finding);
+            !self.needs_mapping() && !rests_on_guess
+        })
     }
 
     /// Returns whether the audit will end by asking for a mapping. That covers the kinds of message read until then.
@@ -119,14 +120,7 @@ impl Audit {
     /// Those of [`Audit::finish`].
     pub fn finish_with_history(mut self) -> Result<(Report, History), ReadError> {
         self.feed(&[])?;
-        let rest = self.unread.rest().to_vec();
-        let is_cut = || serde_json::from_str::<Json<'_>>(&String::from_utf8_lossy(&rest)).is_err();
-        if !rest.trim_ascii().is_empty() {
-            match self.has_header() && is_cut() {
-                true => self.judge.verdicts.gap(Gap::CutLine, self.now.line + 1, ""),
-                false => self.read_line(&rest)?,
-            }
-        }
+        self.read_last_line()?;
         if !self.has_header() {
             return Err(ReadError::at(1, "the log is empty"));
         }
@@ -134,7 +128,8 @@ impl Audit {
         self.check_mapping()?;
         self.check_recording()?;
         let unchecked = self.guesses.sentences().chain(self.judge.unchecked()).collect();
-        let (summary, servers) = (self.judge.summary(self.now), self.judge.servers());
+        let summary = self.judge.summary(self.now);
+        let servers = self.judge.servers();
         let Judge { verdicts, messages, leader_logs, .. } = self.judge;
         let report = Report {
             findings: verdicts.findings,
@@ -150,25 +145,40 @@ impl Audit {
         Ok((report, history.unwrap_or_default()))
     }
 
+    /// Reads what follows the last line break. If that is not JSON, the recorder was stopped in the middle of a line.
+    fn read_last_line(&mut self) -> Result<(), ReadError> {
+        let rest = self.unread.rest().to_vec();
+        if rest.trim_ascii().is_empty() {
+            return Ok(());
+        }
+        if self.has_header() && serde_json::from_str::<Json<'_>>(&String::from_utf8_lossy(&rest)).is_err() {
+            self.judge.verdicts.gap(Gap::CutLine, self.now.line + 1, "");
+            return Ok(());
+        }
+        self.read_line(&rest)
+    }
+
     /// Asks for a mapping if a message cannot be read, or if the first finding may rest on a wrong guess.
     fn check_mapping(&mut self) -> Result<(), ReadError> {
         let mut reason = self.first_unreadable.take();
         if let Some(name) = self.guesses.unconfirmed() {
             let verdicts = &mut self.judge.verdicts;
             verdicts.hints.retain(|hint| hint.rule == "silence");
-            match verdicts.findings.iter().position(|it| Gap::Guess.hides_finding(it)) {
+            match verdicts.findings.iter().position(|finding| Gap::Guess.hides_finding(finding)) {
                 Some(0) => {
                     let problem =
                         format!("cannot judge this line without knowing which values of \"{name}\" mean yes");
                     reason.get_or_insert((verdicts.findings[0].line, problem));
                 }
+                // The first finding stands without the guess, so it is enough to withdraw the doubtful ones.
                 Some(_) => verdicts.gap(Gap::Guess, self.now.line, &name),
                 None => {}
             }
         }
         let Some((line, problem)) = reason else { return Ok(()) };
         self.guesses.add_to(&mut self.mapping);
-        let (choices, mapping) = (self.guesses.choices(), self.mapping.to_json());
+        let choices = self.guesses.choices();
+        let mapping = self.mapping.to_json();
         let fill =
             if mapping.contains(BLANK) { format!("fill in each \"{BLANK}\", ") } else { String::new() };
         let problem = format!(
@@ -180,11 +190,10 @@ impl Audit {
 
     /// Refuses a log whose lines can all be read, but which is recorded so that next to nothing can be judged.
     fn check_recording(&self) -> Result<(), ReadError> {
-        let (Judge { messages, verdicts, .. }, servers) = (&self.judge, self.judge.servers());
-        let is_raft =
-            |message| !matches!(message, Message::Other | Message::ClientRequest | Message::ClientReply);
+        let Judge { messages, verdicts, .. } = &self.judge;
+        let servers = self.judge.servers();
         if let Some((line, name)) = &self.first_unknown
-            && !messages.iter().any(|sent| is_raft(sent.message))
+            && !messages.iter().any(|sent| sent.message.is_raft())
         {
             let problem = format!(
                 "cannot read this or any other message as one of Raft. Say what each type means in a mapping file: \
@@ -196,7 +205,7 @@ impl Audit {
             return Ok(());
         }
         if let Some(first) = messages.first()
-            && messages.iter().all(|sent| sent.src.min(sent.dest) >= servers)
+            && messages.iter().all(|sent| sent.src >= servers && sent.dest >= servers)
         {
             let problem = format!(
                 "this message goes from \"{}\" to \"{}\", and no message names one of the \"nodes\" of the first line, \
@@ -230,7 +239,9 @@ impl Audit {
             return Err(ReadError::at(self.now.line + 1, problem));
         }
         let lines = self.unread.complete(piece);
-        lines.split_inclusive(|byte| *byte == b'\n').try_for_each(|line| self.read_line(line))?;
+        for line in lines.split_inclusive(|byte| *byte == b'\n') {
+            self.read_line(line)?;
+        }
         if self.unread.rest().len() > LINE_BYTES_MAX {
             let problem = format!(
                 "this line is longer than {} MiB; write one event in each line",
@@ -325,7 +336,8 @@ impl Audit {
 
     /// Judges a message, and returns its position.
     fn send(&mut self, send: &Send<'_>) -> Result<usize, ReadError> {
-        let (at, position) = (self.now, self.judge.messages.len());
+        let at = self.now;
+        let position = self.judge.messages.len();
         let reply_to = send.reply_to.map(|id| self.message(id)).transpose()?;
         if let Some(first) = self.ids.insert(send.id, position) {
             let first = self.judge.messages[first].at.line;
@@ -342,9 +354,13 @@ impl Audit {
         let decoded = self.decode(send, &route);
         if let Some(first) = decoded.unreadable.first() {
             self.first_unreadable.get_or_insert_with(|| (at.line, first.problem.clone()));
-            decoded.unreadable.iter().for_each(|it| self.mapping.propose(it));
-            // The fields of entries show only once the entries have a name.
-            self.decode(send, &route).unreadable.iter().for_each(|it| self.mapping.propose(it));
+            for unreadable in &decoded.unreadable {
+                self.mapping.propose(unreadable);
+            }
+            // Decode again with the proposed names: the entries can only be looked into once they are found.
+            for unreadable in &self.decode(send, &route).unreadable {
+                self.mapping.propose(unreadable);
+            }
         }
         if decoded.message == Message::Other && self.first_unknown.is_none() {
             self.first_unknown = Some((at.line, shown(send.name)));
@@ -356,6 +372,7 @@ impl Audit {
         Ok(position)
     }
 
+    /// Tells the traffic of clients, which servers may also forward to each other, from the messages of Raft.
     fn decode<'a>(&mut self, send: &Send<'a>, route: &Route) -> Decoded<'a> {
         let servers = self.judge.servers();
         let link = self.judge.link(route);
@@ -383,23 +400,24 @@ impl Audit {
 
     /// Returns the position of a server or a client, and adds a new client.
     fn position(&mut self, name: &str) -> usize {
-        self.positions.get(name).copied().unwrap_or_else(|| {
-            let names = &mut self.judge.verdicts.names;
-            self.positions.insert(name.to_owned(), names.len());
-            names.push(shown(name));
-            names.len() - 1
-        })
+        if let Some(position) = self.positions.get(name) {
+            return *position;
+        }
+        let names = &mut self.judge.verdicts.names;
+        let position = names.len();
+        names.push(shown(name));
+        self.positions.insert(name.to_owned(), position);
+        position
     }
 
     fn server(&self, name: &str) -> Result<usize, ReadError> {
-        self.positions.get(name).copied().filter(|position| *position < self.judge.servers()).ok_or_else(
-            || {
-                ReadError::at(
-                    self.now.line,
-                    format!("\"{}\" is not among the \"nodes\" of the first line", shown(name)),
-                )
-            },
-        )
+        if let Some(&position) = self.positions.get(name)
+            && position < self.judge.servers()
+        {
+            return Ok(position);
+        }
+        let problem = format!("\"{}\" is not among the \"nodes\" of the first line", shown(name));
+        Err(ReadError::at(self.now.line, problem))
     }
 
     fn message(&self, id: i64) -> Result<usize, ReadError> {

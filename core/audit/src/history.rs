@@ -9,6 +9,9 @@ use crate::read::{Entry, Mapping, ReadError, shown, shown_up_to};
 use crate::report::Report;
 use crate::rules::{At, Envelope, Judge, LeaderLogs};
 
+/// How much of an entry's command is kept.
+const COMMAND_CHARS_MAX: usize = 160;
+
 /// A whole log.
 #[derive(Debug, Default)]
 pub struct History {
@@ -171,19 +174,17 @@ impl History {
     /// It may have more, and may have compacted the first.
     pub fn log(&self, node: usize, line: u64, indexes: Range<i64>) -> Vec<LogEntry> {
         let Shown { last: Some(last), known, .. } = self.shown(node, line) else { return Vec::new() };
-        let entry = |index| {
+        let start = indexes.start.max(self.first_index());
+        let end = indexes.end.min(last.index + 1);
+        let mut log = Vec::new();
+        for index in start..end {
             let entry = self.logs.entry_at(last, index);
             let (line, command) = entry.and_then(|entry| self.entries.get(&entry).cloned()).unzip();
             let certainty = if Some(index) <= known { Certainty::Known } else { Certainty::Inferred };
-            LogEntry {
-                index,
-                term: entry.map(|entry| entry.term),
-                command: command.flatten(),
-                line,
-                certainty,
-            }
-        };
-        (indexes.start.max(self.first_index())..indexes.end.min(last.index + 1)).map(entry).collect()
+            let term = entry.map(|entry| entry.term);
+            log.push(LogEntry { index, term, command: command.flatten(), line, certainty });
+        }
+        log
     }
 
     fn shown(&self, node: usize, line: u64) -> Shown {
@@ -198,11 +199,14 @@ impl History {
         self.messages.push(Sent { line: at.line, src, dest, reply_to, ghost, name, message });
         let Message::AppendEntries(append) = message else { return };
         for (index, Entry { term, command }) in (append.prev_log.index + 1..).zip(entries) {
-            let first = || (at.line, command.map(|command| shown_up_to(160, &command.to_string())));
-            self.entries.entry(Position { term: *term, index }).or_insert_with(first);
+            self.entries.entry(Position { term: *term, index }).or_insert_with(|| {
+                let command = command.map(|command| shown_up_to(COMMAND_CHARS_MAX, &command.to_string()));
+                (at.line, command)
+            });
         }
     }
 
+    /// Records an event, and how it changes what is known of the server that it concerns.
     pub(crate) fn add_event(&mut self, at: At, kind: EventKind, judge: &Judge) {
         self.events.push(Event { line: at.line, t_us: at.t_us, kind });
         let node = match kind {
@@ -228,8 +232,8 @@ impl History {
             }
             EventKind::Crash(_) | EventKind::Restart(_) => {
                 let is_down = matches!(kind, EventKind::Crash(_));
-                let (term, role) = (after.term.map(|(term, _)| term), (!is_down).then_some(Role::Follower));
-                let (term, role) = (term.map(inferred), role.map(inferred));
+                let term = after.term.map(|(term, _)| inferred(term));
+                let role = if is_down { None } else { Some(inferred(Role::Follower)) };
                 after =
                     Shown { is_down, paused: false, term, role, commit_index: None, known: None, ..after };
             }
@@ -249,48 +253,58 @@ impl History {
 }
 
 impl Shown {
+    /// Learns from a message that the server sent. If that is an answer, `request` is what it answers.
     fn sent(&mut self, sent: &Sent, request: Option<Message>, logs: &LeaderLogs) {
-        let (own, asked) = (sent.message.term(), request.and_then(|request| request.term()));
-        let is_old = |term| self.term.is_some_and(|(current, _)| term < current);
-        let leads = |term| self.term == Some(known(term)) && self.role == Some(known(Role::Leader));
+        let own_term = sent.message.term();
+        let request_term = request.and_then(|request| request.term());
         match (sent.message, request) {
             // A request may have been built long ago.
-            (Message::RequestVote(vote), _) if !is_old(vote.term) && !leads(vote.term) => {
+            (Message::RequestVote(vote), _) if !self.is_past(vote.term) && !self.leads(vote.term) => {
                 self.enter(known(vote.term));
-                (self.role, self.voted_for) = (Some(known(Role::Candidate)), Some(sent.src));
-                (self.last, self.known) = (Some(vote.last_log), Some(vote.last_log.index));
+                self.role = Some(known(Role::Candidate));
+                self.voted_for = Some(sent.src);
+                self.last = Some(vote.last_log);
+                self.known = Some(vote.last_log.index);
             }
-            (Message::AppendEntries(append), _) if !is_old(append.term) => {
+            (Message::AppendEntries(append), _) if !self.is_past(append.term) => {
                 self.enter(known(append.term));
-                (self.role, self.commit_index) =
-                    (Some(known(Role::Leader)), Some(known(append.leader_commit)));
+                self.role = Some(known(Role::Leader));
+                self.commit_index = Some(known(append.leader_commit));
                 self.holds(append.last, logs);
             }
             (Message::RequestVoteReply { granted, .. }, _) => {
-                own.max(asked.filter(|_| granted)).into_iter().for_each(|term| self.enter(known(term)));
+                let term = if granted { own_term.max(request_term) } else { own_term };
+                if let Some(term) = term {
+                    self.enter(known(term));
+                }
                 if granted && sent.src != sent.dest {
-                    (self.role, self.voted_for) = (Some(known(Role::Follower)), Some(sent.dest));
+                    self.role = Some(known(Role::Follower));
+                    self.voted_for = Some(sent.dest);
                 }
             }
             (Message::AppendEntriesReply { success, .. }, Some(Message::AppendEntries(append))) => {
-                own.or(asked.filter(|_| success)).into_iter().for_each(|term| self.enter(known(term)));
-                let is_held =
-                    self.last.is_some_and(|last| logs.shared(last, append.prev_log) == Some(append.prev_log));
+                let term = if success { own_term.or(request_term) } else { own_term };
+                if let Some(term) = term {
+                    self.enter(known(term));
+                }
                 if success {
                     self.role = Some(known(Role::Follower));
                     self.holds(append.last, logs);
                     let commit = append.leader_commit.min(append.last.index);
                     self.commit_index =
                         Some(inferred(self.commit_index.map_or(commit, |(old, _)| old.max(commit))));
-                } else if own == asked && is_held {
+                } else if own_term == request_term && self.has(append.prev_log, logs) {
                     // The server says that it lacks an entry that it had.
                     let index = append.prev_log.index - 1;
-                    (self.last, self.known) = (logs.entry_at(append.prev_log, index), None);
+                    self.last = logs.entry_at(append.prev_log, index);
+                    self.known = None;
                 }
             }
             (Message::InstallSnapshotReply { .. }, Some(Message::InstallSnapshot(snapshot))) => {
-                own.into_iter().for_each(|term| self.enter(known(term)));
-                if own <= asked && self.last.is_none_or(|last| last < snapshot.last_included) {
+                if let Some(term) = own_term {
+                    self.enter(known(term));
+                }
+                if own_term <= request_term && self.last.is_none_or(|last| last < snapshot.last_included) {
                     self.last = Some(snapshot.last_included);
                 }
             }
@@ -298,6 +312,19 @@ impl Shown {
         }
     }
 
+    fn is_past(&self, term: i64) -> bool {
+        self.term.is_some_and(|(current, _)| term < current)
+    }
+
+    fn leads(&self, term: i64) -> bool {
+        self.term == Some(known(term)) && self.role == Some(known(Role::Leader))
+    }
+
+    fn has(&self, entry: Position, logs: &LeaderLogs) -> bool {
+        self.last.is_some_and(|last| logs.shared(last, entry) == Some(entry))
+    }
+
+    /// Learns from a message that reached the server, which may not have handled it yet.
     fn got(&mut self, message: Message, logs: &LeaderLogs) {
         let Some(term) = message.term() else { return };
         let current = self.term.map(|(term, _)| term);
@@ -314,7 +341,8 @@ impl Shown {
 
     fn enter(&mut self, term: (i64, Certainty)) {
         if self.term.is_none_or(|(current, _)| current != term.0) {
-            (self.role, self.voted_for) = (Some(inferred(Role::Follower)), None);
+            self.role = Some(inferred(Role::Follower));
+            self.voted_for = None;
         }
         self.term = Some(term);
     }
@@ -324,10 +352,11 @@ impl Shown {
         if !logs.is_entry(entry) {
             return;
         }
-        if self.last.is_some_and(|last| logs.shared(last, entry) == Some(entry)) {
+        if self.has(entry, logs) {
             self.known = self.known.max(Some(entry.index));
         } else {
-            (self.last, self.known) = (Some(entry), Some(entry.index));
+            self.last = Some(entry);
+            self.known = Some(entry.index);
         }
     }
 }

@@ -105,4 +105,9 @@ impl Message {
             Message::ClientRequest | Message::ClientReply | Message::Other => None,
         }
     }
+
+    /// Returns whether this is one of Raft's own requests or answers.
+    pub(crate) fn is_raft(&self) -> bool {
+        !matches!(self, Message::Other | Message::ClientRequest | Message::ClientReply)
+    }
 }

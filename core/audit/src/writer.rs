@@ -15,6 +15,8 @@ use mini_raft_sim::kv::{ClientId, KvCommand, Op, Outcome};
 use mini_raft_sim::scenario::Scenario;
 use mini_raft_sim::scenario_runner::play;
 
+use crate::read::{NO_SUCH_KEY, PRECONDITION_FAILED, RESULT_UNKNOWN, TEMPORARILY_UNAVAILABLE};
+
 /// Writes the events of a simulated run as a message log.
 #[derive(Debug, Default)]
 pub struct MessageWriter {
@@ -45,7 +47,8 @@ impl MessageWriter {
 
     /// Appends the first line to `out`.
     pub fn start(scenario: &Scenario, out: &mut String) -> MessageWriter {
-        let (mut servers, mut members) = (scenario.setup.nodes, "");
+        let mut servers = scenario.setup.nodes;
+        let mut members = "";
         for step in &scenario.steps {
             if let Command::Members { add, learners, .. } = &step.command {
                 members = r#","membership_changes":true"#;
@@ -75,6 +78,7 @@ impl MessageWriter {
                 let original = self.flights.values().find(|(_, other)| Arc::ptr_eq(other, payload));
                 let id = original.map_or(*message, |(id, _)| *id);
                 self.flights.insert(*message, (id, payload.clone()));
+                // The log shows a duplicate only as a second delivery.
                 if id != *message {
                     return;
                 }
@@ -84,7 +88,9 @@ impl MessageWriter {
             }
             EventKind::Deliver { message, from, to, payload } => {
                 let Some((id, _)) = self.flights.remove(message) else { return };
-                if let (Endpoint::Node(node), true) = (to, is_request(payload)) {
+                if let Endpoint::Node(node) = to
+                    && is_request(payload)
+                {
                     let delivery = Delivery { id, event: (event.seq, event.at), request: payload.clone() };
                     self.unanswered.entry(*node).or_default().push(delivery);
                 }
@@ -116,13 +122,16 @@ impl MessageWriter {
     fn take_request(&mut self, event: &Event, from: &Endpoint, answer: &NetworkPayload) -> Option<u64> {
         let Endpoint::Node(node) = from else { return None };
         let unanswered = self.unanswered.get_mut(node)?;
-        let fitting = || unanswered.iter().enumerate().filter(|(_, it)| answers(answer, &it.request));
-        let at_once = fitting().find(|(_, it)| Some(it.event) == event.cause.map(|cause| (cause, event.at)));
-        let of_same_term = || fitting().find(|(_, it)| term(&it.request) == term(answer));
-        let is_success = matches!(answer, NetworkPayload::Peer(Message { body: Body::AppendEntriesReply(reply), .. })
-            if matches!(reply.outcome, AppendOutcome::Success { .. }));
-        let (position, _) =
-            at_once.or_else(|| of_same_term().filter(|_| is_success)).or_else(|| fitting().next())?;
+        let mut fitting =
+            unanswered.iter().enumerate().filter(|(_, delivery)| answers(answer, &delivery.request));
+        // Prefer the delivery that just caused the answer, then for a success the oldest of its term, then
+        // the oldest of all.
+        let cause = event.cause.map(|cause| (cause, event.at));
+        let mut found = fitting.clone().find(|(_, delivery)| Some(delivery.event) == cause);
+        if found.is_none() && is_append_success(answer) {
+            found = fitting.clone().find(|(_, delivery)| term(&delivery.request) == term(answer));
+        }
+        let (position, _) = found.or_else(|| fitting.next())?;
         Some(unanswered.remove(position).id)
     }
 
@@ -136,27 +145,40 @@ impl MessageWriter {
             }
             NetworkPayload::Reply { client, request, answer } => {
                 let name = self.asked.get(&(client.clone(), *request)).copied().unwrap_or_default();
-                let error = |code, text| format!(r#""type":"error","code":{code},"text":"{text}""#);
-                let fields = match answer {
-                    ClientAnswer::Done { outcome, .. } => match outcome {
-                        Outcome::Done | Outcome::Swapped(true) => format!(r#""type":"{name}_ok""#),
-                        Outcome::Value(Some(value)) => {
-                            format!(r#""type":"read_ok","value":{}"#, quoted(value))
-                        }
-                        Outcome::Value(None) => error(20, "no such key"),
-                        Outcome::Swapped(false) => error(22, "another value"),
-                        Outcome::TooLong => error(11, "too long"),
-                        Outcome::Stale | Outcome::Expired(_) | Outcome::Malformed => {
-                            error(13, "result forgotten")
-                        }
-                    },
-                    ClientAnswer::NotLeader { .. } => error(11, "not the leader"),
-                    ClientAnswer::Unknown => error(13, "result unknown"),
-                };
+                let fields = answer_fields(name, answer);
                 format!(r#"{fields},"in_reply_to":{request}"#)
             }
         }
     }
+}
+
+/// Returns the fields of the answer to a client's request of the type `name`.
+fn answer_fields(name: &str, answer: &ClientAnswer) -> String {
+    match answer {
+        ClientAnswer::Done { outcome, .. } => match outcome {
+            Outcome::Done | Outcome::Swapped(true) => format!(r#""type":"{name}_ok""#),
+            Outcome::Value(Some(value)) => format!(r#""type":"read_ok","value":{}"#, quoted(value)),
+            Outcome::Value(None) => error_fields(NO_SUCH_KEY, "no such key"),
+            Outcome::Swapped(false) => error_fields(PRECONDITION_FAILED, "another value"),
+            Outcome::TooLong => error_fields(TEMPORARILY_UNAVAILABLE, "too long"),
+            Outcome::Stale | Outcome::Expired(_) | Outcome::Malformed => {
+                error_fields(RESULT_UNKNOWN, "result forgotten")
+            }
+        },
+        ClientAnswer::NotLeader { .. } => error_fields(TEMPORARILY_UNAVAILABLE, "not the leader"),
+        ClientAnswer::Unknown => error_fields(RESULT_UNKNOWN, "result unknown"),
+    }
+}
+
+fn error_fields(code: i64, text: &str) -> String {
+    format!(r#""type":"error","code":{code},"text":"{text}""#)
+}
+
+fn is_append_success(payload: &NetworkPayload) -> bool {
+    let NetworkPayload::Peer(Message { body: Body::AppendEntriesReply(reply), .. }) = payload else {
+        return false;
+    };
+    matches!(reply.outcome, AppendOutcome::Success { .. })
 }
 
 fn is_request(payload: &NetworkPayload) -> bool {
@@ -211,12 +233,14 @@ fn answers(answer: &NetworkPayload, request: &NetworkPayload) -> bool {
 }
 
 fn peer_body(message: &Message) -> String {
-    let (mut term, from) = (message.term.0, message.from);
+    let mut term = message.term.0;
+    let from = message.from;
     let (name, fields) = match &message.body {
         Body::RequestVote(request) | Body::PreVote(request) => {
             term = request.campaign_term.0;
             let name = if matches!(message.body, Body::PreVote(_)) { "pre_vote" } else { "request_vote" };
-            let (index, term) = (request.last_log.index.0, request.last_log.term.0);
+            let index = request.last_log.index.0;
+            let term = request.last_log.term.0;
             (name, format!(r#","candidate_id":"{from}","last_log_index":{index},"last_log_term":{term}"#))
         }
         Body::RequestVoteReply(reply) => {
@@ -224,10 +248,10 @@ fn peer_body(message: &Message) -> String {
         }
         Body::PreVoteReply(reply) => ("pre_vote_reply", format!(r#","vote_granted":{}"#, reply.vote_granted)),
         Body::AppendEntries(request) => {
-            let entry = |entry: &Entry| format!(r#"{{"term":{},{}}}"#, entry.term.0, content(entry));
-            let entries = request.entries.iter().map(entry).collect::<Vec<_>>().join(",");
-            let (index, term, commit) =
-                (request.prev_log.index.0, request.prev_log.term.0, request.leader_commit.0);
+            let entries = request.entries.iter().map(entry_object).collect::<Vec<_>>().join(",");
+            let index = request.prev_log.index.0;
+            let term = request.prev_log.term.0;
+            let commit = request.leader_commit.0;
             let prev_log = format!(r#""prev_log_index":{index},"prev_log_term":{term}"#);
             (
                 "append_entries",
@@ -246,7 +270,8 @@ fn peer_body(message: &Message) -> String {
             },
         ),
         Body::InstallSnapshot(request) => {
-            let (index, term) = (request.last_included.index.0, request.last_included.term.0);
+            let index = request.last_included.index.0;
+            let term = request.last_included.term.0;
             let chunk = format!(
                 r#""offset":{},"bytes":{},"done":{}"#,
                 request.offset,
@@ -267,6 +292,10 @@ fn peer_body(message: &Message) -> String {
         }
     };
     format!(r#""type":"{name}","term":{term}{fields}"#)
+}
+
+fn entry_object(entry: &Entry) -> String {
+    format!(r#"{{"term":{},{}}}"#, entry.term.0, content(entry))
 }
 
 /// Returns the field `command` of an entry.

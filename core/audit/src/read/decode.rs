@@ -9,6 +9,7 @@ use super::mapping::{Kind, Mapping};
 use super::names::{self, Field, mentions, plain};
 use super::proposal::{self, Unreadable};
 use super::shown;
+use super::unread::{INDEX_WORDS, Unread};
 use crate::message::{Append, Message, Position, Snapshot, VoteRequest};
 use crate::rules::Gap;
 
@@ -93,11 +94,25 @@ pub(crate) fn decode<'a>(
     body: &'a Json<'a>,
     link: Link,
 ) -> Decoded<'a> {
-    let rest = body.fields().iter().filter(|(name, _)| !mapping.ignores(name));
-    let rest = rest.map(|(name, value)| Unread { name, plain: plain(name), value });
-    let rest = rest.filter(|field| !matches!(&*field.plain, "msgid" | "inreplyto")).collect();
-    let (plain, decoded) = (plain(name), Decoded::of(Message::Other));
-    let mut reader = Reader { mapping, guesses, link, name, plain, body, rest, missing: Vec::new(), decoded };
+    let rest = body
+        .fields()
+        .iter()
+        .filter(|(name, _)| !mapping.ignores(name))
+        .map(|(name, value)| Unread { name, plain: plain(name), value })
+        .filter(|field| !matches!(&*field.plain, "msgid" | "inreplyto"))
+        .collect();
+    let mut reader = Reader {
+        mapping,
+        guesses,
+        link,
+        name,
+        plain: plain(name),
+        body,
+        rest,
+        missing: Vec::new(),
+        decoded: Decoded::of(Message::Other),
+    };
+    // The kind of an answer follows from its request.
     reader.decoded.message = match link.asked().map(|asked| asked.message) {
         Some(_) if reader.plain == "error" => Message::Other,
         Some(Message::RequestVote(_)) => {
@@ -118,22 +133,9 @@ pub(crate) fn decode<'a>(
     };
     let commit = reader.highest(&["commit"]);
     reader.decoded.details.commit = reader.decoded.details.commit.max(commit);
-    if let Some(first) = reader.missing.first() {
-        // A message may lack a term. But if it needs a mapping anyway, that should name the term too.
-        let term = names::FIELDS.iter().find(|it| (it.section, it.name) == (first.section, "term"));
-        if let Some(term) =
-            term.filter(|it| first.name != "term" && !reader.has(it) && reader.seems_to_have(&[it]))
-        {
-            reader.missing.insert(0, term);
-        }
-        let unread = reader.rest.iter().map(|field| (field.name, field.value));
-        reader.decoded.unreadable.insert(0, Unreadable::new(&reader.missing, body, unread));
-    }
+    reader.report_missing_fields();
     reader.decoded
 }
-
-/// Words in the names of fields that may hold an index.
-const INDEX_WORDS: &[&str] = &["index", "idx", "len", "match", "next", "ack", "last"];
 
 /// The words in the usual names of RequestVote. A word comes before those that it contains.
 const VOTE_WORDS: &[&str] = &[
@@ -141,8 +143,11 @@ const VOTE_WORDS: &[&str] = &[
     "req", "rpc", "msg", "for", "ask", "on",
 ];
 
-/// Words with which a follower refuses a request for another reason than its term or its log.
-const EXCUSE_WORDS: &[&str] = &["busy", "installing", "stale", "outdated", "duplicate"];
+/// Words in the names of fields by which a receiver can put requests in order.
+const SERIAL_WORDS: &[&str] = &["seq", "serial", "time", "stamp", "round", "rpcid", "reqid", "requestid"];
+
+/// The names of the fields that say what kind of entry it is.
+const ENTRY_TYPE_NAMES: &[&str] = &["type", "kind", "entrytype", "op", "command", "cmd"];
 
 /// Words in the names of messages, fields and commands that change the members.
 const MEMBERSHIP_WORDS: &[&str] = &[
@@ -163,6 +168,7 @@ const MEMBERSHIP_WORDS: &[&str] = &[
     "newnodes",
 ];
 
+/// Reads one message. Each field that it understands leaves `rest`, and each that it cannot find joins `missing`.
 struct Reader<'a, 'm> {
     mapping: &'m Mapping,
     guesses: &'m mut Guesses,
@@ -177,39 +183,16 @@ struct Reader<'a, 'm> {
     decoded: Decoded<'a>,
 }
 
-struct Unread<'a> {
-    name: &'a str,
-    plain: String,
-    value: &'a Json<'a>,
-}
-
-impl Unread<'_> {
-    /// Returns whether the field is something else than the type, a server, an index or a term.
-    fn may_be_enum(&self) -> bool {
-        let name = &*self.plain;
-        !(name == "type" || names::is_of_server(name) || mentions(name, INDEX_WORDS) || name.contains("term"))
-    }
-
-    /// Returns whether the field can hold an index, a term or entries.
-    fn may_describe_log(&self) -> bool {
-        match self.value {
-            Json::Integer(_) | Json::Float(_) => !names::is_of_server(&self.plain),
-            Json::List(items) => !items.is_empty(),
-            Json::Object(_) => true,
-            Json::Null | Json::Bool(_) | Json::Text(_) => false,
-        }
-    }
-}
-
 impl<'a> Reader<'a, '_> {
+    /// Reads a message that is linked to no request: a request itself, or an answer without `reply_to`.
     fn request(&mut self) -> Message {
         match self.mapping.kind(self.name) {
             Some(Kind::Other) => self.other(),
             None if self.is_answer() => {
                 let is_of_raft = mentions(&self.plain, &["vote", "append", "snapshot"])
-                    || [names::APPEND_REPLY_TERM, names::SUCCESS, names::VOTE_GRANTED]
-                        .iter()
-                        .any(|it| self.has(it));
+                    || self.has(names::APPEND_REPLY_TERM)
+                    || self.has(names::SUCCESS)
+                    || self.has(names::VOTE_GRANTED);
                 let message = self.other();
                 if is_of_raft {
                     // The paper has this message; only its request is unknown.
@@ -229,35 +212,34 @@ impl<'a> Reader<'a, '_> {
 
     fn is_answer(&self) -> bool {
         const ENDINGS: [&str; 8] = ["ok", "res", "resp", "response", "reply", "result", "results", "ack"];
-        let has_flag = |field| self.mapping.find(field, self.body).is_some_and(|(_, it)| it.flag().is_some());
         ENDINGS.iter().any(|ending| self.plain.ends_with(ending))
-            || has_flag(names::SUCCESS)
-            || has_flag(names::VOTE_GRANTED)
+            || self.has_flag(names::SUCCESS)
+            || self.has_flag(names::VOTE_GRANTED)
     }
 
+    /// Guesses the kind of a request from its type and its fields. The surest signs are tried first.
     fn kind(&self) -> Kind {
-        let is_named = |words| mentions(&self.plain, words);
+        let is_named_vote = self.plain.contains("vote");
+        let is_named_append = self.plain.contains("appendentr");
         let has_candidate = self.rest.iter().any(|field| field.plain.starts_with("candidate"));
         let has_entries = self.has(names::ENTRIES) || self.rest.iter().any(|field| is_nested(field.value));
         let has_prev_log = self.has(names::PREV_LOG_INDEX) || self.has(names::PREV_LOG_TERM);
-        // An answer that names no request may have the same type, but it has a verdict.
-        let is_verdict = |it: &Unread<'_>| {
-            it.value.flag().is_some() && !it.plain.contains("heartbeat") || may_name_verdict(&it.plain)
-        };
         let is_request = matches!(self.link, Link::Request)
             || self.rest.iter().any(|field| field.plain.starts_with("leader"));
-        let is_from_leader = is_request && self.has(names::APPEND_TERM) && !self.rest.iter().any(is_verdict);
-        if is_named(&["snapshot"]) {
+        // An answer that names no request may have the same type, but it has a verdict.
+        let is_from_leader =
+            is_request && self.has(names::APPEND_TERM) && !self.rest.iter().any(Unread::may_be_verdict);
+        if self.plain.contains("snapshot") {
             Kind::InstallSnapshot
-        } else if has_prev_log && !is_named(&["vote"]) || is_named(&["appendentr"]) && has_entries {
+        } else if (has_prev_log && !is_named_vote) || (is_named_append && has_entries) {
             Kind::AppendEntries
-        } else if is_named(&["vote"])
-            || self.has(names::LAST_LOG_INDEX) && (has_candidate || self.name.is_empty())
+        } else if is_named_vote
+            || (self.has(names::LAST_LOG_INDEX) && (has_candidate || self.name.is_empty()))
         {
             Kind::RequestVote
         } else if self.has(names::LAST_INCLUDED_INDEX) {
             Kind::InstallSnapshot
-        } else if is_named(&["appendentr"]) && (self.mapping.omits_zero || is_from_leader)
+        } else if (is_named_append && (self.mapping.omits_zero || is_from_leader))
             || self.seems_to_have(&[names::PREV_LOG_TERM, names::PREV_LOG_INDEX])
         {
             Kind::AppendEntries
@@ -268,6 +250,7 @@ impl<'a> Reader<'a, '_> {
         }
     }
 
+    /// Reads a request for a vote or a pre-vote. `mapped` is the kind that the mapping gives to its type.
     fn vote(&mut self, mapped: Option<Kind>) -> Message {
         let term = self.number(names::VOTE_TERM);
         // Without the fields of a log, only its name tells a request for a vote from a vote.
@@ -286,28 +269,15 @@ impl<'a> Reader<'a, '_> {
             return Message::PreVote(request);
         }
         // Two pre-votes in a term are allowed. So whatever could mark a pre-vote keeps this from counting as a vote.
-        let could_mark = |field: &&Unread<'_>| match &*field.plain {
-            "type" => field.value.text() != Some(self.name),
-            name if mentions(name, &["transfer", "force", "disrupt"]) => false,
-            name => {
-                field.value.flag().is_some()
-                    || field.value.text().is_some_and(|text| plain(text).starts_with("pre"))
-                    || mentions(name, &["pre", "type", "kind", "phase", "mode", "stage", "dry", "trial"])
-            }
+        let has_usual_name = mapped.is_some() || self.name.is_empty() || is_usual_vote_name(self.name);
+        let mark = match self.rest.iter().find(|field| field.may_mark_pre_vote(self.name)) {
+            Some(field) => field.name,
+            None if has_usual_name => return Message::RequestVote(request),
+            None => self.name,
         };
-        let method = plain(self.name.rsplit(['.', '/', ':']).next().unwrap_or_default());
-        let is_usual = method.contains("vote")
-            && VOTE_WORDS.iter().fold(method, |rest, word| rest.replace(word, "")).is_empty();
-        let has_usual_name = mapped.is_some() || self.name.is_empty() || is_usual;
-        let mark = self.rest.iter().find(could_mark).map(|field| field.name);
-        match mark.or((!has_usual_name).then_some(self.name)) {
-            None => Message::RequestVote(request),
-            Some(mark) => {
-                self.gap(Gap::VagueVote, mark);
-                self.decoded.details.is_vague = true;
-                Message::PreVote(request)
-            }
-        }
+        self.gap(Gap::VagueVote, mark);
+        self.decoded.details.is_vague = true;
+        Message::PreVote(request)
     }
 
     fn vote_reply(&mut self) -> (Option<i64>, bool) {
@@ -317,30 +287,16 @@ impl<'a> Reader<'a, '_> {
 
     fn append(&mut self) -> Append {
         let term = self.number(names::APPEND_TERM);
-        let leader_commit = self.has(names::LEADER_COMMIT).then(|| self.number(names::LEADER_COMMIT));
-        // They may be in one object with the fields above, which has then left the rest.
-        let mut of_log = [names::PREV_LOG_INDEX, names::ENTRIES]
-            .into_iter()
-            .filter_map(|it| self.mapping.find(it, self.body));
-        let is_bare = self.is_rest_bare() && !of_log.any(|(_, it)| it.number().is_some() || is_nested(it));
-        let prev_log = match is_bare {
-            true => Position { term: 0, index: 0 },
-            false => self.position(names::PREV_LOG_INDEX, names::PREV_LOG_TERM),
+        // Take the commit index first, so that it is not mistaken for a field that describes the log.
+        let leader_commit =
+            if self.has(names::LEADER_COMMIT) { Some(self.number(names::LEADER_COMMIT)) } else { None };
+        let is_bare = self.is_rest_bare() && !self.has_log_fields();
+        let prev_log = if is_bare {
+            Position { term: 0, index: 0 }
+        } else {
+            self.position(names::PREV_LOG_INDEX, names::PREV_LOG_TERM)
         };
-        // If a mapping is needed anyway, it should also name a list that is still empty.
-        let is_unreadable = !self.missing.is_empty();
-        let may_be_entries =
-            |it: &Unread<'_>| is_nested(it.value) || is_unreadable && matches!(it.value, Json::List(_));
-        let entries = match self.take(names::ENTRIES) {
-            Some(Json::List(entries)) => &entries[..],
-            Some(entry @ Json::Object(_)) if !entry.is_blank() => std::slice::from_ref(entry),
-            Some(other) if other.is_blank() => &[],
-            None if !self.rest.iter().any(may_be_entries) => &[],
-            _ => {
-                self.missing.push(names::ENTRIES);
-                &[]
-            }
-        };
+        let entries = self.take_entries();
         let mut last = prev_log;
         for entry in entries {
             let Some(term) = self.entry(entry, last.index + 1) else { break };
@@ -356,14 +312,42 @@ impl<'a> Reader<'a, '_> {
             None => self.number(names::LEADER_COMMIT),
         };
         self.note_hidden_log();
-        let is_heartbeat =
-            |field: &Unread<'_>| field.plain.contains("heartbeat") && field.value.flag() == Some(true);
         self.decoded.details.is_vague = entries.is_empty()
-            && (is_bare || self.plain.contains("heartbeat") || self.rest.iter().any(is_heartbeat));
-        self.decoded.details.is_numbered = self
-            .highest(&["seq", "serial", "time", "stamp", "round", "rpcid", "reqid", "requestid"])
-            .is_some();
+            && (is_bare || self.plain.contains("heartbeat") || self.rest.iter().any(Unread::marks_heartbeat));
+        self.decoded.details.is_numbered = self.highest(SERIAL_WORDS).is_some();
         Append { term, prev_log, last, leader_commit }
+    }
+
+    /// Returns whether an AppendEntries has a previous index or entries.
+    ///
+    /// `rest` does not always show them: they may be nested in one object with a field that is taken already.
+    fn has_log_fields(&self) -> bool {
+        [names::PREV_LOG_INDEX, names::ENTRIES]
+            .into_iter()
+            .filter_map(|field| self.mapping.find(field, self.body))
+            .any(|(_, value)| value.number().is_some() || is_nested(value))
+    }
+
+    /// Takes the entries of an AppendEntries: a list, a single entry, or nothing.
+    fn take_entries(&mut self) -> &'a [Json<'a>] {
+        match self.take(names::ENTRIES) {
+            Some(Json::List(entries)) => entries,
+            Some(entry @ Json::Object(_)) if !entry.is_blank() => std::slice::from_ref(entry),
+            Some(other) if other.is_blank() => &[],
+            None if !self.rest_may_hold_entries() => &[],
+            _ => {
+                self.missing.push(names::ENTRIES);
+                &[]
+            }
+        }
+    }
+
+    fn rest_may_hold_entries(&self) -> bool {
+        // If a mapping is needed anyway, it should also name a list that is still empty.
+        let needs_mapping = !self.missing.is_empty();
+        self.rest
+            .iter()
+            .any(|field| is_nested(field.value) || (needs_mapping && matches!(field.value, Json::List(_))))
     }
 
     /// Returns whether none of the remaining fields can hold entries, or name one.
@@ -371,27 +355,27 @@ impl<'a> Reader<'a, '_> {
         !self.mapping.omits_zero && !self.rest.iter().any(Unread::may_describe_log)
     }
 
-    /// Returns whether the program has no such field yet, under any name. Everybody begins with elections alone.
+    /// Returns whether the program has no such field yet, under any name. Students write elections before logs.
     fn is_unwritten(&self, field: &Field) -> bool {
         !self.has(field) && self.is_rest_bare()
     }
 
     /// Reads the entry at this index, and returns its term.
     fn entry(&mut self, entry: &'a Json<'a>, index: i64) -> Option<i64> {
-        let find = |field| self.mapping.find(field, entry);
-        let Some(term) = find(names::ENTRY_TERM).and_then(|(_, term)| term.number()) else {
-            let known =
-                [names::ENTRY_INDEX, names::ENTRY_COMMAND].map(|field| find(field).map(|(name, _)| name));
+        let term = self.mapping.find(names::ENTRY_TERM, entry);
+        let own_index = self.mapping.find(names::ENTRY_INDEX, entry);
+        let command = self.mapping.find(names::ENTRY_COMMAND, entry);
+        let Some(term) = term.and_then(|(_, term)| term.number()) else {
+            let known = [own_index, command].map(|field| field.map(|(name, _)| name));
             let fields = entry.fields().iter().map(|(name, value)| (&**name, value));
             let unread = fields.filter(|(name, _)| !known.contains(&Some(*name)));
             self.decoded.unreadable.push(Unreadable::new(&[names::ENTRY_TERM], entry, unread));
             return None;
         };
-        let (own_index, command) = (find(names::ENTRY_INDEX), find(names::ENTRY_COMMAND));
-        let is_first = self.decoded.gaps.is_empty();
+        let has_no_gap_yet = self.decoded.gaps.is_empty();
         if let Some((name, own)) = own_index
             && own.number().is_some_and(|own| own != index && own != 0)
-            && is_first
+            && has_no_gap_yet
         {
             self.gap(Gap::MisnumberedEntry, name);
         }
@@ -399,7 +383,7 @@ impl<'a> Reader<'a, '_> {
         let is_plain = entry.fields().len() == 2 + usize::from(own_index.is_some())
             && command.is_some_and(|(_, command)| matches!(command, Json::Integer(_)));
         if !is_plain
-            && is_first
+            && has_no_gap_yet
             && let Some(name) = self.changes_members(entry)
         {
             self.gap(Gap::Membership, name);
@@ -411,42 +395,42 @@ impl<'a> Reader<'a, '_> {
 
     /// Returns the name or the type in an entry that suggests a change of members.
     fn changes_members(&self, entry: &'a Json<'a>) -> Option<&'a str> {
-        let suggests = |name: &str| (5..80).contains(&name.len()) && mentions(&plain(name), MEMBERSHIP_WORDS);
-        entry.fields().iter().filter(|(name, _)| !self.mapping.ignores(name)).find_map(|(name, value)| {
-            let is_type = ["type", "kind", "entrytype", "op", "command", "cmd"]
-                .iter()
-                .any(|known| names::is(name, known));
-            let first = if let Json::List(items) = value { items.first() } else { Some(value) };
-            match first.and_then(Json::text) {
-                _ if !value.is_blank() && suggests(name) => Some(&**name),
-                Some(text) if is_type && suggests(text) => Some(text),
-                _ => self.changes_members(value),
+        for (name, value) in entry.fields() {
+            if self.mapping.ignores(name) {
+                continue;
             }
-        })
+            if !value.is_blank() && suggests_membership(name) {
+                return Some(name);
+            }
+            // The type is a text, or begins a list such as `["add_server", "n3"]`.
+            let first = if let Json::List(items) = value { items.first() } else { Some(value) };
+            if let Some(text) = first.and_then(Json::text)
+                && ENTRY_TYPE_NAMES.iter().any(|known| names::is(name, known))
+                && suggests_membership(text)
+            {
+                return Some(text);
+            }
+            if let Some(nested) = self.changes_members(value) {
+                return Some(nested);
+            }
+        }
+        None
     }
 
     fn append_reply(&mut self) -> Message {
         let term = self.optional_term(names::APPEND_REPLY_TERM);
         let success = self.yes_or_no(names::SUCCESS, term);
         let match_index = self.take(names::MATCH_INDEX).and_then(Json::number);
-        let qualifies = |field: &Unread<'_>| match (success, field.value) {
-            (true, Json::Bool(true)) => true,
-            (true, Json::Bool(false)) => {
-                mentions(&field.plain, &["match", "consistent", "ok", "accept"])
-                    && !mentions(&field.plain, &["mis", "inconsistent", "no", "un"])
-            }
-            (false, Json::Bool(true)) => mentions(&field.plain, EXCUSE_WORDS),
-            (false, Json::Text(text)) => mentions(&plain(text), EXCUSE_WORDS),
-            _ => false,
-        };
         // A follower may take only some of the entries, and say how far it got.
-        let ends = ["index", "ack", "ackindex", "lastindex", "lastlogindex"];
-        let end = self.rest.iter().filter(|field| {
-            ends.contains(&field.plain.as_str()) || mentions(&field.plain, &["nextindex", "nextidx"])
-        });
-        let end = end.filter_map(|field| field.value.number()).filter(|end| *end > 0).min();
+        let end = self
+            .rest
+            .iter()
+            .filter(|field| field.names_log_end())
+            .filter_map(|field| field.value.number())
+            .filter(|end| *end > 0)
+            .min();
         self.decoded.details = Details {
-            is_vague: self.rest.iter().any(qualifies),
+            is_vague: self.rest.iter().any(|field| field.weakens_answer(success)),
             log_end: self.highest(INDEX_WORDS).max(match_index),
             match_index: match_index.or(end),
             ..Details::default()
@@ -468,6 +452,7 @@ impl<'a> Reader<'a, '_> {
     fn other(&mut self) -> Message {
         self.decoded.details.term = self.optional_term(names::APPEND_TERM);
         self.rest.retain(|field| !field.plain.ends_with("id") && field.plain != "code");
+        // Every name contains the empty word.
         self.decoded.details.commit = self.highest(&[""]);
         if mentions(&self.plain, MEMBERSHIP_WORDS) {
             self.gap(Gap::Membership, self.name);
@@ -480,23 +465,29 @@ impl<'a> Reader<'a, '_> {
 
     /// Reports a field without a meaning that may bring entries or a snapshot.
     fn note_hidden_log(&mut self) {
-        fn has_term(value: &Json<'_>) -> bool {
-            match value {
-                Json::List(items) => items.iter().any(has_term),
-                _ => {
-                    value.fields().iter().any(|(name, value)| plain(name).contains("term") || has_term(value))
-                }
-            }
-        }
-        let may_bring = |field: &&Unread<'_>| {
-            let is_data =
-                field.value.number().is_none() && mentions(&field.plain, &["entries", "log", "data"]);
-            let is_snapshot = mentions(&field.plain, &["snapshot", "include"]);
-            !field.value.is_blank() && (is_data || is_snapshot || has_term(field.value))
-        };
-        if let Some(field) = self.rest.iter().find(may_bring) {
+        if let Some(field) = self.rest.iter().find(|field| field.may_bring_log()) {
             self.gap(Gap::HiddenLog, field.name);
         }
+    }
+
+    /// Marks the message as unreadable if it lacks any field.
+    fn report_missing_fields(&mut self) {
+        let Some(first) = self.missing.first() else { return };
+        // A message may lack a term. But if it needs a mapping anyway, that should name the term too.
+        let term = names::FIELDS.iter().find(|field| field.section == first.section && field.name == "term");
+        if let Some(term) = term
+            && first.name != "term"
+            && !self.has(term)
+            && self.seems_to_have(&[term])
+        {
+            self.missing.insert(0, term);
+        }
+        let unread = self.rest.iter().map(|field| (field.name, field.value));
+        self.decoded.unreadable.insert(0, Unreadable::new(&self.missing, self.body, unread));
+    }
+
+    fn has_flag(&self, field: &Field) -> bool {
+        self.mapping.find(field, self.body).is_some_and(|(_, value)| value.flag().is_some())
     }
 
     fn has(&self, field: &Field) -> bool {
@@ -513,17 +504,22 @@ impl<'a> Reader<'a, '_> {
         Some(value)
     }
 
+    /// Takes a number. If there is none, it notes the field as missing and returns 0.
     fn number(&mut self, field: &'static Field) -> i64 {
-        // An object stays unread, because the number may be in it.
-        let object =
-            self.mapping.find(field, self.body).map(|(_, it)| it).filter(|it| !it.fields().is_empty());
-        let number = match object.or_else(|| self.take(field)) {
+        let value = match self.mapping.find(field, self.body) {
+            // An object stays unread, because the number may be in it.
+            Some((_, object)) if !object.fields().is_empty() => Some(object),
+            _ => self.take(field),
+        };
+        let number = match value {
             None if self.mapping.omits_zero => Some(0),
             // An empty log has no last term.
             Some(Json::Null) if field.name.ends_with("log_term") => Some(0),
             value => value.and_then(Json::number),
         };
-        self.missing.extend(number.is_none().then_some(field));
+        if number.is_none() {
+            self.missing.push(field);
+        }
         number.unwrap_or_default()
     }
 
@@ -537,51 +533,75 @@ impl<'a> Reader<'a, '_> {
     }
 
     /// Reads the verdict of an answer of this term.
+    ///
+    /// If the mapping lists the values that mean yes, they decide. Otherwise a flag of a usual name is believed, such as
+    /// `Success: true`. Anything else, such as `Err: 3`, is left to [`Guesses`].
     fn yes_or_no(&mut self, field: &'static Field, term: Option<i64>) -> bool {
-        let asked = self.link.asked();
-        let (known, path) = (self.mapping.find(field, self.body), self.mapping.path(field));
-        let Some((name, value)) = known.or_else(|| self.likely_verdict().filter(|_| path.is_none())) else {
-            let is_omitted = self.mapping.omits_zero && self.rest.iter().all(|it| it.value.flag().is_none());
-            // A heartbeat that says nothing about the log needs no verdict.
-            let is_needless = asked.is_some_and(|it| it.details.is_vague && it.details.lacks_commit);
-            self.missing.extend((!is_omitted && !is_needless).then_some(field));
-            let is_zero = |value: &String| matches!(value.as_str(), "0" | "false" | "\"\"");
-            return is_omitted && self.mapping.yes(field).is_some_and(|yes| yes.iter().any(is_zero));
-        };
-        self.rest.retain(|field| field.name != name);
-        let is_usual =
-            || names::YES.contains(&&*plain(name)) && !self.rest.iter().any(|it| may_name_verdict(&it.plain));
-        match (self.mapping.yes(field), value.flag()) {
-            (Some(yes), _) => yes.contains(&value.to_string()),
-            (None, Some(flag)) if known.is_some() || is_usual() => flag,
-            (None, _) => {
-                let is_alone =
-                    self.rest.iter().all(|it| it.plain == "type" || names::is_of_server(&it.plain));
-                let is_in_term = term <= asked.and_then(|asked| asked.message.term());
-                let deserves_yes = is_in_term && asked.is_some_and(|asked| asked.deserves_yes);
-                let sample = Sample {
-                    name: path.unwrap_or(name),
-                    value,
-                    line: asked.map_or(0, |asked| asked.line),
-                    is_known: known.is_some(),
-                    has_rival: self.rest.iter().any(|it| it.may_be_enum() || may_name_verdict(&it.plain)),
-                    is_alone,
-                    is_in_term,
-                    deserves_yes,
-                };
-                self.guesses.read(field, &sample)
-            }
+        let known = self.mapping.find(field, self.body);
+        let path = self.mapping.path(field);
+        let found = if known.is_none() && path.is_none() { self.likely_verdict() } else { known };
+        let Some((name, value)) = found else { return self.absent_verdict(field) };
+        self.rest.retain(|other| other.name != name);
+
+        if let Some(yes) = self.mapping.yes(field) {
+            return yes.contains(&value.to_string());
         }
+        if let Some(flag) = value.flag()
+            && (known.is_some() || self.is_only_name_for_yes(name))
+        {
+            return flag;
+        }
+
+        let asked = self.link.asked();
+        let is_in_term = term <= asked.and_then(|asked| asked.message.term());
+        let sample = Sample {
+            name: path.unwrap_or(name),
+            value,
+            line: asked.map_or(0, |asked| asked.line),
+            is_known: known.is_some(),
+            has_rival: self.rest.iter().any(|other| other.may_be_enum() || may_name_verdict(&other.plain)),
+            is_alone: self
+                .rest
+                .iter()
+                .all(|other| other.plain == "type" || names::is_of_server(&other.plain)),
+            is_in_term,
+            deserves_yes: is_in_term && asked.is_some_and(|asked| asked.deserves_yes),
+        };
+        self.guesses.read(field, &sample)
+    }
+
+    /// Returns whether the name is a common one for yes, such as `ok`, and no remaining field is named like a verdict.
+    fn is_only_name_for_yes(&self, name: &str) -> bool {
+        names::YES.contains(&plain(name).as_str())
+            && !self.rest.iter().any(|other| may_name_verdict(&other.plain))
+    }
+
+    /// Reads an answer that has no verdict. That means yes only if the program omits zeros, and zero is its yes.
+    fn absent_verdict(&mut self, field: &'static Field) -> bool {
+        let is_omitted =
+            self.mapping.omits_zero && self.rest.iter().all(|other| other.value.flag().is_none());
+        if is_omitted {
+            let yes = self.mapping.yes(field).unwrap_or_default();
+            return yes.iter().any(|value| matches!(value.as_str(), "0" | "false" | "\"\""));
+        }
+        // A heartbeat that says nothing about the log needs no verdict.
+        let is_needless =
+            self.link.asked().is_some_and(|asked| asked.details.is_vague && asked.details.lacks_commit);
+        if !is_needless {
+            self.missing.push(field);
+        }
+        false
     }
 
     /// Returns the only flag of an answer. Without any, it is the only field that can be an enum.
     fn likely_verdict(&self) -> Option<(&'a str, &'a Json<'a>)> {
-        let has_flag = |object: &Json<'_>| object.fields().iter().any(|(_, it)| it.flag().is_some());
-        let mut fields: Vec<&Unread<'a>> = self.rest.iter().filter(|it| it.value.flag().is_some()).collect();
+        let mut fields: Vec<&Unread<'a>> =
+            self.rest.iter().filter(|field| field.value.flag().is_some()).collect();
         if fields.is_empty() && !self.mapping.omits_zero {
-            fields.extend(self.rest.iter().filter(|it| it.may_be_enum() && !has_flag(it.value)));
+            fields
+                .extend(self.rest.iter().filter(|field| field.may_be_enum() && !contains_flag(field.value)));
             if fields.len() > 1 {
-                fields.retain(|it| may_name_verdict(&it.plain));
+                fields.retain(|field| may_name_verdict(&field.plain));
             }
         }
         if let [only] = fields[..] { Some((only.name, only.value)) } else { None }
@@ -596,6 +616,28 @@ impl<'a> Reader<'a, '_> {
     fn gap(&mut self, gap: Gap, name: &str) {
         self.decoded.gaps.push((gap, shown(name)));
     }
+}
+
+/// Returns whether the last part of a type consists of [`VOTE_WORDS`] alone: `Raft.RequestVote` does, `TrialVote` not.
+fn is_usual_vote_name(name: &str) -> bool {
+    let mut method = plain(name.rsplit(['.', '/', ':']).next().unwrap_or_default());
+    if !method.contains("vote") {
+        return false;
+    }
+    for word in VOTE_WORDS {
+        method = method.replace(word, "");
+    }
+    method.is_empty()
+}
+
+fn suggests_membership(name: &str) -> bool {
+    // A shorter text holds none of the words, and a longer one is data.
+    const NAME_BYTES: std::ops::Range<usize> = 5..80;
+    NAME_BYTES.contains(&name.len()) && mentions(&plain(name), MEMBERSHIP_WORDS)
+}
+
+fn contains_flag(object: &Json<'_>) -> bool {
+    object.fields().iter().any(|(_, value)| value.flag().is_some())
 }
 
 /// Returns whether the value is a list or an object with something in it.

@@ -64,25 +64,34 @@ struct Seen {
 impl Guesses {
     /// Returns whether the answer seems to say yes.
     pub(super) fn read(&mut self, field: &'static Field, sample: &Sample<'_>) -> bool {
-        let position = self.0.iter().position(|guess| guess.field.name == field.name).unwrap_or_else(|| {
-            self.0.push(Guess::new(field, sample));
-            self.0.len() - 1
-        });
-        let (guess, value) = (&mut self.0[position], sample.value.to_string());
+        let guess = self.get_or_insert(field, sample);
+        let value = sample.value.to_string();
         if sample.deserves_yes {
-            guess.support += if *guess.yes.get_or_insert_with(|| value.clone()) == value { 1 } else { -1 };
+            let yes = guess.yes.get_or_insert_with(|| value.clone());
+            guess.support += if *yes == value { 1 } else { -1 };
         }
         let is_yes = guess.yes.as_ref() == Some(&value);
         guess.is_flag &= guess.name == sample.name && matches!(&*value, "true" | "false" | "0" | "1");
         guess.is_decisive |= !is_yes && sample.is_in_term;
         // The term or another field may refuse, while the flag speaks only of the log.
-        guess.is_contested |= !sample.is_known && (sample.has_rival || is_yes && !sample.is_in_term);
+        guess.is_contested |= !sample.is_known && (sample.has_rival || (is_yes && !sample.is_in_term));
         if let Some(seen) = guess.seen.iter_mut().find(|seen| seen.value == value) {
             seen.count += 1;
         } else if guess.seen.len() < VALUES_MAX {
             guess.seen.push(Seen { value, count: 1, line: sample.line });
         }
         is_yes
+    }
+
+    fn get_or_insert(&mut self, field: &'static Field, sample: &Sample<'_>) -> &mut Guess {
+        let position = match self.0.iter().position(|guess| guess.field.name == field.name) {
+            Some(position) => position,
+            None => {
+                self.0.push(Guess::new(field, sample));
+                self.0.len() - 1
+            }
+        };
+        &mut self.0[position]
     }
 
     /// Returns the name of a field whose meaning the run has not confirmed.
@@ -93,7 +102,8 @@ impl Guesses {
     /// Says what was guessed, for the list of what was not checked.
     pub(crate) fn sentences(&self) -> impl Iterator<Item = String> {
         self.0.iter().map(|guess| {
-            let (name, yes) = (shown(&guess.name), shown(guess.yes.as_deref().unwrap_or("no value")));
+            let name = shown(&guess.name);
+            let yes = shown(guess.yes.as_deref().unwrap_or("no value"));
             let hints = " The hints about commits and timers need a mapping file that confirms this.";
             format!(
                 "What \"{name}\" means: the judge took {yes} for \"{}\", and all else for a refusal.{}",
@@ -105,26 +115,15 @@ impl Guesses {
 
     /// Lists the values among which the user must choose. A space follows each sentence.
     pub(crate) fn choices(&self) -> String {
-        let value = |Seen { value, count, line }: &Seen| {
-            format!("{} in {count} (the first answers line {line})", shown(value))
-        };
-        let sentence = |guess: &Guess| {
-            let values: Vec<String> = guess.seen.iter().map(value).collect();
-            format!(
-                "Of the answers, \"{}\" is {}. If no fixed values mean yes, give the answer a flag \"{}\". ",
-                shown(&guess.name),
-                values.join(", "),
-                guess.field.name
-            )
-        };
-        self.0.iter().filter(|guess| !guess.is_confirmed()).map(sentence).collect()
+        self.0.iter().filter(|guess| !guess.is_confirmed()).map(Guess::choices).collect()
     }
 
     /// Proposes the fields. What is in doubt is left blank, because a saved mapping is believed.
     pub(crate) fn add_to(&self, mapping: &mut Mapping) {
         for guess in &self.0 {
             let name = if guess.is_contested { BLANK } else { &guess.name };
-            mapping.propose_yes(guess.field, name, guess.yes.as_deref().filter(|_| guess.is_confirmed()));
+            let yes = if guess.is_confirmed() { guess.yes.as_deref() } else { None };
+            mapping.propose_yes(guess.field, name, yes);
         }
     }
 }
@@ -134,6 +133,21 @@ impl Guess {
         self.is_flag && !self.is_contested && self.is_decisive && self.support > 0
     }
 
+    fn choices(&self) -> String {
+        let mut values = Vec::new();
+        for Seen { value, count, line } in &self.seen {
+            values.push(format!("{} in {count} (the first answers line {line})", shown(value)));
+        }
+        format!(
+            "Of the answers, \"{}\" is {}. If no fixed values mean yes, give the answer a flag \"{}\". ",
+            shown(&self.name),
+            values.join(", "),
+            self.field.name
+        )
+    }
+
+    /// Guesses from the name of the field and its first value: yes is `false` for `Rejected`, and 1 for `VoteGranted`.
+    /// If the two do not settle it, the first answer that deserves a yes will.
     fn new(field: &'static Field, first: &Sample<'_>) -> Guess {
         let name = plain(first.name);
         let says_no = mentions(&name, NO_WORDS);

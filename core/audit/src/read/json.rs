@@ -67,28 +67,36 @@ impl<'a> Json<'a> {
     /// Returns a hash of the value. What a server may change by reading and writing JSON does not count: the order of
     /// fields, fields that are `null`, and the digits that a float does not hold.
     pub(crate) fn digest(&self) -> u64 {
-        fn mix(hash: u64, word: u64) -> u64 {
-            (hash ^ word).wrapping_mul(0x9e37_79b9_7f4a_7c15).rotate_left(29)
-        }
-        let of_text = |text: &str| text.bytes().map(u64::from).fold(1, mix);
+        // The small numbers are seeds, one for each type.
         match self {
             Json::Null => 0,
             Json::Bool(flag) => mix(2, u64::from(*flag)),
             Json::Integer(number) => mix(3, (*number as f64).to_bits()),
             Json::Float(number) => mix(3, number.to_bits()),
-            Json::Text(text) => of_text(text),
+            Json::Text(text) => text_digest(text),
             Json::List(items) => items.iter().map(Json::digest).fold(4, mix),
-            Json::Object(fields) => (fields.iter().filter(|(_, value)| !matches!(value, Json::Null)))
-                .map(|(name, value)| mix(mix(5, of_text(name)), value.digest()))
+            // A sum does not depend on the order of the fields.
+            Json::Object(fields) => fields
+                .iter()
+                .filter(|(_, value)| !matches!(value, Json::Null))
+                .map(|(name, value)| mix(mix(5, text_digest(name)), value.digest()))
                 .fold(5, u64::wrapping_add),
         }
     }
 }
 
+fn text_digest(text: &str) -> u64 {
+    text.bytes().map(u64::from).fold(1, mix)
+}
+
+/// Adds a word to a hash, by Fibonacci hashing.
+fn mix(hash: u64, word: u64) -> u64 {
+    (hash ^ word).wrapping_mul(0x9e37_79b9_7f4a_7c15).rotate_left(29)
+}
+
 impl fmt::Display for Json<'_> {
     /// Writes equal values alike: the fields of an object are sorted.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let comma = |position: usize| if position == 0 { "" } else { "," };
         match self {
             Json::Null => f.write_str("null"),
             Json::Bool(flag) => flag.fmt(f),
@@ -97,10 +105,12 @@ impl fmt::Display for Json<'_> {
             Json::Text(text) => f.write_str(&serde_json::to_string(text).map_err(|_| fmt::Error)?),
             Json::List(items) => {
                 f.write_char('[')?;
-                items
-                    .iter()
-                    .enumerate()
-                    .try_for_each(|(position, item)| write!(f, "{}{item}", comma(position)))?;
+                for (position, item) in items.iter().enumerate() {
+                    if position > 0 {
+                        f.write_char(',')?;
+                    }
+                    write!(f, "{item}")?;
+                }
                 f.write_char(']')
             }
             Json::Object(fields) => {

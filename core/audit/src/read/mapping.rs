@@ -83,6 +83,7 @@ impl Mapping {
         Ok(mapping)
     }
 
+    /// Reads the program's names for the fields of one kind of message.
     fn read_section(&mut self, section: &str, names: &Json<'_>) -> Result<(), String> {
         let fields: Vec<&&Field> = FIELDS.iter().filter(|field| field.section == section).collect();
         if fields.is_empty() && section != "types" {
@@ -105,7 +106,7 @@ impl Mapping {
                     "{section}.{name} still has \"{BLANK}\"; fill in what your program uses"
                 ));
             }
-            let is_verdict = matches!(field.name, "success" | "vote_granted");
+            let is_verdict = is_verdict(field.name);
             let theirs = match (theirs.get("field"), theirs.get("yes")) {
                 (Some(theirs), Some(Json::List(yes))) if is_verdict && !yes.is_empty() => {
                     self.yes.insert(field.section, yes.iter().map(Json::to_string).collect());
@@ -123,17 +124,19 @@ impl Mapping {
 
     /// Returns the value of a field, with the name below which `object` holds it.
     pub(super) fn find<'a>(&self, field: &Field, object: &'a Json<'a>) -> Option<(&'a str, &'a Json<'a>)> {
-        let named = |object: &'a Json<'a>, fits: &dyn Fn(&str) -> bool| {
-            object.fields().iter().find(|(name, _)| fits(name)).map(|(name, value)| (&**name, value))
-        };
-        let Some(path) = self.fields.get(&(field.section, field.name)) else {
-            return (field.known.iter())
-                .find_map(|known| named(object, &|name| is(name, known) && !self.ignores(name)));
+        let Some(path) = self.path(field) else {
+            return field
+                .known
+                .iter()
+                .find_map(|known| find_field(object, |name| is(name, known) && !self.ignores(name)));
         };
         let mut steps = path.split('.');
         let first = steps.next()?;
-        let (name, value) = named(object, &|name| name == first)?;
-        Some((name, steps.try_fold(value, |value, step| Some(named(value, &|name| name == step)?.1))?))
+        let (outer_name, mut value) = find_field(object, |name| name == first)?;
+        for step in steps {
+            (_, value) = find_field(value, |name| name == step)?;
+        }
+        Some((outer_name, value))
     }
 
     /// Returns the name that the mapping gives to a field.
@@ -151,8 +154,12 @@ impl Mapping {
         for (field, proposal) in &unreadable.proposals {
             let key = (field.section, field.name);
             match proposal {
-                Proposal::Name(name) => _ = self.fields.insert(key, name.clone()),
-                Proposal::Unknown => _ = self.fields.entry(key).or_insert_with(|| BLANK.to_owned()),
+                Proposal::Name(name) => {
+                    self.fields.insert(key, name.clone());
+                }
+                Proposal::Unknown => {
+                    self.fields.entry(key).or_insert_with(|| BLANK.to_owned());
+                }
                 Proposal::Omitted => self.omits_zero |= self.path(field) != Some(BLANK),
             }
         }
@@ -168,17 +175,17 @@ impl Mapping {
         let mut sections: BTreeMap<&str, Vec<String>> = BTreeMap::new();
         for ((section, name), theirs) in &self.fields {
             let mut theirs = quoted(theirs);
-            if let Some(yes) = self.yes.get(section).filter(|_| matches!(*name, "success" | "vote_granted")) {
+            if is_verdict(name)
+                && let Some(yes) = self.yes.get(section)
+            {
                 theirs = format!(r#"{{"field": {theirs}, "yes": [{}]}}"#, shown(&yes.join(", ")));
             }
             sections.entry(section).or_default().push(format!("\"{name}\": {theirs}"));
         }
         for (name, kind) in &self.types {
-            let known = KINDS.iter().filter(|(_, known)| known == kind);
-            sections
-                .entry("types")
-                .or_default()
-                .extend(known.map(|(kind, _)| format!("{}: \"{kind}\"", quoted(name))));
+            if let Some((kind_name, _)) = KINDS.iter().find(|(_, known)| known == kind) {
+                sections.entry("types").or_default().push(format!("{}: \"{kind_name}\"", quoted(name)));
+            }
         }
         let mut parts: Vec<String> = sections
             .iter()
@@ -188,7 +195,9 @@ impl Mapping {
             let names: Vec<String> = self.ignore.iter().map(|name| quoted(name)).collect();
             parts.push(format!("\"ignore\": [{}]", names.join(", ")));
         }
-        parts.extend(self.omits_zero.then(|| "\"omits_zero\": true".to_owned()));
+        if self.omits_zero {
+            parts.push("\"omits_zero\": true".to_owned());
+        }
         format!("{{{}}}", parts.join(", "))
     }
 
@@ -199,6 +208,16 @@ impl Mapping {
     pub(super) fn ignores(&self, name: &str) -> bool {
         self.ignore.iter().any(|ignored| ignored == name)
     }
+}
+
+/// Returns the name and the value of the first field whose name fits.
+fn find_field<'a>(object: &'a Json<'a>, fits: impl Fn(&str) -> bool) -> Option<(&'a str, &'a Json<'a>)> {
+    let (name, value) = object.fields().iter().find(|(name, _)| fits(name))?;
+    Some((name, value))
+}
+
+fn is_verdict(field_name: &str) -> bool {
+    matches!(field_name, "success" | "vote_granted")
 }
 
 fn quoted(name: &str) -> String {

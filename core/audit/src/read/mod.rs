@@ -11,6 +11,7 @@ mod names;
 mod operation;
 mod proposal;
 mod record;
+mod unread;
 
 pub(crate) use decode::{Asked, Decoded, Details, Entry, Link, decode};
 pub(crate) use guesses::Guesses;
@@ -19,10 +20,14 @@ pub(crate) use lines::Lines;
 pub(crate) use mapping::BLANK;
 pub use mapping::Mapping;
 pub use operation::DEFINITE_ERRORS;
-pub(crate) use operation::{Answer, Operation};
+pub(crate) use operation::{
+    Answer, NO_SUCH_KEY, Operation, PRECONDITION_FAILED, RESULT_UNKNOWN, TEMPORARILY_UNAVAILABLE,
+};
 pub(crate) use record::{Header, Record, Send};
 
 use mini_raft_sim::text::steers;
+
+const SHOWN_CHARS_MAX: usize = 60;
 
 /// Why a log cannot be read.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -44,14 +49,15 @@ impl ReadError {
 
 /// Returns a text from the log as a report may show it: short, and without characters that control a terminal.
 pub(crate) fn shown(text: &str) -> String {
-    shown_up_to(60, text)
+    shown_up_to(SHOWN_CHARS_MAX, text)
 }
 
-/// Like [`shown`], with at most so many characters of the text.
+/// Like [`shown`], but cuts the text after `chars_max` characters.
 pub(crate) fn shown_up_to(chars_max: usize, text: &str) -> String {
-    let visible = |char| if steers(char) { char::REPLACEMENT_CHARACTER } else { char };
-    let mut chars = text.chars().map(visible);
+    let mut chars = text.chars().map(|char| if steers(char) { char::REPLACEMENT_CHARACTER } else { char });
     let mut short: String = chars.by_ref().take(chars_max).collect();
-    short.extend(chars.next().map(|_| '…'));
+    if chars.next().is_some() {
+        short.push('…');
+    }
     short
 }

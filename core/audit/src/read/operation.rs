@@ -12,6 +12,12 @@ use super::shown;
 /// The codes of Maelstrom's errors which promise that the request had no effect.
 pub const DEFINITE_ERRORS: [i64; 9] = [1, 10, 11, 12, 14, 20, 21, 22, 30];
 
+// The codes of Maelstrom's errors that the judge or the writer tells apart.
+pub(crate) const TEMPORARILY_UNAVAILABLE: i64 = 11;
+pub(crate) const RESULT_UNKNOWN: i64 = 13;
+pub(crate) const NO_SUCH_KEY: i64 = 20;
+pub(crate) const PRECONDITION_FAILED: i64 = 22;
+
 /// A request for one key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Operation {
@@ -42,22 +48,25 @@ impl Operation {
     pub(crate) fn read(body: &Json<'_>) -> Option<Operation> {
         let name = NAMES.into_iter().find(|name| body.get("type").and_then(Json::text) == Some(name))?;
         let key: Arc<str> = body.get("key")?.to_string().into();
-        let value = |field| body.get(field).map(stored);
-        let (describe, of) = (|field| in_words(body.get(field)), shown(&key));
+        let shown_key = shown(&key);
+        let value = body.get("value");
         let (op, text) = match name {
-            "read" => (Op::Get { key }, format!("read key {of}")),
+            "read" => (Op::Get { key }, format!("read key {shown_key}")),
             "write" => {
-                (Op::Set { key, value: value("value")? }, format!("write {} to key {of}", describe("value")))
+                let op = Op::Set { key, value: stored(value?) };
+                (op, format!("write {} to key {shown_key}", in_words(value)))
             }
-            "cas" if body.get("create_if_not_exists").is_none_or(Json::is_blank) => (
-                Op::Cas { key, value: value("to")?, expected: value("from") },
-                format!("change key {of} from {} to {}", describe("from"), describe("to")),
-            ),
-            "delete" => (Op::Delete { key }, format!("delete key {of}")),
-            "append" => (
-                Op::Append { key, value: body.get("value")?.text()?.into() },
-                format!("append {} to key {of}", describe("value")),
-            ),
+            "cas" if body.get("create_if_not_exists").is_none_or(Json::is_blank) => {
+                let from = body.get("from");
+                let to = body.get("to");
+                let op = Op::Cas { key, value: stored(to?), expected: from.map(stored) };
+                (op, format!("change key {shown_key} from {} to {}", in_words(from), in_words(to)))
+            }
+            "delete" => (Op::Delete { key }, format!("delete key {shown_key}")),
+            "append" => {
+                let op = Op::Append { key, value: value?.text()?.into() };
+                (op, format!("append {} to key {shown_key}", in_words(value)))
+            }
             _ => return None,
         };
         Some(Operation { name, op, text })

@@ -31,30 +31,41 @@ impl Unreadable {
         unread: impl Iterator<Item = (&'a str, &'a Json<'a>)>,
     ) -> Unreadable {
         let mut paths = paths_of(unread);
-        // `term` comes first in a message, and must not take the field of `prev_log_term`.
         let has_term = missing.iter().all(|field| field.name != "term");
+        // Go backwards: `term` comes first in a message, and must not take the field of `prev_log_term`.
         let likely: Vec<_> =
             missing.iter().rev().map(|field| (*field, take_similar(field, has_term, &mut paths))).collect();
-        let propose = |(field, name): (&'static Field, Option<String>)| {
-            let fitting: Vec<_> = paths.iter().filter(|(_, value)| can_hold(field, value)).collect();
-            let is_there = object.fields().iter().any(|(name, _)| field.known.contains(&&*plain(name)));
-            let proposal = match (name, &fitting[..]) {
-                (Some(name), _) => Proposal::Name(name),
-                (None, [(only, _)]) if field.name == "entries" => Proposal::Name(only.clone()),
-                (None, []) if !is_there && field.section != "entry" => Proposal::Omitted,
-                (None, _) => Proposal::Unknown,
+        let mut proposals = Vec::new();
+        for (field, name) in likely {
+            let proposal = match name {
+                Some(name) => Proposal::Name(name),
+                None => propose_by_type(field, object, &paths),
             };
-            (field, proposal)
-        };
-        let list = |names: Vec<String>| if names.is_empty() { "none".to_owned() } else { names.join(", ") };
+            proposals.push((field, proposal));
+        }
         let problem = format!(
             "cannot read {} in this {}. Its fields are: {}",
             list(missing.iter().map(|field| field.name.to_owned()).collect()),
             missing.first().map_or("", |field| field.section),
             list(object.fields().iter().take(NAMES_MAX).map(|(name, _)| shown(name)).collect()),
         );
-        Unreadable { problem, proposals: likely.into_iter().map(propose).collect() }
+        Unreadable { problem, proposals }
     }
+}
+
+/// Makes a proposal for a field that no name resembles, from the types of the values that are left.
+fn propose_by_type(field: &Field, object: &Json<'_>, paths: &[(String, &Json<'_>)]) -> Proposal {
+    let fitting: Vec<_> = paths.iter().filter(|(_, value)| can_hold(field, value)).collect();
+    let has_usual_name = object.fields().iter().any(|(name, _)| field.known.contains(&plain(name).as_str()));
+    match &fitting[..] {
+        [(only, _)] if field.name == "entries" => Proposal::Name(only.clone()),
+        [] if !has_usual_name && field.section != "entry" => Proposal::Omitted,
+        _ => Proposal::Unknown,
+    }
+}
+
+fn list(names: Vec<String>) -> String {
+    if names.is_empty() { "none".to_owned() } else { names.join(", ") }
 }
 
 /// Returns whether a mapping could be proposed for all of these fields.
@@ -68,9 +79,12 @@ fn paths_of<'a>(fields: impl Iterator<Item = (&'a str, &'a Json<'a>)>) -> Vec<(S
     let mut waiting: Vec<_> = fields.map(|(name, value)| (shown(name), name, value)).collect();
     let mut paths = Vec::new();
     while let Some((path, name, value)) = waiting.pop() {
-        let inner = value.fields().iter().take(NAMES_MAX);
-        waiting.extend(inner.map(|(name, value)| (shown(&format!("{path}.{name}")), &**name, value)));
-        paths.extend((name != "type" && !names::is_of_server(&plain(name))).then_some((path, value)));
+        for (inner_name, inner_value) in value.fields().iter().take(NAMES_MAX) {
+            waiting.push((shown(&format!("{path}.{inner_name}")), inner_name, inner_value));
+        }
+        if name != "type" && !names::is_of_server(&plain(name)) {
+            paths.push((path, value));
+        }
     }
     paths
 }
@@ -78,21 +92,30 @@ fn paths_of<'a>(fields: impl Iterator<Item = (&'a str, &'a Json<'a>)>) -> Vec<(S
 /// Removes the path whose words describe the field, if there is only one. `has_term` says that the message's own term
 /// is not among the paths.
 fn take_similar(field: &Field, has_term: bool, paths: &mut Vec<(String, &Json<'_>)>) -> Option<String> {
-    let only = |fits: &dyn Fn(&str) -> bool| {
-        let mut fitting = (0..paths.len()).filter(|it| can_hold(field, paths[*it].1) && fits(&paths[*it].0));
-        fitting.next().filter(|_| fitting.next().is_none())
-    };
-    // RequestVote and InstallSnapshot name only one entry, so its object need not say "last": `Log.Index`.
-    let is_in_entry = |path: &str| {
-        path.contains('.')
-            && (has_term || plain(path).contains("log"))
-            && describes(&format!("last{}", plain(path)), field)
-    };
-    let position = only(&|path| describes(&plain(path), field)).or_else(|| only(&is_in_entry))?;
-    Some(paths.remove(position).0)
+    let position = only_fitting(field, paths, |path| describes(&plain(path), field))
+        .or_else(|| only_fitting(field, paths, |path| describes_without_last(path, field, has_term)))?;
+    let (path, _) = paths.remove(position);
+    Some(path)
+}
+
+/// Returns the position of the path that fits and whose value has the type of the field, if there is exactly one.
+fn only_fitting(field: &Field, paths: &[(String, &Json<'_>)], fits: impl Fn(&str) -> bool) -> Option<usize> {
+    let mut fitting =
+        paths.iter().enumerate().filter(|(_, (path, value))| can_hold(field, value) && fits(path));
+    let (position, _) = fitting.next()?;
+    if fitting.next().is_none() { Some(position) } else { None }
+}
+
+/// RequestVote and InstallSnapshot name only one entry, so its object need not say "last": `Log.Index`.
+fn describes_without_last(path: &str, field: &Field, has_term: bool) -> bool {
+    path.contains('.')
+        && (has_term || plain(path).contains("log"))
+        && describes(&format!("last{}", plain(path)), field)
 }
 
 /// Returns whether a plain name has each word that matters in the name of the field, and none that changes its meaning.
+///
+/// For example, `idxbefore` describes `prev_log_index`, but `prevlogindexterm` does not.
 fn describes(name: &str, field: &Field) -> bool {
     let has = |words: &[&str]| mentions(name, words);
     // A length may be one more than an index.

@@ -35,14 +35,17 @@ impl<'a> Header<'a> {
         };
         let nodes =
             nodes.ok_or_else(|| format!("\"nodes\" must list 1 to {SERVERS_MAX} names, as strings"))?;
-        if let Some(position) =
-            (1..nodes.len()).find(|position| nodes[..*position].contains(&nodes[*position]))
-        {
-            return Err(format!("\"nodes\" lists \"{}\" twice", shown(nodes[position])));
+        for (position, name) in nodes.iter().enumerate() {
+            if nodes[..position].contains(name) {
+                return Err(format!("\"nodes\" lists \"{}\" twice", shown(name)));
+            }
         }
-        let (membership_changes, began_earlier) =
-            (is_set(line, "membership_changes"), is_set(line, "began_earlier"));
-        Ok(Header { nodes, membership_changes, began_earlier, sessions: is_set(line, "sessions") })
+        Ok(Header {
+            nodes,
+            membership_changes: is_set(line, "membership_changes"),
+            began_earlier: is_set(line, "began_earlier"),
+            sessions: is_set(line, "sessions"),
+        })
     }
 }
 
@@ -76,35 +79,20 @@ impl<'a> Record<'a> {
         if line.get("format").is_some() && line.get("ev").is_none() {
             return Err("a second run begins here; put each run into a file of its own".into());
         }
-        let text = |name| line.get(name).and_then(Json::text).ok_or_else(|| must_be(name, "a string"));
-        let number =
-            |name| line.get(name).and_then(Json::number).ok_or_else(|| must_be(name, "a whole number"));
-        let record = match text("ev")? {
-            "send" => {
-                // Go writes a struct without fields as {}, and a missing one as null.
-                let body = line.fields().iter().find(|(name, _)| name == "body").map(|(_, body)| body);
-                let body = body.ok_or_else(|| must_be("body", "the message"))?;
-                let name = [body.get("type"), line.get("type")].into_iter().flatten().find_map(Json::text);
-                Record::Send(Send {
-                    id: number("id")?,
-                    src: text("src")?,
-                    dest: text("dest")?,
-                    reply_to: line.get("reply_to").map(|_| number("reply_to")).transpose()?,
-                    ghost: is_set(line, "ghost"),
-                    name: name.unwrap_or_default(),
-                    body,
-                })
-            }
-            "deliver" => Record::Deliver { id: number("id")? },
-            "drop" => Record::Drop { id: number("id")? },
-            "crash" => Record::Crash(text("node")?),
-            "restart" => Record::Restart(text("node")?),
-            "wipe" => Record::Wipe(text("node")?),
-            "pause" => Record::Pause(text("node")?),
-            "resume" => Record::Resume(text("node")?),
-            "apply" => {
-                Record::Apply { node: text("node")?, index: number("index")?, command: line.get("command") }
-            }
+        let record = match text(line, "ev")? {
+            "send" => Record::Send(Send::read(line)?),
+            "deliver" => Record::Deliver { id: number(line, "id")? },
+            "drop" => Record::Drop { id: number(line, "id")? },
+            "crash" => Record::Crash(text(line, "node")?),
+            "restart" => Record::Restart(text(line, "node")?),
+            "wipe" => Record::Wipe(text(line, "node")?),
+            "pause" => Record::Pause(text(line, "node")?),
+            "resume" => Record::Resume(text(line, "node")?),
+            "apply" => Record::Apply {
+                node: text(line, "node")?,
+                index: number(line, "index")?,
+                command: line.get("command"),
+            },
             other => {
                 let known = "send, deliver, drop, crash, restart, wipe, pause, resume or apply";
                 return Err(format!("\"ev\" is \"{}\", but must be {known}", shown(other)));
@@ -115,8 +103,36 @@ impl<'a> Record<'a> {
             Some(Json::Float(time)) if *time >= 0.0 => Some(*time as u64),
             _ => None,
         };
-        Ok((t_us.ok_or_else(|| must_be("t_us", "the time in microseconds, from 0"))?, record))
+        let t_us = t_us.ok_or_else(|| must_be("t_us", "the time in microseconds, from 0"))?;
+        Ok((t_us, record))
     }
+}
+
+impl<'a> Send<'a> {
+    fn read(line: &'a Json<'a>) -> Result<Send<'a>, String> {
+        // Go writes a missing struct as null, which `Json::get` would skip.
+        let Some((_, body)) = line.fields().iter().find(|(name, _)| name == "body") else {
+            return Err(must_be("body", "the message"));
+        };
+        let name = body.get("type").and_then(Json::text).or_else(|| line.get("type")?.text());
+        Ok(Send {
+            id: number(line, "id")?,
+            src: text(line, "src")?,
+            dest: text(line, "dest")?,
+            reply_to: if line.get("reply_to").is_some() { Some(number(line, "reply_to")?) } else { None },
+            ghost: is_set(line, "ghost"),
+            name: name.unwrap_or_default(),
+            body,
+        })
+    }
+}
+
+fn text<'a>(line: &'a Json<'a>, name: &str) -> Result<&'a str, String> {
+    line.get(name).and_then(Json::text).ok_or_else(|| must_be(name, "a string"))
+}
+
+fn number(line: &Json<'_>, name: &str) -> Result<i64, String> {
+    line.get(name).and_then(Json::number).ok_or_else(|| must_be(name, "a whole number"))
 }
 
 fn is_set(line: &Json<'_>, name: &str) -> bool {

@@ -67,13 +67,16 @@ impl Received {
 }
 
 impl<'a> Past<'a> {
+    /// Collects the past of one server from all messages.
     pub(super) fn of(node: usize, name: &'a str, messages: &[Envelope], logs: &'a LeaderLogs) -> Past<'a> {
         let mut past = Past { name, logs, requests: Vec::new(), held: Vec::new(), campaign: None };
         let mut answered = BTreeSet::new();
-        for sent in messages.iter().filter(|it| it.src == node) {
+        for sent in messages.iter().filter(|sent| sent.src == node) {
             answered.extend(sent.reply_to);
+            if sent.ghost {
+                continue;
+            }
             match (sent.message, sent.reply_to.map(|request| &messages[request])) {
-                _ if sent.ghost => {}
                 (Message::RequestVote(vote), _) => {
                     past.held.push((sent.at, vote.last_log));
                     past.campaign = Some((sent.at.line, vote.last_log));
@@ -87,7 +90,7 @@ impl<'a> Past<'a> {
                 _ => {}
             }
         }
-        for request in messages.iter().filter(|it| it.dest == node && !answered.contains(&it.id)) {
+        for request in messages.iter().filter(|sent| sent.dest == node && !answered.contains(&sent.id)) {
             past.add(request, None);
         }
         past.held.retain(|(_, entry)| logs.is_entry(*entry));
@@ -99,9 +102,13 @@ impl<'a> Past<'a> {
         let (Message::AppendEntries(append), Some(arrival)) = (request.message, &request.arrival) else {
             return;
         };
-        let latest = request.delivered.filter(|it| answer.is_none_or(|(answer, _)| it.line < answer.line));
+        // Of several deliveries the latest counts, unless it came after the answer.
+        let latest =
+            request.delivered.filter(|delivery| answer.is_none_or(|(answer, _)| delivery.line < answer.line));
         let received = Received { append, sent: request.at, delivered: latest.unwrap_or(arrival.at), answer };
-        self.held.extend(received.accepted().map(|at| (at, append.last)));
+        if let Some(at) = received.accepted() {
+            self.held.push((at, append.last));
+        }
         if received.accepted().is_some() || arrival.term.is_none_or(|floor| floor.term <= append.term) {
             self.requests.push(received);
         }
@@ -110,85 +117,128 @@ impl<'a> Past<'a> {
     /// Returns the first refusal that suggests the loss, as a line of a proof.
     pub(super) fn sign_of(&self, loss: &Loss) -> Option<(At, String)> {
         let since = self.last_held(loss);
-        self.requests.iter().filter(|it| it.delivered.line > since).find_map(|request| {
+        let name = self.name;
+        for request in self.delivered_after(since) {
             let Append { prev_log, leader_commit, .. } = request.append;
-            // What is committed may be in a snapshot.
-            let is_sign = self.leads_to(prev_log, loss.entry) && prev_log.index > leader_commit;
-            let at = request.refused().filter(|_| is_sign && Some(prev_log) > loss.end)?;
-            Some((
-                at,
-                format!(
-                    "{} refused an AppendEntries that follows {prev_log}, as if it had lost that",
-                    self.name
-                ),
-            ))
-        })
+            if let Some(at) = request.refused()
+&& self.leads_to(prev_log, loss.entry)
+// What is committed may be in a snapshot.
+&& prev_log.index > leader_commit
+&& Some(prev_log) > loss.end
+            {
+                let text = format!(
+                    "{name} refused an AppendEntries that follows {prev_log}, as if it had lost that"
+                );
+                return Some((at, text));
+            }
+        }
+        None
     }
 
     /// Adds the events that can have caused the loss, the likeliest first.
     pub(super) fn explain_loss(&self, loss: &Loss, out: &mut Diagnosis) {
-        let (name, logs) = (self.name, self.logs);
-        let (since, until) = (self.last_held(loss), self.sign_of(loss).map_or(u64::MAX, |(at, _)| at.line));
-        let is_between = |it: &&Received| {
-            it.answer.map_or(it.delivered, |(at, _)| at).line > since && it.delivered.line < until
-        };
-        let between = || self.requests.iter().filter(is_between);
-        let survived = |crash: &At| {
-            let mut later = self.requests.iter().filter(|it| it.delivered.line > crash.line);
-            later.any(|it| it.accepted().is_some() && self.leads_to(loss.entry, it.append.prev_log))
-        };
+        let name = self.name;
         // A server may accept a heartbeat without looking, so that clears the crash only if another cause fits.
-        if let Some(crash) = loss.crash.filter(|crash| out.causes.is_empty() || !survived(crash)) {
+        if let Some(crash) = loss.crash
+            && (out.causes.is_empty() || !self.seems_to_hold_after(crash, loss.entry))
+        {
             out.suspect(ACK_AFTER_SYNC.cause, crashed(crash, name));
         }
-
-        let cuts = |last: Position| {
-            last.index < loss.entry.index && loss.end.is_none_or(|end| last <= end || !logs.is_entry(last))
-        };
-        let shorter = between().filter(|it| it.refused().is_none() && cuts(it.append.last));
-        // Some programs send heartbeats that name no entry, and handle them apart.
-        let fit = |it: &&Received| (Some(it.append.last) == loss.end, logs.is_entry(it.append.last));
-        if let Some(Received { append, delivered, .. }) = shorter.max_by_key(fit) {
-            let text =
-                format!("{name} got a shorter AppendEntries, which ends at index {}", append.last.index);
-            out.suspect(CUT_BY_SHORTER, (*delivered, text));
-        }
+        let suspects = self.requests_during(loss);
+        self.suspect_shorter_request(loss, &suspects, out);
         if let Some((at, index)) = loss.snapshot {
             let text = format!("{name} got a snapshot that ends at index {index}");
             out.suspect(SNAPSHOT_KEEPS_MATCHING.cause, (at, text));
         }
+        self.suspect_refusal(loss, &suspects, out);
+        self.suspect_kept_conflict(loss, out);
+    }
 
-        let longest = self.held.iter().map(|(_, it)| *it).filter(|it| self.leads_to(loss.entry, *it)).max();
-        let conflicts =
-            |prev: Position| longest.is_some_and(|it| prev.index <= it.index && logs.conflict(prev, it));
-        let mut refusals = between().filter_map(|it| Some((it.refused()?, it.append.prev_log)));
-        if let Some((at, prev_log)) = refusals.rfind(|(_, prev_log)| conflicts(*prev_log)) {
-            let text = format!(
-                "{name} refused an AppendEntries that follows {prev_log}, where it had another entry"
-            );
-            out.suspect(CUT_ON_REFUSAL, (at, text));
+    /// Returns whether the server later accepted a request that presupposes the entry.
+    fn seems_to_hold_after(&self, at: At, entry: Position) -> bool {
+        self.delivered_after(at.line)
+            .any(|request| request.accepted().is_some() && self.leads_to(entry, request.append.prev_log))
+    }
+
+    /// Returns the requests that the server handled after it last had the entry, and before the loss showed.
+    fn requests_during(&self, loss: &Loss) -> Vec<&Received> {
+        let since = self.last_held(loss);
+        let until = self.sign_of(loss).map_or(u64::MAX, |(at, _)| at.line);
+        self.requests
+            .iter()
+            .filter(|request| {
+                let handled = request.answer.map_or(request.delivered, |(at, _)| at);
+                handled.line > since && request.delivered.line < until
+            })
+            .collect()
+    }
+
+    /// Looks for a request that ends before the lost entry: the server may have cut its log to that length.
+    fn suspect_shorter_request(&self, loss: &Loss, suspects: &[&Received], out: &mut Diagnosis) {
+        let Past { name, logs, .. } = self;
+        let shorter = suspects.iter().filter(|request| {
+            let last = request.append.last;
+            let explains_end = loss.end.is_none_or(|end| last <= end || !logs.is_entry(last));
+            request.refused().is_none() && last.index < loss.entry.index && explains_end
+        });
+        // Prefer one that ends where the log now does, and then one that names an entry: some programs send heartbeats
+        // that name none, and handle them apart.
+        let likeliest = shorter.max_by_key(|request| {
+            (Some(request.append.last) == loss.end, logs.is_entry(request.append.last))
+        });
+        if let Some(Received { append, delivered, .. }) = likeliest {
+            let text =
+                format!("{name} got a shorter AppendEntries, which ends at index {}", append.last.index);
+            out.suspect(CUT_BY_SHORTER, (*delivered, text));
         }
+    }
 
-        if let Some((at, old)) = self.conflicting(loss.entry, loss.since) {
-            let shows_new = |it: &Received| {
-                let prev_log = it.append.prev_log;
-                it.accepted().is_some_and(|it| it.line > at.line)
-                    && logs.is_entry(prev_log)
-                    && logs.conflict(old, prev_log)
-            };
-            let shows_old = loss.end.is_some_and(|end| logs.is_entry(end) && logs.conflict(end, loss.entry));
-            if loss.end == Some(old)
-                || (shows_old || loss.end.is_none()) && !self.requests.iter().any(shows_new)
+    /// Looks for the last request that the server refused for a conflict: it may have cut too much of its log then.
+    fn suspect_refusal(&self, loss: &Loss, suspects: &[&Received], out: &mut Diagnosis) {
+        let Past { name, logs, .. } = self;
+        let held = self.held.iter().map(|(_, last)| *last);
+        let Some(longest) = held.filter(|last| self.leads_to(loss.entry, *last)).max() else { return };
+        for request in suspects.iter().rev() {
+            let prev_log = request.append.prev_log;
+            if let Some(at) = request.refused()
+                && prev_log.index <= longest.index
+                && logs.conflict(prev_log, longest)
             {
-                out.suspect(
-                    CONFLICT_KEPT,
-                    (at, format!("{name} had {old}, which a later leader did not have")),
+                let text = format!(
+                    "{name} refused an AppendEntries that follows {prev_log}, where it had another entry"
                 );
+                out.suspect(CUT_ON_REFUSAL, (at, text));
+                return;
             }
         }
     }
 
+    /// Looks for an old entry that the lost one should have replaced: the server may never have stored the new one.
+    fn suspect_kept_conflict(&self, loss: &Loss, out: &mut Diagnosis) {
+        let logs = self.logs;
+        let Some((at, old)) = self.conflicting(loss.entry, loss.since) else { return };
+        let seems_replaced = self.requests.iter().any(|request| {
+            let prev_log = request.append.prev_log;
+            request.accepted().is_some_and(|accepted| accepted.line > at.line)
+                && logs.is_entry(prev_log)
+                && logs.conflict(old, prev_log)
+        });
+        let may_end_in_old_log =
+            loss.end.is_none_or(|end| logs.is_entry(end) && logs.conflict(end, loss.entry));
+        if loss.end == Some(old) || (may_end_in_old_log && !seems_replaced) {
+            self.add_kept_conflict(at, old, out);
+        }
+    }
+
+    fn add_kept_conflict(&self, at: At, old: Position, out: &mut Diagnosis) {
+        let text = format!("{} had {old}, which a later leader did not have", self.name);
+        out.suspect(CONFLICT_KEPT, (at, text));
+    }
+
     /// Adds the request that can have made the server apply a wrong command at this index.
+    ///
+    /// The suspects are the requests that called the index committed. If one of them fitted the server's log and reached
+    /// the index, the server should have replaced its old entry. If none did, it should not have committed that far.
     pub(super) fn explain_apply(
         &self,
         index: i64,
@@ -196,25 +246,29 @@ impl<'a> Past<'a> {
         may_hold: impl Fn(Position) -> bool,
         out: &mut Diagnosis,
     ) {
-        let (name, logs) = (self.name, self.logs);
-        let commits =
-            |it: &&Received| it.append.leader_commit >= index && it.delivered.line < applied.at.line;
-        let fits = |it: &Received| it.refused().is_none() && may_hold(it.append.prev_log);
-        let requests = || self.requests.iter().filter(commits);
-        let is_applied = |last| logs.entry_at(last, index).filter(|it| logs.has_command(*it, applied));
-        if requests().any(|it| logs.last(it.append.term).and_then(is_applied).is_some()) {
+        let Past { name, logs, .. } = self;
+        let suspects: Vec<&Received> = self
+            .requests
+            .iter()
+            .filter(|request| {
+                request.append.leader_commit >= index && request.delivered.line < applied.at.line
+            })
+            .collect();
+        // If one of these leaders had the same command there, this server only followed it.
+        let mut leader_logs = suspects.iter().filter_map(|request| logs.last(request.append.term));
+        if leader_logs.any(|last| logs.entry_with_command(last, index, applied).is_some()) {
             return;
         }
-        if let Some(request) = requests().find(|it| fits(it) && it.append.last.index >= index) {
-            if let Some((at, old)) = self.conflicting(request.append.last, request.delivered)
-                && let Some(old) = is_applied(old)
+        let fits = |request: &Received| request.refused().is_none() && may_hold(request.append.prev_log);
+        if let Some(request) =
+            suspects.iter().find(|request| fits(request) && request.append.last.index >= index)
+        {
+            if let Some((at, old_last)) = self.conflicting(request.append.last, request.delivered)
+                && let Some(old) = logs.entry_with_command(old_last, index, applied)
             {
-                out.suspect(
-                    CONFLICT_KEPT,
-                    (at, format!("{name} had {old}, which a later leader did not have")),
-                );
+                self.add_kept_conflict(at, old, out);
             }
-        } else if let Some(request) = requests().max_by_key(|it| it.refused().is_none()) {
+        } else if let Some(request) = suspects.iter().max_by_key(|request| request.refused().is_none()) {
             let Append { prev_log, last, leader_commit, .. } = request.append;
             let (cause, flaw) = if fits(request) {
                 (COMMIT_BEYOND_REQUEST, format!("ends at index {}", last.index))
@@ -229,15 +283,29 @@ impl<'a> Past<'a> {
         }
     }
 
-    /// Returns the last line after which the server still had the entry. It may accept a heartbeat without looking.
+    /// Returns the last line after which the server still had the entry.
     fn last_held(&self, loss: &Loss) -> u64 {
-        let brought = self.requests.iter().rfind(|it| {
-            it.accepted().is_some() && it.append.entries() > 0 && self.leads_to(loss.entry, it.append.last)
+        let confirmed = self.requests.iter().find(|request| request.accepted() == Some(loss.since));
+        let mut line = confirmed.map_or(loss.since.line, |request| request.delivered.line);
+        // Only requests with entries count, because a server may accept a heartbeat without looking.
+        let last_accepted = self.requests.iter().rfind(|request| {
+            request.accepted().is_some()
+                && request.append.entries() > 0
+                && self.leads_to(loss.entry, request.append.last)
         });
-        let confirmed = self.requests.iter().find(|it| it.accepted() == Some(loss.since));
-        let campaign = self.campaign.filter(|(_, last)| self.leads_to(loss.entry, *last));
-        let later = brought.map(|it| it.delivered.line).into_iter().chain(campaign.map(|(line, _)| line));
-        later.fold(confirmed.map_or(loss.since, |it| it.delivered).line, u64::max)
+        if let Some(request) = last_accepted {
+            line = line.max(request.delivered.line);
+        }
+        if let Some((campaign_line, last)) = self.campaign
+            && self.leads_to(loss.entry, last)
+        {
+            line = line.max(campaign_line);
+        }
+        line
+    }
+
+    fn delivered_after(&self, line: u64) -> impl Iterator<Item = &Received> {
+        self.requests.iter().filter(move |request| request.delivered.line > line)
     }
 
     /// Returns the last entry that the server showed before `at`, and that cannot be in one log with `entry`.

@@ -11,14 +11,10 @@ use mini_raft_sim::kv::{ClientId, Op, Outcome};
 
 use super::catalog::{ANSWER_OF_ANOTHER_REQUEST, NOT_LINEARIZABLE};
 use super::gap::Gap;
-use super::verdicts::{Diagnosis, Verdicts};
+use super::verdicts::{Diagnosis, Subject, Verdicts};
 use super::{At, Envelope, witness};
 use crate::message::Message;
-use crate::read::{Answer, DEFINITE_ERRORS, Json, Operation, shown};
-
-// Maelstrom's errors that also say something about the value of the key.
-const NO_SUCH_KEY: i64 = 20;
-const PRECONDITION_FAILED: i64 = 22;
+use crate::read::{Answer, DEFINITE_ERRORS, Json, NO_SUCH_KEY, Operation, PRECONDITION_FAILED, shown};
 
 const REFUSED_BUT_DONE: &str = "A server reports a definite error for a request that may still take effect, for \
     example when it stops leading. Answer with error 0 or 13 if you do not know.";
@@ -61,7 +57,8 @@ pub(super) struct Request {
 
 impl Request {
     pub(super) fn outcome(&self) -> Option<&Outcome> {
-        self.end.as_ref()?.1.as_ref().ok()
+        let (_, result) = self.end.as_ref()?;
+        result.as_ref().ok()
     }
 
     /// Returns the line after which it can no longer take effect.
@@ -81,14 +78,15 @@ impl Request {
     }
 
     pub(super) fn returned(&self, id: usize) -> Option<Event> {
-        let ((at, result), op) = (self.end.clone()?, self.operation.op.clone());
+        let (at, result) = self.end.clone()?;
+        let op = self.operation.op.clone();
         Some(event(at, EventKind::Return { client: own_client(id), request: 1, op, result, served_by: None }))
     }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum State {
-    /// So many attempts may still take effect.
+    /// The number of attempts that may still take effect.
     Open(u32),
     Refused,
     /// The request has a result, or the client has given up.
@@ -113,6 +111,7 @@ impl Clients {
         !self.requests.is_empty()
     }
 
+    /// Notes a request, an answer to a client, or a forwarded request. Positions from `servers` on are clients.
     pub(super) fn sent(&mut self, message: &Envelope, body: &Json<'_>, servers: usize, out: &mut Verdicts) {
         match message.message {
             Message::ClientRequest if message.src >= servers => self.asked(message, body, out),
@@ -120,10 +119,16 @@ impl Clients {
                 let msg_id = body.get("in_reply_to").and_then(Json::number);
                 let by_msg_id = msg_id.and_then(|id| self.by_msg_id.get(&(message.dest, id)).copied());
                 let attempt = message.reply_to.filter(|id| self.attempts.contains_key(id)).or(by_msg_id);
-                self.answers.extend(attempt.zip(Answer::read(body)).map(|answer| (message.id, answer)));
+                if let Some(attempt) = attempt
+                    && let Some(answer) = Answer::read(body)
+                {
+                    self.answers.insert(message.id, (attempt, answer));
+                }
             }
             Message::ClientRequest | Message::Other => {
-                self.forwarded.extend(Operation::forwarded(body).map(|operation| (message.id, operation)));
+                if let Some(operation) = Operation::forwarded(body) {
+                    self.forwarded.insert(message.id, operation);
+                }
             }
             _ => {}
         }
@@ -143,8 +148,10 @@ impl Clients {
         }
     }
 
+    /// Records a client's message as a new request, or as a retry if its `msg_id` and operation were sent before.
     fn asked(&mut self, message: &Envelope, body: &Json<'_>, out: &mut Verdicts) {
-        let (client, at) = (message.src, message.at);
+        let client = message.src;
+        let at = message.at;
         let Some(operation) = Operation::read(body) else {
             let name = body.get("type").and_then(Json::text).unwrap_or("the request");
             if name != "init" {
@@ -155,8 +162,9 @@ impl Clients {
         let msg_id = body.get("msg_id").and_then(Json::number);
         let last = self.last.get(&client).copied();
         let earlier = msg_id.and_then(|id| self.attempts.get(self.by_msg_id.get(&(client, id))?));
-        let retried =
-            earlier.map(|(request, _)| *request).filter(|it| self.requests[*it].operation == operation);
+        let retried = earlier
+            .map(|(request, _)| *request)
+            .filter(|request| self.requests[*request].operation == operation);
         let request = match retried.map(|request| (request, self.requests[request].state)) {
             Some((request, State::Open(attempts))) => {
                 self.requests[request].state = State::Open(attempts.saturating_add(1));
@@ -179,14 +187,18 @@ impl Clients {
             }
         };
         self.last.insert(client, request);
-        self.by_msg_id.extend(msg_id.map(|id| ((client, id), message.id)));
+        if let Some(msg_id) = msg_id {
+            self.by_msg_id.insert((client, msg_id), message.id);
+        }
         self.attempts.insert(message.id, (request, false));
     }
 
+    /// Judges the answer that a client got to the message `attempt`.
     fn answered(&mut self, attempt: usize, answer: &Answer, server: usize, at: At, out: &mut Verdicts) {
         let Some((id, is_refused)) = self.attempts.get_mut(&attempt) else { return };
         let id = *id;
         let request = &mut self.requests[id];
+        // The result is `None` if the answer cannot belong to this kind of request.
         let (result, description) = match (answer, &request.operation.op) {
             (Answer::Ok { name, .. }, _) if *name != request.operation.name => {
                 (None, format!("\"{name}_ok\""))
@@ -206,31 +218,33 @@ impl Clients {
                 Answer::Error { code: code @ (NO_SUCH_KEY | PRECONDITION_FAILED) },
                 Op::Get { .. } | Op::Set { .. },
             ) => (None, format!("error {code}, which that request cannot cause")),
-            (Answer::Error { code }, _)
-                if DEFINITE_ERRORS.contains(code) && !std::mem::replace(is_refused, true) =>
-            {
-                match &mut request.state {
-                    State::Open(attempts @ 2..) => return *attempts -= 1,
-                    _ => (
-                        Some(Err(ClientError::Rejected)),
-                        format!("error {code}, which means that it had no effect"),
-                    ),
+            (Answer::Error { code }, _) if DEFINITE_ERRORS.contains(code) && !*is_refused => {
+                *is_refused = true;
+                // The request stays open while another attempt may take effect.
+                if let State::Open(attempts) = &mut request.state
+                    && *attempts > 1
+                {
+                    *attempts -= 1;
+                    return;
                 }
+                (Some(Err(ClientError::Rejected)), format!("error {code}, which means that it had no effect"))
             }
             (Answer::Error { .. }, _) => return,
         };
         let Some(result) = result else {
-            return out.broken(ANSWER_OF_ANOTHER_REQUEST, at, (Some(server), None), |names| {
+            out.broken(ANSWER_OF_ANOTHER_REQUEST, at, Subject::server(server), |names| {
                 let client = &names[request.client];
                 vec![
                     (request.at, format!("{client} asked to {}", request.operation.text)),
                     (at, format!("{client} got the answer of {}: {description}", names[server])),
                 ]
             });
+            return;
         };
         request.answer.get_or_insert((server, description));
-        if !self.end(id, result, at, out) {
-            out.diagnosed(NOT_LINEARIZABLE, at, (None, None), |names| self.diagnose(id, names));
+        let is_explained = self.end(id, result, at, out);
+        if !is_explained {
+            out.diagnosed(NOT_LINEARIZABLE, at, Subject::UNKNOWN, |names| self.diagnose(id, names));
         }
     }
 
@@ -242,9 +256,9 @@ impl Clients {
         if let Some(witness) = &witness {
             scope = if witness.len() == 1 { "the requests for this key" } else { "these requests" };
             let cited = || witness.iter().map(|id| &self.requests[*id]);
-            diagnosis.causes = if cited().any(|it| it.state == State::Refused) {
+            diagnosis.causes = if cited().any(|request| request.state == State::Refused) {
                 vec![REFUSED_BUT_DONE]
-            } else if cited().any(|it| matches!(it.operation.op, Op::Get { .. })) {
+            } else if cited().any(|request| matches!(request.operation.op, Op::Get { .. })) {
                 vec![READ_LOCALLY, DECIDED_EARLY]
             } else {
                 vec![DECIDED_EARLY]
@@ -301,7 +315,8 @@ impl Clients {
         let result = if is_in_doubt { Err(ClientError::Unknown) } else { result };
         request.state = if result == Err(ClientError::Rejected) { State::Refused } else { State::Ended };
         request.end = Some((at, result));
-        request.returned(id).is_none_or(|event| self.observe(&event, out))
+        let Some(event) = request.returned(id) else { return true };
+        self.observe(&event, out)
     }
 
     fn observe(&mut self, event: &Event, out: &mut Verdicts) -> bool {
@@ -315,10 +330,9 @@ impl Clients {
 
 /// Adds an event to a history, and returns whether some order explains it.
 pub(super) fn is_explained(checks: &mut Checks, event: &Event) -> bool {
-    let violations = |checks: &Checks| checks.status(Property::Linearizability).violations;
-    let before = violations(checks);
+    let before = checks.status(Property::Linearizability).violations;
     checks.observe(event);
-    violations(checks) == before
+    checks.status(Property::Linearizability).violations == before
 }
 
 fn event(at: At, kind: EventKind) -> Event {

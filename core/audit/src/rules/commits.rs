@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use super::catalog::{COMMIT_MAJORITY, COMMIT_ONLY_CURRENT_TERM};
 use super::leader_logs::LeaderLogs;
 use super::server_logs::ServerLogs;
-use super::verdicts::Verdicts;
+use super::verdicts::{Subject, Verdicts};
 use super::{At, Envelope};
 use crate::message::{Append, Message};
 
@@ -41,6 +41,15 @@ struct Tally {
     by_majority: i64,
 }
 
+impl Tally {
+    /// Returns the highest index that at least this many followers have confirmed.
+    fn confirmed_by(&self, followers: usize) -> i64 {
+        let mut indexes: Vec<i64> = self.confirmed.values().map(|(index, _)| *index).collect();
+        indexes.sort_by(|one, other| other.cmp(one));
+        indexes.get(followers - 1).copied().unwrap_or(NOTHING)
+    }
+}
+
 impl Commits {
     pub(super) fn new(servers: usize) -> Commits {
         let server = Server { learnt: NOTHING, counted: NOTHING, terms: BTreeMap::new() };
@@ -61,6 +70,7 @@ impl Commits {
         server.learnt = server.learnt.max(learnt).max(message.details.commit.unwrap_or(NOTHING));
     }
 
+    /// Counts what a follower has confirmed to its leader, and raises the index that the leader may commit.
     pub(super) fn answer_delivered(
         &mut self,
         request: &Envelope,
@@ -80,13 +90,12 @@ impl Commits {
             },
             _ => return,
         };
-        let last = logs.last(term);
-        let entry_at = |index| last.and_then(|last| logs.entry_at(last, index));
-        // An answer may tell more than its request asked, as an index or as a next index. That counts if it can be true.
-        let is_true =
-            |index: &i64| entry_at(*index).is_some_and(|entry| followers.may_hold(answer.src, entry, logs));
-        let reported = answer.details.log_end.and_then(|end| [end, end - 1].into_iter().find(is_true));
-        let Some(index) = confirmed.max(reported).filter(|_| answer.src != request.src) else { return };
+        // The leader's own copy counts anyway.
+        if answer.src == request.src {
+            return;
+        }
+        let reported = reported_index(answer, term, followers, logs);
+        let Some(index) = confirmed.max(reported) else { return };
 
         let servers = self.servers.len();
         let server = &mut self.servers[request.src];
@@ -96,15 +105,14 @@ impl Commits {
             return;
         }
         tally.confirmed.insert(answer.src, (index, at));
-        let mut indexes: Vec<i64> = tally.confirmed.values().map(|(index, _)| *index).collect();
-        indexes.sort_by(|one, other| other.cmp(one));
-        let held_by = |followers: usize| indexes.get(followers - 1).copied().unwrap_or(NOTHING);
-        tally.by_majority = held_by(servers / 2);
+        tally.by_majority = tally.confirmed_by(servers / 2);
         // §5.4.2: an entry of an older term is safe too if every server has it.
-        let is_old = entry_at(tally.by_majority).is_some_and(|entry| entry.term != term);
-        server.counted = server.counted.max(if is_old { held_by(servers - 1) } else { tally.by_majority });
+        let is_old = logs.leader_entry(term, tally.by_majority).is_some_and(|entry| entry.term != term);
+        let safe = if is_old { tally.confirmed_by(servers - 1) } else { tally.by_majority };
+        server.counted = server.counted.max(safe);
     }
 
+    /// Checks that a leader has learnt or counted the commit index that it announces.
     pub(super) fn requested(&mut self, request: &Envelope, logs: &LeaderLogs, out: &mut Verdicts) {
         let Message::AppendEntries(Append { term, prev_log, leader_commit, .. }) = request.message else {
             return;
@@ -113,21 +121,32 @@ impl Commits {
             return;
         }
         self.has_entry_zero |= prev_log.index < 0 || logs.origin() < 0;
-        let is_count = *self.starts_at_zero.get_or_insert(leader_commit == 0) && self.has_entry_zero;
-        let index = leader_commit - i64::from(is_count || logs.commit_is_next());
-        let (node, servers) = (request.src, self.servers.len());
+        let starts_at_zero = *self.starts_at_zero.get_or_insert(leader_commit == 0);
+        // Some programs announce one more than the index of the last committed entry.
+        let is_one_more = (starts_at_zero && self.has_entry_zero) || logs.commit_is_next();
+        let index = if is_one_more { leader_commit - 1 } else { leader_commit };
+        let node = request.src;
+        let servers = self.servers.len();
         let server = &self.servers[node];
         if index <= logs.origin().max(server.counted) || leader_commit <= server.learnt || servers == 1 {
             return;
         }
         let tally = server.terms.get(&term);
-        let held = tally.filter(|tally| index <= tally.by_majority);
-        let old = held.and_then(|_| logs.entry_at(logs.last(term)?, index));
-        let rule = if held.is_some() { COMMIT_ONLY_CURRENT_TERM } else { COMMIT_MAJORITY };
-        out.broken(rule, request.at, (Some(node), Some(index)), |names| {
+        let has_majority = tally.is_some_and(|tally| index <= tally.by_majority);
+        let old = if has_majority { logs.leader_entry(term, index) } else { None };
+        let rule = if has_majority { COMMIT_ONLY_CURRENT_TERM } else { COMMIT_MAJORITY };
+        out.broken(rule, request.at, Subject::entry_of(node, index), |names| {
             let name = &names[node];
-            let confirmed = || tally.into_iter().flat_map(|tally| &tally.confirmed);
-            let holders = 1 + confirmed().filter(|(_, (confirmed, _))| *confirmed >= index).count();
+            let mut proof = Vec::new();
+            let mut holders = 1;
+            for (follower, (confirmed, at)) in tally.iter().flat_map(|tally| &tally.confirmed) {
+                let follower = &names[*follower];
+                proof
+                    .push((*at, format!("{name} heard that {follower} has its log up to index {confirmed}")));
+                if *confirmed >= index {
+                    holders += 1;
+                }
+            }
             let why = match old {
                 Some(old) => format!(
                     "that entry is of term {}, and no majority had confirmed one of term {term}",
@@ -135,13 +154,21 @@ impl Commits {
                 ),
                 None => format!("it knew that entry on only {holders} of {servers} servers, itself included"),
             };
-            let heard = |(follower, (index, at)): (&usize, &(i64, At))| {
-                (*at, format!("{name} heard that {} has its log up to index {index}", names[*follower]))
-            };
             let announced = format!(
                 "{name}, the leader of term {term}, announced commit index {leader_commit}, but {why}"
             );
-            confirmed().map(heard).chain([(request.at, announced)]).collect()
+            proof.push((request.at, announced));
+            proof
         });
     }
+}
+
+/// Returns how far a follower says that it has the log of the leader of `term`, if that can be true.
+///
+/// An answer may tell more than its request asked. Its number may be the last index or the next, so both are tried.
+fn reported_index(answer: &Envelope, term: i64, followers: &ServerLogs, logs: &LeaderLogs) -> Option<i64> {
+    let end = answer.details.log_end?;
+    [end, end - 1].into_iter().find(|index| {
+        logs.leader_entry(term, *index).is_some_and(|entry| followers.may_hold(answer.src, entry, logs))
+    })
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::catalog::{ELECTION_MAJORITY, ELECTION_SAFETY, ONE_VOTE_PER_TERM, VOTE_IS_DURABLE};
 use super::gap::Gap;
-use super::verdicts::{Diagnosis, Verdicts};
+use super::verdicts::{Diagnosis, Subject, Verdicts};
 use super::{At, Envelope, Exchange, crashed};
 use crate::message::Message;
 
@@ -28,6 +28,17 @@ struct Vote {
     at: At,
 }
 
+impl Vote {
+    fn evidence(self, term: i64, names: &[String]) -> (At, String) {
+        let name = &names[self.voter];
+        if self.candidate == self.voter {
+            (self.at, format!("{name} was a candidate in term {term}, and so voted for itself"))
+        } else {
+            (self.at, format!("{name} voted for {} in term {term}", names[self.candidate]))
+        }
+    }
+}
+
 impl Elections {
     pub(super) fn new(servers: usize) -> Elections {
         Elections { votes: vec![BTreeMap::new(); servers], grants: BTreeMap::new(), leaders: BTreeMap::new() }
@@ -46,9 +57,11 @@ impl Elections {
     }
 
     pub(super) fn requested(&mut self, request: &Envelope, crash: Option<At>, out: &mut Verdicts) {
-        let (src, at) = (request.src, request.at);
+        if request.ghost {
+            return;
+        }
+        let Envelope { src, at, .. } = *request;
         match (request.message, request.message.term()) {
-            _ if request.ghost => {}
             (Message::RequestVote(_), Some(term)) => {
                 self.voted(term, Vote { voter: src, candidate: src, at }, crash, out)
             }
@@ -103,58 +116,70 @@ impl Elections {
         self.votes[node].clear();
     }
 
+    /// Records a vote, and reports it if the voter chose another candidate in this term before.
     fn voted(&mut self, term: i64, vote: Vote, crash: Option<At>, out: &mut Verdicts) {
         let Some(earlier) = self.votes[vote.voter].insert(term, vote) else { return };
         let crash = crash.filter(|crash| crash.line > earlier.at.line);
-        if earlier.candidate == vote.candidate || crash.is_some() && earlier.candidate == vote.voter {
+        // A crash may undo a candidate's vote for itself, which it has promised to nobody.
+        let is_undone = crash.is_some() && earlier.candidate == vote.voter;
+        if earlier.candidate == vote.candidate || is_undone {
             return;
         }
         let rule = if crash.is_some() { VOTE_IS_DURABLE } else { ONE_VOTE_PER_TERM };
-        out.broken(rule, vote.at, (Some(vote.voter), None), |names| {
-            let name = &names[vote.voter];
-            let evidence = |Vote { voter, candidate, at }| match candidate == voter {
-                true => (at, format!("{name} was a candidate in term {term}, and so voted for itself")),
-                false => (at, format!("{name} voted for {} in term {term}", names[candidate])),
-            };
-            [evidence(earlier), evidence(vote)]
-                .into_iter()
-                .chain(crash.map(|crash| crashed(crash, name)))
-                .collect()
+        out.broken(rule, vote.at, Subject::server(vote.voter), |names| {
+            let mut proof = vec![earlier.evidence(term, names), vote.evidence(term, names)];
+            if let Some(crash) = crash {
+                proof.push(crashed(crash, &names[vote.voter]));
+            }
+            proof
         });
     }
 
+    /// Checks that a server which acts as the leader of a term was elected, and is the only one.
     fn leads(&mut self, term: i64, node: usize, rpc: &str, at: At, out: &mut Verdicts) {
         let (first, since) = *self.leaders.entry(term).or_insert((node, at));
-        if first == node && since != at {
+        let was_checked = first == node && since != at;
+        if was_checked {
             return;
         }
-        let servers = self.votes.len();
-        let grants = self.grants.entry((term, node)).or_default();
-        let (votes, needed) = (grants.len() + 1, servers / 2 + 1);
-        if votes < needed {
-            out.diagnosed(ELECTION_MAJORITY, at, (Some(node), None), |names| {
-                let name = &names[node];
-                let got = |(voter, at): (&usize, &At)| (*at, format!("{name} got the vote of {}", names[*voter]));
-                let led = format!(
-                    "{name} sent {rpc} as the leader of term {term} with {votes} of {servers} votes, its own included; \
-                     it needs {needed}"
-                );
-                let mut diagnosis = Diagnosis::of(grants.iter().map(got).chain([(at, led)]).collect());
-                let was_candidate = self.votes[node].get(&term).is_some_and(|vote| vote.candidate == node);
-                let led_before = self.leaders.range(..term).rfind(|(_, (leader, _))| *leader == node);
-                if !was_candidate && let Some((earlier, (_, since))) = led_before {
-                    let text = format!("{name} led term {earlier}; it never asked for votes in term {term}");
-                    diagnosis.suspect(DEPOSED_LEADER_SENDS, (*since, text));
-                }
-                diagnosis
-            });
-        }
+        self.check_majority(term, node, rpc, at, out);
         if first != node {
-            out.broken(ELECTION_SAFETY, at, (None, None), |names| {
-                let led = |node: usize| format!("{} acted as the leader of term {term}", names[node]);
-                vec![(since, led(first)), (at, led(node))]
+            out.broken(ELECTION_SAFETY, at, Subject::UNKNOWN, |names| {
+                vec![
+                    (since, format!("{} acted as the leader of term {term}", names[first])),
+                    (at, format!("{} acted as the leader of term {term}", names[node])),
+                ]
             });
             out.gap(Gap::Contradiction, at.line, "");
         }
+    }
+
+    fn check_majority(&mut self, term: i64, node: usize, rpc: &str, at: At, out: &mut Verdicts) {
+        let servers = self.votes.len();
+        let grants = self.grants.entry((term, node)).or_default();
+        let votes = grants.len() + 1;
+        let needed = servers / 2 + 1;
+        if votes >= needed {
+            return;
+        }
+        out.diagnosed(ELECTION_MAJORITY, at, Subject::server(node), |names| {
+            let name = &names[node];
+            let mut diagnosis = Diagnosis::of(Vec::new());
+            for (voter, granted) in grants.iter() {
+                diagnosis.proof.push((*granted, format!("{name} got the vote of {}", names[*voter])));
+            }
+            let led = format!(
+                "{name} sent {rpc} as the leader of term {term} with {votes} of {servers} votes, \
+                 its own included; it needs {needed}"
+            );
+            diagnosis.proof.push((at, led));
+            let was_candidate = self.votes[node].get(&term).is_some_and(|vote| vote.candidate == node);
+            let led_before = self.leaders.range(..term).rfind(|(_, (leader, _))| *leader == node);
+            if !was_candidate && let Some((earlier, (_, since))) = led_before {
+                let text = format!("{name} led term {earlier}; it never asked for votes in term {term}");
+                diagnosis.suspect(DEPOSED_LEADER_SENDS, (*since, text));
+            }
+            diagnosis
+        });
     }
 }

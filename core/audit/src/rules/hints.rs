@@ -34,12 +34,12 @@ const TIMER_RESTARTS: (&str, &str) = (
      leader, or start an election (Figure 2, Followers).",
 );
 
-/// A wait is remarkable after so much time and so many messages.
+/// A wait is worth a hint once it has lasted both this long and this many messages.
 const WAIT_US: u64 = 1_000_000;
 const WAIT_MESSAGES: u32 = 5;
 
-/// A server that hears nothing should start an election within this time, and within so many times the wait for the
-/// first election. Programs for Maelstrom wait up to 4 s.
+/// A server that hears nothing should start an election within this time, or within `TIMEOUT_FACTOR` times the wait for
+/// the first election if that is longer. Programs for Maelstrom wait up to 4 s.
 const TIMEOUT_US_MIN: u64 = 5_000_000;
 const TIMEOUT_FACTOR: u64 = 3;
 
@@ -50,7 +50,7 @@ pub(super) struct Hints {
     /// The last message of any server.
     last_sent: At,
     /// The first silence that a server ended by itself. It is reported last, so that it hides no deadlock.
-    passing: Option<Silence>,
+    ended_silence: Option<Silence>,
     servers: Vec<Server>,
 }
 
@@ -89,6 +89,28 @@ impl Leadership {
             *self = Leadership { term, ..Leadership::default() };
         }
     }
+
+    /// Notes an announced commit index, and starts a wait if a majority has confirmed more. An earlier wait goes on
+    /// until its own index is announced.
+    fn announce(&mut self, commit_index: i64, followers_needed: usize, at: At) {
+        self.announced = self.announced.max(commit_index);
+        // In some programs an empty log ends at index 1.
+        let settled = self.announced.max(1);
+        if self.uncommitted.is_some_and(|(index, _)| index > settled) {
+            return;
+        }
+        let by_majority =
+            self.confirmed.values().filter(|index| self.holders(**index) >= followers_needed).max();
+        self.uncommitted = match by_majority {
+            Some(&index) if index > settled => Some((index, Wait::since(at))),
+            _ => None,
+        };
+    }
+
+    /// Returns the number of followers that have confirmed this index.
+    fn holders(&self, index: i64) -> usize {
+        self.confirmed.values().filter(|confirmed| **confirmed >= index).count()
+    }
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -104,7 +126,8 @@ impl Silence {
     fn report(self, hint: (&'static str, &'static str), out: &mut Verdicts) {
         // A server that is no voter starts no election.
         if !out.has(Gap::Membership) && !out.has(Gap::Wipe) {
-            let (from, to) = (self.from, seconds(self.to.t_us));
+            let from = self.from;
+            let to = seconds(self.to.t_us);
             let others =
                 if self.is_shared { "and all others fell silent too" } else { "while others went on" };
             out.hint(hint, from, self.node, |name| {
@@ -141,7 +164,7 @@ impl Hints {
         Hints {
             first_election_us: None,
             last_sent: At::default(),
-            passing: None,
+            ended_silence: None,
             servers: vec![Server::default(); servers],
         }
     }
@@ -154,11 +177,13 @@ impl Hints {
     }
 
     pub(super) fn end(&mut self, at: At, out: &mut Verdicts) {
-        (0..self.servers.len()).for_each(|node| self.stopped(node, at, out));
+        for node in 0..self.servers.len() {
+            self.stopped(node, at, out);
+        }
         if !out.trusts_indexes() {
             out.hints.retain(|hint| hint.rule != COMMIT_OVERDUE.0);
         }
-        if let Some(silence) = self.passing {
+        if let Some(silence) = self.ended_silence {
             silence.report(LATE_TIMEOUT, out);
         }
     }
@@ -178,7 +203,8 @@ impl Hints {
         let wait = server.unanswered.get_or_insert(Wait::since(at));
         if let Some(span) = wait.count(at) {
             out.hint(SILENCE, at, request.dest, |name| {
-                let (count, line) = (wait.count, wait.since.line);
+                let count = wait.count;
+                let line = wait.since.line;
                 format!("{name} got {count} requests in {span}, from line {line} on, and sent nothing.")
             });
         }
@@ -187,10 +213,13 @@ impl Hints {
     /// A message of an unknown kind may be a heartbeat that needs no answer.
     pub(super) fn unknown_delivered(&mut self, message: &Envelope) {
         let server = &mut self.servers[message.dest];
-        server.last_sent = server.last_sent.filter(|_| server.is_silent);
+        if !server.is_silent {
+            server.last_sent = None;
+        }
         server.refused.clear();
     }
 
+    /// Records a success that certainly confirms its whole request to the leader of the current term.
     pub(super) fn answer_delivered(&mut self, request: &Envelope, answer: &Envelope, at: At) {
         let leadership = &mut self.servers[answer.dest].leadership;
         leadership.enter(answer.message.term());
@@ -210,10 +239,12 @@ impl Hints {
     }
 
     pub(super) fn sent(&mut self, message: &Envelope, out: &mut Verdicts) {
-        let (node, at) = (message.src, message.at);
-        self.passing = self.passing.or(self.end_silence(node, at));
+        let Envelope { src: node, at, .. } = *message;
+        let silence = self.end_silence(node, at);
+        self.ended_silence = self.ended_silence.or(silence);
         let server = &mut self.servers[node];
-        (server.unanswered, server.last_sent) = (None, Some(at).filter(|_| !server.is_stopped));
+        server.unanswered = None;
+        server.last_sent = if server.is_stopped { None } else { Some(at) };
         self.last_sent = at;
         server.leadership.enter(message.message.term());
         match message.message {
@@ -238,19 +269,18 @@ impl Hints {
     fn shared_silence(&self, node: usize, to: At) -> Option<Silence> {
         let from = self.servers[node].last_sent?;
         let span_us = to.t_us - from.t_us.max(self.last_sent.t_us);
-        (span_us > self.timeout_us()?.saturating_add(WAIT_US)).then_some(Silence {
-            node,
-            from,
-            to,
-            is_shared: true,
-        })
+        if span_us <= self.timeout_us()?.saturating_add(WAIT_US) {
+            return None;
+        }
+        Some(Silence { node, from, to, is_shared: true })
     }
 
     fn note_silences(&mut self, now: At) {
         let Some(timeout_us) = self.timeout_us() else { return };
         for server in self.servers.iter_mut().filter(|server| !server.is_silent) {
             if server.last_sent.is_some_and(|last| now.t_us - last.t_us > timeout_us) {
-                server.is_silent = server.overdue.get_or_insert(Wait::since(now)).count(now).is_some();
+                let wait = server.overdue.get_or_insert(Wait::since(now));
+                server.is_silent = wait.count(now).is_some();
             }
         }
     }
@@ -258,26 +288,23 @@ impl Hints {
     fn end_silence(&mut self, node: usize, to: At) -> Option<Silence> {
         let server = &mut self.servers[node];
         server.overdue = None;
-        std::mem::take(&mut server.is_silent).then_some(Silence {
-            node,
-            from: server.last_sent?,
-            to,
-            is_shared: false,
-        })
+        if !server.is_silent {
+            return None;
+        }
+        server.is_silent = false;
+        Some(Silence { node, from: server.last_sent?, to, is_shared: false })
     }
 
+    /// Gives a hint if a leader goes on announcing a lower commit index than a majority has confirmed.
     fn check_commit(&mut self, request: &Envelope, append: Append, out: &mut Verdicts) {
-        let (node, at, followers_needed) = (request.src, request.at, self.servers.len() / 2);
-        let Leadership { term, confirmed, late, announced, uncommitted } = &mut self.servers[node].leadership;
-        if append.term != *term || request.details.lacks_commit || out.has(Gap::Membership) {
+        let Envelope { src: node, at, .. } = *request;
+        let followers_needed = self.servers.len() / 2;
+        let leadership = &mut self.servers[node].leadership;
+        if append.term != leadership.term || request.details.lacks_commit || out.has(Gap::Membership) {
             return;
         }
-        *announced = append.leader_commit.max(*announced);
-        let is_held =
-            |index: &&i64| confirmed.values().filter(|other| other >= index).count() >= followers_needed;
-        let new = confirmed.values().filter(is_held).max().map(|index| (*index, Wait::since(at)));
-        let is_due = |(index, _): &(i64, Wait)| *index > 1.max(*announced);
-        *uncommitted = uncommitted.filter(is_due).or(new.filter(is_due));
+        leadership.announce(append.leader_commit, followers_needed, at);
+        let Leadership { term, confirmed, late, announced, uncommitted } = leadership;
         // A leader may announce no more to a follower than that has confirmed.
         if let Some((index, wait)) = uncommitted
             && confirmed.get(&request.dest).is_some_and(|held| *index <= append.last.index.min(*held))
@@ -297,12 +324,14 @@ impl Hints {
         }
     }
 
+    /// Gives a hint if a server refuses a candidate term after term, and never starts an election itself.
     pub(super) fn answered(&mut self, exchange: &Exchange<'_>, out: &mut Verdicts) {
         let Exchange { request, answer, .. } = exchange;
         let refused = &mut self.servers[answer.src].refused;
         let Message::RequestVote(vote) = request.message else { return };
         if exchange.is_accepted() {
-            return refused.clear();
+            refused.clear();
+            return;
         }
         let (term, wait) = refused.entry(request.src).or_insert((i64::MIN, Wait::since(answer.at)));
         if vote.term > *term && answer.message.term() == Some(vote.term) {

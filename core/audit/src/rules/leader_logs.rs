@@ -8,12 +8,15 @@ use std::collections::BTreeMap;
 use super::catalog::{LEADER_APPEND_ONLY, LEADER_COMPLETENESS, LOG_MATCHING};
 use super::gap::Gap;
 use super::server_logs::ServerLogs;
-use super::verdicts::Verdicts;
+use super::verdicts::{Subject, Verdicts};
 use super::{At, Envelope};
 use crate::message::{Message, Position};
 use crate::read::{Entry, Json, shown};
 
-/// A walk through the tree gives up after so many terms, which keeps the time of an audit linear.
+/// The highest index at which programs let an empty log end.
+const ORIGIN_MAX: i64 = 1;
+
+/// A walk through the tree gives up after this many terms, which keeps the time of an audit linear.
 const TERMS_WALKED_MAX: usize = 256;
 
 #[derive(Debug, Default)]
@@ -75,7 +78,7 @@ struct Contradiction(Source, String, String);
 impl LeaderLogs {
     /// Returns the index at which an empty log ends. Without an election, it is the highest that programs use.
     pub(crate) fn origin(&self) -> i64 {
-        self.origin.unwrap_or(1)
+        self.origin.unwrap_or(ORIGIN_MAX)
     }
 
     /// Returns whether the position names an entry, and not an empty log or a field that the program left unset.
@@ -94,12 +97,19 @@ impl LeaderLogs {
 
     /// Returns the last entry that the leader of this term has shown.
     pub(crate) fn last(&self, term: i64) -> Option<Position> {
-        Some(self.leaders.get(&term)?.last?.0)
+        let (last, _) = self.leaders.get(&term)?.last?;
+        Some(last)
+    }
+
+    /// Returns the entry at `index` in the log of the leader of this term, if the requests show it.
+    pub(super) fn leader_entry(&self, term: i64, index: i64) -> Option<Position> {
+        self.entry_at(self.last(term)?, index)
     }
 
     /// Returns the entry before the first one of this term.
     pub(super) fn before(&self, term: i64) -> Option<Position> {
-        Some(self.terms.get(&term)?.before?.0)
+        let (before, _) = self.terms.get(&term)?.before?;
+        Some(before)
     }
 
     /// Returns the entry at `index` in the log that ends with `last`, if the requests show it.
@@ -125,7 +135,10 @@ impl LeaderLogs {
             if one.term == other.term {
                 return Some(one.min(other));
             }
-            (one, other) = (one.min(other), self.before(one.max(other).term)?);
+            // Step back over the later of the two last terms, which only one of the logs has.
+            let later_term = one.term.max(other.term);
+            one = one.min(other);
+            other = self.before(later_term)?;
         }
         None
     }
@@ -145,10 +158,13 @@ impl LeaderLogs {
     }
 
     /// Learns where an empty log ends: programs count from -1, 0 or 1.
+    ///
+    /// The first request for votes shows it, because that candidate's log is empty. If the first request is anything
+    /// else, the recording began late.
     pub(super) fn learn_origin(&mut self, request: &Envelope, out: &mut Verdicts) {
         match (request.message, self.origin) {
             (Message::RequestVote(vote) | Message::PreVote(vote), None)
-                if vote.last_log.index <= 1 && vote.last_log.term <= 1 =>
+                if vote.last_log.index <= ORIGIN_MAX && vote.last_log.term <= 1 =>
             {
                 self.origin = Some(vote.last_log.index);
             }
@@ -163,7 +179,9 @@ impl LeaderLogs {
                 if !request.details.lacks_commit {
                     self.commit_is_next.get_or_insert(is_next);
                 }
-                if append.entries() > 0 && (index < origin || term <= 0 && index <= 1 && index != origin) {
+                let follows_empty_log = term <= 0 && index <= ORIGIN_MAX;
+                let shows_other_origin = index < origin || (follows_empty_log && index != origin);
+                if append.entries() > 0 && shows_other_origin {
                     self.origin = Some(origin.max(index));
                     if !out.has(Gap::LateStart) {
                         out.gap(Gap::VoteIndexes, request.at.line, "");
@@ -175,6 +193,9 @@ impl LeaderLogs {
     }
 
     /// Notices a request that contradicts how the judge counts entries: on from `prev_log`, through all terms.
+    ///
+    /// For example, the entries of term 3 were first sent after index 7, and a request now names entry 1 of term 3.
+    /// That program may count anew in each term, so the rules about indexes must not accuse it.
     pub(super) fn check_numbering(
         &mut self,
         request: &Envelope,
@@ -209,6 +230,7 @@ impl LeaderLogs {
         }
     }
 
+    /// Adds a leader's request to the tree of logs, and reports it if it contradicts an earlier one.
     pub(super) fn requested(&mut self, request: &Envelope, entries: &[Entry<'_>], out: &mut Verdicts) {
         let (term, first, commit) = match request.message {
             Message::AppendEntries(append) => {
@@ -234,7 +256,8 @@ impl LeaderLogs {
                 let is_own = (earlier.leader, earlier.term) == (source.leader, source.term);
                 let rule = if is_own { LEADER_APPEND_ONLY } else { LOG_MATCHING };
                 if !request.ghost {
-                    out.broken(rule, source.at, (is_own.then_some(source.leader), None), |names| {
+                    let subject = if is_own { Subject::server(source.leader) } else { Subject::UNKNOWN };
+                    out.broken(rule, source.at, subject, |names| {
                         let mut proof = vec![earlier.evidence(names, &was), source.evidence(names, &is)];
                         proof.dedup();
                         proof
@@ -255,18 +278,39 @@ impl LeaderLogs {
                 self.learn_entry(source, position)?;
                 self.learn_first_of_term(source, position, last)?;
             }
-            self.has_commands = self.has_commands.max(Some(entry.command.is_some()));
-            // A program may drop the command of an entry that it has compacted.
-            let command = entry.command.filter(|command| !matches!(command, Json::Null));
-            if let Some(digest) = command.map(Json::digest).filter(|_| self.is_entry(position)) {
-                let (known, earlier) = *self.commands.entry(position).or_insert((digest, source));
-                if known != digest {
-                    let is = format!("had {position} with another command");
-                    return Err(Contradiction(earlier, format!("had {position}"), is));
-                }
-            }
+            self.learn_command(source, position, entry.command)?;
             last = position;
         }
+        self.learn_last(source, last)
+    }
+
+    /// Records the command of an entry, which must be the same in every request.
+    fn learn_command(
+        &mut self,
+        source: Source,
+        position: Position,
+        command: Option<&Json<'_>>,
+    ) -> Result<(), Contradiction> {
+        let Some(command) = command else {
+            self.has_commands.get_or_insert(false);
+            return Ok(());
+        };
+        self.has_commands = Some(true);
+        // A program may drop the command of an entry that it has compacted.
+        if matches!(command, Json::Null) || !self.is_entry(position) {
+            return Ok(());
+        }
+        let digest = command.digest();
+        let (known, earlier) = *self.commands.entry(position).or_insert((digest, source));
+        if known != digest {
+            let is = format!("had {position} with another command");
+            return Err(Contradiction(earlier, format!("had {position}"), is));
+        }
+        Ok(())
+    }
+
+    /// Records that the leader's log reaches `last`, which must fit what the leader has shown before.
+    fn learn_last(&mut self, source: Source, last: Position) -> Result<(), Contradiction> {
         if !self.is_entry(last) {
             return Ok(());
         }
@@ -285,6 +329,7 @@ impl LeaderLogs {
         Ok(())
     }
 
+    /// Records that an entry exists. It must not be newer than its sender, nor lie before the first entry of its term.
     fn learn_entry(&mut self, source: Source, entry: Position) -> Result<(), Contradiction> {
         if !self.is_entry(entry) {
             return Ok(());
@@ -304,6 +349,7 @@ impl LeaderLogs {
         Ok(())
     }
 
+    /// Records that a term's entries begin with `first`, right after `before`. All logs must agree on that.
     fn learn_first_of_term(
         &mut self,
         source: Source,
@@ -311,17 +357,21 @@ impl LeaderLogs {
         before: Position,
     ) -> Result<(), Contradiction> {
         let is_empty = before.index <= self.origin();
-        if !self.is_entry(first) || !is_empty && !self.is_entry(before) {
+        if !self.is_entry(first) || (!is_empty && !self.is_entry(before)) {
             return Ok(());
         }
         // Programs give an empty log any term.
         let before = if is_empty { Position { term: 0, ..before } } else { before };
         let Some(known) = self.terms.get_mut(&first.term) else { return Ok(()) };
+        // Terms never decrease along a log, so this request contradicts itself.
+        if before.term > first.term {
+            return Err(Contradiction(source, begins(first.term, before), begins(first.term, before)));
+        }
+        let (lowest_index, lowest_source) = known.lowest;
         let (earlier, was) = match known.before {
-            _ if before.term > first.term => (source, begins(first.term, before)),
             Some((other, earlier)) if other != before => (earlier, begins(first.term, other)),
-            None if known.lowest.0 < first.index => {
-                (known.lowest.1, format!("had {}", Position { index: known.lowest.0, ..first }))
+            None if lowest_index < first.index => {
+                (lowest_source, format!("had {}", Position { index: lowest_index, ..first }))
             }
             _ => {
                 known.before.get_or_insert((before, source));
@@ -331,12 +381,13 @@ impl LeaderLogs {
         Err(Contradiction(earlier, was, begins(first.term, before)))
     }
 
+    /// Checks that a leader has what was last committed in an earlier term (§5.4), and records what it commits itself.
     fn check_completeness(&mut self, source: Source, commit: Option<i64>, out: &mut Verdicts) {
         let Some(last) = self.last(source.term) else { return };
         if let Some((_, &(committed, earlier))) = self.committed.range(..source.term).next_back()
-            && (self.conflict(committed, last) || last.term == source.term && last.index < committed.index)
+            && (self.conflict(committed, last) || (last.term == source.term && last.index < committed.index))
         {
-            out.broken(LEADER_COMPLETENESS, source.at, (None, Some(committed.index)), |names| {
+            out.broken(LEADER_COMPLETENESS, source.at, Subject::entry(committed.index), |names| {
                 let lacks = format!("had a log that leads to {last} and lacks that entry");
                 vec![
                     earlier.evidence(names, &format!("had committed {committed}")),
@@ -346,7 +397,7 @@ impl LeaderLogs {
         }
         // Where logs begin at index 0, the commit index may be a count.
         let is_count = self.origin() < 0 || self.commit_is_next() || out.has(Gap::VoteIndexes);
-        let commit = commit.map(|commit| commit - i64::from(is_count));
+        let commit = commit.map(|commit| if is_count { commit - 1 } else { commit });
         if let Some(entry) = commit.and_then(|commit| self.entry_at(last, commit))
             && self.committed.get(&source.term).is_none_or(|(known, _)| known.index < entry.index)
         {
@@ -368,8 +419,16 @@ impl LeaderLogs {
         (first.digest != digest).then(|| [first.clone(), new()])
     }
 
-    pub(super) fn has_command(&self, entry: Position, applied: &Applied) -> bool {
-        self.commands.get(&entry).is_some_and(|(digest, _)| *digest == applied.digest)
+    /// Like [`LeaderLogs::entry_at`], but only if that entry has the applied command.
+    pub(super) fn entry_with_command(
+        &self,
+        last: Position,
+        index: i64,
+        applied: &Applied,
+    ) -> Option<Position> {
+        let entry = self.entry_at(last, index)?;
+        let (digest, _) = self.commands.get(&entry)?;
+        (*digest == applied.digest).then_some(entry)
     }
 }
 

@@ -51,7 +51,7 @@ use elections::Elections;
 use hints::Hints;
 use server_logs::{Confirmed, ServerLogs};
 use terms::{TermFloor, Terms};
-use verdicts::{Diagnosis, Verdicts};
+use verdicts::{Diagnosis, Subject, Verdicts};
 
 use crate::message::Message;
 use crate::read::{Asked, Decoded, Details, Json, Link};
@@ -141,6 +141,12 @@ struct Process {
     applied: Option<i64>,
 }
 
+impl Process {
+    fn has_crashed_since(&self, at: At) -> bool {
+        self.crash.is_some_and(|crash| at.line < crash.line)
+    }
+}
+
 /// All rules, and what they know of a run.
 #[derive(Debug)]
 pub(crate) struct Judge {
@@ -183,8 +189,8 @@ impl Judge {
     /// Returns the request that a message answers, if its sender got that request from its receiver.
     fn request_of(&self, route: &Route) -> Option<&Envelope> {
         let request = &self.messages[route.reply_to?];
-        (request.delivered.is_some() && (request.src, request.dest) == (route.dest, route.src))
-            .then_some(request)
+        let goes_back = request.src == route.dest && request.dest == route.src;
+        if request.delivered.is_some() && goes_back { Some(request) } else { None }
     }
 
     /// Returns whether a message is an answer, with what its reader must know of the request.
@@ -194,6 +200,8 @@ impl Judge {
             return if is_request { Link::Request } else { Link::Unknown };
         };
         let own_term = || self.terms.floor(route.src).map(|floor| floor.term);
+        // A server has no reason to refuse a new term's first candidate while all logs are empty, nor a request that
+        // fits every log.
         let deserves_yes = match message {
             Message::RequestVote(vote) | Message::PreVote(vote) => {
                 !self.elections.has_leader() && own_term() < Some(vote.term)
@@ -214,8 +222,7 @@ impl Judge {
         let Route { src, dest, reply_to, ghost } = route;
         let process = self.processes.get(src).copied().unwrap_or_default();
         let arrival = self.request_of(&route).and_then(|request| request.arrival.as_deref().copied());
-        let is_from_before_crash =
-            arrival.zip(process.crash).is_some_and(|(it, crash)| it.at.line < crash.line);
+        let is_from_before_crash = arrival.is_some_and(|arrival| process.has_crashed_since(arrival.at));
         let sent = Envelope {
             id: self.messages.len(),
             at,
@@ -237,16 +244,24 @@ impl Judge {
             (_, Some((request, arrival))) => self.answer(&sent, request, arrival),
             (_, None) => self.request(&sent, decoded),
         }
-        let Verdicts { findings, names, .. } = &mut self.verdicts;
-        for finding in findings.iter_mut().filter(|it| it.line == at.line && src < self.processes.len()) {
-            let reached = self.terms.floor(src).map_or(0, |floor| floor.term);
-            late_answers::cite(finding, &sent, reached, &self.messages, names);
+        if src < self.servers() {
+            self.cite_late_answers(&sent);
         }
         self.messages.push(sent);
     }
 
+    /// Looks for late answers that explain the findings which this message has completed.
+    fn cite_late_answers(&mut self, sent: &Envelope) {
+        let Verdicts { findings, names, .. } = &mut self.verdicts;
+        for finding in findings.iter_mut().filter(|finding| finding.line == sent.at.line) {
+            let reached = self.terms.floor(sent.src).map_or(0, |floor| floor.term);
+            late_answers::cite(finding, sent, reached, &self.messages, names);
+        }
+    }
+
     fn request(&mut self, request: &Envelope, decoded: &Decoded<'_>) {
-        let (crash, out) = (self.processes[request.src].crash, &mut self.verdicts);
+        let crash = self.processes[request.src].crash;
+        let out = &mut self.verdicts;
         self.leader_logs.learn_origin(request, out);
         self.leader_logs.check_numbering(request, &decoded.entries, &self.server_logs, out);
         self.elections.requested(request, crash, out);
@@ -259,7 +274,9 @@ impl Judge {
     }
 
     fn answer(&mut self, answer: &Envelope, request: usize, arrival: Arrival) {
-        let (request, logs, out) = (&self.messages[request], &self.leader_logs, &mut self.verdicts);
+        let request = &self.messages[request];
+        let logs = &self.leader_logs;
+        let out = &mut self.verdicts;
         self.server_logs.close(request, answer, logs);
         if !answer.ghost {
             let exchange = Exchange {
@@ -277,58 +294,52 @@ impl Judge {
     }
 
     pub(crate) fn deliver(&mut self, at: At, id: usize) {
-        let (message, out) = (&self.messages[id], &mut self.verdicts);
-        let dest = message.dest;
+        let message = &self.messages[id];
+        let out = &mut self.verdicts;
         if message.ghost {
             let sender = out.names[message.src].clone();
             out.gap(Gap::Ghost, at.line, &sender);
         }
         self.clients.delivered(message, at, self.processes.len(), out);
-        let mut arrival = None;
-        if let Some(process) = self.processes.get(dest) {
+        if message.dest < self.servers() {
             self.server_logs.delivered(message, at, &self.leader_logs);
             self.commits.delivered(message);
-            match (message.message, message.reply_to) {
-                (Message::ClientRequest | Message::ClientReply, _) => {}
-                (Message::Other, _) => {
+            match message.message {
+                Message::ClientRequest | Message::ClientReply => {}
+                Message::Other => {
                     self.elections.unknown_delivered(message, at);
                     self.hints.unknown_delivered(message);
                 }
-                (
-                    Message::RequestVote(_)
-                    | Message::PreVote(_)
-                    | Message::AppendEntries(_)
-                    | Message::InstallSnapshot(_),
-                    _,
-                ) => {
-                    let is_outdated =
-                        |first: &Arrival| process.crash.is_some_and(|it| first.at.line < it.line);
-                    if message.arrival.as_deref().is_none_or(is_outdated) {
-                        let confirmed =
-                            message.message.term().and_then(|it| self.server_logs.confirmed(dest, it));
-                        arrival = Some(Box::new(Arrival { at, term: self.terms.floor(dest), confirmed }));
-                    }
-                    self.hints.delivered(message, at, out);
-                }
-                (_, request) => {
-                    if let Some(request) = request.map(|request| &self.messages[request]) {
-                        self.has_delivered_answer |= message.src != dest;
-                        self.elections.answer_delivered(request, message, at);
-                        self.hints.answer_delivered(request, message, at);
-                        self.commits.answer_delivered(
-                            request,
-                            message,
-                            at,
-                            &self.server_logs,
-                            &self.leader_logs,
-                        );
-                    }
-                }
+                Message::RequestVote(_)
+                | Message::PreVote(_)
+                | Message::AppendEntries(_)
+                | Message::InstallSnapshot(_) => self.deliver_request(at, id),
+                _ => self.deliver_answer(at, id),
             }
         }
-        let message = &mut self.messages[id];
-        message.delivered = Some(at);
-        message.arrival = arrival.or(message.arrival.take());
+        self.messages[id].delivered = Some(at);
+    }
+
+    /// Remembers what the receiver had said before the request first reached it. The answer is judged against that.
+    fn deliver_request(&mut self, at: At, id: usize) {
+        let request = &mut self.messages[id];
+        let dest = request.dest;
+        let process = &self.processes[dest];
+        if request.arrival.as_deref().is_none_or(|first| process.has_crashed_since(first.at)) {
+            let confirmed = request.message.term().and_then(|term| self.server_logs.confirmed(dest, term));
+            request.arrival = Some(Box::new(Arrival { at, term: self.terms.floor(dest), confirmed }));
+        }
+        self.hints.delivered(request, at, &mut self.verdicts);
+    }
+
+    fn deliver_answer(&mut self, at: At, id: usize) {
+        let answer = &self.messages[id];
+        let Some(request) = answer.reply_to else { return };
+        let request = &self.messages[request];
+        self.has_delivered_answer |= answer.src != answer.dest;
+        self.elections.answer_delivered(request, answer, at);
+        self.hints.answer_delivered(request, answer, at);
+        self.commits.answer_delivered(request, answer, at, &self.server_logs, &self.leader_logs);
     }
 
     pub(crate) fn crash(&mut self, at: At, node: usize) {
@@ -363,32 +374,30 @@ impl Judge {
     pub(crate) fn resume(&mut self, at: At, node: usize) {
         let process = &mut self.processes[node];
         if !process.is_down {
-            (process.start, process.pause) = (Some(at), None);
+            process.start = Some(at);
+            process.pause = None;
             self.hints.started(node, at);
         }
     }
 
+    /// Records an applied command, and reports it if another one was applied at this index before.
     pub(crate) fn apply(&mut self, at: At, node: usize, index: i64, command: Option<&Json<'_>>) {
         if self.processes[node].is_down {
             return;
         }
         self.processes[node].applied = Some(index);
-        let Some(both) = command.and_then(|it| self.leader_logs.applied(at, node, index, it)) else { return };
+        let Some(command) = command else { return };
+        let Some(both) = self.leader_logs.applied(at, node, index, command) else { return };
         let logs = &self.leader_logs;
-        self.verdicts.diagnosed(STATE_MACHINE_SAFETY, at, (None, Some(index)), |names| {
+        self.verdicts.diagnosed(STATE_MACHINE_SAFETY, at, Subject::entry(index), |names| {
             let mut diagnosis = Diagnosis::of(Vec::new());
             for applied in &both {
-                let (node, name) = (applied.node, &names[applied.node]);
-                diagnosis
-                    .proof
-                    .push((applied.at, format!("{name} applied {} at index {index}", applied.text)));
-                let may_hold = |entry| self.server_logs.may_hold(node, entry, logs);
-                Past::of(node, name, &self.messages, logs).explain_apply(
-                    index,
-                    applied,
-                    may_hold,
-                    &mut diagnosis,
-                );
+                let name = &names[applied.node];
+                let text = format!("{name} applied {} at index {index}", applied.text);
+                diagnosis.proof.push((applied.at, text));
+                let past = Past::of(applied.node, name, &self.messages, logs);
+                let may_hold = |entry| self.server_logs.may_hold(applied.node, entry, logs);
+                past.explain_apply(index, applied, may_hold, &mut diagnosis);
             }
             diagnosis
         });
@@ -396,8 +405,10 @@ impl Judge {
 
     /// Returns the findings so far. Those about majorities wait until the log has delivered an answer.
     pub(crate) fn findings(&self) -> impl Iterator<Item = &Finding> {
-        let is_sound = |it: &&Finding| self.has_delivered_answer || !Gap::NoAnswerArrives.hides_finding(it);
-        self.verdicts.findings.iter().filter(is_sound)
+        self.verdicts
+            .findings
+            .iter()
+            .filter(|finding| self.has_delivered_answer || !Gap::NoAnswerArrives.hides_finding(finding))
     }
 
     /// Ends the log at this line, and drops the findings that still wait.
@@ -410,23 +421,31 @@ impl Judge {
 
     /// Returns what could not be checked.
     pub(crate) fn unchecked(&self) -> Vec<String> {
-        let absent = [
-            (!self.elections.has_leader(), "Logs and commits: no leader sent a message."),
-            (
-                self.leader_logs.lacks_commands(),
+        let mut absent = Vec::new();
+        if !self.elections.has_leader() {
+            absent.push("Logs and commits: no leader sent a message.");
+        }
+        if self.leader_logs.lacks_commands() {
+            absent.push(
                 "The commands of entries: no entry has one that the judge knows. A mapping file can name \
                  \"command\" in \"entry\".",
-            ),
-            (self.processes.iter().all(|it| it.crash.is_none()), "What servers save: no server crashed."),
-            (!self.leader_logs.has_applies(), "What servers apply: the log has no \"apply\" with a command."),
-            (!self.clients.has_requests(), "What clients see: the log has no read, write or cas."),
-            (
-                true,
-                "What messages do not show: timers, the content of snapshots, and the commit index of followers.",
-            ),
-        ];
-        let absent = absent.into_iter().filter(|(is_absent, _)| *is_absent).map(|(_, text)| text.to_owned());
-        self.verdicts.gaps().into_iter().chain(absent).collect()
+            );
+        }
+        if self.processes.iter().all(|process| process.crash.is_none()) {
+            absent.push("What servers save: no server crashed.");
+        }
+        if !self.leader_logs.has_applies() {
+            absent.push("What servers apply: the log has no \"apply\" with a command.");
+        }
+        if !self.clients.has_requests() {
+            absent.push("What clients see: the log has no read, write or cas.");
+        }
+        absent.push(
+            "What messages do not show: timers, the content of snapshots, and the commit index of followers.",
+        );
+        let mut sentences = self.verdicts.gaps();
+        sentences.extend(absent.into_iter().map(str::to_owned));
+        sentences
     }
 }
 

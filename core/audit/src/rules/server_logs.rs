@@ -12,7 +12,7 @@ use super::catalog::{
 use super::causes::{Loss, Past};
 use super::gap::Gap;
 use super::leader_logs::LeaderLogs;
-use super::verdicts::{Diagnosis, Verdicts};
+use super::verdicts::{Diagnosis, Subject, Verdicts};
 use super::{At, Envelope, Exchange};
 use crate::message::{Append, Message, Position, VoteRequest};
 
@@ -81,17 +81,14 @@ impl ServerLogs {
     /// Returns whether the server can have this entry.
     pub(super) fn may_hold(&self, node: usize, entry: Position, logs: &LeaderLogs) -> bool {
         let log = &self.servers[node];
-        let brings = |(_, append): &(usize, Append)| {
-            (append.prev_log.index + 1..=append.last.index).contains(&entry.index)
-                && !logs.conflict(entry, append.last)
-        };
         // A server may win a term and append entries without sending anything.
         !logs.is_entry(entry)
             || logs.leader(entry.term).is_none_or(|leader| leader == node)
             || log.accepted.get(&entry.term).copied().max(log.snapshot_index) >= Some(entry.index)
-            || log.unanswered.iter().any(brings)
+            || log.unanswered.iter().any(|(_, append)| may_bring(append, entry, logs))
     }
 
+    /// Records what a message may add to the log of its receiver, and which leader may now overwrite that log.
     pub(super) fn delivered(&mut self, message: &Envelope, at: At, logs: &LeaderLogs) {
         let log = &mut self.servers[message.dest];
         let term = message.message.term().or(message.details.term);
@@ -113,7 +110,9 @@ impl ServerLogs {
                 let last = snapshot.last_included;
                 log.leaders_heard.extend(term);
                 log.snapshot_index = log.snapshot_index.max(Some(last.index));
-                log.termless_snapshot = log.termless_snapshot.max(term.is_none().then_some(last));
+                if term.is_none() {
+                    log.termless_snapshot = log.termless_snapshot.max(Some(last));
+                }
                 log.last_snapshot = Some((at, last.index));
             }
             Message::Other => log.leaders_heard.extend(term),
@@ -139,7 +138,8 @@ impl ServerLogs {
             {
                 self.refuses_heartbeats.get_or_insert(true);
             }
-            if success || is_heartbeat && self.refuses_heartbeats == Some(true) {
+            // A program that never sets `success` for heartbeats may have acted on this one all the same.
+            if success || (is_heartbeat && self.refuses_heartbeats == Some(true)) {
                 log.accept(&append, logs);
             }
         } else if let Message::InstallSnapshot(_) = request.message {
@@ -147,6 +147,8 @@ impl ServerLogs {
         }
     }
 
+    /// Checks the entry that a request names from its sender's log: the sender must be able to have it, and a
+    /// candidate's log must not end before what it must hold.
     pub(super) fn requested(
         &mut self,
         request: &Envelope,
@@ -155,28 +157,29 @@ impl ServerLogs {
         logs: &LeaderLogs,
         out: &mut Verdicts,
     ) {
-        let (node, at) = (request.src, request.at);
+        let Envelope { src: node, at, .. } = *request;
         let log = &mut self.servers[node];
         log.highest_term = log.highest_term.max(request.message.term().unwrap_or_default());
         let shown = match request.message {
             Message::RequestVote(vote) if is_comparable(vote, logs, out) => {
                 let last = vote.last_log;
-                let lacks =
-                    |(entry, _): &(Position, _)| last.index < entry.index || logs.conflict(*entry, last);
-                if let Some((entry, confirmed)) = log.must_hold(vote.term, logs).find(lacks) {
-                    let deed = format!(
+                let lacking = log
+                    .must_hold(vote.term, logs)
+                    .find(|(entry, _)| last.index < entry.index || logs.conflict(*entry, last));
+                if let Some((entry, confirmed)) = lacking {
+                    let action = format!(
                         "asked for votes with {}, so it lacked entry {}",
                         ending(last, logs),
                         entry.index
                     );
                     let loss = Loss { end: Some(last), ..log.loss(entry, confirmed, crash) };
-                    lost(request, &deed, confirmed, &loss, messages, logs, out);
+                    report_loss(request, &action, confirmed, &loss, messages, logs, out);
                 }
                 last
             }
             Message::AppendEntries(Append { term, prev_log, last, .. }) if !request.details.is_vague => {
                 if logs.is_entry(last)
-                    && log.sent.is_none_or(|it| (it.term, it.entry.index) < (term, last.index))
+                    && log.sent.is_none_or(|sent| (sent.term, sent.entry.index) < (term, last.index))
                 {
                     log.sent = Some(Confirmed { entry: last, term, at, is_own: true, got_shorter: false });
                 }
@@ -185,7 +188,7 @@ impl ServerLogs {
             _ => return,
         };
         if !self.may_hold(node, shown, logs) {
-            out.broken(ENTRIES_FROM_LEADER, at, (Some(node), Some(shown.index)), |names| {
+            out.broken(ENTRIES_FROM_LEADER, at, Subject::entry_of(node, shown.index), |names| {
                 let name = &names[node];
                 vec![(
                     at,
@@ -206,8 +209,10 @@ impl ServerLogs {
         out: &mut Verdicts,
     ) {
         let Exchange { request, answer, .. } = exchange;
+        if request.details.is_vague || answer.details.is_vague {
+            return;
+        }
         match request.message {
-            _ if request.details.is_vague || answer.details.is_vague => {}
             Message::RequestVote(vote) if exchange.is_accepted() => self.granted(exchange, vote, logs, out),
             Message::AppendEntries(append) if exchange.is_accepted() => {
                 self.accepted(exchange, append, logs, out)
@@ -226,6 +231,7 @@ impl ServerLogs {
         self.servers[node].sent = None;
     }
 
+    /// Checks that the candidate's log is at least as up-to-date as what its voter must hold (§5.4.1).
     fn granted(&self, exchange: &Exchange<'_>, vote: VoteRequest, logs: &LeaderLogs, out: &mut Verdicts) {
         let Exchange { request, answer, crash, messages, .. } = exchange;
         let best = self.servers[answer.src].must_hold(vote.term, logs).max_by_key(|(entry, _)| *entry);
@@ -233,8 +239,9 @@ impl ServerLogs {
             && is_comparable(vote, logs, out)
             && (vote.last_log < entry || !logs.is_entry(vote.last_log))
         {
-            out.diagnosed(LOG_UP_TO_DATE, answer.at, (Some(answer.src), Some(entry.index)), |names| {
-                let (name, candidate) = (&names[answer.src], &names[request.src]);
+            out.diagnosed(LOG_UP_TO_DATE, answer.at, Subject::entry_of(answer.src, entry.index), |names| {
+                let name = &names[answer.src];
+                let candidate = &names[request.src];
                 let mut diagnosis = Diagnosis::of(vec![
                     confirmed.evidence(name),
                     (request.at, format!("{candidate} asked for votes with {}", ending(vote.last_log, logs))),
@@ -259,14 +266,16 @@ impl ServerLogs {
         }
     }
 
+    /// Checks that a follower which accepted a request can have its previous entry, and records what it confirmed.
     fn accepted(&mut self, exchange: &Exchange<'_>, append: Append, logs: &LeaderLogs, out: &mut Verdicts) {
         let Exchange { request, answer, .. } = exchange;
         let Append { term, prev_log, last, .. } = append;
         let node = answer.src;
         let index = answer.details.match_index.map_or(last.index, |index| index.min(last.index));
         if index >= prev_log.index && !self.may_hold(node, prev_log, logs) {
-            out.broken(PREV_LOG_CHECKED, answer.at, (Some(node), Some(prev_log.index)), |names| {
-                let (name, leader) = (&names[node], &names[request.src]);
+            out.broken(PREV_LOG_CHECKED, answer.at, Subject::entry_of(node, prev_log.index), |names| {
+                let name = &names[node];
+                let leader = &names[request.src];
                 vec![
                     (request.at, format!("{leader} sent {name} an AppendEntries that follows {prev_log}")),
                     (answer.at, format!("{name} accepted it, although it had never accepted that entry")),
@@ -278,7 +287,10 @@ impl ServerLogs {
             confirmed.got_shorter |= last.index < confirmed.entry.index;
         }
         // A success from a later term says nothing about the log of this leader.
-        if let Some(entry) = logs.entry_at(last, index).filter(|_| answer.message.term() <= Some(term))
+        if answer.message.term() > Some(term) {
+            return;
+        }
+        if let Some(entry) = logs.entry_at(last, index)
             && log.confirmed.get(&term).is_none_or(|known| known.entry.index < index)
         {
             log.confirmed
@@ -297,9 +309,11 @@ impl ServerLogs {
     ) {
         let Exchange { request, answer, arrival, crash, messages } = exchange;
         let Append { term, prev_log, last, .. } = append;
-        let (node, log) = (answer.src, &self.servers[answer.src]);
+        let node = answer.src;
+        let log = &self.servers[node];
         let Some(mut confirmed) = arrival.confirmed else { return };
         let is_same_term = answer.message.term() == Some(term) && log.highest_term <= term;
+        // A server may refuse a request that reaches into its snapshot, and whatever is committed may be in there.
         let committed = log.unanswered.iter().map(|(_, append)| append.leader_commit);
         let compacted = committed.chain(log.commit).chain(log.snapshot_index).fold(counted, i64::max);
         // Some programs refuse a request that has been overtaken, or whose entries they have.
@@ -319,25 +333,35 @@ impl ServerLogs {
             && (compacted + 1..=confirmed.entry.index).contains(&prev_log.index)
         {
             confirmed.got_shorter |= log.confirmed.get(&term).is_some_and(|now| now.got_shorter);
-            let deed = format!(
+            let action = format!(
                 "refused an AppendEntries that follows entry {}, so it lacked that entry",
                 prev_log.index
             );
-            lost(answer, &deed, confirmed, &log.loss(prev_log, confirmed, *crash), messages, logs, out);
+            report_loss(
+                answer,
+                &action,
+                confirmed,
+                &log.loss(prev_log, confirmed, *crash),
+                messages,
+                logs,
+                out,
+            );
         }
     }
 }
 
 impl ServerLog {
+    /// Records the highest index of each term among the entries of a request, walking back from the last.
     fn accept(&mut self, append: &Append, logs: &LeaderLogs) {
         self.commit = self.commit.max(Some(append.leader_commit));
-        if append.prev_log.term != append.last.term
-            && !self.counted.insert((append.last, append.prev_log.index))
-        {
+        let spans_terms = append.prev_log.term != append.last.term;
+        if spans_terms && !self.counted.insert((append.last, append.prev_log.index)) {
             return;
         }
         let mut last = Some(append.last);
-        while let Some(entry) = last.filter(|entry| entry.index > append.prev_log.index) {
+        while let Some(entry) = last
+            && entry.index > append.prev_log.index
+        {
             let highest = self.accepted.entry(entry.term).or_insert(entry.index);
             *highest = entry.index.max(*highest);
             last = logs.before(entry.term).filter(|before| before.index < entry.index);
@@ -346,20 +370,30 @@ impl ServerLog {
 
     /// Returns entries that the server must have held when it entered `term`, each with its proof.
     fn must_hold(&self, term: i64, logs: &LeaderLogs) -> impl Iterator<Item = (Position, Confirmed)> {
-        let confirmed = self.confirmed.range(..term).rev().take(TERMS_COMPARED).map(|(_, it)| it);
-        confirmed.chain(self.sent.iter().filter(move |it| it.term < term)).filter_map(|confirmed| {
-            let mut entry = confirmed.entry;
-            for (count, later) in self.leaders_heard.range(confirmed.term + 1..).enumerate() {
-                entry = logs.shared(entry, logs.last(*later).filter(|_| count < LATER_LEADERS_MAX)?)?;
+        let as_follower =
+            self.confirmed.range(..term).rev().take(TERMS_COMPARED).map(|(_, confirmed)| confirmed);
+        let as_leader = self.sent.iter().filter(move |sent| sent.term < term);
+        as_follower
+            .chain(as_leader)
+            .filter_map(|confirmed| Some((self.last_kept(confirmed, logs)?, *confirmed)))
+    }
+
+    /// Returns the last entry of a confirmed log that no later leader can have overwritten.
+    ///
+    /// For example, the server confirmed entry 9, and then heard a leader that shares that log only up to entry 6. It
+    /// must still hold entry 6.
+    fn last_kept(&self, confirmed: &Confirmed, logs: &LeaderLogs) -> Option<Position> {
+        let mut entry = confirmed.entry;
+        for (count, later_term) in self.leaders_heard.range(confirmed.term + 1..).enumerate() {
+            if count >= LATER_LEADERS_MAX {
+                return None;
             }
-            match self.termless_snapshot {
-                Some(snapshot) if logs.shared(entry, snapshot) != Some(snapshot) => {
-                    logs.shared(entry, snapshot)
-                }
-                _ => Some(entry),
-            }
-            .map(|entry| (entry, *confirmed))
-        })
+            entry = logs.shared(entry, logs.last(*later_term)?)?;
+        }
+        // A snapshot of an unknown leader may replace the log too, unless it is a prefix of it.
+        let Some(snapshot) = self.termless_snapshot else { return Some(entry) };
+        let shared = logs.shared(entry, snapshot)?;
+        Some(if shared == snapshot { entry } else { shared })
     }
 
     fn loss(&self, entry: Position, confirmed: Confirmed, crash: Option<At>) -> Loss {
@@ -371,10 +405,16 @@ impl ServerLog {
     }
 }
 
+/// Returns whether the entry can be among those of the request.
+fn may_bring(append: &Append, entry: Position, logs: &LeaderLogs) -> bool {
+    (append.prev_log.index + 1..=append.last.index).contains(&entry.index)
+        && !logs.conflict(entry, append.last)
+}
+
 /// Reports that the sender of a message has lost an entry. What happened to it in between names the rule.
-fn lost(
+fn report_loss(
     sent: &Envelope,
-    deed: &str,
+    action: &str,
     confirmed: Confirmed,
     loss: &Loss,
     messages: &[Envelope],
@@ -386,10 +426,10 @@ fn lost(
         (None, Some(_)) if !confirmed.got_shorter => SNAPSHOT_KEEPS_MATCHING,
         (None, _) => MATCHING_KEPT,
     };
-    out.diagnosed(rule, sent.at, (Some(sent.src), Some(loss.entry.index)), |names| {
+    out.diagnosed(rule, sent.at, Subject::entry_of(sent.src, loss.entry.index), |names| {
         let name = &names[sent.src];
         let mut diagnosis =
-            Diagnosis::of(vec![confirmed.evidence(name), (sent.at, format!("{name} {deed}"))]);
+            Diagnosis::of(vec![confirmed.evidence(name), (sent.at, format!("{name} {action}"))]);
         Past::of(sent.src, name, messages, logs).explain_loss(loss, &mut diagnosis);
         diagnosis
     });
@@ -397,8 +437,8 @@ fn lost(
 
 impl Confirmed {
     fn evidence(&self, name: &str) -> (At, String) {
-        let deed = if self.is_own { "led, and had" } else { "confirmed" };
-        (self.at, format!("{name} {deed} {}", self.entry))
+        let action = if self.is_own { "led, and had" } else { "confirmed" };
+        (self.at, format!("{name} {action} {}", self.entry))
     }
 }
 

@@ -12,7 +12,7 @@ const REMARKABLE_US: u64 = 2_000_000;
 
 impl Judge {
     pub(crate) fn summary(&self, end: At) -> Vec<String> {
-        let Some(last) = self.sent().next_back().map(|it| it.at) else {
+        let Some(last) = self.sent().next_back().map(|sent| sent.at) else {
             return vec!["No server sent a message.".to_owned()];
         };
         let mut sentences = vec![self.leaders()];
@@ -29,25 +29,32 @@ impl Judge {
 
     /// Returns the messages of running servers.
     fn sent(&self) -> impl DoubleEndedIterator<Item = &Envelope> {
-        self.messages.iter().filter(|it| it.src < self.servers() && !it.ghost)
+        self.messages.iter().filter(|sent| sent.src < self.servers() && !sent.ghost)
     }
 
     fn appends(&self) -> impl DoubleEndedIterator<Item = (&Envelope, Append)> {
-        self.sent().filter_map(|it| {
-            if let Message::AppendEntries(append) = it.message { Some((it, append)) } else { None }
+        self.sent().filter_map(|sent| match sent.message {
+            Message::AppendEntries(append) => Some((sent, append)),
+            _ => None,
         })
     }
 
     fn leaders(&self) -> String {
+        // For each term, its first AppendEntries and the time of its last.
         let mut terms = BTreeMap::new();
         for (sent, append) in self.appends() {
-            terms.entry(append.term).or_insert((sent, sent.at)).1 = sent.at;
+            let (_, until) = terms.entry(append.term).or_insert((sent, sent.at));
+            *until = sent.at;
         }
         let last = terms.last_key_value();
-        let asked =
-            self.sent().filter(|it| matches!(it.message, Message::RequestVote(_) | Message::PreVote(_)));
-        let later: BTreeSet<_> =
-            asked.map(|it| it.message.term()).filter(|term| *term > last.map(|(term, _)| *term)).collect();
+        let mut later = BTreeSet::new();
+        for sent in self.sent() {
+            if let Message::RequestVote(vote) | Message::PreVote(vote) = sent.message
+                && last.is_none_or(|(term, _)| vote.term > *term)
+            {
+                later.insert(vote.term);
+            }
+        }
         let Some((term, (first, until))) = last else { return self.no_leader(later.len()) };
         let mut text = format!(
             "{} had a leader. The last was {} in term {term}, which sent AppendEntries from {} to {}.",
@@ -85,19 +92,23 @@ impl Judge {
     }
 
     fn replication(&self) -> Option<String> {
-        let (_, first) = self
-            .appends()
-            .next()
-            .filter(|_| self.verdicts.trusts_indexes() && !self.verdicts.has(Gap::HiddenLog))?;
-        let Some(last) = self.appends().filter(|(_, it)| it.entries() > 0).map(|(_, it)| it.last).max()
-        else {
+        if !self.verdicts.trusts_indexes() || self.verdicts.has(Gap::HiddenLog) {
+            return None;
+        }
+        let (_, first) = self.appends().next()?;
+        let with_entries = self.appends().filter(|(_, append)| append.entries() > 0);
+        let Some(last) = with_entries.map(|(_, append)| append.last).max() else {
             return Some("No entry was ever sent: all AppendEntries were empty.".to_owned());
         };
-        let (sent, highest) = self.appends().rev().max_by_key(|(_, it)| it.leader_commit)?;
-        let commit = match highest.leader_commit {
-            index if index == first.leader_commit => format!("never rose above {index}"),
-            index if index >= last.index => format!("reached {index} at {}", sent.at),
-            index => format!("reached {index} at {}, and stood still from then on", sent.at),
+        // Going backwards finds the earliest request with the highest commit index.
+        let (sent, highest) = self.appends().rev().max_by_key(|(_, append)| append.leader_commit)?;
+        let index = highest.leader_commit;
+        let commit = if index == first.leader_commit {
+            format!("never rose above {index}")
+        } else if index >= last.index {
+            format!("reached {index} at {}", sent.at)
+        } else {
+            format!("reached {index} at {}, and stood still from then on", sent.at)
         };
         Some(format!(
             "The newest entry that leaders sent is {last}. The commit index in their requests {commit}."
@@ -105,30 +116,36 @@ impl Judge {
     }
 
     fn applies(&self) -> Option<String> {
+        if !self.leader_logs.has_applies() {
+            return None;
+        }
         let applied =
             self.processes.iter().zip(&self.verdicts.names).map(|(process, name)| match process.applied {
                 Some(index) => format!("{index} on {name}"),
                 None => format!("none on {name}"),
             });
         let list = applied.collect::<Vec<_>>().join(", ");
-        self.leader_logs.has_applies().then(|| format!("The last index that was applied: {list}."))
+        Some(format!("The last index that was applied: {list}."))
     }
 
     /// Says whether a server ends the log in silence, or with nothing but refusals.
     fn standstill(&self, node: usize, end: At) -> Option<String> {
         let name = &self.verdicts.names[node];
-        let latest_first = || self.sent().rev().filter(|it| it.src == node);
+        let latest_first = || self.sent().rev().filter(|sent| sent.src == node);
         let Some(last) = latest_first().next() else { return Some(format!("{name} never sent a message.")) };
         let process = self.processes[node];
-        let (start, end) = (process.start.unwrap_or_default(), process.pause.unwrap_or(end));
+        let start = process.start.unwrap_or_default();
+        let end = process.pause.unwrap_or(end);
         if end.t_us.saturating_sub(last.at.t_us.max(start.t_us)) >= REMARKABLE_US {
             return Some(format!("{name} fell silent: it sent nothing after {}.", last.at));
         }
-        let is_refusal =
-            |it: &&Envelope| matches!(it.message, Message::AppendEntriesReply { success: false, .. });
-        let first = latest_first().take_while(is_refusal).last()?;
-        (last.at.t_us - first.at.t_us >= REMARKABLE_US && !self.verdicts.has(Gap::NoCommitIndex))
-            .then(|| format!("{name} answered no AppendEntries with success from {} on.", first.at))
+        let final_refusals = latest_first()
+            .take_while(|sent| matches!(sent.message, Message::AppendEntriesReply { success: false, .. }));
+        let first = final_refusals.last()?;
+        if last.at.t_us - first.at.t_us < REMARKABLE_US || self.verdicts.has(Gap::NoCommitIndex) {
+            return None;
+        }
+        Some(format!("{name} answered no AppendEntries with success from {} on.", first.at))
     }
 }
 

@@ -3,7 +3,7 @@
 use std::mem::{Discriminant, discriminant};
 
 use super::catalog::{HIGHER_TERM_ADOPTED, STALE_TERM_REJECTED, TERM_IS_DURABLE, TERM_NEVER_DECREASES};
-use super::verdicts::Verdicts;
+use super::verdicts::{Subject, Verdicts};
 use super::{At, Envelope, Exchange, crashed};
 use crate::message::Message;
 
@@ -42,8 +42,10 @@ impl Terms {
 
     pub(super) fn requested(&mut self, request: &Envelope) {
         // The term of a pre-vote is not the sender's yet.
-        if let Some(term) = request.message.term().filter(|_| !matches!(request.message, Message::PreVote(_)))
-        {
+        if matches!(request.message, Message::PreVote(_)) {
+            return;
+        }
+        if let Some(term) = request.message.term() {
             raise(
                 &mut self.servers[request.src].current,
                 TermFloor { term, at: request.at, is_stated: true },
@@ -51,12 +53,14 @@ impl Terms {
         }
     }
 
+    /// Judges the term of an answer, and then raises the term that its sender is known to have reached.
     pub(super) fn answered(&mut self, exchange: &Exchange<'_>, out: &mut Verdicts) {
         let Exchange { request, answer, .. } = exchange;
         if matches!(request.message, Message::PreVote(_)) {
             return;
         }
-        let (asked, stated) = (request.message.term(), answer.message.term());
+        let asked = request.message.term();
+        let stated = answer.message.term();
         let kind = discriminant(&answer.message);
         if stated.is_some() && stated != asked && !self.with_own_terms.contains(&kind) {
             self.with_own_terms.push(kind);
@@ -67,7 +71,8 @@ impl Terms {
         // A server may ignore a request for its vote (thesis 4.2.3). An answer with nothing in it may come from a server
         // that is shutting down.
         let is_from_leader = !matches!(request.message, Message::RequestVote(_));
-        let adopted = asked.filter(|_| exchange.is_accepted() || is_from_leader && stated.is_some());
+        let has_adopted = exchange.is_accepted() || (is_from_leader && stated.is_some());
+        let adopted = if has_adopted { asked } else { None };
         let floors = &mut self.servers[answer.src];
         for (term, is_stated) in [(stated, true), (adopted, false)] {
             if let Some(term) = term {
@@ -77,16 +82,21 @@ impl Terms {
         }
     }
 
+    /// Reports an answer that states or accepts a term below `floor`, which its sender had reached before the request.
     fn check(&self, exchange: &Exchange<'_>, floor: TermFloor, out: &mut Verdicts) {
         let Exchange { request, answer, arrival, crash, .. } = exchange;
         let asked = request.message.term();
-        let is_own =
-            |kind: &Discriminant<Message>| *kind == discriminant(&answer.message) || exchange.is_accepted();
-        let stated = answer.message.term().filter(|_| self.with_own_terms.iter().any(is_own));
+        // The term of an answer proves nothing if the program may just repeat that of the request.
+        let is_own_term = if exchange.is_accepted() {
+            !self.with_own_terms.is_empty()
+        } else {
+            self.with_own_terms.contains(&discriminant(&answer.message))
+        };
+        let stated = if is_own_term { answer.message.term() } else { None };
         let lower = stated.filter(|term| *term < floor.term);
         let accepted = asked.filter(|term| exchange.is_accepted() && *term < floor.term);
         let crash = crash.filter(|crash| crash.line > floor.at.line);
-        let (rule, deed) = match (lower, accepted) {
+        let (rule, action) = match (lower, accepted) {
             (Some(term), _) if floor.is_stated => {
                 (TERM_NEVER_DECREASES, format!("answered it with term {term}"))
             }
@@ -96,22 +106,21 @@ impl Terms {
             }
             (None, None) => return,
         };
-        out.broken(
-            if crash.is_some() { TERM_IS_DURABLE } else { rule },
-            answer.at,
-            (Some(answer.src), None),
-            |names| {
-                let (name, sender) = (&names[answer.src], &names[request.src]);
-                let reached = if floor.is_stated { "was in" } else { "answered a request of" };
-                let mut proof = vec![
-                    (floor.at, format!("{name} {reached} term {}", floor.term)),
-                    (arrival.at, format!("{name} got a request from {sender}")),
-                    (answer.at, format!("{name} {deed}")),
-                ];
-                proof.extend(crash.map(|crash| crashed(crash, name)));
-                proof
-            },
-        );
+        let rule = if crash.is_some() { TERM_IS_DURABLE } else { rule };
+        out.broken(rule, answer.at, Subject::server(answer.src), |names| {
+            let name = &names[answer.src];
+            let sender = &names[request.src];
+            let reached = if floor.is_stated { "was in" } else { "answered a request of" };
+            let mut proof = vec![
+                (floor.at, format!("{name} {reached} term {}", floor.term)),
+                (arrival.at, format!("{name} got a request from {sender}")),
+                (answer.at, format!("{name} {action}")),
+            ];
+            if let Some(crash) = crash {
+                proof.push(crashed(crash, name));
+            }
+            proof
+        });
     }
 
     pub(super) fn crashed(&mut self, node: usize) {

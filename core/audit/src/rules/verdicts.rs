@@ -17,8 +17,28 @@ pub(crate) struct Verdicts {
     gaps: BTreeMap<Gap, (u64, String)>,
 }
 
-/// The server that broke a rule, and the index of the entry at issue.
-type Subject = (Option<usize>, Option<i64>);
+/// The server that broke a rule, and the index of the entry at issue, as far as the messages show them.
+#[derive(Clone, Copy)]
+pub(super) struct Subject {
+    node: Option<usize>,
+    index: Option<i64>,
+}
+
+impl Subject {
+    pub(super) const UNKNOWN: Subject = Subject { node: None, index: None };
+
+    pub(super) fn server(node: usize) -> Subject {
+        Subject { node: Some(node), index: None }
+    }
+
+    pub(super) fn entry(index: i64) -> Subject {
+        Subject { node: None, index: Some(index) }
+    }
+
+    pub(super) fn entry_of(node: usize, index: i64) -> Subject {
+        Subject { node: Some(node), index: Some(index) }
+    }
+}
 
 /// The lines of a proof, each with what it shows.
 pub(super) type Proof = Vec<(At, String)>;
@@ -73,7 +93,8 @@ impl Verdicts {
         self.add_finding(rule, at, subject, diagnose(&self.names));
     }
 
-    fn add_finding(&mut self, rule: &Rule, at: At, (node, index): Subject, diagnosis: Diagnosis) {
+    fn add_finding(&mut self, rule: &Rule, at: At, subject: Subject, diagnosis: Diagnosis) {
+        let Subject { node, index } = subject;
         let Diagnosis { mut proof, causes } = diagnosis;
         proof.sort_by_cached_key(|(at, _)| at.line);
         self.findings.push(Finding {
