@@ -22,7 +22,8 @@ pub(super) fn judge(
 ) -> anyhow::Result<Report> {
     let (mut source, size) = open(path)?;
     let mut audit = Audit::new(mapping.clone());
-    let (mut chunk, mut total) = (vec![0; CHUNK_BYTES], 0);
+    let mut chunk = vec![0; CHUNK_BYTES];
+    let mut total = 0;
     loop {
         let count = match source.read(&mut chunk) {
             Ok(0) => return audit.finish().map_err(|error| unreadable(path, &error)),
@@ -35,13 +36,19 @@ pub(super) fn judge(
     }
 }
 
+/// Opens a log, and returns its size too if it is a regular file.
 pub(super) fn open(path: &Path) -> anyhow::Result<(Box<dyn Read>, Option<u64>)> {
     if path == "-" {
         return Ok((Box::new(io::stdin().lock()), None));
     }
     let file = File::open(path).with_context(|| format!("cannot open {}", path.display()))?;
-    let size = file.metadata().ok().filter(|it| it.is_file()).map(|it| it.len());
-    if let Some(size) = size.filter(|size| *size > LOG_BYTES_MAX) {
+    let size = match file.metadata() {
+        Ok(metadata) if metadata.is_file() => Some(metadata.len()),
+        _ => None,
+    };
+    if let Some(size) = size
+        && size > LOG_BYTES_MAX
+    {
         bail!(
             "{} has {} bytes, and the limit is {} GiB. A log may be cut at its end: \
              head -c {LOG_BYTES_MAX} {} > shorter.jsonl",

@@ -38,15 +38,10 @@ Exit status:
     pub fn with_tip(&self, mut error: clap::Error) -> clap::Error {
         let arguments: Vec<OsString> = std::env::args_os().skip(1).collect();
         let has = |word: &str| arguments.iter().any(|argument| argument == word);
-        // clap takes a single word for the file.
-        let is_file = |kind| error.get(kind).is_some_and(|name| name.to_string().contains("FILE"));
-        let has_stray_word = match error.kind() {
-            ErrorKind::ArgumentConflict => is_file(ContextKind::InvalidArg) || is_file(ContextKind::PriorArg),
-            kind => kind == ErrorKind::UnknownArgument,
-        };
-        let tip = if !has_stray_word || has("--") {
+        if !has_stray_word(&error) || has("--") {
             return error;
-        } else if has("--run") && !has("--go-test") {
+        }
+        let tip = if has("--run") && !has("--go-test") {
             format!("the program and its arguments go after '--': {} --run -- python3 raft.py", self.name)
         } else if has("--go-test") {
             format!("the flags for `go test` go after '--': {} --go-test -- -run 3A", self.name)
@@ -55,5 +50,17 @@ Exit status:
         };
         error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip.into()]));
         error
+    }
+}
+
+fn has_stray_word(error: &clap::Error) -> bool {
+    match error.kind() {
+        ErrorKind::UnknownArgument => true,
+        // clap takes a single word for the file.
+        ErrorKind::ArgumentConflict => [ContextKind::InvalidArg, ContextKind::PriorArg]
+            .into_iter()
+            .filter_map(|kind| error.get(kind))
+            .any(|name| name.to_string().contains("FILE")),
+        _ => false,
     }
 }

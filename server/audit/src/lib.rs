@@ -77,7 +77,7 @@ pub struct Args {
 
     /// The number of servers.
     #[arg(long, value_name = "NUMBER", default_value = "5")]
-    #[arg(value_parser = PossibleValuesParser::new(["3", "5"]).try_map(|it| it.parse::<usize>()))]
+    #[arg(value_parser = PossibleValuesParser::new(["3", "5"]).try_map(|number| number.parse::<usize>()))]
     #[arg(conflicts_with_all = ["file", "go_test"], help_heading = "With --run")]
     nodes: usize,
 
@@ -120,12 +120,10 @@ pub struct AuditCommand {
 impl AuditCommand {
     pub fn run(&self, args: &Args) -> anyhow::Result<ExitCode> {
         let mapping = file::read_mapping(args.mapping.as_deref())?;
-        let saved = args
-            .file
-            .as_deref()
-            .filter(|path| args.open && open::is_stream(path))
-            .map(open::save)
-            .transpose()?;
+        let saved = match &args.file {
+            Some(path) if args.open && open::is_stream(path) => Some(open::save(path)?),
+            _ => None,
+        };
         let outcome = match saved.as_ref().or(args.file.as_ref()) {
             Some(path) => {
                 Outcome::of_report(path, &file::judge(path, &mapping, progress::of_reading())?, args.format)
@@ -139,10 +137,11 @@ impl AuditCommand {
             Some(error) => pipe::to_stderr(&format!("note: {}\n", harmless_lines(&format!("{error:#}"))))?,
             None => {}
         }
-        match outcome.log {
-            _ if !args.open => {}
-            Some(log) => open::show((self.viewer)(), &log, args.mapping.as_deref())?,
-            None => pipe::to_stderr("note: no test has started a server, so there is no log to open\n")?,
+        if args.open {
+            match outcome.log {
+                Some(log) => open::show((self.viewer)(), &log, args.mapping.as_deref())?,
+                None => pipe::to_stderr("note: no test has started a server, so there is no log to open\n")?,
+            }
         }
         Ok(if outcome.is_broken { ExitCode::from(FAILED) } else { ExitCode::SUCCESS })
     }

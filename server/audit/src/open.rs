@@ -21,8 +21,9 @@ pub(super) fn is_stream(path: &Path) -> bool {
 
 /// Copies a stream into a new file, because the page reads the log a second time.
 pub(super) fn save(stream: &Path) -> anyhow::Result<PathBuf> {
+    let (source, _) = file::open(stream)?;
     // With one more byte, the judge notices a log that is too long.
-    let mut source = file::open(stream)?.0.take(LOG_BYTES_MAX + 1);
+    let mut source = source.take(LOG_BYTES_MAX + 1);
     let path = new_folder(None)?.join("messages.jsonl");
     File::create(&path)
         .and_then(|mut copy| io::copy(&mut source, &mut copy))

@@ -75,24 +75,34 @@ mod marked {
     /// A text that no other group has, although the system reuses pids.
     pub(super) fn value(group: u32) -> String {
         let pid = std::process::id();
-        let started = OsProcess::of_pid(pid).map(|it| it.started).unwrap_or_default();
+        let started = OsProcess::of_pid(pid).map(|process| process.started).unwrap_or_default();
         format!("{started}+{pid}+{group}")
     }
 
     pub(super) fn kill_all(group: u32) {
         let mark = format!("{VARIABLE}={}", value(group));
-        let find = |entry: fs::DirEntry| {
-            let process = OsProcess::of_pid(entry.file_name().to_str()?.parse().ok()?).ok()?;
-            let environment = fs::read(entry.path().join("environ")).ok()?;
-            environment.split(|byte| *byte == 0).any(|it| it == mark.as_bytes()).then_some(process)
-        };
         // A process may start another before the signal reaches it. One that hangs in the kernel never ends.
         const ROUNDS_MAX: usize = 100;
         for _ in 0..ROUNDS_MAX {
-            let found = fs::read_dir("/proc").into_iter().flatten().flatten().filter_map(find);
-            if found.filter(|process| process.signal(Signal::Kill).unwrap_or(false)).count() == 0 {
+            let Ok(entries) = fs::read_dir("/proc") else { return };
+            let mut has_killed = false;
+            for entry in entries.flatten() {
+                if let Some(process) = process_with_mark(&entry, &mark) {
+                    has_killed |= process.signal(Signal::Kill).unwrap_or(false);
+                }
+            }
+            if !has_killed {
                 return;
             }
         }
+    }
+
+    /// The process of an entry in `/proc`, if its environment has the mark.
+    fn process_with_mark(entry: &fs::DirEntry, mark: &str) -> Option<OsProcess> {
+        let pid = entry.file_name().to_str()?.parse().ok()?;
+        let process = OsProcess::of_pid(pid).ok()?;
+        let environment = fs::read(entry.path().join("environ")).ok()?;
+        let is_marked = environment.split(|byte| *byte == 0).any(|variable| variable == mark.as_bytes());
+        is_marked.then_some(process)
     }
 }

@@ -14,7 +14,9 @@ pub(super) fn as_text(report: &Report) -> String {
     let style = Style::of_stdout();
     let mut parts: Vec<String> = report.findings.iter().map(finding).collect();
     parts.extend(report.hints.iter().map(hint));
-    parts.extend((report.findings.is_empty() && report.messages > 0).then(|| summary(report)));
+    if report.findings.is_empty() && report.messages > 0 {
+        parts.push(summary(report));
+    }
     parts.extend(unchecked(&report.unchecked));
     let verdict = report.verdict();
     let verdict = match (report.findings.len(), report.messages) {
@@ -68,7 +70,9 @@ pub(super) fn summary(report: &Report) -> String {
 }
 
 fn list(title: &str, sentences: &[String]) -> String {
-    let items: String = sentences.iter().map(|it| hang("  - ", 4, &harmless(it), width())).collect();
+    const BULLET: &str = "  - ";
+    let items: String =
+        sentences.iter().map(|sentence| hang(BULLET, BULLET.len(), &harmless(sentence), width())).collect();
     format!("{}\n{items}", Style::of_stdout().bold(title))
 }
 

@@ -4,6 +4,8 @@ use std::time::Duration;
 
 use anyhow::{Context, bail};
 
+const DAY: Duration = Duration::from_secs(24 * 60 * 60);
+
 /// How results are printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub enum OutputFormat {
@@ -15,22 +17,26 @@ pub enum OutputFormat {
 
 /// Reads a length of time on the command line.
 pub fn duration(text: &str) -> anyhow::Result<Duration> {
-    let number = |digits: &str, seconds: f64| -> anyhow::Result<Duration> {
-        let count: f64 = digits.parse().context("the number is missing or wrong")?;
-        let duration = Duration::try_from_secs_f64(count * seconds).context("it is negative or too long")?;
-        match duration {
-            Duration::ZERO => bail!("it must be more than 0"),
-            longer if longer > Duration::from_secs(86_400) => bail!("it is more than a day"),
-            duration => Ok(duration),
-        }
+    let duration = if let Some(number) = text.strip_suffix("ms") {
+        in_units(number, 0.001)
+    } else if let Some(number) = text.strip_suffix('m') {
+        in_units(number, 60.0)
+    } else {
+        in_units(text.strip_suffix('s').unwrap_or(text), 1.0)
     };
-    let (digits, seconds) = match text {
-        text if text.ends_with("ms") => (&text[..text.len() - 2], 0.001),
-        text if text.ends_with('s') => (&text[..text.len() - 1], 1.0),
-        text if text.ends_with('m') => (&text[..text.len() - 1], 60.0),
-        text => (text, 1.0),
-    };
-    number(digits, seconds).with_context(|| format!("{text:?} is not a time such as 5, 1.5s, 500ms or 2m"))
+    duration.with_context(|| format!("{text:?} is not a time such as 5, 1.5s, 500ms or 2m"))
+}
+
+fn in_units(number: &str, unit_seconds: f64) -> anyhow::Result<Duration> {
+    let count: f64 = number.parse().context("the number is missing or wrong")?;
+    let duration = Duration::try_from_secs_f64(count * unit_seconds).context("it is negative or too long")?;
+    if duration.is_zero() {
+        bail!("it must be more than 0");
+    }
+    if duration > DAY {
+        bail!("it is more than a day");
+    }
+    Ok(duration)
 }
 
 #[cfg(test)]

@@ -20,41 +20,57 @@ struct Variable {
     is_unused: bool,
 }
 
+impl Variable {
+    /// The variable of a flag, if it is set and the command line does not give the flag itself.
+    fn of(argument: &clap::Arg, given: &[String]) -> Option<Variable> {
+        let name = argument.get_env()?;
+        let flag = format!("--{}", argument.get_long()?);
+        let value = std::env::var_os(name)?.to_string_lossy().into_owned();
+        if has_flag(given, &flag) {
+            return None;
+        }
+        let is_unused = flag == "--url" && has_flag(given, "--dir");
+        Some(Variable { name: name.to_string_lossy().into_owned(), flag, value, is_unused })
+    }
+
+    fn is_mentioned_in(&self, error: &str) -> bool {
+        if self.is_unused {
+            // Only clap can complain about it: "invalid value … for '--url <URL>'".
+            return error.contains(&format!("for '{} <", self.flag));
+        }
+        let mut parts = self.value.split(',').map(|part| part.trim_end_matches('/'));
+        error.contains(&self.flag) || parts.any(|part| !part.is_empty() && error.contains(part))
+    }
+}
+
+fn has_flag(arguments: &[String], flag: &str) -> bool {
+    arguments.iter().any(|argument| argument.split('=').next() == Some(flag))
+}
+
 /// Notes which flags of the subcommand get their values from variables, so that errors can name those. This reads the
 /// arguments itself, because clap returns none if a variable is wrong.
 pub fn note_variables(program: &clap::Command) {
     let given = std::env::args_os().skip(1).take_while(|argument| argument != "--");
     let given: Vec<String> = given.map(|argument| argument.to_string_lossy().into_owned()).collect();
-    let is_given = |flag: &str| given.iter().any(|it| it.split('=').next() == Some(flag));
     let command = given.first().and_then(|name| program.find_subcommand(name));
-    let variables = command.into_iter().flat_map(clap::Command::get_arguments).filter_map(|argument| {
-        let (name, flag) = (argument.get_env()?, format!("--{}", argument.get_long()?));
-        let value = std::env::var_os(name)?.to_string_lossy().into_owned();
-        let is_unused = flag == "--url" && is_given("--dir");
-        (!is_given(&flag)).then(|| Variable {
-            name: name.to_string_lossy().into_owned(),
-            flag,
-            value,
-            is_unused,
-        })
+    VARIABLES.get_or_init(|| match command {
+        Some(command) => {
+            command.get_arguments().filter_map(|argument| Variable::of(argument, &given)).collect()
+        }
+        None => Vec::new(),
     });
-    VARIABLES.get_or_init(|| variables.collect());
 }
 
 /// Adds a line for each variable whose flag or value the error mentions.
 fn with_variables(error: &str) -> String {
-    let is_mentioned = |it: &&Variable| {
-        if it.is_unused {
-            return error.contains(&format!("for '{} <", it.flag));
-        }
-        let mut parts = it.value.split(',').map(|part| part.trim_end_matches('/'));
-        error.contains(&it.flag) || parts.any(|part| !part.is_empty() && error.contains(part))
-    };
-    let mentioned = VARIABLES.get().into_iter().flatten().filter(is_mentioned);
-    mentioned.fold(error.to_owned(), |text, Variable { name, flag, value, .. }| {
+    let mut text = error.to_owned();
+    let Some(variables) = VARIABLES.get() else { return text };
+    for variable in variables.iter().filter(|variable| variable.is_mentioned_in(error)) {
+        let Variable { name, flag, value, .. } = variable;
         let mend = if value.is_empty() { ", which is empty: unset it" } else { "" };
-        format!("{}\nnote: the value of {flag} comes from the variable {name}{mend}", text.trim_end())
-    })
+        text = format!("{}\nnote: the value of {flag} comes from the variable {name}{mend}", text.trim_end());
+    }
+    text
 }
 
 /// Prints the error with which this command ends. `code` is its exit code.

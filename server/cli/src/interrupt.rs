@@ -24,7 +24,7 @@ pub struct Interrupted(pub &'static str);
 /// When the system does not let this process listen for signals.
 pub fn interrupted() -> anyhow::Result<impl Future<Output = ()>> {
     let ended = termination_signal()?;
-    let hung_up = (!signals::ignores_hangup()).then(|| listen_to(EndSignal::Hangup)).transpose()?;
+    let hung_up = if signals::ignores_hangup() { None } else { Some(listen_to(EndSignal::Hangup)?) };
     Ok(async move {
         let Some(mut hung_up) = hung_up else { return ended.await };
         tokio::select! {
@@ -72,13 +72,14 @@ fn listen_to(kind: EndSignal) -> anyhow::Result<SignalListener> {
 /// # Errors
 /// When the system does not let this process listen for signals.
 pub fn flag() -> anyhow::Result<Arc<AtomicBool>> {
-    let (flag, (tell, listening)) = (Arc::<AtomicBool>::default(), mpsc::channel());
+    let flag = Arc::new(AtomicBool::new(false));
+    let (report_listening, listening) = mpsc::channel();
     let shared = flag.clone();
     let listen = async move {
         loop {
             let signal = termination_signal()?;
-            // Only the first one is awaited.
-            let _ = tell.send(());
+            // This fails from the second time on, when the caller no longer waits for it.
+            let _ = report_listening.send(());
             signal.await;
             if shared.swap(true, Ordering::Relaxed) {
                 end_process();

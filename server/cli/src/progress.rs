@@ -10,7 +10,7 @@ use mini_raft_protocol::time::Micros;
 const SHOW_AFTER: Duration = Duration::from_secs(1);
 
 /// Number of events between two checks of the clock, because a check costs more than most events.
-const EVENTS_A_LOOK: u32 = 4_096;
+const EVENTS_PER_CHECK: u32 = 4_096;
 
 /// The progress of a simulated run.
 pub struct RunProgress {
@@ -34,7 +34,7 @@ impl RunProgress {
             return;
         };
         self.events += 1;
-        if !self.events.is_multiple_of(EVENTS_A_LOOK) || self.started_at.elapsed() < SHOW_AFTER {
+        if !self.events.is_multiple_of(EVENTS_PER_CHECK) || self.started_at.elapsed() < SHOW_AFTER {
             return;
         }
         if bar.is_hidden() {
@@ -56,11 +56,12 @@ pub fn of_runs(runs: u64) -> ProgressBar {
     let style = ProgressStyle::with_template(
         "{human_pos} of {human_len} runs {wide_bar} {rate} a second, {eta} left",
     );
-    let rate = |state: &ProgressState, text: &mut dyn std::fmt::Write| {
-        // If this fails, only the rate is missing from the bar.
-        let _ = write!(text, "{:.0}", state.per_sec());
-    };
-    bar(ProgressBar::new(runs)).with_style(style.expect("the template is right").with_key("rate", rate))
+    bar(ProgressBar::new(runs)).with_style(style.expect("the template is right").with_key("rate", write_rate))
+}
+
+fn write_rate(state: &ProgressState, text: &mut dyn std::fmt::Write) {
+    // If this fails, only the rate is missing from the bar.
+    let _ = write!(text, "{:.0}", state.per_sec());
 }
 
 /// A bar for writing this many keys.
@@ -72,21 +73,22 @@ pub fn of_keys(keys: u64) -> ProgressBar {
 /// A bar for reading a long file. Call it with the number of bytes read, and the size of the file if that is known.
 /// Dropping it removes the bar.
 pub fn of_reading() -> impl FnMut(u64, Option<u64>) {
-    let (started_at, mut shown) = (Instant::now(), None);
+    let started_at = Instant::now();
+    let mut shown = None;
     move |read, size| {
         if started_at.elapsed() < SHOW_AFTER {
             return;
         }
-        let create = || {
-            let template =
-                if size.is_some() { "reading {wide_bar} {percent:>3} %, {eta} left" } else { "{bytes} read" };
-            let style = ProgressStyle::with_template(template).expect("the template is right");
-            bar(ProgressBar::new(size.unwrap_or(u64::MAX)))
-                .with_style(style)
-                .with_elapsed(started_at.elapsed())
-        };
-        shown.get_or_insert_with(create).set_position(read);
+        let bar = shown.get_or_insert_with(|| of_bytes(size).with_elapsed(started_at.elapsed()));
+        bar.set_position(read);
     }
+}
+
+fn of_bytes(size: Option<u64>) -> ProgressBar {
+    let template =
+        if size.is_some() { "reading {wide_bar} {percent:>3} %, {eta} left" } else { "{bytes} read" };
+    let style = ProgressStyle::with_template(template).expect("the template is right");
+    bar(ProgressBar::new(size.unwrap_or(u64::MAX))).with_style(style)
 }
 
 /// A spinner for work of unknown length.

@@ -9,20 +9,25 @@ pub fn shell_word(argument: impl AsRef<OsStr>) -> String {
     let bytes = argument.as_ref().as_encoded_bytes();
     // Without `./`, a command would read this as an option. `-` alone means standard input.
     let start = if bytes.len() > 1 && bytes.starts_with(b"-") { "./" } else { "" };
-    let is_plain = |byte: &u8| byte.is_ascii_alphanumeric() || b"_-./:=@%+,".contains(byte);
     match std::str::from_utf8(bytes) {
         Ok(text) if !text.is_empty() && bytes.iter().all(is_plain) => format!("{start}{text}"),
         Ok(text) if !text.contains(steers) => format!("'{start}{}'", text.replace('\'', r"'\''")),
-        _ => {
-            // bash, zsh and POSIX (since 2024) accept any byte in the form `$'…'`.
-            let shown = |byte: &u8| match byte {
-                b'\'' | b'\\' => format!("\\{}", char::from(*byte)),
-                b' '..=b'~' => char::from(*byte).to_string(),
-                // Always three digits, so that a digit that follows does not become part of the escape.
-                byte => format!("\\{byte:03o}"),
-            };
-            format!("$'{start}{}'", bytes.iter().map(shown).collect::<String>())
-        }
+        // bash, zsh and POSIX (since 2024) accept any byte in the form `$'…'`.
+        _ => format!("$'{start}{}'", bytes.iter().map(escaped).collect::<String>()),
+    }
+}
+
+fn is_plain(byte: &u8) -> bool {
+    byte.is_ascii_alphanumeric() || b"_-./:=@%+,".contains(byte)
+}
+
+/// Writes a byte for the form `$'…'`.
+fn escaped(byte: &u8) -> String {
+    match byte {
+        b'\'' | b'\\' => format!("\\{}", char::from(*byte)),
+        b' '..=b'~' => char::from(*byte).to_string(),
+        // Always three digits, so that a digit that follows does not become part of the escape.
+        byte => format!("\\{byte:03o}"),
     }
 }
 

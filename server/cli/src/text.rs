@@ -57,7 +57,7 @@ pub fn width_of_stderr() -> usize {
 }
 
 fn width_if(is_terminal: bool) -> usize {
-    is_terminal.then(terminal_size).flatten().map_or(usize::MAX, |(Width(columns), _)| columns.into())
+    if is_terminal && let Some((Width(columns), _)) = terminal_size() { columns.into() } else { usize::MAX }
 }
 
 /// Whether to use colour: `NO_COLOR` is not set (<https://no-color.org>), and the terminal knows colours.
@@ -118,7 +118,7 @@ pub fn harmless_lines(text: &str) -> String {
 pub fn harmless_bytes(bytes: &[u8]) -> String {
     bytes
         .utf8_chunks()
-        .map(|it| harmless_lines(it.valid()) + &it.invalid().escape_ascii().to_string())
+        .map(|chunk| harmless_lines(chunk.valid()) + &chunk.invalid().escape_ascii().to_string())
         .collect()
 }
 
@@ -170,7 +170,8 @@ pub fn brief(number: u64, width: usize) -> String {
         return full;
     }
     let digits = number.to_string();
-    let (before_point, unit) = ((digits.len() - 1) % 3 + 1, UNITS[(digits.len() - 1) / 3]);
+    let before_point = (digits.len() - 1) % 3 + 1;
+    let unit = UNITS[(digits.len() - 1) / 3];
     match before_point {
         3 => format!("{}{unit}", &digits[..3]),
         _ => format!("{}.{}{unit}", &digits[..before_point], &digits[before_point..3]),

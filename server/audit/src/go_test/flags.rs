@@ -19,15 +19,12 @@ impl Flags {
     pub(super) fn new(words: &[OsString], here: &Path, raft: &Path) -> Flags {
         let end = words.iter().position(|word| matches!(word.to_str(), Some("-args" | "--args" | "--")));
         let (for_go, for_program) = words.split_at(end.unwrap_or(words.len()));
-        let is_package = |word: &OsString| {
-            word.as_encoded_bytes().starts_with(b".") && here != raft && here.join(word) == raft
-        };
         let inherited = std::env::var("GOFLAGS").unwrap_or_default();
         // The test program knows Go's flags only as `-test.run`; any other there is its own.
         let passed_on = for_program.iter().skip_while(|word| !word.to_string_lossy().contains("-test."));
         let typed = for_go.iter().chain(passed_on).map(|word| word.to_string_lossy().into_owned());
         Flags {
-            for_go: for_go.iter().filter(|word| !is_package(word)).cloned().collect(),
+            for_go: for_go.iter().filter(|word| !names_package(word, here, raft)).cloned().collect(),
             for_program: for_program.to_vec(),
             all: inherited.split_whitespace().map(str::to_owned).chain(typed).collect(),
         }
@@ -48,4 +45,8 @@ impl Flags {
     pub(super) fn for_build(&self) -> impl Iterator<Item = String> {
         BUILD_FLAGS.into_iter().filter_map(|name| Some(format!("-{name}={}", self.value(name)?)))
     }
+}
+
+fn names_package(word: &OsString, here: &Path, raft: &Path) -> bool {
+    word.as_encoded_bytes().starts_with(b".") && here != raft && here.join(word) == raft
 }

@@ -18,7 +18,7 @@ use crate::processes::ProcessGroup;
 pub(super) const MESSAGE_LINES_MAX: usize = 30;
 
 /// How often the flag for Ctrl-C is read.
-const LOOK_EVERY: Duration = Duration::from_millis(50);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// A running program. Dropping it ends all its processes.
 pub(super) struct Process<'a> {
@@ -42,8 +42,11 @@ impl<'a> Process<'a> {
         })?;
         let (sender, lines) = mpsc::channel();
         thread::Builder::new().spawn(move || {
-            let mut lines = BufReader::new(output).split(b'\n').map_while(Result::ok);
-            lines.try_for_each(|line| sender.send(String::from_utf8_lossy(&line).into_owned()).ok())
+            for line in BufReader::new(output).split(b'\n').map_while(Result::ok) {
+                if sender.send(String::from_utf8_lossy(&line).into_owned()).is_err() {
+                    break;
+                }
+            }
         })?;
         Ok(Process { group, lines, interrupted })
     }
@@ -51,7 +54,7 @@ impl<'a> Process<'a> {
     /// The next line of either output; `None` when the program has ended.
     pub(super) fn next_line(&self) -> Result<Option<String>, Interrupted> {
         while !self.interrupted.load(Ordering::Relaxed) {
-            match self.lines.recv_timeout(LOOK_EVERY) {
+            match self.lines.recv_timeout(POLL_INTERVAL) {
                 Err(RecvTimeoutError::Timeout) => {}
                 received => return Ok(received.ok()),
             }
@@ -67,7 +70,10 @@ impl<'a> Process<'a> {
 /// Runs a program to its end, and returns its lines. If it fails, they are the error.
 pub(super) fn output(command: Command, interrupted: &AtomicBool) -> anyhow::Result<Vec<String>> {
     let process = Process::start(command, interrupted)?;
-    let lines = std::iter::from_fn(|| process.next_line().transpose()).collect::<Result<Vec<_>, _>>()?;
+    let mut lines = Vec::new();
+    while let Some(line) = process.next_line()? {
+        lines.push(line);
+    }
     ensure!(process.succeeds()?, "{}", message(&lines));
     Ok(lines)
 }

@@ -28,20 +28,24 @@ pub(super) const TEST_TIMEOUT: &str = "10m";
 
 /// Finds the folder of Raft and its tests: this one, or one in `src` or in the folder above that.
 pub(super) fn find_raft(here: &Path) -> anyhow::Result<PathBuf> {
-    let is_raft = |folder: &PathBuf| {
-        let name = folder.file_name().unwrap_or_default().to_string_lossy().to_lowercase();
-        let mut files = fs::read_dir(folder).into_iter().flatten().flatten();
-        (name.starts_with("raft") || folder.join("raft.go").is_file())
-            && files.any(|file| file.file_name().as_encoded_bytes().ends_with(b"_test.go"))
-    };
-    let below = ["raft1", "raft", "src/raft1", "src/raft"].map(|it| here.join(it));
-    [here.to_owned()].into_iter().chain(below).find(is_raft).with_context(|| {
+    if has_raft_tests(here) {
+        return Ok(here.to_owned());
+    }
+    let below = ["raft1", "raft", "src/raft1", "src/raft"].map(|path| here.join(path));
+    below.into_iter().find(|folder| has_raft_tests(folder)).with_context(|| {
         format!(
             "only the tests of the Raft lab can be recorded, and {} has none: run this in src/raft or src/raft1\n\
              Any other tester can write a message log itself: see docs/audit.md",
             here.display()
         )
     })
+}
+
+fn has_raft_tests(folder: &Path) -> bool {
+    let Ok(files) = fs::read_dir(folder) else { return false };
+    let name = folder.file_name().unwrap_or_default().to_string_lossy().to_lowercase();
+    let is_raft = name.starts_with("raft") || folder.join("raft.go").is_file();
+    is_raft && files.flatten().any(|file| file.file_name().as_encoded_bytes().ends_with(b"_test.go"))
 }
 
 /// A student's copy of the labs, ready to be recorded.
@@ -54,6 +58,8 @@ pub(super) struct Labs {
 }
 
 impl Labs {
+    /// Builds the Go program `prepare` in a temporary folder, and runs it. It writes the overlay, and prints the
+    /// variables that Go needs as lines of `NAME=value`.
     pub(super) fn prepare(raft: PathBuf, flags: &Flags, interrupted: &AtomicBool) -> anyhow::Result<Labs> {
         let scratch = tempfile::tempdir().context("cannot create a temporary folder")?;
         let labs = Labs { raft, scratch, environment: Vec::new() };

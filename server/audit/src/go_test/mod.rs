@@ -23,7 +23,7 @@ use mini_raft_cli::{pipe, progress};
 use self::flags::Flags;
 use self::labs::Labs;
 use self::results::Results;
-use self::round::{Round, Test};
+use self::round::Round;
 use super::{Args, Outcome, file, new_folder};
 
 pub(super) fn audit(args: &Args, mapping: &Mapping) -> anyhow::Result<Outcome> {
@@ -36,25 +36,8 @@ pub(super) fn audit(args: &Args, mapping: &Mapping) -> anyhow::Result<Outcome> {
     let folder = new_folder(args.output.as_deref())?;
 
     let mut results = Results::new(&folder);
-    let judge = |results: &mut Results, test: Test| -> anyhow::Result<ControlFlow<()>> {
-        bar.set_message(format!("judging {}", test.name));
-        let line = results.add(test, |log| file::judge(log, mapping, |_, _| {}))?;
-        if args.format == OutputFormat::Text {
-            bar.suspend(|| pipe::to_stdout(&line))?;
-        }
-        Ok(if args.repeat.is_some() && results.is_broken() || results.has_whole_mapping() {
-            ControlFlow::Break(())
-        } else {
-            ControlFlow::Continue(())
-        })
-    };
-    let rounds = args.repeat.map_or(1, |times| times.unwrap_or(u64::MAX));
     let round = Round { labs: &labs, flags: &flags, folder: &folder, interrupted: &interrupted, bar: &bar };
-    let mut ends = (0..rounds).map(|_| {
-        let end = round.run(&mut |test| judge(&mut results, test));
-        end.map(|end| if results.refusal.is_some() { ControlFlow::Break(()) } else { end })
-    });
-    let mut stopped = ends.find(|end| !matches!(end, Ok(ControlFlow::Continue(())))).and_then(Result::err);
+    let mut stopped = run_rounds(&round, args, mapping, &mut results).err();
     if stopped.is_none() && (results.has_failed() || results.refusal.is_some()) {
         match round.selected_tests() {
             Ok(tests) => results.note_selected(tests),
@@ -65,6 +48,7 @@ pub(super) fn audit(args: &Args, mapping: &Mapping) -> anyhow::Result<Outcome> {
     // This removes only a folder in which nothing was recorded.
     let _ = fs::remove_dir(&folder);
 
+    // The error is all that is printed, unless there are results worth a report.
     let has_news = results.is_broken() || results.has_reports();
     let stopped = match results.refusal.take().or(stopped) {
         Some(error) if results.is_empty() || !(has_news || error.is::<Interrupted>()) => {
@@ -77,4 +61,32 @@ pub(super) fn audit(args: &Args, mapping: &Mapping) -> anyhow::Result<Outcome> {
         OutputFormat::Json => json_text(&results.as_json()),
     };
     Ok(Outcome { printed, is_broken: results.is_broken(), stopped, log: results.log_to_show() })
+}
+
+/// Runs `go test` as often as `--repeat` asks, and judges each test when it ends.
+fn run_rounds(
+    round: &Round<'_>,
+    args: &Args,
+    mapping: &Mapping,
+    results: &mut Results,
+) -> anyhow::Result<()> {
+    let rounds = match args.repeat {
+        None => 1,
+        Some(times) => times.unwrap_or(u64::MAX),
+    };
+    for _ in 0..rounds {
+        let end = round.run(&mut |test| {
+            round.bar.set_message(format!("judging {}", test.name));
+            let line = results.add(test, |log| file::judge(log, mapping, |_, _| {}))?;
+            if args.format == OutputFormat::Text {
+                round.bar.suspend(|| pipe::to_stdout(&line))?;
+            }
+            let is_done = (args.repeat.is_some() && results.is_broken()) || results.has_whole_mapping();
+            Ok(if is_done { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
+        })?;
+        if end.is_break() || results.refusal.is_some() {
+            break;
+        }
+    }
+    Ok(())
 }

@@ -96,9 +96,8 @@ impl Results {
 
     /// Whether the last test was refused with a mapping that covers entries. The first tests of a lab send none.
     pub(super) fn has_whole_mapping(&self) -> bool {
-        let has_entries =
-            |log| BufReader::new(log).lines().map_while(Result::ok).any(|line| line.contains("[{"));
-        self.kept.last().is_some_and(|run| run.refused.iter().flat_map(File::open).any(has_entries))
+        let Some(run) = self.kept.last() else { return false };
+        run.refused.iter().any(|log| has_entries(log))
     }
 
     /// Notes which of these tests have not run.
@@ -125,15 +124,12 @@ impl Results {
     ) -> anyhow::Result<String> {
         let number = self.counts.get(&test.name).map_or(1, |count| count + 1);
         let stem = if number == 1 { test.name.clone() } else { format!("{}-{number}", test.name) };
-        let rename = |from: &Path, ending: &str| {
-            let to = self.folder.join(format!("{stem}{ending}"));
-            fs::rename(from, &to).with_context(|| format!("cannot write {}", to.display())).map(|()| to)
-        };
-        let output = rename(&test.output, ".txt")?;
-        let (mut logs, mut refused) = (Vec::new(), Vec::new());
+        let output = self.rename(&test.output, &format!("{stem}.txt"))?;
+        let mut logs = Vec::new();
+        let mut refused = Vec::new();
         for (cluster, log) in (1..).zip(&test.logs) {
-            let log =
-                rename(log, &if cluster == 1 { ".jsonl".to_owned() } else { format!(".{cluster}.jsonl") })?;
+            let name = if cluster == 1 { format!("{stem}.jsonl") } else { format!("{stem}.{cluster}.jsonl") };
+            let log = self.rename(log, &name)?;
             match judge(&log) {
                 Ok(mut report) => {
                     report.unchecked.extend(test.unchecked.iter().cloned());
@@ -145,15 +141,7 @@ impl Results {
                 }
             }
         }
-        for earlier in self
-            .kept
-            .extract_if(.., |run| run.test == test.name && !run.is_broken() && run.refused.is_empty())
-        {
-            for path in earlier.logs.iter().map(|(log, _)| log).chain([&earlier.output]) {
-                // A file that stays only takes room.
-                let _ = fs::remove_file(path);
-            }
-        }
+        self.remove_clean_runs(&test.name);
         self.counts.insert(test.name.clone(), number);
         let run = Run { test: test.name, ending: test.ending, output, logs, refused };
         let line = line(&run, number);
@@ -161,42 +149,56 @@ impl Results {
         Ok(line)
     }
 
+    fn rename(&self, from: &Path, name: &str) -> anyhow::Result<PathBuf> {
+        let to = self.folder.join(name);
+        fs::rename(from, &to).with_context(|| format!("cannot write {}", to.display()))?;
+        Ok(to)
+    }
+
+    /// Forgets the runs of this test in which nothing went wrong, and removes their files.
+    fn remove_clean_runs(&mut self, test: &str) {
+        let clean =
+            self.kept.extract_if(.., |run| run.test == test && !run.is_broken() && run.refused.is_empty());
+        for run in clean {
+            for path in run.logs.iter().map(|(log, _)| log).chain([&run.output]) {
+                // A file that stays only takes room.
+                let _ = fs::remove_file(path);
+            }
+        }
+    }
+
     /// Explains each rule and each hint once, with the first test that shows it.
     pub(super) fn as_text(&self) -> String {
-        let style = Style::of_stdout();
-        let (mut parts, mut reported) = (vec![String::new()], BTreeSet::new());
-        let heading = |run: &Run, log: &Path| format!("In {}, {}:\n", style.bold(&run.test), shown(log));
+        // An empty line sets the report apart from the lines of the tests.
+        let mut parts = vec![String::new()];
+        let mut reported = BTreeSet::new();
         for (run, log, report) in self.reports() {
-            let new = report.findings.iter().filter(|finding| reported.insert(finding.rule));
-            parts.extend(new.map(|finding| heading(run, log) + &report::finding(finding)));
+            for finding in &report.findings {
+                if reported.insert(finding.rule) {
+                    parts.push(heading(run, log) + &report::finding(finding));
+                }
+            }
         }
         let rules = reported.len() as u64;
         let failed: Vec<&Run> = self.kept.iter().filter(|run| !run.passed()).collect();
-        parts.extend(failed.first().map(|run| failure(run)));
+        if let Some(run) = failed.first() {
+            parts.push(failure(run));
+        }
         for run in failed.iter().filter(|run| run.rules().next().is_none()).take(SUMMARIES_MAX) {
-            parts.extend(run.logs.last().map(|(log, report)| heading(run, log) + &report::summary(report)));
+            if let Some((log, report)) = run.logs.last() {
+                parts.push(heading(run, log) + &report::summary(report));
+            }
         }
         for (run, log, report) in self.reports() {
-            let new = report.hints.iter().filter(|hint| reported.insert(hint.rule));
-            parts.extend(new.map(|hint| heading(run, log) + &report::hint(hint)));
+            for hint in &report.hints {
+                if reported.insert(hint.rule) {
+                    parts.push(heading(run, log) + &report::hint(hint));
+                }
+            }
         }
         parts.extend(report::unchecked(&self.unchecked()));
 
-        let runs = counted(self.counts.values().sum(), "run", "runs");
-        let verdict = match (rules, failed.len() as u64) {
-            (0, _) if self.kept.iter().any(|run| !run.refused.is_empty()) => style.bad("Not all messages could be judged."),
-            (0, 0) => style.good(&format!(
-                "The messages of {runs} show no broken rule. Another run may still break one."
-            )),
-            (0, failed) => style.bad(&format!(
-                "{} of {runs} failed, but the messages show no broken rule.",
-                thousands(failed)
-            )),
-            (1, _) => style.bad("The messages show 1 broken rule."),
-            _ => {
-                style.bad(&format!("The messages show {rules} broken rules. Begin with the first: the others often follow from it."))
-            }
-        };
+        let verdict = self.verdict(rules, failed.len() as u64);
         parts.push(format!(
             "{verdict}\nThe logs and the output of the tests are in {}\n",
             shown(&self.folder)
@@ -204,31 +206,56 @@ impl Results {
         parts.join("\n")
     }
 
+    /// The closing sentence, for these numbers of broken rules and failed runs.
+    fn verdict(&self, rules: u64, failed: u64) -> String {
+        let style = Style::of_stdout();
+        let runs = counted(self.counts.values().sum(), "run", "runs");
+        if rules > 1 {
+            style.bad(&format!(
+                "The messages show {rules} broken rules. Begin with the first: the others often follow from it."
+            ))
+        } else if rules == 1 {
+            style.bad("The messages show 1 broken rule.")
+        } else if self.kept.iter().any(|run| !run.refused.is_empty()) {
+            style.bad("Not all messages could be judged.")
+        } else if failed > 0 {
+            style.bad(&format!(
+                "{} of {runs} failed, but the messages show no broken rule.",
+                thousands(failed)
+            ))
+        } else {
+            style.good(&format!(
+                "The messages of {runs} show no broken rule. Another run may still break one."
+            ))
+        }
+    }
+
     pub(super) fn as_json(&self) -> Value {
-        let (mut findings, mut hints) = (Vec::new(), Vec::new());
+        let mut findings = Vec::new();
+        let mut hints = Vec::new();
         for (run, log, report) in self.reports() {
             findings.extend(report.findings.iter().map(|finding| with_source(finding, run, log)));
             hints.extend(report.hints.iter().map(|hint| with_source(hint, run, log)));
         }
-        let test = |run: &Run| {
-            let logs: Vec<_> = run
-                .logs
-                .iter()
-                .map(|(log, _)| log)
-                .chain(&run.refused)
-                .map(|log| log.to_string_lossy())
-                .collect();
-            let (runs, output) = (self.counts[&run.test], run.output.to_string_lossy());
-            let summary: Vec<_> = run.logs.iter().flat_map(|(_, report)| &report.summary).collect();
-            json!({
-                "test": run.test, "passed": run.passed(), "runs": runs, "logs": logs, "output": output,
-                "result": run.result(), "summary": summary,
-            })
-        };
-        let tests: Vec<Value> = self.kept.iter().map(test).collect();
+        let tests: Vec<Value> = self.kept.iter().map(|run| self.run_as_json(run)).collect();
         let summary = self.report_to_show().map_or(&[][..], |(.., report)| &report.summary);
         json!({
             "findings": findings, "hints": hints, "unchecked": self.unchecked(), "summary": summary, "tests": tests,
+        })
+    }
+
+    fn run_as_json(&self, run: &Run) -> Value {
+        let judged = run.logs.iter().map(|(log, _)| log);
+        let logs: Vec<_> = judged.chain(&run.refused).map(|log| log.to_string_lossy()).collect();
+        let summary: Vec<_> = run.logs.iter().flat_map(|(_, report)| &report.summary).collect();
+        json!({
+            "test": run.test,
+            "passed": run.passed(),
+            "runs": self.counts[&run.test],
+            "logs": logs,
+            "output": run.output.to_string_lossy(),
+            "result": run.result(),
+            "summary": summary,
         })
     }
 
@@ -249,18 +276,31 @@ impl Results {
         for run in self.kept.iter().filter(|run| !run.refused.is_empty()) {
             tests.entry("All rules: the log cannot be read.").or_default().insert(&run.test);
         }
-        let qualified = |(sentence, tests): (&str, BTreeSet<&str>)| match (tests.len(), tests.first()) {
-            (count, _) if count == self.counts.len() => sentence.to_owned(),
-            (1, Some(test)) => format!("{sentence} (Only in {test}.)"),
-            (count, _) => format!("{sentence} (In {count} of {} tests.)", self.counts.len()),
-        };
-        let never_run = (!self.never_run.is_empty()).then(|| {
-            let (count, names) =
-                (counted(self.never_run.len() as u64, "test", "tests"), self.never_run.join(", "));
-            format!("{count} never ran, because the run ended early: {names}.")
-        });
-        never_run.into_iter().chain(tests.into_iter().map(qualified)).collect()
+        let mut sentences = Vec::new();
+        if !self.never_run.is_empty() {
+            let count = counted(self.never_run.len() as u64, "test", "tests");
+            let names = self.never_run.join(", ");
+            sentences.push(format!("{count} never ran, because the run ended early: {names}."));
+        }
+        for (sentence, tests) in tests {
+            sentences.push(match (tests.len(), tests.first()) {
+                (count, _) if count == self.counts.len() => sentence.to_owned(),
+                (1, Some(test)) => format!("{sentence} (Only in {test}.)"),
+                (count, _) => format!("{sentence} (In {count} of {} tests.)", self.counts.len()),
+            });
+        }
+        sentences
     }
+}
+
+/// Whether a log has a list of objects, which is how entries look under any name.
+fn has_entries(log: &Path) -> bool {
+    let Ok(file) = File::open(log) else { return false };
+    BufReader::new(file).lines().map_while(Result::ok).any(|line| line.contains("[{"))
+}
+
+fn heading(run: &Run, log: &Path) -> String {
+    format!("In {}, {}:\n", Style::of_stdout().bold(&run.test), shown(log))
 }
 
 /// The result of a run in one line.
@@ -284,7 +324,8 @@ fn line(run: &Run, number: u64) -> String {
 
 /// What is known of a test that has not passed.
 fn failure(run: &Run) -> String {
-    let (test, output) = (Style::of_stdout().bold(&run.test), shown(&run.output));
+    let test = Style::of_stdout().bold(&run.test);
+    let output = shown(&run.output);
     if run.ending == Ending::TimedOut {
         format!(
             "{test} timed out. Each test has {TEST_TIMEOUT}, unless -timeout sets a time for all tests together.\n\

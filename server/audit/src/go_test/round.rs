@@ -54,6 +54,94 @@ pub(super) struct Round<'a> {
     pub(super) bar: &'a ProgressBar,
 }
 
+/// The tests that have begun and are not judged yet, each with the file for its output.
+#[derive(Default)]
+struct Pending {
+    /// Only the last of these is running. The result of a parallel test may come after the next has begun.
+    open: Vec<(Test, File)>,
+    /// The parallel tests that wait for their turn, by name.
+    paused: BTreeMap<String, (Test, File)>,
+}
+
+impl Pending {
+    /// The name of the test that begins or continues with this line.
+    fn starting<'a>(&self, line: &'a str) -> Option<&'a str> {
+        let continues = test_after("=== CONT ", line).filter(|name| self.paused.contains_key(*name));
+        test_after("=== RUN ", line).or(continues)
+    }
+
+    /// Sets the running test aside if this line pauses it, and returns whether it does.
+    fn pause(&mut self, line: &str) -> bool {
+        let Some(name) = test_after("=== PAUSE ", line) else { return false };
+        let Some(pausing) = self.open.pop_if(|(test, _)| test.name == name) else { return false };
+        self.paused.insert(name.to_owned(), pausing);
+        true
+    }
+
+    fn note_result(&mut self, line: &str) {
+        if let Some((name, ending)) = result(line)
+            && let Some((test, _)) = self.open.iter_mut().rfind(|(test, _)| test.name == name)
+        {
+            test.ending = ending;
+        }
+    }
+
+    fn is_running(&self) -> bool {
+        self.open.last().is_some_and(|(test, _)| test.ending == Ending::Unknown)
+    }
+
+    /// The tests that are left to judge when Go has ended.
+    fn into_remaining(mut self, succeeded: bool) -> Vec<(Test, File)> {
+        // A panic or the tester has ended the process in the middle of this test.
+        if !succeeded
+            && let Some((test, _)) = self.open.last_mut()
+            && test.ending == Ending::Unknown
+        {
+            test.ending = Ending::Failed;
+        }
+        for (test, file) in self.paused.into_values() {
+            if test.logs.is_empty() {
+                // It counts as never run. A file that stays only takes room.
+                let _ = fs::remove_file(test.output);
+            } else {
+                self.open.push((test, file));
+            }
+        }
+        self.open
+    }
+}
+
+/// What the judged tests of a round add up to.
+#[derive(Default)]
+struct Totals {
+    logs: usize,
+    has_failed: bool,
+}
+
+impl Totals {
+    fn add(&mut self, test: &Test) {
+        self.has_failed |= !matches!(test.ending, Ending::Passed | Ending::Skipped);
+        self.logs += test.logs.len();
+    }
+
+    /// Fails if Go has failed or nothing was recorded, unless a failed test explains that.
+    fn check(&self, succeeded: bool, go_lines: &[String]) -> anyhow::Result<()> {
+        if self.has_failed {
+            return Ok(());
+        }
+        let said = go::message(go_lines);
+        if !succeeded {
+            let is_hook = said.contains("mini_raft_audit") || said.contains("miniRaft");
+            let advice = "\nThese labs have another layout. Restore the course's labrpc and tester.";
+            bail!("`go test` failed:\n  {said}{}", if is_hook { advice } else { "" });
+        }
+        if self.logs == 0 {
+            bail!("no test has started a Raft server; `go test -list .` lists the tests. Go said:\n  {said}");
+        }
+        Ok(())
+    }
+}
+
 impl Round<'_> {
     /// Runs the tests, and passes each to `judge` when it ends, until that says to stop.
     pub(super) fn run(
@@ -65,95 +153,79 @@ impl Round<'_> {
         go.env("MINI_RAFT_AUDIT_BYTES_MAX", LOG_BYTES_MAX.to_string());
         let process = Process::start(go, self.interrupted)?;
 
-        // The last of these runs. The result of a parallel test may come after the next has begun.
-        let mut open: Vec<(Test, File)> = Vec::new();
-        let (mut paused, mut said) = (BTreeMap::new(), Vec::new());
-        let (mut begun, mut recorded, mut has_failed) = (0, 0, false);
-        let mut finish = |(test, _): (Test, File)| {
-            has_failed |= !matches!(test.ending, Ending::Passed | Ending::Skipped);
-            recorded += test.logs.len();
-            judge(test)
-        };
+        let mut pending = Pending::default();
+        let mut totals = Totals::default();
+        let mut begun = 0;
+        // What Go has printed since a test was last running, such as errors of the compiler.
+        let mut go_lines = Vec::new();
         while let Some(line) = process.next_line()? {
-            // A parallel test pauses, and continues when it has its turn.
-            let continues = test_after("=== CONT ", &line).filter(|name| paused.contains_key(*name));
-            if let Some(name) = test_after("=== RUN ", &line).or(continues) {
-                for ended in open.extract_if(.., |(test, _)| test.ending != Ending::Unknown) {
-                    if finish(ended)?.is_break() {
+            if let Some(name) = pending.starting(&line) {
+                for (test, _) in pending.open.extract_if(.., |(test, _)| test.ending != Ending::Unknown) {
+                    totals.add(&test);
+                    if judge(test)?.is_break() {
                         return Ok(ControlFlow::Break(()));
                     }
                 }
                 begun += 1;
                 self.bar.set_message(format!("running {name}"));
-                open.push(paused.remove(name).map_or_else(|| self.begin(name, begun), Ok)?);
-            } else if let Some(name) = test_after("=== PAUSE ", &line)
-                && let Some(pausing) = open.pop_if(|(test, _)| test.name == name)
-            {
-                paused.insert(name.to_owned(), pausing);
+                match pending.paused.remove(name) {
+                    Some(paused) => pending.open.push(paused),
+                    None => pending.open.push(self.begin(name, begun)?),
+                }
+            } else if pending.pause(&line) {
                 continue;
             }
-            if let Some((name, ending)) = result(&line)
-                && let Some((test, _)) = open.iter_mut().rfind(|(test, _)| test.name == name)
-            {
-                test.ending = ending;
-            }
-            if let Some((test, file)) = open.last_mut() {
+            pending.note_result(&line);
+            if let Some((test, file)) = pending.open.last_mut() {
                 self.note(test, file, &line)?;
             }
-            if open.last().is_some_and(|(test, _)| test.ending == Ending::Unknown) {
-                said.clear();
-            } else if said.len() < MESSAGE_LINES_MAX {
-                said.push(line);
+            if pending.is_running() {
+                go_lines.clear();
+            } else if go_lines.len() < MESSAGE_LINES_MAX {
+                go_lines.push(line);
             }
         }
+
         let succeeded = process.succeeds()?;
-        // A panic or the tester has ended the process in the middle of this test.
-        if let Some((test, _)) =
-            open.last_mut().filter(|(test, _)| test.ending == Ending::Unknown && !succeeded)
-        {
-            test.ending = Ending::Failed;
-        }
-        for (test, file) in paused.into_values() {
-            if test.logs.is_empty() {
-                // It counts as never run. A file that stays only takes room.
-                let _ = fs::remove_file(test.output);
-            } else {
-                open.push((test, file));
-            }
-        }
-        for ended in open {
-            if finish(ended)?.is_break() {
+        for (test, _) in pending.into_remaining(succeeded) {
+            totals.add(&test);
+            if judge(test)?.is_break() {
                 return Ok(ControlFlow::Break(()));
             }
         }
-        let said = go::message(&said);
-        if !succeeded && !has_failed {
-            let is_hook = said.contains("mini_raft_audit") || said.contains("miniRaft");
-            let advice = "\nThese labs have another layout. Restore the course's labrpc and tester.";
-            bail!("`go test` failed:\n  {said}{}", if is_hook { advice } else { "" });
-        } else if recorded == 0 && !has_failed {
-            bail!("no test has started a Raft server; `go test -list .` lists the tests. Go said:\n  {said}");
-        }
+        totals.check(succeeded, &go_lines)?;
         Ok(ControlFlow::Continue(()))
     }
 
     /// The tests that the flags select, whether they have run or not.
     pub(super) fn selected_tests(&self) -> anyhow::Result<Vec<String>> {
-        let list = |pattern| go::output(self.labs.go_test(self.flags, &["-list", pattern]), self.interrupted);
-        // What follows a slash is about subtests.
-        let run = self.flags.value("run").and_then(|it| it.split('/').next()).filter(|it| !it.is_empty());
-        let skip = self.flags.value("skip").filter(|it| !it.is_empty() && !it.contains('/'));
-        let skipped = skip.map(list).transpose()?.unwrap_or_default();
-        let mut tests = list(run.unwrap_or("."))?;
+        // In both patterns, what follows a slash is about subtests.
+        let skipped = match self.flags.value("skip") {
+            Some(pattern) if !pattern.is_empty() && !pattern.contains('/') => self.list(pattern)?,
+            _ => Vec::new(),
+        };
+        let run = self.flags.value("run").unwrap_or_default();
+        let pattern = run.split('/').next().unwrap_or_default();
+        let mut tests = self.list(if pattern.is_empty() { "." } else { pattern })?;
         tests.retain(|name| name.starts_with("Test") && is_name(name) && !skipped.contains(name));
         Ok(tests)
+    }
+
+    fn list(&self, pattern: &str) -> anyhow::Result<Vec<String>> {
+        go::output(self.labs.go_test(self.flags, &["-list", pattern]), self.interrupted)
     }
 
     fn begin(&self, name: &str, number: u64) -> anyhow::Result<(Test, File)> {
         let output = self.folder.join(format!("output-{number}.part"));
         let file = File::create(&output).with_context(|| format!("cannot write {}", output.display()))?;
-        let (logs, unchecked) = Default::default();
-        Ok((Test { name: name.to_owned(), ending: Ending::Unknown, output, logs, unchecked }, file))
+        let test = Test {
+            name: name.to_owned(),
+            ending: Ending::Unknown,
+            output,
+            logs: Vec::new(),
+            unchecked: BTreeSet::new(),
+        };
+        Ok((test, file))
     }
 
     /// Takes a line that a test has printed.
@@ -161,9 +233,11 @@ impl Round<'_> {
         if test.ending == Ending::Unknown && line.contains("panic: test timed out after ") {
             test.ending = Ending::TimedOut;
         }
-        match line.strip_prefix(FROM_HOOK).and_then(|it| it.split_once(' ')) {
-            Some(("log", name)) => {
-                test.logs.extend(Path::new(name).file_name().map(|it| self.folder.join(it)))
+        match line.strip_prefix(FROM_HOOK).and_then(|rest| rest.split_once(' ')) {
+            Some(("log", path)) => {
+                if let Some(name) = Path::new(path).file_name() {
+                    test.logs.push(self.folder.join(name));
+                }
             }
             Some(("unchecked", sentence)) => {
                 test.unchecked.insert(sentence.to_owned());
@@ -187,7 +261,9 @@ fn result(line: &str) -> Option<(&str, Ending)> {
 
 /// The name with which the line ends, if the marker precedes it. That of a subtest does not count.
 fn test_after<'a>(marker: &str, line: &'a str) -> Option<&'a str> {
-    Some(line.rsplit_once(marker)?.1.trim_start()).filter(|name| is_name(name))
+    let (_, rest) = line.rsplit_once(marker)?;
+    let name = rest.trim_start();
+    is_name(name).then_some(name)
 }
 
 fn is_name(text: &str) -> bool {

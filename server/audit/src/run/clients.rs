@@ -71,7 +71,11 @@ impl Clients {
     ) -> Option<Message> {
         let number = self.clients.iter().position(|client| client.next_at <= now)?;
         let server = servers.get(self.rng.below(servers.len().max(1) as u64) as usize)?;
-        if self.clients[number].waiting.is_some_and(|it| it.is_change && it.key == self.key.number) {
+        // The client gives up on its last request, which may still take effect.
+        if self.clients[number]
+            .waiting
+            .is_some_and(|request| request.is_change && request.key == self.key.number)
+        {
             self.key.doubts += 1;
         }
         if self.key.requests >= KEY_REQUESTS_MAX || self.key.doubts >= KEY_DOUBTS_MAX {
@@ -79,8 +83,16 @@ impl Clients {
         }
         self.key.requests += 1;
         self.last_id += 1;
-        let (id, key) = (self.last_id, self.key.number);
-        let (body, key) = match self.rng.below(10) {
+        let (body, key) = self.random_body(self.last_id);
+        let waiting = Some(Request { id: self.last_id, key, is_change: body["type"] != "read" });
+        self.clients[number] = Client { next_at: now + election_time.mul_f64(TIMEOUT), waiting };
+        Some(Message::request(CLIENTS[number], server, &body))
+    }
+
+    /// Returns the body of a request, and its key. Of ten requests, three write, two compare and set, and five read.
+    fn random_body(&mut self, id: u64) -> (Value, u64) {
+        let key = self.key.number;
+        match self.rng.below(10) {
             0..3 => (json!({ "type": "write", "msg_id": id, "key": key, "value": id }), key),
             3..5 => {
                 (json!({ "type": "cas", "msg_id": id, "key": key, "from": self.key.value, "to": id }), key)
@@ -88,10 +100,7 @@ impl Clients {
             // A read of the key before shows a write that was lost later.
             5 if key > 0 => (json!({ "type": "read", "msg_id": id, "key": key - 1 }), key - 1),
             _ => (json!({ "type": "read", "msg_id": id, "key": key }), key),
-        };
-        let waiting = Some(Request { id, key, is_change: body["type"] != "read" });
-        self.clients[number] = Client { next_at: now + election_time.mul_f64(TIMEOUT), waiting };
-        Some(Message::request(CLIENTS[number], server, &body))
+        }
     }
 
     /// Takes a message to a client. An answer that comes too late counts only in the log.
@@ -100,8 +109,11 @@ impl Clients {
         let client = &mut self.clients[number];
         let id = answer.in_reply_to().and_then(Value::as_u64);
         let Some(request) = client.waiting.take_if(|request| Some(request.id) == id) else { return };
-        client.next_at = now + election_time.mul_f64(PAUSE * self.rng.between(0, 200) as f64 / 100.0);
-        self.served += u64::from(answer.kind().ends_with("_ok"));
+        let percent_of_average = self.rng.between(0, 200) as f64;
+        client.next_at = now + election_time.mul_f64(PAUSE * percent_of_average / 100.0);
+        if answer.kind().ends_with("_ok") {
+            self.served += 1;
+        }
         if request.key != self.key.number {
             return;
         }
@@ -109,7 +121,11 @@ impl Clients {
             ("write_ok" | "cas_ok", _) => self.key.value = request.id,
             ("read_ok", _) => self.key.value = answer.body.get("value").and_then(Value::as_u64).unwrap_or(0),
             (_, Some(code)) if DEFINITE_ERRORS.contains(&code) => {}
-            _ => self.key.doubts += u32::from(request.is_change),
+            _ => {
+                if request.is_change {
+                    self.key.doubts += 1;
+                }
+            }
         }
     }
 }

@@ -65,13 +65,7 @@ impl Log {
 
     /// Records that a message is sent, and returns its `id`. Removes ids from its parsed body that stand for none.
     pub(super) fn send(&mut self, message: &mut Message) -> anyhow::Result<u64> {
-        // In Maelstrom's library for Go, 0 is no id. Other programs count their requests from 0.
-        let zero = json!(0);
-        if message.in_reply_to() == Some(&zero)
-            && !self.requests.contains_key(&self.key(&message.dest, &message.src, &zero))
-        {
-            message.body.retain(|name, id| !matches!(name.as_str(), "in_reply_to" | "msg_id") || *id != zero);
-        }
+        self.remove_unset_ids(message);
         self.messages += 1;
         let id = self.messages;
         let mut fields = String::new();
@@ -79,13 +73,10 @@ impl Log {
             if let Some(Some(request)) = self.requests.get(&self.key(&message.dest, &message.src, msg_id)) {
                 fields = format!(",\"reply_to\":{}", request.id);
             }
-        } else if let Some(msg_id) = message.body.get("msg_id").filter(|_| !self.is_forwarded(message)) {
-            let mut hasher = DefaultHasher::new();
-            message.body_text.hash(&mut hasher);
-            let body_hash = hasher.finish();
-            let key = self.key(&message.src, &message.dest, msg_id);
-            let first = self.requests.entry(key).or_insert(Some(Request { id, body_hash }));
-            first.take_if(|first| first.body_hash != body_hash);
+        } else if let Some(msg_id) = message.body.get("msg_id")
+            && !self.is_forwarded(message)
+        {
+            self.remember_request(id, message, msg_id);
         }
         self.event("send", id, message, &format!("{fields},\"body\":{}", message.body_text))?;
         Ok(id)
@@ -113,12 +104,39 @@ impl Log {
 
     /// The report; `None` if an earlier call has failed because the judge cannot read the log.
     pub(super) fn finish(self) -> Option<anyhow::Result<Report>> {
-        (!self.is_unreadable).then(|| self.audit.finish().map_err(|error| unreadable(&self.path, &error)))
+        if self.is_unreadable {
+            return None;
+        }
+        Some(self.audit.finish().map_err(|error| unreadable(&self.path, &error)))
+    }
+
+    /// In Maelstrom's library for Go, 0 is no id, but other programs count their requests from 0. So `in_reply_to: 0`
+    /// counts only if there was such a request.
+    fn remove_unset_ids(&self, message: &mut Message) {
+        let zero = json!(0);
+        if message.in_reply_to() == Some(&zero)
+            && !self.requests.contains_key(&self.key(&message.dest, &message.src, &zero))
+        {
+            message.body.retain(|name, id| !matches!(name.as_str(), "in_reply_to" | "msg_id") || *id != zero);
+        }
+    }
+
+    /// Lets later answers find this request. A `msg_id` that comes again with another body links no more answers.
+    fn remember_request(&mut self, id: u64, message: &Message, msg_id: &Value) {
+        let mut hasher = DefaultHasher::new();
+        message.body_text.hash(&mut hasher);
+        let body_hash = hasher.finish();
+        let key = self.key(&message.src, &message.dest, msg_id);
+        let first = self.requests.entry(key).or_insert(Some(Request { id, body_hash }));
+        if first.as_ref().is_some_and(|first| first.body_hash != body_hash) {
+            *first = None;
+        }
     }
 
     /// A forwarded request keeps the client's `msg_id`, which may equal one of the server's own.
     fn is_forwarded(&self, message: &Message) -> bool {
-        self.servers.contains(&message.src) && message.named_src.as_ref().is_some_and(|it| *it != message.src)
+        self.servers.contains(&message.src)
+            && message.named_src.as_ref().is_some_and(|named| *named != message.src)
     }
 
     fn key(&self, asker: &String, asked: &str, msg_id: &Value) -> RequestKey {
@@ -128,7 +146,8 @@ impl Log {
 
     /// The names in `message` are those of servers and clients, which need no escapes.
     fn event(&mut self, event: &str, id: u64, message: &Message, fields: &str) -> anyhow::Result<()> {
-        let (t_us, Message { src, dest, .. }) = (self.began.elapsed().as_micros(), message);
+        let t_us = self.began.elapsed().as_micros();
+        let Message { src, dest, .. } = message;
         self.write(&format!(
             "{{\"t_us\":{t_us},\"ev\":\"{event}\",\"id\":{id},\"src\":\"{src}\",\"dest\":\"{dest}\"{fields}}}\n"
         ))

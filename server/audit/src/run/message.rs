@@ -53,7 +53,7 @@ impl Message {
     }
 
     pub(super) fn in_reply_to(&self) -> Option<&Value> {
-        self.body.get("in_reply_to").filter(|it| !it.is_null())
+        self.body.get("in_reply_to").filter(|id| !id.is_null())
     }
 
     /// Whether this is certainly one of Raft's own messages, which must be harmless if they arrive twice. A forwarded
@@ -66,16 +66,19 @@ impl Message {
     /// The term of the sender, if this looks like a leader's message. The guess only aims the faults; no verdict rests
     /// on it.
     pub(super) fn term_of_leader(&self) -> Option<u64> {
-        let has_entries = |name: &String| name.to_lowercase().contains("entries");
-        let is_append =
-            self.body.keys().any(|name| has_entries(name) || name.to_lowercase().contains("commit"));
-        self.term().filter(|_| is_append && self.in_reply_to().is_none())
+        let mut names = self.body.keys().map(|name| name.to_lowercase());
+        let is_append = names.any(|name| name.contains("entries") || name.contains("commit"));
+        if is_append && self.in_reply_to().is_none() { self.term() } else { None }
     }
 
     fn term(&self) -> Option<u64> {
-        let named = |wanted: &str| {
-            self.body.iter().find(|(name, _)| name.replace(['_', '-'], "").eq_ignore_ascii_case(wanted))
-        };
-        ["term", "currentterm", "leaderterm", "candidateterm"].into_iter().find_map(named)?.1.as_u64()
+        for wanted in ["term", "currentterm", "leaderterm", "candidateterm"] {
+            for (name, value) in &self.body {
+                if name.replace(['_', '-'], "").eq_ignore_ascii_case(wanted) {
+                    return value.as_u64();
+                }
+            }
+        }
+        None
     }
 }

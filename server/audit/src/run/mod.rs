@@ -28,7 +28,7 @@ use self::network::Network;
 use self::servers::Servers;
 use super::{Args, Outcome, new_folder, report};
 
-/// After so many requests, a program has sent each kind of message that a proposed mapping must cover.
+/// After this many requests, a program has sent each kind of message that a proposed mapping must cover.
 const SERVED_FOR_MAPPING: u64 = 10;
 
 /// The output with `--format json`.
@@ -57,6 +57,7 @@ pub(super) fn audit(args: &Args, mapping: Mapping) -> anyhow::Result<Outcome> {
     // The servers end before the last checks, which may take a while.
     drop(network);
 
+    // If the program has failed, the report is printed only if it has a finding. Ctrl-C is no failure.
     let has_failed = stopped.as_ref().is_some_and(|error| !error.is::<Interrupted>());
     let (mut report, stopped) = match (log.finish(), stopped) {
         (Some(Ok(report)), stopped) if !has_failed || !report.findings.is_empty() => (report, stopped),
@@ -80,7 +81,8 @@ pub(super) fn audit(args: &Args, mapping: Mapping) -> anyhow::Result<Outcome> {
 fn play(network: &mut Network<'_>, args: &Args, interrupted: &AtomicBool) -> anyhow::Result<()> {
     const SHOW_EVERY: Duration = Duration::from_millis(100);
     let bar = progress::of_waiting("waiting for the answers to `init`");
-    let (mut phase, mut shown_at) = ("", Duration::ZERO);
+    let mut phase = "";
+    let mut shown_at = Duration::ZERO;
     while network.now() < args.span && !network.log.has_finding() && !network.log.is_full() {
         if interrupted.load(Ordering::Relaxed) {
             return Err(Interrupted("the run was cut short").into());

@@ -79,9 +79,15 @@ impl<'a> Network<'a> {
         let now = self.now();
         self.phases.advance(now);
         if !self.phases.holds_answers() {
-            self.travelling.extend(self.held.drain(..).map(|(id, message)| ((now, id), message)));
+            for (id, message) in self.held.drain(..) {
+                self.travelling.insert((now, id), message);
+            }
         }
-        while let Some(due) = self.travelling.first_entry().filter(|it| it.key().0 <= now) {
+        while let Some(due) = self.travelling.first_entry() {
+            let (arrival, _) = due.key();
+            if *arrival > now {
+                break;
+            }
             let ((_, id), message) = due.remove_entry();
             self.deliver(id, &message)?;
         }
@@ -121,7 +127,8 @@ impl<'a> Network<'a> {
     }
 
     fn send(&mut self, mut message: Message) -> anyhow::Result<()> {
-        let (from, to) = (self.server(&message.src), self.server(&message.dest));
+        let from = self.server(&message.src);
+        let to = self.server(&message.dest);
         if to.is_none() && message.dest != STARTER && !CLIENTS.contains(&message.dest.as_str()) {
             bail!(
                 "{} sent a message to \"{}\", which is neither a server nor a client. \
@@ -131,14 +138,18 @@ impl<'a> Network<'a> {
             );
         }
         let id = self.log.send(&mut message)?;
+        // Faults strike only between servers.
         let (Some(from), Some(to)) = (from, to) else { return self.deliver(id, &message) };
-        let (now, message) = (self.now(), Rc::new(message));
+        let now = self.now();
+        let message = Rc::new(message);
         match self.phases.fate(from, to, &message) {
             Fate::Lost => self.log.lose(id, &message)?,
             Fate::Held => self.held.push((id, message)),
             Fate::Arrives(delay, again) => {
-                let delays = [Some(delay), again].into_iter().flatten();
-                self.travelling.extend(delays.map(|delay| ((now + delay, id), message.clone())));
+                self.travelling.insert((now + delay, id), message.clone());
+                if let Some(delay) = again {
+                    self.travelling.insert((now + delay, id), message);
+                }
             }
         }
         Ok(())
@@ -154,7 +165,8 @@ impl<'a> Network<'a> {
                 }
             }
             (Some(from), None) if message.dest == STARTER => {
-                let (name, body) = (&message.src, shortened(&message.body_text));
+                let name = &message.src;
+                let body = shortened(&message.body_text);
                 ensure!(
                     message.kind() == "init_ok",
                     "{name} answered `init` with {body}, not with `init_ok`"
@@ -168,6 +180,6 @@ impl<'a> Network<'a> {
     }
 
     fn server(&self, name: &str) -> Option<usize> {
-        self.names.iter().position(|it| it == name)
+        self.names.iter().position(|server| server == name)
     }
 }

@@ -3,6 +3,7 @@
 //! Programs have election timeouts from 0.1 to several seconds. So all times here are multiples of the time that the
 //! program has needed for its elections.
 
+use std::ops::Range;
 use std::time::Duration;
 
 use mini_raft_protocol::rng::Rng;
@@ -88,6 +89,23 @@ const ELECTION_TIME_MAX: Duration = Duration::from_secs(5);
 /// The election time until the first election has ended.
 const ELECTION_TIME_ASSUMED: Duration = Duration::from_secs(2);
 
+// Delays of messages, in election times.
+const PROMPT: Range<f64> = 0.0..0.002;
+const JITTER: Range<f64> = 0.0..0.1;
+const LONG_JITTER: Range<f64> = 0.0..0.5;
+const STRAGGLING: Range<f64> = 0.0..0.4;
+const SLOW: Range<f64> = 0.25..0.35;
+const INTO_LATER_TERM: Range<f64> = 1.2..2.0;
+const DUPLICATE_DELAY: Range<f64> = 0.0..0.8;
+
+// The chances of a message under `Fault::Reorder`.
+const LOSS_CHANCE: f64 = 0.05;
+const LONG_JITTER_CHANCE: f64 = 0.1;
+
+// Positions in `Phases::roles`.
+const LEADER: usize = 0;
+const STRAGGLER: usize = 1;
+
 /// What becomes of a message.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Fate {
@@ -139,17 +157,18 @@ impl Phases {
     }
 
     pub(super) fn clients_wait(&self) -> bool {
-        matches!(self.step().0, Fault::Quiet | Fault::FavourLeader)
+        matches!(self.fault(), Fault::Quiet | Fault::FavourLeader)
     }
 
     pub(super) fn holds_answers(&self) -> bool {
-        !matches!(self.step().0, Fault::None | Fault::ReleaseAnswers)
+        !matches!(self.fault(), Fault::None | Fault::ReleaseAnswers)
     }
 
-    /// Goes on to the next step, if this one is over.
+    /// Goes on to the next step, if this one is over. A step that waited for a leader corrects the election time.
     pub(super) fn advance(&mut self, now: Duration) {
         let lasted = now.saturating_sub(self.step_began);
-        match self.step().1 {
+        let (fault, until) = self.step();
+        match until {
             After(times) if lasted < self.election_time.mul_f64(times) => return,
             After(_) => {}
             NewLeader if self.leader == self.leader_before => {
@@ -157,7 +176,7 @@ impl Phases {
                     return;
                 }
                 // A program may hurry with its first election, and take much longer for later ones.
-                if self.has_begun() && self.step().0 != Fault::FavourLeader {
+                if self.has_begun() && fault != Fault::FavourLeader {
                     self.election_time *= 2;
                 }
             }
@@ -166,65 +185,105 @@ impl Phases {
             NewLeader => self.election_time = lasted.min((self.election_time * 3 + lasted) / 4),
         }
         self.election_time = self.election_time.clamp(ELECTION_TIME_MIN, ELECTION_TIME_MAX);
-        (self.step_began, self.leader_before) = (now, self.leader);
-        self.position = Some(match self.position {
-            Some((phase, step)) if step < PHASES[phase].1.len() => (phase, step + 1),
-            position => {
-                self.assign_roles();
-                (position.map_or(0, |(phase, _)| (phase + 1) % PHASES.len()), 0)
-            }
-        });
+        self.step_began = now;
+        self.leader_before = self.leader;
+        self.begin_next_step();
+    }
+
+    fn begin_next_step(&mut self) {
+        let Some((phase, step)) = self.position else {
+            self.begin_phase(0);
+            return;
+        };
+        let (_, steps) = PHASES[phase];
+        // The position after the last step is the calm one.
+        if step < steps.len() {
+            self.position = Some((phase, step + 1));
+        } else {
+            self.begin_phase((phase + 1) % PHASES.len());
+        }
+    }
+
+    fn begin_phase(&mut self, phase: usize) {
+        self.assign_roles();
+        self.position = Some((phase, 0));
     }
 
     /// Decides what becomes of a message from one server to another.
+    ///
+    /// Faults pick servers by their position in `roles`. Of five servers, for example, positions 0 and 1 are the
+    /// leader's minority, and 0 to 2 its majority. `LEADER` led when the phase began; `leads` asks who does now.
     pub(super) fn fate(&mut self, from: usize, to: usize, message: &Message) -> Fate {
         if let Some(term) = message.term_of_leader()
             && self.leader.is_none_or(|(highest, _)| term > highest)
         {
             self.leader = Some((term, from));
         }
-        let role = |server| self.roles.iter().position(|it| *it == server).expect("each server has a role");
-        let (sender, receiver, minority) = (role(from), role(to), self.roles.len() / 2);
+        let sender = self.role(from);
+        let receiver = self.role(to);
+        let minority = self.roles.len() / 2;
         let is_answer = message.in_reply_to().is_some();
-        let leads = |server| self.leader.is_some_and(|(_, leader)| leader == server);
-        let (delay, duplicates) = match self.step().0 {
-            Fault::Reorder if self.rng.chance(0.05) => return Fate::Lost,
-            Fault::Reorder if self.rng.chance(0.1) => (0.0..0.5, 0.1),
-            Fault::Reorder => (0.0..0.1, 0.1),
-            Fault::Straggler if receiver == 1 => (0.0..0.4, 0.5),
+        let (delay, duplicate_chance) = match self.fault() {
+            Fault::Reorder if self.rng.chance(LOSS_CHANCE) => return Fate::Lost,
+            Fault::Reorder if self.rng.chance(LONG_JITTER_CHANCE) => (LONG_JITTER, 0.1),
+            Fault::Reorder => (JITTER, 0.1),
+            Fault::Straggler if receiver == STRAGGLER => (STRAGGLING, 0.5),
             Fault::Minority | Fault::HoldInMinority if (sender < minority) != (receiver < minority) => {
                 return Fate::Lost;
             }
-            Fault::HoldAnswers | Fault::HoldInMinority if receiver == 0 && is_answer => return Fate::Held,
-            Fault::SlowAnswers | Fault::LateVotes if sender == 0 || receiver == 0 => return Fate::Lost,
-            Fault::ReleaseAnswers if is_answer && sender != minority => (0.25..0.35, 0.0),
-            Fault::LateVotes if is_answer && !leads(to) && sender < minority => (0.0..0.002, 1.0),
-            Fault::LateVotes if is_answer && !leads(to) => (1.2..2.0, 0.0),
-            Fault::SlowAnswers if leads(to) && is_answer => (0.25..0.35, 0.0),
-            Fault::FavourLeader if receiver == 0 && leads(from) && !is_answer => return Fate::Lost,
+            Fault::HoldAnswers | Fault::HoldInMinority if receiver == LEADER && is_answer => {
+                return Fate::Held;
+            }
+            Fault::SlowAnswers | Fault::LateVotes if sender == LEADER || receiver == LEADER => {
+                return Fate::Lost;
+            }
+            Fault::ReleaseAnswers if is_answer && sender != minority => (SLOW, 0.0),
+            Fault::LateVotes if is_answer && !self.leads(to) && sender < minority => (PROMPT, 1.0),
+            Fault::LateVotes if is_answer && !self.leads(to) => (INTO_LATER_TERM, 0.0),
+            Fault::SlowAnswers if self.leads(to) && is_answer => (SLOW, 0.0),
+            Fault::FavourLeader if receiver == LEADER && self.leads(from) && !is_answer => return Fate::Lost,
             Fault::Majority if (sender <= minority) != (receiver <= minority) => return Fate::Lost,
-            Fault::OneWay if receiver == 0 || (sender > 1 && receiver == sender + 1) => return Fate::Lost,
-            _ => (0.0..0.002, 0.0),
+            Fault::OneWay if receiver == LEADER || (sender > 1 && receiver == sender + 1) => {
+                return Fate::Lost;
+            }
+            _ => (PROMPT, 0.0),
         };
-        let is_duplicated = message.is_of_raft() && self.rng.chance(duplicates);
-        Fate::Arrives(self.delay(delay), is_duplicated.then(|| self.delay(0.0..0.8)))
+        let is_duplicated = message.is_of_raft() && self.rng.chance(duplicate_chance);
+        let first = self.delay(delay);
+        let second = if is_duplicated { Some(self.delay(DUPLICATE_DELAY)) } else { None };
+        Fate::Arrives(first, second)
+    }
+
+    fn role(&self, server: usize) -> usize {
+        self.roles.iter().position(|other| *other == server).expect("each server has a role")
+    }
+
+    fn leads(&self, server: usize) -> bool {
+        self.leader.is_some_and(|(_, leader)| leader == server)
+    }
+
+    fn fault(&self) -> Fault {
+        let (fault, _) = self.step();
+        fault
     }
 
     fn step(&self) -> (Fault, Until) {
-        let step = |(phase, step): (usize, usize)| PHASES[phase].1.get(step).copied().unwrap_or(CALM);
-        self.position.map_or((Fault::None, NewLeader), step)
+        let Some((phase, step)) = self.position else { return (Fault::None, NewLeader) };
+        let (_, steps) = PHASES[phase];
+        steps.get(step).copied().unwrap_or(CALM)
     }
 
     fn assign_roles(&mut self) {
         self.roles.sort_by_cached_key(|server| {
-            (self.leader.is_none_or(|(_, leader)| leader != *server), self.rng.next_u64())
+            let is_follower = self.leader.is_none_or(|(_, leader)| leader != *server);
+            (is_follower, self.rng.next_u64())
         });
     }
 
     /// A random time in this range of election times.
-    fn delay(&mut self, range: std::ops::Range<f64>) -> Duration {
-        let micros = |times| self.election_time.mul_f64(times).as_micros() as u64;
-        let (low, high) = (micros(range.start), micros(range.end));
+    fn delay(&mut self, range: Range<f64>) -> Duration {
+        let low = self.election_time.mul_f64(range.start).as_micros() as u64;
+        let high = self.election_time.mul_f64(range.end).as_micros() as u64;
         Duration::from_micros(self.rng.between(low, high))
     }
 }

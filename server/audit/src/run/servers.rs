@@ -55,10 +55,12 @@ impl Servers {
             let (stdin, stdout) = child.stdin.take().zip(child.stdout.take()).expect("both are pipes");
             let (input, lines) = sync_channel(INPUT_LINES_MAX);
             inputs.push(input);
-            let (name, printed) = (name.clone(), printed.clone());
+            let name = name.clone();
+            let printed = printed.clone();
             thread::Builder::new().spawn(move || write_lines(stdin, lines))?;
-            thread::Builder::new()
-                .spawn(move || read_lines(stdout, &name, |it| printed.send((number, it)).is_ok()))?;
+            thread::Builder::new().spawn(move || {
+                read_lines(stdout, &name, |message| printed.send((number, message)).is_ok())
+            })?;
         }
         Ok(Servers {
             names: names.to_vec(),
@@ -132,7 +134,7 @@ fn read_lines(stdout: ChildStdout, name: &str, pass_on: impl Fn(anyhow::Result<M
 
 fn parse(name: &str, line: &[u8]) -> anyhow::Result<Message> {
     let message =
-        str::from_utf8(line).map_err(anyhow::Error::from).and_then(|it| Ok(Message::parse(name, it)?));
+        str::from_utf8(line).map_err(anyhow::Error::from).and_then(|text| Ok(Message::parse(name, text)?));
     message.map_err(|cause| {
         let line = String::from_utf8_lossy(line);
         if has_several_messages(&line) {
@@ -153,12 +155,17 @@ fn parse(name: &str, line: &[u8]) -> anyhow::Result<Message> {
 /// Whether a second message follows the first, or begins in the middle of it.
 fn has_several_messages(line: &str) -> bool {
     let mut values = serde_json::Deserializer::from_str(line).into_iter::<IgnoredAny>();
-    let has = |count, text: &str| {
-        text.starts_with('{')
-            && ["\"src\"", "\"dest\"", "\"body\""].iter().any(|name| text.matches(name).count() >= count)
-    };
     match values.next() {
-        Some(Ok(_)) => has(1, line) && has(1, line[values.byte_offset()..].trim_start()),
-        _ => has(2, line),
+        Some(Ok(_)) => {
+            let rest = line[values.byte_offset()..].trim_start();
+            seems_to_hold_messages(line, 1) && seems_to_hold_messages(rest, 1)
+        }
+        _ => seems_to_hold_messages(line, 2),
     }
+}
+
+/// Whether the text begins like an object, and has one of the fields of a message at least `count` times.
+fn seems_to_hold_messages(text: &str, count: usize) -> bool {
+    text.starts_with('{')
+        && ["\"src\"", "\"dest\"", "\"body\""].iter().any(|name| text.matches(name).count() >= count)
 }

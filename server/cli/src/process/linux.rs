@@ -38,7 +38,8 @@ pub(super) fn signal(process: &OsProcess, signal: Signal) -> io::Result<bool> {
 }
 
 fn open(pid: u32) -> Result<OwnedFd, Errno> {
-    pidfd_open(i32::try_from(pid).ok().and_then(Pid::from_raw).ok_or(Errno::SRCH)?, PidfdFlags::empty())
+    let pid = i32::try_from(pid).ok().and_then(Pid::from_raw).ok_or(Errno::SRCH)?;
+    pidfd_open(pid, PidfdFlags::empty())
 }
 
 /// Whether all threads of the process with this pid have ended.
@@ -55,9 +56,10 @@ fn look_up(pid: u32) -> io::Result<(String, char)> {
     let boot = fs::read_to_string("/proc/sys/kernel/random/boot_id")?;
     // The name of the process is in parentheses and may contain any character, even parentheses. So the other fields
     // begin after the last closing one. The state is the third field of the line, the start the 22nd.
+    const START_AFTER_STATE: usize = 22 - 3;
     let fields: Vec<&str> = stat.rsplit(')').next().unwrap_or_default().split_whitespace().collect();
     let state = fields.first().and_then(|field| field.chars().next());
-    match (state, fields.get(19)) {
+    match (state, fields.get(START_AFTER_STATE)) {
         (Some(state), Some(ticks)) => Ok((format!("{}+{ticks}", boot.trim()), state)),
         _ => Err(io::Error::new(io::ErrorKind::InvalidData, "/proc does not look as it should")),
     }

@@ -20,8 +20,11 @@ pub(super) fn is_running(process: &OsProcess) -> bool {
 
 /// The signal reaches a wrong process only if the right one ends and its pid is reused between the check and the call.
 pub(super) fn signal(process: &OsProcess, signal: Signal) -> io::Result<bool> {
-    let pid = i32::try_from(process.pid).ok().and_then(Pid::from_raw).filter(|_| is_running(process));
-    match pid.ok_or(Errno::SRCH).and_then(|pid| kill_process(pid, signal.number())) {
+    let Some(pid) = i32::try_from(process.pid).ok().and_then(Pid::from_raw) else { return Ok(false) };
+    if !is_running(process) {
+        return Ok(false);
+    }
+    match kill_process(pid, signal.number()) {
         Ok(()) => Ok(true),
         Err(Errno::SRCH) => Ok(false),
         Err(error) => Err(error.into()),

@@ -14,7 +14,9 @@ pub fn ignores_hangup() -> bool {
         // The lowest bit is that of SIGHUP.
         Some(mask) => u128::from_str_radix(mask.trim(), 16).is_ok_and(|mask| mask & 1 == 1),
         // `sigaction` would need unsafe code. But a child inherits what is ignored.
-        None => Command::new("/bin/sh").args(["-c", "kill -HUP $$"]).status().is_ok_and(|it| it.success()),
+        None => {
+            Command::new("/bin/sh").args(["-c", "kill -HUP $$"]).status().is_ok_and(|exit| exit.success())
+        }
     }
 }
 
