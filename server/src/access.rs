@@ -51,8 +51,12 @@ impl TokenFile {
 impl Access {
     /// Removes the token and the login, unless the command line itself names their files.
     pub(crate) fn keep_only(&mut self, is_given: impl Fn(&str) -> bool) {
-        self.token.client_token_file.take_if(|_| !is_given("client_token_file"));
-        self.proxy_login_file.take_if(|_| !is_given("proxy_login_file"));
+        if !is_given("client_token_file") {
+            self.token.client_token_file = None;
+        }
+        if !is_given("proxy_login_file") {
+            self.proxy_login_file = None;
+        }
     }
 
     /// The flags that give another command the same access, each after a space.
@@ -62,10 +66,13 @@ impl Access {
             ("ca-file", &self.ca_file),
             ("proxy-login-file", &self.proxy_login_file),
         ];
-        let argument = |(flag, file): (&str, &Option<PathBuf>)| {
-            Some(format!(" --{flag} {}", shell_word(file.as_ref()?)))
-        };
-        flags.into_iter().filter_map(argument).collect()
+        let mut arguments = String::new();
+        for (flag, file) in flags {
+            if let Some(file) = file {
+                arguments += &format!(" --{flag} {}", shell_word(file));
+            }
+        }
+        arguments
     }
 
     /// Creates connections to these nodes, or without any, to those of the cluster in `dir`. If no file with a token is
@@ -97,14 +104,20 @@ impl Access {
         let is_local = Manifest::load(dir).is_ok_and(|local| {
             local.is_tls() && nodes.iter().all(|url| local.nodes.iter().any(|node| node.url() == *url))
         });
-        match &self.ca_file {
-            Some(file) if !nodes.is_empty() => authorities_in(file),
-            _ if is_local => authorities_in(&ca_file(dir)),
-            _ if nodes.is_empty() => Ok(Authorities::none()),
-            _ => Authorities::of_system().context(
-                "cannot read the certificate authorities that this machine trusts: name a file with one with --ca-file",
-            ),
+        if let Some(file) = &self.ca_file
+            && !nodes.is_empty()
+        {
+            return authorities_in(file);
         }
+        if is_local {
+            return authorities_in(&ca_file(dir));
+        }
+        if nodes.is_empty() {
+            return Ok(Authorities::none());
+        }
+        Authorities::of_system().context(
+            "cannot read the certificate authorities that this machine trusts: name a file with one with --ca-file",
+        )
     }
 }
 

@@ -20,9 +20,9 @@ Under --format json an error is one JSON object on standard error: error, outcom
 /// Prints the result of a change. If printing fails, the error is `CallFailure::Unknown`, because it must not
 /// say that nothing was done.
 pub(crate) fn print_done(text: &str) -> Result<(), CallFailure> {
-    let silent =
-        |error| CallFailure::Unknown(format!("it was done, but the result cannot be printed: {error}"));
-    pipe::to_stdout(text).map_err(silent)
+    pipe::to_stdout(text).map_err(|error| {
+        CallFailure::Unknown(format!("it was done, but the result cannot be printed: {error}"))
+    })
 }
 
 /// The exit code for an error of a command.

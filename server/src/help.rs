@@ -1,6 +1,7 @@
 //! Groups the commands in `mini-raft --help`, which clap would list under one heading.
 
 use clap::Command;
+use clap::builder::styling::Style;
 
 /// The headings, each with its commands. A command that is in no group is listed under "Other".
 const GROUPS: [(&str, &[&str]); 4] = [
@@ -22,18 +23,19 @@ pub(crate) const WIDTH_MAX: usize = 100;
 /// Gives the program a help text that lists its commands in groups.
 pub(crate) fn with_groups(program: Command) -> Command {
     let style = program.get_styles().get_header();
-    let section = |heading: &str, mut list: Command| {
-        format!("{style}{heading}:{style:#}\n{}\n", list.render_help().ansi())
-    };
     let mut template = "{about-with-newline}\n{usage-heading} {usage}\n\n".to_owned();
     for (heading, names) in GROUPS {
         let list = list_of(&program, |name| names.contains(&name));
-        template += &section(heading, list.disable_help_subcommand(true));
+        template += &section(heading, style, list.disable_help_subcommand(true));
     }
     let others = list_of(&program, |name| GROUPS.iter().all(|(_, names)| !names.contains(&name)));
-    template += &section("Other", others);
+    template += &section("Other", style, others);
     template += &format!("{style}Options:{style:#}\n{{options}}{{after-help}}");
     program.help_template(template)
+}
+
+fn section(heading: &str, style: &Style, mut list: Command) -> String {
+    format!("{style}{heading}:{style:#}\n{}\n", list.render_help().ansi())
 }
 
 /// Returns a command whose help is only the list of the chosen commands, so that clap aligns and wraps it.

@@ -19,8 +19,8 @@ use mini_raft_cli::exit::{FAILED, finish};
 use mini_raft_cli::{OutputFormat, interrupt, runtime};
 
 use crate::commands::{
-    audit, backup, bench, chaos, check, completions, demo, inspect, kv, lab, members, mutants, node, record,
-    recover, rules, secret, sim, start, status, watch,
+    audit, backup, bench, chaos, check, completions, demo, health, inspect, kv, lab, members, mutants, node,
+    record, recover, rules, secret, sim, start, status, watch,
 };
 use crate::output::error_output;
 
@@ -65,7 +65,7 @@ enum Subcommands {
     Members(members::Args),
     Transfer(members::TransferArgs),
     Snapshot(members::SnapshotArgs),
-    Health(status::HealthArgs),
+    Health(health::Args),
     Inspect(inspect::Args),
     Bench(bench::Args),
     Chaos(chaos::Args),
@@ -112,7 +112,7 @@ pub fn run() -> ExitCode {
         Subcommands::Transfer(args) => members::transfer(&args),
         Subcommands::Snapshot(args) => members::snapshot(&args),
         Subcommands::Bench(args) => bench::run(&args),
-        Subcommands::Health(args) => status::health(&args),
+        Subcommands::Health(args) => health::run(&args),
         Subcommands::Inspect(args) => inspect::run(&args),
         Subcommands::Chaos(args) => chaos::run(&args),
         Subcommands::Record(args) => record::run(&args),

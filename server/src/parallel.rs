@@ -29,7 +29,9 @@ pub(crate) fn run<T: Send, R>(
     thread::scope(|scope| {
         let (sender, results) = mpsc::channel();
         for job in 0..jobs {
-            let (sender, work, is_stopped) = (sender.clone(), &work, &is_stopped);
+            let sender = sender.clone();
+            let work = &work;
+            let is_stopped = &is_stopped;
             let worker = move || {
                 while let Some(number) = next() {
                     if sender.send((number, work(number))).is_err() || is_stopped() {

@@ -102,17 +102,20 @@ impl ClusterTarget {
 
     fn manifest(&self) -> anyhow::Result<Manifest> {
         let is_there = Manifest::exists(&self.dir);
-        Manifest::load(&self.dir).map_err(|error| match is_there {
-            true => error,
-            false => anyhow!("{error:#}, or --url for a node that runs elsewhere"),
+        Manifest::load(&self.dir).map_err(|error| {
+            if is_there { error } else { anyhow!("{error:#}, or --url for a node that runs elsewhere") }
         })
+    }
+
+    /// The manifest, unless the cluster is given by URL or its directory cannot be read.
+    fn local_manifest(&self) -> Option<Manifest> {
+        if self.url.is_empty() { Manifest::load(&self.dir).ok() } else { None }
     }
 
     /// Creates connections to the cluster, with the token that its nodes require.
     pub(crate) fn http(&self) -> anyhow::Result<Http> {
-        self.access.http(&self.url, &self.dir, || match self.url.is_empty() {
-            true => self.manifest()?.client_token(),
-            false => Ok(None),
+        self.access.http(&self.url, &self.dir, || {
+            if self.url.is_empty() { self.manifest()?.client_token() } else { Ok(None) }
         })
     }
 
@@ -128,9 +131,8 @@ impl ClusterTarget {
 
     /// The URLs of the directory's nodes whose ports another program uses now.
     fn taken_urls(&self) -> Vec<NodeUrl> {
-        let manifest = self.url.is_empty().then(|| self.manifest().ok()).flatten();
-        let nodes = manifest.into_iter().flat_map(|it| it.nodes);
-        nodes.filter(ManifestNode::is_replaced).map(|it| it.url()).collect()
+        let Some(manifest) = self.local_manifest() else { return Vec::new() };
+        manifest.nodes.iter().filter(|node| node.is_replaced()).map(ManifestNode::url).collect()
     }
 
     /// The URLs in `--url`; none for a cluster in a directory.
@@ -189,15 +191,14 @@ impl ClusterTarget {
 
     /// The pid of the node, if it is a process of this machine that runs.
     pub(crate) fn pid(&self, id: &str) -> Option<u32> {
-        let manifest = self.url.is_empty().then(|| Manifest::load(&self.dir).ok()).flatten()?;
-        manifest.member(id)?.pid()
+        self.local_manifest()?.member(id)?.pid()
     }
 
     /// The URL of the node with this name, unless another node or program runs there.
     pub(crate) async fn url_of(&self, http: &Http, id: &str) -> anyhow::Result<NodeUrl> {
         let view = self.view(http).await?;
         let Some(NodeAnswer { node, status }) = view.node(id).cloned() else {
-            let known: Vec<&str> = view.nodes.iter().map(|it| it.node.id.as_str()).collect();
+            let known: Vec<&str> = view.nodes.iter().map(|answer| answer.node.id.as_str()).collect();
             bail!("there is no node {id} in the {}, only {}", self.name(), known.join(", "));
         };
         match status {

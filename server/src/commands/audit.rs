@@ -63,7 +63,8 @@ fn show(page: Router, log: &Path, mapping: Option<String>) -> anyhow::Result<()>
 fn response(log: &Path, mapping: Option<String>) -> anyhow::Result<Bytes> {
     let name = log.file_name().unwrap_or_default().to_string_lossy();
     let mut text = format!("{}\n", json!({ "name": name, "mapping": mapping }));
-    let (mut file, mut bytes) = (File::open(log)?, Vec::new());
+    let mut file = File::open(log)?;
+    let mut bytes = Vec::new();
     file.by_ref().take(BYTES_MAX).read_to_end(&mut bytes)?;
     match Utf16::detect(&bytes) {
         Some(utf16) => {

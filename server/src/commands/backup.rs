@@ -102,8 +102,9 @@ fn destination_of(file: &Path) -> anyhow::Result<PathBuf> {
 
 /// Reads enough of a file to tell whether it is a backup.
 fn head_of(file: &Path) -> io::Result<Vec<u8>> {
+    const HEAD_BYTES: u64 = 64;
     let mut head = Vec::new();
-    File::open(file)?.take(64).read_to_end(&mut head)?;
+    File::open(file)?.take(HEAD_BYTES).read_to_end(&mut head)?;
     Ok(head)
 }
 

@@ -21,6 +21,12 @@ use crate::{FAILED, OutputFormat, runtime};
 
 /// Maximum latency that is recorded, in microseconds. Longer ones count as this one.
 const LATENCY_US_MAX: u64 = 60_000_000;
+const LATENCY_SIGNIFICANT_DIGITS: u8 = 3;
+
+/// The distance between the first keys of two clients. A prime spreads them over the keys.
+const KEY_STRIDE: u64 = 7919;
+
+const PROGRESS_INTERVAL_MS: u64 = 100;
 
 /// Put load on a cluster and measure how long its requests take.
 ///
@@ -109,7 +115,6 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let seconds = began.elapsed().as_secs_f64();
     bar.finish_and_clear();
 
-    let ms = |us: u64| us as f64 / 1e3;
     let report = BenchReport {
         clients: args.clients,
         seconds,
@@ -118,10 +123,10 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
         one_failure: failures.one,
         requests_per_second: latencies.len() as f64 / seconds,
         mean_ms: latencies.mean() / 1e3,
-        p50_ms: ms(latencies.value_at_quantile(0.5)),
-        p90_ms: ms(latencies.value_at_quantile(0.9)),
-        p99_ms: ms(latencies.value_at_quantile(0.99)),
-        max_ms: ms(latencies.max()),
+        p50_ms: millis(latencies.value_at_quantile(0.5)),
+        p90_ms: millis(latencies.value_at_quantile(0.9)),
+        p99_ms: millis(latencies.value_at_quantile(0.99)),
+        max_ms: millis(latencies.max()),
     };
     pipe::to_stdout(&match args.format {
         OutputFormat::Json => json_text(&report),
@@ -130,6 +135,11 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     Ok(if report.requests == 0 { ExitCode::from(FAILED) } else { ExitCode::SUCCESS })
 }
 
+fn millis(micros: u64) -> f64 {
+    micros as f64 / 1e3
+}
+
+/// Runs all clients, and adds up their latencies and failures.
 async fn load(
     args: &Args,
     client: &ClusterClient,
@@ -142,7 +152,7 @@ async fn load(
     }
     let mut all = histogram()?;
     let mut failures = Failures::default();
-    let mut tick = tokio::time::interval(Duration::from_millis(100));
+    let mut tick = tokio::time::interval(Duration::from_millis(PROGRESS_INTERVAL_MS));
     loop {
         tokio::select! {
             done = clients.join_next() => match done {
@@ -154,7 +164,7 @@ async fn load(
                     failures.one = failures.one.or(failed.one);
                 }
             },
-            _ = tick.tick() => bar.inc(100),
+            _ = tick.tick() => bar.inc(PROGRESS_INTERVAL_MS),
         }
     }
 }
@@ -174,7 +184,7 @@ impl ClientLoad {
             work: args.work,
             keys: args.keys,
             value_bytes: args.value_bytes,
-            first: u64::from(number) * 7919,
+            first: u64::from(number) * KEY_STRIDE,
         }
     }
 }
@@ -184,7 +194,8 @@ async fn one_client(
     load: ClientLoad,
     until: tokio::time::Instant,
 ) -> anyhow::Result<(Histogram<u64>, Failures)> {
-    let (mut latencies, mut failures) = (histogram()?, Failures::default());
+    let mut latencies = histogram()?;
+    let mut failures = Failures::default();
     let value = Bytes::from(vec![b'x'; load.value_bytes as usize]);
     for turn in 0u64.. {
         // A short run on a busy machine may be over before this client begins.
@@ -211,7 +222,7 @@ async fn one_client(
 }
 
 fn histogram() -> anyhow::Result<Histogram<u64>> {
-    let histogram = Histogram::new_with_bounds(1, LATENCY_US_MAX, 3);
+    let histogram = Histogram::new_with_bounds(1, LATENCY_US_MAX, LATENCY_SIGNIFICANT_DIGITS);
     histogram.context("no histogram")
 }
 

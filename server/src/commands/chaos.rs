@@ -1,6 +1,6 @@
 //! `mini-raft chaos`: faults under load, and the proof that nothing was lost.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::Duration;
 
@@ -75,31 +75,8 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
         None => random_seed()?,
     };
     let report = match &args.dir {
-        Some(dir) => {
-            let mut cluster = LocalCluster::open(dir, &this_program()?)?;
-            if let Some(down) = cluster.nodes().into_iter().find(|node| !cluster.runs(&node.id)) {
-                bail!("{} does not run: `mini-raft start --dir {}` first", down.id, shell_word(dir));
-            }
-            runtime::block_on(inject_faults(&mut cluster, args, seed, true))?
-        }
-        None => {
-            let dir = tempfile::tempdir()?;
-            let flags = [vec!["--enable-chaos".to_owned()], args.token.node_flags()].concat();
-            flags_must_be_right(&flags)?;
-            let shape = ClusterShape { nodes: Some(5), base_port: Some(0), flags };
-            let mut cluster =
-                LocalCluster::open_or_create(&dir.path().join("cluster"), &shape, &this_program()?)?;
-            let result = runtime::block_on(async {
-                let bar = waits::spinner("starting five nodes");
-                let mut show = |progress: &str| bar.set_message(harmless(progress));
-                let started = cluster.start(START_MAX, &mut show).await.and_then(Started::complete);
-                bar.finish_and_clear();
-                started?;
-                inject_faults(&mut cluster, args, seed, false).await
-            });
-            cluster.kill_own();
-            result?
-        }
+        Some(dir) => run_on_existing_cluster(dir, args, seed)?,
+        None => run_on_temporary_cluster(args, seed)?,
     };
     pipe::to_stdout(&match args.format {
         OutputFormat::Json => json_text(&report),
@@ -108,12 +85,36 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     Ok(if report.ok { ExitCode::SUCCESS } else { ExitCode::from(FAILED) })
 }
 
-async fn inject_faults(
-    cluster: &mut LocalCluster,
-    args: &Args,
-    seed: u64,
-    is_foreign: bool,
-) -> anyhow::Result<ChaosReport> {
+fn run_on_existing_cluster(dir: &Path, args: &Args, seed: u64) -> anyhow::Result<ChaosReport> {
+    let mut cluster = LocalCluster::open(dir, &this_program()?)?;
+    if let Some(down) = cluster.nodes().into_iter().find(|node| !cluster.runs(&node.id)) {
+        bail!("{} does not run: `mini-raft start --dir {}` first", down.id, shell_word(dir));
+    }
+    runtime::block_on(inject_faults(&mut cluster, args, seed))
+}
+
+fn run_on_temporary_cluster(args: &Args, seed: u64) -> anyhow::Result<ChaosReport> {
+    let dir = tempfile::tempdir()?;
+    let mut flags = vec!["--enable-chaos".to_owned()];
+    flags.extend(args.token.node_flags());
+    flags_must_be_right(&flags)?;
+    let shape = ClusterShape { nodes: Some(5), base_port: Some(0), flags };
+    let mut cluster = LocalCluster::open_or_create(&dir.path().join("cluster"), &shape, &this_program()?)?;
+    let result = runtime::block_on(async {
+        let bar = waits::spinner("starting five nodes");
+        let mut show = |progress: &str| bar.set_message(harmless(progress));
+        let started = cluster.start(START_MAX, &mut show).await.and_then(Started::complete);
+        bar.finish_and_clear();
+        started?;
+        inject_faults(&mut cluster, args, seed).await
+    });
+    cluster.kill_own();
+    result
+}
+
+/// Runs the faults, and cleans up however that ends: it brings all nodes back, and removes its keys from a
+/// user's cluster.
+async fn inject_faults(cluster: &mut LocalCluster, args: &Args, seed: u64) -> anyhow::Result<ChaosReport> {
     let http = cluster.http()?;
     let can_cut = match can_cut_links(cluster, &http).await {
         Err(error) if args.faults.contains(&ChaosFaultKind::Partition) => return Err(error),
@@ -122,10 +123,12 @@ async fn inject_faults(
     if can_cut {
         cluster.enable_chaos();
     }
-    let kinds = match (args.faults.is_empty(), can_cut) {
-        (false, _) => args.faults.clone(),
-        (true, true) => ChaosFaultKind::ALL.to_vec(),
-        (true, false) => vec![ChaosFaultKind::Kill, ChaosFaultKind::Pause],
+    let kinds = if !args.faults.is_empty() {
+        args.faults.clone()
+    } else if can_cut {
+        ChaosFaultKind::ALL.to_vec()
+    } else {
+        vec![ChaosFaultKind::Kill, ChaosFaultKind::Pause]
     };
     if !can_cut && args.faults.is_empty() && args.format == OutputFormat::Text {
         pipe::to_stderr("note: no links are cut: the nodes were started without --enable-chaos\n")?;
@@ -143,16 +146,17 @@ async fn inject_faults(
         bar.set_message("bringing all nodes back");
         restore(cluster, &http).await;
     }
-    let mut kept = None;
-    if is_foreign {
+    let mut swept = Ok(());
+    if args.dir.is_some() {
         bar.set_message("removing the keys");
-        let why = sweep(cluster, &plan.prefix).await.err();
-        kept = why.map(|why| format!("keys that begin with {:?} are still there: {why:#}", plan.prefix));
+        swept = sweep(cluster, &plan.prefix).await;
     }
     bar.finish_and_clear();
     let mut report = ran?.report;
-    report.ok &= kept.is_none();
-    report.problems.extend(kept);
+    if let Err(why) = swept {
+        report.ok = false;
+        report.problems.push(format!("keys that begin with {:?} are still there: {why:#}", plan.prefix));
+    }
     Ok(report)
 }
 
@@ -198,18 +202,22 @@ fn as_text(report: &ChaosReport, style: Style) -> String {
 }
 
 fn faults_as_text(report: &ChaosReport) -> String {
-    let of = |kind| report.faults.iter().filter(|fault| fault.kind == kind).count() as u64;
     let mut waits: Vec<u64> = report.faults.iter().map(|fault| fault.served_after_ms).collect();
     waits.sort_unstable();
-    let (median, longest) = (waits.get(waits.len() / 2), waits.last());
+    let median = waits.get(waits.len() / 2);
+    let longest = waits.last();
     format!(
         "{} ({} processes), {}, {}; {}; served again after {} ms at the median, {} ms at most",
-        counted(of(ChaosFaultKind::Kill), "kill", "kills"),
+        counted(fault_count(report, ChaosFaultKind::Kill), "kill", "kills"),
         report.kills,
-        counted(of(ChaosFaultKind::Pause), "pause", "pauses"),
-        counted(of(ChaosFaultKind::Partition), "partition", "partitions"),
+        counted(fault_count(report, ChaosFaultKind::Pause), "pause", "pauses"),
+        counted(fault_count(report, ChaosFaultKind::Partition), "partition", "partitions"),
         counted(report.leader_changes, "change of the leader", "changes of the leader"),
         thousands(median.copied().unwrap_or(0)),
         thousands(longest.copied().unwrap_or(0)),
     )
+}
+
+fn fault_count(report: &ChaosReport, kind: ChaosFaultKind) -> u64 {
+    report.faults.iter().filter(|fault| fault.kind == kind).count() as u64
 }

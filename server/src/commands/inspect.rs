@@ -51,7 +51,8 @@ pub(crate) struct Args {
 
 pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     if Manifest::exists(&args.dir) {
-        let (dir, first) = (args.dir.display(), shell_word(args.dir.join("node-0")));
+        let dir = args.dir.display();
+        let first = shell_word(args.dir.join("node-0"));
         bail!("{dir} holds a cluster, in which each node has a directory: `mini-raft inspect {first}`");
     }
     if !args.dir.exists() {
@@ -76,29 +77,48 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
 
 fn as_text(style: Style, inspection: &Inspection, asked: Option<&[Entry]>) -> String {
     let mut text = String::new();
-    let mut line = |name: &str, value: String| {
+    let mut rows = node_rows(inspection);
+    rows.extend(storage_rows(inspection));
+    for entry in asked.unwrap_or_default() {
+        rows.push(("entry", format!("{:>12}  {}", entry.id().to_string(), payload_in_words(&entry.payload))));
+    }
+    for note in &inspection.notes {
+        rows.push(("note", harmless(note)));
+    }
+    for (name, value) in rows {
         text.push_str(&format!("{}  {value}\n", style.bold(&format!("{name:13}"))));
-    };
+    }
+    text + &problems_as_text(style, inspection)
+}
+
+/// Labels and values that say whose directory it is, and its term and vote.
+fn node_rows(inspection: &Inspection) -> Vec<(&'static str, String)> {
+    let mut rows = Vec::new();
     match (&inspection.identity, inspection.disk_id) {
         (Some(identity), Some(disk_id)) => {
             let cluster = harmless(&identity.cluster);
-            line("node", format!("{} of cluster \"{cluster}\", disk {disk_id:016x}", identity.node));
+            rows.push(("node", format!("{} of cluster \"{cluster}\", disk {disk_id:016x}", identity.node)));
         }
-        _ => line("node", "not known".to_owned()),
+        _ => rows.push(("node", "not known".to_owned())),
     }
     if let Some(process) = &inspection.used_by {
-        line("process", format!("{}, running or ended without a clean stop", harmless(process)));
+        rows.push(("process", format!("{}, running or ended without a clean stop", harmless(process))));
     }
-    line(
-        "term",
-        inspection.hard_state.map_or("not known, nor the vote".to_owned(), |known| {
-            let vote = known.voted_for.map_or("no vote".to_owned(), |vote| format!("vote for {vote}"));
-            format!("{}, {vote}", known.current_term)
-        }),
-    );
-    if let Some(incarnation) = inspection.hard_state.and_then(|known| known.forgetful) {
-        line("lost disk", format!("does not vote until it is admitted, incarnation {incarnation}"));
+    let Some(known) = inspection.hard_state else {
+        rows.push(("term", "not known, nor the vote".to_owned()));
+        return rows;
+    };
+    let vote = known.voted_for.map_or("no vote".to_owned(), |vote| format!("vote for {vote}"));
+    rows.push(("term", format!("{}, {vote}", known.current_term)));
+    if let Some(incarnation) = known.forgetful {
+        rows.push(("lost disk", format!("does not vote until it is admitted, incarnation {incarnation}")));
     }
+    rows
+}
+
+/// Labels and values for the snapshots, the configuration and the log.
+fn storage_rows(inspection: &Inspection) -> Vec<(&'static str, String)> {
+    let mut rows = Vec::new();
     for snapshot in &inspection.snapshots {
         let content = match snapshot.content {
             Some((last_included, bytes)) => {
@@ -107,25 +127,26 @@ fn as_text(style: Style, inspection: &Inspection, asked: Option<&[Entry]>) -> St
             None => "damaged".to_owned(),
         };
         let used = if snapshot.is_used { "" } else { ", not used" };
-        line("snapshot", format!("{}: {content}{used}", snapshot.name));
+        rows.push(("snapshot", format!("{}: {content}{used}", snapshot.name)));
     }
     if let Some((since, configuration)) = &inspection.configuration {
-        line("configuration", format!("{}, since entry {since}", members(configuration)));
+        rows.push(("configuration", format!("{}, since entry {since}", members(configuration))));
     }
     let known = format!("{} known to state.json", thousands(inspection.records_known));
-    line("log", format!("{}; {} in all, {known}", entries_in_words(inspection), records(inspection.records)));
+    let all_records = records(inspection.records);
+    rows.push(("log", format!("{}; {all_records} in all, {known}", entries_in_words(inspection))));
     for segment in &inspection.segments {
-        let (used, bytes) = (thousands(segment.used_bytes), thousands(segment.file_bytes));
+        let used = thousands(segment.used_bytes);
+        let bytes = thousands(segment.file_bytes);
+        let records = records(segment.records);
         let entries = counted(segment.entries, "entry", "entries");
-        line(
-            "segment",
-            format!("{}: {used} of {bytes} bytes, {}, {entries}", segment.name, records(segment.records)),
-        );
+        rows.push(("segment", format!("{}: {used} of {bytes} bytes, {records}, {entries}", segment.name)));
     }
-    for entry in asked.unwrap_or_default() {
-        line("entry", format!("{:>12}  {}", entry.id().to_string(), payload_in_words(&entry.payload)));
-    }
-    inspection.notes.iter().for_each(|note| line("note", harmless(note)));
+    rows
+}
+
+fn problems_as_text(style: Style, inspection: &Inspection) -> String {
+    let mut text = String::new();
     for problem in &inspection.survivable {
         text.push_str(&format!("{}  {}\n", style.bad("damaged"), harmless(&problem.finding())));
         if inspection.problems.is_empty() {
@@ -156,7 +177,6 @@ fn records(count: u64) -> String {
 }
 
 fn members(configuration: &Configuration) -> String {
-    let list = |ids: &[NodeId]| ids.iter().map(NodeId::to_string).collect::<Vec<_>>().join(" ");
     let mut text = format!("voters {}", list(configuration.voters()));
     for (name, ids) in [("outgoing", configuration.outgoing()), ("learners", configuration.learners())] {
         if !ids.is_empty() {
@@ -164,6 +184,10 @@ fn members(configuration: &Configuration) -> String {
         }
     }
     text
+}
+
+fn list(ids: &[NodeId]) -> String {
+    ids.iter().map(NodeId::to_string).collect::<Vec<_>>().join(" ")
 }
 
 fn payload_in_words(payload: &Payload) -> String {
@@ -282,11 +306,13 @@ fn entry_json(entry: &Entry) -> Value {
             }
             match op {
                 Ok(StoreOp::Put { key, value: bytes, .. }) => {
-                    (value["op"], value["key"]) = (json!("put"), json!(key));
+                    value["op"] = json!("put");
+                    value["key"] = json!(key);
                     insert_value(value.as_object_mut().expect("it is an object"), bytes);
                 }
                 Ok(StoreOp::Delete { key, .. }) => {
-                    (value["op"], value["key"]) = (json!("delete"), json!(key))
+                    value["op"] = json!("delete");
+                    value["key"] = json!(key);
                 }
                 // A later version may have written it.
                 Err(_) => {}

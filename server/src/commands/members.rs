@@ -168,10 +168,11 @@ fn print_members(
     let text = match format {
         OutputFormat::Json => json_text(&json!({ "voters": voters, "learners": learners, "index": index })),
         OutputFormat::Text => {
-            let listed = |nodes: &[String]| harmless(&nodes.join(", "));
-            let learners = if learners.is_empty() { "none".to_owned() } else { listed(learners) };
+            let voters = harmless(&voters.join(", "));
+            let learners =
+                if learners.is_empty() { "none".to_owned() } else { harmless(&learners.join(", ")) };
             let by = index.map_or(String::new(), |index| format!("changed by entry {index} of the log\n"));
-            format!("voters: {}\nlearners: {learners}\n{by}", listed(voters))
+            format!("voters: {voters}\nlearners: {learners}\n{by}")
         }
     };
     match index {

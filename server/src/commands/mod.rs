@@ -7,6 +7,7 @@ pub(crate) mod chaos;
 pub(crate) mod check;
 pub(crate) mod completions;
 pub(crate) mod demo;
+pub(crate) mod health;
 pub(crate) mod inspect;
 pub(crate) mod kv;
 pub(crate) mod lab;

@@ -109,20 +109,28 @@ fn find_all(
 
 /// Finds the first seed that fails without this rule, and the size of the smallest scenario that still fails.
 fn find(rule: Rule, seeds: u64) -> Option<CaughtMutant> {
-    let (seed, finding) = (0..seeds).find_map(|seed| Some((seed, unmask(rule, seed)?)))?;
-    let smallest = minimize(&draw_without(rule, seed), &finding, MINIMIZE_RUNS_MAX);
-    let (nodes, steps) = (smallest.scenario.setup.nodes, smallest.scenario.steps.len());
-    Some(CaughtMutant { seed, finding, nodes, steps })
+    for seed in 0..seeds {
+        if let Some(finding) = unmask(rule, seed) {
+            let smallest = minimize(&draw_without(rule, seed), &finding, MINIMIZE_RUNS_MAX).scenario;
+            return Some(CaughtMutant {
+                seed,
+                finding,
+                nodes: smallest.setup.nodes,
+                steps: smallest.steps.len(),
+            });
+        }
+    }
+    None
 }
 
 fn as_json(rules: &[Rule], found: &[Option<CaughtMutant>]) -> String {
-    let one = |(rule, found): (&Rule, &Option<CaughtMutant>)| {
+    let mut all = Vec::new();
+    for (rule, found) in rules.iter().zip(found) {
         let found = found.as_ref().map(|CaughtMutant { seed, finding, nodes, steps }| {
             json!({ "seed": seed, "property": finding.wrong.name(), "nodes": nodes, "steps": steps })
         });
-        json!({ "rule": rule.name(), "section": rule.section(), "found": found })
-    };
-    let all: Vec<Value> = rules.iter().zip(found).map(one).collect();
+        all.push(json!({ "rule": rule.name(), "section": rule.section(), "found": found }));
+    }
     format!("{:#}\n", Value::from(all))
 }
 

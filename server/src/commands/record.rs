@@ -9,10 +9,11 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use anyhow::Context;
+use indicatif::ProgressBar;
 use mini_raft_cli::duration;
 use mini_raft_harness::cluster::private;
 use mini_raft_node::client::view::ClusterView;
-use mini_raft_node::client::{CallFailure, SILENT_WAIT_MAX};
+use mini_raft_node::client::{CallFailure, Http, ReportedPeer, SILENT_WAIT_MAX};
 use mini_raft_node::recording::{Count, Gathering, gather, write};
 use serde_json::json;
 use tokio::sync::watch;
@@ -89,22 +90,27 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
         OutputFormat::Json => {
             let silent: BTreeMap<String, String> = silent.into_iter().collect();
             let report = json!({ "lines": summary.events, "nodes": summary.nodes, "silent": silent });
-            let tell = if args.output == "-" { pipe::to_stderr } else { pipe::to_stdout };
-            tell(&json_line(&report))?;
+            let print = if args.output == "-" { pipe::to_stderr } else { pipe::to_stdout };
+            print(&json_line(&report))?;
         }
     }
     let is_cut_short = args.span.is_some() && interrupt::has_seen_ctrl_c();
     Ok(if is_cut_short { ExitCode::from(INTERRUPTED) } else { ExitCode::SUCCESS })
 }
 
+/// Gathers the events of all nodes, until the time is over or the command is interrupted.
 async fn record(args: &Args) -> anyhow::Result<Gathering> {
     let http = args.target.http()?;
     let view = args.target.view(&http).await?;
-    let nodes: Vec<_> =
-        view.nodes.iter().map(|it| it.node.clone()).filter(|it| !view.has_stranger_at(&it.url)).collect();
+    let nodes: Vec<_> = view
+        .nodes
+        .iter()
+        .map(|answer| answer.node.clone())
+        .filter(|node| !view.has_stranger_at(&node.url))
+        .collect();
     let interrupted = interrupted()?;
     let (end, stop) = watch::channel(false);
-    let (all, count) = (nodes.len() as u64, Arc::new(Count::default()));
+    let count = Arc::new(Count::default());
     let bar = progress::of_waiting("recording, Ctrl-C ends it");
     let over = async {
         match args.span {
@@ -112,34 +118,16 @@ async fn record(args: &Args) -> anyhow::Result<Gathering> {
             None => std::future::pending().await,
         }
     };
-    let show_progress = async {
-        let mut is_announced = false;
-        loop {
-            tokio::time::sleep(Duration::from_millis(100)).await;
-            // Scripts can wait for this line: everything from here on is recorded.
-            if !is_announced && count.nodes.load(Ordering::Relaxed) == all {
-                bar.suspend(|| pipe::to_stderr(&format!("recording {}\n", counted(all, "node", "nodes"))))?;
-                is_announced = true;
-            }
-            bar.set_message(format!("{} lines, Ctrl-C ends it", count.lines.load(Ordering::Relaxed)));
-        }
-    };
     let explain_wait = async {
         tokio::time::sleep(SILENT_WAIT_MAX).await;
-        if count.nodes.load(Ordering::Relaxed) < all {
-            let view = ClusterView::of(&http, &nodes, STATUS_MAX).await;
-            let errors = view.nodes.into_iter().filter_map(|answer| answer.status.err());
-            let what =
-                format!("only {} of {all} nodes send events so far", count.nodes.load(Ordering::Relaxed));
-            bar.suspend(|| waits::note(&[what].into_iter().chain(errors).collect::<Vec<_>>().join("; ")));
-        }
+        note_silent_nodes(&http, &nodes, &count, &bar).await;
         std::future::pending().await
     };
     let ended = async {
         let result: anyhow::Result<()> = tokio::select! {
             () = over => Ok(()),
             never = explain_wait => never,
-            failed = show_progress => failed,
+            failed = show_progress(&bar, &count, nodes.len() as u64) => failed,
             () = interrupted => Ok(()),
         };
         end.send_replace(true);
@@ -149,4 +137,32 @@ async fn record(args: &Args) -> anyhow::Result<Gathering> {
     ended?;
     bar.finish_and_clear();
     Ok(gathering)
+}
+
+/// Keeps the spinner up to date, and says when `all` nodes are being recorded. Returns only if it cannot print.
+async fn show_progress(bar: &ProgressBar, count: &Count, all: u64) -> anyhow::Result<()> {
+    const INTERVAL: Duration = Duration::from_millis(100);
+    let mut is_announced = false;
+    loop {
+        tokio::time::sleep(INTERVAL).await;
+        // Scripts can wait for this line: everything from here on is recorded.
+        if !is_announced && count.nodes.load(Ordering::Relaxed) == all {
+            bar.suspend(|| pipe::to_stderr(&format!("recording {}\n", counted(all, "node", "nodes"))))?;
+            is_announced = true;
+        }
+        bar.set_message(format!("{} lines, Ctrl-C ends it", count.lines.load(Ordering::Relaxed)));
+    }
+}
+
+/// If some nodes send no events yet, asks all for their status, and prints the errors.
+async fn note_silent_nodes(http: &Http, nodes: &[ReportedPeer], count: &Count, bar: &ProgressBar) {
+    let all = nodes.len() as u64;
+    if count.nodes.load(Ordering::Relaxed) >= all {
+        return;
+    }
+    let view = ClusterView::of(http, nodes, STATUS_MAX).await;
+    let sending = count.nodes.load(Ordering::Relaxed);
+    let mut parts = vec![format!("only {sending} of {all} nodes send events so far")];
+    parts.extend(view.nodes.into_iter().filter_map(|answer| answer.status.err()));
+    bar.suspend(|| waits::note(&parts.join("; ")));
 }

@@ -65,7 +65,8 @@ struct Report {
 
 pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     os::ensure_nodes_can_run()?;
-    let (source, data) = (args.source.display(), args.data.display());
+    let source = args.source.display();
+    let data = args.data.display();
     ensure!(args.source.exists(), "there is no file or directory {source}");
     ensure!(
         !is_within(&args.data, &args.source),
@@ -83,10 +84,14 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
 }
 
 fn recover(args: &Args) -> anyhow::Result<Report> {
-    let read = read(&args.source).with_context(|| format!("cannot recover from {}", args.source.display()));
-    let (recovery, survivor) = read?;
-    let (cluster, source) = (recovery.cluster.clone(), recovery.source.clone());
-    let report = Report { cluster, index: recovery.index(), source, survivor };
+    let (recovery, survivor) =
+        read(&args.source).with_context(|| format!("cannot recover from {}", args.source.display()))?;
+    let report = Report {
+        cluster: recovery.cluster.clone(),
+        index: recovery.index(),
+        source: recovery.source.clone(),
+        survivor,
+    };
     // From here on, a first Ctrl-C lets the command finish: writing is short, and half a directory is of no use.
     interrupt::flag()?;
     recovery.write_to_path(&args.data, args.id).context("nothing was recovered")?;
@@ -125,8 +130,9 @@ fn node_id(text: &str) -> anyhow::Result<NodeId> {
 
 fn as_text(args: &Args, report: &Report) -> String {
     let Report { cluster, source, survivor, .. } = report;
-    let (keys, old, last) =
-        (counted(source.keys, "key", "keys"), harmless(&source.cluster), thousands(source.index));
+    let keys = counted(source.keys, "key", "keys");
+    let old = harmless(&source.cluster);
+    let last = thousands(source.index);
     let mut lines = vec![format!("recovered {keys} of cluster {old} into {}", args.data.display())];
     match survivor {
         None => {
@@ -205,14 +211,14 @@ fn as_json(args: &Args, report: &Report) -> Value {
         "source": {
             "kind": if survivor.is_some() { "directory" } else { "backup" },
             "cluster": source.cluster,
-            "node": survivor.map(|it| it.node),
-            "role": survivor.map(|it| it.role),
-            "certain_index": survivor.map_or(source.index, |it| it.certain_index),
+            "node": survivor.map(|survivor| survivor.node),
+            "role": survivor.map(|survivor| survivor.role),
+            "certain_index": survivor.map_or(source.index, |survivor| survivor.certain_index),
             "last_index": source.index,
-            "last_term": survivor.map(|it| it.last.term),
+            "last_term": survivor.map(|survivor| survivor.last.term),
         },
-        "uncertain": survivor.map_or(&[][..], |it| &it.uncertain),
+        "uncertain": survivor.map_or(&[][..], |survivor| &survivor.uncertain),
         "later_writes_may_be_missing": true,
-        "notes": survivor.map_or(&[][..], |it| &it.notes),
+        "notes": survivor.map_or(&[][..], |survivor| &survivor.notes),
     })
 }

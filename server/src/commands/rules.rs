@@ -61,7 +61,8 @@ fn as_text(style: Style) -> String {
     let name_width = Rule::ALL.iter().map(|rule| rule.name().len()).max().unwrap_or_default();
     let mut text = String::new();
     for rule in Rule::ALL {
-        let (name, kind) = (pad(rule.name(), name_width), pad(kind(rule.breaks()), "liveness".len()));
+        let name = pad(rule.name(), name_width);
+        let kind = pad(kind(rule.breaks()), "liveness".len());
         let about = format!("{} ({})", rule.about(), rule.section());
         text.push_str(&format!("{}  {}  {about}\n", style.bold(&name), style.dim(&kind)));
     }

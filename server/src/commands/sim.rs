@@ -70,9 +70,12 @@ pub(crate) struct Args {
 }
 
 pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
-    let Some(name) = args.scenario.as_deref().filter(|_| !args.list) else {
-        pipe::to_stdout(&list(Style::of_stdout()))?;
-        return Ok(ExitCode::SUCCESS);
+    let name = match &args.scenario {
+        Some(name) if !args.list => name,
+        _ => {
+            pipe::to_stdout(&list(Style::of_stdout()))?;
+            return Ok(ExitCode::SUCCESS);
+        }
     };
     if args.trace.is_some() && args.trace == args.messages {
         bail!("--trace and --messages name the same file; give each its own");
@@ -90,7 +93,7 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
                 counted(steps as u64, "step", "steps"),
                 counted(expectations as u64, "expectation", "expectations"),
             );
-            pipe::to_stderr(&hang("note: ", 6, &note, width_of_stderr()))?;
+            pipe::to_stderr(&labelled("note: ", &note, width_of_stderr()))?;
         }
     }
     let (report, summary) = simulate(&scenario, args.trace.as_deref(), args.messages.as_deref())?;
@@ -102,9 +105,10 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
         }
         OutputFormat::Text => as_text(&scenario, &report, summary, Style::of_stdout(), width_of_stdout()),
     };
-    match stdout_is_taken {
-        true => pipe::to_stderr(&text)?,
-        false => pipe::to_stdout(&text)?,
+    if stdout_is_taken {
+        pipe::to_stderr(&text)?;
+    } else {
+        pipe::to_stdout(&text)?;
     }
     Ok(if report.ok() { ExitCode::SUCCESS } else { ExitCode::from(FAILED) })
 }
@@ -133,8 +137,11 @@ fn simulate(
     let mut messages = Destination::open("message log", messages)?;
     let mut progress = RunProgress::new(scenario.until);
     let mut trace_writer = TraceWriter::start(scenario, &mut trace.lines);
-    let mut message_writer =
-        messages.file.is_some().then(|| MessageWriter::start(scenario, &mut messages.lines));
+    let mut message_writer = if messages.file.is_some() {
+        Some(MessageWriter::start(scenario, &mut messages.lines))
+    } else {
+        None
+    };
     let report = play(scenario, |event: &Event| {
         trace_writer.event(event, &mut trace.lines);
         trace.pass_on();
@@ -146,6 +153,7 @@ fn simulate(
     });
     progress.finish();
     let summary = trace_writer.end(scenario.until, &mut trace.lines);
+    // Both are flushed, even if the first has failed.
     trace.finish().and(messages.finish())?;
     Ok((report, summary))
 }
@@ -174,25 +182,29 @@ impl Size {
 
     /// Adds `by` bytes. Returns whether the trace has just reached a size that is reported.
     fn grow(&mut self, by: usize) -> bool {
-        let doublings = |bytes: usize| (bytes / Size::LARGE).checked_ilog2();
-        let before = self.bytes;
+        let before = self.doublings();
         self.bytes += by;
-        doublings(self.bytes) > doublings(before)
+        self.doublings() > before
+    }
+
+    /// How often the size has doubled since it became large; `None` while it is small.
+    fn doublings(&self) -> Option<u32> {
+        (self.bytes / Size::LARGE).checked_ilog2()
     }
 }
 
 impl Destination {
     fn open(what: &'static str, name: Option<&str>) -> anyhow::Result<Destination> {
-        let open = |name: &str| {
+        let mut file = None;
+        if let Some(name) = name {
             let stream: Box<dyn Write> = match name {
                 "-" => pipe::trace_to_stdout(),
                 path => Box::new(
                     File::create(path).with_context(|| format!("cannot write the {what} to {path}"))?,
                 ),
             };
-            anyhow::Ok((name.to_owned(), BufWriter::new(stream)))
-        };
-        let file = name.map(open).transpose()?;
+            file = Some((name.to_owned(), BufWriter::new(stream)));
+        }
         Ok(Destination { what, lines: String::new(), file, size: Size::default(), result: Ok(()) })
     }
 
@@ -204,7 +216,8 @@ impl Destination {
     }
 
     fn write(&mut self) -> anyhow::Result<()> {
-        let (what, Some((name, stream))) = (self.what, &mut self.file) else { return Ok(()) };
+        let Some((name, stream)) = &mut self.file else { return Ok(()) };
+        let what = self.what;
         if self.size.grow(self.lines.len()) {
             let mib = self.size.bytes >> 20;
             pipe::to_stderr(&format!(
@@ -225,18 +238,26 @@ impl Destination {
 fn list(style: Style) -> String {
     let builtins = scenario::library();
     let width = builtins.iter().map(|builtin| builtin.stem.len()).max().unwrap_or_default();
-    let line = |builtin: &scenario::Builtin| {
-        format!("{}  {}\n", style.bold(&pad(builtin.stem, width)), builtin.scenario().name)
-    };
-    builtins.iter().map(line).collect()
+    let mut text = String::new();
+    for builtin in builtins {
+        text += &format!("{}  {}\n", style.bold(&pad(builtin.stem, width)), builtin.scenario().name);
+    }
+    text
 }
 
 fn as_text(scenario: &Scenario, report: &Report, summary: Summary, style: Style, width: usize) -> String {
+    let mut text = heading(scenario, style, width);
+    text.push('\n');
+    text += &verdicts(report, style, width);
+    if !text.ends_with("\n\n") {
+        text.push('\n');
+    }
+    text + &conclusion(report, summary, style)
+}
+
+fn heading(scenario: &Scenario, style: Style, width: usize) -> String {
     /// Longer lines of a description are hard to read.
     const ABOUT_WIDTH_MAX: usize = 100;
-    /// Widths of what stands before each verdict, and before each note.
-    const VERDICT: usize = 21;
-    const NOTE: usize = 10;
     let setup = &scenario.setup;
     let name = if scenario.name.is_empty() { "a scenario without a name" } else { &scenario.name };
     let mut text = format!("{}\n", style.bold(&harmless(name)));
@@ -245,9 +266,16 @@ fn as_text(scenario: &Scenario, report: &Report, summary: Summary, style: Style,
     text.push_str(&format!("{} nodes, seed {}, {span} simulated\n", setup.nodes, setup.seed));
     if !setup.without.is_empty() {
         let rules: Vec<&str> = setup.without.iter().map(|rule| rule.name()).collect();
-        text.push_str(&hang("without the rules ", 18, &rules.join(", "), width));
+        text.push_str(&labelled("without the rules ", &rules.join(", "), width));
     }
-    text.push('\n');
+    text
+}
+
+/// A line for each expectation, each broken property and each note.
+fn verdicts(report: &Report, style: Style, width: usize) -> String {
+    /// The columns of the mark and the time. Their length in bytes would count the colours too.
+    const INDENT: usize = 21;
+    let mut text = String::new();
     for verdict in &report.verdicts {
         let (mark, what) = match &verdict.result {
             Ok(()) => (style.good("ok    "), harmless(&verdict.check.wanted())),
@@ -256,42 +284,46 @@ fn as_text(scenario: &Scenario, report: &Report, summary: Summary, style: Style,
             }
         };
         let at = style.dim(&format!("{:>9}", seconds(verdict.at)));
-        text.push_str(&hang(&format!("  {mark}  {at}  "), VERDICT, &what, width));
+        text.push_str(&hang(&format!("  {mark}  {at}  "), INDENT, &what, width));
     }
     for (at, violation, count) in by_property(report) {
         let mark = if report.ok() { style.dim("broken") } else { style.bad("BROKEN") };
-        let (what, at) = (harmless(&violation.detail), style.dim(&format!("{:>9}", seconds(at))));
+        let what = harmless(&violation.detail);
+        let at = style.dim(&format!("{:>9}", seconds(at)));
         let more = match count as u64 - 1 {
             0 => String::new(),
             more => format!(" (and {} more)", counted(more, "time", "times")),
         };
         let what = format!("{}: {what}{more}", violation.property);
-        text.push_str(&hang(&format!("  {mark}  {at}  "), VERDICT, &what, width));
+        text.push_str(&hang(&format!("  {mark}  {at}  "), INDENT, &what, width));
     }
     if report.undecided > 0 {
         let times = counted(report.undecided, "time", "times");
         let note = format!("{times} it could not be decided whether a history is linearizable");
-        text.push_str(&hang("  note    ", NOTE, &note, width));
+        text.push_str(&labelled("  note    ", &note, width));
     }
     for (step, why) in &report.skipped {
         let note = format!("steps[{step}] was skipped: {}", harmless(why));
-        text.push_str(&hang("  note    ", NOTE, &note, width));
+        text.push_str(&labelled("  note    ", &note, width));
     }
-    if !text.ends_with("\n\n") {
-        text.push('\n');
-    }
+    text
+}
+
+fn conclusion(report: &Report, summary: Summary, style: Style) -> String {
     let leader = match report.leader {
         Some(id) => format!("{id} leads in term {}", report.term),
         None => format!("nobody leads, term {}", report.term),
     };
-    text.push_str(&format!("{leader}; {} committed\n", counted(report.committed.0, "entry", "entries")));
+    let mut text = format!("{leader}; {} committed\n", counted(report.committed.0, "entry", "entries"));
     let events = counted(summary.events, "event", "events");
     text.push_str(&format!("{events}, trace hash {}\n", summary.hash_digits()));
-    text.push_str(&match report.ok() {
-        true => style.good("passed\n"),
-        false => style.bad("failed\n"),
-    });
-    text
+    let result = if report.ok() { style.good("passed\n") } else { style.bad("failed\n") };
+    text + &result
+}
+
+/// Wraps a text beside a label of plain ASCII.
+fn labelled(label: &str, text: &str, width: usize) -> String {
+    hang(label, label.len(), text, width)
 }
 
 /// The first violation of each property, its moment, and how often the property was broken.

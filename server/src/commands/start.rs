@@ -10,9 +10,8 @@ use mini_raft_cli::shell::shell_word;
 use mini_raft_harness::cluster::{
     ClusterShape, LocalCluster, Started, TOKEN_FLAG, ca_file, flags_must_be_right, token_flag,
 };
-use mini_raft_node::client::ReportedPeer;
 use mini_raft_node::platform::os;
-use mini_raft_node::storage::{Inspection, ProblemKind, StorageProblem};
+use mini_raft_node::storage::{Inspection, ProblemKind};
 use serde_json::json;
 
 use crate::output::text::{Style, harmless, harmless_lines, json_text};
@@ -166,25 +165,29 @@ fn try_to_start(args: &StartArgs) -> anyhow::Result<()> {
         OutputFormat::Json => started_as_json(&cluster, &started),
         OutputFormat::Text => started_as_text(&cluster, &started, &args.dir, Style::of_stdout()),
     })?;
-    let is_old = |node: &ReportedPeer| !started.started.contains(&node.id);
-    if has_new_flags && cluster.nodes().iter().any(is_old) {
+    if has_new_flags && cluster.nodes().iter().any(|node| !started.started.contains(&node.id)) {
         let stop = format!("mini-raft stop{}", dir_argument(&args.dir));
         pipe::to_stderr(&format!(
             "note: nodes that ran already keep their old flags: run `{stop}`, then start the cluster again\n"
         ))?;
     }
-    let lost_disk = started
-        .view
-        .answers()
-        .filter(|status| started.view.has_lost_its_disk(status) && args.format == OutputFormat::Text);
-    for id in lost_disk.map(|status| harmless(&status.id)) {
-        let admit = format!("mini-raft members --add {id}{}", dir_argument(&args.dir));
+    // A program finds the failed nodes in the JSON result.
+    if args.format == OutputFormat::Text {
+        warn_of_nodes(&started, &args.dir)?;
+    }
+    Ok(())
+}
+
+/// Names the nodes that have lost their disks, and those that could not start.
+fn warn_of_nodes(started: &Started, dir: &Path) -> anyhow::Result<()> {
+    for status in started.view.answers().filter(|status| started.view.has_lost_its_disk(status)) {
+        let id = harmless(&status.id);
+        let admit = format!("mini-raft members --add {id}{}", dir_argument(dir));
         pipe::to_stderr(&format!(
             "note: {id} has lost its disk and does not vote: `{admit}` lets it vote again\n"
         ))?;
     }
-    // A program finds the failed nodes in the JSON result.
-    for failed in started.failed.iter().filter(|_| args.format == OutputFormat::Text) {
+    for failed in &started.failed {
         pipe::to_stderr(&format!("warning: {} is left out: {}\n", failed.id, harmless_lines(&failed.why)))?;
     }
     Ok(())
@@ -194,12 +197,7 @@ fn try_to_start(args: &StartArgs) -> anyhow::Result<()> {
 /// the user to empty its directory, which is wrong if the other nodes are not a majority.
 fn with_damage_warning(error: anyhow::Error, cluster: &LocalCluster) -> anyhow::Error {
     let nodes = cluster.nodes();
-    let is_lost =
-        |problem: &StorageProblem| matches!(problem.kind, ProblemKind::Damaged | ProblemKind::Missing);
-    let is_damaged = |node: &&ReportedPeer| {
-        Inspection::of(&cluster.data_of(&node.id)).is_ok_and(|found| found.problems.iter().any(is_lost))
-    };
-    let damaged = nodes.iter().filter(is_damaged).count();
+    let damaged = nodes.iter().filter(|node| is_damaged(&cluster.data_of(&node.id))).count();
     if damaged * 2 < nodes.len() {
         return error;
     }
@@ -211,6 +209,14 @@ fn with_damage_warning(error: anyhow::Error, cluster: &LocalCluster) -> anyhow::
          says under \"If a majority of the disks is lost\".",
         nodes.len()
     )
+}
+
+fn is_damaged(data_dir: &Path) -> bool {
+    let Ok(inspection) = Inspection::of(data_dir) else { return false };
+    inspection
+        .problems
+        .iter()
+        .any(|problem| matches!(problem.kind, ProblemKind::Damaged | ProblemKind::Missing))
 }
 
 fn started_as_json(cluster: &LocalCluster, started: &Started) -> String {
@@ -230,21 +236,26 @@ fn started_as_text(cluster: &LocalCluster, started: &Started, dir: &Path, style:
     for node in cluster.nodes() {
         let is_new = started.started.contains(&node.id);
         let has_failed = started.failed.iter().any(|failed| failed.id == node.id);
-        let how = match (has_failed, is_new) {
-            (true, _) => style.bad("failed"),
-            (false, true) => style.good("started"),
-            (false, false) => style.dim("ran already"),
+        let how = if has_failed {
+            style.bad("failed")
+        } else if is_new {
+            style.good("started")
+        } else {
+            style.dim("ran already")
         };
         text.push_str(&format!("{}  {}  {how}\n", style.bold(&node.id), node.url));
     }
     let leader = started.view.leader().expect("a cluster that is ready has a leader");
-    let after = match started.started.is_empty() {
-        true => String::new(),
-        false => format!(", after {:.1} s", started.took.as_secs_f64()),
+    let after = if started.started.is_empty() {
+        String::new()
+    } else {
+        format!(", after {:.1} s", started.took.as_secs_f64())
     };
     text.push_str(&format!("{} leads in term {}{after}\n", harmless(&leader.id), leader.term));
     let dir_argument = dir_argument(dir);
-    if let (Some(_), Some(node)) = (cluster.ca_file(), cluster.urls().first()) {
+    if cluster.ca_file().is_some()
+        && let Some(node) = cluster.urls().first()
+    {
         // This path needs no token.
         let url = leader.leader_url.as_ref().unwrap_or(node);
         text.push_str(&style.dim(&format!("curl --cacert {} {url}/readyz\n", shell_word(ca_file(dir)))));

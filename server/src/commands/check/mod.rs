@@ -98,16 +98,16 @@ pub(crate) struct Args {
 pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let jobs = parallel::jobs(args.jobs);
     if args.events {
-        return server::tell(args.seeds.start);
+        return server::print_events(args.seeds.start);
     }
     if args.server {
         return server::run(&args.seeds, jobs, args.minimize, args.record.as_deref(), args.format);
     }
-    let search = Search {
-        scenarios: args.scenario.as_deref().map(scenarios).transpose()?.unwrap_or_default(),
-        seeds: args.seeds.clone(),
-        without: args.without.clone(),
+    let scenarios = match &args.scenario {
+        Some(name) => scenarios(name)?,
+        None => Vec::new(),
     };
+    let search = Search { scenarios, seeds: args.seeds.clone(), without: args.without.clone() };
     let started_at = Instant::now();
     let bar = progress::of_runs(search.runs());
     let outcome = search::run(&search, jobs, |done| bar.set_position(done))?;
@@ -146,8 +146,14 @@ fn smallest(args: &Args, failure: &FailedRun) -> anyhow::Result<Smallest> {
     scenario.name = format!("{} in seed {}", finding.wrong.name(), failure.seed);
     std::fs::write(&file, scenario.to_file())
         .with_context(|| format!("cannot write the scenario to {}", file.display()))?;
-    let (seed, nodes, steps) = (scenario.setup.seed, scenario.setup.nodes, scenario.steps.len());
-    Ok(Smallest { file, seed, nodes, steps, finding, runs })
+    Ok(Smallest {
+        file,
+        seed: scenario.setup.seed,
+        nodes: scenario.setup.nodes,
+        steps: scenario.steps.len(),
+        finding,
+        runs,
+    })
 }
 
 /// Reads the scenario `name`, or all scenarios in the folder `name`. Each comes with its name for the command line.
@@ -184,16 +190,19 @@ fn is_scenario_file(path: &Path) -> bool {
 }
 
 fn seeds(text: &str) -> anyhow::Result<Range<u64>> {
-    let number = |text: &str| text.parse::<u64>().with_context(|| format!("{text:?} is not a seed"));
     let seeds = match text.split_once("..") {
-        Some((from, to)) => number(from)?..number(to)?,
+        Some((from, to)) => parse_seed(from)?..parse_seed(to)?,
         None => {
-            let seed = number(text)?;
+            let seed = parse_seed(text)?;
             seed..seed.checked_add(1).context("the greatest number cannot be a seed here")?
         }
     };
     ensure!(!seeds.is_empty(), "the range is empty: B must be greater than A");
     Ok(seeds)
+}
+
+fn parse_seed(text: &str) -> anyhow::Result<u64> {
+    text.parse().with_context(|| format!("{text:?} is not a seed"))
 }
 
 #[cfg(test)]

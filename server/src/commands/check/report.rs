@@ -116,14 +116,11 @@ impl SearchReport<'_> {
                 "{count} times it could not be decided whether a history is linearizable\n"
             ));
         }
-        let named = |counts: &BTreeMap<&'static str, u64>| -> Vec<(String, u64)> {
-            counts.iter().map(|(name, count)| ((*name).to_owned(), *count)).collect()
-        };
         let roles = exercise.roles.iter().map(|(name, count)| (name.clone(), *count)).collect();
         for (title, counts) in [
-            ("faults", named(&exercise.faults)),
+            ("faults", as_rows(&exercise.faults)),
             ("changes of role", roles),
-            ("turns", named(&exercise.turns)),
+            ("turns", as_rows(&exercise.turns)),
         ] {
             text.push_str(&format!("\n{}\n{}", style.bold(title), columns(&counts)));
         }
@@ -206,16 +203,27 @@ impl Smallest {
     }
 }
 
-/// Formats names and counts, two in each line.
+pub(super) fn as_rows(counts: &BTreeMap<&str, u64>) -> Vec<(String, u64)> {
+    counts.iter().map(|(name, count)| ((*name).to_owned(), *count)).collect()
+}
+
+/// Formats names and counts in two columns, the first half on the left.
 pub(super) fn columns(counts: &[(String, u64)]) -> String {
-    let names = counts.iter().map(|(name, _)| name.chars().count()).max().unwrap_or_default();
-    let half = counts.len().div_ceil(2);
-    let cell = |(name, count): &(String, u64)| format!("  {}  {:>13}", pad(name, names), thousands(*count));
-    let line = |row: usize| {
-        let right = counts.get(half + row).map(cell).unwrap_or_default();
-        format!("{}{right}\n", cell(&counts[row]))
-    };
-    (0..half).map(line).collect()
+    let name_width = counts.iter().map(|(name, _)| name.chars().count()).max().unwrap_or_default();
+    let (left, right) = counts.split_at(counts.len().div_ceil(2));
+    let mut text = String::new();
+    for (row, (name, count)) in left.iter().enumerate() {
+        text += &cell(name, *count, name_width);
+        if let Some((name, count)) = right.get(row) {
+            text += &cell(name, *count, name_width);
+        }
+        text.push('\n');
+    }
+    text
+}
+
+fn cell(name: &str, count: u64, name_width: usize) -> String {
+    format!("  {}  {:>13}", pad(name, name_width), thousands(count))
 }
 
 #[cfg(test)]

@@ -32,7 +32,8 @@ impl Search {
     /// Returns the scenario of a run, and its index in `scenarios`. All runs with the same seed follow each other.
     fn scenario(&self, run: u64) -> (Option<usize>, Scenario) {
         let count = self.scenarios.len().max(1) as u64;
-        let (seed, scenario_index) = (self.seeds.start + run / count, (run % count) as usize);
+        let seed = self.seeds.start + run / count;
+        let scenario_index = (run % count) as usize;
         let (scenario_index, mut scenario) = match self.scenarios.get(scenario_index) {
             Some((_, scenario)) => (Some(scenario_index), scenario.clone()),
             None => (None, draw(seed)),

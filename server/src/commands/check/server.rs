@@ -17,7 +17,7 @@ use mini_raft_harness::simulation::run::{self, RunReport, play, smallest};
 use mini_raft_node::recording;
 use serde_json::json;
 
-use super::report::columns;
+use super::report::{as_rows, columns};
 use crate::interrupt::{self, INTERRUPTED};
 use crate::output::text::{Style, counted, harmless, harmless_lines, json_text, thousands};
 use crate::output::{pipe, progress};
@@ -71,8 +71,10 @@ impl Sum {
 }
 
 /// Plays the run with this seed, and prints its events and its report.
-pub(super) fn tell(seed: u64) -> anyhow::Result<ExitCode> {
-    let (began, event_log, mut sum) = (Instant::now(), EventLog::in_words(), Sum::default());
+pub(super) fn print_events(seed: u64) -> anyhow::Result<ExitCode> {
+    let began = Instant::now();
+    let event_log = EventLog::in_words();
+    let mut sum = Sum::default();
     sum.add(seed, play(&SimulationPlan::draw(seed), &event_log));
     let report = as_text(&sum, None, 1, began.elapsed(), Style::of_stdout());
     pipe::to_stdout(&format!("{}\n\n{report}", harmless_lines(&event_log.take_lines().join("\n"))))?;
@@ -94,11 +96,15 @@ pub(super) fn run(
     }
     let began = Instant::now();
     let sum = search(seeds, jobs, &stop)?;
-    let (elapsed, played) = (began.elapsed(), seeds.start..seeds.start + sum.runs);
+    let elapsed = began.elapsed();
+    let played = seeds.start..seeds.start + sum.runs;
     let failed = sum.failures.keys().next().copied();
     let first = SimulationPlan::draw(failed.unwrap_or(seeds.start));
-    let reduced =
-        (minimize && failed.is_some() && !stop.load(Ordering::Relaxed)).then(|| reduce(&first, &stop));
+    let reduced = if minimize && failed.is_some() && !stop.load(Ordering::Relaxed) {
+        Some(reduce(&first, &stop))
+    } else {
+        None
+    };
     // From now on, a signal ends the process at once.
     let is_interrupted = stop.swap(true, Ordering::Relaxed);
     pipe::to_stdout(&match format {
@@ -148,11 +154,14 @@ struct ReducedRun {
 /// Leaves out faults while the run still fails, until `stop` is set.
 fn reduce(plan: &SimulationPlan, stop: &AtomicBool) -> ReducedRun {
     let waiting = progress::of_waiting("looking for the fewest faults that still make it fail");
-    let problems = |plan: &SimulationPlan| play(plan, &EventLog::default()).problems;
-    let plan = smallest(plan, |plan| !stop.load(Ordering::Relaxed) && !problems(plan).is_empty());
-    let reduced = ReducedRun { problems: problems(&plan), plan };
+    let plan = smallest(plan, |plan| !stop.load(Ordering::Relaxed) && !problems_of(plan).is_empty());
+    let reduced = ReducedRun { problems: problems_of(&plan), plan };
     waiting.finish_and_clear();
     reduced
+}
+
+fn problems_of(plan: &SimulationPlan) -> Vec<String> {
+    play(plan, &EventLog::default()).problems
 }
 
 /// Plays this run once more, which `fails` or not, and writes what its nodes report.
@@ -180,10 +189,15 @@ fn replay(seed: u64) -> String {
 
 /// The faults of a run and its operator, one in each line.
 fn strikes(plan: &SimulationPlan) -> Vec<String> {
-    let strikes = plan.strikes.iter().map(|strike| format!("{} ms: {}", strike.at_ms, strike.fault));
-    let operator = plan.is_operated.then(|| "an operator changes the leader and the members".to_owned());
-    let jobs = plan.has_jobs.then(|| "an operator does the jobs that --events lists".to_owned());
-    strikes.chain(operator).chain(jobs).collect()
+    let mut lines: Vec<String> =
+        plan.strikes.iter().map(|strike| format!("{} ms: {}", strike.at_ms, strike.fault)).collect();
+    if plan.is_operated {
+        lines.push("an operator changes the leader and the members".to_owned());
+    }
+    if plan.has_jobs {
+        lines.push("an operator does the jobs that --events lists".to_owned());
+    }
+    lines
 }
 
 fn as_json(
@@ -193,7 +207,10 @@ fn as_json(
     jobs: usize,
     elapsed: Duration,
 ) -> String {
-    let failure = |(seed, problems): (&u64, &Vec<String>)| json!({ "seed": seed, "problems": problems, "replay": replay(*seed) });
+    let mut failures = Vec::new();
+    for (seed, problems) in &sum.failures {
+        failures.push(json!({ "seed": seed, "problems": problems, "replay": replay(*seed) }));
+    }
     json_text(&json!({
         "ok": sum.has_passed(),
         "seeds": [seeds.start, seeds.end],
@@ -207,7 +224,7 @@ fn as_json(
         "hash": format!("{:016x}", sum.hash),
         "jobs": jobs,
         "seconds": elapsed.as_secs_f64(),
-        "failures": sum.failures.iter().map(failure).collect::<Vec<_>>(),
+        "failures": failures,
         "fewest_faults": reduced.map(|reduced| strikes(&reduced.plan)),
         "problems_with_fewest_faults": reduced.map(|reduced| &reduced.problems),
     }))
@@ -232,7 +249,7 @@ fn as_text(sum: &Sum, reduced: Option<&ReducedRun>, jobs: usize, elapsed: Durati
     if sum.undecided > 0 {
         text.push_str(&format!("the check of linearizability gave up on {} keys\n", sum.undecided));
     }
-    let struck: Vec<_> = sum.struck.iter().map(|(name, count)| ((*name).to_owned(), *count)).collect();
+    let struck = as_rows(&sum.struck);
     text.push_str(&format!("\n{}\n{}\n", style.bold("faults that struck"), columns(&struck)));
     for (seed, problems) in &sum.failures {
         text.push_str(&format!("{} seed {seed}\n", style.bad("FAILED")));
@@ -245,8 +262,12 @@ fn as_text(sum: &Sum, reduced: Option<&ReducedRun>, jobs: usize, elapsed: Durati
         let strikes = strikes(plan);
         let faults = if strikes.is_empty() { "without any fault" } else { "with only these faults:" };
         text.push_str(&format!("seed {} still fails {faults}\n", plan.seed));
-        strikes.iter().for_each(|strike| text.push_str(&format!("  {strike}\n")));
-        problems.iter().for_each(|problem| text.push_str(&format!("  then: {}\n", harmless(problem))));
+        for strike in &strikes {
+            text.push_str(&format!("  {strike}\n"));
+        }
+        for problem in problems {
+            text.push_str(&format!("  then: {}\n", harmless(problem)));
+        }
     }
     if sum.is_idle() {
         text.push_str(&format!("{}: no write was read back\n", style.bad("failed")));

@@ -47,10 +47,8 @@ impl<'a> DemoCluster<'a> {
 
     /// Waits for a leader that all nodes which answer follow. During a pause, the machine may have slept.
     pub(super) async fn leader(&self) -> anyhow::Result<NodeStatus> {
-        let followed = |view: &ClusterView| {
-            view.leader().filter(|it| it.ready && view.answers().all(|node| view.follows(node))).cloned()
-        };
-        Ok(self.until(&self.cluster.nodes(), "a node leads", followed).await?.0)
+        let (leader, _) = self.until(&self.cluster.nodes(), "a node leads", followed_leader).await?;
+        Ok(leader)
     }
 
     /// Looks at these nodes until `seen` returns something. Returns that, and how long it took.
@@ -75,22 +73,14 @@ impl<'a> DemoCluster<'a> {
 
     /// Waits until a leader is ready and all nodes follow it. Returns the leader, and how long it took.
     pub(super) async fn until_healthy(&self) -> anyhow::Result<(NodeStatus, Duration)> {
-        let healthy = |view: &ClusterView| {
-            let is_whole =
-                view.health() == ClusterHealth::Healthy && view.nodes.iter().all(|node| node.status.is_ok());
-            view.leader().filter(|_| is_whole).cloned()
-        };
-        self.until(&self.cluster.nodes(), "all nodes follow one leader", healthy).await
+        self.until(&self.cluster.nodes(), "all nodes follow one leader", leader_if_healthy).await
     }
 
     /// Waits until all these nodes have applied the entry. Returns how long it took.
     pub(super) async fn until_applied(&self, nodes: &[ReportedPeer], index: u64) -> anyhow::Result<Duration> {
-        let applied = |view: &ClusterView| {
-            let has = |status: &NodeStatus| status.last_applied >= index;
-            view.nodes.iter().all(|node| node.status.as_ref().is_ok_and(has)).then_some(())
-        };
         let what = format!("all have applied entry {index}");
-        Ok(self.until(nodes, &what, applied).await?.1)
+        let ((), took) = self.until(nodes, &what, |view| have_all_applied(view, index).then_some(())).await?;
+        Ok(took)
     }
 
     /// The value of the key in this node's own store, which may be out of date.
@@ -98,7 +88,9 @@ impl<'a> DemoCluster<'a> {
         let mut client = self.client_of(vec![node.url.clone()], CLIENT_MAX);
         let found = client.get(key, RequestedConsistency::Stale).await?;
         let by = found.as_ref().and_then(|found| found.served.by.as_deref());
-        if let Some(by) = by.filter(|by| *by != node.id) {
+        if let Some(by) = by
+            && by != node.id
+        {
             bail!("{} was asked for what it holds itself, and {by} answered", node.id);
         }
         Ok(found.map(|found| found.value.to_vec()))
@@ -110,4 +102,19 @@ impl<'a> DemoCluster<'a> {
         nodes.retain(|node| !than.contains(&node.id.as_str()));
         nodes
     }
+}
+
+fn followed_leader(view: &ClusterView) -> Option<NodeStatus> {
+    let leader = view.leader()?;
+    let is_followed = view.answers().all(|node| view.follows(node));
+    if leader.ready && is_followed { Some(leader.clone()) } else { None }
+}
+
+fn leader_if_healthy(view: &ClusterView) -> Option<NodeStatus> {
+    let all_answer = view.nodes.iter().all(|node| node.status.is_ok());
+    if view.health() == ClusterHealth::Healthy && all_answer { view.leader().cloned() } else { None }
+}
+
+fn have_all_applied(view: &ClusterView, index: u64) -> bool {
+    view.nodes.iter().all(|node| node.status.as_ref().is_ok_and(|status| status.last_applied >= index))
 }

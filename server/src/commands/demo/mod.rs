@@ -62,23 +62,23 @@ pub(crate) struct Args {
 }
 
 /// The cluster of the demo. Dropping it kills its processes and removes its files, however the demo ends.
-struct Stage {
+struct TemporaryCluster {
     cluster: LocalCluster,
     _dir: TempDir,
 }
 
-impl Stage {
-    fn new(base_port: u16, flags: Vec<String>) -> anyhow::Result<Stage> {
+impl TemporaryCluster {
+    fn new(base_port: u16, flags: Vec<String>) -> anyhow::Result<TemporaryCluster> {
         let dir = tempfile::Builder::new().prefix("mini-raft-demo-").tempdir();
         let dir = dir.context("cannot make a directory for the cluster")?;
         flags_must_be_right(&flags)?;
         let shape = ClusterShape { nodes: Some(5), base_port: Some(base_port), flags };
         let cluster = LocalCluster::open_or_create(&dir.path().join("cluster"), &shape, &this_program()?)?;
-        Ok(Stage { cluster, _dir: dir })
+        Ok(TemporaryCluster { cluster, _dir: dir })
     }
 }
 
-impl Drop for Stage {
+impl Drop for TemporaryCluster {
     fn drop(&mut self) {
         for node in self.cluster.nodes() {
             // This fails for nodes that have ended already.
@@ -91,10 +91,10 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let pace =
         if args.auto || args.format == OutputFormat::Json { DemoPace::Auto } else { DemoPace::of_reader() };
     let mut narrator = Narrator::new(args.format, pace);
-    let result = runtime::block_on(tell(args, &mut narrator));
+    let result = runtime::block_on(run_acts(args, &mut narrator));
     narrator.end(result.as_ref().map(|_| ()))?;
     match result {
-        Ok(DemoEnd::AtItsEnd) => Ok(ExitCode::SUCCESS),
+        Ok(DemoEnd::Completed) => Ok(ExitCode::SUCCESS),
         Ok(DemoEnd::Interrupted) => {
             pipe::to_stderr("\ninterrupted; the processes of the demo have ended\n")?;
             Ok(ExitCode::from(INTERRUPTED))
@@ -109,23 +109,23 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
 /// How a demo without an error ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum DemoEnd {
-    AtItsEnd,
+    Completed,
     Interrupted,
 }
 
-async fn tell(args: &Args, narrator: &mut Narrator) -> anyhow::Result<DemoEnd> {
+async fn run_acts(args: &Args, narrator: &mut Narrator) -> anyhow::Result<DemoEnd> {
     let interrupted = interrupted()?;
-    let mut stage = Stage::new(args.base_port, args.token.node_flags())?;
-    let event_log = async {
-        let mut cluster = DemoCluster::new(&mut stage.cluster)?;
+    let mut temporary = TemporaryCluster::new(args.base_port, args.token.node_flags())?;
+    let acts = async {
+        let mut cluster = DemoCluster::new(&mut temporary.cluster)?;
         steps::election(&mut cluster, narrator).await?;
         steps::replication(&mut cluster, narrator).await?;
         steps::faults(&mut cluster, narrator).await
     };
     let ended = tokio::select! {
-        result = event_log => result.map(|()| DemoEnd::AtItsEnd),
+        result = acts => result.map(|()| DemoEnd::Completed),
         () = interrupted => Ok(DemoEnd::Interrupted),
     };
-    stage.cluster.stop(STOP_MAX).await?;
+    temporary.cluster.stop(STOP_MAX).await?;
     ended
 }

@@ -136,7 +136,10 @@ async fn many_writes(cluster: &mut DemoCluster<'_>, narrator: &mut Narrator) -> 
     let expected = (COUNT - 1).to_string();
     let mut same = 0;
     for node in cluster.cluster.nodes() {
-        same += usize::from(cluster.held_by(&node, "counter").await? == Some(expected.clone().into_bytes()));
+        let held = cluster.held_by(&node, "counter").await?;
+        if held.as_deref() == Some(expected.as_bytes()) {
+            same += 1;
+        }
     }
     narrator.fact(
         same == 5,
@@ -151,12 +154,12 @@ async fn many_writes(cluster: &mut DemoCluster<'_>, narrator: &mut Narrator) -> 
 pub(super) async fn faults(cluster: &mut DemoCluster<'_>, narrator: &mut Narrator) -> anyhow::Result<()> {
     narrator.act("Fault tolerance")?;
     let (killed, ledger) = kill_the_leader(cluster, narrator).await?;
-    no_promise_was_broken(cluster, narrator, &ledger).await?;
+    check_acknowledged_writes(cluster, narrator, &ledger).await?;
     narrator.pause().await?;
-    it_comes_back(cluster, narrator, &killed, &ledger).await?;
+    restart_the_old_leader(cluster, narrator, &killed, &ledger).await?;
     narrator.pause().await?;
     without_a_majority(cluster, narrator).await?;
-    no_promise_was_broken(cluster, narrator, &ledger).await?;
+    check_acknowledged_writes(cluster, narrator, &ledger).await?;
     narrator.say(
         "That is Raft: at most one leader in each term, a log that a majority holds, and promises that no crash can \
          break. `mini-raft start` starts such a cluster for you, and `mini-raft watch` shows it.",
@@ -202,18 +205,20 @@ async fn kill_the_leader(
 }
 
 /// Checks that every acknowledged write is there, with its value. A write without an answer may be there or not.
-async fn no_promise_was_broken(
+async fn check_acknowledged_writes(
     cluster: &DemoCluster<'_>,
     narrator: &mut Narrator,
     ledger: &WriteOutcomes,
 ) -> anyhow::Result<()> {
     let held = all_held(&mut cluster.client()).await?;
-    let is_kept = |number: u64| {
-        let (key, value) = writer::entry(number);
-        held.get(&key) == Some(&value.into_bytes())
-    };
     let promised = ledger.acknowledged.len();
-    let kept = ledger.acknowledged.iter().filter(|write| is_kept(write.number)).count();
+    let mut kept = 0;
+    for write in &ledger.acknowledged {
+        let (key, value) = writer::entry(write.number);
+        if held.get(&key) == Some(&value.into_bytes()) {
+            kept += 1;
+        }
+    }
     let unknown = match ledger.unknown.len() {
         0 => String::new(),
         count => {
@@ -246,7 +251,7 @@ async fn all_held(client: &mut ClusterClient) -> anyhow::Result<BTreeMap<String,
     }
 }
 
-async fn it_comes_back(
+async fn restart_the_old_leader(
     cluster: &mut DemoCluster<'_>,
     narrator: &mut Narrator,
     killed: &str,
@@ -328,11 +333,11 @@ async fn without_a_majority(cluster: &mut DemoCluster<'_>, narrator: &mut Narrat
         ),
         json!({ "leader": leader.id, "term": leader.term, "ms": millis(took) }),
     )?;
-    name_is_what_it_may_be(cluster, narrator, &refused).await
+    check_name(cluster, narrator, &refused).await
 }
 
 /// Checks the value of `name`: a refused write must not be there, a write of unknown outcome may be.
-async fn name_is_what_it_may_be<T>(
+async fn check_name<T>(
     cluster: &DemoCluster<'_>,
     narrator: &mut Narrator,
     write: &Result<T, CallFailure>,

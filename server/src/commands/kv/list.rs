@@ -99,15 +99,15 @@ fn bytes_of(item: &KeyItem) -> anyhow::Result<Vec<u8>> {
 }
 
 fn as_json(items: &[KeyItem]) -> anyhow::Result<String> {
-    let of = |item: &KeyItem| -> anyhow::Result<Value> {
+    let mut objects = Vec::new();
+    for item in items {
         let mut object = Map::new();
         object.insert("key".to_owned(), json!(item.key));
         insert_value(&mut object, &bytes_of(item)?);
         object.insert("mod_index".to_owned(), json!(item.mod_index));
-        Ok(Value::Object(object))
-    };
-    let items: Vec<Value> = items.iter().map(of).collect::<anyhow::Result<_>>()?;
-    Ok(json_text(&items))
+        objects.push(Value::Object(object));
+    }
+    Ok(json_text(&objects))
 }
 
 fn as_text(items: &[KeyItem]) -> anyhow::Result<String> {

@@ -190,8 +190,8 @@ fn value_of(argument: Option<&str>) -> anyhow::Result<Bytes> {
                 pipe::to_stderr("type the value; Ctrl-D ends it\n")?;
             }
             // One byte more than the maximum is enough to recognise a value that is too long.
-            let input = stdin().lock().take(VALUE_BYTES_MAX + 1);
-            { input }.read_to_end(&mut value).context("cannot read the value from standard input")?;
+            let mut input = stdin().lock().take(VALUE_BYTES_MAX + 1);
+            input.read_to_end(&mut value).context("cannot read the value from standard input")?;
         }
     }
     if value.len() as u64 > VALUE_BYTES_MAX {

@@ -87,28 +87,31 @@ fn pairs_in(text: &str) -> anyhow::Result<Vec<(String, Bytes)>> {
     } else {
         from_json(text)?
     };
-    let pair = |item: KeyItem| {
-        let (key, value) = (&item.key, item.bytes());
-        let value = value.with_context(|| format!("the key {key:?} has no value"))?;
-        ensure!(
-            value.len() as u64 <= VALUE_BYTES_MAX,
-            "the value of {key:?} is longer than {VALUE_BYTES_MAX} bytes"
-        );
-        ensure!(!key.is_empty(), "a key is empty");
-        ensure!(key.len() as u64 <= KEY_BYTES_MAX, "the key {key:?} is longer than {KEY_BYTES_MAX} bytes");
-        // A cluster of an earlier version may have such keys.
-        let is_step = [".", ".."].contains(&key.as_str());
-        ensure!(!is_step, "no key can be called {key:?} any more: give it another name in the file");
-        Ok((item.key, value.into()))
-    };
-    items.into_iter().map(pair).collect()
+    items.into_iter().map(checked_pair).collect()
+}
+
+/// Returns the key and the value of an item, unless a cluster would refuse them.
+fn checked_pair(item: KeyItem) -> anyhow::Result<(String, Bytes)> {
+    let key = &item.key;
+    let value = item.bytes().with_context(|| format!("the key {key:?} has no value"))?;
+    ensure!(
+        value.len() as u64 <= VALUE_BYTES_MAX,
+        "the value of {key:?} is longer than {VALUE_BYTES_MAX} bytes"
+    );
+    ensure!(!key.is_empty(), "a key is empty");
+    ensure!(key.len() as u64 <= KEY_BYTES_MAX, "the key {key:?} is longer than {KEY_BYTES_MAX} bytes");
+    // A cluster of an earlier version may have such keys.
+    let is_dot_segment = key == "." || key == "..";
+    ensure!(!is_dot_segment, "no key can be called {key:?} any more: give it another name in the file");
+    Ok((item.key, value.into()))
 }
 
 async fn write(client: &mut ClusterClient, pairs: Vec<(String, Bytes)>) -> anyhow::Result<()> {
     // Finds the leader, so that all writers ask it directly.
     client.list("", 1, None).await?;
-    let (client, count) = (&*client, pairs.len() as u64);
-    let (bar, pairs) = (progress::of_keys(count), Mutex::new(pairs.into_iter()));
+    let count = pairs.len() as u64;
+    let bar = progress::of_keys(count);
+    let pairs = Mutex::new(pairs.into_iter());
     let next = || pairs.lock().expect("no writer panics").next();
     let writers = (0..WRITERS).map(async |_| {
         let mut client = client.clone();

@@ -21,7 +21,8 @@ pub(super) async fn check(client: &mut ClusterClient, served: &Served) -> anyhow
 }
 
 fn warning_about(served: &Served, status: Option<&NodeStatus>) -> Result<Option<String>, CallFailure> {
-    let node = harmless(served.by.as_deref().or(status.map(|it| it.id.as_str())).unwrap_or("the node"));
+    let node =
+        harmless(served.by.as_deref().or(status.map(|status| status.id.as_str())).unwrap_or("the node"));
     let applied = served.index.or(status.map(|status| status.last_applied));
     if applied == Some(0) {
         let why = match status {
@@ -36,9 +37,10 @@ fn warning_about(served: &Served, status: Option<&NodeStatus>) -> Result<Option<
     let (Some(applied), Some(status)) = (applied, status) else {
         return Ok(Some(format!("keys may be missing or old: {node} did not report its status")));
     };
-    let why = if status.ready {
+    if status.ready {
         return Ok(None);
-    } else if applied < status.last_index {
+    }
+    let why = if applied < status.last_index {
         unapplied(applied, status)
     } else if status.forgetful && !status.joining {
         format!("it has lost its disk, and has got the log back up to entry {applied}")
@@ -51,11 +53,10 @@ fn warning_about(served: &Served, status: Option<&NodeStatus>) -> Result<Option<
 }
 
 fn unapplied(applied: u64, status: &NodeStatus) -> String {
-    let next = match status.leader.is_some() || status.loading.is_some() {
-        true => "Try again when it has caught up",
-        false => {
-            "It needs a leader for that. If a majority of the disks is lost, `mini-raft recover` saves all its entries"
-        }
+    let next = if status.leader.is_some() || status.loading.is_some() {
+        "Try again when it has caught up"
+    } else {
+        "It needs a leader for that. If a majority of the disks is lost, `mini-raft recover` saves all its entries"
     };
     format!("it has not applied entries {} to {} of its log. {next}", applied + 1, status.last_index)
 }

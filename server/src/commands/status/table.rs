@@ -15,13 +15,7 @@ const LEFT_OUT: [&str; 5] = ["url", "snapshot", "last", "applied", "pid"];
 /// The whole text, in lines of at most this width if possible.
 pub(super) fn as_text(view: &ClusterView, target: &ClusterTarget, style: Style, width: usize) -> String {
     let rows: Vec<[String; 10]> = view.nodes.iter().map(|node| row(node, view, target)).collect();
-    let mut shown: Vec<usize> = (0..NAMES.len()).collect();
-    for name in LEFT_OUT {
-        if line(&NAMES.map(str::to_owned), &rows, &shown).len().max(longest(&rows, &shown)) <= width {
-            break;
-        }
-        shown.retain(|&column| NAMES[column] != name);
-    }
+    let shown = fitting_columns(&rows, width);
     let mut text = headline(view, target, style);
     text.push_str(&style.dim(&line(&NAMES.map(str::to_owned), &rows, &shown)));
     text.push('\n');
@@ -34,8 +28,11 @@ pub(super) fn as_text(view: &ClusterView, target: &ClusterTarget, style: Style, 
         });
         text.push('\n');
     }
+    // The last column says why a node does not answer. Without it, the notes must.
     let has_reasons = shown.contains(&(NAMES.len() - 1));
-    text.push_str(&notes(view, !has_reasons).iter().map(|note| wrap(note, "", width)).collect::<String>());
+    for note in notes(view, !has_reasons) {
+        text.push_str(&wrap(&note, "", width));
+    }
     if view.has_lost_its_majority() {
         let lost = wrap(LOST_MAJORITY, "", width);
         text.push_str(&lost.lines().map(|line| style.bad(line) + "\n").collect::<String>());
@@ -45,6 +42,19 @@ pub(super) fn as_text(view: &ClusterView, target: &ClusterTarget, style: Style, 
         text.push_str(&style.dim(&format!("{command}  {purpose}\n")));
     }
     text
+}
+
+/// The positions of the columns to show, after leaving out as many as the width demands.
+fn fitting_columns(rows: &[[String; 10]], width: usize) -> Vec<usize> {
+    let mut shown: Vec<usize> = (0..NAMES.len()).collect();
+    for name in LEFT_OUT {
+        let header = line(&NAMES.map(str::to_owned), rows, &shown);
+        if header.len() <= width && longest(rows, &shown) <= width {
+            break;
+        }
+        shown.retain(|&column| NAMES[column] != name);
+    }
+    shown
 }
 
 fn headline(view: &ClusterView, target: &ClusterTarget, style: Style) -> String {
@@ -69,15 +79,16 @@ fn headline(view: &ClusterView, target: &ClusterTarget, style: Style) -> String 
 
 /// These columns of a row, each as wide as its widest cell.
 fn line(row: &[String; 10], rows: &[[String; 10]], shown: &[usize]) -> String {
-    let cell = |&column: &usize| {
+    let mut cells = Vec::new();
+    for &column in shown {
         let of_column = rows.iter().map(|row| row[column].chars().count());
         let width = of_column.max().unwrap_or(0).max(NAMES[column].len());
-        match NAMES[column] {
+        cells.push(match NAMES[column] {
             "node" | "role" | "member" | "url" => pad(&row[column], width),
             _ => format!("{:>width$}", row[column]),
-        }
-    };
-    shown.iter().map(cell).collect::<Vec<_>>().join("  ").trim_end().to_owned()
+        });
+    }
+    cells.join("  ").trim_end().to_owned()
 }
 
 fn longest(rows: &[[String; 10]], shown: &[usize]) -> usize {
@@ -112,10 +123,12 @@ fn row(node: &NodeAnswer, view: &ClusterView, target: &ClusterTarget) -> [String
         [status.term, status.commit_index, status.last_applied, status.last_index, status.snapshot_index];
     let [term, commit, applied, last, snapshot] = numbers.map(|number| number.to_string());
     let role = if status.loading.is_some() { "loading".to_owned() } else { harmless(&status.role) };
-    let member = match status {
-        _ if status.joining => format!("{member}, joining"),
-        _ if view.has_lost_its_disk(status) => format!("{member}, lost its disk"),
-        _ => member,
+    let member = if status.joining {
+        format!("{member}, joining")
+    } else if view.has_lost_its_disk(status) {
+        format!("{member}, lost its disk")
+    } else {
+        member
     };
     [id, role, term, commit, applied, last, snapshot, pid, member, harmless(node.node.url.as_str())]
 }
@@ -123,15 +136,9 @@ fn row(node: &NodeAnswer, view: &ClusterView, target: &ClusterTarget) -> [String
 /// Notes on what the table does not show.
 fn notes(view: &ClusterView, with_reasons: bool) -> Vec<String> {
     let mut notes: Vec<String> = view.faults().iter().map(|fault| harmless(fault)).collect();
-    let mut reasons: Vec<(&str, Vec<String>)> = Vec::new();
-    for node in view.nodes.iter().filter(|_| with_reasons) {
-        let Err(why) = &node.status else { continue };
-        match reasons.iter_mut().find(|(other, _)| other == why) {
-            Some((_, nodes)) => nodes.push(harmless(&node.node.id)),
-            None => reasons.push((why, vec![harmless(&node.node.id)])),
-        }
+    if with_reasons {
+        notes.extend(reasons_for_silence(view));
     }
-    notes.extend(reasons.iter().map(|(why, nodes)| format!("{}: {}", nodes.join(", "), harmless(why))));
     notes.extend(view.warnings().iter().map(|warning| harmless(warning)));
     let with_chaos: Vec<String> =
         view.answers().filter(|status| status.chaos).map(|status| harmless(&status.id)).collect();
@@ -146,26 +153,41 @@ fn notes(view: &ClusterView, with_reasons: bool) -> Vec<String> {
     notes
 }
 
+/// Why nodes do not answer. Nodes with the same reason share a line.
+fn reasons_for_silence(view: &ClusterView) -> Vec<String> {
+    let mut reasons: Vec<(&str, Vec<String>)> = Vec::new();
+    for node in &view.nodes {
+        let Err(why) = &node.status else { continue };
+        match reasons.iter_mut().find(|(other, _)| other == why) {
+            Some((_, nodes)) => nodes.push(harmless(&node.node.id)),
+            None => reasons.push((why, vec![harmless(&node.node.id)])),
+        }
+    }
+    reasons.iter().map(|(why, nodes)| format!("{}: {}", nodes.join(", "), harmless(why))).collect()
+}
+
 /// The commands that can help now, each with its purpose. Leaves out commands that the cluster would refuse.
 fn commands(view: &ClusterView, target: &ClusterTarget) -> Vec<(String, String)> {
     let mut commands = Vec::new();
-    let is_down = |node: &&NodeAnswer| {
-        let is_removed = view.membership(&node.node.id) == Some(Membership::Removed);
-        let is_free = target.pid(&node.node.id).is_none() && !view.has_stranger_at(&node.node.url);
-        // `start` knows neither a node that has joined, nor where one has moved.
-        let mut peers = view.best_informed().into_iter().flat_map(|it| &it.peers);
-        let has_moved = peers.any(|it| it.id == node.node.id && it.url != node.node.url);
-        node.status.is_err() && is_free && !is_removed && !has_moved && !target.lacks(&node.node.id)
-    };
-    let down: Vec<String> = view.nodes.iter().filter(is_down).map(|node| node.node.id.clone()).collect();
-    if let (false, Some(dir_argument)) = (down.is_empty(), target.dir_argument()) {
+    let down: Vec<String> = view
+        .nodes
+        .iter()
+        .filter(|answer| can_be_started(answer, view, target))
+        .map(|answer| answer.node.id.clone())
+        .collect();
+    if !down.is_empty()
+        && let Some(dir_argument) = target.dir_argument()
+    {
         let whom = if down.len() == view.nodes.len() { "it".to_owned() } else { down.join(", ") };
         commands.push((format!("mini-raft start{dir_argument}"), format!("to start {whom}")));
     }
     // Without a leader, no node can be admitted.
     if view.has_ready_leader() {
-        let lost: Vec<&str> =
-            view.answers().filter(|it| view.has_lost_its_disk(it)).map(|it| it.id.as_str()).collect();
+        let lost: Vec<&str> = view
+            .answers()
+            .filter(|status| view.has_lost_its_disk(status))
+            .map(|status| status.id.as_str())
+            .collect();
         if !lost.is_empty() {
             let command =
                 format!("mini-raft members --add {}{}", harmless(&lost.join(",")), target.argument());
@@ -174,6 +196,18 @@ fn commands(view: &ClusterView, target: &ClusterTarget) -> Vec<(String, String)>
         }
     }
     commands
+}
+
+/// Whether the node is down, and `mini-raft start` would bring it back.
+fn can_be_started(answer: &NodeAnswer, view: &ClusterView, target: &ClusterTarget) -> bool {
+    let node = &answer.node;
+    let is_removed = view.membership(&node.id) == Some(Membership::Removed);
+    let is_port_free = target.pid(&node.id).is_none() && !view.has_stranger_at(&node.url);
+    // `start` knows neither a node that has joined, nor where one has moved.
+    let has_moved = view
+        .best_informed()
+        .is_some_and(|status| status.peers.iter().any(|peer| peer.id == node.id && peer.url != node.url));
+    answer.status.is_err() && is_port_free && !is_removed && !has_moved && !target.lacks(&node.id)
 }
 
 #[cfg(test)]

@@ -12,6 +12,7 @@ use crate::output::text::harmless;
 
 /// Minimum width for the overview and the metrics side by side.
 const SIDE_BY_SIDE: u16 = 76;
+const OVERVIEW_WIDTH: u16 = 35;
 /// Height of the overview, and of the metrics, with borders.
 const TOP_HEIGHT: u16 = 9;
 /// Minimum height of the list of events, with its border.
@@ -20,27 +21,29 @@ const EVENTS_HEIGHT_MIN: u16 = 4;
 const CURVE_HEIGHT_MIN: u16 = 5;
 const CURVE_HEIGHT_MAX: u16 = 10;
 
-pub(super) fn draw(frame: &mut Frame<'_>, board: &ScreenState) {
+const SECONDS_PER_DAY: u64 = 86_400;
+
+pub(super) fn draw(frame: &mut Frame<'_>, screen: &ScreenState) {
     let area = frame.area();
     let [title, body, footer] =
         Layout::vertical([Constraint::Length(1), Constraint::Fill(1), Constraint::Length(1)]).areas(area);
-    frame.render_widget(title_line(board, title.width), title);
-    frame.render_widget(footer_line(board, footer.width), footer);
-    let count = board.view.as_ref().map_or(0, |view| view.nodes.len());
+    frame.render_widget(title_line(screen, title.width), title);
+    frame.render_widget(footer_line(screen, footer.width), footer);
+    let count = screen.view.as_ref().map_or(0, |view| view.nodes.len());
     let plan = Heights::of(body, u16::try_from(count).unwrap_or(u16::MAX));
     let mut rest = body;
     if plan.top > 0 {
-        draw_top(frame, take(&mut rest, plan.top), board);
+        draw_top(frame, take(&mut rest, plan.top), screen);
     }
     if plan.summary > 0 {
-        frame.render_widget(panels::summary(board), take(&mut rest, plan.summary));
+        frame.render_widget(panels::summary(screen), take(&mut rest, plan.summary));
     }
-    panels::nodes(frame, take(&mut rest, plan.nodes), board);
+    panels::nodes(frame, take(&mut rest, plan.nodes), screen);
     if plan.curve > 0 {
-        panels::curve(frame, take(&mut rest, plan.curve), board);
+        panels::curve(frame, take(&mut rest, plan.curve), screen);
     }
     if rest.height >= EVENTS_HEIGHT_MIN {
-        panels::events(frame, rest, board);
+        panels::events(frame, rest, screen);
     }
 }
 
@@ -78,69 +81,77 @@ fn take(rest: &mut Rect, height: u16) -> Rect {
     taken
 }
 
-fn draw_top(frame: &mut Frame<'_>, area: Rect, board: &ScreenState) {
+fn draw_top(frame: &mut Frame<'_>, area: Rect, screen: &ScreenState) {
     if area.width >= SIDE_BY_SIDE {
-        let [left, right] = Layout::horizontal([Constraint::Length(35), Constraint::Fill(1)]).areas(area);
-        panels::overview(frame, left, board);
-        panels::metrics(frame, right, board);
+        let [left, right] =
+            Layout::horizontal([Constraint::Length(OVERVIEW_WIDTH), Constraint::Fill(1)]).areas(area);
+        panels::overview(frame, left, screen);
+        panels::metrics(frame, right, screen);
     } else {
         let [above, below] =
             Layout::vertical([Constraint::Length(TOP_HEIGHT), Constraint::Fill(1)]).areas(area);
-        panels::overview(frame, above, board);
-        panels::metrics(frame, below, board);
+        panels::overview(frame, above, screen);
+        panels::metrics(frame, below, screen);
     }
 }
 
-fn title_line(board: &ScreenState, width: u16) -> Paragraph<'static> {
-    let title = if board.look.unicode && width >= SIDE_BY_SIDE {
+fn title_line(screen: &ScreenState, width: u16) -> Paragraph<'static> {
+    let title = if screen.theme.unicode && width >= SIDE_BY_SIDE {
         "🚀 Mini-Raft Cluster Dashboard"
     } else {
         "Mini-Raft Cluster Dashboard"
     };
-    let separator = if board.look.unicode { " · " } else { " - " };
+    let separator = if screen.theme.unicode { " · " } else { " - " };
     let line = Line::from(vec![
-        Span::styled(title, board.look.title()),
-        Span::styled(format!("{separator}{}", harmless(&board.name)), board.look.label()),
+        Span::styled(title, screen.theme.title()),
+        Span::styled(format!("{separator}{}", harmless(&screen.name)), screen.theme.label()),
     ]);
     Paragraph::new(line.centered())
 }
 
-fn footer_line(board: &ScreenState, width: u16) -> Paragraph<'static> {
+fn footer_line(screen: &ScreenState, width: u16) -> Paragraph<'static> {
     let keys = "q quits";
     let room = usize::from(width).saturating_sub(keys.len() + 2);
-    let forms = match board.view {
+    let forms = match screen.view {
         Some(_) => {
-            let updated = utc(board.looked_at);
-            [format!("Last update: {updated}"), updated, time_of_day(board.looked_at)]
+            let updated = utc(screen.looked_at);
+            [format!("Last update: {updated}"), updated, time_of_day(screen.looked_at)]
         }
         None => ["no answer yet".to_owned(), "no answer".to_owned(), String::new()],
     };
     // The longest text that leaves room for the key that quits, which users must see.
     let text = forms.into_iter().find(|form| form.len() <= room).unwrap_or_default();
     let gap = usize::from(width).saturating_sub(text.len() + keys.len());
-    Paragraph::new(Line::styled(format!("{text}{}{keys}", " ".repeat(gap)), board.look.label()))
+    Paragraph::new(Line::styled(format!("{text}{}{keys}", " ".repeat(gap)), screen.theme.label()))
 }
 
 /// Formats a moment as date and time in UTC.
 pub(super) fn utc(at: SystemTime) -> String {
     let seconds = at.duration_since(UNIX_EPOCH).map_or(0, |since| since.as_secs());
-    let (year, month, day) = date_of_day(seconds / 86_400);
+    let (year, month, day) = date_of_day(seconds / SECONDS_PER_DAY);
     format!("{year}-{month:02}-{day:02} {} UTC", time_of_day(at))
 }
 
 /// Formats the time of day in UTC.
 pub(super) fn time_of_day(at: SystemTime) -> String {
-    let seconds = at.duration_since(UNIX_EPOCH).map_or(0, |since| since.as_secs()) % 86_400;
+    let seconds = at.duration_since(UNIX_EPOCH).map_or(0, |since| since.as_secs()) % SECONDS_PER_DAY;
     format!("{:02}:{:02}:{:02}", seconds / 3_600, seconds / 60 % 60, seconds % 60)
 }
 
 /// Returns the year, month and day of the date `days` days after 1970-01-01. The calculation is from Howard Hinnant's
 /// "chrono-compatible low-level date algorithms". Its year begins in March, so that a leap day is the last day.
 fn date_of_day(days: u64) -> (u64, u64, u64) {
-    let days = days + 719_468;
-    let (era, day_of_era) = (days / 146_097, days % 146_097);
+    /// The calendar repeats after an era of 400 years.
+    const DAYS_PER_ERA: u64 = 146_097;
+    /// From 0000-03-01 to 1970-01-01.
+    const DAYS_BEFORE_1970: u64 = 719_468;
+    let days = days + DAYS_BEFORE_1970;
+    let era = days / DAYS_PER_ERA;
+    let day_of_era = days % DAYS_PER_ERA;
+    // Take out the leap days: one in 4 years, but not in 100, but again in 400.
     let year_of_era = (day_of_era - day_of_era / 1_460 + day_of_era / 36_524 - day_of_era / 146_096) / 365;
     let day_of_year = day_of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
+    // From March on, each five months have 153 days.
     let month_from_march = (5 * day_of_year + 2) / 153;
     let day = day_of_year - (153 * month_from_march + 2) / 5 + 1;
     let month = if month_from_march < 10 { month_from_march + 3 } else { month_from_march - 9 };

@@ -102,13 +102,17 @@ fn node_itself(then: &NodeStatus, now: &NodeStatus, changes: &mut ClusterChanges
 
 /// Reports all new snapshots in one line, because the nodes take them at nearly the same time.
 fn snapshots(before: &ClusterView, now: &ClusterView, changes: &mut ClusterChanges) {
-    let newer = |status: &&NodeStatus| {
-        let then = before.node(&status.id).and_then(|node| node.status.as_ref().ok());
-        then.is_some_and(|then| status.snapshot_index > then.snapshot_index)
-    };
-    let of: Vec<&NodeStatus> = now.answers().filter(newer).collect();
-    if let Some(last) = of.iter().map(|status| status.snapshot_index).max() {
-        let ids: Vec<&str> = of.iter().map(|status| status.id.as_str()).collect();
+    let mut newer = Vec::new();
+    for status in now.answers() {
+        if let Some(node) = before.node(&status.id)
+            && let Ok(then) = &node.status
+            && status.snapshot_index > then.snapshot_index
+        {
+            newer.push(status);
+        }
+    }
+    if let Some(last) = newer.iter().map(|status| status.snapshot_index).max() {
+        let ids: Vec<&str> = newer.iter().map(|status| status.id.as_str()).collect();
         changes.push((
             ChangeKind::Other,
             format!("snapshot up to entry {}: {}", thousands(last), ids.join(", ")),
@@ -117,9 +121,12 @@ fn snapshots(before: &ClusterView, now: &ClusterView, changes: &mut ClusterChang
 }
 
 fn leader(before: &ClusterView, now: &ClusterView, changes: &mut ClusterChanges) {
-    let of = |view: &ClusterView| view.leader().map(|leader| (leader.id.clone(), leader.term));
-    match (of(before), of(now)) {
-        (before, now) if before == now => {}
+    let old = before.leader().map(|leader| (&leader.id, leader.term));
+    let new = now.leader().map(|leader| (&leader.id, leader.term));
+    if old == new {
+        return;
+    }
+    match (old, new) {
         (_, Some((id, term))) => changes.push((ChangeKind::Leader, format!("{id} leads in term {term}"))),
         (Some((id, term)), None) => {
             changes.push((ChangeKind::Bad, format!("{}; {id} led in term {term}", now.instead_of_leader())));
@@ -132,7 +139,7 @@ fn members(before: &ClusterView, now: &ClusterView, changes: &mut ClusterChanges
     let (Some(then), Some(leader)) = (before.leader(), now.leader()) else {
         return;
     };
-    if (&then.voters, &then.learners) != (&leader.voters, &leader.learners) {
+    if then.voters != leader.voters || then.learners != leader.learners {
         let mut text = format!("voters are {}", leader.voters.join(", "));
         if !leader.learners.is_empty() {
             text.push_str(&format!("; learners {}", leader.learners.join(", ")));
@@ -142,8 +149,8 @@ fn members(before: &ClusterView, now: &ClusterView, changes: &mut ClusterChanges
 }
 
 fn health(before: &ClusterView, now: &ClusterView, changes: &mut ClusterChanges) {
-    let (then, health) = (before.health(), now.health());
-    if then != health {
+    let health = now.health();
+    if health != before.health() {
         let kind = if health == ClusterHealth::Healthy { ChangeKind::Good } else { ChangeKind::Bad };
         changes.push((kind, format!("the cluster is {}", health.name())));
     }

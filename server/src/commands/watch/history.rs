@@ -31,6 +31,12 @@ struct NodeSample {
     counters: ReportedCounters,
 }
 
+impl NodeSample {
+    fn of(status: &NodeStatus) -> NodeSample {
+        NodeSample { uptime_ms: status.uptime_ms, counters: status.counters.clone() }
+    }
+}
+
 /// The last minute in numbers.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct MinuteMetrics {
@@ -54,23 +60,18 @@ pub(super) struct MinuteMetrics {
 
 impl SampleHistory {
     pub(super) fn add(&mut self, view: &ClusterView, at: Instant) {
-        let node = |status: &NodeStatus| NodeSample {
-            uptime_ms: status.uptime_ms,
-            counters: status.counters.clone(),
-        };
         let leader = view.leader();
-        let millis = |micros: Option<f64>| micros.map(|micros| micros / 1_000.0);
         self.samples.push_back(ClusterSample {
             at,
             nodes: view
                 .nodes
                 .iter()
-                .map(|view| (view.node.id.clone(), view.status.as_ref().ok().map(node)))
+                .map(|answer| (answer.node.id.clone(), answer.status.as_ref().ok().map(NodeSample::of)))
                 .collect(),
             commit_index: view.answers().map(|status| status.commit_index).max(),
             leader: leader.map(|leader| (leader.term, leader.id.clone())),
-            write_p50_ms: leader.and_then(|leader| millis(leader.counters.write_us_p50)),
-            write_p99_ms: leader.and_then(|leader| millis(leader.counters.write_us_p99)),
+            write_p50_ms: leader.and_then(|leader| leader.counters.write_us_p50).map(millis),
+            write_p99_ms: leader.and_then(|leader| leader.counters.write_us_p99).map(millis),
         });
         while self.samples.front().is_some_and(|oldest| at.saturating_duration_since(oldest.at) > SPAN) {
             self.samples.pop_front();
@@ -81,24 +82,22 @@ impl SampleHistory {
         let (Some(first), Some(last)) = (self.samples.front(), self.samples.back()) else {
             return MinuteMetrics::default();
         };
-        let steps = || self.samples.iter().zip(self.samples.iter().skip(1));
         let leaders: Vec<_> = self.samples.iter().filter_map(|sample| sample.leader.as_ref()).collect();
-        let sum = |count: fn(&ReportedCounters) -> u64| {
-            steps().map(|(before, after)| counted(before, after, count)).sum::<u64>()
-        };
-        let (messages, lost) = (sum(|it| it.messages), sum(|it| it.messages_lost));
+        let messages = self.total(|counters| counters.messages);
+        let lost = self.total(|counters| counters.messages_lost);
         let commit_indexes = || self.samples.iter().filter_map(|sample| sample.commit_index);
         let committed_since = commit_indexes().next().unwrap_or(0);
         MinuteMetrics {
-            operations_a_second: steps()
+            operations_a_second: self
+                .intervals()
                 .map(|(before, after)| {
-                    let done = |counters: &ReportedCounters| counters.writes + counters.reads;
-                    rate(counted(before, after, done), after.at - before.at)
+                    let operations = counted(before, after, |counters| counters.writes + counters.reads);
+                    rate(operations, after.at - before.at)
                 })
                 .collect(),
             write_p50_ms: self.samples.iter().filter_map(|sample| sample.write_p50_ms).collect(),
             write_p99_ms: self.samples.iter().filter_map(|sample| sample.write_p99_ms).collect(),
-            elections: sum(|it| it.elections),
+            elections: self.total(|counters| counters.elections),
             leader_changes: leaders.windows(2).filter(|pair| pair[0] != pair[1]).count() as u64,
             committed: commit_indexes().max().unwrap_or(0) - committed_since,
             sent_percent: (messages > 0)
@@ -106,27 +105,39 @@ impl SampleHistory {
             span: last.at - first.at,
         }
     }
+
+    /// Each sample with the next.
+    fn intervals(&self) -> impl Iterator<Item = (&ClusterSample, &ClusterSample)> {
+        self.samples.iter().zip(self.samples.iter().skip(1))
+    }
+
+    /// How much a counter has grown on all nodes, from the first sample to the last.
+    fn total(&self, count: fn(&ReportedCounters) -> u64) -> u64 {
+        self.intervals().map(|(before, after)| counted(before, after, count)).sum()
+    }
 }
 
 /// How much all nodes have counted between two samples. A process that started in between has counted from zero. A node
 /// that did not answer at the first sample is left out, unless its process started after that sample.
 fn counted(before: &ClusterSample, after: &ClusterSample, count: impl Fn(&ReportedCounters) -> u64) -> u64 {
-    after
-        .nodes
-        .iter()
-        .filter_map(|(id, now)| {
-            let now = now.as_ref()?;
-            let (_, then) = before.nodes.iter().find(|(other, _)| other == id)?;
-            Some(match then {
-                Some(then) if then.uptime_ms <= now.uptime_ms => {
-                    count(&now.counters).saturating_sub(count(&then.counters))
-                }
-                Some(_) => count(&now.counters),
-                None if now.uptime_ms < (after.at - before.at).as_millis() as u64 => count(&now.counters),
-                None => 0,
-            })
-        })
-        .sum()
+    let mut sum = 0;
+    for (id, now) in &after.nodes {
+        let Some(now) = now else { continue };
+        let Some((_, then)) = before.nodes.iter().find(|(other, _)| other == id) else { continue };
+        sum += match then {
+            Some(then) if then.uptime_ms <= now.uptime_ms => {
+                count(&now.counters).saturating_sub(count(&then.counters))
+            }
+            Some(_) => count(&now.counters),
+            None if now.uptime_ms < (after.at - before.at).as_millis() as u64 => count(&now.counters),
+            None => 0,
+        };
+    }
+    sum
+}
+
+fn millis(micros: f64) -> f64 {
+    micros / 1_000.0
 }
 
 fn rate(count: u64, span: Duration) -> f64 {

@@ -87,18 +87,18 @@ struct ScreenState {
     looked_at: SystemTime,
     history: SampleHistory,
     events: Events,
-    look: Theme,
+    theme: Theme,
 }
 
 impl ScreenState {
-    fn new(args: &Args, look: Theme) -> ScreenState {
+    fn new(args: &Args, theme: Theme) -> ScreenState {
         ScreenState {
             name: args.target.name(),
             view: None,
             looked_at: SystemTime::now(),
             history: SampleHistory::default(),
             events: Events::default(),
-            look,
+            theme,
         }
     }
 
@@ -135,16 +135,19 @@ impl Poller {
     }
 
     async fn poll(&mut self, within: Duration) -> ClusterPoll {
-        let (at, wall) = (Instant::now(), SystemTime::now());
+        let at = Instant::now();
+        let wall = SystemTime::now();
         let mut view = self.target.view_of(&self.http, &self.nodes, within).await;
-        match &self.checked {
+        if view.health() != ClusterHealth::Healthy {
             // The checks would wait for a silent node, and cannot improve the verdict.
-            _ if view.health() != ClusterHealth::Healthy => self.checked = None,
-            Some((earlier, when)) if when.elapsed() < CHECK_INTERVAL => view = view.with_checks_of(earlier),
-            _ => {
-                view = view.checked(&self.http, STATUS_MAX).await;
-                self.checked = Some((view.clone(), Instant::now()));
-            }
+            self.checked = None;
+        } else if let Some((earlier, when)) = &self.checked
+            && when.elapsed() < CHECK_INTERVAL
+        {
+            view = view.with_checks_of(earlier);
+        } else {
+            view = view.checked(&self.http, STATUS_MAX).await;
+            self.checked = Some((view.clone(), Instant::now()));
         }
         ClusterPoll { view, at, wall }
     }
@@ -152,7 +155,7 @@ impl Poller {
 
 pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     if args.format == OutputFormat::Json {
-        runtime::block_on(tell(args))?;
+        runtime::block_on(print_json_lines(args))?;
         return Ok(ExitCode::SUCCESS);
     }
     if args.once {
@@ -166,27 +169,27 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
 }
 
 fn once(args: &Args) -> anyhow::Result<ExitCode> {
-    let mut board = ScreenState::new(args, Theme::without_colour(args.ascii));
+    let mut screen = ScreenState::new(args, Theme::without_colour(args.ascii));
     runtime::block_on(async {
         let mut poller = Poller::of(&args.target).await?;
-        board.take(poller.poll(STATUS_MAX).await);
+        screen.take(poller.poll(STATUS_MAX).await);
         // Rates need two views.
         tokio::time::sleep(args.interval).await;
-        board.take(poller.poll(STATUS_MAX).await);
+        screen.take(poller.poll(STATUS_MAX).await);
         Ok(())
     })?;
     let (width, height) = terminal::size().unwrap_or(USUAL_SIZE);
-    pipe::to_stdout(&as_text(&board, width, height))?;
+    pipe::to_stdout(&as_text(&screen, width, height))?;
     Ok(ExitCode::SUCCESS)
 }
 
 /// Prints a line for each view, until the reader closes the pipe.
-async fn tell(args: &Args) -> anyhow::Result<()> {
-    let mut looks = poll_cluster(Poller::of(&args.target).await?, args.interval);
-    while let Some(ClusterPoll { view, wall, .. }) = looks.recv().await {
-        let mut look = status::as_json(&view, &args.target);
-        look["time"] = draw::utc(wall).into();
-        match write!(stdout(), "{}", json_line(&look)) {
+async fn print_json_lines(args: &Args) -> anyhow::Result<()> {
+    let mut polls = poll_cluster(Poller::of(&args.target).await?, args.interval);
+    while let Some(ClusterPoll { view, wall, .. }) = polls.recv().await {
+        let mut line = status::as_json(&view, &args.target);
+        line["time"] = draw::utc(wall).into();
+        match write!(stdout(), "{}", json_line(&line)) {
             Err(error) if error.kind() == ErrorKind::BrokenPipe => break,
             written => written.context("cannot write to standard output")?,
         }
@@ -198,9 +201,9 @@ async fn tell(args: &Args) -> anyhow::Result<()> {
 }
 
 /// Draws the frame as lines of text, without spaces at their ends.
-fn as_text(board: &ScreenState, width: u16, height: u16) -> String {
+fn as_text(screen: &ScreenState, width: u16, height: u16) -> String {
     let mut terminal = Terminal::new(TestBackend::new(width, height)).expect("it draws in memory");
-    terminal.draw(|frame| draw::draw(frame, board)).expect("it draws in memory");
+    terminal.draw(|frame| draw::draw(frame, screen)).expect("it draws in memory");
     let buffer = terminal.backend().buffer();
     let mut text = String::new();
     for y in 0..height {
@@ -219,18 +222,18 @@ fn as_text(board: &ScreenState, width: u16, height: u16) -> String {
 }
 
 async fn watch(args: &Args) -> anyhow::Result<()> {
-    let mut looks = poll_cluster(Poller::of(&args.target).await?, args.interval);
-    let mut board = ScreenState::new(args, Theme::of_terminal(args.ascii));
+    let mut polls = poll_cluster(Poller::of(&args.target).await?, args.interval);
+    let mut screen = ScreenState::new(args, Theme::of_terminal(args.ascii));
     let mut interrupted = pin!(interrupted()?);
     // `try_init` also restores the terminal after a panic.
     let mut terminal = ratatui::try_init().context("cannot draw on this terminal")?;
     let mut keys = keys();
     let result = loop {
-        if let Err(error) = terminal.draw(|frame| draw::draw(frame, &board)) {
+        if let Err(error) = terminal.draw(|frame| draw::draw(frame, &screen)) {
             break Err(error).context("cannot draw on this terminal");
         }
         tokio::select! {
-            Some(seen) = looks.recv() => board.take(seen),
+            Some(seen) = polls.recv() => screen.take(seen),
             key = keys.recv() => match key {
                 Some(Ok(Event::Key(key))) if ends(key) => break Ok(()),
                 // After any other key, or a change of the terminal's size, the loop draws again.

@@ -9,6 +9,7 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Cell, Paragraph, Row, Sparkline, Table};
 
 use super::events::ChangeKind;
+use super::theme::Theme;
 use super::{ScreenState, draw};
 use crate::output::text::{brief, harmless, thousands};
 
@@ -19,6 +20,10 @@ const MORE_COLUMNS: u16 = 54;
 /// Minimum width for all columns.
 const ALL_COLUMNS: u16 = 76;
 const TERM_WIDTH: u16 = 6;
+const ID_WIDTH: u16 = 9;
+/// The columns that a line of the metrics takes beside its bar: two borders, the label, the value, a space.
+const METRIC_TEXT_WIDTH: usize = 2 + 20 + 11 + 1;
+const BAR_WIDTH_MAX: usize = 40;
 
 /// How many nodes are in each role.
 #[derive(Default)]
@@ -52,52 +57,58 @@ fn is_outside(membership: Option<Membership>) -> bool {
 }
 
 /// The cluster in one line.
-pub(super) fn summary(board: &ScreenState) -> Paragraph<'static> {
-    let Some(view) = &board.view else {
+pub(super) fn summary(screen: &ScreenState) -> Paragraph<'static> {
+    let Some(view) = &screen.view else {
         return Paragraph::new("");
     };
     let leader =
         view.leader().map_or_else(|| view.instead_of_leader(), |leader| format!("{} leads", leader.id));
-    let (answering, all) = (view.answers().count(), view.nodes.len());
+    let answering = view.answers().count();
+    let all = view.nodes.len();
     Paragraph::new(Line::from(vec![
-        health(board, view),
+        health(screen, view),
         Span::raw(format!("  {}  term {}  {answering}/{all} answer", harmless(&leader), term(view))),
     ]))
 }
 
-pub(super) fn overview(frame: &mut Frame<'_>, area: Rect, board: &ScreenState) {
-    let block = block(board, "Cluster Overview");
-    let Some(view) = &board.view else {
+pub(super) fn overview(frame: &mut Frame<'_>, area: Rect, screen: &ScreenState) {
+    let block = block(screen, "Cluster Overview");
+    let Some(view) = &screen.view else {
         frame.render_widget(Paragraph::new("looking …").block(block), area);
         return;
     };
     let roles = Roles::of(view);
-    let look = board.look;
-    let signs = if look.unicode { ["●", "○", "◐", "✗"] } else { ["*", "o", "?", "x"] };
-    let line = |label: &str, number: String, dots: Span<'static>| {
-        Line::from(vec![
-            Span::styled(format!(" {label:<16}"), look.label()),
-            Span::raw(format!("{number:>5}")),
-            dots,
-        ])
-    };
-    let counted = |label: &str, count: usize, sign: &str, style: Style| {
-        line(label, count.to_string(), Span::styled(format!("  {}", sign.repeat(count)), style))
-    };
+    let theme = screen.theme;
+    let [leader, follower, candidate, unreachable] =
+        if theme.unicode { ["●", "○", "◐", "✗"] } else { ["*", "o", "?", "x"] };
     let outside = match roles.outside {
         0 => Span::raw(""),
         count => Span::raw(format!("  {count} outside")),
     };
     let lines = vec![
-        line("Total Nodes:", view.nodes.len().to_string(), outside),
-        counted("Leaders:", roles.leaders, signs[0], look.leader()),
-        counted("Followers:", roles.followers, signs[1], look.good()),
-        counted("Candidates:", roles.candidates, signs[2], look.warning()),
-        counted("Unreachable:", roles.unreachable, signs[3], look.bad()),
-        line("Current Term:", term(view), Span::raw("")),
-        Line::from(vec![Span::styled(" Cluster Health:  ", look.label()), health(board, view)]),
+        overview_line(theme, "Total Nodes:", &view.nodes.len().to_string(), outside),
+        role_line(theme, "Leaders:", roles.leaders, leader, theme.leader()),
+        role_line(theme, "Followers:", roles.followers, follower, theme.good()),
+        role_line(theme, "Candidates:", roles.candidates, candidate, theme.warning()),
+        role_line(theme, "Unreachable:", roles.unreachable, unreachable, theme.bad()),
+        overview_line(theme, "Current Term:", &term(view), Span::raw("")),
+        Line::from(vec![Span::styled(" Cluster Health:  ", theme.label()), health(screen, view)]),
     ];
     frame.render_widget(Paragraph::new(lines).block(block), area);
+}
+
+fn overview_line(theme: Theme, label: &str, number: &str, suffix: Span<'static>) -> Line<'static> {
+    Line::from(vec![
+        Span::styled(format!(" {label:<16}"), theme.label()),
+        Span::raw(format!("{number:>5}")),
+        suffix,
+    ])
+}
+
+/// The number of nodes in a role, with one symbol for each.
+fn role_line(theme: Theme, label: &str, count: usize, symbol: &str, style: Style) -> Line<'static> {
+    let symbols = Span::styled(format!("  {}", symbol.repeat(count)), style);
+    overview_line(theme, label, &count.to_string(), symbols)
 }
 
 /// The highest term, or a dash if no node answers.
@@ -105,22 +116,22 @@ fn term(view: &ClusterView) -> String {
     view.term().map_or("-".to_owned(), |term| term.to_string())
 }
 
-fn health(board: &ScreenState, view: &ClusterView) -> Span<'static> {
+fn health(screen: &ScreenState, view: &ClusterView) -> Span<'static> {
     let (sign, style) = match view.health() {
-        ClusterHealth::Healthy => ("✓ ", board.look.good()),
-        ClusterHealth::Degraded => ("! ", board.look.warning()),
-        ClusterHealth::Unknown => ("? ", board.look.warning()),
-        ClusterHealth::Down => ("✗ ", board.look.bad()),
+        ClusterHealth::Healthy => ("✓ ", screen.theme.good()),
+        ClusterHealth::Degraded => ("! ", screen.theme.warning()),
+        ClusterHealth::Unknown => ("? ", screen.theme.warning()),
+        ClusterHealth::Down => ("✗ ", screen.theme.bad()),
     };
-    let sign = if board.look.unicode { sign } else { "" };
+    let sign = if screen.theme.unicode { sign } else { "" };
     Span::styled(format!("{sign}{}", view.health().name().to_uppercase()), style)
 }
 
-pub(super) fn nodes(frame: &mut Frame<'_>, area: Rect, board: &ScreenState) {
-    let Some(view) = &board.view else {
+pub(super) fn nodes(frame: &mut Frame<'_>, area: Rect, screen: &ScreenState) {
+    let Some(view) = &screen.view else {
         return;
     };
-    let with_signs = board.look.unicode && area.width >= WITH_SIGNS;
+    let with_signs = screen.theme.unicode && area.width >= WITH_SIGNS;
     let mut names = vec!["Node ID", "State", "Term", "Commit"];
     // The longest role is PRE-CANDIDATE; a sign takes three columns more.
     let state_width = if with_signs { 16 } else { 13 };
@@ -130,22 +141,13 @@ pub(super) fn nodes(frame: &mut Frame<'_>, area: Rect, board: &ScreenState) {
     if area.width >= ALL_COLUMNS {
         names.extend(["Log", "Snapshot", "Match"]);
     }
-    let fixed = [9, state_width, TERM_WIDTH];
+    // The columns with indexes share the width that the first three leave.
+    let fixed = [ID_WIDTH, state_width, TERM_WIDTH];
     let indexes = names.len() - fixed.len();
     // Two borders, and a space between two columns.
     let taken = 2 + usize::from(fixed.iter().sum::<u16>()) + names.len() - 1;
     let index_width = usize::from(area.width).saturating_sub(taken) / indexes;
     let widths = fixed.map(Constraint::Length).into_iter().chain(vec![Constraint::Fill(1); indexes]);
-    let style_of = |node: &NodeAnswer| match &node.status {
-        Err(_) => board.look.bad(),
-        Ok(_) if is_outside(view.membership(&node.node.id)) => Style::new(),
-        Ok(status) if view.has_lost_its_disk(status) => board.look.warning(),
-        Ok(status) => match status.role.as_str() {
-            "leader" => board.look.leader(),
-            "candidate" | "pre-candidate" => board.look.warning(),
-            _ => Style::new(),
-        },
-    };
     let rows = view.nodes.iter().map(|node| {
         let mut cells = vec![harmless(&node.node.id), state(node, view, with_signs)];
         match &node.status {
@@ -153,12 +155,31 @@ pub(super) fn nodes(frame: &mut Frame<'_>, area: Rect, board: &ScreenState) {
             Err(_) => cells.resize(names.len(), "-".to_owned()),
         }
         cells.truncate(names.len());
-        Row::new(cells.into_iter().enumerate().map(|(column, text)| cell(column, text))).style(style_of(node))
+        Row::new(cells.into_iter().enumerate().map(|(column, text)| cell(column, text))).style(row_style(
+            node,
+            view,
+            screen.theme,
+        ))
     });
     let header = Row::new(names.iter().enumerate().map(|(column, name)| cell(column, (*name).to_owned())))
-        .style(board.look.label());
-    let table = Table::new(rows, widths).header(header).column_spacing(1).block(block(board, "Node Status"));
+        .style(screen.theme.label());
+    let table = Table::new(rows, widths).header(header).column_spacing(1).block(block(screen, "Node Status"));
     frame.render_widget(table, area);
+}
+
+fn row_style(node: &NodeAnswer, view: &ClusterView, theme: Theme) -> Style {
+    let Ok(status) = &node.status else { return theme.bad() };
+    if is_outside(view.membership(&node.node.id)) {
+        return Style::new();
+    }
+    if view.has_lost_its_disk(status) {
+        return theme.warning();
+    }
+    match status.role.as_str() {
+        "leader" => theme.leader(),
+        "candidate" | "pre-candidate" => theme.warning(),
+        _ => Style::new(),
+    }
 }
 
 /// Aligns numbers to the right, so that their sizes can be compared.
@@ -179,7 +200,7 @@ fn state(node: &NodeAnswer, view: &ClusterView, with_sign: bool) -> String {
         Ok("follower") if membership == Some(Membership::Learner) => ("🎓", "LEARNER".to_owned()),
         Ok(_) if membership == Some(Membership::Removed) => ("🚪", "REMOVED".to_owned()),
         Ok(_) if membership == Some(Membership::NotAdded) => ("🚪", "NOT ADDED".to_owned()),
-        Ok(_) if node.status.as_ref().is_ok_and(|it| view.has_lost_its_disk(it)) => {
+        Ok(_) if node.status.as_ref().is_ok_and(|status| view.has_lost_its_disk(status)) => {
             ("💾", "LOST DISK".to_owned())
         }
         Ok("leader") => ("👑", "LEADER".to_owned()),
@@ -194,21 +215,29 @@ fn state(node: &NodeAnswer, view: &ClusterView, with_sign: bool) -> String {
 
 /// The term, then the indexes in at most `width` characters: a cut number would look like another one.
 fn numbers(status: &NodeStatus, leader: Option<&NodeStatus>, width: usize) -> [String; 6] {
-    let of = |leader: &NodeStatus| {
-        leader.progress.iter().find(|progress| progress.id == status.id).map(|it| it.match_index)
-    };
-    let replicated = if status.is_leader() { Some(status.last_index) } else { leader.and_then(of) };
-    let index = |index| short_index(index, width);
     [
-        Some(status.term.to_string())
-            .filter(|term| term.len() <= usize::from(TERM_WIDTH))
-            .unwrap_or_else(|| brief(status.term, usize::from(TERM_WIDTH))),
-        index(status.commit_index),
-        index(status.last_applied),
-        index(status.last_index),
-        index(status.snapshot_index),
-        replicated.map_or("-".to_owned(), index),
+        short_term(status.term),
+        short_index(status.commit_index, width),
+        short_index(status.last_applied, width),
+        short_index(status.last_index, width),
+        short_index(status.snapshot_index, width),
+        match_index(status, leader).map_or("-".to_owned(), |index| short_index(index, width)),
     ]
+}
+
+/// How far the leader knows the node to have its log.
+fn match_index(status: &NodeStatus, leader: Option<&NodeStatus>) -> Option<u64> {
+    if status.is_leader() {
+        return Some(status.last_index);
+    }
+    let progress = leader?.progress.iter().find(|progress| progress.id == status.id)?;
+    Some(progress.match_index)
+}
+
+fn short_term(term: u64) -> String {
+    let width = usize::from(TERM_WIDTH);
+    let digits = term.to_string();
+    if digits.len() <= width { digits } else { brief(term, width) }
 }
 
 /// An index in at most `width` characters. Those of a recovered cluster are so large that their first digits never
@@ -222,71 +251,92 @@ fn short_index(index: u64, width: usize) -> String {
     format!("..{}", full[full.len() - width.saturating_sub(2)..].trim_start_matches(','))
 }
 
-pub(super) fn metrics(frame: &mut Frame<'_>, area: Rect, board: &ScreenState) {
-    let metrics = board.history.metrics();
-    let look = board.look;
-    // Two borders, the label, the value, a space.
-    let bar_width = usize::from(area.width).saturating_sub(2 + 20 + 11 + 1).min(40);
-    let line = |label: &str, value: String, part: Option<f64>| {
-        let mut spans =
-            vec![Span::styled(format!(" {label:<19}"), look.label()), Span::raw(format!("{value:>9}  "))];
-        if let Some(part) = part {
-            spans.extend(bar(board, part, bar_width));
-        }
-        Line::from(spans)
-    };
-    let greatest = |values: &[f64]| values.iter().copied().fold(0.0, f64::max);
-    // The length of a bar compares the value with the greatest one of this minute.
-    let with_bar = |label: &str, values: &[f64], max: f64, tell: fn(f64) -> String| match values.last() {
-        None => line(label, "-".to_owned(), None),
-        Some(last) => line(label, tell(*last), Some(if max > 0.0 { last / max } else { 0.0 })),
-    };
+pub(super) fn metrics(frame: &mut Frame<'_>, area: Rect, screen: &ScreenState) {
+    let metrics = screen.history.metrics();
     // Both latencies have the same scale, so that their bars can be compared.
     let slowest = greatest(&metrics.write_p50_ms).max(greatest(&metrics.write_p99_ms));
-    let (rates, most) = (&metrics.operations_a_second, greatest(&metrics.operations_a_second));
-    let lines = vec![
-        with_bar("Operations/sec:", rates, most, |rate| thousands(rate.round() as u64)),
-        with_bar("Write latency p50:", &metrics.write_p50_ms, slowest, in_millis),
-        with_bar("Write latency p99:", &metrics.write_p99_ms, slowest, in_millis),
-        line("Elections begun:", thousands(metrics.elections), None),
-        line("Leader changes:", thousands(metrics.leader_changes), None),
-        line("Entries committed:", thousands(metrics.committed), None),
-        line(
-            "RPC Success Rate:",
-            metrics.sent_percent.map_or("-".to_owned(), |percent| format!("{percent:.1}%")),
-            metrics.sent_percent.map(|percent| percent / 100.0),
-        ),
+    let rates = &metrics.operations_a_second;
+    let rows = [
+        Metric::latest("Operations/sec:", rates, greatest(rates), |rate| thousands(rate.round() as u64)),
+        Metric::latest("Write latency p50:", &metrics.write_p50_ms, slowest, in_millis),
+        Metric::latest("Write latency p99:", &metrics.write_p99_ms, slowest, in_millis),
+        Metric::count("Elections begun:", metrics.elections),
+        Metric::count("Leader changes:", metrics.leader_changes),
+        Metric::count("Entries committed:", metrics.committed),
+        Metric {
+            label: "RPC Success Rate:",
+            value: metrics.sent_percent.map_or("-".to_owned(), |percent| format!("{percent:.1}%")),
+            bar_fill: metrics.sent_percent.map(|percent| percent / 100.0),
+        },
     ];
+    let bar_width = usize::from(area.width).saturating_sub(METRIC_TEXT_WIDTH).min(BAR_WIDTH_MAX);
+    let lines: Vec<_> = rows.iter().map(|metric| metric.line(screen, bar_width)).collect();
     let title = format!("Metrics (Last {}s)", metrics.span.as_secs().max(1));
-    frame.render_widget(Paragraph::new(lines).block(block(board, &title)), area);
+    frame.render_widget(Paragraph::new(lines).block(block(screen, &title)), area);
 }
 
-fn in_millis(millis: f64) -> String {
-    match millis {
-        large if large >= 100.0 => format!("{large:.0} ms"),
-        millis => format!("{millis:.1} ms"),
+/// One line of the panel of metrics.
+struct Metric {
+    label: &'static str,
+    value: String,
+    /// From 0 to 1; `None` for a line without a bar.
+    bar_fill: Option<f64>,
+}
+
+impl Metric {
+    fn count(label: &'static str, count: u64) -> Metric {
+        Metric { label, value: thousands(count), bar_fill: None }
+    }
+
+    /// The last of the values, with a bar that compares it with `max`.
+    fn latest(label: &'static str, values: &[f64], max: f64, format: fn(f64) -> String) -> Metric {
+        let Some(&last) = values.last() else {
+            return Metric { label, value: "-".to_owned(), bar_fill: None };
+        };
+        let fill = if max > 0.0 { last / max } else { 0.0 };
+        Metric { label, value: format(last), bar_fill: Some(fill) }
+    }
+
+    fn line(&self, screen: &ScreenState, bar_width: usize) -> Line<'static> {
+        let Metric { label, value, bar_fill } = self;
+        let mut spans = vec![
+            Span::styled(format!(" {label:<19}"), screen.theme.label()),
+            Span::raw(format!("{value:>9}  ")),
+        ];
+        if let Some(fill) = bar_fill {
+            spans.extend(bar(screen, *fill, bar_width));
+        }
+        Line::from(spans)
     }
 }
 
-fn bar(board: &ScreenState, part: f64, width: usize) -> [Span<'static>; 2] {
+fn greatest(values: &[f64]) -> f64 {
+    values.iter().copied().fold(0.0, f64::max)
+}
+
+fn in_millis(millis: f64) -> String {
+    if millis >= 100.0 { format!("{millis:.0} ms") } else { format!("{millis:.1} ms") }
+}
+
+fn bar(screen: &ScreenState, part: f64, width: usize) -> [Span<'static>; 2] {
     let full = (part.clamp(0.0, 1.0) * width as f64).round() as usize;
     // A small value still gets a bar.
     let full = if part > 0.0 { full.max(1).min(width) } else { 0 };
-    let (on, off) = if board.look.unicode { ("█", "░") } else { ("#", ".") };
+    let (on, off) = if screen.theme.unicode { ("█", "░") } else { ("#", ".") };
     [
-        Span::styled(on.repeat(full), board.look.bar()),
-        Span::styled(off.repeat(width - full), board.look.frame()),
+        Span::styled(on.repeat(full), screen.theme.bar()),
+        Span::styled(off.repeat(width - full), screen.theme.frame()),
     ]
 }
 
 /// Operations per second over the last minute, the newest at the right.
-pub(super) fn curve(frame: &mut Frame<'_>, area: Rect, board: &ScreenState) {
-    let rates = board.history.metrics().operations_a_second;
-    let max = rates.iter().copied().fold(0.0, f64::max);
+pub(super) fn curve(frame: &mut Frame<'_>, area: Rect, screen: &ScreenState) {
+    let rates = screen.history.metrics().operations_a_second;
+    let max = greatest(&rates);
     let title = format!("Operations/sec, at most {}", thousands(max.round() as u64));
-    let block = block(board, &title);
+    let block = block(screen, &title);
     let inner = block.inner(area);
-    let bars = if board.look.unicode {
+    let bars = if screen.theme.unicode {
         ratatui::symbols::bar::NINE_LEVELS
     } else {
         ratatui::symbols::bar::Set {
@@ -302,7 +352,7 @@ pub(super) fn curve(frame: &mut Frame<'_>, area: Rect, board: &ScreenState) {
         }
     };
     let data = fitted(&rates, usize::from(inner.width));
-    let sparkline = Sparkline::default().data(&data).bar_set(bars).style(board.look.bar());
+    let sparkline = Sparkline::default().data(&data).bar_set(bars).style(screen.theme.bar());
     frame.render_widget(block, area);
     frame.render_widget(sparkline, inner);
 }
@@ -319,35 +369,35 @@ fn fitted(values: &[f64], columns: usize) -> Vec<u64> {
         let before = std::iter::repeat_n(0, columns - values.len());
         return before.chain(values.iter().copied().map(as_part)).collect();
     }
-    let bounds = |column: usize| column * values.len() / columns;
     (0..columns)
         .map(|column| {
-            let of_column = &values[bounds(column)..bounds(column + 1)];
-            as_part(of_column.iter().copied().fold(0.0, f64::max))
+            let start = column * values.len() / columns;
+            let end = (column + 1) * values.len() / columns;
+            as_part(greatest(&values[start..end]))
         })
         .collect()
 }
 
-pub(super) fn events(frame: &mut Frame<'_>, area: Rect, board: &ScreenState) {
-    let look = board.look;
-    let lines = board.events.newest_first().take(usize::from(area.height)).map(|event| {
+pub(super) fn events(frame: &mut Frame<'_>, area: Rect, screen: &ScreenState) {
+    let theme = screen.theme;
+    let lines = screen.events.newest_first().take(usize::from(area.height)).map(|event| {
         let style = match event.kind {
-            ChangeKind::Good => look.good(),
-            ChangeKind::Bad => look.bad(),
-            ChangeKind::Leader => look.leader(),
+            ChangeKind::Good => theme.good(),
+            ChangeKind::Bad => theme.bad(),
+            ChangeKind::Leader => theme.leader(),
             ChangeKind::Other => Style::new(),
         };
         Line::from(vec![
-            Span::styled(format!(" {}  ", draw::time_of_day(event.at)), look.label()),
+            Span::styled(format!(" {}  ", draw::time_of_day(event.at)), theme.label()),
             Span::styled(harmless(&event.text), style),
         ])
     });
-    frame.render_widget(Paragraph::new(lines.collect::<Vec<_>>()).block(block(board, "Events")), area);
+    frame.render_widget(Paragraph::new(lines.collect::<Vec<_>>()).block(block(screen, "Events")), area);
 }
 
-fn block(board: &ScreenState, title: &str) -> Block<'static> {
+fn block(screen: &ScreenState, title: &str) -> Block<'static> {
     Block::bordered()
-        .border_set(board.look.border())
-        .border_style(board.look.frame())
-        .title(Line::styled(format!(" {title} "), board.look.title()))
+        .border_set(screen.theme.border())
+        .border_style(screen.theme.frame())
+        .title(Line::styled(format!(" {title} "), screen.theme.title()))
 }

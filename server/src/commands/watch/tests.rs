@@ -32,7 +32,7 @@ fn board(unicode: bool) -> ScreenState {
         looked_at: UNIX_EPOCH,
         history: SampleHistory::default(),
         events: Events::default(),
-        look: Theme::plain(unicode),
+        theme: Theme::plain(unicode),
     };
     let (began, wall) = (Instant::now(), UNIX_EPOCH + Duration::from_secs(1_730_449_845));
     let looks = [

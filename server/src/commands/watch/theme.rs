@@ -70,9 +70,10 @@ impl Theme {
 
     /// Without colour, the text is reversed, so that it still stands out.
     pub(super) fn bad(self) -> Style {
-        match self.colour {
-            true => self.colour(Color::LightRed).add_modifier(Modifier::BOLD),
-            false => Style::new().add_modifier(Modifier::REVERSED),
+        if self.colour {
+            self.colour(Color::LightRed).add_modifier(Modifier::BOLD)
+        } else {
+            Style::new().add_modifier(Modifier::REVERSED)
         }
     }
 
