@@ -24,36 +24,51 @@ impl Delimiter {
 
     /// Splits a line, but not within brackets or quotation marks.
     pub(super) fn cells(self, line: &[Token]) -> Row {
-        let (mut row, mut start, mut at, mut is_quoted) = (Row::new(), 0, 0, false);
+        // In `| a | b |`, the outer bars are borders: there is no cell before the first, or after the last.
+        let has_borders = self == Delimiter::Sign('|');
+        let mut row = Row::new();
+        let mut cell_start = 0;
+        let mut is_quoted = false;
+        let mut at = 0;
         while let Some(token) = line.get(at) {
-            match self {
-                _ if is_quoted => {}
-                Delimiter::Sign(sign) if token.kind == Kind::Sign(sign) => {
-                    row.extend((at > 0 || sign != '|').then(|| unquoted(&line[start..at])));
-                    start = at + 1;
+            if !is_quoted {
+                match self {
+                    Delimiter::Sign(sign) if token.kind == Kind::Sign(sign) => {
+                        if at > 0 || !has_borders {
+                            row.push(unquoted(&line[cell_start..at]));
+                        }
+                        cell_start = at + 1;
+                    }
+                    Delimiter::Spaces(gap) if at > 0 && token.gap >= gap => {
+                        row.push(unquoted(&line[cell_start..at]));
+                        cell_start = at;
+                    }
+                    _ => {}
                 }
-                Delimiter::Spaces(gap) if at > 0 && token.gap >= gap => {
-                    row.push(unquoted(&line[start..at]));
-                    start = at;
-                }
-                _ => {}
             }
-            is_quoted ^= token.is("\"") && (is_quoted || at == start);
+            if token.is_sign("\"") {
+                // A quotation can only open at the start of a cell.
+                is_quoted = !is_quoted && at == cell_start;
+            }
             at += group_length(&line[at..]).unwrap_or(1);
         }
-        row.extend((start < line.len() || self != Delimiter::Sign('|')).then(|| unquoted(&line[start..])));
+        if cell_start < line.len() || !has_borders {
+            row.push(unquoted(&line[cell_start..]));
+        }
         row
     }
 
     /// Splits a line below a header. Where spaces do not show an empty cell, the alignment does.
     pub(super) fn cells_below(self, header: &Row, line: &[Token]) -> Row {
         let Delimiter::Spaces(_) = self else { return self.cells(line) };
-        let [wide, narrow] = [Gap::Wide, Gap::Space].map(|gap| Delimiter::Spaces(gap).cells(line));
+        let wide = Delimiter::Spaces(Gap::Wide).cells(line);
+        let narrow = Delimiter::Spaces(Gap::Space).cells(line);
         if wide.len() == header.len() {
             return wide;
         } else if wide.len() == 1 && narrow.len() >= header.len() {
             return narrow;
         }
+        // Each piece goes below the last head that begins before the piece ends.
         let mut row = vec![Vec::new(); header.len()];
         for cell in narrow {
             let end = cell.last().map_or(0, |last| last.end);
@@ -87,51 +102,93 @@ pub(super) enum Column {
 }
 
 impl Column {
-    /// `None` if the cell holds data.
+    /// Returns what a column with this head holds. `None` if the cell is no head, but holds data.
     pub(super) fn of(head: &[Token]) -> Option<Column> {
-        let title = head.split(|token| token.is("(")).find(|part| !part.is_empty()).unwrap_or_default();
-        let kinds: Vec<&Kind> =
-            title.iter().map(|it| &it.kind).filter(|it| !matches!(it, Kind::Sign(_))).collect();
-        let is = |list| {
-            kinds.iter().any(|kind| kind.is_any(list))
-                && kinds
-                    .iter()
-                    .all(|kind| kind.is_in(words::FILLER) || kind.is_in(&[list, &["log", "entry", "raft"]]))
-        };
-        let is_last =
-            |kind: &&Kind| matches!(kind, Kind::Word(word) if word.to_ascii_lowercase().starts_with("last"));
-        // Only a remark in parentheses and a colon may follow the title.
-        let rest = &head[head.iter().position(|token| token.is("(:=")).unwrap_or(head.len())..];
-        let has_data = rest[group_length(rest).unwrap_or(0)..].iter().any(|token| !token.is(":="))
-            || (rest.len() < head.len() && rest.get(1).is_some_and(|token| token.kind.value().is_some()));
-        Some(match kinds[..] {
-            _ if has_data => return None,
-            [] => Column::Untitled,
-            [term, Kind::Number(_)] if term.is_any(words::TERM) => Column::Other,
+        if has_data_after_title(head) {
+            return None;
+        }
+        let title = head.split(|token| token.is_sign("(")).find(|part| !part.is_empty()).unwrap_or_default();
+        let title: Vec<&Kind> =
+            title.iter().map(|token| &token.kind).filter(|kind| !matches!(kind, Kind::Sign(_))).collect();
+        match title[..] {
+            [] => Some(Column::Untitled),
+            // `Term 3`
+            [term, Kind::Number(_)] if term.is_any(words::TERM) => Some(Column::Other),
+            // `i3`, `S1`, `S1 log`
             [name] | [name, Kind::Word(_)] if numbered(name).is_some() => match numbered(name)? {
-                ("i" | "e" | "E", index) => Column::Entries(index),
-                _ => Column::Server,
+                ("i" | "e" | "E", index) => Some(Column::Entries(index)),
+                _ => Some(Column::Server),
             },
-            [noun, Kind::Number(_)] if noun.is_in(&[words::SERVER, words::FOLLOWER]) => Column::Server,
+            // `Node 1`
+            [noun, Kind::Number(_)] if noun.is_in(&[words::SERVER, words::FOLLOWER]) => Some(Column::Server),
+            // `3`, `Log index 3`
             [ref nouns @ .., number @ Kind::Number(_)]
                 if nouns.iter().all(|noun| noun.is_in(&[words::INDEX, &["log", "i"]])) =>
             {
-                Column::Entries(number.value()?)
+                number.value().map(Column::Entries)
             }
-            _ if kinds.iter().any(|kind| kind.is_number() || kind.is_any(words::EMPTY)) => return None,
-            [Kind::Word(letter)] | [_, Kind::Word(letter)] if letter.len() == 1 && letter != "i" => {
-                Column::Server
+            _ => {
+                let is_data = title.iter().any(|kind| kind.is_number() || kind.is_any(words::EMPTY));
+                if is_data { None } else { Some(Column::of_words(&title)) }
             }
-            _ if kinds.iter().any(is_last) => Column::LastEntries,
-            _ if is(words::INDEX) => Column::Indexes,
-            _ if is(words::LOG) || (is(words::TERM) && kinds[0].is_any(words::LOG)) => Column::Logs,
-            _ if is(words::TERM) => Column::Terms,
-            _ if is(words::STATE) => Column::States,
-            [flag] if flag.is_in(&[words::LEADER, &["follower"], words::DOWN, words::UP]) => Column::Flags,
-            [noun, ..] if noun.is_in(&[words::SERVER, words::SERVERS, words::ID, &["replica"]]) => {
-                Column::Names
-            }
-            _ => Column::Other,
-        })
+        }
     }
+
+    /// Returns what a column holds whose title has no number.
+    fn of_words(title: &[&Kind]) -> Column {
+        // `A`, `Server A`
+        if let [Kind::Word(letter)] | [_, Kind::Word(letter)] = title
+            && letter.len() == 1
+            && letter != "i"
+        {
+            Column::Server
+        } else if title.iter().any(|kind| begins_with_last(kind)) {
+            Column::LastEntries
+        } else if says_only(title, words::INDEX) {
+            Column::Indexes
+        } else if says_only(title, words::LOG) {
+            Column::Logs
+        } else if says_only(title, words::TERM) {
+            if title[0].is_any(words::LOG) { Column::Logs } else { Column::Terms }
+        } else if says_only(title, words::STATE) {
+            Column::States
+        } else {
+            match title {
+                [flag] if flag.is_in(&[words::LEADER, &["follower"], words::DOWN, words::UP]) => {
+                    Column::Flags
+                }
+                [noun, ..] if noun.is_in(&[words::SERVER, words::SERVERS, words::ID, &["replica"]]) => {
+                    Column::Names
+                }
+                _ => Column::Other,
+            }
+        }
+    }
+
+    /// Returns the index of a column of entries.
+    pub(super) fn index(&self) -> Option<u64> {
+        if let Column::Entries(index) = self { Some(*index) } else { None }
+    }
+}
+
+/// In a head, only a remark in parentheses and a colon may follow the title. `S1: 1 2` and `S1 (1, 2)` are data.
+fn has_data_after_title(cell: &[Token]) -> bool {
+    let title_length = cell.iter().position(|token| token.is_sign("(:=")).unwrap_or(cell.len());
+    let rest = &cell[title_length..];
+    let after_remark = &rest[group_length(rest).unwrap_or(0)..];
+    let number_follows = title_length > 0 && rest.get(1).is_some_and(|token| token.kind.value().is_some());
+    number_follows || after_remark.iter().any(|token| !token.is_sign(":="))
+}
+
+/// Returns whether a title has one of the keywords, and no other word that matters.
+fn says_only(title: &[&Kind], keywords: &[&str]) -> bool {
+    title.iter().any(|kind| kind.is_any(keywords))
+        && title
+            .iter()
+            .all(|kind| kind.is_in(words::FILLER) || kind.is_in(&[keywords, &["log", "entry", "raft"]]))
+}
+
+/// Recognises words such as `last` and `lastLogTerm`.
+fn begins_with_last(kind: &Kind) -> bool {
+    matches!(kind, Kind::Word(word) if word.to_ascii_lowercase().starts_with("last"))
 }

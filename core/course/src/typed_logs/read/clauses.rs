@@ -18,51 +18,54 @@ pub(super) struct Clause<'t> {
 pub(super) fn clauses(mut rest: &[Token]) -> Result<Vec<Clause<'_>>, ReadError> {
     let mut clauses = Vec::new();
     while !rest.is_empty() {
-        let count =
+        let names_end =
             rest.iter().take_while(|token| token.kind.is_name() || token.kind.is_any(&["and"])).count();
-        // The second name in `S2: same as S1`, `S2 = S1` or `S2: 1 behind S1` begins nothing new.
-        let is_subject = |at: &usize| {
-            let before = &rest[at - 1].kind;
-            let is_object = before.is_word() && !words::is_known(before) && rest[*at].gap == Gap::Space;
-            rest[*at].kind.is_name()
-                && !is_object
-                && !before.is_any(&["as", "like"])
-                && !matches!(before, Kind::Label(':' | '='))
-        };
-        let end = (count..rest.len()).find(is_subject).unwrap_or(rest.len());
-        let said = &rest[count..end];
+        let end = (names_end..rest.len())
+            .find(|&at| begins_clause(&rest[at - 1].kind, &rest[at]))
+            .unwrap_or(rest.len());
+        let said = &rest[names_end..end];
         let facts = Facts::read(said)?;
-        // These words lead on to the next name: `Leader S3`, `S1 is S2's leader`.
-        if let (Some(last), Some(name)) = (said.last(), rest.get(end))
-            && name.gap == Gap::Space
-            && (last.kind.is_in(&[words::LEADER, &["with"]])
-                || (last.kind.is_word()
-                    && !facts.has_log()
-                    && !facts.has_state()
-                    && facts.skipped.is_empty()))
+        // The last word may belong to the next name: `Leader S3`, `S1 is S2's leader`.
+        if let Some(last) = said.last()
+            && rest.get(end).is_some_and(|name| name.gap == Gap::Space)
         {
-            return Err(last.error(ABOUT_WHOM));
+            let says_nothing = !facts.has_log() && !facts.has_state() && facts.skipped.is_empty();
+            if last.kind.is_in(&[words::LEADER, &["with"]]) || (last.kind.is_word() && says_nothing) {
+                return Err(last.error(ABOUT_WHOM));
+            }
         }
-        clauses.push(Clause { names: &rest[..count], said, facts });
+        clauses.push(Clause { names: &rest[..names_end], said, facts });
         rest = &rest[end..];
     }
     Ok(clauses)
 }
 
+/// A name begins a clause, unless it is an object, as `S1` is in `S2: same as S1`, `S2 = S1` and `S2: 1 behind S1`.
+fn begins_clause(before: &Kind, token: &Token) -> bool {
+    let is_object = before.is_any(&["as", "like"])
+        || matches!(before, Kind::Label(':' | '='))
+        || (before.is_unknown_word() && token.gap == Gap::Space);
+    token.kind.is_name() && !is_object
+}
+
 /// Returns the start of what looks like a log: numbers that no word before or after them explains.
 pub(super) fn stray_log(tokens: &[Token]) -> Option<&Token> {
-    if tokens.first()?.kind.is_any(words::NUMBERED) && !tokens.iter().any(|it| it.kind.is_name()) {
+    if tokens.first()?.kind.is_any(words::NUMBERED) && !tokens.iter().any(|token| token.kind.is_name()) {
         return None;
     }
-    let is_stray = |at: &usize| {
-        let is_counted =
-            follows(&tokens[..*at], &[words::TERM, words::INDEX, words::NUMBERED, &["majority", "entries"]]);
-        let ends_or_goes_on =
-            tokens.get(at + 1).is_none_or(|next| next.kind.is_number() || next.kind == Kind::Close);
-        (tokens[*at].kind.is_number() && !is_counted && ends_or_goes_on)
-            || (tokens[*at].kind.is_any(&["empty"]) && at + 1 == tokens.len())
-    };
-    (0..tokens.len()).find(is_stray).map(|at| &tokens[at])
+    for (at, token) in tokens.iter().enumerate() {
+        let next = tokens.get(at + 1);
+        // `term 3` has a key, and `3 votes` has a unit.
+        let has_key =
+            follows(&tokens[..at], &[words::TERM, words::INDEX, words::NUMBERED, &["majority", "entries"]]);
+        let has_unit = next.is_some_and(|next| !next.kind.is_number() && next.kind != Kind::Close);
+        let is_bare_number = token.kind.is_number() && !has_key && !has_unit;
+        let is_empty_log = token.kind.is_any(&["empty"]) && next.is_none();
+        if is_bare_number || is_empty_log {
+            return Some(token);
+        }
+    }
+    None
 }
 
 /// Returns whether the tokens give the size of the cluster, and say nothing else.

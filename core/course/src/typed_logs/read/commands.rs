@@ -44,23 +44,23 @@ pub(super) struct Commands {
 }
 
 impl Commands {
+    /// Remembers the command of an entry, without a remark at its end.
     pub(super) fn note(&mut self, entry: &Token, command: &[Token]) {
-        let assigns = |at: usize| command.get(at).is_some_and(|it| it.is("=←"));
-        // In `flag=true` and in a first `new=1`, the word is a value or a key.
-        let is_operand = |at: usize| if at == 0 { assigns(1) } else { assigns(at - 1) };
-        let end = (0..command.len()).find(|at| command[*at].kind.is_any(REMARKS) && !is_operand(*at));
-        let command = command[..end.unwrap_or(command.len())].to_vec();
-        if !meaning(&command).is_empty() {
-            self.written.push(((entry.line, entry.column), command));
+        let command = without_remark(command);
+        if !meaning(command).is_empty() {
+            self.written.push((entry.position(), command.to_vec()));
         }
     }
 
     pub(super) fn of(&self, entry: &Token) -> Option<&Vec<Token>> {
-        self.written.iter().find(|(at, _)| *at == (entry.line, entry.column)).map(|(_, command)| command)
+        self.written.iter().find(|(position, _)| *position == entry.position()).map(|(_, command)| command)
     }
 
+    /// Records which entry of which server a token has become, if it has a command.
     pub(super) fn place(&mut self, token: &Token, server: NodeId, entry: EntryId) {
-        self.placed.extend(self.of(token).cloned().map(|command| (server, entry, command)));
+        if let Some(command) = self.of(token).cloned() {
+            self.placed.push((server, entry, command));
+        }
     }
 
     /// Returns the command of each entry that has one, as it was first written.
@@ -70,36 +70,70 @@ impl Commands {
 
     /// Returns the first conflict. If there is one, the commands no longer count as skipped.
     pub(super) fn conflict(&self, skipped: &mut Vec<Token>) -> Option<CommandConflict> {
-        let conflict = self.placed.iter().find_map(|(one, entry, ours)| {
-            let (other, _, theirs) = self.placed.iter().find(|it| it.1 == *entry && differ(&it.2, ours))?;
-            Some(CommandConflict {
-                entry: *entry,
-                commands: [(*one, quoted(ours)), (*other, quoted(theirs))],
-            })
-        })?;
-        let used = || self.placed.iter().flat_map(|(.., command)| command);
-        skipped.retain(|token| !used().any(|it| (it.line, it.column) == (token.line, token.column)));
+        let conflict = self.first_conflict()?;
+        skipped.retain(|token| !self.is_placed(token));
         Some(conflict)
+    }
+
+    fn first_conflict(&self) -> Option<CommandConflict> {
+        for (server, entry, command) in &self.placed {
+            for (other_server, other_entry, other_command) in &self.placed {
+                if other_entry == entry && differ(other_command, command) {
+                    let commands = [(*server, quoted(command)), (*other_server, quoted(other_command))];
+                    return Some(CommandConflict { entry: *entry, commands });
+                }
+            }
+        }
+        None
+    }
+
+    /// Returns whether a token is part of a command in a log.
+    fn is_placed(&self, token: &Token) -> bool {
+        self.placed.iter().flat_map(|(.., command)| command).any(|part| part.position() == token.position())
     }
 }
 
-/// What only one of two commands has at its end may be a remark.
+/// Turns `x=3 committed` into `x=3`.
+fn without_remark(command: &[Token]) -> &[Token] {
+    for (at, token) in command.iter().enumerate() {
+        // In `flag=true` and in a first `new=1`, the word is a value or a key.
+        let neighbour = if at == 0 { command.get(1) } else { command.get(at - 1) };
+        let is_operand = neighbour.is_some_and(|sign| sign.is_sign("=←"));
+        if token.kind.is_any(REMARKS) && !is_operand {
+            return &command[..at];
+        }
+    }
+    command
+}
+
+/// Compares two commands up to the end of the shorter one. The rest of the longer one may be a remark.
 fn differ(one: &[Token], other: &[Token]) -> bool {
     meaning(one).into_iter().zip(meaning(other)).any(|(ours, theirs)| ours != theirs)
 }
 
 /// Returns what is left of a command without its spelling: `x←3`, `x = 3` and `set x 3` are the same.
 fn meaning(command: &[Token]) -> Vec<String> {
-    let part = |token: &Token| match &token.kind {
-        kind if kind.is_in(&[words::COMMAND, &["set", "put"]]) => None,
-        Kind::Word(text) | Kind::Number(text) => Some(text.replace('-', "")),
-        _ => (token.is("+-") && command.len() > 1).then(|| token.text()),
-    };
-    command.iter().filter_map(part).collect()
+    let mut parts = Vec::new();
+    for token in command {
+        if token.kind.is_in(&[words::COMMAND, &["set", "put"]]) {
+            continue;
+        }
+        match &token.kind {
+            Kind::Word(text) | Kind::Number(text) => parts.push(text.replace('-', "")),
+            Kind::Sign('+' | '-') if command.len() > 1 => parts.push(token.text()),
+            _ => {}
+        }
+    }
+    parts
 }
 
 fn quoted(command: &[Token]) -> String {
-    let spaced =
-        |token: &Token| if token.gap == Gap::None { token.text() } else { format!(" {}", token.text()) };
-    command.iter().map(spaced).collect::<String>().trim().to_owned()
+    let mut text = String::new();
+    for token in command {
+        if token.gap != Gap::None {
+            text.push(' ');
+        }
+        text.push_str(&token.text());
+    }
+    text.trim().to_owned()
 }

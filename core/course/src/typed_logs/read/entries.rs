@@ -13,34 +13,43 @@ use super::notes::{Choice, Notes};
 use super::tokens::{Gap, Kind, Token, group_length, joined};
 use super::words;
 
+/// The number of tokens in `x=3`.
+const ASSIGNMENT_LENGTH: usize = 3;
+
 /// Returns the tokens with one token for each such entry.
 pub(super) fn with_entries(tokens: &[Token], notes: &mut Notes) -> Vec<Token> {
-    let (mut found, mut at) = (Vec::<Token>::new(), 0);
+    let mut found: Vec<Token> = Vec::new();
+    let mut at = 0;
     // Where the last entry in brackets begins and ends.
     let mut previous = 0..0;
     while at < tokens.len() {
         let rest = &tokens[at..];
+        // One separator may stand between neighbours.
         let neighbour = if at <= previous.end + 1 { &tokens[previous.clone()] } else { &[] };
-        let entry = bracketed(&found, neighbour, rest).inspect(|(_, length)| previous = at..at + length);
-        let entry = entry
-            .map(|(fields, length)| (letter_as_command(&rest[..length], notes).unwrap_or(fields), length));
-        let entry = entry.or_else(|| unbracketed(&found, rest, notes));
-        if let Some((kind, (fields, length))) = entry.and_then(|entry| Some((entry.0.kind()?, entry))) {
+        let entry = if let Some((fields, length)) = bracketed(&found, neighbour, rest) {
+            previous = at..at + length;
+            Some((letter_as_command(&rest[..length], notes).unwrap_or(fields), length))
+        } else {
+            unbracketed(&found, rest, notes)
+        };
+        if let Some((fields, length)) = entry
+            && let Some(kind) = fields.kind()
+        {
             notes.names_terms |= fields.term.is_some();
             notes.skip_command(&rest[0], &fields.command);
             found.push(joined(kind, &rest[..length]));
             at += length;
         } else if is_assignment(rest)
-            && let Some(last) = found.last().filter(|last| !last.is("("))
+            && let Some(last) = found.last().filter(|last| !last.is_sign("("))
         {
-            notes.skip_command(last, &rest[..3]);
-            at += 3;
+            notes.skip_command(last, &rest[..ASSIGNMENT_LENGTH]);
+            at += ASSIGNMENT_LENGTH;
         } else {
             // As a remark, the command in `1 (x=3)` is skipped later.
             if let [.., entry, _] = &found[..]
                 && is_assignment(rest)
             {
-                notes.commands.note(entry, &rest[..3]);
+                notes.commands.note(entry, &rest[..ASSIGNMENT_LENGTH]);
             }
             found.push(rest[0].clone());
             at += 1;
@@ -61,13 +70,15 @@ pub(super) fn entry_in_cell(cell: &[Token], notes: &mut Notes) -> Option<Token> 
 
 /// Reads `(3, t=1)` like `(3, x=1)`, although its letter may also stand for the term or the index.
 fn letter_as_command(entry: &[Token], notes: &mut Notes) -> Option<Fields> {
-    let [_, term, comma, letter, sign, _, _] = entry else { return None };
-    let term = Some(term.kind.value()?);
-    (comma.is(",")
-        && letter.kind.is_any(&["t", "i"])
-        && sign.is("=")
-        && notes.choose(Choice::LetterIsCommand, true))
-    .then(|| Fields { term, command: entry[3..6].to_vec(), ..Fields::default() })
+    let [_open, term, comma, command @ .., _close] = entry else { return None };
+    let [letter, sign, _value] = command else { return None };
+    let term = term.kind.value()?;
+    let is_ambiguous = comma.is_sign(",") && letter.kind.is_any(&["t", "i"]) && sign.is_sign("=");
+    if is_ambiguous && notes.choose(Choice::LetterIsCommand, true) {
+        Some(Fields { term: Some(term), command: command.to_vec(), ..Fields::default() })
+    } else {
+        None
+    }
 }
 
 /// The parts of an entry.
@@ -83,23 +94,27 @@ struct Fields {
 }
 
 impl Fields {
-    /// `None` if the tokens are more than one entry.
+    /// Reads the inside of an entry, such as `2, term: 1, x=3`. `None` if the tokens are more than one entry.
     fn read(mut rest: &[Token]) -> Option<Fields> {
-        let (mut fields, mut has_all_numbers) = (Fields::default(), false);
+        let mut fields = Fields::default();
+        // After a number and its command, another bare number would begin the next entry.
+        let mut has_all_numbers = false;
         while let Some(first) = rest.first() {
             let mut length = 1;
             if let Some((key, number, used)) = keyed(rest) {
                 let field = if key == Key::Term { &mut fields.term } else { &mut fields.index };
-                length = field.replace(number).is_none().then_some(used)?;
-            } else if let Some(number) = first.kind.value().filter(|_| !has_all_numbers) {
+                if field.is_some() {
+                    return None;
+                }
+                *field = Some(number);
+                length = used;
+            } else if !has_all_numbers && let Some(number) = first.kind.value() {
                 fields.numbers.push(number);
-            } else if first.kind.is_word() || (first.is("<") && rest.get(1)?.kind.is_word()) {
+            } else if first.kind.is_word() || (first.is_sign("<") && rest.get(1)?.kind.is_word()) {
                 length = command_length(rest);
                 fields.command.extend_from_slice(&rest[..length]);
                 has_all_numbers = !fields.numbers.is_empty();
-            } else if !(first.is(",:;|/@")
-                || (first.is("-.") && is_attached(rest, 0) && is_attached(rest, 1)))
-            {
+            } else if !begins_with_separator(rest) {
                 return None;
             }
             rest = &rest[length..];
@@ -117,6 +132,12 @@ impl Fields {
     }
 }
 
+/// A dash or a dot separates fields only if it has no space around it, as in `1-2`.
+fn begins_with_separator(tokens: &[Token]) -> bool {
+    tokens[0].is_sign(",:;|/@")
+        || (tokens[0].is_sign("-.") && is_attached(tokens, 0) && is_attached(tokens, 1))
+}
+
 #[derive(PartialEq)]
 enum Key {
     Term,
@@ -129,11 +150,15 @@ fn keyed(tokens: &[Token]) -> Option<(Key, u64, usize)> {
         Kind::Entry { term, .. } => return Some((Key::Term, *term, 1)),
         kind if kind.is_in(&[words::TERM, &["t"]]) => Key::Term,
         kind if kind.is_in(&[words::INDEX, &["i"]]) => Key::Index,
-        Kind::Word(word) => return Some((Key::Index, word.strip_prefix(['i', 'I'])?.parse().ok()?, 1)),
+        Kind::Word(word) => {
+            let index = word.strip_prefix(['i', 'I'])?.parse().ok()?;
+            return Some((Key::Index, index, 1));
+        }
         _ => return None,
     };
-    let at = 1 + usize::from(tokens.get(1)?.is(":="));
-    Some((key, tokens.get(at)?.kind.value()?, at + 1))
+    let number_at = if tokens.get(1)?.is_sign(":=") { 2 } else { 1 };
+    let number = tokens.get(number_at)?.kind.value()?;
+    Some((key, number, number_at + 1))
 }
 
 /// A command ends at a comma, or where another field or entry begins.
@@ -141,9 +166,12 @@ fn command_length(tokens: &[Token]) -> usize {
     let mut at = group_length(tokens).unwrap_or(1);
     while let Some(token) = tokens.get(at) {
         let before = &tokens[at - 1];
-        let is_operand =
-            !before.kind.is_number() && !before.is(">)") && !tokens.get(at + 1).is_some_and(|it| it.is(":("));
-        if token.is(",|;@") || keyed(&tokens[at..]).is_some() || (token.kind.is_number() && !is_operand) {
+        // The 3 in `x=3` is an operand. The 2 in `x=3 2`, `put(x) 2` or `noop 2:y` is not.
+        let is_operand = !before.kind.is_number()
+            && !before.is_sign(">)")
+            && !tokens.get(at + 1).is_some_and(|next| next.is_sign(":("));
+        if token.is_sign(",|;@") || keyed(&tokens[at..]).is_some() || (token.kind.is_number() && !is_operand)
+        {
             break;
         }
         at += group_length(&tokens[at..]).unwrap_or(1);
@@ -151,101 +179,159 @@ fn command_length(tokens: &[Token]) -> usize {
     at
 }
 
-/// Reads an entry in brackets. `neighbour` is such an entry right before it, or empty.
+/// Reads the entry in brackets with which `rest` begins, and returns it with the number of its tokens.
+/// `neighbour` is such an entry right before it, or empty.
+///
+/// The same brackets hold entries such as `(1, x=3)`, remarks such as `(2 entries)`, and the state of a server such as
+/// `(term 3, stale)`. Often only the tokens around them tell which it is.
 fn bracketed(before: &[Token], neighbour: &[Token], rest: &[Token]) -> Option<(Fields, usize)> {
-    let start = usize::from(rest[0].kind.is_any(words::ENTRY_TYPE));
+    let start = if rest[0].kind.is_any(words::ENTRY_TYPE) { 1 } else { 0 };
     let end = start + group_length(&rest[start..])?;
-    let (Kind::Sign(open), inner) = (&rest[start].kind, &rest[start + 1..end - 1]) else { return None };
-    let mut fields = Fields::read(inner).filter(|fields| inner.len() > 1 && fields.kind().is_some())?;
-    let last = before.iter().rfind(|token| !token.is(","));
-    let begins_list = last.is_some_and(|token| token.is("[{"));
+    let Kind::Sign(open) = rest[start].kind else { return None };
+    let inner = &rest[start + 1..end - 1];
+    let after = &rest[end..];
+    let mut fields = Fields::read(inner)?;
+    if inner.len() <= 1 || fields.kind().is_none() {
+        return None;
+    }
+
+    let last = last_except_commas(before);
+    let begins_list = last.is_some_and(|token| token.is_sign("[{"));
+    // Whether `(1, 2)` is one entry or two is decided later, for the whole text.
     if fields.command.is_empty() && fields.numbers.len() == 2 {
-        let may_be_list = (*open == '[' || !begins_list) && !inner.iter().any(|token| token.is(":/@."));
-        fields.list_sign = may_be_list.then_some(*open);
+        let may_be_list = (open == '[' || !begins_list) && !inner.iter().any(|token| token.is_sign(":/@."));
+        fields.list_sign = may_be_list.then_some(open);
         return Some((fields, end));
     }
-    // The same brackets hold remarks and the state of a server: `(2 entries)`, `(term 3, stale)`.
-    let has_key = |tokens: &[Token]| tokens.iter().any(|token| token.kind.is_any(words::TERM));
-    let next = rest.get(end);
-    let is_beside_log = last.is_some_and(|token| token.kind.value().is_some() || token.is("]"))
-        && !matches!(before, [.., noun, _] if noun.kind.is_in(&[words::SERVER, words::FOLLOWER]))
-        || next
-            .is_some_and(|token| token.is(":=") || token.kind.is_number() || token.kind.is_any(words::LOG));
+
     let is_state = inner
         .iter()
         .any(|token| token.kind.is_in(&[words::LOG, words::LEADER, words::FOLLOWER, words::DOWN]));
-    let is_entry = if *open == '[' && fields.command.first().is_some_and(|it| it.kind.is_any(words::EMPTY)) {
-        // `[1, 1, null]` is a log that fills a row.
-        false
-    } else if !neighbour.is_empty() {
-        neighbour[0].kind == rest[0].kind && has_key(neighbour) == has_key(inner)
-    } else if has_key(inner) && fields.index.is_none() && !begins_list {
-        let following = &rest[end..][..group_length(&rest[end..]).unwrap_or(0)];
+    let is_remark =
+        open == '(' && fields.term.is_none() && !inner.iter().any(|token| token.is_sign(",:;|=←"));
+    // `[1, 1, null]` is a log that fills a row.
+    let is_padded_log =
+        open == '[' && fields.command.first().is_some_and(|word| word.kind.is_any(words::EMPTY));
+    if is_state || is_remark || is_padded_log || is_beside_log(before, after) {
+        return None;
+    }
+
+    let is_entry = if !neighbour.is_empty() {
+        // The entries of one log are written alike.
+        neighbour[0].kind == rest[0].kind && has_term_key(neighbour) == has_term_key(inner)
+    } else if has_term_key(inner) && fields.index.is_none() && !begins_list {
+        // `(term 3)` is the current term, unless more of its kind follow. A lone `[term 3]` or `(term 3, x=1)` is
+        // an entry.
+        let next_group = &after[..group_length(after).unwrap_or(0)];
         let stands_alone =
-            following.is_empty() && !last.is_some_and(|token| token.kind.is_number() || token.is(")"));
-        has_key(following) || (stands_alone && (*open != '(' || !fields.command.is_empty()))
+            next_group.is_empty() && !last.is_some_and(|token| token.kind.is_number() || token.is_sign(")"));
+        has_term_key(next_group) || (stands_alone && (open != '(' || !fields.command.is_empty()))
     } else {
         true
     };
-    let is_phrase = *open == '(' && fields.term.is_none() && !inner.iter().any(|token| token.is(",:;|=←"));
-    (is_entry && !is_beside_log && !is_state && !is_phrase).then_some((fields, end))
+    is_entry.then_some((fields, end))
 }
 
-/// Reads an entry that has no space in it, and no brackets around it.
+fn last_except_commas(tokens: &[Token]) -> Option<&Token> {
+    tokens.iter().rfind(|token| !token.is_sign(","))
+}
+
+fn has_term_key(tokens: &[Token]) -> bool {
+    tokens.iter().any(|token| token.kind.is_any(words::TERM))
+}
+
+/// Returns whether a log ends before some brackets or begins after them: `1 2 (term 3)`, `S1 (term 3): 1 2`.
+fn is_beside_log(before: &[Token], after: &[Token]) -> bool {
+    let follows_name = matches!(before, [.., noun, _] if noun.kind.is_in(&[words::SERVER, words::FOLLOWER]));
+    let follows_log = !follows_name
+        && last_except_commas(before).is_some_and(|last| last.kind.value().is_some() || last.is_sign("]"));
+    let precedes_log = after
+        .first()
+        .is_some_and(|next| next.is_sign(":=") || next.kind.is_number() || next.kind.is_any(words::LOG));
+    follows_log || precedes_log
+}
+
+/// Reads an entry that has no space in it, and no brackets around it. Returns it with the number of its tokens.
 fn unbracketed(before: &[Token], rest: &[Token], notes: &mut Notes) -> Option<(Fields, usize)> {
-    let is_atom =
-        |at: usize| rest.get(at).is_some_and(|it| it.kind.is_number() || keyed(&rest[at..=at]).is_some());
-    let last = before.last();
-    // The number belongs to what is before it: `server 1:1`, `S1-3:1`, `1-1-2`.
-    let is_taken = match before {
-        [.., noun] if noun.kind.is_in(&[words::SERVER, words::TERM]) => true,
-        [.., other, sign] if is_attached(rest, 0) => {
-            sign.is("-.") || (sign.is(",/:") && other.kind.value().is_some())
-        }
-        _ => false,
-    };
-    if !is_atom(0) || !is_attached(rest, 1) || is_taken {
+    if !is_atom(rest, 0) || !is_attached(rest, 1) || belongs_to_previous(before, rest) {
         return None;
     }
-    let Kind::Sign(sign) = rest[1].kind else { return Fields::read(&rest[..2]).zip(is_atom(1).then_some(2)) };
-    let operand = rest.get(2).filter(|_| is_attached(rest, 2))?;
-    let goes_on = rest.get(3).is_some_and(|it| it.kind == rest[1].kind) && is_attached(rest, 4) && is_atom(4);
-    let follows_number = last.is_some_and(|last| last.kind.value().is_some());
+    let Kind::Sign(sign) = rest[1].kind else {
+        // `t1i2`
+        return if is_atom(rest, 1) { Some((Fields::read(&rest[..2])?, 2)) } else { None };
+    };
+    if !is_attached(rest, 2) {
+        return None;
+    }
+    let operand = &rest[2];
+    let follows_number = before.last().is_some_and(|last| last.kind.value().is_some());
+    // `1-1-2` is a whole log.
+    let is_chain =
+        rest.get(3).is_some_and(|next| next.kind == rest[1].kind) && is_attached(rest, 4) && is_atom(rest, 4);
+    let may_be_pair = is_atom(rest, 2) && !is_chain && !follows_number;
     let length = match sign {
+        // `2(T1)`
         '(' | '['
             if group_length(&rest[1..]) == Some(3) && !follows_number && !words::is_known(&operand.kind) =>
         {
             4
         }
+        // `2(t=1)`
         '(' if operand.kind.is_any(&["t"]) && !follows_number => {
             let close = group_length(&rest[1..])?;
-            return Some((Fields::read(&[&rest[..1], &rest[2..close]].concat())?, close + 1));
+            let without_brackets = [&rest[..1], &rest[2..close]].concat();
+            return Some((Fields::read(&without_brackets)?, close + 1));
         }
-        ':' if operand.kind.is_word() && !is_atom(2) && !words::is_known(&operand.kind) => {
-            let length = (3..).find(|at| !is_attached(rest, *at) || rest[*at].is(",;|]})"))?;
+        // `1:x=3`
+        ':' if operand.kind.is_unknown_word() && !is_atom(rest, 2) => {
+            let length = (3..).find(|&at| !is_attached(rest, at) || rest[at].is_sign(",;|]})"))?;
             return Some((Fields::read(&rest[..length])?, length));
         }
-        _ if !is_atom(2) || goes_on || follows_number => return None,
-        '/' => {
-            // After a name, only one log can follow.
-            let is_named = before.iter().find(|it| !it.is("-*|")).is_some_and(|it| {
-                it.is("(") || (it.kind.is_word() && !it.kind.is_in(&[words::EMPTY, &["logs", "followers"]]))
-            });
-            notes.choose(Choice::SlashJoinsPair, is_named).then_some(3)?
+        // `1/2`. A slash may also separate logs, but only one log can follow a name.
+        '/' if may_be_pair => {
+            if !notes.choose(Choice::SlashJoinsPair, begins_with_name(before)) {
+                return None;
+            }
+            3
         }
-        '-' | ',' | '.' | ':' | '@' => 3,
+        // `1-2`, `2@T1`
+        '-' | ',' | '.' | ':' | '@' if may_be_pair => 3,
         _ => return None,
     };
     let fields = Fields::read(&[rest[0].clone(), operand.clone()])?;
-    Some((Fields { list_sign: matches!(sign, '-' | ',').then_some(sign), ..fields }, length))
+    let list_sign = matches!(sign, '-' | ',').then_some(sign);
+    Some((Fields { list_sign, ..fields }, length))
+}
+
+/// Returns whether the number with which `rest` begins belongs to what is before it: `server 1:1`, `S1-3:1`, `1-1-2`.
+fn belongs_to_previous(before: &[Token], rest: &[Token]) -> bool {
+    match before {
+        [.., noun] if noun.kind.is_in(&[words::SERVER, words::TERM]) => true,
+        [.., other, sign] if is_attached(rest, 0) => {
+            sign.is_sign("-.") || (sign.is_sign(",/:") && other.kind.value().is_some())
+        }
+        _ => false,
+    }
+}
+
+/// Returns whether a line seems to begin with a name such as `S1` or `(a)`, perhaps after a bullet or a border.
+fn begins_with_name(line: &[Token]) -> bool {
+    let Some(first) = line.iter().find(|token| !token.is_sign("-*|")) else { return false };
+    first.is_sign("(") || (first.kind.is_word() && !first.kind.is_in(&[words::EMPTY, &["logs", "followers"]]))
+}
+
+/// Returns whether the token at this position is like `2`, `T2` or `i2`.
+fn is_atom(tokens: &[Token], at: usize) -> bool {
+    tokens.get(at).is_some_and(|token| token.kind.is_number() || keyed(&tokens[at..=at]).is_some())
 }
 
 /// Returns whether the tokens begin with a command as in the paper. `a=1` may be a server and its log.
 fn is_assignment(tokens: &[Token]) -> bool {
     matches!(tokens, [key, sign, value, ..]
-        if key.kind.is_any(&["x", "y", "z"]) && sign.is("=←") && value.kind.is_number())
+        if key.kind.is_any(&["x", "y", "z"]) && sign.is_sign("=←") && value.kind.is_number())
 }
 
+/// Returns whether there is a token at this position, with no space before it.
 fn is_attached(tokens: &[Token], at: usize) -> bool {
     tokens.get(at).is_some_and(|token| token.gap == Gap::None)
 }

@@ -24,41 +24,49 @@ pub(super) struct Facts<'t> {
 }
 
 impl<'t> Facts<'t> {
+    /// Reads the tokens after a name, such as `: 1 1 2, term 3, down`. Phrases may stand before and after the log, but
+    /// not between its entries.
     pub(super) fn read(tokens: &'t [Token]) -> Result<Facts<'t>, ReadError> {
-        let (mut facts, mut at) = (Facts::default(), 0);
+        let mut facts = Facts::default();
+        let mut at = 0;
         // No entry may follow this token.
         let mut end_of_log: Option<&Token> = None;
         while let Some(token) = tokens.get(at) {
-            let (next, mut length) = (tokens.get(at + 1).map(|next| &next.kind), 1);
-            let is_before_log = || {
-                let next = tokens[at + 1..].iter().find(|next| next.kind != Kind::Close);
-                next.is_some_and(|next| next.kind.is_label() || next.kind.is_any(words::LOG))
-            };
+            let previous = tokens[..at].last();
+            let next = tokens.get(at + 1).map(|next| &next.kind);
+            let mut length = 1;
             match &token.kind {
                 Kind::Pair { list_sign: Some('-'), .. }
-                    if tokens[..at].last().is_some_and(|it| it.kind.is_any(&["entries"])) =>
+                    if previous.is_some_and(|word| word.kind.is_any(&["entries"])) =>
                 {
                     return Err(token.error("this may be a range of indexes. Write the term of each entry"));
                 }
                 // `S1 T3: 1 1`.
-                Kind::Entry { index: None, .. } if !facts.has_log() && is_before_log() => {
+                Kind::Entry { index: None, .. } if !facts.has_log() && introduces_log(&tokens[at + 1..]) => {
                     facts.set_term(token)?
                 }
                 kind if kind.is_number() || matches!(kind, Kind::Blank | Kind::Dash) => match end_of_log {
                     Some(end) if kind.is_number() => return Err(no_term(end)),
                     Some(_) => {}
                     None => {
-                        let open = tokens[..at].last().filter(|last| last.kind == Kind::Open);
-                        facts.entries.get_or_insert_default().extend(open.into_iter().chain([token]));
+                        let entries = facts.entries.get_or_insert_default();
+                        if let Some(bracket) = previous
+                            && bracket.kind == Kind::Open
+                        {
+                            entries.push(bracket);
+                        }
+                        entries.push(token);
                     }
                 },
                 Kind::Open if next == Some(&Kind::Close) => facts.entries.get_or_insert_default().push(token),
                 Kind::Close if end_of_log.is_none() => {
-                    facts.entries.iter_mut().for_each(|log| log.push(token))
+                    if let Some(entries) = &mut facts.entries {
+                        entries.push(token);
+                    }
                 }
                 Kind::Open | Kind::Close => {}
                 Kind::Label(_) if !facts.has_log() => {}
-                Kind::Sign(_) if token.is(words::MARKS) && !is_product(&tokens[at..]) => {
+                Kind::Sign(_) if token.is_sign(words::MARKS) && !is_product(&tokens[at..]) => {
                     facts.skipped.push(token.clone());
                 }
                 kind if kind.is_any(&["and"]) => {}
@@ -83,53 +91,60 @@ impl<'t> Facts<'t> {
     /// Uses or skips the phrase with which `rest` begins, and returns its length.
     fn phrase(&mut self, before: &[Token], rest: &'t [Token]) -> Result<usize, ReadError> {
         let (phrase, after) = rest.split_at(phrase_length(rest));
-        let is_before_number =
-            after.first().is_some_and(|next| next.kind.is_number() && next.gap != Gap::Break);
-        let unknown = match Phrase::read(phrase, before.is_empty(), self.has_log()) {
-            Err(unknown) => unknown,
+        match Phrase::read(phrase, before.is_empty(), self.has_log()) {
             Ok(said) => {
-                // Figure 7 writes `leader for term 8` right before the log.
-                let is_for = phrase.iter().any(|word| word.kind.is_any(&["for"]));
-                let (last, is_set_apart) =
-                    (&phrase[phrase.len() - 1], phrase[0].gap == Gap::Break && !is_before_number);
-                if last.kind.is_number()
-                    && after.first().is_some_and(|next| next.kind.term().is_some())
-                    && !is_for
-                    && !is_set_apart
-                {
-                    return Err(last.error(ENTRY_OR_TERM));
-                }
+                check_term_is_apart(phrase, after)?;
                 self.add(said)?;
-                return Ok(phrase.len());
             }
+            Err(unknown) => {
+                self.check_skippable(before, phrase, after, unknown)?;
+                self.skipped.extend_from_slice(phrase);
+            }
+        }
+        Ok(phrase.len())
+    }
+
+    /// Checks that a phrase with an `unknown` token can be skipped without the risk of misreading the log.
+    ///
+    /// That holds for a field such as `commit: 2`, for words before an explicit `log`, and for a remark after the log.
+    fn check_skippable(
+        &self,
+        before: &[Token],
+        phrase: &[Token],
+        after: &[Token],
+        unknown: &Token,
+    ) -> Result<(), ReadError> {
+        let may_be_entry = match &unknown.kind {
+            Kind::Word(word) => word.starts_with(char::is_numeric) || (phrase.len() == 1 && word.len() == 1),
+            _ => unknown.is_sign("…?×^+~-"),
         };
-        // In `has 3 votes` and `2 entries`, the number is no term.
-        let is_unit = unknown.kind.is_word()
-            && phrase[0].gap <= Gap::Space
-            && self.entries.as_ref().is_some_and(|log| log.len() == 1)
-            && before.last().is_some_and(|last| {
-                last.kind.is_number() && !matches!(last.kind, Kind::Pair { list_sign: Some(_), .. })
-            })
-            && (phrase.iter().any(|it| it.kind.is_in(&[words::LOG, words::INDEX]))
-                || !before.iter().any(|it| it.kind.is_label()));
-        let may_be_entry = unknown.is("…?×^+~-")
-            || matches!(&unknown.kind, Kind::Word(word) if word.starts_with(char::is_numeric) || (phrase.len(), word.len()) == (1, 1));
+        let is_unit = unknown.kind.is_word() && self.is_unit_of_number(before, phrase);
         let is_field = phrase.iter().any(|token| token.kind.is_label() || token.kind.is_any(words::NUMBERED));
         let log_follows = after.iter().any(|token| token.kind.is_any(words::LOG));
-        if !self.has_log()
-            && !log_follows
-            && unknown.text().to_ascii_lowercase().starts_with("last")
-            && !unknown.kind.is_any(words::NUMBERED)
-        {
+        let is_about_last_entry =
+            unknown.text().to_ascii_lowercase().starts_with("last") && !unknown.kind.is_any(words::NUMBERED);
+        if is_about_last_entry && !self.has_log() && !log_follows {
             Err(unknown.error(WHOLE_LOGS))
-        } else if is_before_number {
+        } else if continues_with_number(after) {
             Err(no_term(unknown))
         } else if !may_be_entry && (is_field || log_follows || (self.has_log() && !is_unit)) {
-            self.skipped.extend_from_slice(phrase);
-            Ok(phrase.len())
+            Ok(())
         } else {
             Err(not_understood(unknown))
         }
+    }
+
+    /// Returns whether a phrase shows that the only entry so far was a count, as in `S1 has 3 votes` and
+    /// `S1: 2 entries`.
+    fn is_unit_of_number(&self, before: &[Token], phrase: &[Token]) -> bool {
+        let has_one_entry = self.entries.as_ref().is_some_and(|log| log.len() == 1);
+        let follows_number = phrase[0].gap <= Gap::Space
+            && before.last().is_some_and(|last| {
+                last.kind.is_number() && !matches!(last.kind, Kind::Pair { list_sign: Some(_), .. })
+            });
+        let counts_entries = phrase.iter().any(|word| word.kind.is_in(&[words::LOG, words::INDEX]));
+        let has_label = before.iter().any(|token| token.kind.is_label());
+        has_one_entry && follows_number && (counts_entries || !has_label)
     }
 
     fn add(&mut self, phrase: Phrase<'t>) -> Result<(), ReadError> {
@@ -140,51 +155,97 @@ impl<'t> Facts<'t> {
         if phrase.has_empty_log {
             self.entries = Some(Vec::new());
         }
-        phrase.term.map_or(Ok(()), |term| self.set_term(term))
+        if let Some(term) = phrase.term {
+            self.set_term(term)?;
+        }
+        Ok(())
     }
 
     fn set_term(&mut self, token: &Token) -> Result<(), ReadError> {
-        match self.term.replace(checked_term(token.kind.term().unwrap_or(u64::MAX), token)?) {
-            Some(_) => Err(token.error(ENTRY_OR_TERM)),
-            None => Ok(()),
+        let term = checked_term(token.kind.term().unwrap_or(u64::MAX), token)?;
+        if self.term.is_some() {
+            return Err(token.error(ENTRY_OR_TERM));
         }
+        self.term = Some(term);
+        Ok(())
     }
 }
 
 const ENTRY_OR_TERM: &str = "this may be an entry or the current term. Write them as in S1: 1 1 2 (term 3)";
 
+/// Refuses a phrase that ends in a term and runs on into entries, as in `term 1 1 2`.
+fn check_term_is_apart(phrase: &[Token], after: &[Token]) -> Result<(), ReadError> {
+    let last = &phrase[phrase.len() - 1];
+    let touches_entries =
+        last.kind.is_number() && after.first().is_some_and(|next| next.kind.term().is_some());
+    // Figure 7 writes `leader for term 8` right before the log.
+    let has_for = phrase.iter().any(|word| word.kind.is_any(&["for"]));
+    let is_set_apart = phrase[0].gap == Gap::Break && !continues_with_number(after);
+    if touches_entries && !has_for && !is_set_apart {
+        return Err(last.error(ENTRY_OR_TERM));
+    }
+    Ok(())
+}
+
+fn continues_with_number(after: &[Token]) -> bool {
+    after.first().is_some_and(|next| next.kind.is_number() && next.gap != Gap::Break)
+}
+
+/// Returns whether a label or a word such as `log` comes next, perhaps after closing brackets.
+fn introduces_log(tokens: &[Token]) -> bool {
+    let next = tokens.iter().find(|token| token.kind != Kind::Close);
+    next.is_some_and(|next| next.kind.is_label() || next.kind.is_any(words::LOG))
+}
+
 /// Tells the star in `1*3` and `1 * 3` from the one in `1* 3`.
 fn is_product(tokens: &[Token]) -> bool {
-    matches!(tokens, [star, factor, ..] if star.is("*") && factor.kind.is_number() && star.gap == factor.gap)
+    matches!(tokens, [star, factor, ..] if star.is_sign("*") && factor.kind.is_number() && star.gap == factor.gap)
 }
 
 /// A phrase ends at a comma or a conjunction, before a log or a key, and after the value of a key.
 fn phrase_length(tokens: &[Token]) -> usize {
     for (at, token) in tokens.iter().enumerate().skip(1) {
-        let (before, next) = (&tokens[..at], tokens.get(at + 1));
+        let before = &tokens[..at];
         let last = &before[at - 1];
-        let is_counted = follows(before, &[words::TERM, words::INDEX, words::NUMBERED]);
-        let is_key = token.kind.is_word() && next.is_some_and(|next| next.kind.is_label());
-        if (token.gap == Gap::Break && !last.kind.is_any(&["as", "like"]))
-            || token.kind.is_any(&["and", "but"])
-            || (is_key && before.iter().all(|it| words::is_known(&it.kind)))
-        {
+        let follows_comma = token.gap == Gap::Break && !last.kind.is_any(&["as", "like"]);
+        let is_key = token.kind.is_word() && tokens.get(at + 1).is_some_and(|next| next.kind.is_label());
+        let begins_field = is_key && before.iter().all(|word| words::is_known(&word.kind));
+        if follows_comma || token.kind.is_any(&["and", "but"]) || begins_field {
             return at;
-        } else if last.kind.is_label() {
-            let is_log = at < 2
-                || (words::is_known(&before[at - 2].kind)
-                    && !is_counted
-                    && !(last.kind == Kind::Label('=') && follows(before, &[words::LEADER, words::STATE])));
-            let value =
-                group_length(&tokens[at..]).unwrap_or(1 + usize::from(token.is("-") && next.is_some()));
-            return if is_log && token.kind.begins_log() { at } else { at + value };
-        } else if token.kind.is_number() && is_counted {
+        }
+        if last.kind.is_label() {
+            let is_log = token.kind.begins_log() && may_label_log(before);
+            return if is_log { at } else { at + value_length(&tokens[at..]) };
+        }
+        if token.kind.is_number() && expects_number(before) {
             return at + 1;
-        } else if !token.kind.is_word() && (token.kind.begins_log() || token.kind == Kind::Close) {
+        }
+        if !token.kind.is_word() && (token.kind.begins_log() || token.kind == Kind::Close) {
             return at;
         }
     }
     tokens.len()
+}
+
+/// Returns whether a log may follow these tokens, which end in a label. One may follow `log:` and `leader:`, but not
+/// `term:` or `leader=`.
+fn may_label_log(before: &[Token]) -> bool {
+    let [.., key, label] = before else { return true };
+    let assigns_state = label.kind == Kind::Label('=') && follows(before, &[words::LEADER, words::STATE]);
+    words::is_known(&key.kind) && !expects_number(before) && !assigns_state
+}
+
+/// Returns whether these tokens end in a key such as `term` or `commit`, whose value is a number.
+fn expects_number(before: &[Token]) -> bool {
+    follows(before, &[words::TERM, words::INDEX, words::NUMBERED])
+}
+
+/// The value of a key is a negative number, a group in brackets, or one token.
+fn value_length(tokens: &[Token]) -> usize {
+    match tokens {
+        [minus, _, ..] if minus.is_sign("-") => 2,
+        _ => group_length(tokens).unwrap_or(1),
+    }
 }
 
 /// A server that was down comes back as a follower. `None` if its role stays.

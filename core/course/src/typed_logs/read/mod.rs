@@ -4,7 +4,7 @@
 //! with its place. Where the text leaves a [`Choice`], a second pass takes the other answer; if that fits too and gives
 //! other logs, it is reported as an [`Ambiguity`].
 //!
-//! A pass goes through [`split`](mod@split), [`table`], [`entries`], [`punctuation`], [`names`],
+//! A pass goes through [`split`](mod@split), [`table`], [`entries`], [`punctuation`], [`names`], [`indexes`],
 //! [`statements`](mod@statements), [`facts`], [`servers`](mod@servers), [`notation`] and [`counting`].
 
 mod cells;
@@ -13,6 +13,7 @@ mod commands;
 mod counting;
 mod entries;
 mod facts;
+mod indexes;
 mod names;
 mod notation;
 mod notes;
@@ -32,6 +33,7 @@ use std::fmt;
 use mini_raft_protocol::EntryId;
 
 pub use self::commands::CommandConflict;
+use self::indexes::take_indexes;
 use self::names::with_names;
 pub(super) use self::names::{is_systematic, name_of};
 use self::notes::Notes;
@@ -40,7 +42,7 @@ use self::punctuation::{interpret, without_comments, without_margin};
 use self::row::line_without_header;
 use self::servers::servers;
 use self::split::split;
-use self::statements::{statements, take_indexes};
+use self::statements::statements;
 use self::table::Table;
 use self::tokens::{Gap, Kind, Token};
 pub(super) use self::tokens::{WORD_MAX, shortened};
@@ -94,42 +96,28 @@ impl TypedLogs {
     /// # Errors
     /// Returns the first mistake. Logs that cannot exist are no mistake.
     pub fn read(text: &str) -> Result<Reading, ReadError> {
-        let at_start = |cause: String| ReadError { line: 1, column: 1, cause };
         if text.len() > TEXT_BYTES_MAX {
-            return Err(at_start("this text is too long. Paste only the part with the logs".to_owned()));
+            return Err(error_at_start("this text is too long. Paste only the part with the logs"));
         }
 
         let text = text.replace("\r\n", "\n");
-        let numbered = || (1..).zip(text.split(['\n', '\r', '\u{2028}']));
-        let mut lines: Vec<Vec<Token>> = numbered().map(|(line, text)| split(text, line)).collect();
-        // In Markdown, the line above the rule is the header, even if it has only numbers.
-        let rule = numbered().position(|(_, text)| text.contains("-|") || text.contains("- |"));
-        if let Some(rule) = rule.filter(|rule| *rule > 0 && is_rule(&lines[rule - 1], &lines[*rule])) {
-            lines[rule].clear();
-            name_indexes(&mut lines[rule - 1]);
-        }
-        // Spreadsheets write an empty row as its delimiters.
-        lines.retain(|line| !without_margin(line).iter().all(|token| token.is(",;\t|\"")));
+        let lines = tokenize(&text);
         let mut notes = Notes::default();
         let (logs, first_index) = pass(&lines, &mut notes)?;
         if logs.servers.is_empty() && !text.trim().is_empty() {
-            return Err(at_start(
-                "there is no log yet. Write the terms of its entries, as in S1: 1 1 2".to_owned(),
+            return Err(error_at_start(
+                "there is no log yet. Write the terms of its entries, as in S1: 1 1 2",
             ));
         }
 
+        // This comes first, because commands that conflict do not count as skipped.
         let conflict = notes.commands.conflict(&mut notes.skipped);
-        let skipped = numbered().flat_map(|(line, text)| notes.skipped_in(text, line)).collect();
-        let ambiguity = |&(choice, taken): &(Choice, bool)| {
-            let (other, _) = pass(&lines, &mut Notes { reversed: Some(choice), ..Notes::default() }).ok()?;
-            (other != logs && !other.servers.is_empty()).then_some(Ambiguity { choice, taken, other })
-        };
-        let ambiguities = notes.choices.iter().filter_map(ambiguity).collect();
-        let index_is_first = notes.choices.iter().find(|it| it.0 == Choice::IndexIsFirst).map(|it| it.1);
+        let skipped = numbered_lines(&text).flat_map(|(line, text)| notes.skipped_in(text, line)).collect();
+        let ambiguities = ambiguities(&lines, &logs, &notes.choices);
         Ok(Reading {
             logs,
             first_index,
-            index_is_first,
+            index_is_first: notes.likely_answer(Choice::IndexIsFirst),
             skipped,
             ambiguities,
             conflict,
@@ -138,75 +126,145 @@ impl TypedLogs {
     }
 }
 
+fn error_at_start(cause: &str) -> ReadError {
+    ReadError { line: 1, column: 1, cause: cause.to_owned() }
+}
+
+fn numbered_lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
+    (1..).zip(text.split(['\n', '\r', '\u{2028}']))
+}
+
+/// Returns the tokens of each line. Empty lines and the rules of tables are left out.
+fn tokenize(text: &str) -> Vec<Vec<Token>> {
+    let mut lines: Vec<Vec<Token>> = numbered_lines(text).map(|(line, text)| split(text, line)).collect();
+    // In Markdown, the line above the rule is the header, even if it has only numbers.
+    let rule = numbered_lines(text).position(|(_, text)| text.contains("-|") || text.contains("- |"));
+    if let Some(rule) = rule
+        && rule > 0
+        && is_rule(&lines[rule - 1], &lines[rule])
+    {
+        lines[rule].clear();
+        name_indexes(&mut lines[rule - 1]);
+    }
+    // Spreadsheets write an empty row as its delimiters.
+    lines.retain(|line| !without_margin(line).iter().all(|token| token.is_sign(",;\t|\"")));
+    lines
+}
+
+/// Reads the lines again for each choice, with the opposite answer, and returns the readings that differ from `logs`.
+fn ambiguities(lines: &[Vec<Token>], logs: &TypedLogs, choices: &[(Choice, bool)]) -> Vec<Ambiguity> {
+    let mut ambiguities = Vec::new();
+    for &(choice, taken) in choices {
+        let mut notes = Notes { reversed: Some(choice), ..Notes::default() };
+        if let Ok((other, _)) = pass(lines, &mut notes)
+            && other != *logs
+            && !other.servers.is_empty()
+        {
+            ambiguities.push(Ambiguity { choice, taken, other });
+        }
+    }
+    ambiguities
+}
+
 /// Reads the lines once. Returns the logs, and the index that the text gives their first entries.
 fn pass(text: &[Vec<Token>], notes: &mut Notes) -> Result<(TypedLogs, Option<u64>), ReadError> {
     let text = without_comments(text, notes);
     let mut rest = &text[..];
-    let (mut lines, mut starts) = (Vec::<Vec<Token>>::new(), Vec::new());
-    let is_row_of_terms = |line: &[Token]| {
-        line.iter().any(|it| it.kind.is_in(&[words::INDEX, words::LOG]))
-            || line.first().is_some_and(|it| it.kind.is_any(words::TERM))
-    };
+    let mut lines: Vec<Vec<Token>> = Vec::new();
+    // The first index of each table and of each row of indexes, with its place in the text.
+    let mut starts = Vec::new();
     while let Some(line) = rest.first() {
         let mut height = bracket_height(rest);
         if height > 1 {
+            // A list that spans several lines is read as one line.
             lines.push(interpret(&rest[..height].concat(), notes));
         } else if let Some(table) = Table::find(rest) {
-            starts.extend(table.first_index().map(|index| (index, &line[0])));
+            if let Some(index) = table.first_index() {
+                starts.push((index, &line[0]));
+            }
             height = table.height;
             lines.extend(table.lines(notes)?);
         } else if line[0].kind.is_any(words::COMMAND)
             && let Some(above) = lines.last().filter(|above| is_row_of_terms(above))
         {
-            let entries: Vec<&Token> = above.iter().filter(|token| token.kind.is_number()).collect();
-            let commands: Vec<&[Token]> = line.chunk_by(|_, next| next.gap == Gap::None).skip(1).collect();
-            if commands.len() == entries.len() {
-                entries.iter().zip(commands).for_each(|(entry, command)| notes.commands.note(entry, command));
-            }
+            note_row_of_commands(line, above, notes);
             notes.skip(line);
         } else {
             lines.push(line_without_header(line, notes)?);
         }
         rest = &rest[height..];
     }
-    lines.iter_mut().for_each(|line| *line = with_names(line));
+
+    for line in &mut lines {
+        *line = with_names(line);
+    }
     lines.retain(|line| !line.is_empty());
-    let rows = take_indexes(&mut lines, notes);
-    starts.extend(rows.iter().filter_map(|row| Some((row[0].kind.value()?, &row[0]))));
-    if let Some((_, place)) = starts.iter().find(|(index, _)| *index != starts[0].0) {
+
+    let index_rows = take_indexes(&mut lines, notes);
+    for row in &index_rows {
+        if let Some(index) = row[0].kind.value() {
+            starts.push((index, &row[0]));
+        }
+    }
+    let first_in_header = starts.first().map(|(index, _)| *index);
+    if let Some((_, place)) = starts.iter().find(|(index, _)| Some(*index) != first_in_header) {
         return Err(
             place.error("these indexes begin elsewhere than the others. Write all logs from the same index")
         );
     }
+
     let sentences = statements(&lines, notes);
-    let (logs, first_index) = servers(&sentences, rows.first().map_or(&[], Vec::as_slice), notes)?;
-    Ok((logs, first_index.or(starts.first().map(|(index, _)| *index))))
+    let (logs, first_in_entries) = servers(&sentences, index_rows.first().map_or(&[], Vec::as_slice), notes)?;
+    Ok((logs, first_in_entries.or(first_in_header)))
+}
+
+fn is_row_of_terms(line: &[Token]) -> bool {
+    line.iter().any(|token| token.kind.is_in(&[words::INDEX, words::LOG]))
+        || line.first().is_some_and(|first| first.kind.is_any(words::TERM))
+}
+
+/// Gives the commands in a line such as `cmd x=1 y=2` to the entries above it, if there is one for each.
+fn note_row_of_commands(line: &[Token], above: &[Token], notes: &mut Notes) {
+    let entries: Vec<&Token> = above.iter().filter(|token| token.kind.is_number()).collect();
+    let commands: Vec<&[Token]> = line.chunk_by(|_, next| next.gap == Gap::None).skip(1).collect();
+    if commands.len() == entries.len() {
+        for (entry, command) in entries.iter().zip(commands) {
+            notes.commands.note(entry, command);
+        }
+    }
 }
 
 /// Returns the number of lines that it takes to close the brackets of the first one, or 1 if they stay open.
 fn bracket_height(lines: &[Vec<Token>]) -> usize {
     let mut depth = 0;
-    let closes = |line: &Vec<Token>| {
-        depth += line.iter().map(|token| i32::from(token.is("[{")) - i32::from(token.is("]}"))).sum::<i32>();
-        depth <= 0
-    };
-    lines.iter().position(closes).map_or(1, |last| last + 1)
+    for (height, line) in (1..).zip(lines) {
+        for token in line {
+            if token.is_sign("[{") {
+                depth += 1;
+            } else if token.is_sign("]}") {
+                depth -= 1;
+            }
+        }
+        if depth <= 0 {
+            return height;
+        }
+    }
+    1
 }
 
 /// Returns whether a line is the rule below a header. Below `| 1 | 1 |`, the line `| - | - |` is an empty log.
 fn is_rule(above: &[Token], line: &[Token]) -> bool {
     let is_below_log = above.iter().take(2).any(|token| token.kind.is_number());
-    line.iter().all(|token| token.is("|-:"))
+    line.iter().all(|token| token.is_sign("|-:"))
         && (!is_below_log || line.iter().skip(1).all(|token| token.gap == Gap::None))
 }
 
 /// Turns `| 1 | 2 |` into `index 1 2`.
 fn name_indexes(header: &mut Vec<Token>) {
-    let mut numbers = (1..).zip(header.iter().filter(|token| !token.is("|")));
-    if header.iter().take(2).any(|it| it.kind.is_number())
-        && numbers.all(|(index, it)| it.kind.value() == Some(index))
-    {
-        header.retain(|token| !token.is("|"));
+    let begins_with_number = header.iter().take(2).any(|token| token.kind.is_number());
+    let cells = header.iter().filter(|token| !token.is_sign("|"));
+    if begins_with_number && (1..).zip(cells).all(|(index, cell)| cell.kind.value() == Some(index)) {
+        header.retain(|token| !token.is_sign("|"));
         header.insert(0, header[0].with(Kind::Word("index".to_owned())));
     }
 }

@@ -5,40 +5,54 @@ use super::tokens::{Gap, Kind, Token, WORD_MAX, joined};
 use super::words;
 use crate::typed_logs::SERVERS_MAX;
 
+/// The number of tokens in `S1-S3`.
+const RANGE_LENGTH: usize = 3;
+
 /// Returns a line with one token for each name, mark of an item, and size of the cluster.
 pub(super) fn with_names(plain: &[Token]) -> Vec<Token> {
     let kinds: Vec<&Kind> = plain.iter().map(|token| &token.kind).collect();
     let has_numbered_name =
         kinds.iter().any(|kind| numbered(kind).is_some() || kind.is_in(&[words::SERVER, words::ID]));
-    let (mut found, mut at) = (Vec::<Token>::new(), 0);
+    let mut found: Vec<Token> = Vec::new();
+    let mut at = 0;
     while at < plain.len() {
-        let (previous, rest) = (found.last().map(|token| &token.kind), &kinds[at..]);
-        let is_first = matches!(previous, None | Some(Kind::Stop(_)));
+        let previous = found.last().map(|token| &token.kind);
+        let rest = &kinds[at..];
+        if let Some(length) = decoration(previous, rest) {
+            at += length;
+            continue;
+        }
+        if let Some(names) = range(rest) {
+            found.extend(names.into_iter().map(|name| joined(name, &plain[at..at + RANGE_LENGTH])));
+            at += RANGE_LENGTH;
+            continue;
+        }
+
+        // The first rule that matches gives the new token, and the number of tokens that it replaces.
+        let mut matched = size(rest).or_else(|| name(rest)).or_else(|| item(previous, rest));
+        // Alone on a line, `node: 1` is a name and a log.
+        let is_field = plain[at].column > 1 || kinds.iter().any(|kind| kind.is_any(words::LOG));
+        if matched.is_none() && is_field {
+            matched = id(rest);
+        }
         // A key of an object: `{"ann": [1], "bob": [1]}`.
         let is_key = kinds[0] == &Kind::Open
             && !has_numbered_name
             && matches!(rest, [_, Kind::Label(_), Kind::Open | Kind::Pair { .. }, ..]);
-        // Alone on a line, `node: 1` is a name and a log.
-        let is_field = plain[at].column > 1 || kinds.iter().any(|kind| kind.is_any(words::LOG));
-        // `ann (leader):` has a name, and `Old leader:` has none.
-        let is_set_apart = plain.get(at + 1).is_some_and(|next| next.gap == Gap::Break);
-        let one = |(kind, length)| (vec![kind], length);
-        let (meant, length) = decoration(previous, rest)
-            .map(|length| (Vec::new(), length))
-            .or_else(|| range(rest).map(|names| (names, 3)))
-            .or_else(|| size(rest).or_else(|| name(rest)).or_else(|| item(previous, rest)).map(one))
-            .or_else(|| id(rest).filter(|_| is_field).map(one))
-            .or_else(|| {
-                (is_first || is_key)
-                    .then(|| first_name(rest, has_numbered_name, is_set_apart))
-                    .flatten()
-                    .map(one)
-            })
-            .unwrap_or_else(|| one((rest[0].clone(), 1)));
-        found.extend(meant.into_iter().map(|kind| joined(kind, &plain[at..at + length])));
+        if matched.is_none() && (begins_sentence(previous) || is_key) {
+            // `ann (leader):` has a name, and `Old leader:` has none.
+            let is_set_apart = plain.get(at + 1).is_some_and(|next| next.gap == Gap::Break);
+            matched = first_name(rest, has_numbered_name, is_set_apart);
+        }
+        let (kind, length) = matched.unwrap_or_else(|| (rest[0].clone(), 1));
+        found.push(joined(kind, &plain[at..at + length]));
         at += length;
     }
     found
+}
+
+fn begins_sentence(previous: Option<&Kind>) -> bool {
+    matches!(previous, None | Some(Kind::Stop(_)))
 }
 
 /// Returns the name of a server that is written as this word. `None` if the word cannot be a name.
@@ -47,10 +61,12 @@ pub(in crate::typed_logs) fn name_of(word: &str) -> Option<String> {
     let kind = Kind::Word(word.to_owned());
     let is_one_word =
         word.starts_with(char::is_alphabetic) && matches!(&split(word, 1)[..], [only] if only.kind == kind);
-    let is_free = !kind.is_in(&[FOLLOWER, GROUP, INDEX, LOG, NUMBERED, SERVERS, TERM]);
+    let is_reserved = kind.is_in(&[FOLLOWER, GROUP, INDEX, LOG, NUMBERED, SERVERS, TERM]);
+    if !is_one_word || is_reserved || word.chars().count() > WORD_MAX {
+        return None;
+    }
     // In a sentence, a single letter would read as a word.
-    (is_one_word && is_free && word.chars().count() <= WORD_MAX)
-        .then(|| if word.len() == 1 { format!("({word})") } else { word.to_owned() })
+    Some(if word.len() == 1 { format!("({word})") } else { word.to_owned() })
 }
 
 /// Returns the number of tokens that mean nothing: the dash of a list or a sentence, or a noun before a name.
@@ -59,11 +75,13 @@ fn decoration(previous: Option<&Kind>, rest: &[&Kind]) -> Option<usize> {
     match rest {
         [Kind::Dash, Kind::Word(_), ..] => Some(1),
         [Kind::Dash, next, ..] if may_begin_log && (next.is_number() || **next == Kind::Open) => Some(1),
+        // `id: S1`
         [key, Kind::Label(_), name, ..]
             if key.is_in(&[words::ID, words::SERVER]) && numbered(name).is_some() =>
         {
             Some(2)
         }
+        // `server S1`, `Node{id: 1}`
         [noun, next, ..]
             if noun.is_in(&[words::SERVER, words::SERVERS])
                 && (numbered(next).is_some()
@@ -79,25 +97,39 @@ fn decoration(previous: Option<&Kind>, rest: &[&Kind]) -> Option<usize> {
 fn range(rest: &[&Kind]) -> Option<Vec<Kind>> {
     let [first, sign, last, ..] = rest else { return None };
     let (stem, from) = numbered(first)?;
-    let to = match last {
-        Kind::Number(digits) if **sign == Kind::Sign('-') => digits.parse().ok()?,
-        _ if matches!(sign, Kind::Dash | Kind::Sign('-' | '…' | '~')) || sign.is_any(&["to", "through"]) => {
-            numbered(last).filter(|(other, _)| other.eq_ignore_ascii_case(stem))?.1
+    let to = if let Kind::Number(digits) = last
+        && **sign == Kind::Sign('-')
+    {
+        digits.parse().ok()?
+    } else if matches!(sign, Kind::Dash | Kind::Sign('-' | '…' | '~')) || sign.is_any(&["to", "through"]) {
+        let (last_stem, to) = numbered(last)?;
+        if !last_stem.eq_ignore_ascii_case(stem) {
+            return None;
         }
-        _ => return None,
+        to
+    } else {
+        return None;
     };
+    if from >= to {
+        return None;
+    }
     // One name too many is enough for the error.
-    let names =
-        (from..=to).take(SERVERS_MAX + 1).map(|number| name_of(&format!("{stem}{number}")).map(Kind::Name));
-    (from < to).then(|| names.collect()).flatten()
+    (from..=to)
+        .take(SERVERS_MAX + 1)
+        .map(|number| name_of(&format!("{stem}{number}")).map(Kind::Name))
+        .collect()
 }
 
+/// Returns the size of the cluster, and the number of its tokens: `five-node`, `5 node cluster`, `5 servers`, `n = 5`.
 fn size(rest: &[&Kind]) -> Option<(Kind, usize)> {
     if let Kind::Word(word) = rest[0]
         && let Some((count, noun)) = word.split_once('-')
     {
-        let [count, noun] = [count, noun].map(|part| Kind::Word(part.to_owned()));
-        return Some((Kind::Size(count_of(&count).filter(|_| noun.is_any(words::SERVER))?), 1));
+        if !Kind::Word(noun.to_owned()).is_any(words::SERVER) {
+            return None;
+        }
+        let count = count_of(&Kind::Word(count.to_owned()))?;
+        return Some((Kind::Size(count), 1));
     }
     let (count, length) = match rest {
         [count, noun, next, ..] if noun.is_any(words::SERVER) && next.is_any(&["cluster", "raft"]) => {
@@ -148,8 +180,11 @@ fn name(rest: &[&Kind]) -> Option<(Kind, usize)> {
 /// Returns the name in a field such as `id: 1` or `name: ann`.
 fn id(rest: &[&Kind]) -> Option<(Kind, usize)> {
     let [key, Kind::Label(_), value, after @ ..] = rest else { return None };
+    // Several numbers are a log: `node: 1 1 2`.
+    if after.first().is_some_and(|next| next.is_number()) {
+        return None;
+    }
     let name = match value {
-        _ if after.first().is_some_and(|next| next.is_number()) => return None,
         Kind::Number(digits) if key.is_in(&[words::ID, words::SERVER]) => format!("S{digits}"),
         Kind::Word(word) if key.is_any(words::ID) => word.clone(),
         _ => return None,
@@ -167,18 +202,19 @@ fn ends_name(after: &[&Kind]) -> bool {
 
 /// Returns whether a name is of a kind that only servers have, such as `S1` or `(a)`.
 pub(in crate::typed_logs) fn is_systematic(name: &str) -> bool {
-    name.ends_with(|sign: char| sign.is_numeric() || sign == ')')
+    name.ends_with(|last: char| last.is_numeric() || last == ')')
         || name.to_ascii_lowercase().ends_with("leader")
         || name.eq_ignore_ascii_case("candidate")
 }
 
 /// Returns the mark with which an item of a list begins: `1.`, `1)`, `1:`, `(1)`, `a.`.
 fn item(previous: Option<&Kind>, rest: &[&Kind]) -> Option<(Kind, usize)> {
-    let is_first = matches!(previous, None | Some(Kind::Stop(_)));
+    if !begins_sentence(previous) {
+        return None;
+    }
     // In `1 2 / 3. Who wins?`, the 3 is a log.
     let is_after_logs = !matches!(previous, None | Some(Kind::Stop('?')));
     let (name, length) = match rest {
-        _ if !is_first => return None,
         [Kind::Number(digits), Kind::Label(_), ..] => (format!("S{digits}"), 2),
         [Kind::Number(digit), Kind::Stop('.'), _, ..] if digit.len() == 1 && !is_after_logs => {
             (format!("S{digit}"), 2)
@@ -196,51 +232,74 @@ fn item(previous: Option<&Kind>, rest: &[&Kind]) -> Option<(Kind, usize)> {
 }
 
 /// Returns a name that only the start of a line or a sentence can have: `alice:`, `a`, `leader`, or any word that
-/// only numbers follow.
+/// only numbers follow. The second result is the number of its tokens.
+///
+/// `has_numbered_name` is whether the line also has a name such as `S1`, and `is_set_apart` whether a comma or a
+/// parenthesis follows the word.
 fn first_name(rest: &[&Kind], has_numbered_name: bool, is_set_apart: bool) -> Option<(Kind, usize)> {
-    let article =
-        usize::from(matches!(rest, [the, leader, ..] if the.is_any(&["the"]) && leader.is_any(&["leader"])));
-    let [kind @ Kind::Word(word), after @ ..] = &rest[article..] else { return None };
+    let has_article = matches!(rest, [the, leader, ..] if the.is_any(&["the"]) && leader.is_any(&["leader"]));
+    let start = if has_article { 1 } else { 0 };
+    let [kind @ Kind::Word(word), after @ ..] = &rest[start..] else { return None };
 
-    let state = after.iter().position(|kind| **kind == Kind::Label(':')).filter(|end| {
-        is_set_apart
-            && !words::is_known(kind)
-            && after[0].is_in(&[words::LEADER, words::FOLLOWER, words::TERM, words::DOWN])
-            && (*end > 1 || !after[0].is_any(words::TERM))
-    });
+    let state = if is_set_apart && !words::is_known(kind) { state_length(after) } else { None };
     let after = &after[state.unwrap_or(0)..];
-    let mut sentence = after.iter().take_while(|kind| !matches!(kind, Kind::Stop(_)));
+    let is_note = kind.is_any(words::STATE) && after.iter().any(|next| next.is_unknown_word());
+    let introduces_size = !after.is_empty() && size(after).is_some();
+    if is_note || introduces_size {
+        return None;
+    }
+
     let is_name = match after {
-        _ if (kind.is_any(words::STATE) && after.iter().any(|it| it.is_word() && !words::is_known(it)))
-            || (!after.is_empty() && size(after).is_some()) =>
-        {
-            false
-        }
+        // `Leader:`
         [Kind::Label(_)] if kind.is_any(&["leader"]) => true,
+        // `alice: 1 2`, `bob: same as alice`
         [Kind::Label(_), next, ..] if next.begins_log() || next.is_any(&["same"]) => true,
+        // `a 1 2`, `B is down`
         [next, ..] if word.len() == 1 => {
             next.begins_log() || state.is_some() || (word != "I" && next.is_any(&["is", "has", "crashed"]))
         }
-        _ if kind.is_any(&["leader", "candidate"]) => {
-            !has_numbered_name
-                && sentence.any(|kind| kind.begins_log())
-                && after.iter().take_while(|kind| kind.is_word()).all(|kind| words::is_known(kind))
-        }
-        // One number is too little: `Chapter 7` is no log.
+        // `The leader has 1 2`
+        _ if kind.is_any(&["leader", "candidate"]) => !has_numbered_name && leads_to_log(after),
+        // `alice [1 1 2]`, `alice [1, 2]`
         [Kind::Open, next, ..] if !words::is_known(kind) => next.is_number(),
         [Kind::Pair { list_sign: Some(_), .. }] => true,
+        // One number is too little: `Chapter 7` is no log.
         _ => after.len() > 1 && after.iter().all(|kind| kind.is_number()),
     };
-    name_of(word).filter(|_| is_name).map(|name| (Kind::Name(name), article + 1))
+    if !is_name {
+        return None;
+    }
+    Some((Kind::Name(name_of(word)?), start + 1))
+}
+
+/// Returns the number of tokens between a name and its colon, if they give a state, as in `ann (leader, term 3):`.
+fn state_length(after_name: &[&Kind]) -> Option<usize> {
+    let colon = after_name.iter().position(|kind| **kind == Kind::Label(':'))?;
+    let first = after_name[0];
+    // In `ann, term: 3`, the colon belongs to the term.
+    let is_state = first.is_in(&[words::LEADER, words::FOLLOWER, words::DOWN])
+        || (first.is_any(words::TERM) && colon > 1);
+    is_state.then_some(colon)
+}
+
+/// Returns whether the rest of a sentence has a log, and the words with which it begins are all known.
+fn leads_to_log(rest: &[&Kind]) -> bool {
+    let mut sentence = rest.iter().take_while(|kind| !matches!(kind, Kind::Stop(_)));
+    let mut first_words = rest.iter().take_while(|kind| kind.is_word());
+    sentence.any(|kind| kind.begins_log()) && first_words.all(|word| words::is_known(word))
 }
 
 /// Returns the two parts of a name such as `S1` or `node-0`.
 pub(super) fn numbered(kind: &Kind) -> Option<(&str, u64)> {
     let Kind::Word(word) = kind else { return None };
-    let stem = word.trim_end_matches(|sign: char| sign.is_ascii_digit());
+    let stem = word.trim_end_matches(|character: char| character.is_ascii_digit());
     let letters = stem.trim_end_matches(['-', '_']);
     let is_server =
         words::SERVER.iter().chain(words::FOLLOWER).any(|known| known.eq_ignore_ascii_case(letters));
     let is_letter = matches!(letters.as_bytes(), [letter] if letter.is_ascii_alphabetic());
-    Some((stem, word[stem.len()..].parse().ok()?)).filter(|_| is_server || is_letter)
+    if !is_server && !is_letter {
+        return None;
+    }
+    let number = word[stem.len()..].parse().ok()?;
+    Some((stem, number))
 }

@@ -28,55 +28,18 @@ impl Notation {
         indexes: &[Token],
         notes: &mut Notes,
     ) -> Result<Notation, ReadError> {
-        let mut notation = Notation::default();
-        let all = || logs.iter().flat_map(|log| entries(log));
-        let has_two_digits = |it: &Token| matches!(&it.kind, Kind::Number(digits) if digits.len() == 2);
-        let is_run = |it: &Token| it.kind.value() > Some(99);
-        let has_digits = all().any(has_two_digits);
-        if has_digits
-            && logs
-                .iter()
-                .all(|log| log.len() <= 1 && log.iter().all(|it| !is_pair(it) && it.kind != Kind::Open))
-        {
-            notation.is_compact = all().any(is_run) || notes.choose(Choice::DigitsAreEntries, true);
-        } else if has_digits && all().any(is_run) {
-            // One log does not change its notation: `111 44 55`.
-            let is_likely =
-                logs.iter().any(|log| entries(log).any(is_run) && entries(log).any(has_two_digits));
-            notation.is_compact = notes.choose(Choice::DigitsAreEntries, is_likely);
-        }
-        if all().all(|entry| indexes.iter().any(|index| index.column == entry.column)) {
-            notation.columns = indexes.iter().map(|index| index.column).collect();
-        }
-        let has_sign =
-            |sign| all().any(|it| matches!(it.kind, Kind::Pair { list_sign, .. } if list_sign == sign));
-        let rows_of_pairs =
-            || logs.iter().filter(|log| entries(log).count() > 1 && entries(log).all(is_pair));
-        // A bare comma also separates terms, so it proves no pair.
-        let has_comma = |it: &Token| matches!(it.kind, Kind::Pair { list_sign: Some(','), .. });
-        let has_pairs = has_sign(None) || rows_of_pairs().any(|log| !entries(log).any(has_comma));
-        let is_nested = logs.iter().any(|log| {
-            log.first().is_some_and(|first| first.kind == Kind::Open) && entries(log).any(is_pair)
-        });
-        let is_open = all().all(is_pair)
-            && (is_nested
-                || rows_of_pairs().next().is_some()
-                || "(<{-".chars().any(|sign| has_sign(Some(sign))));
-        let is_likely = (is_nested || has_sign(Some('<'))) && !all().any(has_comma);
-        if has_pairs || (is_open && notes.choose(Choice::PairIsEntry, is_likely)) {
-            // The index is the number that counts up, most likely from 1.
-            let rank = |position| {
-                first_index(logs, Some(position)).map_or(u64::MAX, |first| first.unwrap_or(1).abs_diff(1))
-            };
-            let both_fit = rank(0).max(rank(1)) < u64::MAX;
-            let likely = legend(&notes.skipped).filter(|_| both_fit).unwrap_or(rank(0) < rank(1));
-            notation.index_position = Some(usize::from(!notes.choose(Choice::IndexIsFirst, likely)));
-        }
-        notation.first_index = first_index(logs, notation.index_position)?;
-        Ok(notation)
+        let is_compact = digits_are_entries(logs, notes);
+        let index_position =
+            if pairs_are_entries(logs, notes) { Some(index_position(logs, notes)) } else { None };
+        let first_index = first_index(logs, index_position)?;
+        let is_aligned =
+            all_entries(logs).all(|entry| indexes.iter().any(|index| index.column == entry.column));
+        let columns =
+            if is_aligned { indexes.iter().map(|index| index.column).collect() } else { Vec::new() };
+        Ok(Notation { is_compact, index_position, first_index, columns })
     }
 
-    /// Gives a server the log with these entries.
+    /// Gives a server the log with these entries. A missing entry gets the term 0.
     pub(super) fn fill(
         &self,
         id: NodeId,
@@ -84,55 +47,59 @@ impl Notation {
         mut tokens: &[&Token],
         notes: &mut Notes,
     ) -> Result<(), ReadError> {
-        if let Some((number, log)) = number_apart(tokens).filter(|_| server.term.is_none())
+        if server.term.is_none()
+            && let Some((number, log)) = number_apart(tokens)
             && !notes.choose(Choice::NumberApartIsEntry, true)
         {
-            (server.term, tokens) = (Some(checked_term(number.kind.term().unwrap_or(0), number)?), log);
+            server.term = Some(checked_term(number.kind.term().unwrap_or(0), number)?);
+            tokens = log;
         }
-        let lists =
-            || tokens.split_inclusive(|it| it.kind == Kind::Close).filter(|list| list[0].kind == Kind::Open);
-        let pair = tokens.iter().find(|it| {
-            self.index_position.is_none()
-                && matches!(it.kind, Kind::Pair { list_sign: Some('[' | '(' | '<' | '{'), .. })
-        });
-        let short =
-            pair.filter(|_| entries(tokens).count() > 2 || lists().any(|list| !entries(list).all(is_pair)));
-        let long = lists().nth(1).filter(|_| lists().any(|list| entries(list).count() > 1));
-        if let Some(list) = short.or(long.map(|list| &list[0])) {
+        if let Some(list) = self.entry_with_several_numbers(tokens) {
             return Err(list.error("these entries have several numbers. Write only each entry's term"));
         }
         // Blanks at the end only fill the row of a table.
-        let tokens =
-            &tokens[..tokens.iter().rposition(|token| token.kind.is_number()).map_or(0, |last| last + 1)];
+        let end = tokens.iter().rposition(|token| token.kind.is_number()).map_or(0, |last| last + 1);
+        let tokens = &tokens[..end];
         let has_plain_numbers = tokens.iter().any(|token| matches!(token.kind, Kind::Number(_)));
-        let (log, mut next_column) = (&mut server.log, 0);
+        let log = &mut server.log;
+        let mut next_column = Some(0);
         for (at, token) in tokens.iter().enumerate() {
+            // An entry that stands below a later index than expected leaves a hole.
             let column = self.columns.iter().position(|column| *column == token.column);
-            if let Some(column) = column.filter(|it| {
-                *it > next_column && token.gap == Gap::Wide && notes.choose(Choice::SpaceIsHole, true)
-            }) {
-                log.resize(log.len() + column - next_column, 0);
+            if let (Some(column), Some(expected)) = (column, next_column)
+                && column > expected
+                && token.gap == Gap::Wide
+                && notes.choose(Choice::SpaceIsHole, true)
+            {
+                log.resize(log.len() + column - expected, 0);
             }
-            next_column = column.map_or(usize::MAX, |column| column + 1);
-            let term = |term| match term {
-                0 => Err(token.error("terms begin at 1. Leave out the 0, or write _ for a missing entry")),
-                _ => checked_term(term, token),
-            };
+            next_column = column.map(|column| column + 1);
+
             match (&token.kind, self.index_position) {
-                (Kind::Pair { numbers: [one, other], .. }, None) => log.extend([term(*one)?, term(*other)?]),
+                (Kind::Pair { numbers: [one, other], .. }, None) => {
+                    log.extend([entry_term(*one, token)?, entry_term(*other, token)?])
+                }
                 (Kind::Entry { .. } | Kind::Pair { .. }, _) if has_plain_numbers => {
                     return Err(token.error(DIFFERS));
                 }
-                _ if log.is_empty() && at < 2 && is_sentinel(token) => {
+                // Only the opening bracket may stand before a sentinel.
+                (Kind::Entry { .. } | Kind::Pair { .. }, _)
+                    if log.is_empty() && at < 2 && is_sentinel(token) =>
+                {
                     notes.skip(std::slice::from_ref(token))
                 }
-                (Kind::Pair { numbers, .. }, Some(position)) => log.push(term(numbers[1 - position])?),
+                (Kind::Pair { numbers, .. }, Some(position)) => {
+                    log.push(entry_term(numbers[1 - position], token)?)
+                }
+                // `112` is three entries.
                 (Kind::Number(digits), _)
                     if !digits.contains('0') && (self.is_compact || digits.len() > 2) =>
                 {
                     log.extend(digits.bytes().map(|digit| u64::from(digit - b'0')));
                 }
-                (Kind::Number(_) | Kind::Entry { .. }, _) => log.push(term(token.kind.term().unwrap_or(0))?),
+                (Kind::Number(_) | Kind::Entry { .. }, _) => {
+                    log.push(entry_term(token.kind.term().unwrap_or(0), token)?)
+                }
                 (Kind::Open, _) if tokens[at + 1].kind == Kind::Close => log.push(0),
                 (Kind::Blank, _) => log.push(0),
                 (Kind::Open | Kind::Close, _) => {}
@@ -149,26 +116,132 @@ impl Notation {
         }
         Ok(())
     }
+
+    /// Finds brackets within a log that hold several numbers, which the notation does not explain: the pair in
+    /// `1 1 (2, 3)`, or the second list in `(1, 1, 5) (2, 1, 7)`.
+    fn entry_with_several_numbers<'t>(&self, log: &[&'t Token]) -> Option<&'t Token> {
+        let lists = || {
+            log.split_inclusive(|token| token.kind == Kind::Close).filter(|list| list[0].kind == Kind::Open)
+        };
+        let pair = log
+            .iter()
+            .find(|token| matches!(token.kind, Kind::Pair { list_sign: Some('[' | '(' | '<' | '{'), .. }));
+        if self.index_position.is_none()
+            && let Some(pair) = pair
+            && (entries(log).count() > 2 || lists().any(|list| !entries(list).all(is_pair)))
+        {
+            return Some(pair);
+        }
+        let second_list = lists().nth(1)?;
+        let has_long_list = lists().any(|list| entries(list).count() > 1);
+        has_long_list.then_some(second_list[0])
+    }
 }
 
 const DIFFERS: &str = "this entry differs from the others. Write each as the number of its term";
 
+fn entry_term(term: u64, token: &Token) -> Result<u64, ReadError> {
+    if term == 0 {
+        return Err(token.error("terms begin at 1. Leave out the 0, or write _ for a missing entry"));
+    }
+    checked_term(term, token)
+}
+
+/// Decides whether `12` is two entries. It may be if each log is one number, or if the text also has a run such as
+/// `111`.
+fn digits_are_entries(logs: &[&[&Token]], notes: &mut Notes) -> bool {
+    if !all_entries(logs).any(has_two_digits) {
+        return false;
+    }
+    let has_run = all_entries(logs).any(is_run_of_digits);
+    let are_single_numbers = logs.iter().all(|log| match log {
+        [] => true,
+        [only] => !is_pair(only) && only.kind != Kind::Open,
+        _ => false,
+    });
+    if are_single_numbers {
+        has_run || notes.choose(Choice::DigitsAreEntries, true)
+    } else if has_run {
+        // One log does not change its notation: `111 44 55`.
+        let is_likely =
+            logs.iter().any(|log| entries(log).any(is_run_of_digits) && entries(log).any(has_two_digits));
+        notes.choose(Choice::DigitsAreEntries, is_likely)
+    } else {
+        false
+    }
+}
+
+fn has_two_digits(token: &Token) -> bool {
+    matches!(&token.kind, Kind::Number(digits) if digits.len() == 2)
+}
+
+/// Returns whether a number has three digits or more.
+fn is_run_of_digits(token: &Token) -> bool {
+    token.kind.value().is_some_and(|value| value >= 100)
+}
+
+/// Decides whether `(1, 2)` is one entry with an index and a term, rather than a list of two terms.
+///
+/// It certainly is if some pair cannot be a list, such as `1@2`, or if some log is a row of pairs, such as
+/// `(1, 1) (2, 1)`. Otherwise it can only be if the logs have nothing but pairs.
+fn pairs_are_entries(logs: &[&[&Token]], notes: &mut Notes) -> bool {
+    let has_list_sign = |sign| all_entries(logs).any(|entry| is_pair_with(entry, sign));
+    let rows_of_pairs = || logs.iter().filter(|log| entries(log).count() > 1 && entries(log).all(is_pair));
+    // A bare comma also separates terms, so it proves no pair.
+    let has_row_without_commas =
+        rows_of_pairs().any(|log| !entries(log).any(|pair| is_pair_with(pair, Some(','))));
+    if has_list_sign(None) || has_row_without_commas {
+        return true;
+    }
+    if !all_entries(logs).all(is_pair) {
+        return false;
+    }
+    let is_nested = logs
+        .iter()
+        .any(|log| log.first().is_some_and(|first| first.kind == Kind::Open) && entries(log).any(is_pair));
+    let is_ambiguous =
+        is_nested || rows_of_pairs().next().is_some() || "(<{-".chars().any(|sign| has_list_sign(Some(sign)));
+    let is_likely = (is_nested || has_list_sign(Some('<'))) && !has_list_sign(Some(','));
+    is_ambiguous && notes.choose(Choice::PairIsEntry, is_likely)
+}
+
+fn is_pair_with(token: &Token, sign: Option<char>) -> bool {
+    matches!(token.kind, Kind::Pair { list_sign, .. } if list_sign == sign)
+}
+
+/// Decides which number of a pair is the index. It is the one that counts up. If both do, a legend in the text decides,
+/// or else which begins nearer to 1.
+fn index_position(logs: &[&[&Token]], notes: &mut Notes) -> usize {
+    let is_likely_first = match (distance_from_one(logs, 0), distance_from_one(logs, 1)) {
+        (Some(first), Some(second)) => legend(&notes.skipped).unwrap_or(first < second),
+        (Some(_), None) => true,
+        (None, _) => false,
+    };
+    if notes.choose(Choice::IndexIsFirst, is_likely_first) { 0 } else { 1 }
+}
+
+/// Returns how far from 1 the numbers at this position of the pairs begin. `None` if they cannot be indexes.
+fn distance_from_one(logs: &[&[&Token]], position: usize) -> Option<u64> {
+    let first = first_index(logs, Some(position)).ok()?;
+    Some(first.unwrap_or(1).abs_diff(1))
+}
+
 /// Returns the index with which all logs begin, if they have indexes, and checks that these count up.
 fn first_index(logs: &[&[&Token]], position: Option<usize>) -> Result<Option<u64>, ReadError> {
-    let index_of = |token: &Token| match token.kind {
-        Kind::Pair { numbers, .. } => Some(numbers[position?]),
-        Kind::Entry { index, .. } => index,
-        _ => None,
-    };
-    let all = logs.iter().flat_map(|log| entries(log)).filter(|it| !is_sentinel(it));
-    let Some(first) = all.filter_map(index_of).next() else { return Ok(None) };
+    let mut real_entries = all_entries(logs).filter(|entry| !is_sentinel(entry));
+    let Some(first) = real_entries.find_map(|entry| index_of(entry, position)) else { return Ok(None) };
     let are_single = logs.iter().all(|log| entries(log).count() <= 1);
     for log in logs {
-        let places =
-            log.iter().filter(|it| it.kind == Kind::Blank || (it.kind.is_number() && !is_sentinel(it)));
-        for (offset, token) in (0..).zip(places).filter(|(_, token)| token.kind != Kind::Blank) {
-            let (index, expected) =
-                (index_of(token).ok_or_else(|| token.error(DIFFERS))?, first.saturating_add(offset));
+        // A missing entry takes up an index too.
+        let slots = log
+            .iter()
+            .filter(|token| token.kind == Kind::Blank || (token.kind.is_number() && !is_sentinel(token)));
+        for (offset, token) in (0..).zip(slots) {
+            if token.kind == Kind::Blank {
+                continue;
+            }
+            let index = index_of(token, position).ok_or_else(|| token.error(DIFFERS))?;
+            let expected = first.saturating_add(offset);
             if are_single && index > 1 {
                 return Err(token.error(WHOLE_LOGS));
             } else if index != expected {
@@ -181,38 +254,56 @@ fn first_index(logs: &[&[&Token]], position: Option<usize>) -> Result<Option<u64
     Ok(Some(first))
 }
 
+/// `position` is that of the index in a pair.
+fn index_of(entry: &Token, position: Option<usize>) -> Option<u64> {
+    match entry.kind {
+        Kind::Pair { numbers, .. } => Some(numbers[position?]),
+        Kind::Entry { index, .. } => index,
+        _ => None,
+    }
+}
+
 /// Returns whether the index is first in a remark such as `(term, index)`.
 fn legend(skipped: &[Token]) -> Option<bool> {
-    let is_index_and_term =
-        |one: &Token, other: &Token| one.kind.is_any(words::INDEX) && other.kind.is_any(words::TERM);
-    skipped.windows(2).find_map(|pair| {
-        let is_first = is_index_and_term(&pair[0], &pair[1]);
-        (is_first || is_index_and_term(&pair[1], &pair[0])).then_some(is_first)
-    })
+    for pair in skipped.windows(2) {
+        if pair[0].kind.is_any(words::INDEX) && pair[1].kind.is_any(words::TERM) {
+            return Some(true);
+        }
+        if pair[0].kind.is_any(words::TERM) && pair[1].kind.is_any(words::INDEX) {
+            return Some(false);
+        }
+    }
+    None
 }
 
 /// Splits off a number that brackets set apart from a log, as in `1 1 (2)`, `2 [1 1]` and `[1 1] 2`.
 fn number_apart<'a, 't>(tokens: &'a [&'t Token]) -> Option<(&'t Token, &'a [&'t Token])> {
-    let is_plain = |token: &Token| matches!(token.kind, Kind::Number(_) | Kind::Entry { index: None, .. });
-    let is_list =
-        |token: &Token| matches!(token.kind, Kind::Open | Kind::Pair { list_sign: Some('[' | '('), .. });
     match tokens {
         [log @ .., open, number, _]
             if open.kind == Kind::Open
-                && is_plain(number)
-                && log.iter().all(|it| it.kind.is_number())
+                && is_plain_term(number)
+                && log.iter().all(|entry| entry.kind.is_number())
                 && !log.is_empty() =>
         {
             Some((number, log))
         }
-        [number, list, ..] if is_plain(number) && is_list(list) => Some((number, &tokens[1..])),
+        [number, list, ..] if is_plain_term(number) && begins_list(list) => Some((number, &tokens[1..])),
         [log @ .., number]
-            if is_plain(number) && log.last().is_some_and(|it| it.kind == Kind::Close || is_pair(it)) =>
+            if is_plain_term(number)
+                && log.last().is_some_and(|last| last.kind == Kind::Close || is_pair(last)) =>
         {
             Some((number, log))
         }
         _ => None,
     }
+}
+
+fn is_plain_term(token: &Token) -> bool {
+    matches!(token.kind, Kind::Number(_) | Kind::Entry { index: None, .. })
+}
+
+fn begins_list(token: &Token) -> bool {
+    matches!(token.kind, Kind::Open | Kind::Pair { list_sign: Some('[' | '('), .. })
 }
 
 /// Many programs keep an entry of term 0 before the first real one.
@@ -226,4 +317,8 @@ fn is_pair(token: &Token) -> bool {
 
 fn entries<'a>(log: &'a [&Token]) -> impl Iterator<Item = &'a Token> {
     log.iter().copied().filter(|token| token.kind.is_number())
+}
+
+fn all_entries<'a>(logs: &'a [&[&Token]]) -> impl Iterator<Item = &'a Token> {
+    logs.iter().flat_map(|log| entries(log))
 }

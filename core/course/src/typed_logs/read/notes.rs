@@ -73,12 +73,17 @@ pub(super) struct Notes {
 }
 
 impl Notes {
-    /// Returns this pass's answer to a question.
+    /// Records that a question has come up, and returns this pass's answer to it.
     pub(super) fn choose(&mut self, choice: Choice, likely: bool) -> bool {
-        if self.choices.iter().all(|(known, _)| *known != choice) {
+        if self.likely_answer(choice).is_none() {
             self.choices.push((choice, likely));
         }
-        likely != (self.reversed == Some(choice))
+        if self.reversed == Some(choice) { !likely } else { likely }
+    }
+
+    /// `None` if the question has not come up.
+    pub(super) fn likely_answer(&self, choice: Choice) -> Option<bool> {
+        self.choices.iter().find(|(known, _)| *known == choice).map(|(_, likely)| *likely)
     }
 
     pub(super) fn skip(&mut self, tokens: &[Token]) {
@@ -92,19 +97,36 @@ impl Notes {
 
     /// Quotes the skipped parts of a line. Those with only punctuation between them are one.
     pub(super) fn skipped_in(&self, text: &str, line: usize) -> Vec<Skipped> {
-        let mut signs: Vec<(char, bool)> = text.chars().map(|sign| (sign, false)).collect();
+        let mut characters: Vec<Character> =
+            text.chars().map(|value| Character { value, is_skipped: false }).collect();
         for token in self.skipped.iter().filter(|token| token.line == line) {
-            signs.iter_mut().take(token.end - 1).skip(token.column - 1).for_each(|sign| sign.1 = true);
+            // Columns count from 1.
+            for character in characters.iter_mut().take(token.end - 1).skip(token.column - 1) {
+                character.is_skipped = true;
+            }
         }
-        let quote = |part: &[(char, bool)]| {
-            let (mut first, mut last) = (part.iter().position(|it| it.1)?, part.iter().rposition(|it| it.1)?);
-            // The reader has dropped the parentheses of remarks. A quotation needs both or none.
-            let count = |bracket| part[first..=last].iter().filter(|it| it.0 == bracket).count();
-            let (opened, closed) = (count('('), count(')'));
-            first -= usize::from(closed > opened && first > 0 && part[first - 1].0 == '(');
-            last += usize::from(opened > closed && part.get(last + 1).is_some_and(|it| it.0 == ')'));
-            Some(Skipped { line, text: part[first..=last].iter().map(|it| it.0).collect() })
-        };
-        signs.split(|(sign, is_skipped)| sign.is_alphanumeric() && !is_skipped).filter_map(quote).collect()
+        let parts = characters.split(|character| character.value.is_alphanumeric() && !character.is_skipped);
+        parts.filter_map(quote_skipped).map(|text| Skipped { line, text }).collect()
     }
+}
+
+struct Character {
+    value: char,
+    is_skipped: bool,
+}
+
+/// Returns the text from the first skipped character to the last, if there is any.
+fn quote_skipped(part: &[Character]) -> Option<String> {
+    let mut first = part.iter().position(|character| character.is_skipped)?;
+    let mut last = part.iter().rposition(|character| character.is_skipped)?;
+    // The reader has dropped the parentheses of remarks. A quotation needs both or none.
+    let opened = part[first..=last].iter().filter(|character| character.value == '(').count();
+    let closed = part[first..=last].iter().filter(|character| character.value == ')').count();
+    if closed > opened && first > 0 && part[first - 1].value == '(' {
+        first -= 1;
+    }
+    if opened > closed && part.get(last + 1).is_some_and(|next| next.value == ')') {
+        last += 1;
+    }
+    Some(part[first..=last].iter().map(|character| character.value).collect())
 }

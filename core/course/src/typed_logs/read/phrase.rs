@@ -25,16 +25,18 @@ pub(super) struct Phrase<'t> {
 impl<'t> Phrase<'t> {
     /// Returns what the tokens say, or the one to blame. `follows_name` is whether no other phrase is before them.
     pub(super) fn read(tokens: &'t [Token], follows_name: bool, has_log: bool) -> Result<Self, &'t Token> {
-        let is_neutral = |kind: &Kind| {
-            kind.is_label() || kind.is_any(words::NEUTRAL) || (follows_name && kind.is_any(words::EACH))
-        };
-        let said: Vec<&Token> = tokens.iter().filter(|token| !is_neutral(&token.kind)).collect();
+        let said: Vec<&Token> =
+            tokens.iter().filter(|token| !is_neutral(&token.kind, follows_name)).collect();
         let mut parser = Parser { rest: &said, phrase: Phrase::default() };
         parser = parser.state().unwrap_or(parser);
         parser = parser.term().unwrap_or(parser);
-        parser = parser.log().filter(|_| !has_log).unwrap_or(parser);
-        let unknown = parser.rest.iter().find(|it| !words::is_known(&it.kind) && !it.kind.is_number());
-        unknown.or(parser.rest.first()).map_or(Ok(parser.phrase), |token| Err(*token))
+        if !has_log {
+            parser = parser.log().unwrap_or(parser);
+        }
+        let Some(first_unread) = parser.rest.first() else { return Ok(parser.phrase) };
+        let unknown =
+            parser.rest.iter().find(|token| !words::is_known(&token.kind) && !token.kind.is_number());
+        Err(unknown.unwrap_or(first_unread))
     }
 
     pub(super) fn has_state(&self) -> bool {
@@ -47,6 +49,11 @@ pub(super) fn is_state(tokens: &[Token]) -> bool {
     Phrase::read(tokens, false, true).is_ok_and(|phrase| phrase.has_state())
 }
 
+/// Returns whether a token can be dropped without changing what the phrase says.
+fn is_neutral(kind: &Kind, follows_name: bool) -> bool {
+    kind.is_label() || kind.is_any(words::NEUTRAL) || (follows_name && kind.is_any(words::EACH))
+}
+
 /// Each rule returns the parser after its part, or `None` if that part does not come next.
 #[derive(Clone, Copy)]
 struct Parser<'a, 't> {
@@ -55,19 +62,24 @@ struct Parser<'a, 't> {
 }
 
 impl<'t> Parser<'_, 't> {
+    /// Reads a role, or whether the server is up: `is down`, `is not the leader`, `alive: no`.
     fn state(mut self) -> Option<Self> {
-        self.word(&[words::STATE]);
-        let may_be_role = self.word(&[IS]) || !self.word(&[&["has", "have", "came", "comes"]]);
-        let is_negated = self.word(&[&["not"]]);
-        self.word(&[&["the", "a"]]);
-        self.word(&[&["new"]]);
-        let state = &self.token(Kind::is_word)?.kind;
-        let holds = is_negated != (self.word(&[words::YES]) || !self.word(&[words::NO]));
+        self.take_word(&[words::STATE]);
+        // `has crashed` and `came back` are states, but `has the leader` gives no role.
+        let may_be_role = self.take_word(&[IS]) || !self.take_word(&[&["has", "have", "came", "comes"]]);
+        let is_negated = self.take_word(&[&["not"]]);
+        self.take_word(&[&["the", "a"]]);
+        self.take_word(&[&["new"]]);
+        let state = &self.take_token(Kind::is_word)?.kind;
+        let is_answered_no = !self.take_word(&[words::YES]) && self.take_word(&[words::NO]);
+        // Two negations cancel each other.
+        let holds = is_negated == is_answered_no;
         if state.is_in(&[words::DOWN, words::UP]) {
             self.phrase.is_down = Some(state.is_any(words::DOWN) == holds);
         } else if state.is_any(words::RESTARTED) && holds {
-            self.word(&[words::UP]);
-            (self.phrase.is_down, self.phrase.is_leader) = (Some(false), Some(false));
+            self.take_word(&[words::UP]);
+            self.phrase.is_down = Some(false);
+            self.phrase.is_leader = Some(false);
         } else if state.is_any(words::LEADER) && may_be_role {
             self.phrase.is_leader = Some(holds);
         } else if state.is_in(&[words::FOLLOWER, &["followers", "candidate"]]) && may_be_role && holds {
@@ -79,49 +91,55 @@ impl<'t> Parser<'_, 't> {
         (holds || self.rest.is_empty()).then_some(self)
     }
 
+    /// Reads the current term: `is in term 3`, or the end of `leader T3`.
     fn term(mut self) -> Option<Self> {
         let follows_state = self.phrase.has_state();
         if !follows_state {
-            self.word(&[IS, HAS, &["its", "their"]]);
+            self.take_word(&[IS, HAS, &["its", "their"]]);
         }
-        self.word(&[words::PREPOSITION]);
-        let has_key = self.word(&[words::TERM]);
-        self.word(&[IS]);
-        let is_term =
-            |kind: &Kind| kind.term().is_some() && (has_key || (follows_state && kind.value().is_none()));
-        self.phrase.term = Some(self.token(is_term)?);
+        self.take_word(&[words::PREPOSITION]);
+        let has_key = self.take_word(&[words::TERM]);
+        self.take_word(&[IS]);
+        let term = self.take_token(|kind| match kind {
+            Kind::Number(_) => has_key,
+            Kind::Entry { .. } => has_key || follows_state,
+            _ => false,
+        })?;
+        self.phrase.term = Some(term);
         Some(self)
     }
 
+    /// Reads words about the log: `has an empty log`, `has no entries`, `same log as S1`, or only `has the log`.
     fn log(mut self) -> Option<Self> {
-        if self.phrase.has_state() && !self.word(&[words::LOG, &["with"]]) {
+        if self.phrase.has_state() && !self.take_word(&[words::LOG, &["with"]]) {
             return None;
         }
-        while self.word(&[IS, HAS, ARTICLE, words::LOG, &["of", "with"]])
-            || (self.rest.len() > 1 && self.word(&[&["a"]]))
+        // These words only lead up to the log. A final `a` is no article.
+        while self.take_word(&[IS, HAS, ARTICLE, words::LOG, &["of", "with"]])
+            || (self.rest.len() > 1 && self.take_word(&[&["a"]]))
         {}
-        if self.word(&[words::EMPTY]) {
-            self.word(&[words::LOG]);
+        if self.take_word(&[words::EMPTY]) {
+            self.take_word(&[words::LOG]);
             self.phrase.has_empty_log = true;
-        } else if self.word(&[&["no"]]) {
-            self.token(|kind| kind.is_any(words::LOG))?;
-            self.word(&[words::LOG]);
+        } else if self.take_word(&[&["no"]]) {
+            self.take_token(|kind| kind.is_any(words::LOG))?;
+            self.take_word(&[words::LOG]);
             self.phrase.has_empty_log = true;
         } else if !self.rest.is_empty() {
-            self.word(&[&["same"]]);
-            self.word(&[words::LOG]);
-            self.word(&[&["as", "like"]]);
-            self.phrase.same_as = Some(self.token(Kind::is_name)?);
+            self.take_word(&[&["same"]]);
+            self.take_word(&[words::LOG]);
+            self.take_word(&[&["as", "like"]]);
+            self.phrase.same_as = Some(self.take_token(Kind::is_name)?);
         }
         Some(self)
     }
 
     /// Takes the next token if it is one of these words.
-    fn word(&mut self, lists: &[&[&str]]) -> bool {
-        self.token(|kind| kind.is_in(lists)).is_some()
+    fn take_word(&mut self, lists: &[&[&str]]) -> bool {
+        self.take_token(|kind| kind.is_in(lists)).is_some()
     }
 
-    fn token(&mut self, fits: impl Fn(&Kind) -> bool) -> Option<&'t Token> {
+    fn take_token(&mut self, fits: impl Fn(&Kind) -> bool) -> Option<&'t Token> {
         let (first, rest) = self.rest.split_first().filter(|(first, _)| fits(&first.kind))?;
         self.rest = rest;
         Some(first)

@@ -9,16 +9,12 @@ use super::words;
 
 /// Returns the lines without their margins, and skips those that are commented out.
 pub(super) fn without_comments(lines: &[Vec<Token>], notes: &mut Notes) -> Vec<Vec<Token>> {
-    let is_marked = |line: &[Token]| line[0].is("#%") && without_margin(line).len() < line.len();
-    let has_log = |marked: bool| {
-        lines.iter().filter(|line| is_marked(line) == marked).any(|line| {
-            matches!(without_margin(line), [name, rest @ ..]
-                if numbered(&name.kind).is_some() && rest.iter().take(3).any(|it| it.kind.is_number()))
-        })
-    };
-    let (is_likely, mut kept) = (has_log(true) && has_log(false), Vec::new());
+    // `#` may also mark a heading. It is likely a comment if some logs have it and others do not.
+    let has_marked_log = lines.iter().any(|line| has_comment_mark(line) && is_named_log(line));
+    let has_unmarked_log = lines.iter().any(|line| !has_comment_mark(line) && is_named_log(line));
+    let mut kept = Vec::new();
     for line in lines {
-        if is_marked(line) && notes.choose(Choice::HashIsComment, is_likely) {
+        if has_comment_mark(line) && notes.choose(Choice::HashIsComment, has_marked_log && has_unmarked_log) {
             notes.skip(line);
         } else {
             kept.push(without_margin(line).to_vec());
@@ -27,11 +23,21 @@ pub(super) fn without_comments(lines: &[Vec<Token>], notes: &mut Notes) -> Vec<V
     kept
 }
 
+fn has_comment_mark(line: &[Token]) -> bool {
+    line[0].is_sign("#%") && without_margin(line).len() < line.len()
+}
+
+/// Returns whether a line begins like `S1 1`, `S1: 1` or `S1: [1`.
+fn is_named_log(line: &[Token]) -> bool {
+    let [name, rest @ ..] = without_margin(line) else { return false };
+    numbered(&name.kind).is_some() && rest.iter().take(3).any(|token| token.kind.is_number())
+}
+
 /// Returns a line without the mark of a heading, quotation or list before it.
 pub(super) fn without_margin(line: &[Token]) -> &[Token] {
-    let marks = line.iter().take_while(|token| token.is("#>*•◦▪●+%")).count();
+    let marks = line.iter().take_while(|token| token.is_sign("#>*•◦▪●+%")).count();
     // `#` may also be the head of a column.
-    if line.get(marks).is_some_and(|next| next.is(",;\t")) { line } else { &line[marks..] }
+    if line.get(marks).is_some_and(|next| next.is_sign(",;\t")) { line } else { &line[marks..] }
 }
 
 /// Returns the entries, words and meaningful signs of a line or a cell.
@@ -44,11 +50,20 @@ pub(super) fn interpret(tokens: &[Token], notes: &mut Notes) -> Vec<Token> {
         bare.extend(remark(comment.get(1..).unwrap_or_default(), notes));
     }
     let tokens = with_entries(&bare, notes);
-    let (mut found, mut at, mut is_break, mut list_end) = (Vec::<Token>::new(), 0, false, 0);
+    interpret_signs(&tokens, notes)
+}
+
+/// Replaces each sign by its meaning, and each remark in parentheses by what is understood of it.
+///
+/// A sign that only separates is dropped, and the next token gets a [`Gap::Break`] in its place.
+fn interpret_signs(tokens: &[Token], notes: &mut Notes) -> Vec<Token> {
+    let mut found: Vec<Token> = Vec::new();
+    let mut follows_separator = false;
+    // The position of the parenthesis that closes the latest list.
+    let mut list_close = None;
+    let mut at = 0;
     while let Some(token) = tokens.get(at) {
-        let group = group_length(&tokens[at..]).filter(|_| token.is("("));
-        let inner = group.map(|length| &tokens[at + 1..at + length - 1]);
-        let kind = match inner {
+        let kind = match within_parentheses(&tokens[at..]) {
             // The mark of an item: `(a)`.
             Some([Token { kind: Kind::Word(letter), .. }])
                 if letter.len() == 1 && !matches!(&found[..], [name] if numbered(&name.kind).is_some()) =>
@@ -56,7 +71,7 @@ pub(super) fn interpret(tokens: &[Token], notes: &mut Notes) -> Vec<Token> {
                 None
             }
             Some(inner) if is_list(inner) => {
-                list_end = at + inner.len() + 2;
+                list_close = Some(at + inner.len() + 1);
                 Some(Kind::Open)
             }
             Some(inner) => {
@@ -64,22 +79,38 @@ pub(super) fn interpret(tokens: &[Token], notes: &mut Notes) -> Vec<Token> {
                 at += inner.len() + 1;
                 None
             }
-            None if at + 1 == list_end => Some(Kind::Close),
+            None if list_close == Some(at) => Some(Kind::Close),
             None => meaning(&found, &tokens[at..]),
         };
-        let gap = if std::mem::replace(&mut is_break, kind.is_none()) { Gap::Break } else { token.gap };
-        found.extend(kind.map(|kind| Token { kind, gap, ..*token }));
+        let gap = if follows_separator { Gap::Break } else { token.gap };
+        follows_separator = kind.is_none();
+        if let Some(kind) = kind {
+            found.push(Token { kind, gap, ..*token });
+        }
         at += 1;
     }
     found
 }
 
+/// Returns what is inside the parentheses with which the tokens begin, if they do.
+fn within_parentheses(tokens: &[Token]) -> Option<&[Token]> {
+    if !tokens[0].is_sign("(") {
+        return None;
+    }
+    let length = group_length(tokens)?;
+    Some(&tokens[1..length - 1])
+}
+
 /// Returns the tokens without quotation marks and tabs.
 pub(super) fn unquoted(tokens: &[Token]) -> Vec<Token> {
     let mut found = Vec::new();
-    for (at, token) in tokens.iter().enumerate().filter(|(_, token)| !token.is("\"\t")) {
-        let quote = tokens[..at].last().filter(|last| last.is("\"") && token.gap == Gap::None);
-        found.push(Token { gap: quote.unwrap_or(token).gap, ..token.clone() });
+    for (at, token) in tokens.iter().enumerate().filter(|(_, token)| !token.is_sign("\"\t")) {
+        // The space before an opening quotation mark is now before the token.
+        let gap = match tokens[..at].last() {
+            Some(quote) if quote.is_sign("\"") && token.gap == Gap::None => quote.gap,
+            _ => token.gap,
+        };
+        found.push(Token { gap, ..token.clone() });
     }
     found
 }
@@ -87,11 +118,16 @@ pub(super) fn unquoted(tokens: &[Token]) -> Vec<Token> {
 /// Returns the phrases of a remark that are understood as a whole, such as `leader` or `term 3`, and skips the others.
 pub(super) fn remark(tokens: &[Token], notes: &mut Notes) -> Vec<Token> {
     let mut found = Vec::new();
-    for phrase in tokens.split(|token| token.is(",;()")) {
-        let label = |token: &Token| if token.is(":=") { token.with(Kind::Label('=')) } else { token.clone() };
-        let mut said: Vec<Token> = phrase.iter().filter(|token| !token.is(".!")).map(label).collect();
+    for phrase in tokens.split(|token| token.is_sign(",;()")) {
+        let mut said: Vec<Token> = phrase.iter().filter(|token| !token.is_sign(".!")).cloned().collect();
+        for token in &mut said {
+            if token.is_sign(":=") {
+                token.kind = Kind::Label('=');
+            }
+        }
         let is_understood = match &said[..] {
             [] => continue,
+            // A bare name counts only if the remark begins with it: `Leader (S1)`.
             [only] if numbered(&only.kind).is_some() => tokens[0].kind == only.kind,
             [only] if only.kind.is_any(words::EMPTY) => true,
             [name, state @ ..] if numbered(&name.kind).is_some() => is_state(state),
@@ -111,66 +147,70 @@ pub(super) fn remark(tokens: &[Token], notes: &mut Notes) -> Vec<Token> {
 
 /// Returns the position of the sign with which a comment begins, or the end of the line.
 fn comment_start(line: &[Token]) -> usize {
-    let begins_comment = |at: &usize| {
-        let (before, sign, after) = (&line[..*at], &line[*at], &line[at + 1..]);
-        let Some(next) = after.first().filter(|_| sign.is("←#%→-")) else { return false };
-        let last = &before[at - 1];
-        let follows_log = (last.kind.is_number() || last.is(")]}>") || last.kind.is_any(words::EMPTY))
-            && !matches!(before, [.., noun, _] if noun.kind.is_any(words::SERVER));
-        let is_arrow_or_dash = sign.is("→-");
-        match next.kind {
-            _ if after.iter().all(|it| it.kind.is_in(&[words::INDEX, &["log"]])) => false,
-            Kind::Word(_) if is_arrow_or_dash => {
-                follows_log && sign.gap != Gap::None && next.gap != Gap::None
-            }
-            Kind::Word(_) => follows_log || sign.gap != Gap::None,
-            _ if is_arrow_or_dash => {
-                follows_log
-                    && sign.gap != Gap::None
-                    && next.kind.is_number()
-                    && after.get(1).is_some_and(|it| it.kind.is_word() && it.text().len() > 2)
-            }
-            _ => follows_log && sign.gap != Gap::None && after.iter().any(|it| it.kind.is_word()),
-        }
-    };
-    (1..line.len()).find(begins_comment).unwrap_or(line.len())
+    (1..line.len()).find(|&at| begins_comment(&line[..at], &line[at], &line[at + 1..])).unwrap_or(line.len())
+}
+
+/// Returns whether a sign begins a comment, as in `1 2 # stale`, `1 2 ← leader` and `1 2 - 3 behind`.
+///
+/// The same signs have other uses, as in `Node #1`, `x←3`, `S1 - down` and `1 → 2`. `before` is not empty.
+fn begins_comment(before: &[Token], sign: &Token, after: &[Token]) -> bool {
+    if !sign.is_sign("←#%→-") {
+        return false;
+    }
+    let Some(next) = after.first() else { return false };
+    // `1 2 3 ← log index` is a row of indexes with its title.
+    if after.iter().all(|word| word.kind.is_in(&[words::INDEX, &["log"]])) {
+        return false;
+    }
+    let last = &before[before.len() - 1];
+    let follows_name = matches!(before, [.., noun, _] if noun.kind.is_any(words::SERVER));
+    let follows_log =
+        !follows_name && (last.kind.is_number() || last.is_sign(")]}>") || last.kind.is_any(words::EMPTY));
+    let follows_space = sign.gap != Gap::None;
+    if sign.is_sign("→-") {
+        let prose_follows = if next.kind.is_word() {
+            next.gap != Gap::None
+        } else {
+            next.kind.is_number()
+                && after.get(1).is_some_and(|unit| unit.kind.is_word() && unit.text().len() > 2)
+        };
+        follows_log && follows_space && prose_follows
+    } else if next.kind.is_word() {
+        follows_log || follows_space
+    } else {
+        follows_log && follows_space && after.iter().any(|token| token.kind.is_word())
+    }
 }
 
 /// Returns whether parentheses hold a log, as in `(1, 1, 2)` and `Node(log=[1])`.
 fn is_list(inner: &[Token]) -> bool {
-    inner.iter().all(|token| token.kind.is_number() || token.is(",_-"))
-        || inner.windows(2).any(|pair| pair[0].kind.is_any(words::LOG) && pair[1].is(":="))
+    inner.iter().all(|token| token.kind.is_number() || token.is_sign(",_-"))
+        || inner.windows(2).any(|pair| pair[0].kind.is_any(words::LOG) && pair[1].is_sign(":="))
 }
 
 /// Returns what the first token of `rest` means. `None` if it only separates others.
 fn meaning(before: &[Token], rest: &[Token]) -> Option<Kind> {
-    let (token, last, next) = (&rest[0], before.last().map(|last| &last.kind), rest.get(1));
+    let token = &rest[0];
+    let last = before.last().map(|last| &last.kind);
+    let next = rest.get(1);
     let Kind::Sign(sign) = token.kind else { return Some(token.kind.clone()) };
     let touches_last = token.gap == Gap::None
-        && before.last().is_some_and(|it| {
-            it.end == token.column && !matches!(it.kind, Kind::Open | Kind::Label(':') | Kind::Stop(_))
+        && before.last().is_some_and(|last| {
+            last.end == token.column && !matches!(last.kind, Kind::Open | Kind::Label(':') | Kind::Stop(_))
         });
-    let touches_next = next.is_some_and(|next| next.gap == Gap::None && !next.is(",|]/;"));
+    let touches_next = next.is_some_and(|next| next.gap == Gap::None && !next.is_sign(",|]/;"));
     let ends_word =
         token.gap == Gap::None && sign != '-' && !matches!(last, Some(Kind::Label(':') | Kind::Open));
     let stands_alone = !touches_last && !touches_next && !ends_word;
-    let has_words =
-        || before.iter().rev().take(2).any(|it| it.kind.is_word()) && last != Some(&Kind::Label(':'));
-    let is_in_list = || {
-        before
-            .iter()
-            .rfind(|it| matches!(it.kind, Kind::Open | Kind::Close))
-            .is_some_and(|it| it.kind == Kind::Open)
-    };
     Some(match sign {
         // `1 1 → 1 2` may be one log at two times.
-        '→' if matches!(before, [.., one, two] if one.kind.is_number() && two.kind.is_number() && two.gap != Gap::Break) => {
-            Kind::Sign(sign)
-        }
+        '→' if ends_with_two_entries(before) => Kind::Sign(sign),
         ',' | '|' | '→' => return None,
         '&' if next.is_some_and(|next| next.kind.is_word()) => return None,
-        ';' if is_in_list() => return None,
+        ';' if is_in_list(before) => return None,
+        // `Node #1`
         '#' if last.is_some_and(|last| last.is_in(&[words::SERVER, words::FOLLOWER])) => return None,
+        // `1-1-2`
         '-' if touches_last
             && touches_next
             && last.is_some_and(|last| last.is_number() || *last == Kind::Close) =>
@@ -179,10 +219,12 @@ fn meaning(before: &[Token], rest: &[Token]) -> Option<Kind> {
         }
         '-' if last.is_none() => Kind::Dash,
         '.' | '-' if stands_alone => Kind::Dash,
+        // The dots in `5.4.1` end no sentence.
         '.' if touches_last && touches_next && next.is_some_and(|next| next.kind.is_number()) => {
             Kind::Sign(sign)
         }
-        '?' if stands_alone && !has_words() => Kind::Sign(sign),
+        // `1 ? 2` has an unknown entry, but `Who wins ?` is a question.
+        '?' if stands_alone && !ends_with_prose(before) => Kind::Sign(sign),
         '_' => Kind::Blank,
         '.' | '?' | '!' | ';' | '/' => Kind::Stop(sign),
         '[' | '{' | '<' => Kind::Open,
@@ -190,4 +232,19 @@ fn meaning(before: &[Token], rest: &[Token]) -> Option<Kind> {
         ':' | '=' | ')' => Kind::Label(sign),
         _ => Kind::Sign(sign),
     })
+}
+
+fn ends_with_two_entries(tokens: &[Token]) -> bool {
+    let [.., one, two] = tokens else { return false };
+    one.kind.is_number() && two.kind.is_number() && two.gap != Gap::Break
+}
+
+fn ends_with_prose(tokens: &[Token]) -> bool {
+    let ends_with_colon = tokens.last().is_some_and(|last| last.kind == Kind::Label(':'));
+    !ends_with_colon && tokens.iter().rev().take(2).any(|token| token.kind.is_word())
+}
+
+fn is_in_list(before: &[Token]) -> bool {
+    let last_bracket = before.iter().rfind(|token| matches!(token.kind, Kind::Open | Kind::Close));
+    last_bracket.is_some_and(|bracket| bracket.kind == Kind::Open)
 }

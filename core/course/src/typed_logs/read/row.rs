@@ -11,57 +11,86 @@ use super::{ReadError, words};
 pub(super) fn line_without_header(line: &[Token], notes: &mut Notes) -> Result<Vec<Token>, ReadError> {
     for sign in ['|', '\t', ';', ','] {
         let row = Delimiter::Sign(sign).cells(line);
-        let row = &row[row.iter().take_while(|cell| cell.is_empty()).count()..];
+        let margin = row.iter().take_while(|cell| cell.is_empty()).count();
+        let row = &row[margin..];
         let [first, rest @ ..] = row else { continue };
-        let numbers = |cell: &[Token]| {
-            cell.iter().take_while(|it| !it.kind.is_word()).filter(|it| it.kind.is_number()).count()
-        };
-        let is_named = !matches!(Column::of(first), None | Some(Column::Entries(_) | Column::Untitled));
-        let is_data = |cell: &Vec<Token>| is_blank(cell) || numbers(cell) > 0 || cell[0].is("{");
         // A spreadsheet may have written `1;1;2` for one log.
         if sign == ';'
             && !rest.is_empty()
-            && row.iter().all(|cell| cell.len() == numbers(cell) && cell.len() < 2)
+            && row.iter().all(|cell| cell.len() == count_numbers(cell) && cell.len() < 2)
             && !notes.choose(Choice::SemicolonEndsLog, true)
         {
-            return Ok(row
-                .iter()
-                .map(|cell| cell.first().cloned().unwrap_or(first[0].with(Kind::Blank)))
-                .collect());
+            let entries = row.iter().map(|cell| cell.first().cloned().unwrap_or(first[0].with(Kind::Blank)));
+            return Ok(entries.collect());
         }
-        let is_title = if Column::of(first) == Some(Column::Server) {
-            sign == ',' && matches!(rest, [only] if only.is_empty())
-        } else {
-            let is_empty_log = sign == '|' && first.len() == 1 && rest.iter().all(|cell| is_blank(cell));
-            !is_empty_log && !rest.iter().flatten().any(|token| token.kind.is_number())
-        };
-        let has_hole = rest.iter().rev().skip_while(|cell| cell.is_empty()).any(Vec::is_empty);
-        if !rest.first().is_some_and(is_data) || is_title || !(is_named || (has_hole && sign != ';')) {
-            continue;
+        if is_row_of_log(sign, first, rest) {
+            return read_cells(sign, first, rest, notes);
         }
-        let mut found = if is_named { heading(first, &first[0], notes) } else { interpret(first, notes) };
-        // Several tabs after a name only align the logs.
-        let padding = rest.iter().take_while(|cell| sign == '\t' && is_named && cell.is_empty()).count();
-        let is_hole = padding > 0 && padding < rest.len() && notes.choose(Choice::SpaceIsHole, false);
-        for cell in &rest[if is_hole { 0 } else { padding }..] {
-            let mut tokens = if is_blank(cell) {
-                vec![first[0].with(Kind::Blank)]
-            } else if is_named {
-                log_in_cell(cell, notes)
-            } else {
-                interpret(cell, notes)
-            };
-            if numbers(cell) > 1 && rest.iter().any(|other| numbers(other) == 1) {
-                return Err(cell[0].error(
-                    "it is not clear which column has the log. Write a header, as in Server | Log | Term",
-                ));
-            }
-            tokens.iter_mut().take(1).for_each(|token| token.gap = Gap::Break);
-            found.extend(tokens);
-        }
-        return Ok(found);
     }
     Ok(interpret(line, notes))
+}
+
+/// Returns whether cells that were split at `sign` are a name and its log (`S1 | 1 | 2`), or a log with a hole
+/// (`1,1,,2`).
+fn is_row_of_log(sign: char, first: &[Token], rest: &[Vec<Token>]) -> bool {
+    let Some(second) = rest.first() else { return false };
+    let has_data = is_blank(second) || count_numbers(second) > 0 || second[0].is_sign("{");
+    let is_title = if Column::of(first) == Some(Column::Server) {
+        sign == ',' && matches!(rest, [only] if only.is_empty())
+    } else {
+        let is_empty_log = sign == '|' && first.len() == 1 && rest.iter().all(|cell| is_blank(cell));
+        !is_empty_log && !rest.iter().flatten().any(|token| token.kind.is_number())
+    };
+    let has_hole = rest.iter().rev().skip_while(|cell| cell.is_empty()).any(Vec::is_empty);
+    has_data && !is_title && (may_be_name(first) || (has_hole && sign != ';'))
+}
+
+/// Joins cells that were split at `sign` into one line: `S1 | 1 | | 2` becomes `S1: 1 _ 2`.
+fn read_cells(
+    sign: char,
+    first: &[Token],
+    rest: &[Vec<Token>],
+    notes: &mut Notes,
+) -> Result<Vec<Token>, ReadError> {
+    let is_named = may_be_name(first);
+    let mut line = if is_named { heading(first, &first[0], notes) } else { interpret(first, notes) };
+    let mut cells = rest;
+    if sign == '\t' && is_named {
+        // Several tabs after a name most likely only align the logs.
+        let padding = rest.iter().take_while(|cell| cell.is_empty()).count();
+        let is_hole = padding > 0 && padding < rest.len() && notes.choose(Choice::SpaceIsHole, false);
+        if !is_hole {
+            cells = &rest[padding..];
+        }
+    }
+    for cell in cells {
+        let mut tokens = if is_blank(cell) {
+            vec![first[0].with(Kind::Blank)]
+        } else if is_named {
+            log_in_cell(cell, notes)
+        } else {
+            interpret(cell, notes)
+        };
+        if count_numbers(cell) > 1 && rest.iter().any(|other| count_numbers(other) == 1) {
+            return Err(cell[0].error(
+                "it is not clear which column has the log. Write a header, as in Server | Log | Term",
+            ));
+        }
+        if let Some(start) = tokens.first_mut() {
+            start.gap = Gap::Break;
+        }
+        line.extend(tokens);
+    }
+    Ok(line)
+}
+
+fn may_be_name(cell: &[Token]) -> bool {
+    !matches!(Column::of(cell), None | Some(Column::Entries(_) | Column::Untitled))
+}
+
+/// Counts the numbers before the first word of a cell.
+fn count_numbers(cell: &[Token]) -> usize {
+    cell.iter().take_while(|token| !token.kind.is_word()).filter(|token| token.kind.is_number()).count()
 }
 
 /// Returns the start of the line for a row. The row `Term` of a table of indexes is a log without a name.
@@ -78,34 +107,38 @@ pub(super) fn heading(name: &[Token], origin: &Token, notes: &mut Notes) -> Vec<
 /// Reads a cell with entries. It cannot hold several logs, so a slash between numbers joins a pair.
 pub(super) fn log_in_cell(cell: &[Token], notes: &mut Notes) -> Vec<Token> {
     let mut cell = cell.to_vec();
-    if !cell.iter().any(|token| matches!(Column::of(std::slice::from_ref(token)), Some(Column::Server))) {
-        cell.iter_mut()
-            .filter(|it| it.is("/") && it.gap == Gap::None)
-            .for_each(|it| it.kind = Kind::Sign('@'));
+    let names_server =
+        cell.iter().any(|token| Column::of(std::slice::from_ref(token)) == Some(Column::Server));
+    if !names_server {
+        for token in &mut cell {
+            if token.is_sign("/") && token.gap == Gap::None {
+                token.kind = Kind::Sign('@');
+            }
+        }
     }
     interpret(&cell, notes)
 }
 
-/// Reads a cell below an index.
+/// Reads a cell below an index. It may have a suffix: a mark as in `2*`, or parentheses as in `2 (x=3)`.
 pub(super) fn entry(cell: &[Token], notes: &mut Notes) -> Result<Token, ReadError> {
-    let (own, mark) = cell.split_at(
-        cell.iter().skip(1).position(|it| it.is("(") || it.is(words::MARKS)).map_or(cell.len(), |at| at + 1),
-    );
-    if let [_, term @ Token { kind: Kind::Entry { .. }, .. }, _] = mark {
+    let suffix_start = (1..cell.len()).find(|&at| cell[at].is_sign("(") || cell[at].is_sign(words::MARKS));
+    let (body, suffix) = cell.split_at(suffix_start.unwrap_or(cell.len()));
+    // In `x=3 (T2)`, the suffix is the term, and the body is the command.
+    if let [_, term @ Token { kind: Kind::Entry { .. }, .. }, _] = suffix {
         notes.names_terms = true;
-        notes.skip_command(term, own);
+        notes.skip_command(term, body);
         return Ok(term.clone());
     }
-    notes.skip(mark);
-    if mark.iter().any(|it| it.is("=←")) {
-        notes.commands.note(&cell[0], mark);
+    notes.skip(suffix);
+    if suffix.iter().any(|token| token.is_sign("=←")) {
+        notes.commands.note(&cell[0], suffix);
     }
-    entry_in_cell(own, notes)
+    entry_in_cell(body, notes)
         .ok_or_else(|| cell[0].error("this cell is no entry. Write the number of its term"))
 }
 
 pub(super) fn is_blank(cell: &[Token]) -> bool {
     let text: String = cell.iter().map(Token::text).collect();
-    cell.iter().all(|token| token.is("-_."))
+    cell.iter().all(|token| token.is_sign("-_."))
         || Kind::Word(text).is_in(&[words::EMPTY, &["n/a", "na", "nan", "(empty)"]])
 }

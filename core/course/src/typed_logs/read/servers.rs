@@ -21,11 +21,10 @@ pub(super) fn servers(
     indexes: &[Token],
     notes: &mut Notes,
 ) -> Result<(TypedLogs, Option<u64>), ReadError> {
-    let has_one_row = sentences
+    let sentences_with_lists = sentences
         .iter()
-        .filter(|it| it.iter().any(|token| matches!(token.kind, Kind::Open | Kind::Pair { .. })))
-        .count()
-        == 1;
+        .filter(|sentence| sentence.iter().any(|token| matches!(token.kind, Kind::Open | Kind::Pair { .. })));
+    let has_one_row = sentences_with_lists.count() == 1;
     let mut reader = Reader {
         notes,
         has_one_row,
@@ -34,7 +33,9 @@ pub(super) fn servers(
         subjects: Vec::new(),
         unread: Vec::new(),
     };
-    sentences.iter().try_for_each(|sentence| reader.sentence(sentence))?;
+    for sentence in sentences {
+        reader.sentence(sentence)?;
+    }
     reader.finish(indexes)
 }
 
@@ -47,6 +48,34 @@ struct Draft<'t> {
     entries: Option<Vec<&'t Token>>,
     /// The end of a line of its own, such as `S1:`. Without entries, its log is then empty.
     heading: Option<&'t Token>,
+}
+
+impl Draft<'_> {
+    /// `Leader` does not count as a name, because it may stand above logs that have none.
+    fn is_named(&self) -> bool {
+        !self.server.name.is_empty() && !self.server.name.eq_ignore_ascii_case("leader")
+    }
+
+    /// Returns whether its name may also be the key of a field, as in `votes: 2`.
+    fn has_odd_name(&self) -> bool {
+        self.is_named() && !is_systematic(&self.server.name)
+    }
+
+    /// Returns whether a sentence without a name, which begins with `first` and gives `facts`, is still about this
+    /// server.
+    fn is_continued_by(&self, first: &Token, facts: &Facts) -> bool {
+        if first.kind.is_any(words::FOLLOWER) {
+            return false;
+        }
+        if facts.has_log() {
+            return self.entries.is_none();
+        }
+        // After `S3: 1 1`, a line `Term: 3` may be about all servers, unless it is indented.
+        let has_log_beside_name = self.entries.iter().flatten().any(|entry| entry.line == self.mention.line);
+        let is_same_block =
+            first.line == self.mention.line || first.column > self.mention.column || !has_log_beside_name;
+        is_same_block && facts.has_state() && !first.kind.is_any(&["the", "all"])
+    }
 }
 
 struct Reader<'t> {
@@ -63,11 +92,11 @@ struct Reader<'t> {
 }
 
 impl<'t> Reader<'t> {
+    /// Reads a sentence: an opening before the first name, and then a clause for each server or group of servers.
+    ///
+    /// A sentence that is not understood is skipped as prose, unless it seems to have a log.
     fn sentence(&mut self, sentence: &'t [Token]) -> Result<(), ReadError> {
-        let is_subject = |at: &usize| {
-            sentence[*at].kind.is_name() && !follows(&sentence[..*at], &[&["votedfor", "voted_for"]])
-        };
-        let Some(first_name) = (0..sentence.len()).find(is_subject) else { return self.nameless(sentence) };
+        let Some(first_name) = first_subject(sentence) else { return self.nameless(sentence) };
         self.subjects.clear();
         let (opening, rest) = sentence.split_at(first_name);
         let clauses = match clauses(rest) {
@@ -80,103 +109,98 @@ impl<'t> Reader<'t> {
                 return self.prose(sentence);
             }
         };
-        // `Leader S1`, `In term 3, S1 is the leader`, `The leader is S1`.
-        let verb = usize::from(opening.last().is_some_and(|last| last.kind.is_any(words::IS)));
-        let mut title = Facts::read(&opening[..first_name - verb])
-            .ok()
-            .filter(|facts| !facts.has_log() && facts.skipped.is_empty());
+
         let has_log = clauses.iter().any(|clause| clause.facts.has_log());
-        if let Some(word) = opening
-            .iter()
-            .find(|token| token.kind.is_any(words::EXCEPT))
-            .or(opening.iter().skip(1).find(|token| token.kind.is_any(&["but"])))
-            .filter(|_| has_log || clauses[0].facts.has_state())
+        if (has_log || clauses[0].facts.has_state())
+            && let Some(word) = negation(opening)
         {
             return Err(not_understood(word));
-        } else if title.is_none() && !has_log && !gives_only_size(opening) {
-            return self.prose(sentence);
-        } else if title.as_ref().is_some_and(Facts::has_state) && clauses.len() > 1 && has_log {
-            return Err(opening[0].error(ABOUT_WHOM));
-        } else if title.is_none() {
-            self.prose(opening)?;
         }
-
-        for Clause { names, said, facts } in clauses {
-            let mut subjects = Vec::new();
-            for token in names {
-                let Kind::Name(name) = &token.kind else { continue };
-                let subject = self.find(name).map_or_else(|| self.add(name, token), Ok)?;
-                subjects.extend((!subjects.contains(&subject)).then_some(subject));
+        let mut title = title(opening);
+        match &title {
+            Some(title) if title.has_state() && clauses.len() > 1 && has_log => {
+                return Err(opening[0].error(ABOUT_WHOM));
             }
-            title
-                .take()
-                .iter()
-                .chain([&facts])
-                .try_for_each(|facts| self.apply(&subjects, facts, &names[0]))?;
-            let heading = said.last().filter(|last| matches!(last.kind, Kind::Label(':' | '=')));
-            subjects.iter().for_each(|at| self.drafts[*at].heading = heading.or(self.drafts[*at].heading));
-            // `S1 S2 S3` may be the head of a table that has a log in each column.
-            self.subjects = if subjects.len() == 1 || heading.is_some() { subjects } else { Vec::new() };
+            Some(_) => {}
+            None if has_log || gives_only_size(opening) => self.prose(opening)?,
+            None => return self.prose(sentence),
         }
+        for clause in clauses {
+            // The title belongs to the first clause only.
+            self.clause(clause, title.take())?;
+        }
+        Ok(())
+    }
+
+    /// Applies the facts of a clause, and of the title before it, to each server that it names.
+    fn clause(&mut self, clause: Clause<'t>, title: Option<Facts<'t>>) -> Result<(), ReadError> {
+        let Clause { names, said, facts } = clause;
+        let mut subjects = Vec::new();
+        for token in names {
+            let Kind::Name(name) = &token.kind else { continue };
+            let subject = match self.find(name) {
+                Some(known) => known,
+                None => self.add(name, token)?,
+            };
+            if !subjects.contains(&subject) {
+                subjects.push(subject);
+            }
+        }
+        if let Some(title) = title {
+            self.apply(&subjects, &title, &names[0])?;
+        }
+        self.apply(&subjects, &facts, &names[0])?;
+
+        let heading = said.last().filter(|last| matches!(last.kind, Kind::Label(':' | '=')));
+        if heading.is_some() {
+            for &subject in &subjects {
+                self.drafts[subject].heading = heading;
+            }
+        }
+        // `S1 S2 S3` may be the head of a table that has a log in each column.
+        self.subjects = if subjects.len() == 1 || heading.is_some() { subjects } else { Vec::new() };
         Ok(())
     }
 
     /// Reads a sentence without a name: more about the last server or the leader, logs, or prose.
     fn nameless(&mut self, tokens: &'t [Token]) -> Result<(), ReadError> {
-        let (subjects, first) = (self.subjects.clone(), &tokens[0]);
-        let is_row = tokens.iter().filter(|token| token.kind.is_number()).count() > 1
-            && !tokens.iter().skip(1).any(|it| it.kind.is_word());
-        let is_heading = |token: &&Token| {
-            token.kind.is_label()
-                || token.kind.is_in(&[words::LOG, words::FOLLOWER, &["followers", "the", "are"]])
-                || (is_row && token.kind.is_any(words::TERM))
-        };
-        let logs = &tokens[tokens.iter().take_while(is_heading).count()..];
+        let first = &tokens[0];
+        let logs = without_heading(tokens);
         let facts = Facts::read(logs);
-        if let (Some(subject), Ok(facts)) = (subjects.first(), &facts) {
-            let Draft { entries, mention, .. } = &self.drafts[*subject];
-            // After `S3: 1 1`, a line `Term: 3` may be about all servers.
-            let is_block = first.line == mention.line
-                || entries.iter().flatten().all(|it| it.line != mention.line)
-                || first.column > mention.column;
-            let goes_on = if facts.has_log() {
-                entries.is_none()
-            } else {
-                is_block && facts.has_state() && !first.kind.is_any(&["the", "all"])
-            };
-            if goes_on && !first.kind.is_any(words::FOLLOWER) {
-                return self.apply(&subjects, facts, first);
-            }
+        if let Some(&subject) = self.subjects.first()
+            && let Ok(facts) = &facts
+            && self.drafts[subject].is_continued_by(first, facts)
+        {
+            let subjects = self.subjects.clone();
+            return self.apply(&subjects, facts, first);
         }
+
+        // `The leader is down`
         let leaders: Vec<usize> =
             (0..self.drafts.len()).filter(|at| self.drafts[*at].server.leads()).collect();
         if leaders.len() == 1
-            && logs.first().is_some_and(|it| it.kind.is_any(words::LEADER))
-            && let Some(facts) = Facts::read(&logs[1..]).ok().filter(|it| it.has_state() && !it.has_log())
+            && logs.first().is_some_and(|word| word.kind.is_any(words::LEADER))
+            && let Ok(facts) = Facts::read(&logs[1..])
+            && facts.has_state()
+            && !facts.has_log()
         {
             return self.apply(&leaders, &facts, first);
         }
+
+        let has_number_as_name =
+            matches!(tokens, [number, label, _, ..] if number.kind.is_number() && label.kind.is_label());
         match facts {
-            Ok(_) if matches!(tokens, [term, label, _, ..] if term.kind.is_number() && label.kind.is_label()) => {
-                Err(first.error(WHOSE_LOG))
-            }
+            Ok(_) if has_number_as_name => Err(first.error(WHOSE_LOG)),
             Ok(facts) if facts.has_log() => self.unnamed_logs(logs, first),
+            // `Follower:` may have its log on the next line.
             Ok(_) if logs.is_empty() && first.kind.is_any(words::FOLLOWER) => {
                 self.subjects = vec![self.add("", first)?];
                 self.drafts[self.subjects[0]].heading = tokens.last();
                 Ok(())
             }
-            // A title may begin with a number too: `5.4 Safety`.
-            Err(_)
-                if logs[0].kind.begins_log()
-                    && !logs.get(1).is_some_and(|it| {
-                        it.kind.is_word() && it.text().len() > 2 && !words::is_known(&it.kind)
-                    }) =>
-            {
-                self.unnamed_logs(logs, first)
-            }
+            Err(_) if begins_like_log(logs) => self.unnamed_logs(logs, first),
             Err(error)
-                if first.kind.is_any(words::FOLLOWER) && tokens.iter().any(|it| it.kind.is_label()) =>
+                if first.kind.is_any(words::FOLLOWER) && tokens.iter().any(|token| token.kind.is_label()) =>
             {
                 Err(error)
             }
@@ -184,32 +208,16 @@ impl<'t> Reader<'t> {
         }
     }
 
+    /// Adds a server without a name for each log in the tokens.
     fn unnamed_logs(&mut self, tokens: &'t [Token], mention: &'t Token) -> Result<(), ReadError> {
         self.subjects.clear();
-        let is_list = |it: &Token| matches!(it.kind, Kind::Pair { list_sign: Some('[' | '(' | '{'), .. });
-        let has_lists_of_pairs = tokens
-            .windows(3)
-            .any(|run| run[0].kind == Kind::Open && run[1].kind == Kind::Open && is_list(&run[2]));
-        // A term or a state after a list belongs to it.
-        let is_same_log = |one: &Token, next: &Token| {
-            let ends_list = one.kind == Kind::Close || (is_list(one) && !has_lists_of_pairs);
-            !(ends_list && next.kind.begins_log())
-        };
-        let mut logs: Vec<&[Token]> = tokens.chunk_by(is_same_log).collect();
-        let has_long_list = tokens.windows(2).any(|pair| pair.iter().all(|it| it.kind.value().is_some()));
-        let has_tuples = !has_lists_of_pairs
-            && tokens
-                .iter()
-                .any(|it| matches!(it.kind, Kind::Pair { list_sign, .. } if list_sign != Some('[')));
-        let is_nested = tokens.iter().take(2).all(|token| token.kind == Kind::Open);
-        let are_logs = has_long_list || (self.has_one_row && (is_nested || !has_tuples));
-        let is_one_log = mention.kind.is_any(words::FOLLOWER) || (has_tuples && !self.has_one_row);
-        if logs.len() > 1 && (is_one_log || !self.notes.choose(Choice::ListsAreLogs, are_logs)) {
-            logs = vec![tokens];
-        }
-        for mut log in logs {
-            // This bracket opens the list of all logs.
-            if log.len() < tokens.len() && log.len() == 2 && log[0].kind == Kind::Open && is_list(&log[1]) {
+        for mut log in self.split_logs(tokens, mention) {
+            // In `[[1, 1], [1, 2]]`, the first bracket opens the list of all logs.
+            if log.len() < tokens.len()
+                && let [open, pair] = log
+                && open.kind == Kind::Open
+                && is_bracketed_pair(pair)
+            {
                 log = &log[1..];
             }
             let facts = Facts::read(log)?;
@@ -223,56 +231,99 @@ impl<'t> Reader<'t> {
         Ok(())
     }
 
+    /// Splits a row of lists into logs. Each list may be a log, as in `[1 1 2] [1 1]`, or an entry of a single log, as
+    /// in `(1, 1) (2, 1)`.
+    fn split_logs(&mut self, tokens: &'t [Token], mention: &Token) -> Vec<&'t [Token]> {
+        // In `[[(1, 1), (2, 1)], [(1, 1)]]`, a pair is an entry, and ends no log.
+        let has_lists_of_pairs = tokens
+            .windows(3)
+            .any(|run| run[0].kind == Kind::Open && run[1].kind == Kind::Open && is_bracketed_pair(&run[2]));
+        let ends_list =
+            |token: &Token| token.kind == Kind::Close || (is_bracketed_pair(token) && !has_lists_of_pairs);
+        // A term or a state after a list belongs to it.
+        let lists: Vec<&[Token]> =
+            tokens.chunk_by(|one, next| !(ends_list(one) && next.kind.begins_log())).collect();
+        if lists.len() <= 1 {
+            return lists;
+        }
+
+        let has_tuples = !has_lists_of_pairs
+            && tokens
+                .iter()
+                .any(|token| matches!(token.kind, Kind::Pair { list_sign, .. } if list_sign != Some('[')));
+        let is_one_log = mention.kind.is_any(words::FOLLOWER) || (has_tuples && !self.has_one_row);
+        if is_one_log {
+            return vec![tokens];
+        }
+        let has_long_list =
+            tokens.windows(2).any(|pair| pair.iter().all(|token| token.kind.value().is_some()));
+        let is_nested = tokens.iter().take(2).all(|token| token.kind == Kind::Open);
+        let are_likely_logs = has_long_list || (self.has_one_row && (is_nested || !has_tuples));
+        if self.notes.choose(Choice::ListsAreLogs, are_likely_logs) { lists } else { vec![tokens] }
+    }
+
     /// Skips words that give no log, but takes the size of the cluster from them.
     fn prose(&mut self, tokens: &'t [Token]) -> Result<(), ReadError> {
-        // A title may end in a number: `Homework 3`.
-        let is_title = |entry: &Token| {
-            self.drafts.is_empty()
-                && matches!(tokens, [.., word, last] if word.kind.is_word() && !words::is_known(&word.kind) && last.column == entry.column)
-        };
-        if let Some(entry) = stray_log(tokens).filter(|entry| !is_title(entry)) {
-            return Err(entry.error(WHOSE_LOG));
+        if let Some(entry) = stray_log(tokens) {
+            // A title above the logs may end in a number: `Homework 3`.
+            let is_title = self.drafts.is_empty()
+                && matches!(tokens, [.., word, last] if word.kind.is_unknown_word() && last.column == entry.column);
+            if !is_title {
+                return Err(entry.error(WHOSE_LOG));
+            }
         }
         let has_size = tokens.iter().any(|token| matches!(token.kind, Kind::Size(_)));
-        if let Some(down) =
-            tokens.iter().find(|token| has_size && !self.drafts.is_empty() && token.kind.is_any(words::DOWN))
+        if has_size
+            && !self.drafts.is_empty()
+            && let Some(down) = tokens.iter().find(|token| token.kind.is_any(words::DOWN))
         {
             return Err(down.error("it is not clear which server is down. Name it, as in S1 is down"));
         }
         let is_understood = gives_only_size(tokens);
         for token in tokens {
-            match token.kind {
-                Kind::Size(size) if size > SERVERS_MAX => return Err(too_many_servers(token)),
-                Kind::Size(size) => self.sizes.push((size, token)),
-                _ if is_understood => {}
-                _ => self.notes.skipped.push(token.clone()),
+            if let Kind::Size(size) = token.kind {
+                if size > SERVERS_MAX {
+                    return Err(too_many_servers(token));
+                }
+                self.sizes.push((size, token));
+            } else if !is_understood {
+                self.notes.skipped.push(token.clone());
             }
         }
         Ok(())
     }
 
+    /// Adds facts to the drafts at the positions `subjects`. A contradiction with earlier facts is an error at
+    /// `mention`.
     fn apply(&mut self, subjects: &[usize], facts: &Facts<'t>, mention: &Token) -> Result<(), ReadError> {
         self.notes.skip(&facts.skipped);
         let entries = match facts.same_as {
             Some(token @ Token { kind: Kind::Name(name), .. }) => {
                 let entries = self.find(name).and_then(|other| self.drafts[other].entries.clone());
-                Some(
-                    entries
-                        .ok_or_else(|| token.error(format!("{name} has no log yet. Write its log first")))?,
-                )
+                if entries.is_none() {
+                    return Err(token.error(format!("{name} has no log yet. Write its log first")));
+                }
+                entries
             }
             _ => facts.entries.clone(),
         };
         for subject in subjects {
             let Draft { server, entries: known, .. } = &mut self.drafts[*subject];
-            if entries.is_some() && std::mem::replace(known, entries.clone()).is_some() {
-                let name =
-                    if let (Kind::Name(name), [_]) = (&mention.kind, subjects) { name } else { &server.name };
+            if entries.is_some() && known.is_some() {
+                let name = match &mention.kind {
+                    Kind::Name(name) if subjects.len() == 1 => name,
+                    _ => &server.name,
+                };
                 return Err(
                     mention.error(format!("{name} has a log already. Give each server a name of its own"))
                 );
             }
-            if let Some(term) = server.term.filter(|term| facts.term.is_some_and(|other| other != *term)) {
+            if entries.is_some() {
+                known.clone_from(&entries);
+            }
+            if let Some(term) = server.term
+                && facts.term.is_some_and(|other| other != term)
+            {
                 return Err(mention
                     .error(format!("this server is in term {term} already. Give only its current term")));
             }
@@ -280,6 +331,7 @@ impl<'t> Reader<'t> {
             server.term = facts.term.or(server.term);
             server.is_down = facts.is_down.unwrap_or(server.is_down);
             server.is_leader = leads.unwrap_or(server.is_leader);
+            // A server that is called `Leader` leads whatever its flag says.
             if leads == Some(false) && server.leads() {
                 return Err(mention.error("this server no longer leads. Give it a name such as S1"));
             }
@@ -300,65 +352,130 @@ impl<'t> Reader<'t> {
         Ok(self.drafts.len() - 1)
     }
 
+    /// Turns the drafts into logs, now that the whole text is known. Also returns the index of their first entries.
     fn finish(mut self, indexes: &[Token]) -> Result<(TypedLogs, Option<u64>), ReadError> {
-        let has_log = |name| self.find(name).is_some_and(|at| self.drafts[at].entries.is_some());
-        if let Some((_, error)) = self.unread.iter().find(|(name, _)| !has_log(name)) {
-            return Err(error.clone());
+        for (name, error) in &self.unread {
+            let has_log = self.find(name).is_some_and(|at| self.drafts[at].entries.is_some());
+            if !has_log {
+                return Err(error.clone());
+            }
         }
-        let is_named = |draft: &Draft| {
-            !draft.server.name.is_empty() && !draft.server.name.eq_ignore_ascii_case("leader")
-        };
-        let is_odd = |draft: &Draft| is_named(draft) && !is_systematic(&draft.server.name);
-        let odd = self.drafts.iter().filter(|draft| is_odd(draft)).count();
+        // Odd names are in doubt only if at most half of the servers have one.
+        let odd = self.drafts.iter().filter(|draft| draft.has_odd_name()).count();
         if odd > 0 && 2 * odd <= self.drafts.len() && !self.notes.choose(Choice::OddNameIsServer, true) {
-            self.drafts.retain(|draft| !is_odd(draft));
+            self.drafts.retain(|draft| !draft.has_odd_name());
         }
+
         let entries: Vec<&[&Token]> =
-            self.drafts.iter().map(|it| it.entries.as_deref().unwrap_or_default()).collect();
+            self.drafts.iter().map(|draft| draft.entries.as_deref().unwrap_or_default()).collect();
         let notation = Notation::of(&entries, indexes, self.notes)?;
         let mut logs = TypedLogs::default();
-        for (at, Draft { server, mention, entries, heading }) in self.drafts.iter().enumerate() {
-            let name = &server.name;
-            // What was skipped after `S1:` may have been meant as its log.
-            let is_empty = heading.map_or(server.is_down, |label| {
-                let end = self.drafts.get(at + 1).map_or(label.line + 2, |next| next.mention.line);
-                !self.notes.skipped.iter().any(|it| {
-                    (it.line, it.column) > (label.line, label.column)
-                        && it.line < end
-                        && (it.line == label.line || it.kind.is_number())
-                })
-            });
-            if entries.is_none() && !is_empty {
-                let name = mention.text();
-                return Err(mention
-                    .error(format!("{name} has no log. Write it as in {name}: 1 1 2, or {name}: empty")));
-            }
-            // These numbers may be the rest of the log before them.
-            if name.is_empty() && self.drafts.iter().any(is_named) && !mention.kind.is_any(words::FOLLOWER) {
-                return Err(mention.error(WHOSE_LOG));
-            }
-            let mut server = server.clone();
-            notation.fill(
-                NodeId(at as u32),
-                &mut server,
-                entries.as_deref().unwrap_or_default(),
-                self.notes,
-            )?;
+        for (at, draft) in self.drafts.iter().enumerate() {
+            self.check_draft(at)?;
+            let mut server = draft.server.clone();
+            notation.fill(NodeId(at as u32), &mut server, entries[at], self.notes)?;
             logs.servers.push(server);
         }
         if indexes.is_empty() {
             reread(&mut logs.servers, &entries, self.notes);
         }
-        let size = self.sizes.iter().map(|(size, _)| *size).fold(logs.servers.len(), usize::max);
-        self.notes.skipped.extend(self.sizes.iter().filter(|it| it.0 != size).map(|it| it.1.clone()));
-        if size > logs.servers.len() {
-            // Nothing is known of the servers that the text only counts, so nobody can count on their votes.
-            let is_down = self.notes.choose(Choice::UnlistedAreDown, true);
-            logs.servers.resize(size, Server { is_down, ..Server::default() });
-        }
+        self.add_unlisted(&mut logs.servers);
         logs.name_unnamed();
         Ok((logs, notation.first_index))
     }
+
+    /// Refuses a name without a log, and a log without a name among logs that have one.
+    fn check_draft(&self, at: usize) -> Result<(), ReadError> {
+        let Draft { server, mention, entries, .. } = &self.drafts[at];
+        if entries.is_none() && !self.implies_empty_log(at) {
+            let name = mention.text();
+            return Err(
+                mention.error(format!("{name} has no log. Write it as in {name}: 1 1 2, or {name}: empty"))
+            );
+        }
+        // These numbers may be the rest of the log before them.
+        if server.name.is_empty()
+            && self.drafts.iter().any(Draft::is_named)
+            && !mention.kind.is_any(words::FOLLOWER)
+        {
+            return Err(mention.error(WHOSE_LOG));
+        }
+        Ok(())
+    }
+
+    /// Returns whether a draft without entries is meant to have an empty log, as in `S1 is down` or a bare `S1:`.
+    fn implies_empty_log(&self, at: usize) -> bool {
+        let draft = &self.drafts[at];
+        let Some(label) = draft.heading else { return draft.server.is_down };
+        // What was skipped after `S1:` may have been meant as its log. Below the last server, only one line counts.
+        let end_line = self.drafts.get(at + 1).map_or(label.line + 2, |next| next.mention.line);
+        let mut skipped = self
+            .notes
+            .skipped
+            .iter()
+            .filter(|token| token.position() > label.position() && token.line < end_line);
+        !skipped.any(|token| token.line == label.line || token.kind.is_number())
+    }
+
+    /// Fills the cluster up to the largest size that the text mentions, and skips the smaller sizes.
+    fn add_unlisted(&mut self, servers: &mut Vec<Server>) {
+        let largest = self.sizes.iter().map(|(size, _)| *size).fold(servers.len(), usize::max);
+        for &(size, token) in &self.sizes {
+            if size != largest {
+                self.notes.skipped.push(token.clone());
+            }
+        }
+        if largest > servers.len() {
+            // Nothing is known of the servers that the text only counts, so nobody can count on their votes.
+            let is_down = self.notes.choose(Choice::UnlistedAreDown, true);
+            servers.resize(largest, Server { is_down, ..Server::default() });
+        }
+    }
+}
+
+/// Returns the position of the first name that is not the value of `votedFor`.
+fn first_subject(sentence: &[Token]) -> Option<usize> {
+    (0..sentence.len())
+        .find(|&at| sentence[at].kind.is_name() && !follows(&sentence[..at], &[&["votedfor", "voted_for"]]))
+}
+
+/// Reads the words before the first name as facts about that server: `Leader S1`, `In term 3, S1 is the leader`,
+/// `The leader is S1`. `None` if they say anything else.
+fn title(opening: &[Token]) -> Option<Facts<'_>> {
+    let without_verb = match opening {
+        [rest @ .., verb] if verb.kind.is_any(words::IS) => rest,
+        _ => opening,
+    };
+    Facts::read(without_verb).ok().filter(|facts| !facts.has_log() && facts.skipped.is_empty())
+}
+
+/// Finds a word that excludes the name after it, as in `All but S1`. A `But` that begins the sentence does not.
+fn negation(opening: &[Token]) -> Option<&Token> {
+    let except = opening.iter().find(|token| token.kind.is_any(words::EXCEPT));
+    let but = opening.iter().skip(1).find(|token| token.kind.is_any(&["but"]));
+    except.or(but)
+}
+
+/// Drops words such as `The logs are:` from the start of a sentence. `Term` is one of them if a row of numbers follows.
+fn without_heading(tokens: &[Token]) -> &[Token] {
+    let is_row = tokens.iter().filter(|token| token.kind.is_number()).count() > 1
+        && !tokens.iter().skip(1).any(|token| token.kind.is_word());
+    let heading = tokens.iter().take_while(|token| {
+        token.kind.is_label()
+            || token.kind.is_in(&[words::LOG, words::FOLLOWER, &["followers", "the", "are"]])
+            || (is_row && token.kind.is_any(words::TERM))
+    });
+    &tokens[heading.count()..]
+}
+
+/// Tells a log from a title that begins with a number, such as `5.4 Safety`.
+fn begins_like_log(tokens: &[Token]) -> bool {
+    let is_title = tokens.get(1).is_some_and(|word| word.kind.is_unknown_word() && word.text().len() > 2);
+    tokens[0].kind.begins_log() && !is_title
+}
+
+fn is_bracketed_pair(token: &Token) -> bool {
+    matches!(token.kind, Kind::Pair { list_sign: Some('[' | '(' | '{'), .. })
 }
 
 fn too_many_servers(token: &Token) -> ReadError {

@@ -3,19 +3,27 @@
 use super::tokens::{Gap, Kind, Token};
 use super::words;
 
+/// The distance in Unicode from an ASCII character to its full-width form.
+const FULL_WIDTH_OFFSET: u32 = 0xfee0;
+
 /// Returns the numbers, words and signs of a line. The rule of a table has none.
 pub(super) fn split(text: &str, line: usize) -> Vec<Token> {
-    let signs: Vec<char> = text.chars().map(usual_form).collect();
-    let is_rule = signs.iter().all(|sign| "-=+|: \t".contains(*sign))
-        && signs.windows(2).any(|pair| matches!(pair, ['-' | ':' | '+', '-'] | ['=', '=']));
-    let (mut tokens, mut at, mut gap) = (Vec::new(), 0, Gap::Space);
-    while at < signs.len() && !is_rule {
-        let (kind, length) = first_token(&signs[at..]);
+    let characters: Vec<char> = text.chars().map(usual_form).collect();
+    let is_rule = characters.iter().all(|character| "-=+|: \t".contains(*character))
+        && characters.windows(2).any(|pair| matches!(pair, ['-' | ':' | '+', '-'] | ['=', '=']));
+    if is_rule {
+        return Vec::new();
+    }
+    let mut tokens = Vec::new();
+    let mut gap = Gap::Space;
+    let mut at = 0;
+    while at < characters.len() {
+        let (kind, length) = first_token(&characters[at..]);
         if let Some(kind) = kind {
             tokens.push(Token { kind, line, column: at + 1, end: at + 1 + length, gap });
             gap = Gap::None;
         }
-        if signs[at].is_whitespace() {
+        if characters[at].is_whitespace() {
             gap = if gap == Gap::None { Gap::Space } else { Gap::Wide };
         }
         at += length;
@@ -23,10 +31,13 @@ pub(super) fn split(text: &str, line: usize) -> Vec<Token> {
     tokens
 }
 
-/// Returns the sign that a full-width or typographic one stands for.
-fn usual_form(sign: char) -> char {
-    match sign {
-        '！'..='～' => char::from_u32(u32::from(sign) - 0xfee0).unwrap_or(sign),
+/// Returns the character that a full-width or typographic one stands for.
+fn usual_form(character: char) -> char {
+    if character.is_whitespace() && character != '\t' {
+        return ' ';
+    }
+    match character {
+        '！'..='～' => char::from_u32(u32::from(character) - FULL_WIDTH_OFFSET).unwrap_or(character),
         '、' => ',',
         '。' => '.',
         '【' | '〔' | '「' => '[',
@@ -40,52 +51,73 @@ fn usual_form(sign: char) -> char {
         '⇒' | '⟶' | '➡' => '→',
         '·' | '∅' | '⊥' => '_',
         '│'..='╿' => '|',
-        '\t' => sign,
-        _ if sign.is_whitespace() => ' ',
-        _ => sign,
+        _ => character,
     }
 }
 
-/// Returns what these signs begin with, and its length.
-fn first_token(signs: &[char]) -> (Option<Kind>, usize) {
-    let run = |of: &str| 1 + signs[1..].iter().take_while(|sign| of.contains(**sign)).count();
-    let sign = |sign, length| (Some(Kind::Sign(sign)), length);
-    let word = |length| (Some(number_or_word(signs[..length].iter().collect())), length);
-    match signs {
+/// Returns the token with which a text begins, and its length. The token is `None` if these characters are dropped.
+fn first_token(text: &[char]) -> (Option<Kind>, usize) {
+    match text {
         [' ' | '`' | '$' | '\u{feff}' | '\u{fe0f}' | '\u{200b}'..='\u{200f}', ..] => (None, 1),
         ['*', '*', ..] | ['\'', 's', ' ', ..] => (None, 2),
-        [first, ..] if first.is_alphanumeric() => word(word_length(signs)),
-        ['-' | '=', ..] if signs.get(run("-=")) == Some(&'>') => sign('→', run("-=") + 1),
-        ['<', '-' | '=', ..] | ['←', ..] => sign('←', run("-=")),
-        ['-', ..] => sign('-', run("-")),
-        ['.', '.', ..] => sign('…', run(".")),
-        ['/', '/' | '*', ..] => sign('#', 2),
-        [':', '=', ..] => sign('=', 2),
-        ['\'', ..] => sign('"', 1),
-        _ => sign(signs[0], 1),
+        [first, ..] if first.is_alphanumeric() => {
+            let length = word_length(text);
+            (Some(number_or_word(text[..length].iter().collect())), length)
+        }
+        _ => {
+            let (sign, length) = first_sign(text);
+            (Some(Kind::Sign(sign)), length)
+        }
     }
 }
 
-/// `node-0` is one word. `S1-S3`, `term3` and `t1i2` are two each.
-fn word_length(signs: &[char]) -> usize {
-    let belongs = |at: usize| match signs[at..] {
-        ['-' | '_', next, ..] => !signs[at - 1].is_ascii_digit() && next.is_alphanumeric(),
-        ['i' | 'I' | 't' | 'T', '0'..='9', ..] if matches!(signs, ['i' | 'I' | 't' | 'T', '0'..='9', ..]) => {
+/// Returns the sign with which a text begins, and its length. `-->` is the sign `→` of length 3.
+fn first_sign(text: &[char]) -> (char, usize) {
+    match text {
+        ['-' | '=', ..] if text.get(run_length(text, "-=")) == Some(&'>') => {
+            ('→', run_length(text, "-=") + 1)
+        }
+        ['<', '-' | '=', ..] | ['←', ..] => ('←', run_length(text, "-=")),
+        ['-', ..] => ('-', run_length(text, "-")),
+        ['.', '.', ..] => ('…', run_length(text, ".")),
+        ['/', '/' | '*', ..] => ('#', 2),
+        [':', '=', ..] => ('=', 2),
+        ['\'', ..] => ('"', 1),
+        _ => (text[0], 1),
+    }
+}
+
+/// Counts the first character of a text, and those right after it that are in `repeated`.
+fn run_length(text: &[char], repeated: &str) -> usize {
+    1 + text[1..].iter().take_while(|character| repeated.contains(**character)).count()
+}
+
+fn word_length(text: &[char]) -> usize {
+    (1..text.len()).find(|&at| !continues_word(text, at)).unwrap_or(text.len())
+}
+
+/// Returns whether the character at this position belongs to the word with which the text begins.
+fn continues_word(text: &[char], at: usize) -> bool {
+    match text[at..] {
+        // `node-0` is one word, and `S1-S3` is two.
+        ['-' | '_', next, ..] => !text[at - 1].is_ascii_digit() && next.is_alphanumeric(),
+        // `t1i2` is two words.
+        ['i' | 'I' | 't' | 'T', '0'..='9', ..] if matches!(text, ['i' | 'I' | 't' | 'T', '0'..='9', ..]) => {
             false
         }
-        ['0'..='9', ..] if signs[at - 1].is_alphabetic() => {
-            !Kind::Word(signs[..at].iter().collect()).is_in(&[words::TERM, words::INDEX])
+        // `node3` is one word, and `term3` is two.
+        ['0'..='9', ..] if text[at - 1].is_alphabetic() => {
+            !Kind::Word(text[..at].iter().collect()).is_in(&[words::TERM, words::INDEX])
         }
-        _ => signs[at].is_alphanumeric(),
-    };
-    (1..signs.len()).find(|at| !belongs(*at)).unwrap_or(signs.len())
+        _ => text[at].is_alphanumeric(),
+    }
 }
 
 fn number_or_word(text: String) -> Kind {
-    let is_number = |digits: &str| !digits.is_empty() && digits.bytes().all(|byte| byte.is_ascii_digit());
+    let is_number = !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
     match text.strip_prefix(['T', 't']).and_then(|digits| digits.parse().ok()) {
         Some(term) => Kind::Entry { term, index: None },
-        None if is_number(&text) => Kind::Number(text),
+        None if is_number => Kind::Number(text),
         None => Kind::Word(text),
     }
 }

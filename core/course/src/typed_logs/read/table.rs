@@ -23,59 +23,45 @@ impl Table {
         Delimiter::ALL.into_iter().find_map(|delimiter| Table::split_at(delimiter, lines))
     }
 
+    /// Returns the table with which the lines begin, if this delimiter splits them into a header and at least one row.
+    /// A table with a column for each server is transposed.
     fn split_at(delimiter: Delimiter, lines: &[Vec<Token>]) -> Option<Table> {
-        let mut header = Some(delimiter.cells(&lines[0])).filter(|header| header.len() > 1)?;
-        let has_spaces = matches!(delimiter, Delimiter::Spaces(_));
-        let signs_of_data = if lines[0][0].kind.is_any(words::INDEX) { "|" } else { "|:=" };
-        if has_spaces && lines[0].iter().any(|token| token.is(signs_of_data)) {
+        let header = split_header(delimiter, lines)?;
+        let columns = columns_of(&header)?;
+        // The first row decides whether this is a table. The others are split only if it is.
+        let first_row = split_row(delimiter, &header, lines.get(1)?)?;
+        let start = first_row.iter().position(|cell| !cell.is_empty())?;
+        let first_cell = Column::of(&first_row[start]);
+        let is_above_server = first_cell == Some(Column::Server);
+        let mut table = Table { height: 2, header, columns, rows: vec![first_row] };
+
+        let heads = &table.columns[1..];
+        let may_be_names = heads
+            .iter()
+            .all(|head| matches!(head, Column::Server | Column::Flags | Column::Untitled | Column::Other));
+        let has_indexes_down =
+            table.columns[0] == Column::Indexes && matches!(first_cell, Some(Column::Entries(_)));
+        let has_servers_across = heads.contains(&Column::Server) || (has_indexes_down && may_be_names);
+        let is_table = if has_servers_across {
+            let is_sentence = heads.contains(&Column::Other) && !has_indexes_down && !is_grid(delimiter);
+            !is_sentence && table.first_index().is_none() && !is_above_server
+        } else {
+            table.has_header(delimiter, start, is_above_server)
+        };
+        if !is_table {
             return None;
         }
-        if has_spaces && lines[0][0].column > lines.get(1)?[0].end {
-            header.insert(0, Vec::new());
-        }
-        let columns = columns_of(&header)?;
-        let is_grid = matches!(delimiter, Delimiter::Sign('|' | '\t'));
-        let row = |line: &Vec<Token>| {
-            let row = delimiter.cells_below(&header, line);
-            let first = row.iter().find(|cell| !cell.is_empty())?;
-            let is_prose = line
-                .windows(3)
-                .take(2)
-                .any(|run| run.iter().all(|it| it.kind.is_word() && it.gap == Gap::Space));
-            let is_row = match Column::of(first) {
-                _ if is_grid && row.len() > 1 => true,
-                Some(Column::Entries(_)) => true,
-                Some(Column::Server) => !is_prose && (row.len() > 1 || line.len() == 1),
-                head => head.is_some() && row.len() > 1 && !is_prose,
-            };
-            is_row.then_some(row)
-        };
-        let table = Table { height: 2, header: header.clone(), columns, rows: vec![row(lines.get(1)?)?] };
-        let whole = |mut table: Table| {
-            table.rows.extend(lines[2..].iter().map_while(row));
-            Table { height: 1 + table.rows.len(), ..table }
-        };
-        let start = table.rows[0].iter().position(|cell| !cell.is_empty())?;
-        let below = Column::of(&table.rows[0][start]);
-        let heads = &table.columns[1..];
-        let may_name =
-            |head: &Column| matches!(head, Column::Server | Column::Flags | Column::Untitled | Column::Other);
-        let has_indexes_down =
-            table.columns[0] == Column::Indexes && matches!(below, Some(Column::Entries(_)));
-        if heads.contains(&Column::Server) || (has_indexes_down && heads.iter().all(may_name)) {
-            let is_sentence = heads.contains(&Column::Other) && !has_indexes_down && !is_grid;
-            return (!is_sentence && table.first_index().is_none() && below != Some(Column::Server))
-                .then(|| whole(table).transposed())?;
-        }
-        table.has_header(delimiter, start, below == Some(Column::Server)).then(|| whole(table))
+
+        table.rows.extend(lines[2..].iter().map_while(|line| split_row(delimiter, &table.header, line)));
+        table.height = 1 + table.rows.len();
+        if has_servers_across { table.transposed() } else { Some(table) }
     }
 
     /// Tells a header from a title or a log. The first row begins in the column `start`.
     fn has_header(&self, delimiter: Delimiter, start: usize, is_above_server: bool) -> bool {
         let Some([first, others @ ..]) = self.columns.get(start..) else { return false };
-        let has = |column| self.columns.contains(&column);
-        let has_facts = has(Column::Terms) || has(Column::LastEntries);
-        let has_logs = has(Column::Logs) || self.first_index().is_some();
+        let has_facts = self.has(Column::Terms) || self.has(Column::LastEntries);
+        let has_logs = self.has_logs();
         if self.columns[..start].iter().any(|column| *column != Column::Untitled) {
             return false;
         }
@@ -85,19 +71,19 @@ impl Table {
             // With only logs below it, the lines can be read without their alignment.
             (Delimiter::Spaces(_), _) if !has_facts && !has_unknown => false,
             (_, Column::Names | Column::Indexes | Column::Untitled) => has_logs || has_facts || has_unknown,
-            (_, Column::Terms) => has(Column::Indexes) || has(Column::Names),
+            (_, Column::Terms) => self.has(Column::Indexes) || self.has(Column::Names),
             // `ann | 1 | 2` may be a log.
             (_, Column::Other | Column::States | Column::Logs) if self.first_index().is_some() => {
                 has_facts || has_unknown
             }
             // A title may have a comma too.
             (Delimiter::Sign(','), Column::Other)
-                if self.header.iter().flatten().any(|it| it.kind.is_any(&["the", "a", "and"])) =>
+                if self.header.iter().flatten().any(|word| word.kind.is_any(&["the", "a", "and"])) =>
             {
                 false
             }
             (_, Column::Other | Column::States) => has_logs || has_facts || has_unknown,
-            _ => has(Column::Names) && has_logs,
+            _ => self.has(Column::Names) && has_logs,
         }
     }
 
@@ -107,7 +93,9 @@ impl Table {
         heads.all(|(head, column)| *column != Column::Other || head[0].kind.is_any(words::NUMBERED))
     }
 
+    /// Turns a table with a column for each server into one with a row for each.
     fn transposed(mut self) -> Option<Table> {
+        // A table without a column of indexes gets one, which becomes the new header.
         if matches!(self.columns[0], Column::Server | Column::Flags) {
             for (index, row) in (1..).zip(&mut self.rows) {
                 row.insert(0, vec![self.header[0][0].with(Kind::Number(u64::to_string(&index)))]);
@@ -115,17 +103,25 @@ impl Table {
             self.header.insert(0, Vec::new());
         }
         self.rows.insert(0, self.header);
-        let column = |at: usize| -> Row {
-            self.rows.iter().map(|row| row.get(at).cloned().unwrap_or_default()).collect()
-        };
-        let (header, width) = (column(0), self.rows.iter().map(Vec::len).max()?);
+        let width = self.rows.iter().map(Vec::len).max()?;
+        let header = cells_of_column(&self.rows, 0);
         let mut columns = columns_of(&header)?;
         columns[0] = Column::Names;
-        Some(Table { header, columns, rows: (1..width).map(column).collect(), height: self.height })
+        let rows = (1..width).map(|at| cells_of_column(&self.rows, at)).collect();
+        Some(Table { header, columns, rows, height: self.height })
     }
 
     pub(super) fn first_index(&self) -> Option<u64> {
-        self.columns.iter().find_map(|it| if let Column::Entries(index) = it { Some(*index) } else { None })
+        self.columns.iter().find_map(Column::index)
+    }
+
+    fn has(&self, column: Column) -> bool {
+        self.columns.contains(&column)
+    }
+
+    /// Returns whether there is a column of whole logs, or a column for each index.
+    fn has_logs(&self) -> bool {
+        self.has(Column::Logs) || self.first_index().is_some()
     }
 
     fn position(&self, column: Column) -> Option<usize> {
@@ -134,8 +130,35 @@ impl Table {
 
     /// Returns a line for each server.
     pub(super) fn lines(mut self, notes: &mut Notes) -> Result<Vec<Vec<Token>>, ReadError> {
-        let has_logs = self.position(Column::Logs).is_some() || self.first_index().is_some();
-        if let (false, Some(last)) = (has_logs, self.position(Column::LastEntries)) {
+        self.check_whole_logs()?;
+        for (head, column) in self.header.iter().zip(&self.columns) {
+            skip_unused_in_head(head, *column, notes);
+        }
+        if !self.has_logs()
+            && let Some(indexes) = self.position(Column::Indexes)
+            && let Some(terms) = self.position(Column::Terms)
+        {
+            return self.lines_of_entries(indexes, terms, notes);
+        }
+
+        let names = self.column_of_names();
+        self.columns[names] = Column::Names;
+        if let [Column::Names, only @ (Column::Other | Column::Untitled)] = &mut self.columns[..] {
+            // Below a head in another language, rows of numbers can only be logs.
+            let mut cells = self.rows.iter().flatten();
+            if cells.any(|cell| cell.iter().filter(|token| token.kind.is_number()).count() > 1) {
+                *only = Column::Logs;
+            }
+        }
+        self.note_rows_of_commands(names, notes);
+        self.rows.iter().map(|row| self.line_of_server(row, names, notes)).collect()
+    }
+
+    /// Refuses a table that gives only the last entry of each log, or perhaps only its length.
+    fn check_whole_logs(&self) -> Result<(), ReadError> {
+        if !self.has_logs()
+            && let Some(last) = self.position(Column::LastEntries)
+        {
             return Err(self.header[last][0].error(WHOLE_LOGS));
         }
         if let Some(at) = self.position(Column::Logs)
@@ -146,83 +169,79 @@ impl Table {
             return Err(head
                 .error("this column may count the entries. Call it Log, and write the term of each entry"));
         }
-        for (head, column) in self.header.iter().zip(&self.columns) {
-            let is_used = |token: &Token| match &token.kind {
-                _ if matches!(column, Column::Other | Column::LastEntries | Column::Server) => false,
-                Kind::Sign(_) => token.is("#?:/\\()[]"),
-                kind => {
-                    kind.is_number() || head.len() == 1 || words::is_known(kind) || kind.is_any(words::INDEX)
-                }
-            };
-            notes.skipped.extend(head.iter().filter(|token| !is_used(token)).cloned());
-        }
-        if let (false, Some(index), Some(term)) =
-            (has_logs, self.position(Column::Indexes), self.position(Column::Terms))
-        {
-            return self.lines_of_entries([index, term], notes);
-        }
-        let is_filled = |at: &usize| self.rows[0].get(*at).is_some_and(|cell| !cell.is_empty());
-        let names =
-            self.position(Column::Names).or_else(|| (0..self.columns.len()).find(is_filled)).unwrap_or(0);
-        self.columns[names] = Column::Names;
-        if let [Column::Names, only @ (Column::Other | Column::Untitled)] = &mut self.columns[..] {
-            // Below a head in another language, rows of numbers can only be logs.
-            let is_log = |cell: &Vec<Token>| cell.iter().filter(|token| token.kind.is_number()).count() > 1;
-            if self.rows.iter().flatten().any(is_log) {
-                *only = Column::Logs;
-            }
-        }
-        for pair in self.rows.windows(2).filter(|pair| pair[1].get(names).is_some_and(|it| is_command(it))) {
-            for (entry, command) in pair[0].iter().zip(&pair[1]).filter(|(entry, _)| !entry.is_empty()) {
-                notes.commands.note(&entry[0], command);
-            }
-        }
-        self.rows.iter().map(|row| self.line_of_server(row, names, notes)).collect()
+        Ok(())
     }
 
+    /// If no head says where the names are, they are in the first column that the first row fills.
+    fn column_of_names(&self) -> usize {
+        let first_filled = self.rows[0].iter().take(self.columns.len()).position(|cell| !cell.is_empty());
+        self.position(Column::Names).or(first_filled).unwrap_or(0)
+    }
+
+    /// A row that is named `Command` has the commands of the entries in the row above it.
+    fn note_rows_of_commands(&self, names: usize, notes: &mut Notes) {
+        for (above, row) in self.rows.iter().zip(&self.rows[1..]) {
+            if !is_command(cell_at(row, names)) {
+                continue;
+            }
+            for (cell, command) in above.iter().zip(row) {
+                if let Some(entry) = cell.first() {
+                    notes.commands.note(entry, command);
+                }
+            }
+        }
+    }
+
+    /// Turns a row into a line with the name, the log and the state, in this order: `S1: 1 1 2, term = 3`. `names`
+    /// is the column of names. The line is empty if the row is about no server.
     fn line_of_server(&self, row: &Row, names: usize, notes: &mut Notes) -> Result<Vec<Token>, ReadError> {
         let Some(first) = row.iter().flatten().next() else { return Ok(Vec::new()) };
-        let name = row.get(names).map_or(&[][..], Vec::as_slice);
+        let name = cell_at(row, names);
         if name.first().is_some_and(|word| word.kind.is_in(&[words::COMMAND, words::NUMBERED])) {
             notes.skip(&row.concat());
             return Ok(Vec::new());
         }
-        let (mut line, mut state) = (heading(name, first, notes), Vec::new());
-        // A log may spill over into further cells.
-        let logs = self.position(Column::Logs).unwrap_or(usize::MAX);
+        let mut line = heading(name, first, notes);
+        let mut state = Vec::new();
+        // A log may spill over into further cells, and push the later ones to the right of their heads.
+        let logs = self.position(Column::Logs);
         let surplus = row.len().saturating_sub(self.columns.len());
         let mut is_in_log = false;
         for at in 0..row.len().max(self.columns.len()) {
-            let cell = row.get(at).map_or(&[][..], Vec::as_slice);
-            let head = if at > logs { at.saturating_sub(surplus).max(logs) } else { at };
+            let cell = cell_at(row, at);
+            let head = match logs {
+                Some(logs) if at > logs => at.saturating_sub(surplus).max(logs),
+                _ => at,
+            };
             let column = self.columns.get(head).copied().unwrap_or(Column::Untitled);
-            is_in_log = head == logs || (is_in_log && column == Column::Untitled);
-            match column {
-                _ if head == names => {}
-                _ if is_blank(cell) => {
-                    line.extend(
-                        (is_in_log || matches!(column, Column::Entries(_))).then(|| first.with(Kind::Blank)),
-                    );
+            is_in_log = Some(head) == logs || (is_in_log && column == Column::Untitled);
+            if head == names {
+                continue;
+            }
+            if is_blank(cell) {
+                if is_in_log || matches!(column, Column::Entries(_)) {
+                    line.push(first.with(Kind::Blank));
                 }
-                _ if is_in_log => line.extend(log_in_cell(cell, notes)),
+                continue;
+            }
+            if is_in_log {
+                line.extend(log_in_cell(cell, notes));
+                continue;
+            }
+            match column {
                 Column::Entries(_) => line.push(entry(cell, notes)?),
                 Column::Logs => {
                     return Err(cell[0].error("this is a second log in its row. Keep one column of logs"));
                 }
                 Column::Terms | Column::Flags => {
-                    let key = self.header[head]
-                        .iter()
-                        .take_while(|it| it.kind.is_word())
-                        .map(|it| cell[0].with(it.kind.clone()));
-                    let phrase: Vec<Token> =
-                        key.chain([cell[0].with(Kind::Sign('='))]).chain(cell.to_vec()).collect();
-                    state.extend(remark(&phrase, notes));
+                    state.extend(remark(&as_field(&self.header[head], cell), notes))
                 }
                 Column::Untitled if cell[0].kind.is_number() && at > names => {
                     return Err(cell[0].error("this column has no head. Write its index above it"));
                 }
                 Column::States | Column::Untitled => {
-                    state.extend(remark(&cell[usize::from(cell[0].is("←"))..], notes))
+                    let without_arrow = if cell[0].is_sign("←") { &cell[1..] } else { cell };
+                    state.extend(remark(without_arrow, notes));
                 }
                 _ => notes.skip(cell),
             }
@@ -231,34 +250,140 @@ impl Table {
         Ok(line)
     }
 
-    /// Reads a table with a row for each entry. `columns` are those of its index and its term.
-    fn lines_of_entries(&self, columns: [usize; 2], notes: &mut Notes) -> Result<Vec<Vec<Token>>, ReadError> {
-        let names = self.position(Column::Names).or((!columns.contains(&0)).then_some(0));
-        let (mut lines, mut current) = (Vec::<Vec<Token>>::new(), 0);
+    /// Turns a table with a row for each entry into a line for each server. `indexes` and `terms` are the positions of
+    /// these columns. A row without a name belongs to the same server as the row above it.
+    fn lines_of_entries(
+        &self,
+        indexes: usize,
+        terms: usize,
+        notes: &mut Notes,
+    ) -> Result<Vec<Vec<Token>>, ReadError> {
+        let mut names = self.position(Column::Names);
+        if names.is_none() && indexes != 0 && terms != 0 {
+            names = Some(0);
+        }
+        let mut lines: Vec<Vec<Token>> = Vec::new();
+        let mut current = 0;
         for row in &self.rows {
             let Some(first) = row.iter().flatten().next() else { continue };
-            let number = |at: usize| row.get(at).filter(|cell| cell.len() == 1)?[0].kind.term();
-            let [index @ Some(_), Some(term)] = columns.map(number) else {
+            let (Some(index), Some(term)) = (number_at(row, indexes), number_at(row, terms)) else {
                 return Err(first.error("this row needs one index and one term"));
             };
-            let name = names.and_then(|at| row.get(at)).map_or(&[][..], Vec::as_slice);
+            let name = names.map(|at| cell_at(row, at)).unwrap_or_default();
             if !name.is_empty() || lines.is_empty() {
-                let heading = heading(name, first, notes);
-                let is_same =
-                    |line: &Vec<Token>| line.iter().zip(&heading).all(|(one, other)| one.kind == other.kind);
-                current = lines.iter().position(is_same).unwrap_or(lines.len());
-                lines.extend((current == lines.len()).then_some(heading));
+                current = find_or_add_line(&mut lines, heading(name, first, notes));
             }
-            lines[current].push(row[columns[1]][0].with(Kind::Entry { term, index }));
+            let term_token = &row[terms][0];
+            lines[current].push(term_token.with(Kind::Entry { term, index: Some(index) }));
             if let Some((_, command)) = self.header.iter().zip(row).find(|(head, _)| is_command(head)) {
-                notes.commands.note(&row[columns[1]][0], command);
+                notes.commands.note(term_token, command);
             }
-            (0..row.len())
-                .filter(|at| !columns.contains(at) && Some(*at) != names)
-                .for_each(|at| notes.skip(&row[at]));
+            for (at, cell) in row.iter().enumerate() {
+                if at != indexes && at != terms && Some(at) != names {
+                    notes.skip(cell);
+                }
+            }
         }
         Ok(lines)
     }
+}
+
+/// Returns the cells of the first line, if it may be a header.
+fn split_header(delimiter: Delimiter, lines: &[Vec<Token>]) -> Option<Row> {
+    let line = &lines[0];
+    let mut header = delimiter.cells(line);
+    if header.len() <= 1 {
+        return None;
+    }
+    if let Delimiter::Spaces(_) = delimiter {
+        let signs_of_data = if line[0].kind.is_any(words::INDEX) { "|" } else { "|:=" };
+        if line.iter().any(|token| token.is_sign(signs_of_data)) {
+            return None;
+        }
+        // An indented header has no head for the first column.
+        let below = lines.get(1)?;
+        if line[0].column > below[0].end {
+            header.insert(0, Vec::new());
+        }
+    }
+    Some(header)
+}
+
+/// Returns the cells of a line below a header. `None` if the line is no row, so that the table ends before it.
+fn split_row(delimiter: Delimiter, header: &Row, line: &[Token]) -> Option<Row> {
+    let row = delimiter.cells_below(header, line);
+    let first = row.iter().find(|cell| !cell.is_empty())?;
+    if is_grid(delimiter) && row.len() > 1 {
+        return Some(row);
+    }
+    // Prose has three words in a row, from its first or second token on.
+    let is_prose = line
+        .windows(3)
+        .take(2)
+        .any(|run| run.iter().all(|token| token.kind.is_word() && token.gap == Gap::Space));
+    let is_row = match Column::of(first)? {
+        Column::Entries(_) => true,
+        Column::Server => !is_prose && (row.len() > 1 || line.len() == 1),
+        _ => !is_prose && row.len() > 1,
+    };
+    is_row.then_some(row)
+}
+
+/// Returns whether a delimiter is one that tables have, and sentences do not.
+fn is_grid(delimiter: Delimiter) -> bool {
+    matches!(delimiter, Delimiter::Sign('|' | '\t'))
+}
+
+/// A cell beyond the end of its row is empty.
+fn cell_at(row: &Row, at: usize) -> &[Token] {
+    row.get(at).map_or(&[], Vec::as_slice)
+}
+
+/// Returns the value of a cell that has only a number, such as `3` or `T3`.
+fn number_at(row: &Row, at: usize) -> Option<u64> {
+    let [only] = cell_at(row, at) else { return None };
+    only.kind.term()
+}
+
+fn cells_of_column(rows: &[Row], at: usize) -> Row {
+    rows.iter().map(|row| cell_at(row, at).to_vec()).collect()
+}
+
+/// Reports the parts of a head that do not help to say what its column holds.
+fn skip_unused_in_head(head: &[Token], column: Column, notes: &mut Notes) {
+    if matches!(column, Column::Other | Column::LastEntries | Column::Server) {
+        notes.skip(head);
+        return;
+    }
+    for token in head {
+        let is_used = match &token.kind {
+            Kind::Sign(_) => token.is_sign("#?:/\\()[]"),
+            kind => kind.is_number() || head.len() == 1 || words::is_known(kind) || kind.is_any(words::INDEX),
+        };
+        if !is_used {
+            notes.skipped.push(token.clone());
+        }
+    }
+}
+
+/// Turns the cell `3` below the head `Term` into `Term = 3`, at the place of the cell.
+fn as_field(head: &[Token], cell: &[Token]) -> Vec<Token> {
+    let key = head.iter().take_while(|token| token.kind.is_word());
+    let mut field: Vec<Token> = key.map(|word| cell[0].with(word.kind.clone())).collect();
+    field.push(cell[0].with(Kind::Sign('=')));
+    field.extend_from_slice(cell);
+    field
+}
+
+/// Returns the position of the line that begins with this heading.
+fn find_or_add_line(lines: &mut Vec<Vec<Token>>, heading: Vec<Token>) -> usize {
+    for (at, line) in lines.iter().enumerate() {
+        if line.iter().zip(&heading).all(|(one, other)| one.kind == other.kind) {
+            return at;
+        }
+    }
+    lines.push(heading);
+    lines.len() - 1
 }
 
 fn is_command(head: &[Token]) -> bool {
@@ -268,7 +393,7 @@ fn is_command(head: &[Token]) -> bool {
 /// `None` unless each cell is a head, and the indexes among them count up.
 fn columns_of(header: &Row) -> Option<Vec<Column>> {
     let columns: Vec<Column> = header.iter().map(|head| Column::of(head)).collect::<Option<_>>()?;
-    let indexes =
-        columns.iter().filter_map(|it| if let Column::Entries(index) = it { Some(*index) } else { None });
-    indexes.is_sorted_by(|one, next| one.checked_add(1) == Some(*next)).then_some(columns)
+    let counts_up =
+        columns.iter().filter_map(Column::index).is_sorted_by(|one, next| one.checked_add(1) == Some(*next));
+    counts_up.then_some(columns)
 }

@@ -30,9 +30,14 @@ pub(super) enum Gap {
 }
 
 impl Token {
-    /// Returns whether this is one of these signs.
-    pub(super) fn is(&self, signs: &str) -> bool {
+    /// Returns whether this is a [`Kind::Sign`] with any one of these characters.
+    pub(super) fn is_sign(&self, signs: &str) -> bool {
         matches!(self.kind, Kind::Sign(sign) if signs.contains(sign))
+    }
+
+    /// Returns the line and the column where it begins.
+    pub(super) fn position(&self) -> (usize, usize) {
+        (self.line, self.column)
     }
 
     /// Returns another token at the same place.
@@ -99,6 +104,7 @@ impl Kind {
         matches!(self, Kind::Word(word) if words.iter().any(|known| known.eq_ignore_ascii_case(word)))
     }
 
+    /// Returns whether this is a word in one of these lists.
     pub(super) fn is_in(&self, lists: &[&[&str]]) -> bool {
         lists.iter().any(|words| self.is_any(words))
     }
@@ -119,6 +125,10 @@ impl Kind {
         matches!(self, Kind::Word(_))
     }
 
+    pub(super) fn is_unknown_word(&self) -> bool {
+        self.is_word() && !words::is_known(self)
+    }
+
     /// Returns the value of plain digits, or the highest value if they are too many.
     pub(super) fn value(&self) -> Option<u64> {
         if let Kind::Number(digits) = self { Some(digits.parse().unwrap_or(u64::MAX)) } else { None }
@@ -136,7 +146,11 @@ impl Kind {
 
 /// Returns as much of a text as a message quotes.
 pub(in crate::typed_logs) fn shortened(text: &str) -> String {
-    text.chars().take(WORD_MAX).chain(text.chars().nth(WORD_MAX).map(|_| '…')).collect()
+    let mut short: String = text.chars().take(WORD_MAX).collect();
+    if short.len() < text.len() {
+        short.push('…');
+    }
+    short
 }
 
 /// Returns one token in place of several.
@@ -157,9 +171,18 @@ pub(super) fn group_length(tokens: &[Token]) -> Option<usize> {
         _ => return None,
     };
     let mut depth = 0;
-    let last = tokens.iter().position(|token| {
-        depth += i32::from(token.kind == *open) - i32::from(token.kind == close);
-        depth == 0 || depth > DEPTH_MAX
-    })?;
-    (depth == 0).then_some(last + 1)
+    for (length, token) in (1..).zip(tokens) {
+        if token.kind == *open {
+            depth += 1;
+        } else if token.kind == close {
+            depth -= 1;
+        }
+        if depth == 0 {
+            return Some(length);
+        }
+        if depth > DEPTH_MAX {
+            return None;
+        }
+    }
+    None
 }
