@@ -48,7 +48,7 @@ fn config() -> NodeSetup {
     }
 }
 
-/// Released lectures send one message ahead, and their steps depend on that.
+/// Whether this is [`config`]. `max_inflight` may also be 1, because the steps of released lectures depend on that.
 fn is_config(given: &NodeSetup) -> bool {
     *given == NodeSetup { max_inflight: given.max_inflight.min(1), ..config() }
 }
@@ -65,7 +65,7 @@ pub fn start(scenario: &Scenario) -> Option<Micros> {
 
 /// Returns the key moments that hold whatever the steps are: the first of a run by hand, and none of any other.
 pub fn fixed_key_moments(scenario: &Scenario) -> Vec<KeyMoment> {
-    start(scenario).map(|_| scenario.key_moments[..1].to_vec()).unwrap_or_default()
+    if start(scenario).is_some() { scenario.key_moments[..1].to_vec() } else { Vec::new() }
 }
 
 /// Whether these are the settings for moves, with any logs, seed and rules.
@@ -96,7 +96,8 @@ pub fn resume() -> Vec<Command> {
 pub fn next_rest(run: &Run) -> Micros {
     let mut future = run.clone();
     if run.world().waits() {
-        // No timer limits such a move, and nothing else is due after it. But a link may have any later steps.
+        // While timers and messages wait, the move ends when nothing more is due. The loop has a limit, because a run
+        // from a shared link may have any later steps.
         for _ in 0..ITEMS_MAX {
             if !future.world().waits() || future.world().next_at().is_none() {
                 break;

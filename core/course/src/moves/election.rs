@@ -13,6 +13,8 @@ use crate::what_if::reach::works;
 pub(crate) const TRIES: usize = 2;
 /// Number of election timeouts for which a node goes on asking. Earlier commands may still drop its messages.
 const TIMEOUTS_MAX: usize = 8;
+/// After [`speed_up`], this many messages or syncs in a row fit into the shortest election timeout.
+const DELAYS_PER_TIMEOUT: u64 = 20;
 
 /// Says which requests for a vote reach their voter.
 type IsHeard<'a> = &'a dyn Fn(&Message) -> bool;
@@ -25,43 +27,67 @@ impl Trial {
         if role(self.run.world(), node) == Some(RoleName::Candidate) {
             self.await_votes(node, is_heard, round_trip(self.run.world()));
         }
-        self.ask_for_votes(node, is_heard) || (could_win && self.ask_without_obstacles(node, is_heard))
+        if self.ask_for_votes(node, is_heard) {
+            return true;
+        }
+        could_win && self.ask_without_obstacles(node, is_heard)
     }
 
     /// Removes what can spoil an election apart from logs and broken links, and lets the node ask again.
     pub(crate) fn ask_without_obstacles(&mut self, node: NodeId, is_heard: IsHeard) -> bool {
         speed_up(self);
-        // A leader votes for nobody, and its followers only after an election timeout.
-        restart(self, &|machine| {
-            machine.status() != Status::Running
-                || machine.node().is_none_or(|it| it.role() != RoleName::Leader)
-        });
-        let timeout = self.run.world().setup().config.election_timeout.0;
-        (0..TIMEOUTS_MAX)
-            .any(|_| self.ask_for_votes(node, is_heard) || self.await_votes(node, is_heard, timeout))
+        // A leader votes for nobody, and its followers only after an election timeout. So running leaders are
+        // restarted.
+        restart(self, &|machine| !is_running_leader(machine));
+        let (timeout, _) = self.run.world().setup().config.election_timeout;
+        for _ in 0..TIMEOUTS_MAX {
+            if self.ask_for_votes(node, is_heard) || self.await_votes(node, is_heard, timeout) {
+                return true;
+            }
+        }
+        false
     }
 
+    /// Lets a node time out until it leads, at most [`TRIES`] times. Returns whether it leads.
     fn ask_for_votes(&mut self, node: NodeId, is_heard: IsHeard) -> bool {
+        if leads(self.run.world(), node) {
+            return true;
+        }
         // PreVote takes a round trip of its own.
         let span = Micros(2 * round_trip(self.run.world()).0);
-        let timeout = || Command::Timeout { node: node.into() };
-        leads(self.run.world(), node)
-            || (0..TRIES).any(|_| self.try_command(timeout()) && self.await_votes(node, is_heard, span))
+        for _ in 0..TRIES {
+            let has_timed_out = self.try_command(Command::Timeout { node: node.into() });
+            if has_timed_out && self.await_votes(node, is_heard, span) {
+                return true;
+            }
+        }
+        false
     }
 
+    /// Plays until the node leads, or the span ends. Returns whether it leads.
     fn await_votes(&mut self, node: NodeId, is_heard: IsHeard, span: Micros) -> bool {
-        let arrives = |_: &World, payload: &NetworkPayload| match payload {
-            NetworkPayload::Peer(message) => match message.body {
-                Body::PreVote(_) | Body::RequestVote(_) => message.from == node && is_heard(message),
-                Body::PreVoteReply(_) | Body::RequestVoteReply(_) => message.to == node,
-                _ => false,
-            },
-            NetworkPayload::Request { .. } => false,
-            // Without its answer, a client would send its command again.
-            NetworkPayload::Reply { .. } => true,
-        };
-        self.play(span, &arrives, &|world| leads(world, node))
+        self.play(span, &|_, payload| arrives_during_election(payload, node, is_heard), &|world| {
+            leads(world, node)
+        })
     }
+}
+
+/// Whether a message arrives while this node asks for votes.
+fn arrives_during_election(payload: &NetworkPayload, node: NodeId, is_heard: IsHeard) -> bool {
+    match payload {
+        NetworkPayload::Peer(message) => match message.body {
+            Body::PreVote(_) | Body::RequestVote(_) => message.from == node && is_heard(message),
+            Body::PreVoteReply(_) | Body::RequestVoteReply(_) => message.to == node,
+            _ => false,
+        },
+        NetworkPayload::Request { .. } => false,
+        // Without its answer, a client would send its command again.
+        NetworkPayload::Reply { .. } => true,
+    }
+}
+
+fn is_running_leader(machine: &Machine) -> bool {
+    machine.status() == Status::Running && machine.node().is_some_and(|node| node.role() == RoleName::Leader)
 }
 
 pub(crate) fn leads(world: &World, node: NodeId) -> bool {
@@ -86,18 +112,24 @@ pub(crate) fn round_trip(world: &World) -> Micros {
 /// Makes the working links reliable, and the network and the disks much faster than the timers.
 pub(crate) fn speed_up(trial: &mut Trial) {
     let world = trial.run.world();
-    let time = Micros(world.setup().config.election_timeout.0.0 / 20);
+    let (shortest_timeout, _) = world.setup().config.election_timeout;
+    let delay = Micros(shortest_timeout.0 / DELAYS_PER_TIMEOUT);
     let lossy =
         world.network().links().filter(|(from, to, link)| link.loss > 0.0 && works(world, *from, *to));
     let mut commands: Vec<Command> = lossy.map(|(from, to, _)| end_loss(from, to)).collect();
-    if world.network().links().any(|(.., link)| link.latency.1 > time + time) {
-        let change = NetworkChange { latency: Some((time, time)), ..NetworkChange::default() };
+    if world.network().links().any(|(.., link)| link.latency.1 > delay + delay) {
+        let change = NetworkChange { latency: Some((delay, delay)), ..NetworkChange::default() };
         commands.push(Command::Network { from: None, to: None, change });
     }
     for machine in world.machines() {
-        let (node, is_slow) = (machine.id().into(), machine.disk().sync_range().1 > time);
-        commands.extend(is_slow.then_some(Command::Disk { node, sync: Some((time, time)), fails: false }));
-        commands.extend((machine.clock_rate() != 1.0).then_some(Command::Clock { node, rate: 1.0 }));
+        let node = machine.id().into();
+        let (_, slowest_sync) = machine.disk().sync_range();
+        if slowest_sync > delay {
+            commands.push(Command::Disk { node, sync: Some((delay, delay)), fails: false });
+        }
+        if machine.clock_rate() != 1.0 {
+            commands.push(Command::Clock { node, rate: 1.0 });
+        }
     }
     trial.try_all(commands);
 }
@@ -109,7 +141,13 @@ pub(crate) fn end_loss(from: NodeId, to: NodeId) -> Command {
 
 /// Starts all nodes anew but the spared ones.
 pub(crate) fn restart(trial: &mut Trial, is_spared: &dyn Fn(&Machine) -> bool) {
-    let nodes = trial.run.world().machines().iter().filter(|it| !is_spared(it)).map(|it| it.id().into());
-    let commands = nodes.flat_map(|node| [Command::Crash { node }, Command::Restart { node }]).collect();
+    let mut commands = Vec::new();
+    for machine in trial.run.world().machines() {
+        if !is_spared(machine) {
+            let node = machine.id().into();
+            commands.push(Command::Crash { node });
+            commands.push(Command::Restart { node });
+        }
+    }
     trial.try_all(commands);
 }

@@ -99,53 +99,70 @@ impl Move {
 /// # Errors
 /// Returns why there is none.
 pub fn leader_for(world: &World, follower: NodeId) -> Result<&Node<Switchable>, Refusal> {
-    let leaders = running(world).filter(|it| it.role() == RoleName::Leader && it.id() != follower);
-    let leader = leaders.filter(|it| reaches(world, it.id(), follower)).max_by_key(|it| it.current_term());
-    leader.ok_or(Refusal::NotReached(follower))
+    running(world)
+        .filter(|node| node.role() == RoleName::Leader && node.id() != follower)
+        .filter(|leader| reaches(world, leader.id(), follower))
+        .max_by_key(|leader| leader.current_term())
+        .ok_or(Refusal::NotReached(follower))
 }
 
 impl Trial {
     pub(crate) fn make(&mut self, wanted: &Move) -> Result<(), Refusal> {
-        let world = self.run.world();
         match *wanted {
-            Move::Elect(node) if leads(world, node) => Err(Refusal::Leads(node)),
-            Move::Elect(node) => {
-                // Votes that wait stay where they are, so they do not count.
-                let alone = self.without_messages();
-                let world = alone.run.world();
-                let ballot = ballot(world, world.machine(node).ok_or(Refusal::NotReached(node))?);
-                if !ballot.could_win {
-                    return Err(Refusal::CannotWin(ballot));
-                }
-                let connected = running(world).filter(|it| are_connected(world, node, it.id()));
-                let term = connected.map(Node::current_term).max().unwrap_or_default().next();
-                // A lone timeout would look like a heartbeat in the journal.
-                let commands =
-                    timeouts(world, node, term).into_iter().chain(world.waits().then_some(RESTART_TIMERS));
-                self.perform(commands.collect(), &|trial| trial.make_leader(node, &|it| it.term == term))
-            }
-            Move::Append { leader, .. } if !leads(world, leader) => Err(Refusal::NotLeader(leader)),
-            Move::Append { leader, ref op } => {
-                let index = last_index(world, leader).next();
-                let op = op.clone().unwrap_or(Op::Set { key: "x".into(), value: index.to_string().into() });
-                let request =
-                    Command::Request { client: idle_client(world), op, to: leader.into(), once: true };
-                let of_client = |_: &World, it: &NetworkPayload| !matches!(it, NetworkPayload::Peer(_));
-                let is_appended = |world: &World| last_index(world, leader) == index;
-                self.perform(vec![request], &|trial| trial.play(span_max(), &of_client, &is_appended))
-            }
-            Move::Copy { to, up_to } => {
-                let leader = leader_for(world, to)?.id();
-                if term_of(world, to) <= term_of(world, leader) {
-                    return self.copy(leader, &[(to, up_to)]);
-                }
-                self.perform(heartbeat(world, leader), &|trial| {
-                    trial.replicate(leader, span_max(), &|_, it| it == to, &|world| !leads(world, leader))
-                })
-            }
+            Move::Elect(node) => self.make_election(node),
+            Move::Append { leader, ref op } => self.make_append(leader, op.clone()),
+            Move::Copy { to, up_to } => self.make_copy(to, up_to),
             Move::Faults(ref commands) => self.perform(commands.clone(), &|_| true),
             Move::Small(ref wanted) => self.make_small(wanted),
         }
+    }
+
+    /// See [`Move::Elect`].
+    fn make_election(&mut self, node: NodeId) -> Result<(), Refusal> {
+        if leads(self.run.world(), node) {
+            return Err(Refusal::Leads(node));
+        }
+        // Votes that wait stay where they are, so they do not count.
+        let without_messages = self.without_messages();
+        let world = without_messages.run.world();
+        let ballot = ballot(world, world.machine(node).ok_or(Refusal::NotReached(node))?);
+        if !ballot.could_win {
+            return Err(Refusal::CannotWin(ballot));
+        }
+        let voters = running(world).filter(|voter| are_connected(world, node, voter.id()));
+        let term = voters.map(Node::current_term).max().unwrap_or_default().next();
+        let mut commands = timeouts(world, node, term);
+        if world.waits() {
+            // A lone timeout would look like a heartbeat in the journal.
+            commands.push(RESTART_TIMERS);
+        }
+        self.perform(commands, &|trial| trial.make_leader(node, &|request| request.term == term))
+    }
+
+    /// See [`Move::Append`].
+    fn make_append(&mut self, leader: NodeId, op: Option<Op>) -> Result<(), Refusal> {
+        let world = self.run.world();
+        if !leads(world, leader) {
+            return Err(Refusal::NotLeader(leader));
+        }
+        let index = last_index(world, leader).next();
+        let op = op.unwrap_or(Op::Set { key: "x".into(), value: index.to_string().into() });
+        let request = Command::Request { client: idle_client(world), op, to: leader.into(), once: true };
+        let is_appended = |world: &World| last_index(world, leader) == index;
+        self.perform(vec![request], &|trial| trial.play(span_max(), &is_client_message, &is_appended))
+    }
+
+    /// See [`Move::Copy`].
+    fn make_copy(&mut self, to: NodeId, up_to: Index) -> Result<(), Refusal> {
+        let world = self.run.world();
+        let leader = leader_for(world, to)?.id();
+        if term_of(world, to) <= term_of(world, leader) {
+            return self.copy(leader, &[(to, up_to)]);
+        }
+        // The server will refuse, so the move ends when the leader has stepped down.
+        self.perform(heartbeat(world, leader), &|trial| {
+            trial.replicate(leader, span_max(), &|_, receiver| receiver == to, &|world| !leads(world, leader))
+        })
     }
 
     /// Lets a leader fill each of these logs up to its index. A message has one entry, so none goes too far.
@@ -153,14 +170,12 @@ impl Trial {
         let log = self.run.world().machine(leader).map(log_of).ok_or(Refusal::NotLeader(leader))?;
         let goals: Vec<(NodeId, EntryId)> =
             goals.iter().filter_map(|(to, index)| Some((*to, log.get(*index)?.id()))).collect();
-        let lacks = |world: &World, (to, entry): &(NodeId, EntryId)| {
-            world.machine(*to).is_some_and(|machine| !log_of(machine).holds(*entry))
-        };
-        let is_done = |world: &World| !goals.iter().any(|goal| lacks(world, goal));
+        let is_done = |world: &World| !goals.iter().any(|&(to, entry)| lacks(world, to, entry));
         if is_done(self.run.world()) {
             return Err(Refusal::NothingToCopy);
         }
-        let receives = |world: &World, to| goals.iter().any(|goal| goal.0 == to && lacks(world, goal));
+        let receives =
+            |world: &World, node| goals.iter().any(|&(to, entry)| to == node && lacks(world, to, entry));
         let commands = heartbeat(self.run.world(), leader);
         self.perform(commands, &|trial| trial.replicate(leader, span_max(), &receives, &is_done))
     }
@@ -176,11 +191,11 @@ impl Trial {
     ) -> bool {
         let term = term_of(self.run.world(), leader);
         let arrives = |world: &World, payload: &NetworkPayload| match payload {
-            NetworkPayload::Peer(it) if it.to == leader => {
-                matches!(it.body, Body::AppendEntriesReply(_) | Body::InstallSnapshotReply(_))
-                    || (it.term == term && receives(world, it.from))
+            NetworkPayload::Peer(message) if message.to == leader => {
+                matches!(message.body, Body::AppendEntriesReply(_) | Body::InstallSnapshotReply(_))
+                    || (message.term == term && receives(world, message.from))
             }
-            NetworkPayload::Peer(it) => it.from == leader && receives(world, it.to),
+            NetworkPayload::Peer(message) => message.from == leader && receives(world, message.to),
             _ => false,
         };
         self.play(span, &arrives, &|world| is_reached(world) || !leads(world, leader));
@@ -195,7 +210,15 @@ pub(crate) fn timeouts(world: &World, node: NodeId, term: Term) -> Vec<Command> 
 
 /// Returns the commands without which a leader would send nothing: none while its timer runs.
 fn heartbeat(world: &World, leader: NodeId) -> Vec<Command> {
-    Vec::from_iter(world.waits().then_some(Command::Timeout { node: leader.into() }))
+    if world.waits() { vec![Command::Timeout { node: leader.into() }] } else { Vec::new() }
+}
+
+fn is_client_message(_: &World, payload: &NetworkPayload) -> bool {
+    !matches!(payload, NetworkPayload::Peer(_))
+}
+
+fn lacks(world: &World, node: NodeId, entry: EntryId) -> bool {
+    world.machine(node).is_some_and(|machine| !log_of(machine).holds(entry))
 }
 
 fn term_of(world: &World, node: NodeId) -> Term {
@@ -208,6 +231,8 @@ fn last_index(world: &World, node: NodeId) -> Index {
 
 /// A client waits until its entry is committed, so the next entry may need a new one.
 fn idle_client(world: &World) -> ClientId {
-    let idle = world.clients().find(|client| client.operation().is_none());
-    idle.map_or_else(|| ClientId::new(&format!("c{}", world.clients().count() + 1)), |it| it.id().clone())
+    match world.clients().find(|client| client.operation().is_none()) {
+        Some(idle) => idle.id().clone(),
+        None => ClientId::new(&format!("c{}", world.clients().count() + 1)),
+    }
 }

@@ -12,7 +12,6 @@ use mini_raft_sim::cluster::event::MessageKind;
 use mini_raft_sim::cluster::{
     Client, Command, DropReason, Endpoint, Event, EventKind, NetworkPayload, Operation, World,
 };
-use mini_raft_sim::scenario::Step;
 
 use super::Refusal;
 use super::by_hand::{GAP, LATENCY, is_at_rest, next_rest, span_max, ticks};
@@ -26,6 +25,9 @@ pub(super) const RESTART_TIMERS: Command = Command::Timers { how: TimerMove::Spr
 impl Trial {
     /// Gives these commands, lets the same messages arrive as `play` does, and waits until the world is at rest. `play`
     /// returns whether it has reached its goal. After a refusal, nothing has changed.
+    ///
+    /// `play` runs on a copy, the rehearsal, where it drops messages one by one. This run then gets commands that cause
+    /// the same losses, all at the start of the move.
     pub(crate) fn perform(
         &mut self,
         commands: Vec<Command>,
@@ -38,10 +40,13 @@ impl Trial {
         rehearsal.advance(GAP);
         rehearsal.run.act(&commands, &mut rehearsal.events).map_err(Refusal::Impossible)?;
         rehearsal.try_command(RESTART_TIMERS);
-        let (mut ticks, given) = (ticks(rehearsal.run.now()), rehearsal.steps.len());
-        let has_ended = play(&mut rehearsal) && ticks.any(|tick| rehearsal.comes_to_rest_at(tick));
+        let possible_ends = ticks(rehearsal.run.now());
+        let steps_before = rehearsal.steps.len();
+        let has_ended = play(&mut rehearsal) && rehearsal.play_to_rest(possible_ends);
         // Only losses can be ordered in advance, so an election gets no second try.
-        if !has_ended || rehearsal.steps[given..].iter().any(|it| !matches!(it.command, Command::Drop(_))) {
+        let only_drops =
+            rehearsal.steps[steps_before..].iter().all(|step| matches!(step.command, Command::Drop(_)));
+        if !has_ended || !only_drops {
             return Err(Refusal::TooLong);
         }
 
@@ -57,8 +62,8 @@ impl Trial {
         Ok(())
     }
 
-    /// Does the same in a world that waits. The messages that wait already stay, and so do new answers to the requests of
-    /// small moves.
+    /// Does what [`Trial::perform`] does, in a world that waits. The messages that wait already stay, and so do new
+    /// answers to the requests of small moves.
     fn perform_among_waiting(
         &mut self,
         commands: Vec<Command>,
@@ -69,15 +74,16 @@ impl Trial {
         let mut rehearsal = self.without_messages();
         rehearsal.advance(GAP);
         rehearsal.run.act(&commands, &mut rehearsal.events).map_err(Refusal::Impossible)?;
-        let given = rehearsal.steps.len();
+        let steps_before = rehearsal.steps.len();
         let is_reached = play(&mut rehearsal);
-        rehearsal.play(span_max(), &ends_move, &|_| false);
-        let only_steers = |it: &Step| matches!(it.command, Command::Drop(_) | Command::Release(_));
-        if !is_reached || !rehearsal.steps[given..].iter().all(only_steers) {
+        rehearsal.play(span_max(), &arrives_after_goal, &|_| false);
+        let only_drops_and_releases = rehearsal.steps[steps_before..]
+            .iter()
+            .all(|step| matches!(step.command, Command::Drop(_) | Command::Release(_)));
+        if !is_reached || !only_drops_and_releases {
             return Err(Refusal::TooLong);
         }
 
-        // These come first, because a heartbeat or a request leaves at once.
         let kinds = [
             AppendEntries,
             AppendEntriesReply,
@@ -86,13 +92,14 @@ impl Trial {
             InstallSnapshot,
             InstallSnapshotReply,
         ];
-        let mut all: Vec<Command> =
-            kinds.into_iter().flat_map(|it| in_advance(&rehearsal.events, it)).collect();
+        let mut filters: Vec<Command> =
+            kinds.into_iter().flat_map(|kind| in_advance(&rehearsal.events, kind)).collect();
         if matches!(commands[..], [Command::Request { .. }]) {
-            all.push(let_through(Some(MessageKind::ClientRequest), 1));
+            filters.push(let_through(Some(MessageKind::ClientRequest), 1));
         }
-        all.extend(answers_in_advance(&rehearsal.events, self.run.world()));
-        self.give([all, commands].concat())
+        filters.extend(answers_in_advance(&rehearsal.events, self.run.world()));
+        // The filters come first, because a heartbeat or a request leaves at once.
+        self.give([filters, commands].concat())
     }
 
     /// Returns a copy of the run in which the waiting messages are lost.
@@ -102,22 +109,34 @@ impl Trial {
         copy
     }
 
-    /// Plays the last answers of a move up to this moment. Returns false if more is under way, or the moment is past.
-    fn comes_to_rest_at(&mut self, tick: Micros) -> bool {
-        if tick < self.run.now() {
-            return false;
+    /// Plays the last answers of a move, up to the first of these moments at which nothing is under way. Returns
+    /// false if there is no such moment.
+    fn play_to_rest(&mut self, possible_ends: impl Iterator<Item = Micros>) -> bool {
+        for end in possible_ends {
+            if end < self.run.now() {
+                continue;
+            }
+            self.play(end - self.run.now(), &arrives_after_goal, &|_| false);
+            // A message that is dropped in advance still flies a part of its way.
+            if is_at_rest(self.run.world())
+                && !self
+                    .events
+                    .iter()
+                    .any(|event| matches!(event.kind, EventKind::Send { .. }) && event.at + LATENCY > end)
+            {
+                return true;
+            }
         }
-        self.play(tick - self.run.now(), &ends_move, &|_| false);
-        // A message that is dropped in advance still flies a part of its way.
-        let is_flying = |it: &Event| matches!(it.kind, EventKind::Send { .. }) && it.at + LATENCY > tick;
-        is_at_rest(self.run.world()) && !self.events.iter().any(is_flying)
+        false
     }
 }
 
 /// Whether a message still arrives after a move has reached its goal.
-fn ends_move(world: &World, payload: &NetworkPayload) -> bool {
+fn arrives_after_goal(world: &World, payload: &NetworkPayload) -> bool {
     match payload.kind() {
-        MessageKind::RequestVote => matches!(payload, NetworkPayload::Peer(it) if leads(world, it.from)),
+        MessageKind::RequestVote => {
+            matches!(payload, NetworkPayload::Peer(request) if leads(world, request.from))
+        }
         MessageKind::AppendEntries => false,
         // These will wait, so nothing may follow from them.
         MessageKind::ClientRequest | MessageKind::ReadIndex | MessageKind::ReadIndexReply => !world.waits(),
@@ -128,21 +147,31 @@ fn ends_move(world: &World, payload: &NetworkPayload) -> bool {
 /// Returns the commands after which the answers in these events arrive, except those for which the client of a small
 /// move is waiting in this world. No filter names a client, so they go by their order.
 fn answers_in_advance(events: &[Event], world: &World) -> Vec<Command> {
-    let arrives = |event: &Event| {
-        let EventKind::Send { to: Endpoint::Client(client), .. } = &event.kind else { return None };
-        let open = world.clients().find(|it| it.id() == client).and_then(Client::operation);
-        Some(open.is_none_or(Operation::is_asked_once))
-    };
-    let arrivals: Vec<bool> = events.iter().filter_map(arrives).collect();
-    let end = arrivals.iter().rposition(|arrives| *arrives).map_or(0, |last| last + 1);
-    let command = |alike: &[bool]| {
-        let (kind, count) = (Some(MessageKind::ClientReply), alike.len() as u32);
-        match alike[0] {
-            true => let_through(kind, count),
-            false => Command::Hold(MessageFilter { kind, count, ..MessageFilter::UNLIMITED }),
+    let mut arrivals = Vec::new();
+    for event in events {
+        if let EventKind::Send { to: Endpoint::Client(id), .. } = &event.kind {
+            let open_request = world.clients().find(|client| client.id() == id).and_then(Client::operation);
+            // Only the client of a small move may ask more than once.
+            arrivals.push(open_request.is_none_or(Operation::is_asked_once));
         }
-    };
-    arrivals[..end].chunk_by(bool::eq).map(command).collect()
+    }
+    let kind = Some(MessageKind::ClientReply);
+    let mut commands = Vec::new();
+    for streak in up_to_last_arrival(&arrivals).chunk_by(bool::eq) {
+        let arrives = streak[0];
+        let count = streak.len() as u32;
+        if arrives {
+            commands.push(let_through(kind, count));
+        } else {
+            commands.push(Command::Hold(MessageFilter { kind, count, ..MessageFilter::UNLIMITED }));
+        }
+    }
+    commands
+}
+
+fn up_to_last_arrival(arrivals: &[bool]) -> &[bool] {
+    let end = arrivals.iter().rposition(|arrives| *arrives).map_or(0, |last| last + 1);
+    &arrivals[..end]
 }
 
 fn drops_vote_request(event: &Event) -> bool {
@@ -152,8 +181,12 @@ fn drops_vote_request(event: &Event) -> bool {
 
 /// Returns the commands after which the same messages of this kind arrive as in these events. The oldest command that
 /// matches a message decides, so a delay of zero spares it from the last one, which drops all others.
+///
+/// For example, if a link loses one message, delivers two and loses three, it gets "drop 1" and "delay 2 by zero". The
+/// three are left to the last command, which all links share.
 fn in_advance(events: &[Event], kind: MessageKind) -> Vec<Command> {
-    let (mut sent, mut delivered) = (BTreeMap::<(NodeId, NodeId), Vec<u64>>::new(), BTreeSet::new());
+    let mut sent: BTreeMap<(NodeId, NodeId), Vec<u64>> = BTreeMap::new();
+    let mut delivered = BTreeSet::new();
     for event in events {
         match &event.kind {
             EventKind::Send { message, from: Endpoint::Node(from), to: Endpoint::Node(to), payload }
@@ -161,27 +194,38 @@ fn in_advance(events: &[Event], kind: MessageKind) -> Vec<Command> {
             {
                 sent.entry((*from, *to)).or_default().push(*message);
             }
-            EventKind::Deliver { message, .. } => _ = delivered.insert(*message),
+            EventKind::Deliver { message, .. } => {
+                delivered.insert(*message);
+            }
             _ => {}
         }
     }
-    let any = |count: usize| MessageFilter {
-        kind: Some(kind),
-        from: None,
-        to: None,
-        count: count as u32,
-        id: None,
-    };
-    let (mut commands, mut others) = (Vec::new(), 0);
+    let mut commands = Vec::new();
+    let mut final_losses = 0;
     for ((from, to), messages) in sent {
         let arrivals: Vec<bool> = messages.iter().map(|id| delivered.contains(id)).collect();
-        let end = arrivals.iter().rposition(|arrives| *arrives).map_or(0, |last| last + 1);
-        others += arrivals.len() - end;
-        commands.extend(arrivals[..end].chunk_by(bool::eq).map(|alike| {
-            let filter = MessageFilter { from: Some(from.into()), to: Some(to.into()), ..any(alike.len()) };
-            if alike[0] { Command::Delay { filter, by: Micros::ZERO } } else { Command::Drop(filter) }
-        }));
+        let arrivals = up_to_last_arrival(&arrivals);
+        final_losses += messages.len() - arrivals.len();
+        for streak in arrivals.chunk_by(bool::eq) {
+            let arrives = streak[0];
+            let filter = MessageFilter {
+                from: Some(from.into()),
+                to: Some(to.into()),
+                ..next_messages(kind, streak.len())
+            };
+            commands.push(if arrives {
+                Command::Delay { filter, by: Micros::ZERO }
+            } else {
+                Command::Drop(filter)
+            });
+        }
     }
-    commands.extend((others > 0).then(|| Command::Drop(any(others))));
+    if final_losses > 0 {
+        commands.push(Command::Drop(next_messages(kind, final_losses)));
+    }
     commands
+}
+
+fn next_messages(kind: MessageKind, count: usize) -> MessageFilter {
+    MessageFilter { kind: Some(kind), from: None, to: None, count: count as u32, id: None }
 }

@@ -4,7 +4,7 @@ use mini_raft_protocol::NodeId;
 use mini_raft_protocol::time::Micros;
 use mini_raft_sim::cluster::command::MessageFilter;
 use mini_raft_sim::cluster::event::MessageKind;
-use mini_raft_sim::cluster::{Command, Endpoint, EventKind, Operation, World};
+use mini_raft_sim::cluster::{Command, Endpoint, EventKind, Operation, Target, World};
 use mini_raft_sim::kv::{ClientId, Op};
 use mini_raft_sim::scenario::limits;
 
@@ -36,7 +36,7 @@ pub enum SmallMove {
 /// Returns the client that can ask again: the latest one without an answer, and that of a short cut only if no other is.
 pub fn unanswered_client(world: &World) -> Option<(&ClientId, &Operation)> {
     let open = world.clients().filter_map(|client| Some((client.id(), client.operation()?)));
-    open.max_by_key(|(_, it)| (!it.is_asked_once(), it.started_at))
+    open.max_by_key(|(_, operation)| (!operation.is_asked_once(), operation.started_at))
 }
 
 impl Trial {
@@ -80,7 +80,8 @@ impl Trial {
         Ok(())
     }
 
-    /// Counts in a copy of the run how many messages must be let through.
+    /// Returns the commands that release the waiting messages, and let through all that these cause. A copy of the run
+    /// shows how many that will be.
     fn deliver_all(&self) -> Result<Vec<Command>, Refusal> {
         let count = self.run.world().flights().filter(|flight| flight.held()).count() as u32;
         if count == 0 {
@@ -90,7 +91,8 @@ impl Trial {
         let mut rehearsal = Trial::new(self.run.clone());
         rehearsal.give(vec![let_through(None, limits::COUNT as u32), release.clone()])?;
         let sent =
-            rehearsal.events.iter().filter(|it| matches!(it.kind, EventKind::Send { .. })).count() as u64;
+            rehearsal.events.iter().filter(|event| matches!(event.kind, EventKind::Send { .. })).count()
+                as u64;
         match sent {
             0 => Ok(vec![release]),
             1..=limits::COUNT => Ok(vec![let_through(None, sent as u32), release]),
@@ -107,7 +109,14 @@ pub(super) fn let_through(kind: Option<MessageKind>, count: u32) -> Command {
 /// Selects a waiting message by its id. The other fields tell a reader of the steps which one that is.
 fn waiting(world: &World, id: u64) -> Result<MessageFilter, Refusal> {
     let flight = world.flight(id).filter(|flight| flight.held()).ok_or(Refusal::NotWaiting)?;
-    let server = |end: &Endpoint| if let Endpoint::Node(node) = end { Some((*node).into()) } else { None };
-    let (kind, from, to) = (Some(flight.payload.kind()), server(&flight.from), server(&flight.to));
-    Ok(MessageFilter { kind, from, to, ..only(flight) })
+    Ok(MessageFilter {
+        kind: Some(flight.payload.kind()),
+        from: server_at(&flight.from),
+        to: server_at(&flight.to),
+        ..only(flight)
+    })
+}
+
+fn server_at(end: &Endpoint) -> Option<Target> {
+    if let Endpoint::Node(node) = end { Some(Target::Node(*node)) } else { None }
 }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use mini_raft_protocol::{Entry, EntryId, NodeId, Payload};
+use mini_raft_protocol::{EntryId, NodeId, Payload};
 use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::{Command, Target};
 use mini_raft_sim::kv::Op;
@@ -26,30 +26,43 @@ impl Reading {
         if self.commands.is_empty() {
             return Vec::new();
         }
-        let typed = |id: EntryId| assignment(self.commands.get(&id)?);
         for disk in scenario.setup.initial.disks.values_mut() {
             for (index, entry) in (1..).zip(&mut disk.log) {
-                entry.set = typed(EntryId::new(entry.term.0, index));
+                entry.set = self.assignment_of(EntryId::new(entry.term.0, index));
             }
         }
+        // The other entries come from requests. Only playing the scenario shows which entry a request becomes.
         let mut run = Run::new(scenario.setup.clone(), scenario.moments(), &mut Vec::new());
         for step in &mut scenario.steps {
             let Command::Request { op, to: Target::Node(leader), .. } = &mut step.command else { continue };
             run.run_until(step.at, &mut Vec::new());
-            if let Some((key, value)) = next_entry(&run, *leader).and_then(typed) {
+            if let Some(entry) = next_entry(&run, *leader)
+                && let Some((key, value)) = self.assignment_of(entry)
+            {
                 *op = Op::Set { key, value };
             }
         }
         run.run_until(scenario.until, &mut Vec::new());
-        let lost = |(id, command): (&EntryId, &String)| {
-            let is_empty = |entry: &Entry| entry.id() == *id && entry.payload == Payload::Noop;
-            if run.world().machines().iter().any(|it| log_of(it).get(id.index).is_some_and(is_empty)) {
-                return Some(LostCommand::BeginsTerm(*id, command.clone()));
+
+        let mut lost = Vec::new();
+        for (id, command) in &self.commands {
+            if is_empty_entry(&run, *id) {
+                lost.push(LostCommand::BeginsTerm(*id, command.clone()));
+            } else if assignment(command).is_none() {
+                lost.push(LostCommand::NoAssignment(command.clone()));
             }
-            typed(*id).is_none().then(|| LostCommand::NoAssignment(command.clone()))
-        };
-        self.commands.iter().filter_map(lost).collect()
+        }
+        lost
     }
+
+    fn assignment_of(&self, entry: EntryId) -> Option<(Arc<str>, Arc<str>)> {
+        assignment(self.commands.get(&entry)?)
+    }
+}
+
+fn is_empty_entry(run: &Run, id: EntryId) -> bool {
+    let mut at_index = run.world().machines().iter().filter_map(|machine| log_of(machine).get(id.index));
+    at_index.any(|entry| entry.id() == id && entry.payload == Payload::Noop)
 }
 
 fn next_entry(run: &Run, leader: NodeId) -> Option<EntryId> {
@@ -62,12 +75,19 @@ fn assignment(command: &str) -> Option<(Arc<str>, Arc<str>)> {
     let command = command.replace("<-", "=").replace(":=", "=").replace('←', "=");
     let words: Vec<&str> = command.split([' ', '=', '"', '\'']).filter(|word| !word.is_empty()).collect();
     let (key, value) = match words[..] {
-        [verb, key, value] if ["set", "put"].contains(&&*verb.to_lowercase()) => (key, value),
+        [verb, key, value] if matches!(verb.to_lowercase().as_str(), "set" | "put") => (key, value),
         [key, value] if command.contains('=') => (key, value),
         _ => return None,
     };
-    let is_plain = |word: &str| {
-        word.len() <= limits::KEY_BYTES && word.chars().all(|it| it.is_alphanumeric() || "_.".contains(it))
-    };
-    (is_plain(key) && is_plain(value.trim_start_matches('-'))).then(|| (key.into(), value.into()))
+    // The value may be a negative number.
+    if is_plain(key) && is_plain(value.trim_start_matches('-')) {
+        Some((key.into(), value.into()))
+    } else {
+        None
+    }
+}
+
+fn is_plain(word: &str) -> bool {
+    word.len() <= limits::KEY_BYTES
+        && word.chars().all(|character| character.is_alphanumeric() || "_.".contains(character))
 }

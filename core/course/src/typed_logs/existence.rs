@@ -65,7 +65,8 @@ impl BrokenRule {
 impl CommandConflict {
     /// Returns the answer for logs with this conflict.
     pub fn existence(&self) -> Existence {
-        let (nodes, entry) = (self.commands.each_ref().map(|(node, _)| *node), self.entry);
+        let nodes = self.commands.each_ref().map(|(node, _)| *node);
+        let entry = self.entry;
         let rule = BrokenRule {
             node: nodes[1],
             index: Some(entry.index),
@@ -81,7 +82,10 @@ impl TypedLogs {
         let broken = self.broken_rules();
         let mut logs = self.logs();
         if !broken.is_empty() {
-            broken.iter().for_each(|rule| logs[rule.node.0 as usize].clear());
+            // The other logs are judged as if the wrong ones were empty.
+            for rule in &broken {
+                logs[rule.node.0 as usize].clear();
+            }
             let is_possible = search(&logs, Overwritten::Never).is_ok();
             let others =
                 (0..logs.len() as u32).map(NodeId).filter(|id| broken.iter().all(|rule| rule.node != *id));
@@ -107,33 +111,32 @@ impl TypedLogs {
             return Existence::NoVoters { term: Term(latest), behind };
         }
         if let Ok(mut leaderships) = search(logs, Overwritten::Never) {
-            for (length, server) in
-                leaderships.iter_mut().flat_map(|it| it.lengths.iter_mut().zip(&self.servers))
-            {
-                *length = server.log.len().min(*length);
+            // The history ends with the typed logs, so the leaders' extra entries are taken out of it.
+            for leadership in &mut leaderships {
+                for (length, server) in leadership.lengths.iter_mut().zip(&self.servers) {
+                    *length = server.log.len().min(*length);
+                }
             }
             return History::new(self, leaderships).map_or(Existence::UndecidedTerms, Existence::Yes);
         }
+        // The answer is "no" only if the more generous search fails too.
         let Err(Failure::Lost(election)) = search(logs, Overwritten::Perhaps) else {
             return Existence::Undecided;
         };
-        let is_possible = |size: &usize| {
-            let mut more = logs.to_vec();
-            more.resize(*size, Vec::new());
-            search(&more, Overwritten::Never).is_ok()
-        };
-        Existence::NoWinner { election, possible_among: (logs.len() + 1..=SERVERS_MAX).find(is_possible) }
+        let possible_among = (logs.len() + 1..=SERVERS_MAX).find(|&size| is_possible_among(logs, size));
+        Existence::NoWinner { election, possible_among }
     }
 
     /// Returns one broken rule for each wrong log. A leader comes first, and a wrong log is not held
     /// against later ones, so that each follower gets its own verdict.
     pub(super) fn broken_rules(&self) -> Vec<BrokenRule> {
         let mut servers: Vec<_> = (0..).map(NodeId).zip(&self.servers).collect();
-        if let Some(leader) = servers.iter().position(|(_, it)| it.leads()) {
+        if let Some(leader) = servers.iter().position(|(_, server)| server.leads()) {
             servers[..=leader].rotate_right(1);
         }
-        let (all, mut accepted, mut broken) =
-            (Initial::of_terms(&self.logs()), Initial::default(), Vec::new());
+        let all = Initial::of_terms(&self.logs());
+        let mut accepted = Initial::default();
+        let mut broken = Vec::new();
         for (node, server) in servers {
             let mut disk = all.disks[&node].clone();
             disk.term = server.term.map_or(disk.term, Term);
@@ -147,12 +150,21 @@ impl TypedLogs {
     }
 }
 
+/// Returns whether a history is found once servers with empty logs fill the cluster up to this size.
+fn is_possible_among(logs: &[Vec<u64>], size: usize) -> bool {
+    let mut logs = logs.to_vec();
+    logs.resize(size, Vec::new());
+    search(&logs, Overwritten::Never).is_ok()
+}
+
 fn index_of(error: &InitialError, node: NodeId) -> Option<Index> {
     match error {
         InitialError::TermOutOfRange { index, .. } => *index,
         InitialError::TermDecreases { index, .. } => Some(*index),
         InitialError::LogMatching { entry, .. } => Some(entry.index),
-        InitialError::TermBeginsTwice { nodes, indexes, .. } => Some(indexes[usize::from(nodes[1] == node)]),
+        InitialError::TermBeginsTwice { nodes, indexes, .. } => {
+            Some(if nodes[1] == node { indexes[1] } else { indexes[0] })
+        }
         _ => None,
     }
 }

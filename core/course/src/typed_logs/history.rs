@@ -33,30 +33,34 @@ impl History {
     pub(super) fn new(typed: &TypedLogs, mut leaderships: Vec<Leadership>) -> Option<History> {
         copy_early(typed, &mut leaderships);
         let servers = typed.servers.len();
-        let (mut before, mut elections) = (vec![0; servers], Vec::new());
+        // The length of each log before the term.
+        let mut before = vec![0; servers];
+        let mut elections = Vec::new();
         for Leadership { leader, term, lengths } in leaderships {
             let voters = voters(typed, &before, leader, term);
             let receivers: Vec<usize> =
                 (0..servers).filter(|other| lengths[*other] > before[*other]).collect();
-            let takes_part = |server: &usize| typed.servers[*server].may_have_reached(term);
-            if voters.len() < majority(servers) || !receivers.iter().chain([&leader]).all(takes_part) {
+            let may_all_take_part =
+                receivers.iter().chain([&leader]).all(|&server| typed.servers[server].may_have_reached(term));
+            if voters.len() < majority(servers) || !may_all_take_part {
                 return None;
             }
-            let others = |servers: Vec<usize>| {
-                servers.into_iter().filter(|server| *server != leader).map(|id| NodeId(id as u32)).collect()
-            };
             elections.push(Election {
                 term: Term(term),
                 leader: NodeId(leader as u32),
-                voters: others(voters),
+                voters: ids_without(&voters, leader),
                 appends: lengths[leader] - before[leader],
-                receivers: others(receivers),
+                receivers: ids_without(&receivers, leader),
                 lengths: lengths.clone(),
             });
             before = lengths;
         }
         Some(History { logs: typed.clone(), elections })
     }
+}
+
+fn ids_without(servers: &[usize], leader: usize) -> Vec<NodeId> {
+    servers.iter().filter(|server| **server != leader).map(|server| NodeId(*server as u32)).collect()
 }
 
 /// Gives each server its entries as early as the later elections allow. The search gives them as late as possible, so
@@ -66,17 +70,11 @@ fn copy_early(typed: &TypedLogs, leaderships: &mut [Leadership]) {
     for now in 0..leaderships.len() {
         for server in 0..servers.len() {
             let Leadership { leader, lengths, .. } = &leaderships[now];
+            // This leader can give the server as much of its final log as the leader has itself.
             let shared = common_length(&servers[server].log, &servers[*leader].log[..lengths[*leader]]);
-            let is_harmless = |length: &usize| {
-                leaderships[now..].windows(2).all(|pair| {
-                    let (mut before, Leadership { leader, term, .. }) = (pair[0].lengths.clone(), &pair[1]);
-                    let grows = *length > before[server];
-                    before[server] = *length;
-                    let wins = || voters(typed, &before, *leader, *term).len() >= majority(servers.len());
-                    !grows || (server != *leader && wins())
-                })
-            };
-            let length = (lengths[server] + 1..=shared).rev().find(is_harmless).unwrap_or(0);
+            let longest = (lengths[server] + 1..=shared)
+                .rfind(|&length| keeps_later_elections(typed, &leaderships[now..], server, length));
+            let Some(length) = longest else { continue };
             for later in &mut leaderships[now..] {
                 later.lengths[server] = later.lengths[server].max(length);
             }
@@ -84,9 +82,36 @@ fn copy_early(typed: &TypedLogs, leaderships: &mut [Leadership]) {
     }
 }
 
+/// Returns whether the later elections stay as they are, if a server has `length` entries by the end of the first of
+/// these terms. A longer log may make it refuse a vote that is needed, and its own election needs the log that it had.
+fn keeps_later_elections(
+    typed: &TypedLogs,
+    leaderships: &[Leadership],
+    server: usize,
+    length: usize,
+) -> bool {
+    for (previous, next) in leaderships.iter().zip(&leaderships[1..]) {
+        if length <= previous.lengths[server] {
+            continue;
+        }
+        if server == next.leader {
+            return false;
+        }
+        let mut lengths = previous.lengths.clone();
+        lengths[server] = length;
+        if voters(typed, &lengths, next.leader, next.term).len() < majority(typed.servers.len()) {
+            return false;
+        }
+    }
+    true
+}
+
 /// Returns the servers that vote for a candidate of this term, including itself, while the logs have these lengths.
 fn voters(typed: &TypedLogs, lengths: &[usize], candidate: usize, term: u64) -> Vec<usize> {
-    let end = |server: usize| last(&typed.servers[server].log[..lengths[server]]);
-    let votes = |voter: &usize| typed.servers[*voter].may_have_reached(term) && end(*voter) <= end(candidate);
-    (0..lengths.len()).filter(votes).collect()
+    let last_entry = |server: usize| last(&typed.servers[server].log[..lengths[server]]);
+    (0..lengths.len())
+        .filter(|&voter| {
+            typed.servers[voter].may_have_reached(term) && last_entry(voter) <= last_entry(candidate)
+        })
+        .collect()
 }

@@ -44,10 +44,11 @@ impl TypedLogs {
     /// Returns the logs after each running leader has appended an entry. A leader without a term gets the highest
     /// that may fit, in which it threatens the most entries.
     pub(super) fn after_appends(&self) -> TypedLogs {
-        let (mut logs, mut tries) = (self.clone(), TRIES_MAX);
-        let running =
-            || (0..self.servers.len()).filter(|at| self.servers[*at].leads() && !self.servers[*at].is_down);
-        for leader in running().filter(|at| self.servers[*at].term.is_none()) {
+        let mut logs = self.clone();
+        let mut tries = TRIES_MAX;
+        let running_leaders =
+            (0..self.servers.len()).filter(|&at| self.servers[at].leads() && !self.servers[at].is_down);
+        for leader in running_leaders.clone().filter(|&at| self.servers[at].term.is_none()) {
             let mut terms = logs.terms_for(leader);
             terms.sort();
             logs.servers[leader].term = terms.into_iter().rfind(|term| {
@@ -57,9 +58,11 @@ impl TypedLogs {
                 )
             });
         }
-        for leader in running() {
+        for leader in running_leaders {
             let server = &mut logs.servers[leader];
-            server.log.extend(server.term);
+            if let Some(term) = server.term {
+                server.log.push(term);
+            }
         }
         logs
     }
@@ -68,39 +71,46 @@ impl TypedLogs {
     fn terms_for(&self, leader: usize) -> Vec<u64> {
         let own = self.servers[leader].log.last().copied();
         let mut used = self.logs().concat();
-        used.extend(self.servers.iter().filter(|it| it.leads()).filter_map(|it| it.term));
+        used.extend(self.servers.iter().filter(|server| server.leads()).filter_map(|server| server.term));
         let latest = used.iter().copied().max().unwrap_or(0);
         let earlier = (own.unwrap_or(0) + 1..latest).filter(|term| !used.contains(term));
-        own.into_iter().chain(latest + 1..=latest + self.servers.len() as u64).chain(earlier).collect()
+        let new = latest + 1..=latest + self.servers.len() as u64;
+        own.into_iter().chain(new).chain(earlier).collect()
     }
 
     fn try_term(&self, leader: usize, term: u64, tries: &mut usize) -> Existence {
-        let Some(left) = tries.checked_sub(1) else { return Existence::UndecidedTerms };
-        *tries = left;
+        if *tries == 0 {
+            return Existence::UndecidedTerms;
+        }
+        *tries -= 1;
         let mut logs = self.clone();
         logs.servers[leader].term = Some(term);
         logs.try_terms(tries)
     }
 
-    /// Tries each term for a leader that has none.
+    /// Tries each term for the first leader that has none, and recursively for the others. One "yes" is enough, and
+    /// a "no" needs all terms to fail. `tries` is the number of terms that may still be tried.
     fn try_terms(&self, tries: &mut usize) -> Existence {
-        let Some(leader) = self.servers.iter().position(|it| it.leads() && it.term.is_none()) else {
+        let Some(leader) = self.servers.iter().position(|server| server.leads() && server.term.is_none())
+        else {
             return self.try_leaders();
         };
-        let (mut election, mut undecided) = (None, None);
+        let mut first_lost = None;
+        let mut undecided = None;
         for term in self.terms_for(leader) {
             match self.try_term(leader, term, tries) {
                 yes @ Existence::Yes(_) => return yes,
                 open @ (Existence::Undecided | Existence::UndecidedTerms) => undecided = Some(open),
                 Existence::WrongLeader(LeaderConflict::NotElected { election: lost, .. }) => {
-                    election = election.or(lost)
+                    first_lost = first_lost.or(lost)
                 }
                 _ => {}
             }
         }
-        undecided.unwrap_or_else(|| self.not_elected(election))
+        undecided.unwrap_or_else(|| self.not_elected(first_lost))
     }
 
+    /// Once every leader has a term, searches for a history in which each appends one more entry.
     fn try_leaders(&self) -> Existence {
         let mut logs = self.logs();
         for leader in self.leaders() {
@@ -118,20 +128,21 @@ impl TypedLogs {
         }
     }
 
+    /// Finds another leader of this term, or an entry of this term that its leader lacks.
     fn conflict(&self, leader: NodeId, term: u64) -> Option<LeaderConflict> {
         let own = &self.servers[leader.0 as usize].log;
-        (0..).map(NodeId).zip(&self.servers).find_map(|(other, server)| {
+        for (other, server) in (0..).map(NodeId).zip(&self.servers) {
             if other != leader && server.leads() && server.term == Some(term) {
                 return Some(LeaderConflict::SameTerm { leaders: [leader, other], term: Term(term) });
             }
-            let at =
-                (0..server.log.len()).find(|at| server.log[*at] == term && own.get(*at) != Some(&term))?;
-            Some(LeaderConflict::LacksEntry {
-                leader,
-                holder: other,
-                entry: EntryId::new(term, at as u64 + 1),
-            })
-        })
+            let lacking =
+                (0..server.log.len()).find(|&at| server.log[at] == term && own.get(at) != Some(&term));
+            if let Some(at) = lacking {
+                let entry = EntryId::new(term, at as u64 + 1);
+                return Some(LeaderConflict::LacksEntry { leader, holder: other, entry });
+            }
+        }
+        None
     }
 
     fn not_elected(&self, election: Option<LostElection>) -> Existence {

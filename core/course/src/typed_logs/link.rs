@@ -7,16 +7,13 @@ use super::{ENTRIES_MAX, SERVERS_MAX, Server, TERM_MAX, TypedLogs, usual_name};
 impl TypedLogs {
     /// Returns the value of `logs` in a link. It leaves out usual names, and those that a link cannot hold.
     pub fn to_link(&self) -> String {
-        let part = |(position, server): (usize, &Server)| {
-            let mut items: Vec<String> = server.log.iter().map(u64::to_string).collect();
-            items.extend(server.term.map(|term| format!("term{term}")));
-            items.extend(server.is_leader.then(|| "leader".to_owned()));
-            items.extend(server.is_down.then(|| "down".to_owned()));
-            let items = if items.is_empty() { "-".to_owned() } else { items.join(",") };
-            let name = server.name.trim_matches(['(', ')']);
-            if name == usual_name(position) || !name.is_ascii() { items } else { format!("{name}={items}") }
-        };
-        self.servers.iter().enumerate().map(part).collect::<Vec<_>>().join("/")
+        let parts: Vec<String> = self
+            .servers
+            .iter()
+            .enumerate()
+            .map(|(position, server)| write_server(position, server))
+            .collect();
+        parts.join("/")
     }
 
     /// Reads what [`TypedLogs::to_link`] writes.
@@ -36,42 +33,63 @@ impl TypedLogs {
         Ok(logs)
     }
 
+    /// Reads the next server of a link from its part, such as `b=1,2,down`.
     fn server_of(&self, part: &str) -> Result<Server, String> {
         let (name, items) = match part.split_once('=') {
-            Some((name, items)) => {
-                // A link stays valid when the reader learns its name as a word. The server then gets a usual name.
-                let is_word = (1..=WORD_MAX).contains(&name.len())
-                    && name.chars().all(|it| it.is_ascii_alphanumeric() || it == '_')
-                    && name.starts_with(char::is_alphabetic);
-                (
-                    name_of(name)
-                        .or(is_word.then(String::new))
-                        .ok_or("has a name that is no short word, such as S1")?,
-                    items,
-                )
-            }
+            Some((name, items)) => (read_name(name)?, items),
             None => (String::new(), part),
         };
-        if !name.is_empty() && self.servers.iter().any(|other| other.name.eq_ignore_ascii_case(&name)) {
+        if !name.is_empty() && self.has_name(&name) {
             return Err(format!("has the name {name}, as an earlier one does"));
         }
         let mut server = Server { name, ..Server::default() };
         for item in items.split(',').filter(|item| !matches!(*item, "" | "-")) {
-            let term = |digits: &str| {
-                digits.parse().ok().filter(|term| *term <= TERM_MAX).ok_or_else(|| {
-                    format!("has “{}”; expected terms up to {TERM_MAX}, as in 3/3,3,4/3,3,5", shortened(item))
-                })
-            };
             match item.strip_prefix("term") {
-                Some(digits) => server.term = Some(term(digits)?),
+                Some(digits) => server.term = Some(read_term(digits, item)?),
                 None if item == "leader" => server.is_leader = true,
                 None if item == "down" => server.is_down = true,
-                None => server.log.push(term(item)?),
+                None => server.log.push(read_term(item, item)?),
             }
         }
         if server.log.len() > ENTRIES_MAX {
             return Err(format!("has more than {ENTRIES_MAX} entries"));
         }
         Ok(server)
+    }
+}
+
+fn write_server(position: usize, server: &Server) -> String {
+    let mut items: Vec<String> = server.log.iter().map(u64::to_string).collect();
+    if let Some(term) = server.term {
+        items.push(format!("term{term}"));
+    }
+    if server.is_leader {
+        items.push("leader".to_owned());
+    }
+    if server.is_down {
+        items.push("down".to_owned());
+    }
+    let items = if items.is_empty() { "-".to_owned() } else { items.join(",") };
+    let name = server.name.trim_matches(['(', ')']);
+    if name == usual_name(position) || !name.is_ascii() { items } else { format!("{name}={items}") }
+}
+
+/// The name is empty if the server is to get a usual one.
+fn read_name(word: &str) -> Result<String, &'static str> {
+    if let Some(name) = name_of(word) {
+        return Ok(name);
+    }
+    // An old link must stay valid when its name becomes a keyword of the reader.
+    let is_short_word = (1..=WORD_MAX).contains(&word.len())
+        && word.chars().all(|character| character.is_ascii_alphanumeric() || character == '_')
+        && word.starts_with(char::is_alphabetic);
+    if is_short_word { Ok(String::new()) } else { Err("has a name that is no short word, such as S1") }
+}
+
+/// An error quotes the whole `item` that the digits are from.
+fn read_term(digits: &str, item: &str) -> Result<u64, String> {
+    match digits.parse() {
+        Ok(term) if term <= TERM_MAX => Ok(term),
+        _ => Err(format!("has “{}”; expected terms up to {TERM_MAX}, as in 3/3,3,4/3,3,5", shortened(item))),
     }
 }

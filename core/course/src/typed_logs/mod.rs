@@ -81,16 +81,20 @@ impl TypedLogs {
 
     /// Returns the scenario that begins with these logs. `None` if they break a [plain rule](BrokenRule).
     pub fn scenario(&self) -> Option<Scenario> {
-        let down = (0..).zip(&self.servers).filter(|(_, server)| server.is_down);
-        let crash = |(id, _)| Step { at: Micros::ZERO, command: Command::Crash { node: NodeId(id).into() } };
-        (!self.servers.is_empty() && self.broken_rules().is_empty()).then(|| Scenario {
+        if self.servers.is_empty() || !self.broken_rules().is_empty() {
+            return None;
+        }
+        let down = (0..).map(NodeId).zip(&self.servers).filter(|(_, server)| server.is_down);
+        let crashes =
+            down.map(|(id, _)| Step { at: Micros::ZERO, command: Command::Crash { node: id.into() } });
+        Some(Scenario {
             name: "From typed logs".to_owned(),
             about: self.names().after(
                 "The servers begin as followers with the logs that you typed, and at least in the highest term of any \
                  entry or leader.",
             ),
             setup: self.setup(),
-            steps: down.map(crash).collect(),
+            steps: crashes.collect(),
             until: Micros::from_millis(3_000),
             expect: Vec::new(),
             key_moments: Vec::new(),
@@ -120,12 +124,15 @@ impl TypedLogs {
     /// Gives each server without a name the usual one for its position, or the next one that is free.
     fn name_unnamed(&mut self) {
         for position in 0..self.servers.len() {
-            let is_free =
-                |name: &String| self.servers.iter().all(|other| !other.name.eq_ignore_ascii_case(name));
             if self.servers[position].name.is_empty() {
-                self.servers[position].name = (position..).map(usual_name).find(is_free).unwrap_or_default();
+                let free_name = (position..).map(usual_name).find(|name| !self.has_name(name));
+                self.servers[position].name = free_name.unwrap_or_default();
             }
         }
+    }
+
+    fn has_name(&self, name: &str) -> bool {
+        self.servers.iter().any(|server| server.name.eq_ignore_ascii_case(name))
     }
 }
 

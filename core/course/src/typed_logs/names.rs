@@ -16,18 +16,17 @@ pub struct TypedNames(pub(super) Vec<String>);
 impl TypedNames {
     /// Reads the names that [`TypedNames::after`] has written.
     pub fn of(scenario: &Scenario) -> TypedNames {
-        let pairs = scenario.about.rsplit_once(PREFIX).and_then(|(_, pairs)| pairs.strip_suffix('.'));
-        let name = |(id, pair): (u32, &str)| pair.strip_prefix(&format!("{} = ", NodeId(id))).map(shortened);
-        TypedNames(
-            pairs.and_then(|pairs| (0..).zip(pairs.split(", ")).map(name).collect()).unwrap_or_default(),
-        )
+        TypedNames(read_names(&scenario.about).unwrap_or_default())
     }
 
     /// Returns the typed name of a node, if it differs from its name in the run. A server that joins later is named
     /// like one that the text has left without a name.
     pub fn get(&self, node: u32) -> Option<String> {
         if let Some(joined) = (node as usize).checked_sub(self.0.len()) {
-            (0..self.0.len() as u32).find_map(|typed| self.get(typed))?;
+            let has_own_names = (0..self.0.len() as u32).any(|typed| self.get(typed).is_some());
+            if !has_own_names {
+                return None;
+            }
             return (self.0.len()..).map(super::usual_name).filter(|name| !self.0.contains(name)).nth(joined);
         }
         let name = self.0.get(node as usize).filter(|name| **name != NodeId(node).to_string())?;
@@ -45,6 +44,19 @@ impl TypedNames {
         let pairs: Vec<_> = (0..).zip(&self.0).map(|(id, name)| format!("{} = {name}", NodeId(id))).collect();
         let names = if pairs.is_empty() { String::new() } else { format!(" {PREFIX}{}.", pairs.join(", ")) };
         let room = limits::ABOUT_CHARS.saturating_sub(names.chars().count());
-        String::from_iter(text.chars().take(room).chain(names.chars())).trim_start().to_owned()
+        let description: String = text.chars().take(room).chain(names.chars()).collect();
+        description.trim_start().to_owned()
     }
+}
+
+/// Reads the names from a description that ends as in `Your names: node-0 = S1, node-1 = S2.`
+fn read_names(about: &str) -> Option<Vec<String>> {
+    let (_, sentence) = about.rsplit_once(PREFIX)?;
+    let pairs = sentence.strip_suffix('.')?.split(", ");
+    let mut names = Vec::new();
+    for (id, pair) in (0..).zip(pairs) {
+        let name = pair.strip_prefix(&format!("{} = ", NodeId(id)))?;
+        names.push(shortened(name));
+    }
+    Some(names)
 }

@@ -1,5 +1,7 @@
 //! Who could win an election with typed logs, and what may become of their entries. [`what_if`](crate::what_if) answers
 //! both for a world that begins with these logs.
+//!
+//! In this file, a prefix of a log stands for its last entry: a log has that entry if it starts with the prefix.
 
 use mini_raft_protocol::{EntryId, NodeId};
 use mini_raft_sim::cluster::World;
@@ -51,56 +53,82 @@ pub struct Threat {
 impl TypedLogs {
     /// Returns what can happen next. `None` if the logs break a [plain rule](super::BrokenRule).
     pub fn outlook(&self) -> Option<Outlook> {
-        let (scenario, logs) = (self.scenario()?, self.logs());
+        let scenario = self.scenario()?;
         let mut world = self.world();
-        let ballots = |world: &World| -> Vec<Ballot> {
-            world.machines().iter().map(|machine| ballot(world, machine)).collect()
-        };
         // A world begins with followers only, so a second one stands for what the leaders may still do.
         let appended = self.after_appends();
         let appended = if appended.broken_rules().is_empty() { &appended } else { self };
-        let grown = appended.world();
-        let winners: Vec<NodeId> = [&world, &grown]
-            .into_iter()
-            .flat_map(ballots)
-            .filter(|it| it.could_win)
-            .map(|it| it.node)
-            .collect();
-        let safe = safe_up_to(&world).into_iter().zip(safe_up_to(&grown)).map(|(now, later)| now.min(later));
-        let safe = logs.iter().zip(safe).map(|(log, index)| &log[..index.0 as usize]);
-        let safe = safe.max_by_key(|prefix| prefix.len())?;
-        // A prefix of a log stands for its last entry.
-        let holds = |node: &NodeId, prefix: &[u64]| logs[node.0 as usize].starts_with(prefix);
-        let fate = |prefix: &[u64]| match prefix {
-            _ if safe.starts_with(prefix) => Fate::Safe,
-            _ if winners.iter().any(|winner| holds(winner, prefix)) => Fate::Open,
-            _ => Fate::WithoutWinner,
-        };
-        let threat = logs.iter().flat_map(|log| prefixes(log)).find_map(|prefix| {
-            let holders = logs.iter().filter(|log| log.starts_with(prefix)).count();
-            if holders < majority(logs.len()) || safe.starts_with(prefix) {
-                return None;
-            }
-            let threat_in = |state: &TypedLogs, could_win_now| {
-                let rival = state.rival(prefix)?;
-                let must_append = state.servers[rival.0 as usize].log != logs[rival.0 as usize];
-                Some(Threat { entry: last(prefix), holders, rival, could_win_now, must_append })
-            };
-            let after_a_leader = |state: &TypedLogs| {
-                let mut winners = ballots(&state.world()).into_iter().filter(|it| it.could_win);
-                winners.find_map(|winner| threat_in(&state.cut_back_by(winner.node, prefix), false))
-            };
-            threat_in(self, true)
-                .or_else(|| threat_in(appended, true))
-                .or_else(|| after_a_leader(self))
-                .or_else(|| after_a_leader(appended))
-        });
-        let fates = logs.iter().map(|log| prefixes(log).map(fate).collect()).collect();
+        let later_world = appended.world();
+        let mut winners = possible_winners(&world);
+        winners.extend(possible_winners(&later_world));
+        let safe = self.safe_prefix(&world, &later_world)?;
+
+        let mut fates = Vec::new();
+        for server in &self.servers {
+            fates.push(prefixes(&server.log).map(|prefix| self.fate(prefix, safe, &winners)).collect());
+        }
+        let entries = self.servers.iter().flat_map(|server| prefixes(&server.log));
+        let threat = entries
+            .filter(|prefix| !safe.starts_with(prefix))
+            .find_map(|prefix| self.threat(prefix, appended));
+
+        // Servers that are down have counted so far, because they may return. In the next election, they have no vote.
         for crash in &scenario.steps {
             world.command(&crash.command, &mut Vec::new()).ok()?;
         }
-        let wins_once_back = world.machines().iter().filter_map(|it| win_once_back(&world, it)).collect();
+        let wins_once_back =
+            world.machines().iter().filter_map(|machine| win_once_back(&world, machine)).collect();
         Some(Outlook { ballots: ballots(&world), wins_once_back, fates, threat })
+    }
+
+    /// Returns the longest prefix of any log that is safe in both worlds.
+    fn safe_prefix(&self, now: &World, later: &World) -> Option<&[u64]> {
+        let safe_indexes =
+            safe_up_to(now).into_iter().zip(safe_up_to(later)).map(|(now, later)| now.min(later));
+        let safe_prefixes =
+            self.servers.iter().zip(safe_indexes).map(|(server, index)| &server.log[..index.0 as usize]);
+        safe_prefixes.max_by_key(|prefix| prefix.len())
+    }
+
+    fn fate(&self, prefix: &[u64], safe: &[u64], winners: &[NodeId]) -> Fate {
+        if safe.starts_with(prefix) {
+            Fate::Safe
+        } else if winners.iter().any(|winner| self.servers[winner.0 as usize].log.starts_with(prefix)) {
+            Fate::Open
+        } else {
+            Fate::WithoutWinner
+        }
+    }
+
+    /// If a majority has the last entry of this prefix, looks for a server that could win without it.
+    ///
+    /// A rival that could win now is preferred to one that needs another leader to remove copies of the entry
+    /// first. Each kind is sought in these logs, and then in `appended`, where each leader has appended an entry.
+    fn threat(&self, prefix: &[u64], appended: &TypedLogs) -> Option<Threat> {
+        let holders = self.servers.iter().filter(|server| server.log.starts_with(prefix)).count();
+        if holders < majority(self.servers.len()) {
+            return None;
+        }
+        for state in [self, appended] {
+            if let Some(threat) = self.threat_in(state, prefix, holders) {
+                return Some(threat);
+            }
+        }
+        for state in [self, appended] {
+            for leader in possible_winners(&state.world()) {
+                if let Some(threat) = self.threat_in(&state.cut_back_by(leader, prefix), prefix, holders) {
+                    return Some(Threat { could_win_now: false, ..threat });
+                }
+            }
+        }
+        None
+    }
+
+    /// Returns the threat by a rival that could win at once in `state`, which has come from these logs.
+    fn threat_in(&self, state: &TypedLogs, prefix: &[u64], holders: usize) -> Option<Threat> {
+        let rival = state.rival(prefix)?;
+        let must_append = state.servers[rival.0 as usize].log != self.servers[rival.0 as usize].log;
+        Some(Threat { entry: last(prefix), holders, rival, could_win_now: true, must_append })
     }
 
     /// Returns a world with these logs, in which all servers run.
@@ -125,6 +153,14 @@ impl TypedLogs {
         }
         logs
     }
+}
+
+fn ballots(world: &World) -> Vec<Ballot> {
+    world.machines().iter().map(|machine| ballot(world, machine)).collect()
+}
+
+fn possible_winners(world: &World) -> Vec<NodeId> {
+    ballots(world).iter().filter(|ballot| ballot.could_win).map(|ballot| ballot.node).collect()
 }
 
 fn prefixes(log: &[u64]) -> impl Iterator<Item = &[u64]> {

@@ -9,7 +9,7 @@ use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::{Command, Initial};
 use mini_raft_sim::scenario::{KeyMoment, Scenario, limits};
 
-use super::{Election, Existence, History, TypedLogs};
+use super::{Election, Existence, History, Server, TypedLogs};
 use crate::moves::election::leads;
 use crate::moves::{Move, Refusal, by_hand, timeouts};
 use crate::trial::Trial;
@@ -25,7 +25,7 @@ impl TypedLogs {
             Existence::Yes(history) if !self.leaders().is_empty() => history.with_leaders()?,
             _ => self.begin(of_followers.setup.initial),
         };
-        cause(&mut trial, of_followers.steps.into_iter().map(|crash| crash.command).collect())?;
+        inject_faults(&mut trial, of_followers.steps.into_iter().map(|crash| crash.command).collect())?;
         let start = KeyMoment { at: trial.run.now(), title: by_hand::START_TITLE.to_owned() };
         let about = "The run waits after each move. No server begins in a lower term than the entries that are given.";
         Some(self.scenario_of(trial, "By hand", about, vec![start]))
@@ -52,7 +52,8 @@ impl History {
     /// Returns a scenario that begins with empty logs, pauses after each term, and ends with the typed logs. `None` if the
     /// simulator does not get there, which would be a mistake in this module.
     pub fn scenario(&self) -> Option<Scenario> {
-        let (mut trial, mut key_moments) = (self.logs.begin(Initial::default()), Vec::new());
+        let mut trial = self.logs.begin(Initial::default());
+        let mut key_moments = Vec::new();
         for election in &self.elections {
             self.play(&mut trial, election)?;
             key_moments.push(KeyMoment { at: trial.run.now(), title: title(election) });
@@ -69,36 +70,43 @@ impl History {
     /// Plays the history from the election of the first typed leader on.
     fn with_leaders(&self) -> Option<Trial> {
         let servers = &self.logs.servers;
-        let typed = |it: &Election| {
-            Some(&servers[it.leader.0 as usize])
-                .filter(|server| server.leads() && server.term == Some(it.term.0))
-        };
-        let first = self.elections.iter().position(|it| typed(it).is_some())?;
+        let first = self.elections.iter().position(|election| self.typed_leader(election).is_some())?;
         let mut trial = self.logs.begin(self.disks_before(first));
         for election in &self.elections[first..] {
             let mut election = election.clone();
-            if election.appends == 0 && typed(&election).is_some_and(|leader| !leader.is_down) {
+            // A leader can only avoid its empty entry by crashing. One that must stay in office keeps the entry.
+            if election.appends == 0 && self.typed_leader(&election).is_some_and(|leader| !leader.is_down) {
                 election.appends = 1;
                 election.lengths[election.leader.0 as usize] += 1;
             }
             self.play(&mut trial, &election)?;
         }
+        // All other servers end as followers, at least in their typed terms.
         for (node, server) in (0..).map(NodeId).zip(servers).filter(|(_, server)| !server.leads()) {
             if leads(trial.run.world(), node) {
-                cause(&mut trial, reboot(node))?;
+                inject_faults(&mut trial, reboot(node))?;
             }
             self.raise_term(&mut trial, node, Term(server.term.unwrap_or(0)))?;
         }
         Some(trial)
     }
 
+    /// Returns the winner of an election, if the text calls it the leader of that term.
+    fn typed_leader(&self, election: &Election) -> Option<&Server> {
+        let winner = &self.logs.servers[election.leader.0 as usize];
+        if winner.leads() && winner.term == Some(election.term.0) { Some(winner) } else { None }
+    }
+
     /// Returns the state before the election at this position.
     fn disks_before(&self, position: usize) -> Initial {
-        let (mut logs, before) = (self.logs.logs(), self.elections[..position].last());
+        let previous = self.elections[..position].last();
+        let mut logs = self.logs.logs();
         for (server, log) in logs.iter_mut().enumerate() {
-            log.truncate(before.map_or(0, |it| it.lengths[server]));
+            log.truncate(previous.map_or(0, |election| election.lengths[server]));
         }
-        let (lowest, highest) = (before.map_or(0, |it| it.term.0), self.elections[position].term.0 - 1);
+        // Each server has reached the term of the previous election, and none has reached that of this one.
+        let lowest = previous.map_or(0, |election| election.term.0);
+        let highest = self.elections[position].term.0 - 1;
         let mut initial = Initial::of_terms(&logs);
         for (disk, server) in initial.disks.values_mut().zip(&self.logs.servers) {
             disk.term = Term(server.term.unwrap_or(highest).clamp(lowest, highest));
@@ -106,34 +114,29 @@ impl History {
         initial
     }
 
+    /// Plays one term. A leader that is to append nothing gets a slow disk, and at the end loses its empty entry in
+    /// a crash.
     fn play(&self, trial: &mut Trial, election: &Election) -> Option<()> {
-        let &Election { term, leader, appends, ref lengths, ref receivers, .. } = election;
+        let &Election { term, leader, appends, .. } = election;
         if leads(trial.run.world(), leader) {
-            cause(trial, reboot(leader))?;
+            inject_faults(trial, reboot(leader))?;
         }
         if appends == 0 {
             // The disk must be storing the vote of this very term when it becomes slow.
             self.raise_term(trial, leader, Term(term.0 - 1))?;
         }
         let mut commands = timeouts(trial.run.world(), leader, term);
-        commands.extend((appends == 0).then(|| disk(leader, SLOW_SYNC)));
-        let is_heard =
-            |it: &Message| it.term == term && self.logs.servers[it.to.0 as usize].may_have_reached(term.0);
+        if appends == 0 {
+            commands.push(disk(leader, SLOW_SYNC));
+        }
+        let is_heard = |request: &Message| {
+            request.term == term && self.logs.servers[request.to.0 as usize].may_have_reached(term.0)
+        };
         trial.perform(commands, &|trial| trial.make_leader(leader, &is_heard)).ok()?;
 
-        // Each entry is copied before the next is asked for, so that one client is enough while they are committed.
-        let last = lengths[leader.0 as usize];
-        let first = last - appends.saturating_sub(1);
-        for index in first..=last {
-            if index > first {
-                trial.make(&Move::Append { leader, op: None }).ok()?;
-            }
-            let goal = |to: &NodeId| (*to, Index(lengths[to.0 as usize].min(index) as u64));
-            let copied = trial.copy(leader, &receivers.iter().map(goal).collect::<Vec<_>>());
-            matches!(copied, Ok(()) | Err(Refusal::NothingToCopy)).then_some(())?;
-        }
+        append_and_copy(trial, election)?;
         if appends == 0 {
-            cause(trial, reboot(leader))?;
+            inject_faults(trial, reboot(leader))?;
         }
         Some(())
     }
@@ -141,22 +144,51 @@ impl History {
     /// Lets a follower time out unheard until it is in this term, and makes it a follower again.
     fn raise_term(&self, trial: &mut Trial, node: NodeId, term: Term) -> Option<()> {
         let timeouts = timeouts(trial.run.world(), node, term);
-        // A single server wins each of these terms, so it has to lose each empty entry.
-        let is_alone = self.logs.servers.len() == 1;
-        for timeouts in timeouts.chunks(if is_alone { 1 } else { usize::MAX }) {
-            cause(trial, timeouts.iter().cloned().chain(is_alone.then(|| disk(node, SLOW_SYNC))).collect())?;
-            cause(trial, reboot(node))?;
+        if self.logs.servers.len() == 1 {
+            // A single server wins each of these terms, so it has to lose each empty entry.
+            for timeout in timeouts {
+                inject_faults(trial, vec![timeout, disk(node, SLOW_SYNC)])?;
+                inject_faults(trial, reboot(node))?;
+            }
+        } else if !timeouts.is_empty() {
+            inject_faults(trial, timeouts)?;
+            inject_faults(trial, reboot(node))?;
         }
         Some(())
     }
+}
+
+/// Lets the winner of an election append its entries, and bring each receiver's log to its length for that term.
+///
+/// Each entry is copied before the next is asked for, so that one client is enough while they are committed.
+fn append_and_copy(trial: &mut Trial, election: &Election) -> Option<()> {
+    let Election { leader, appends, lengths, receivers, .. } = election;
+    let last = lengths[leader.0 as usize];
+    let first = last - appends.saturating_sub(1);
+    for index in first..=last {
+        // The first entry is the empty one, which the leader has already.
+        if index > first {
+            trial.make(&Move::Append { leader: *leader, op: None }).ok()?;
+        }
+        let goals: Vec<(NodeId, Index)> =
+            receivers.iter().map(|to| (*to, Index(lengths[to.0 as usize].min(index) as u64))).collect();
+        match trial.copy(*leader, &goals) {
+            Ok(()) | Err(Refusal::NothingToCopy) => {}
+            Err(_) => return None,
+        }
+    }
+    Some(())
 }
 
 fn disk(node: NodeId, sync: Micros) -> Command {
     Command::Disk { node: node.into(), sync: Some((sync, sync)), fails: false }
 }
 
-fn cause(trial: &mut Trial, faults: Vec<Command>) -> Option<()> {
-    (faults.is_empty() || trial.make(&Move::Faults(faults)).is_ok()).then_some(())
+fn inject_faults(trial: &mut Trial, faults: Vec<Command>) -> Option<()> {
+    if faults.is_empty() {
+        return Some(());
+    }
+    trial.make(&Move::Faults(faults)).ok()
 }
 
 fn reboot(node: NodeId) -> Vec<Command> {

@@ -74,6 +74,7 @@ pub(super) fn search(logs: &[Vec<u64>], overwritten: Overwritten) -> Result<Vec<
     let start = State { lengths: logs.iter().map(Vec::len).collect(), owed: vec![None; logs.len()] };
     let mut search = Search { logs, terms: &terms, overwritten, steps: 0, lost: None };
     let mut states = States::from([(start.clone(), Vec::new())]);
+    // Going back in time, gaps of unused terms alternate with terms that have entries.
     for gap in (0..terms.len()).rev() {
         states = search.undo_gap(states, gap)?;
         if gap > 0 {
@@ -83,17 +84,7 @@ pub(super) fn search(logs: &[Vec<u64>], overwritten: Overwritten) -> Result<Vec<
     let Some(path) = states.into_values().min_by_key(Vec::len) else {
         return Err(search.lost.map_or(Failure::OutOfSteps, Failure::Lost));
     };
-    let (mut state, mut undone) = (start, Vec::new());
-    for (leader, term) in path {
-        undone.push((leader, term, state.lengths.clone()));
-        state = search.before(&state, leader, term);
-    }
-    let mut term = 0;
-    let leadership = |(leader, of_entries, lengths): (usize, Option<u64>, Vec<usize>)| {
-        term = of_entries.unwrap_or(term + 1);
-        Leadership { leader, term, lengths }
-    };
-    Ok(undone.into_iter().rev().map(leadership).collect())
+    Ok(search.leaderships(start, path))
 }
 
 /// What the servers must have at some point.
@@ -123,6 +114,23 @@ struct Search<'a> {
 }
 
 impl Search<'_> {
+    /// Turns a path, which leads backwards from the final `state`, into the terms in their order.
+    fn leaderships(&self, mut state: State, path: Path) -> Vec<Leadership> {
+        let mut undone = Vec::new();
+        for (leader, term_of_entries) in path {
+            undone.push((leader, term_of_entries, state.lengths.clone()));
+            state = self.before(&state, leader, term_of_entries);
+        }
+        let mut leaderships = Vec::new();
+        let mut term = 0;
+        for (leader, term_of_entries, lengths) in undone.into_iter().rev() {
+            // A leader that has left no entry takes the next free term.
+            term = term_of_entries.unwrap_or(term + 1);
+            leaderships.push(Leadership { leader, term, lengths });
+        }
+        leaderships
+    }
+
     /// Undoes a term that has entries.
     fn undo_term(&mut self, states: States, term: u64) -> Result<States, Failure> {
         let mut earlier = States::new();
@@ -143,6 +151,9 @@ impl Search<'_> {
     }
 
     /// Undoes any number of elections that fit into a gap.
+    ///
+    /// The search is breadth first: each round undoes one more election in the states that the round before has found.
+    /// There is at most one round for each term of the gap, and for each server.
     fn undo_gap(&mut self, mut states: States, gap: usize) -> Result<States, Failure> {
         let mut newest = states.clone();
         for _ in 0..self.gap_length(gap).min(self.logs.len() as u64) {
@@ -159,11 +170,15 @@ impl Search<'_> {
             }
             newest = found;
         }
+        // A state that needed an election in this gap, and has not got it, is a dead end.
         states.retain(|state, _| !state.owed.contains(&Some(gap)));
         Ok(states)
     }
 
     /// Returns the states from which this server can have won a term of the gap, if that is of any use.
+    ///
+    /// If its log wins as it is, there is one such state. Otherwise the log may have won with an entry at its end that
+    /// was overwritten later. Then there is a state for each earlier gap that this entry can be from.
     fn elections_without_entries(
         &mut self,
         state: &State,
@@ -180,7 +195,9 @@ impl Search<'_> {
             return Ok(Vec::new());
         }
         self.count_step()?;
-        let (mut before, end) = (self.before(state, leader, None), self.last(state, leader));
+        let mut before = self.before(state, leader, None);
+        let end = self.last(state, leader);
+        // An election is of no use if its winner copies nothing, and no later election depends on it.
         if before.lengths == state.lengths && state.owed[leader].is_none() {
             return Ok(Vec::new());
         }
@@ -192,29 +209,32 @@ impl Search<'_> {
         if self.overwritten == Overwritten::Never || !state.lengths.contains(&0) {
             return Ok(Vec::new());
         }
-        let helps = |earlier: &usize| {
-            let term = self.terms[*earlier];
-            self.gap_length(*earlier) > 0
-                && term >= end.term.0
-                && self.wins(&before, EntryId::new(term + 1, 0))
-        };
-        let owing = |earlier: usize| {
-            let mut state = before.clone();
-            state.owed[leader] = Some(earlier);
-            state
-        };
-        Ok((0..gap).filter(helps).map(owing).collect())
+        let mut states = Vec::new();
+        for earlier_gap in 0..gap {
+            let first_term = self.terms[earlier_gap] + 1;
+            let can_follow_log = self.gap_length(earlier_gap) > 0 && first_term > end.term.0;
+            if can_follow_log && self.wins(&before, EntryId::new(first_term, 0)) {
+                let mut owing = before.clone();
+                owing.owed[leader] = Some(earlier_gap);
+                states.push(owing);
+            }
+        }
+        Ok(states)
     }
 
     /// Returns the state before this server led. `term` is that of its entries, if any are left.
     fn before(&self, state: &State, leader: usize, term: Option<u64>) -> State {
         let log = self.log(state, leader);
-        let length = |server: usize| match server {
-            _ if server == leader => log.iter().take_while(|other| Some(**other) != term).count(),
-            _ if log.starts_with(self.log(state, server)) => 0,
-            _ => state.lengths[server],
-        };
-        State { lengths: self.servers().map(length).collect(), owed: state.owed.clone() }
+        let mut before = state.clone();
+        for server in self.servers() {
+            if server == leader {
+                before.lengths[server] = log.iter().take_while(|other| Some(**other) != term).count();
+            } else if log.starts_with(self.log(state, server)) {
+                // This leader can give the server all that it needs.
+                before.lengths[server] = 0;
+            }
+        }
+        before
     }
 
     /// Returns whether a majority would vote for a log with this last entry.
@@ -222,6 +242,8 @@ impl Search<'_> {
         self.servers().filter(|voter| self.last(state, *voter) <= end).count() >= majority(self.logs.len())
     }
 
+    /// Remembers a lost election to explain a "no", if it is earlier than the known one, or as early with fewer
+    /// refusals.
     fn note_loss(&mut self, state: &State, leader: usize, term: u64) {
         let refusing = self.servers().filter(|voter| self.last(state, *voter) > self.last(state, leader));
         let lost = LostElection {
@@ -230,8 +252,11 @@ impl Search<'_> {
             needed: majority(self.logs.len()),
             refusals: refusing.map(|voter| (NodeId(voter as u32), self.log(state, voter).to_vec())).collect(),
         };
-        let rank = |lost: &LostElection| (lost.term, lost.refusals.len());
-        if self.lost.as_ref().is_none_or(|known| rank(&lost) < rank(known)) {
+        if self
+            .lost
+            .as_ref()
+            .is_none_or(|known| (lost.term, lost.refusals.len()) < (known.term, known.refusals.len()))
+        {
             self.lost = Some(lost);
         }
     }
