@@ -60,8 +60,10 @@ impl Attempt {
 
     /// The moment that the text of the current page describes.
     pub fn moment(&self) -> Micros {
-        let proof_at = self.proof_at.filter(|_| matches!(self.page(), Page::Answer | Page::Idea));
-        proof_at.map_or(self.start_time(), |at| at.max(self.lesson.start.at))
+        match (self.page(), self.proof_at) {
+            (Page::Answer | Page::Idea, Some(at)) => at.max(self.lesson.start.at),
+            _ => self.start_time(),
+        }
     }
 
     /// Begins the run anew for a demonstration. That of an answer begins at its question.
@@ -71,7 +73,8 @@ impl Attempt {
 
     fn begin_run_at(&mut self, at: Micros) -> NewRun {
         let run = self.new_run(self.script().start, at);
-        (self.state.run_of, self.state.was_shown) = (self.run_of_page(), false);
+        self.state.run_of = self.run_of_page();
+        self.state.was_shown = false;
         self.state.shows_consequence = false;
         run
     }
@@ -104,8 +107,8 @@ impl Attempt {
     /// Returns to a saved state. The new run is at its beginning, and has the same judges as the saved one. Returns
     /// `None` if the lesson has no such run.
     pub fn resume(&mut self, state: AttemptState) -> Option<NewRun> {
-        let (saved, before) = (state.run_of, std::mem::replace(&mut self.state, state));
-        if self.run_of_page() != saved {
+        let before = std::mem::replace(&mut self.state, state);
+        if self.run_of_page() != self.state.run_of {
             self.state = before;
             return None;
         }
@@ -116,9 +119,10 @@ impl Attempt {
 
     /// Whether the current page needs another run than this one, which the attempt has begun last.
     pub fn needs_new_run(&self, run: &Run) -> bool {
+        if self.state.run_of != self.run_of_page() || self.state.shows_consequence {
+            return true;
+        }
         match (self.page(), self.state.run_of) {
-            (_, run_of) if run_of != self.run_of_page() => true,
-            _ if self.state.shows_consequence => true,
             (Page::Idea, _) => false,
             (Page::Question, _) if self.has_left_the_question(run) => true,
             (_, RunOf::Task(_)) => {
@@ -126,27 +130,38 @@ impl Attempt {
             }
             // The answer is about the lesson's own run, whatever the student has done to this one.
             (Page::Answer, _) => true,
+            // Such a question is asked at one exact moment.
             (Page::Question, _)
                 if self.proof_at.or(self.case_at).is_some() && run.now() != self.start_time() =>
             {
                 true
             }
-            // What the earlier pages ask for must have happened, and what the student is about to watch must not.
-            (_, RunOf::Cards(scene)) => {
-                let (done, start) = (self.cards_before(), self.start_time());
-                judged_pages(&self.lesson, scene).zip(run.judges()).any(|((page, _), judge)| {
-                    let is_met = judge.met_at().is_some();
-                    self.card_times[page]
-                        .is_some_and(|at| if page < done { !is_met } else { is_met && at > start })
-                })
+            (_, RunOf::Cards(scene)) => self.is_behind_or_ahead(run, scene),
+        }
+    }
+
+    /// Whether a run lacks something that an earlier page asks for, or has already passed what the student is about to
+    /// watch.
+    fn is_behind_or_ahead(&self, run: &Run, scene: Option<usize>) -> bool {
+        let pages_done = self.cards_before();
+        let start = self.start_time();
+        for ((page, _), judge) in judged_pages(&self.lesson, scene).zip(run.judges()) {
+            let Some(expected_at) = self.card_times[page] else { continue };
+            let is_met = judge.met_at().is_some();
+            let is_behind = page < pages_done && !is_met;
+            let is_ahead = page >= pages_done && is_met && expected_at > start;
+            if is_behind || is_ahead {
+                return true;
             }
         }
+        false
     }
 
     /// Returns the times from the start of the present run to the moments for which the student waits.
     pub fn waits(&self) -> Vec<Micros> {
         let script = self.script();
         let moments: Vec<Micros> = match self.run_of_page() {
+            // The first check of a task is its whole condition.
             RunOf::Task(_) => script.times().into_iter().take(1).flatten().collect(),
             RunOf::Cards(scene) => {
                 judged_pages(&self.lesson, scene).filter_map(|(page, _)| self.card_times[page]).collect()
@@ -185,11 +200,16 @@ impl Attempt {
     /// Whether the question is about the logs of one moment, and the student has played on or changed the run.
     fn has_left_the_question(&self, run: &Run) -> bool {
         use crate::lesson::Question::{CouldBeLost, CouldWin, Forgotten, Removed};
-        let planned = self.lesson.start.moments(&self.lesson.steps);
-        let is_planned = |step: &(Micros, _)| step.0 > self.lesson.start.at && planned.contains(step);
-        matches!(self.lesson.prediction.answer, CouldWin(_) | CouldBeLost(_) | Forgotten(_) | Removed(_))
-            && (run.now() != self.start_time()
-                || !run.journal().iter().skip(self.lesson.start.scenario.steps.len()).all(is_planned))
+        let Lesson { start, steps, prediction, .. } = &self.lesson;
+        if !matches!(prediction.answer, CouldWin(_) | CouldBeLost(_) | Forgotten(_) | Removed(_)) {
+            return false;
+        }
+        if run.now() != self.start_time() {
+            return true;
+        }
+        let planned = start.moments(steps);
+        let mut added_steps = run.journal().iter().skip(start.scenario.steps.len());
+        added_steps.any(|step @ (at, _)| *at <= start.at || !planned.contains(step))
     }
 
     fn run_of_page(&self) -> RunOf {
@@ -257,8 +277,11 @@ impl<'l> Script<'l> {
 
     /// Returns the steps that are done at this moment, and the later ones. None is done when the run is handed over.
     pub(super) fn split_at(&self, at: Micros) -> (&'l [Step], &'l [Step]) {
-        let is_done = |step: &&Step| at > self.start.at && step.at <= at;
-        self.steps.split_at(self.steps.iter().take_while(is_done).count())
+        if at <= self.start.at {
+            return (&[], self.steps);
+        }
+        let done = self.steps.iter().take_while(|step| step.at <= at).count();
+        self.steps.split_at(done)
     }
 
     /// Returns when each check comes true.
@@ -271,7 +294,8 @@ impl<'l> Script<'l> {
     /// Does the steps up to this moment, as a student would.
     pub(super) fn play_to(&self, at: Micros, events: &mut Vec<Event>) -> Timeline {
         let mut timeline = self.start.begin(self.checks.clone(), events);
-        for step in self.split_at(at).0 {
+        let (done, _) = self.split_at(at);
+        for step in done {
             // A command may have moved the run a microsecond past its step.
             timeline.seek(step.at.max(timeline.present().now()), events);
             // A test of the lessons plays all their steps, so none is impossible.
@@ -291,11 +315,14 @@ pub(super) fn judged_pages(lesson: &Lesson, scene: Option<usize>) -> impl Iterat
 /// Returns when the condition of each page of a card comes true, if everything is done as the lesson says.
 pub(super) fn card_times(lesson: &Lesson) -> Vec<Option<Micros>> {
     let mut times = vec![None; lesson.guide.cards.len()];
+    // `None` is the lesson's own run.
     let scenes = (0..lesson.guide.scenes.len()).map(Some).chain([None]);
-    for scene in scenes.filter(|scene| judged_pages(lesson, *scene).next().is_some()) {
-        for ((page, _), at) in
-            judged_pages(lesson, scene).zip(Script::of(lesson, RunOf::Cards(scene)).times())
-        {
+    for scene in scenes {
+        let script = Script::of(lesson, RunOf::Cards(scene));
+        if script.checks.is_empty() {
+            continue;
+        }
+        for ((page, _), at) in judged_pages(lesson, scene).zip(script.times()) {
             times[page] = at;
         }
     }

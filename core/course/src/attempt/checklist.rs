@@ -54,7 +54,9 @@ impl Status {
 impl Requirement<'_> {
     /// Whether it forbids something that cannot be undone. Within `while`, everything gets another chance.
     pub fn is_ban(&self) -> bool {
-        !self.is_guard && self.guards.is_empty() && matches!(self.check, Check::Not(it) if stays_true(it))
+        !self.is_guard
+            && self.guards.is_empty()
+            && matches!(self.check, Check::Not(banned) if stays_true(banned))
     }
 }
 
@@ -71,7 +73,8 @@ impl Attempt {
 
     /// Whether these parts of the [`Attempt::checklist`] are soon done if the student only plays on, and no part fails.
     pub fn is_waiting_enough(&self, run: &Run, parts: Range<usize>) -> bool {
-        let (mut future, mut events) = (run.clone(), Vec::new());
+        let mut future = run.clone();
+        let mut events = Vec::new();
         while future.now() < run.now() + LOOK_AHEAD {
             future.run_until(future.now() + LOOK_AHEAD_STEP, &mut events);
             events.clear();
@@ -79,7 +82,9 @@ impl Attempt {
             if list.iter().any(|(_, status)| status.is_failed()) {
                 return false;
             }
-            if list.get(parts.clone()).is_some_and(|row| row.iter().all(|(_, it)| *it == Status::Done)) {
+            if let Some(awaited) = list.get(parts.clone())
+                && awaited.iter().all(|(_, status)| *status == Status::Done)
+            {
                 return true;
             }
         }
@@ -103,25 +108,30 @@ pub(super) fn checks(when: &Check) -> Vec<Check> {
 }
 
 /// Returns how each part stands in a run that has the judges of [`checks`].
+///
+/// The judge of the whole condition knows whether a part counts now. The judge of the part alone knows whether it has
+/// ever been true, perhaps too early.
 pub(super) fn checklist<'c>(when: &'c Check, run: &Run) -> Vec<(Requirement<'c>, Status)> {
-    let Some((whole, alone)) = run.judges().split_first() else { return Vec::new() };
+    let Some((whole, judges_of_parts)) = run.judges().split_first() else { return Vec::new() };
     let holds = |path: &[usize]| whole.true_since(path).is_some();
     let mut list: Vec<(Requirement<'c>, Status)> = Vec::new();
-    for (part, alone) in requirements(when).into_iter().zip(alone) {
+    for (part, alone) in requirements(when).into_iter().zip(judges_of_parts) {
         let counts = holds(&part.path) && part.guards.iter().all(|guard| holds(guard));
-        // A condition may ask for the same event twice.
-        let has_taken_it = |(earlier, _): &(Requirement<'_>, Status)| {
-            matches!((earlier.check, part.check), (Check::Event(one), Check::Event(other)) if one.ev() == other.ev())
-                && whole.true_since(&earlier.path) == alone.met_at()
-        };
+        // A condition may ask for the same event twice. An event that counts for an earlier part was not too early.
+        let was_true = alone.met_at().is_some()
+            && !list.iter().any(|(earlier, _)| {
+                are_events_of_same_kind(earlier.check, part.check)
+                    && whole.true_since(&earlier.path) == alone.met_at()
+            });
         let status = if whole.met_at().is_some() || counts {
             Status::Done
         } else if part.is_ban() {
-            // In a sequence, a ban may not have begun yet.
-            if holds(&[&part.path[..], &[0]].concat()) { Status::Broken } else { Status::Open }
+            // In a sequence, a ban may not have begun yet. So ask about the check inside its `not`.
+            let banned = [&part.path[..], &[0]].concat();
+            if holds(&banned) { Status::Broken } else { Status::Open }
         } else if let Some(obstacle) = obstacle(part.check, run.world()) {
             Status::OutOfReach(obstacle)
-        } else if alone.met_at().is_some() && !list.iter().any(has_taken_it) {
+        } else if was_true {
             Status::WasTrue
         } else {
             Status::Open
@@ -131,23 +141,35 @@ pub(super) fn checklist<'c>(when: &'c Check, run: &Run) -> Vec<(Requirement<'c>,
     list
 }
 
+fn are_events_of_same_kind(one: &Check, other: &Check) -> bool {
+    matches!((one, other), (Check::Event(one), Check::Event(other)) if one.ev() == other.ev())
+}
+
+/// Adds the smallest parts of a requirement to `parts`, in their order.
 fn divide<'c>(whole: Requirement<'c>, parts: &mut Vec<Requirement<'c>>) {
-    let part = |position: usize, check| {
-        let is_later = if position == 0 { whole.is_later } else { !matches!(whole.check, Check::All(_)) };
-        Requirement { check, is_later, path: [&whole.path[..], &[position]].concat(), ..whole.clone() }
-    };
     match whole.check {
         Check::All(list) | Check::Then(list) => {
-            list.iter().enumerate().for_each(|(position, check)| divide(part(position, check), parts));
+            for (position, check) in list.iter().enumerate() {
+                divide(part_of(&whole, position, check), parts);
+            }
         }
         Check::While { guard, check } => {
-            let (guard, mut within) = (part(0, guard), part(1, check));
+            let guard = part_of(&whole, 0, guard);
+            let mut within = part_of(&whole, 1, check);
             within.guards.push(guard.path.clone());
             divide(Requirement { is_guard: true, ..guard }, parts);
             divide(within, parts);
         }
         _ => parts.push(whole),
     }
+}
+
+/// Returns the requirement for the check at this position within `whole`.
+fn part_of<'c>(whole: &Requirement<'c>, position: usize, check: &'c Check) -> Requirement<'c> {
+    let is_sequence = !matches!(whole.check, Check::All(_));
+    let is_later = if position == 0 { whole.is_later } else { is_sequence };
+    let path = [&whole.path[..], &[position]].concat();
+    Requirement { check, is_later, path, ..whole.clone() }
 }
 
 /// Whether a check is true for ever once it has been.

@@ -44,8 +44,10 @@ impl Attempt {
             Page::Idea => None,
         };
         let until = done_at.unwrap_or(script.until);
-        let steps = script.split_at(run.now()).1.iter().filter(|step| step.at <= until).cloned().collect();
+        let (_, later) = script.split_at(run.now());
+        let steps = later.iter().filter(|step| step.at <= until).cloned().collect();
         let mut demo = Demo::new(run, steps, until);
+        // The usual pace would hurry past the heartbeats.
         if self.introduced_by(self.page()).has(Part::Heartbeats) {
             demo.pace = Pace::even(run.now(), until);
         }

@@ -9,6 +9,9 @@ use super::begin_run::{RunOf, judged_pages};
 use super::checklist::checklist;
 use super::{Attempt, Page};
 
+/// The position of the judge of the whole condition, in the run of a task.
+const TASK_JUDGE: usize = 0;
+
 impl Attempt {
     /// Why these commands are not allowed, if the lesson's run belongs to a task that forbids them. That holds on every
     /// page, because the student can return to the task with this run.
@@ -25,7 +28,9 @@ impl Attempt {
     /// The task to which the lesson's run belongs, if the student can still solve it there.
     pub fn unfinished_task(&self, run: &Run) -> Option<usize> {
         let RunOf::Task(task) = self.state.run_of else { return None };
-        (!self.state.was_shown && matches!(self.standing_of(0, run), Some(Standing::Open(_)))).then_some(task)
+        let can_be_solved =
+            !self.state.was_shown && matches!(self.standing_of(TASK_JUDGE, run), Some(Standing::Open(_)));
+        can_be_solved.then_some(task)
     }
 
     /// How the current card or task stands in the lesson's run; `None` if only the student knows.
@@ -38,9 +43,10 @@ impl Attempt {
     pub fn judge(&mut self, run: &Run) -> bool {
         // Unlike the standing, this costs nothing.
         let met_at = self.judge_index().and_then(|index| run.judges().get(index)?.met_at());
-        if std::mem::replace(&mut self.met_at, met_at) == met_at {
+        if met_at == self.met_at {
             return false;
         }
+        self.met_at = met_at;
         if let Page::Task(task) = self.page()
             && met_at.is_some()
             && !self.state.was_shown
@@ -60,7 +66,9 @@ impl Attempt {
     fn standing_of(&self, judge: usize, run: &Run) -> Option<Standing> {
         Some(match (run.standing(judge)?, self.state.run_of) {
             (Standing::Open(unmet), RunOf::Task(task))
-                if checklist(&self.lesson.tasks[task].when, run).iter().any(|(_, it)| it.is_failed()) =>
+                if checklist(&self.lesson.tasks[task].when, run)
+                    .iter()
+                    .any(|(_, status)| status.is_failed()) =>
             {
                 Standing::Failed(unmet)
             }
@@ -74,7 +82,7 @@ impl Attempt {
             (Page::Card(page), RunOf::Cards(scene)) => {
                 judged_pages(&self.lesson, scene).position(|(judged, _)| judged == page)
             }
-            (Page::Task(task), RunOf::Task(begun)) if task == begun => Some(0),
+            (Page::Task(task), RunOf::Task(begun)) if task == begun => Some(TASK_JUDGE),
             _ => None,
         }
     }

@@ -91,9 +91,10 @@ impl Attempt {
     /// Opens a lesson with the progress that the student has in it.
     pub fn new(lesson: Lesson, progress: LessonProgress) -> Attempt {
         let pages = pages(&lesson);
-        let (steps, card_times) = (pages::steps(&lesson, &pages), card_times(&lesson));
+        let steps = pages::steps(&lesson, &pages);
+        let card_times = card_times(&lesson);
         // An answered question that stands alone opens with its answer.
-        let page = usize::from(lesson.cards.is_empty() && progress.said.is_some());
+        let page = if lesson.cards.is_empty() && progress.said.is_some() { 1 } else { 0 };
         let state = AttemptState { progress, page, ..AttemptState::default() };
         let case_at = lesson.moment_of_case();
         let attempt =
@@ -144,20 +145,27 @@ impl Attempt {
         let step = self.steps[position];
         let page = position - self.first_page_of(step);
         let state = &mut self.state;
-        (state.progress.at, state.page, state.hints, state.has_selected) = (step, page, 0, false);
-        state.progress.seen |= self.pages[position] == Page::Answer && state.progress.said.is_some();
+        state.progress.at = step;
+        state.page = page;
+        state.hints = 0;
+        state.has_selected = false;
+        if self.pages[position] == Page::Answer && state.progress.said.is_some() {
+            state.progress.seen = true;
+        }
     }
 
     /// What the main button does now, in the lesson's run.
     pub fn action(&self, run: &Run) -> Action {
         let progress = &self.state.progress;
         match self.page() {
-            Page::Card(page) => match &self.lesson.guide.cards[page] {
-                CardPage { when: Some(_), .. } if self.met_at.is_none() && !self.state.has_selected => {
+            Page::Card(page) => {
+                let is_unmet = self.lesson.guide.cards[page].when.is_some() && self.met_at.is_none();
+                if is_unmet && !self.state.has_selected {
                     Action::Demonstrate
+                } else {
+                    self.selection().map_or(Action::Next, Action::Select)
                 }
-                _ => self.selection().map_or(Action::Next, Action::Select),
-            },
+            }
             Page::Question if progress.said.is_none() => Action::Answer,
             Page::Question if self.question_shows_answer() => Action::Demonstrate,
             Page::Task(task) if !progress.solved.contains(&task) => match self.standing(run) {
@@ -197,7 +205,8 @@ impl Attempt {
     pub fn answer(&mut self, answer: Vec<AnswerPart>, words: String, right: &[AnswerPart]) {
         let progress = &mut self.state.progress;
         progress.missed = !is_same_answer(&answer, right);
-        (progress.answer, progress.said) = (Some(answer), Some(words));
+        progress.answer = Some(answer);
+        progress.said = Some(words);
     }
 
     /// The names of the servers and clients that the current page is about. `None` if the lesson does not say.
@@ -244,7 +253,7 @@ impl Attempt {
     }
 
     fn selection(&self) -> Option<Select> {
-        self.card()?.select.filter(|_| !self.state.has_selected)
+        if self.state.has_selected { None } else { self.card()?.select }
     }
 
     /// Whether the question comes after the last card, so that its own button must play the run that answers it.

@@ -23,26 +23,36 @@ pub enum Obstacle {
 
 /// Returns why a check that is not true cannot come true from now on, if that is certain.
 pub(super) fn obstacle(check: &Check, world: &World) -> Option<Obstacle> {
+    // Nothing is certain if a rule of Raft is switched off.
     if !world.setup().without.is_empty() {
         return None;
     }
-    let is_over = |term| world.machines().iter().all(|machine| is_beyond(machine, term));
     match check {
-        Check::Term(term) => is_over(*term).then_some(Obstacle::TermIsOver(*term)),
+        Check::Term(term) => is_over(*term, world).then_some(Obstacle::TermIsOver(*term)),
         Check::Event(event) => of_event(event, world),
-        Check::Entry(entry @ EntryIs { term: Some(term), on: 1.., .. }) if is_over(*term) => {
+        Check::Entry(entry @ EntryIs { term: Some(term), on: 1.., .. }) if is_over(*term, world) => {
             let is_nowhere = Check::Entry(EntryIs { on: 0, times: 1, ..entry.clone() });
             // A crash undoes a removal that is not on disk yet.
             let is_synced = world.machines().iter().all(|machine| machine.disk().pending().next().is_none());
             (is_synced && is_nowhere.judge(world, &[]).is_ok()).then_some(Obstacle::EntryIsGone)
         }
-        Check::Any(list) => list.iter().map(|check| obstacle(check, world)).reduce(Option::and).flatten(),
-        // Its events may have happened already.
-        Check::All(list) => list.iter().filter(|it| !it.needs_judge()).find_map(|it| obstacle(it, world)),
+        Check::Any(alternatives) => {
+            // Each alternative needs an obstacle. The last one is reported.
+            let mut last = None;
+            for alternative in alternatives {
+                last = Some(obstacle(alternative, world)?);
+            }
+            last
+        }
+        // Parts that need a judge are left out, because their events may have happened already.
+        Check::All(parts) => {
+            parts.iter().filter(|part| !part.needs_judge()).find_map(|part| obstacle(part, world))
+        }
         _ => None,
     }
 }
 
+/// Returns why no event like this can happen any more, if it names a snapshot or a term that is past.
 fn of_event(event: &EventLike, world: &World) -> Option<Obstacle> {
     let fields = event.fields();
     if fields.get("kind").is_some_and(|kind| kind == "install-snapshot")
@@ -56,31 +66,44 @@ fn of_event(event: &EventLike, world: &World) -> Option<Obstacle> {
     let named: Option<NodeId> = fields.get("node").and_then(|name| name.as_str()?.parse().ok());
     let mut machines = world.machines().iter().filter(|machine| named.is_none_or(|id| id == machine.id()));
     if event.ev() == "role" && fields.get("role").is_some_and(|role| role == "leader") {
-        return (!machines.any(|machine| may_win(machine, term, world)))
-            .then_some(Obstacle::ElectionIsLost(term));
+        let is_lost = !machines.any(|machine| may_win(machine, term, world));
+        return is_lost.then_some(Obstacle::ElectionIsLost(term));
     }
     machines.all(|machine| is_beyond(machine, term)).then_some(Obstacle::TermIsOver(term))
 }
 
 /// Whether a snapshot that ends at this index is on its way to a server, or a leader may yet think that it needs one.
 fn may_get_snapshot(node: NodeId, last: Index, world: &World) -> bool {
-    let lacks_it = world.machine(node).is_none_or(|it| it.disk().log().snapshot_id().index < last);
+    let lacks_it = world.machine(node).is_none_or(|machine| machine.disk().log().snapshot_id().index < last);
     let seems_behind = running(world).flat_map(|leader| leader.progress()).any(|(id, progress)| {
         id == node
             && (progress.next_index <= last || matches!(progress.state, ProgressState::Snapshot { .. }))
     });
-    let leads_to_it = |message: &Message| match &message.body {
+    lacks_it
+        || seems_behind
+        || messages_in_flight(world).any(|message| leads_to_snapshot(message, node, last))
+}
+
+/// Whether a message is the snapshot for this server, or a refusal by the server that makes a leader send it.
+fn leads_to_snapshot(message: &Message, node: NodeId, last: Index) -> bool {
+    match &message.body {
         Body::InstallSnapshot(install) => message.to == node && install.last_included.index == last,
         Body::AppendEntriesReply(reply) if message.from == node => {
             matches!(reply.outcome, AppendOutcome::Failure { conflict_index, .. } if conflict_index <= last)
         }
         _ => false,
-    };
-    lacks_it
-        || seems_behind
-        || world
-            .flights()
-            .any(|flight| matches!(&*flight.payload, NetworkPayload::Peer(it) if leads_to_it(it)))
+    }
+}
+
+fn messages_in_flight(world: &World) -> impl Iterator<Item = &Message> {
+    world.flights().filter_map(|flight| match &*flight.payload {
+        NetworkPayload::Peer(message) => Some(message),
+        _ => None,
+    })
+}
+
+fn is_over(term: Term, world: &World) -> bool {
+    world.machines().iter().all(|machine| is_beyond(machine, term))
 }
 
 /// Only the disk counts, because a crash takes a server back to it.
@@ -88,28 +111,30 @@ fn is_beyond(machine: &Machine, term: Term) -> bool {
     machine.disk().hard_state().current_term > term
 }
 
+/// Whether a server has not reached this term yet, or is a candidate in it that can still get enough votes.
 fn may_win(machine: &Machine, term: Term, world: &World) -> bool {
     let id = machine.id();
     if machine.disk().hard_state().current_term < term {
         return true;
     }
-    let candidate =
-        machine.node().filter(|node| (node.role(), node.current_term()) == (RoleName::Candidate, term));
-    let Some(candidate) = candidate else { return false };
-    let may_vote = |voter: &Machine| {
-        let state = voter.disk().hard_state();
-        state.current_term < term || (state.current_term == term && state.voted_for.is_none_or(|it| it == id))
-    };
-    let has_voted = |voter: NodeId| {
+    let Some(candidate) = machine.node() else { return false };
+    if candidate.role() != RoleName::Candidate || candidate.current_term() != term {
+        return false;
+    }
+    candidate.configuration().decides(0, |voter| {
         candidate.votes_granted().any(|granted| granted == voter)
-            || world.flights().any(|flight| match &*flight.payload {
-                NetworkPayload::Peer(Message { from, to, body: Body::RequestVoteReply(reply), .. }) => {
-                    (*from, *to) == (voter, id) && reply.vote_granted
-                }
-                _ => false,
-            })
-    };
-    candidate
-        .configuration()
-        .decides(0, |voter| has_voted(voter) || world.machine(voter).is_some_and(may_vote))
+            || messages_in_flight(world).any(|message| is_vote(message, voter, id))
+            || world.machine(voter).is_some_and(|voter| may_vote(voter, id, term))
+    })
+}
+
+fn is_vote(message: &Message, voter: NodeId, candidate: NodeId) -> bool {
+    let Body::RequestVoteReply(reply) = &message.body else { return false };
+    reply.vote_granted && message.from == voter && message.to == candidate
+}
+
+fn may_vote(voter: &Machine, candidate: NodeId, term: Term) -> bool {
+    let state = voter.disk().hard_state();
+    state.current_term < term
+        || (state.current_term == term && state.voted_for.is_none_or(|vote| vote == candidate))
 }

@@ -25,12 +25,18 @@ pub(super) struct Pace(Vec<(Micros, f64)>);
 impl Pace {
     /// Plays a copy of the run with these steps, to find out when there is something to watch.
     pub(super) fn of(run: &Run, steps: &[Step], until: Micros) -> Pace {
-        let (mut run, mut steps, mut events) = (run.clone(), steps.iter().peekable(), Vec::new());
+        let mut run = run.clone();
+        let mut steps = steps.iter().peekable();
+        let mut events = Vec::new();
         let sample = SAMPLE.max(Micros(until.0.saturating_sub(run.now().0) / SAMPLES_MAX));
+        // The end of each stretch, and whether it has something to watch.
         let mut stretches: Vec<(Micros, bool)> = Vec::new();
-        let (mut watching, mut waiting, mut busy_until) = (Micros::ZERO, Micros::ZERO, Micros::ZERO);
+        let mut watching = Micros::ZERO;
+        let mut waiting = Micros::ZERO;
+        let mut busy_until = Micros::ZERO;
         while run.now() < until {
-            let (from, to) = (run.now(), until.min(run.now() + sample));
+            let from = run.now();
+            let to = until.min(from + sample);
             while let Some(step) = steps.next_if(|step| step.at <= to) {
                 run.run_until(step.at.max(from), &mut events);
                 // The demonstration itself says if a step is impossible.
@@ -40,11 +46,17 @@ impl Pace {
             run.run_until(to, &mut events);
             events.clear();
             let was_busy = stretches.last().is_some_and(|(_, is_busy)| *is_busy);
-            let is_busy = from < busy_until || to + MARGIN > until || has_news(run.world(), was_busy);
-            let total = if is_busy { &mut watching } else { &mut waiting };
-            *total += to - from;
-            stretches.pop_if(|(_, before)| *before == is_busy);
-            stretches.push((to, is_busy));
+            let is_busy =
+                from < busy_until || to + MARGIN > until || has_message_to_watch(run.world(), was_busy);
+            if is_busy {
+                watching += to - from;
+            } else {
+                waiting += to - from;
+            }
+            match stretches.last_mut() {
+                Some((end, _)) if is_busy == was_busy => *end = to,
+                _ => stretches.push((to, is_busy)),
+            }
         }
         let slow = speed_for(watching, WATCHING_MAX_S);
         let fast = speed_for(waiting, WAITING_MAX_S).max(slow);
@@ -70,11 +82,11 @@ fn speed_for(span: Micros, seconds: f64) -> f64 {
 
 /// Whether a message other than a heartbeat is in flight. A follower's reply counts only right after such a message,
 /// because replies to heartbeats look the same.
-fn has_news(world: &World, follows_news: bool) -> bool {
+fn has_message_to_watch(world: &World, was_busy: bool) -> bool {
     world.flights().any(|flight| match &*flight.payload {
         NetworkPayload::Peer(message) => match &message.body {
             Body::AppendEntries(append) => !append.entries.is_empty(),
-            Body::AppendEntriesReply(_) => follows_news,
+            Body::AppendEntriesReply(_) => was_busy,
             _ => true,
         },
         _ => true,

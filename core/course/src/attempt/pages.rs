@@ -18,8 +18,12 @@ pub enum Page {
 }
 
 /// Returns the pages of a lesson in their order.
+///
+/// The question stands before the card that the lesson names. The answer follows the page that reveals it, or else
+/// that card.
 pub fn pages(lesson: &Lesson) -> Vec<Page> {
     let cards = &lesson.guide.cards;
+    // The file counts cards from 1.
     let asked_before = lesson.prediction.before - 1;
     let question = cards.partition_point(|page| page.card < asked_before);
     let revealed = cards.iter().rposition(|page| page.reveals).filter(|page| *page >= question);
@@ -34,7 +38,9 @@ pub fn pages(lesson: &Lesson) -> Vec<Page> {
     pages.insert(question, Page::Question);
     pages.extend((0..lesson.tasks.len()).map(Page::Task));
     // A question that stands alone gives its reason with the answer.
-    pages.extend((!cards.is_empty()).then_some(Page::Idea));
+    if !cards.is_empty() {
+        pages.push(Page::Idea);
+    }
     pages
 }
 
@@ -42,14 +48,18 @@ pub fn pages(lesson: &Lesson) -> Vec<Page> {
 /// before it. So a link keeps its meaning when a card gets more pages.
 pub(super) fn steps(lesson: &Lesson, pages: &[Page]) -> Vec<usize> {
     let cards = &lesson.guide.cards;
-    let begins_step = |page: &Page| match *page {
-        Page::Card(page) => page == 0 || cards[page - 1].card != cards[page].card,
-        Page::Answer => false,
-        Page::Question | Page::Task(_) | Page::Idea => true,
-    };
-    let count = |begun: &mut usize, page| {
-        *begun += usize::from(begins_step(page));
-        Some(*begun - 1)
-    };
-    pages.iter().scan(0, count).collect()
+    let mut steps = Vec::with_capacity(pages.len());
+    let mut steps_begun = 0;
+    for page in pages {
+        let begins_step = match *page {
+            Page::Card(page) => page == 0 || cards[page - 1].card != cards[page].card,
+            Page::Answer => false,
+            Page::Question | Page::Task(_) | Page::Idea => true,
+        };
+        if begins_step {
+            steps_begun += 1;
+        }
+        steps.push(steps_begun - 1);
+    }
+    steps
 }

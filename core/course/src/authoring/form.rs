@@ -108,14 +108,18 @@ impl Suggestions {
     /// Adapts a form that may be from an earlier run: its question moves to the times of this one. A choice that this
     /// run does not offer stays, as one of the [`Suggestions::misfits`].
     pub fn fit(&self, form: &mut LessonForm) {
-        if let Some(goal) = self.goals.first().filter(|_| form.goal.is_empty()) {
+        if form.goal.is_empty()
+            && let Some(goal) = self.goals.first()
+        {
             form.goal.clone_from(&goal.json);
         }
-        let same = self.answers.iter().find(|it| it.json == form.answer);
-        if let Some(answer) = same.or_else(|| self.answers.iter().find(|it| it.topic == form.topic)) {
-            (form.answer, form.topic) = (answer.json.clone(), answer.topic.clone());
-        } else if let Some(first) =
-            self.answers.first().filter(|_| form.answer.is_empty() || form.topic.is_empty())
+        let same_answer = self.answers.iter().find(|answer| answer.json == form.answer);
+        let same_topic = self.answers.iter().find(|answer| answer.topic == form.topic);
+        if let Some(answer) = same_answer.or(same_topic) {
+            form.answer.clone_from(&answer.json);
+            form.topic.clone_from(&answer.topic);
+        } else if (form.answer.is_empty() || form.topic.is_empty())
+            && let Some(first) = self.answers.first()
         {
             // This is no choice of the author, so the topic stays for a run that offers it.
             form.answer.clone_from(&first.json);
@@ -124,11 +128,17 @@ impl Suggestions {
 
     /// Returns a mistake for each choice of the form that this run does not offer.
     pub fn misfits(&self, form: &LessonForm) -> Vec<String> {
-        [(label::ANSWER, &form.answer, &self.answers)]
-            .into_iter()
-            .chain((!form.only_asks).then_some((label::GOAL, &form.goal, &self.goals)))
-            .filter(|(_, chosen, offered)| offered.iter().all(|it| it.json != **chosen))
-            .map(|(label, ..)| format!("{label}: your earlier choice does not fit this run, so choose again"))
-            .collect()
+        let mut mistakes = Vec::new();
+        if !self.answers.iter().any(|answer| answer.json == form.answer) {
+            mistakes.push(misfit(label::ANSWER));
+        }
+        if !form.only_asks && !self.goals.iter().any(|goal| goal.json == form.goal) {
+            mistakes.push(misfit(label::GOAL));
+        }
+        mistakes
     }
+}
+
+fn misfit(label: &str) -> String {
+    format!("{label}: your earlier choice does not fit this run, so choose again")
 }

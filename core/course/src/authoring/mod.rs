@@ -2,15 +2,15 @@
 //! that only asks a question begins at the present moment instead.
 
 mod form;
+mod goals;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
+use mini_raft_protocol::NodeId;
 use mini_raft_protocol::time::Micros;
-use mini_raft_protocol::{EntryId, Index, NodeId};
 use mini_raft_sim::checked_run::Run;
-use mini_raft_sim::cluster::{Command, Target, World};
-use mini_raft_sim::kv::Op;
-use mini_raft_sim::scenario::{Check, EntryIs, LeaderIs, Mistake, Scenario, Step};
+use mini_raft_sim::cluster::Command;
+use mini_raft_sim::scenario::{Mistake, Scenario, Step};
 use mini_raft_sim::timeline::Timeline;
 use serde::Serialize;
 
@@ -19,9 +19,8 @@ pub use self::form::{LessonForm, Suggestion, Suggestions, label};
 use crate::decision::Case;
 use crate::decision::situation::Situation;
 use crate::lesson::{Lesson, Mark, Question, RightAnswer, StartingPoint};
-use crate::moves::by_hand::{WAIT, fixed_key_moments, is_for_moves, next_rest};
+use crate::moves::by_hand::fixed_key_moments;
 use crate::typed_logs::TypedNames;
-use crate::what_if::logs::log_of;
 use crate::what_if::repair::repair_all;
 
 /// How long a lesson goes on after the last step of its solution.
@@ -48,20 +47,20 @@ impl Outline {
         let Some(goals) = self.goals(property) else {
             return Suggestions { is_too_long: true, ..Suggestions::default() };
         };
-        let form = LessonForm {
+        // Each kind of answer is tried in a sample lesson.
+        let mut form = LessonForm {
             goal: goals.first().map(|goal| goal.json.clone()).unwrap_or_default(),
             ..LessonForm::sample()
         };
-        let fits = |answer: &Suggestion| {
-            let form = LessonForm { answer: answer.json.clone(), ..form.clone() };
-            Lesson::from_json(&self.lesson(&form)).is_ok_and(|lesson| is_worth_asking(&lesson))
-        };
-        Suggestions {
-            steps: self.solution.iter().map(step).collect(),
-            answers: self.answers().into_iter().chain(self.decisions(moment)).filter(fits).collect(),
-            goals,
-            is_too_long: false,
+        let steps = self.solution.iter().map(step).collect();
+        let mut answers = Vec::new();
+        for answer in self.answers().into_iter().chain(self.decisions(moment)) {
+            form.answer.clone_from(&answer.json);
+            if Lesson::from_json(&self.lesson(&form)).is_ok_and(|lesson| is_worth_asking(&lesson)) {
+                answers.push(answer);
+            }
         }
+        Suggestions { steps, goals, answers, is_too_long: false }
     }
 
     /// Returns the lesson as a file, and its mistakes, named by the labels of the form and in their order.
@@ -71,7 +70,7 @@ impl Outline {
         // The question follows the last card, so its position is wrong only if a card is.
         let own = mistakes.iter().filter(|mistake| mistake.place != "prediction.before");
         let mut named: Vec<(usize, String)> = own.map(by_label).collect();
-        // Sorts by a `u64` share their code in the page.
+        // Other sorts have `u64` keys too, and sharing their compiled code keeps the page small.
         named.sort_by_cached_key(|(position, _)| *position as u64);
         (file, named.into_iter().map(|(_, words)| words).collect())
     }
@@ -79,18 +78,19 @@ impl Outline {
     /// Divides the run at the first step that was done by hand. `None` if there is none. Later steps of the scenario belong
     /// to the solution, because a lesson begins without them.
     pub fn of_run(original: &Scenario, timeline: &Timeline) -> Option<Outline> {
-        let by_hand = |(at, command): &&(Micros, Command)| {
-            !original.steps.iter().any(|step| (step.at, &step.command) == (*at, command))
-        };
-        let (first, _) = timeline.journal().iter().find(by_hand)?;
+        let (first, _) =
+            timeline.journal().iter().find(|(due, command)| !has_step(original, *due, command))?;
         // The last whole millisecond before the first step.
         let at = Micros::from_millis(first.0.saturating_sub(1) / 1_000);
         // The journal also has steps of the scenario that have not happened yet.
         let end = timeline.end();
-        let belongs = |step: &&(Micros, Command)| by_hand(step) || (step.0 > at && step.0 <= end);
-        let later = timeline.journal().iter().filter(belongs);
-        let solution: Vec<Step> =
-            later.map(|(at, command)| Step { at: *at, command: command.clone() }).collect();
+        let mut solution = Vec::new();
+        for (due, command) in timeline.journal() {
+            let is_by_hand = !has_step(original, *due, command);
+            if is_by_hand || (*due > at && *due <= end) {
+                solution.push(Step { at: *due, command: command.clone() });
+            }
+        }
         let last = solution.last()?.at;
         let earlier = original.steps.iter().filter(|step| step.at <= at).cloned().collect();
         Some(Outline {
@@ -108,80 +108,19 @@ impl Outline {
         Outline { start, solution: Vec::new(), until: run.now() + TAIL }
     }
 
-    /// The conditions that the solution achieves, and doing nothing does not. `None` if the run is too long.
-    fn goals(&self, property_name: fn(&str) -> String) -> Option<Vec<Suggestion>> {
-        let solved = self.start.play(&self.solution, Vec::new(), self.until)?;
-        let mut goals: Vec<(String, Check)> = Vec::new();
-        // This goal comes first, because it depends on chance who wins an election.
-        let start = self.start.play(&[], Vec::new(), self.start.at)?;
-        if let Some(first) = start.world().leader() {
-            let is_gone = Check::Not(Box::new(Check::Leader(LeaderIs::Node(first))));
-            let is_replaced = Check::All(vec![Check::Leader(LeaderIs::Someone), is_gone]);
-            goals.push((format!("another server than {first} leads"), is_replaced));
-        }
-        if let Some(leader) = solved.world().leader() {
-            goals.push((format!("{leader} leads"), Check::Leader(LeaderIs::Node(leader))));
-        }
-        goals.push(("two servers lead at the same time".to_owned(), Check::Leaders(2)));
-        goals.push(("nobody leads".to_owned(), Check::Leader(LeaderIs::NoOne)));
-        for step in &self.solution {
-            let Command::Request { op: Op::Set { key, value }, .. } = &step.command else { continue };
-            let applied =
-                Check::Applied { node: Target::Leader, key: key.to_string(), value: Some(value.to_string()) };
-            goals.push((format!("the leader has applied {key} = {value}"), applied));
-            let is_nowhere = Check::Entry(EntryIs {
-                index: None,
-                term: None,
-                key: Some(key.to_string()),
-                value: Some(value.to_string()),
-                times: 1,
-                on: 0,
-            });
-            let vanishes = vec![Check::Not(Box::new(is_nowhere.clone())), is_nowhere];
-            let name = format!("{key} = {value} is written to a log, and later vanishes from all logs");
-            goals.push((name, Check::Then(vanishes)));
-        }
-        let is_by_hand = !fixed_key_moments(&self.start.scenario).is_empty() && is_for_moves(start.world());
-        if let Some(last) = self.solution.last().filter(|_| is_by_hand) {
-            let mut moved = self.start.play(&self.solution, Vec::new(), last.at)?;
-            moved.run_until(next_rest(&moved), &mut Vec::new());
-            goals.extend(entry_goals(start.world(), moved.world()));
-        }
-        for property in solved.checks().broken() {
-            let broken = Check::Violations(vec![(*property).to_owned()]);
-            goals.push((format!("{} is violated", property_name(property)), broken));
-        }
-        let checks: Vec<Check> = goals.iter().map(|(_, check)| check.clone()).collect();
-        let solved = self.start.play(&self.solution, checks.clone(), self.until)?;
-        // By hand, no timer runs out for a student who does nothing.
-        let nothing = is_by_hand.then_some(Step { at: self.start.at, command: WAIT });
-        let idle = self.start.play(nothing.as_slice(), checks, self.until)?;
-        let is_met = |run: &Run, position: usize| run.judges()[position].met_at().is_some();
-        let fits = |(position, _): &(usize, (String, Check))| {
-            is_met(&solved, *position) && !is_met(&idle, *position)
-        };
-        let goals = goals.into_iter().enumerate().filter(fits);
-        Some(goals.map(|(_, (name, check))| Suggestion::new(&name, &json(&check))).collect())
-    }
-
     /// The kinds of answers that a question about this run may have.
     fn answers(&self) -> Vec<Suggestion> {
-        let could_win = |premise: &str, fields: &str| {
-            Suggestion::new(
-                &format!("the servers that could win an election at the beginning{premise}"),
-                &format!(r#"{{ "could_win_at_ms": {}{fields} }}"#, self.start.at.as_millis_f64()),
-            )
-        };
         let mut answers = Vec::new();
         if !self.solution.is_empty() {
             answers.push(Suggestion::new("yes or no: whether the goal of the task is reached", ""));
         }
         let start = self.start.play(&[], Vec::new(), self.start.at);
-        if start.is_some_and(|run| repair_all(run.world()).is_empty()) {
-            answers.push(could_win("", ""));
+        let has_no_faults = start.is_some_and(|run| repair_all(run.world()).is_empty());
+        if has_no_faults {
+            answers.push(self.could_win("", ""));
         } else {
-            answers.push(could_win(", once all are back", r#", "all_back": true"#));
-            answers.push(could_win(", while crashes and cuts stay", ""));
+            answers.push(self.could_win(", once all are back", r#", "all_back": true"#));
+            answers.push(self.could_win(", while crashes and cuts stay", ""));
         }
         answers.push(Suggestion::new(
             "the servers that become the leader",
@@ -202,23 +141,35 @@ impl Outline {
         answers
     }
 
+    /// Suggests asking who could win. `premise` is added to the description, and `fields` to the JSON.
+    fn could_win(&self, premise: &str, fields: &str) -> Suggestion {
+        Suggestion::new(
+            &format!("the servers that could win an election at the beginning{premise}"),
+            &format!(r#"{{ "could_win_at_ms": {}{fields} }}"#, self.start.at.as_millis_f64()),
+        )
+    }
+
     /// The first case of each situation in the run with the solution.
     fn decisions(&self, moment: &dyn Fn(Micros) -> String) -> Vec<Suggestion> {
         let mut events = Vec::new();
         let mut run =
             Run::new(self.start.scenario.setup.clone(), self.start.moments(&self.solution), &mut events);
         run.run_until(self.start.at, &mut events);
-        let (mut situations, mut suggestions) = (Vec::new(), Vec::new());
+        let mut situations = Vec::new();
+        let mut suggestions = Vec::new();
         let mut last_at = BTreeMap::new();
         while let Some(case) = Case::next(&mut run, self.until, &|_| true, &mut events) {
             events.clear();
             let node = case.server.id;
             // A lesson can name only the first message that a node gets at a moment.
-            let is_first = last_at.insert(node, case.at) != Some(case.at);
-            let Some(situation) = Situation::of(&case).filter(|it| is_first && !situations.contains(it))
-            else {
+            let previous_at = last_at.insert(node, case.at);
+            if previous_at == Some(case.at) {
                 continue;
-            };
+            }
+            let Some(situation) = Situation::of(&case) else { continue };
+            if situations.contains(&situation) {
+                continue;
+            }
             situations.push(situation);
             let topic = format!("{node} {}", situation.words());
             suggestions.push(Suggestion {
@@ -232,9 +183,6 @@ impl Outline {
 
     /// The file of the lesson.
     fn lesson(&self, form: &LessonForm) -> String {
-        let lines = |text: &str| -> Vec<String> {
-            text.lines().map(str::trim).filter(|line| !line.is_empty()).map(str::to_owned).collect()
-        };
         let goal = if form.goal.is_empty() { "{}" } else { &form.goal };
         let answer = if form.answer.is_empty() { yes_or_no(goal) } else { form.answer.clone() };
         let until = self.until.as_millis_f64().to_string();
@@ -274,24 +222,13 @@ impl Outline {
     }
 }
 
-/// Returns a goal for each entry that is in another number of logs afterwards, the latest entry first.
-fn entry_goals(before: &World, after: &World) -> Vec<(String, Check)> {
-    let copies = |world: &World, id| world.machines().iter().filter(|it| log_of(it).holds(id)).count();
-    let logs = before.machines().iter().chain(after.machines()).map(log_of);
-    let all: BTreeSet<EntryId> =
-        logs.flat_map(|log| log.iter_from(Index(1))).map(|entry| entry.id()).collect();
-    let goal = |id: EntryId| {
-        let (EntryId { index, term }, on) = (id, copies(after, id));
-        let name = match on {
-            0 => format!("entry {index} of term {term} is in no log"),
-            1 => format!("entry {index} of term {term} is in one log"),
-            _ => format!("entry {index} of term {term} is in {on} logs"),
-        };
-        let is =
-            EntryIs { index: Some(index), term: Some(term), key: None, value: None, times: 1, on: on as _ };
-        (name, Check::Entry(is))
-    };
-    all.into_iter().rev().filter(|id| copies(before, *id) != copies(after, *id)).map(goal).collect()
+fn has_step(scenario: &Scenario, at: Micros, command: &Command) -> bool {
+    scenario.steps.iter().any(|step| step.at == at && step.command == *command)
+}
+
+/// Returns the items of a field that has a line for each.
+fn lines(text: &str) -> Vec<String> {
+    text.lines().map(str::trim).filter(|line| !line.is_empty()).map(str::to_owned).collect()
 }
 
 /// Returns the start of a lesson in this run, after these steps.
@@ -317,13 +254,19 @@ fn object(fields: &[(&str, String)], indent: &str) -> String {
 
 /// Words a mistake with the label of its field, and returns the position of that field too.
 fn by_label(mistake: &Mistake) -> (usize, String) {
-    let named = FIELD_LABELS.iter().enumerate().find_map(|(position, (path, label))| {
-        let within = mistake.place.strip_prefix(path)?;
-        let item = within.strip_prefix('[').and_then(|rest| rest.split_once(']')?.0.parse::<usize>().ok());
-        let line = item.map(|item| format!(" (line {})", item + 1)).unwrap_or_default();
-        Some((position, format!("{label}{line}: {}", mistake.problem)))
-    });
-    named.unwrap_or_else(|| (FIELD_LABELS.len(), format!("The run: {}", mistake.problem)))
+    for (position, (path, label)) in FIELD_LABELS.iter().enumerate() {
+        if let Some(within) = mistake.place.strip_prefix(path) {
+            let line = item_of(within).map(|item| format!(" (line {})", item + 1)).unwrap_or_default();
+            return (position, format!("{label}{line}: {}", mistake.problem));
+        }
+    }
+    (FIELD_LABELS.len(), format!("The run: {}", mistake.problem))
+}
+
+/// Returns the 2 of a path such as `[2].say`.
+fn item_of(path: &str) -> Option<usize> {
+    let (digits, _) = path.strip_prefix('[')?.split_once(']')?;
+    digits.parse().ok()
 }
 
 /// The answer to the question whether this will come true.
@@ -340,7 +283,7 @@ fn is_worth_asking(lesson: &Lesson) -> bool {
     let nodes = lesson.start.scenario.setup.nodes as usize;
     match lesson.answer() {
         None => false,
-        // So every moment has a question.
+        // A lone question may always ask who could win, so that every moment offers at least one question.
         Some(_) if lesson.tasks.is_empty() && matches!(lesson.prediction.answer, Question::CouldWin(_)) => {
             true
         }

@@ -4,6 +4,7 @@
 //! Raft is stated here a second time. [`Consequence`] plays the same run without a rule.
 
 mod consequence;
+mod harm;
 pub(crate) mod situation;
 #[cfg(test)]
 mod tests;
@@ -14,10 +15,11 @@ use mini_raft_protocol::{
     Payload, RoleName, Switchable, Term, VoteRefusal,
 };
 use mini_raft_sim::checked_run::Run;
-use mini_raft_sim::cluster::{Event, EventKind, Flight, NetworkPayload, World};
+use mini_raft_sim::cluster::{Event, EventKind, NetworkPayload, World};
 use serde::{Deserialize, Serialize};
 
-pub use self::consequence::{Consequence, Harm};
+pub use self::consequence::Consequence;
+pub use self::harm::Harm;
 
 /// The highest index that a case may name, so that its logs fit on a card.
 pub(crate) const INDEX_MAX: Index = Index(12);
@@ -108,17 +110,18 @@ impl Delivery {
     /// Lets a copy of the receiver handle a message at this moment. `None` if it is down.
     pub fn of(world: &World, at: Micros, message: &Message) -> Option<Delivery> {
         let machine = world.machine(message.to)?;
-        let (mut node, mut out) = (machine.node()?.clone(), Output::default());
-        let before = node.clone();
-        node.step(machine.to_local(at), Input::Message(message.clone()), &mut out);
-        Some(Delivery { message: message.clone(), before, after: node, facts: out.facts })
+        let before = machine.node()?.clone();
+        let mut after = before.clone();
+        let mut out = Output::default();
+        after.step(machine.to_local(at), Input::Message(message.clone()), &mut out);
+        Some(Delivery { message: message.clone(), before, after, facts: out.facts })
     }
 }
 
 /// Nodes cannot be compared, so the facts stand for them.
 impl PartialEq for Delivery {
     fn eq(&self, other: &Delivery) -> bool {
-        (&self.message, &self.facts) == (&other.message, &other.facts)
+        self.message == other.message && self.facts == other.facts
     }
 }
 
@@ -177,15 +180,19 @@ impl Case {
         events: &mut Vec<Event>,
     ) -> Option<Case> {
         while let Some(at) = run.next_at().filter(|at| *at <= until) {
+            // A case needs the state before its message arrives, but only the step shows which message is next. So
+            // a case is prepared for each message that is due.
             let world = run.world();
-            let case = |flight: &Flight| match &*flight.payload {
-                NetworkPayload::Peer(message) if flight.arrives_at == at && wanted(message) => {
-                    Some((flight.id, Case::of(world, at, message)?))
+            let mut due = Vec::new();
+            for flight in world.flights() {
+                if let NetworkPayload::Peer(message) = &*flight.payload
+                    && flight.arrives_at == at
+                    && wanted(message)
+                    && let Some(case) = Case::of(world, at, message)
+                {
+                    due.push((flight.id, case));
                 }
-                _ => None,
-            };
-            // Only the events tell which of the items of one moment is the next.
-            let due: Vec<(u64, Case)> = world.flights().filter_map(case).collect();
+            }
             let first = events.len();
             run.step(events);
             if let Some(EventKind::Deliver { message, .. }) = events.get(first).map(|event| &event.kind)
@@ -206,40 +213,53 @@ impl Case {
             return None;
         }
         let delivery = Delivery::of(world, at, message)?;
-        let (server, Delivery { after, facts, .. }) = (Server::of(before), &delivery);
-        let decision = facts.iter().find_map(|fact| match fact {
-            Fact::VoteGranted { .. } => Some(Decision::GrantVote),
+        let server = Server::of(before);
+        let decision = decision_in(&delivery, &server.log)?;
+        Some(Case { at, server, from: message.from, term: message.term, content, decision, delivery })
+    }
+
+    /// The `match_index` of each follower, once the leader has read the message.
+    pub fn matches(&self) -> Vec<(NodeId, Index)> {
+        let mut matches = self.server.matches.clone();
+        for (follower, index) in &mut matches {
+            if *follower == self.from
+                && let Content::Stored { match_index } = self.content
+            {
+                *index = match_index;
+            }
+        }
+        matches
+    }
+}
+
+/// Reads the receiver's decision from the facts of a delivery. `None` if Figure 2 alone does not explain it.
+fn decision_in(delivery: &Delivery, log_before: &[EntryId]) -> Option<Decision> {
+    let Delivery { message, before, after, facts } = delivery;
+    for fact in facts {
+        match fact {
+            Fact::VoteGranted { .. } => return Some(Decision::GrantVote),
             Fact::VoteRefused {
                 why:
                     VoteRefusal::StaleTerm { .. }
                     | VoteRefusal::AlreadyVoted { .. }
                     | VoteRefusal::LogNotUpToDate { .. },
                 ..
-            } => Some(Decision::RefuseVote),
+            } => return Some(Decision::RefuseVote),
             Fact::AppendAccepted { .. } => {
-                let gone = server.log.iter().filter(|entry| !after.log().holds(**entry));
-                Some(Decision::AcceptEntries { removed: gone.map(|entry| entry.index).collect() })
+                let gone = log_before.iter().filter(|entry| !after.log().holds(**entry));
+                return Some(Decision::AcceptEntries { removed: gone.map(|entry| entry.index).collect() });
             }
             Fact::MatchAdvanced { .. } if counts_everybody(before) => {
-                Some(Decision::CommitIndex(after.commit_index()))
+                return Some(Decision::CommitIndex(after.commit_index()));
             }
-            _ => None,
-        });
-        let is_refused =
-            |fact: &Fact| matches!(fact, Fact::AppendRefused { .. } | Fact::StaleTermIgnored { .. });
-        let refusal = matches!(content, Content::Entries { .. }) && facts.iter().any(is_refused);
-        let decision = decision.or(refusal.then_some(Decision::RefuseEntries))?;
-        Some(Case { at, server, from: message.from, term: message.term, content, decision, delivery })
+            _ => {}
+        }
     }
-
-    /// The `match_index` of each follower, once the leader has read the message.
-    pub fn matches(&self) -> Vec<(NodeId, Index)> {
-        let updated = |(id, before): &(NodeId, Index)| match self.content {
-            Content::Stored { match_index } if *id == self.from => (*id, match_index),
-            _ => (*id, *before),
-        };
-        self.server.matches.iter().map(updated).collect()
-    }
+    let refuses_entries = matches!(message.body, Body::AppendEntries(_))
+        && facts
+            .iter()
+            .any(|fact| matches!(fact, Fact::AppendRefused { .. } | Fact::StaleTermIgnored { .. }));
+    refuses_entries.then_some(Decision::RefuseEntries)
 }
 
 /// Whether this leader counts its whole log and every follower alike, as in Figure 2.

@@ -1,6 +1,6 @@
 //! Sorts cases by what makes them hard, so that practice can favour the hard ones, and a teacher can choose.
 
-use mini_raft_protocol::{Fact, VoteRefusal};
+use mini_raft_protocol::{EntryId, Fact, Index, VoteRefusal};
 
 use super::{Case, Content, Decision};
 
@@ -32,57 +32,21 @@ impl Situation {
     /// Sorts a case by the facts of its decision. `None` if it teaches little, as most heartbeats do, or if two reasons
     /// lead to its refusal.
     pub(crate) fn of(case: &Case) -> Option<Situation> {
-        let (server, ours) = (&case.server, case.server.last());
-        let find = |wanted: fn(&Fact) -> bool| case.delivery.facts.iter().find(|fact| wanted(fact));
-        Some(match (&case.content, &case.decision) {
-            (Content::Vote { last }, Decision::GrantVote) => match last.index.cmp(&ours.index) {
-                _ if case.term == server.term && server.voted_for.is_some() => Situation::AsksAgain,
-                std::cmp::Ordering::Less => Situation::ShorterButLater,
-                _ if *last == ours => Situation::EqualLogs,
-                _ => Situation::Longer,
-            },
-            (Content::Vote { last }, _) => match find(|fact| matches!(fact, Fact::VoteRefused { .. }))? {
-                Fact::VoteRefused { why: VoteRefusal::LogNotUpToDate { .. }, .. } => {
-                    if last.index > ours.index { Situation::LongerButOlder } else { Situation::Shorter }
-                }
-                _ if *last < ours => return None,
-                Fact::VoteRefused { why: VoteRefusal::AlreadyVoted { .. }, .. } => Situation::VotedForAnother,
-                _ => Situation::OldCandidate,
-            },
-            (Content::Entries { entries, .. }, _) if entries.is_empty() => return None,
-            (Content::Entries { .. }, Decision::AcceptEntries { removed }) => match removed[..] {
-                [] if case.content.last_index() < ours.index => Situation::LateAndShorter,
-                [] => Situation::NewEntries,
-                _ => Situation::Conflict,
-            },
-            (Content::Entries { previous, .. }, _) => {
-                match find(|fact| matches!(fact, Fact::AppendRefused { .. })) {
-                    Some(Fact::AppendRefused { our_term: Some(_), .. }) => Situation::OtherTermBefore,
-                    Some(_) => Situation::Gap,
-                    None if server.log.contains(previous) => Situation::OldLeader,
-                    None => return None,
-                }
+        match (&case.content, &case.decision) {
+            (Content::Vote { last }, Decision::GrantVote) => Some(of_granted_vote(case, *last)),
+            (Content::Vote { last }, _) => of_refused_vote(case, *last),
+            (Content::Entries { entries, .. }, _) if entries.is_empty() => None,
+            (Content::Entries { .. }, Decision::AcceptEntries { removed }) => {
+                Some(of_accepted_entries(case, removed))
             }
+            (Content::Entries { previous, .. }, _) => of_refused_entries(case, *previous),
             (Content::Stored { match_index }, Decision::CommitIndex(index))
-                if *index > server.commit_index =>
+                if *index > case.server.commit_index =>
             {
-                let first = server.log.get(server.commit_index.0 as usize)?;
-                if index < match_index {
-                    Situation::CommitsLess
-                } else if first.term < server.term {
-                    Situation::CommitsOldEntries
-                } else {
-                    Situation::CommitsOwnEntries
-                }
+                of_commit(case, *match_index, *index)
             }
-            (Content::Stored { match_index }, _) => {
-                match find(|fact| matches!(fact, Fact::OldTermNotCounted { .. })) {
-                    Some(_) => Situation::OldEntryOnMajority,
-                    None if *match_index > server.commit_index => Situation::Minority,
-                    None => return None,
-                }
-            }
-        })
+            (Content::Stored { match_index }, _) => of_no_commit(case, *match_index),
+        }
     }
 
     /// Describes the situation for a teacher, in words that follow the name of the server.
@@ -108,5 +72,81 @@ impl Situation {
             Situation::CommitsLess => "learns that a follower has more than a majority has",
             Situation::CommitsOwnEntries => "learns that a majority has an entry of its term",
         }
+    }
+}
+
+/// `theirs` is the candidate's last entry.
+fn of_granted_vote(case: &Case, theirs: EntryId) -> Situation {
+    let ours = case.server.last();
+    if case.term == case.server.term && case.server.voted_for.is_some() {
+        Situation::AsksAgain
+    } else if theirs.index < ours.index {
+        Situation::ShorterButLater
+    } else if theirs == ours {
+        Situation::EqualLogs
+    } else {
+        Situation::Longer
+    }
+}
+
+/// `theirs` is the candidate's last entry.
+fn of_refused_vote(case: &Case, theirs: EntryId) -> Option<Situation> {
+    let ours = case.server.last();
+    let why = case.delivery.facts.iter().find_map(|fact| match fact {
+        Fact::VoteRefused { why, .. } => Some(why),
+        _ => None,
+    })?;
+    if let VoteRefusal::LogNotUpToDate { .. } = why {
+        Some(if theirs.index > ours.index { Situation::LongerButOlder } else { Situation::Shorter })
+    } else if theirs < ours {
+        // The candidate's log would be a second reason to refuse.
+        None
+    } else if let VoteRefusal::AlreadyVoted { .. } = why {
+        Some(Situation::VotedForAnother)
+    } else {
+        Some(Situation::OldCandidate)
+    }
+}
+
+fn of_accepted_entries(case: &Case, removed: &[Index]) -> Situation {
+    if !removed.is_empty() {
+        Situation::Conflict
+    } else if case.content.last_index() < case.server.last().index {
+        Situation::LateAndShorter
+    } else {
+        Situation::NewEntries
+    }
+}
+
+fn of_refused_entries(case: &Case, previous: EntryId) -> Option<Situation> {
+    match case.delivery.facts.iter().find(|fact| matches!(fact, Fact::AppendRefused { .. })) {
+        Some(Fact::AppendRefused { our_term: Some(_), .. }) => Some(Situation::OtherTermBefore),
+        Some(_) => Some(Situation::Gap),
+        // The term is stale. That is the only reason to refuse if the entries would fit.
+        None => case.server.log.contains(&previous).then_some(Situation::OldLeader),
+    }
+}
+
+/// Sorts a follower's reply that raises the leader's commit index.
+fn of_commit(case: &Case, match_index: Index, new_commit_index: Index) -> Option<Situation> {
+    let leader = &case.server;
+    let first_uncommitted = leader.log.get(leader.commit_index.0 as usize)?;
+    if new_commit_index < match_index {
+        Some(Situation::CommitsLess)
+    } else if first_uncommitted.term < leader.term {
+        Some(Situation::CommitsOldEntries)
+    } else {
+        Some(Situation::CommitsOwnEntries)
+    }
+}
+
+/// Sorts a follower's reply that commits nothing.
+fn of_no_commit(case: &Case, match_index: Index) -> Option<Situation> {
+    if case.delivery.facts.iter().any(|fact| matches!(fact, Fact::OldTermNotCounted { .. })) {
+        Some(Situation::OldEntryOnMajority)
+    } else if match_index > case.server.commit_index {
+        Some(Situation::Minority)
+    } else {
+        None
     }
 }

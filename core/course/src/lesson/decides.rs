@@ -15,7 +15,8 @@ impl Lesson {
         if !self.start.scenario.setup.without.is_empty() {
             return None;
         }
-        let (mut run, mut events) = (self.run(), Vec::new());
+        let mut run = self.run();
+        let mut events = Vec::new();
         let before = from.map_or(Micros::ZERO, |from| Micros(from.0.saturating_sub(1)));
         run.run_until(before.max(self.start.at), &mut events);
         Case::next(&mut run, self.until, &|message| message.to == node, &mut events)
@@ -24,11 +25,18 @@ impl Lesson {
     /// A moment at which the message of the case is about to arrive. `None` if its receiver is already waiting for it
     /// when the lesson begins.
     pub(crate) fn moment_of_case(&self) -> Option<Micros> {
-        let (case, mut run, mut events) = (self.case()?, self.run(), Vec::new());
+        let case = self.case()?;
+        let mut run = self.run();
+        let mut events = Vec::new();
         run.run_until(self.start.at, &mut Vec::new());
         run.run_until(case.at - Micros(1), &mut events);
-        events.iter().find(|event| event.node.is_some_and(|it| it == case.server.id || it == case.from))?;
-        Some(Micros(events.last()?.at.0.midpoint(case.at.0)))
+        let is_either_active =
+            events.iter().any(|event| event.node == Some(case.server.id) || event.node == Some(case.from));
+        if !is_either_active {
+            return None;
+        }
+        let last_event = events.last()?;
+        Some(Micros(last_event.at.0.midpoint(case.at.0)))
     }
 
     /// What follows if all servers decide as the student did. `None` if leaving out a rule does not lead to that answer.

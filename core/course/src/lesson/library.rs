@@ -18,15 +18,15 @@ impl BuiltinLesson {
     pub fn lesson(&self) -> Lesson {
         Lesson::from_json(self.json).unwrap_or_else(|mistakes| panic!("{}: {mistakes}", self.stem))
     }
+
+    fn sheet(&self) -> Sheet {
+        Sheet::from_json(self.json).unwrap_or_else(|mistakes| panic!("{}: {mistakes}", self.stem))
+    }
 }
 
 /// Every sheet with questions, with the name of its file, in the order of the course.
 pub fn sheets() -> Vec<(&'static str, Sheet)> {
-    let sheet = |builtin: &BuiltinLesson| match Sheet::from_json(builtin.json) {
-        Ok(sheet) => (builtin.stem, sheet),
-        Err(mistakes) => panic!("{}: {mistakes}", builtin.stem),
-    };
-    SHEETS.iter().map(sheet).collect()
+    SHEETS.iter().map(|builtin| (builtin.stem, builtin.sheet())).collect()
 }
 
 /// The lessons from number 1 on, in the order of the course.

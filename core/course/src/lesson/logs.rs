@@ -22,14 +22,18 @@ impl Logs {
     /// come from one leader. Log Matching (§5.3) follows from that.
     #[doc(hidden)] // For the page only; not promised.
     pub fn term_with_two_pasts(&self, position: usize) -> Option<u64> {
-        let (one, other) = (&self.logs[position], self.beside.as_ref()?);
-        let start = |log: &[u64], term: u64| log.iter().position(|it| *it == term);
-        one.iter().copied().find(|term| {
-            start(one, *term)
-                .zip(start(other, *term))
-                .is_some_and(|(ours, theirs)| one[..ours] != other[..theirs])
-        })
+        let log = &self.logs[position];
+        let beside = self.beside.as_ref()?;
+        log.iter()
+            .copied()
+            .find(|&term| beside.contains(&term) && before_term(log, term) != before_term(beside, term))
     }
+}
+
+/// Returns the entries before the first one of this term.
+fn before_term(log: &[u64], term: u64) -> &[u64] {
+    let length = log.iter().take_while(|other| **other != term).count();
+    &log[..length]
 }
 
 #[cfg(test)]

@@ -1,4 +1,7 @@
 //! From JSON to a lesson or a sheet of questions.
+//!
+//! A reader that finds a mistake records it, and returns `None`. So a function reads all its fields before it applies
+//! `?` to any of them, and the author learns of all mistakes at once.
 
 use mini_raft_protocol::NodeId;
 use mini_raft_protocol::time::Micros;
@@ -27,15 +30,26 @@ const HINTS: usize = 3;
 const QUESTIONS: usize = 20;
 /// The entries of a log in a question.
 const LOG: usize = 12;
+/// The highest term in such a log.
+const TERM_MAX: u64 = 99;
+/// The highest number of a lesson that a sheet can follow.
+const LESSON_NUMBER_MAX: u64 = 99;
 
 /// An optional text for each part of a task.
 type Texts = Vec<Option<String>>;
-/// A task, and what the guide has about it: its introductions, the names of its parts, its subjects and its sites.
-type GuidedTask = (Task, Introduced, Texts, Vec<String>, Option<Vec<Site>>);
+
+/// A task, and what the [`Guide`] has about it.
+struct GuidedTask {
+    task: Task,
+    introduced: Introduced,
+    part_names: Texts,
+    about: Vec<String>,
+    sites: Option<Vec<Site>>,
+}
 
 /// See [`Lesson::from_json`].
 pub(super) fn lesson(text: &str) -> Result<Lesson, Mistakes> {
-    scenario_reader::file(&scenario_reader::parse(text)?, Lesson::VERSION, whole)
+    scenario_reader::file(&scenario_reader::parse(text)?, Lesson::VERSION, read_lesson)
 }
 
 /// See [`Sheet::from_json`].
@@ -45,7 +59,7 @@ pub(super) fn sheet(text: &str) -> Result<Sheet, Mistakes> {
 
 fn read_sheet(object: &Object<'_>) -> Option<Sheet> {
     let title = label(object, "title");
-    let after = object.required("after").whole(1..=99);
+    let after = object.required("after").whole(1..=LESSON_NUMBER_MAX);
     let hides = hidden(object);
     let questions = object.required("questions").one_or_more(QUESTIONS, |field| sheet_question(field, hides));
     object.refuse_others();
@@ -74,13 +88,22 @@ fn lone_question(
         Guide { hides: hidden(object), sites: sites::read(object, bounds.nodes), ..Guide::default() };
     let prediction = read(&bounds, &mut guide);
     object.refuse_others();
-    let (cards, tasks, until) = (Vec::new(), Vec::new(), bounds.until);
-    let (title, prediction) = (title?, prediction?);
+    let prediction = prediction?;
     let idea = prediction.because.clone();
-    Some(Lesson { title, idea, start, cards, prediction, tasks, steps, until, guide })
+    Some(Lesson {
+        title: title?,
+        idea,
+        start,
+        cards: Vec::new(),
+        prediction,
+        tasks: Vec::new(),
+        steps,
+        until: bounds.until,
+        guide,
+    })
 }
 
-fn whole(object: &Object<'_>) -> Option<Lesson> {
+fn read_lesson(object: &Object<'_>) -> Option<Lesson> {
     if ["idea", "cards", "tasks"].into_iter().all(|name| object.given(name).is_none()) {
         return lone_question(object, |bounds, guide| {
             prediction(&object.required("prediction"), 0, bounds, guide)
@@ -96,14 +119,30 @@ fn whole(object: &Object<'_>) -> Option<Lesson> {
         guide.cards.chunk_by(|a, b| a.card == b.card).map(|pages| card(&pages[0])).collect();
     let steps = steps(&object.required("steps"), &bounds);
     let prediction = prediction(&object.required("prediction"), cards.len(), &bounds, &mut guide);
-    let tasks = object.required("tasks").one_or_more(TASKS, |field| task(field, &start));
+    let guided_tasks = object.required("tasks").one_or_more(TASKS, |field| task(field, &start));
     object.refuse_others();
-    let (title, idea, prediction) = (title?, idea?, prediction?);
-    let (tasks, introduced, part_names, about, sites) = tasks?.into_iter().collect();
-    (guide.tasks, guide.part_names, guide.tasks_about, guide.tasks_sites) =
-        (introduced, part_names, about, sites);
+
+    let mut tasks = Vec::new();
+    for guided in guided_tasks? {
+        tasks.push(guided.task);
+        guide.tasks.push(guided.introduced);
+        guide.part_names.push(guided.part_names);
+        guide.tasks_about.push(guided.about);
+        guide.tasks_sites.push(guided.sites);
+    }
+    let idea = idea?;
     guide.idea_about = first_server(&idea);
-    Some(Lesson { title, idea, start, cards, prediction, tasks, steps, until: bounds.until, guide })
+    Some(Lesson {
+        title: title?,
+        idea,
+        start,
+        cards,
+        prediction: prediction?,
+        tasks,
+        steps,
+        until: bounds.until,
+        guide,
+    })
 }
 
 /// The run that `scenario` names or contains, up to `at_ms`.
@@ -126,7 +165,8 @@ pub(super) fn start(object: &Object<'_>) -> Option<StartingPoint> {
     };
     let at = at?;
     scenario.steps.retain(|step| step.at <= at);
-    (scenario.expect, scenario.key_moments) = (Vec::new(), by_hand::fixed_key_moments(&scenario));
+    scenario.key_moments = by_hand::fixed_key_moments(&scenario);
+    scenario.expect = Vec::new();
     Some(StartingPoint { scenario, at })
 }
 
@@ -138,7 +178,8 @@ pub(super) fn bounds(start: &StartingPoint, object: &Object<'_>) -> Bounds {
 
 /// The card that begins with this page. The condition of a card with a run of its own says nothing about the lesson's run.
 fn card(first: &CardPage) -> Card {
-    Card { say: first.say.clone(), when: first.when.clone().filter(|_| first.scene.is_none()) }
+    let when = if first.scene.is_none() { first.when.clone() } else { None };
+    Card { say: first.say.clone(), when }
 }
 
 pub(super) fn node(field: &Field<'_>, bounds: &Bounds) -> Option<NodeId> {
@@ -149,7 +190,8 @@ pub(super) fn node(field: &Field<'_>, bounds: &Bounds) -> Option<NodeId> {
 fn prediction(field: &Field<'_>, cards: usize, bounds: &Bounds, guide: &mut Guide) -> Option<Prediction> {
     let object = field.object()?;
     let before = if cards == 0 { object.optional("before") } else { object.required("before") };
-    let prediction = asked(&object, before.whole(1..=cards as u64 + 1).unwrap_or(1) as usize, bounds, guide);
+    let before = before.whole(1..=cards as u64 + 1).unwrap_or(1);
+    let prediction = asked(&object, before as usize, bounds, guide);
     object.refuse_others();
     prediction
 }
@@ -161,45 +203,39 @@ fn asked(object: &Object<'_>, before: usize, bounds: &Bounds, guide: &mut Guide)
     let because = sentence(&object.optional("because")).unwrap_or_default();
     guide.question_about = about(object.given("ask_about"), ask.as_deref(), bounds);
     // Servers that are the answer stand out rather than one that the reason mentions.
-    let reason =
-        Some(&*because).filter(|_| !matches!(answer, Some(Question::Nodes(_) | Question::CouldWin(_))));
+    let asks_for_servers = matches!(answer, Some(Question::Nodes(_) | Question::CouldWin(_)));
+    let reason = if asks_for_servers { None } else { Some(because.as_str()) };
     guide.answer_about = about(object.given("about"), reason, bounds);
     Some(Prediction { before, ask: ask?, answer: answer?, because })
 }
 
 fn question(field: &Field<'_>, bounds: &Bounds, guide: &mut Guide) -> Option<Question> {
     let object = field.object()?;
-    let node = |field: Field<'_>| node(&field, bounds);
-    let mut choices = |field: Field<'_>| {
-        let choices: Vec<Choice>;
-        (choices, guide.reasons) =
-            field.one_or_more(CHOICES, |field| choice(field, bounds))?.into_iter().unzip();
-        Some(choices)
-    };
     let question = if let Some(field) = object.given("choices") {
-        choices(field).map(Question::Choices)
+        choices(&field, bounds, guide).map(Question::Choices)
     } else if let Some(field) = object.given("count") {
         let before = EventLike::read(&object.optional("before"), bounds);
         EventLike::read(&field, bounds).map(|count| Question::Number { count, before })
     } else if let Some(field) = object.given("nodes") {
         EventLike::read(&field, bounds).map(Question::Nodes)
     } else if let Some(field) = object.given("removed") {
-        node(field).map(Question::Removed)
+        node(&field, bounds).map(Question::Removed)
     } else if let Some(field) = object.given("could_win_at_ms") {
         guide.all_back = flag(&object.optional("all_back"));
         field.millis((Micros::ZERO, bounds.until)).map(Question::CouldWin)
     } else if let Some(field) = object.given("several") {
-        choices(field).map(Question::Several)
+        choices(&field, bounds, guide).map(Question::Several)
     } else if let Some(field) = object.given("could_be_lost") {
-        node(field).map(Question::CouldBeLost)
+        node(&field, bounds).map(Question::CouldBeLost)
     } else if let Some(field) = object.given("forgotten") {
-        node(field).map(Question::Forgotten)
+        node(&field, bounds).map(Question::Forgotten)
     } else if let Some(field) = object.given("logs") {
-        let (logs, beside) = (field.one_or_more(CHOICES, terms), terms(&object.optional("beside")));
+        let logs = field.one_or_more(CHOICES, terms);
+        let beside = terms(&object.optional("beside"));
         logs.map(|logs| Question::Logs(Logs { logs, beside }))
     } else if let Some(field) = object.given("decides") {
         let from = object.optional("from_ms").millis((Micros::ZERO, bounds.until));
-        node(field).map(|node| Question::Decides { node, from })
+        node(&field, bounds).map(|node| Question::Decides { node, from })
     } else {
         let kinds = "choices, count, nodes, removed, could_win_at_ms, several, could_be_lost, forgotten, logs, decides";
         field.wrong(format!("give one of {kinds}"))
@@ -210,7 +246,14 @@ fn question(field: &Field<'_>, bounds: &Bounds, guide: &mut Guide) -> Option<Que
 
 /// The log with entries of these terms.
 fn terms(field: &Field<'_>) -> Option<Vec<u64>> {
-    field.list(LOG)?.iter().map(|term| term.whole(0..=99)).collect()
+    field.list(LOG)?.iter().map(|term| term.whole(0..=TERM_MAX)).collect()
+}
+
+/// Reads the choices of a question. The reason for each goes into the guide.
+fn choices(field: &Field<'_>, bounds: &Bounds, guide: &mut Guide) -> Option<Vec<Choice>> {
+    let (choices, reasons) = field.one_or_more(CHOICES, |field| choice(field, bounds))?.into_iter().unzip();
+    guide.reasons = reasons;
+    Some(choices)
 }
 
 fn choice(field: &Field<'_>, bounds: &Bounds) -> Option<(Choice, Option<String>)> {
@@ -224,8 +267,8 @@ fn choice(field: &Field<'_>, bounds: &Bounds) -> Option<(Choice, Option<String>)
 
 fn task(field: &Field<'_>, lesson: &StartingPoint) -> Option<GuidedTask> {
     let object = field.object()?;
-    let own = if object.given("scenario").is_some() { Some(start(&object)?) } else { None };
-    let bounds = bounds(own.as_ref().unwrap_or(lesson), &object);
+    let own_start = if object.given("scenario").is_some() { Some(start(&object)?) } else { None };
+    let bounds = bounds(own_start.as_ref().unwrap_or(lesson), &object);
     let say = sentence(&object.required("say"));
     let when = condition(&object.required("when"), &bounds);
     let forbid = object.optional("forbid").one_or_more(Action::ALL.len(), forbidden).unwrap_or_default();
@@ -233,23 +276,27 @@ fn task(field: &Field<'_>, lesson: &StartingPoint) -> Option<GuidedTask> {
     let solution = steps(&object.required("solution"), &bounds);
     let wrong = object.required("wrong").one_or_more(TASKS, |field| Some(steps(field, &bounds)));
     let introduced = introduced(&object);
-    let sites = own.as_ref().map(|_| sites::read(&object, bounds.nodes));
+    let sites = if own_start.is_some() { Some(sites::read(&object, bounds.nodes)) } else { None };
     let about = about(object.given("about"), say.as_deref(), &bounds).unwrap_or_default();
-    let names =
+    let part_names =
         object.given("parts").and_then(|field| part_names(&field, when.as_ref()?)).unwrap_or_default();
     object.refuse_others();
-    let (say, when, hints, wrong) = (say?, when?, hints?, wrong?);
-    Some((
-        Task { say, when, start: own, forbid, hints, solution, wrong, until: bounds.until },
-        introduced,
-        names,
-        about,
-        sites,
-    ))
+    let task = Task {
+        say: say?,
+        when: when?,
+        start: own_start,
+        forbid,
+        hints: hints?,
+        solution,
+        wrong: wrong?,
+        until: bounds.until,
+    };
+    Some(GuidedTask { task, introduced, part_names, about, sites })
 }
 
 fn part_names(field: &Field<'_>, when: &Check) -> Option<Texts> {
-    let (names, count) = (field.list(limits::EXPECTATIONS)?, requirements(when).len());
+    let names = field.list(limits::EXPECTATIONS)?;
+    let count = requirements(when).len();
     if names.len() != count {
         return field.wrong(format!("\"when\" has {count} parts: give a name or null for each"));
     }

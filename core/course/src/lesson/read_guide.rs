@@ -28,7 +28,8 @@ pub(super) fn guide(lesson: &Object<'_>, bounds: &Bounds) -> Guide {
         let pages = card(object, bounds, &mut guide.scenes).unwrap_or_default();
         guide.cards.extend(pages.into_iter().map(|page| CardPage { card: position, ..page }));
     }
-    (guide.hides, guide.sites) = (hidden(lesson), sites::read(lesson, bounds.nodes));
+    guide.hides = hidden(lesson);
+    guide.sites = sites::read(lesson, bounds.nodes);
     guide
 }
 
@@ -48,26 +49,34 @@ pub(super) fn introduced(object: &Object<'_>) -> Introduced {
             (part, term) => Some((part, term.map(|term| term.id))),
         }
     });
-    let (parts, terms): (Vec<_>, Vec<_>) = names.into_iter().flatten().unzip();
-    let parts = parts.into_iter().flatten().fold(Parts::default(), Parts::with);
-    Introduced { parts, terms: terms.into_iter().flatten().collect() }
+    let mut introduced = Introduced::default();
+    for (part, term) in names.unwrap_or_default() {
+        if let Some(part) = part {
+            introduced.parts = introduced.parts.with(part);
+        }
+        if let Some(term) = term {
+            introduced.terms.push(term);
+        }
+    }
+    introduced
 }
 
 /// Reads whom a page is about: those in this field, or without it the first server in its text.
 pub(super) fn about(field: Option<Field<'_>>, text: Option<&str>, bounds: &Bounds) -> Option<Vec<String>> {
-    let name = |field: &Field<'_>| match field.words(1..=LABEL_CHARS)? {
-        name if name.starts_with("node-") => node(field, bounds).map(|node| node.to_string()),
-        client => Some(client.to_owned()),
-    };
     match field {
-        Some(field) => field.list(SUBJECTS)?.iter().map(name).collect(),
+        Some(field) => field.list(SUBJECTS)?.iter().map(|name| server_or_client(name, bounds)).collect(),
         None => first_server(text?),
     }
 }
 
+fn server_or_client(field: &Field<'_>, bounds: &Bounds) -> Option<String> {
+    let name = field.words(1..=LABEL_CHARS)?;
+    if name.starts_with("node-") { Some(node(field, bounds)?.to_string()) } else { Some(name.to_owned()) }
+}
+
 /// Returns the first name of a server in a text, as a list.
 pub(super) fn first_server(text: &str) -> Option<Vec<String>> {
-    let mut words = text.split(|sign: char| !sign.is_ascii_alphanumeric() && sign != '-');
+    let mut words = text.split(|character: char| !character.is_ascii_alphanumeric() && character != '-');
     words
         .find(|word| word.starts_with("node-") && word.parse::<NodeId>().is_ok())
         .map(|name| vec![name.to_owned()])
@@ -80,31 +89,45 @@ pub(super) fn flag(field: &Field<'_>) -> bool {
 
 /// Reads the pages of a card. A page may begin a run of its own, which lasts for the rest of the card.
 fn card(object: &Object<'_>, lesson: &Bounds, scenes: &mut Vec<Scene>) -> Option<Vec<CardPage>> {
-    let (mut scene, mut own_bounds) = (None, None);
-    let mut page_in_its_run = |object: &Object<'_>| {
-        if object.given("scenario").is_some() {
-            let start = start(object)?;
-            let bounds = own_bounds.insert(bounds(&start, object));
-            scene = Some(scenes.len());
-            scenes.push(Scene {
-                start,
-                steps: steps(&object.optional("steps"), bounds),
-                until: bounds.until,
-                sites: sites::read(object, bounds.nodes),
-            });
-        }
-        Some(page(object, own_bounds.as_ref().unwrap_or(lesson)).map(|page| CardPage { scene, ..page }))
-    };
-    let mut pages = vec![page_in_its_run(object)?];
+    let mut run = PageRun { scene: None, bounds: Bounds { nodes: lesson.nodes, until: lesson.until } };
+    if object.given("scenario").is_some() {
+        run = add_scene(object, scenes)?;
+    }
+    let mut pages = vec![page(object, &run)];
     for further in object.optional("then").one_or_more(FURTHER_PAGES, Field::object).unwrap_or_default() {
-        pages.push(page_in_its_run(&further)?);
+        if further.given("scenario").is_some() {
+            run = add_scene(&further, scenes)?;
+        }
+        pages.push(page(&further, &run));
         further.refuse_others();
     }
     object.refuse_others();
     pages.into_iter().collect()
 }
 
-fn page(object: &Object<'_>, bounds: &Bounds) -> Option<CardPage> {
+/// The run that a page is about.
+struct PageRun {
+    /// Its position among the scenes; `None` for the run of the lesson.
+    scene: Option<usize>,
+    bounds: Bounds,
+}
+
+/// Reads the run that a page begins.
+fn add_scene(page: &Object<'_>, scenes: &mut Vec<Scene>) -> Option<PageRun> {
+    let start = start(page)?;
+    let bounds = bounds(&start, page);
+    scenes.push(Scene {
+        start,
+        steps: steps(&page.optional("steps"), &bounds),
+        until: bounds.until,
+        sites: sites::read(page, bounds.nodes),
+    });
+    Some(PageRun { scene: Some(scenes.len() - 1), bounds })
+}
+
+/// Reads a page. The position of its card is filled in later.
+fn page(object: &Object<'_>, run: &PageRun) -> Option<CardPage> {
+    let bounds = &run.bounds;
     let say = sentence(&object.required("say"));
     let when = condition(&object.optional("when"), bounds);
     let button = object.optional("button").words(1..=BUTTON_CHARS).map(str::to_owned);
@@ -115,7 +138,7 @@ fn page(object: &Object<'_>, bounds: &Bounds) -> Option<CardPage> {
     }
     let about = about(object.given("about"), say.as_deref(), bounds);
     let reveals = flag(&object.optional("reveals"));
-    Some(CardPage { card: 0, scene: None, say: say?, about, when, button, introduces, select, reveals })
+    Some(CardPage { card: 0, scene: run.scene, say: say?, about, when, button, introduces, select, reveals })
 }
 
 fn select(field: &Field<'_>, bounds: &Bounds) -> Option<Select> {
@@ -126,8 +149,8 @@ fn select(field: &Field<'_>, bounds: &Bounds) -> Option<Select> {
         return node(field, bounds).map(Select::Node);
     }
     let object = field.object()?;
-    let (node, index) =
-        (node(&object.required("node"), bounds), object.required("index").whole(1..=u64::MAX));
+    let node = node(&object.required("node"), bounds);
+    let index = object.required("index").whole(1..=u64::MAX);
     object.refuse_others();
     Some(Select::Entry(node?, Index(index?)))
 }

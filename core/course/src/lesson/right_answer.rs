@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use mini_raft_protocol::time::Micros;
-use mini_raft_protocol::{EntryId, Log, NodeId};
+use mini_raft_protocol::{EntryId, NodeId};
 use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::{Event, EventKind, Machine};
 use mini_raft_sim::judge::is_like;
@@ -55,8 +55,9 @@ impl Lesson {
             Question::Decides { .. } => self.case().map(|case| RightAnswer::Decision(case.decision)),
             Question::Number { count, before } => {
                 let mut events = self.events();
-                let is_end = |event: &Event| before.as_ref().is_some_and(|before| is_like(before, event));
-                if let Some(end) = events.iter().position(is_end) {
+                if let Some(before) = before
+                    && let Some(end) = events.iter().position(|event| is_like(before, event))
+                {
                     events.truncate(end);
                 }
                 Some(RightAnswer::Number(events.iter().filter(|event| is_like(count, event)).count() as u64))
@@ -69,7 +70,8 @@ impl Lesson {
             Question::Removed(node) => Some(RightAnswer::Entries(*node, self.removed(*node))),
             Question::CouldWin(_) => {
                 let run = self.when_asked();
-                let winners = run.world().machines().iter().filter(|it| ballot(run.world(), it).could_win);
+                let winners =
+                    run.world().machines().iter().filter(|machine| ballot(run.world(), machine).could_win);
                 Some(RightAnswer::Nodes(winners.map(Machine::id).collect()))
             }
         }
@@ -84,21 +86,29 @@ impl Lesson {
     #[doc(hidden)] // For the page only; not promised.
     pub fn when_asked(&self) -> Run {
         let Question::CouldWin(at) = self.prediction.answer else { return self.at_start() };
-        let earlier = self.guide.cards.iter().filter(|page| page.card + 1 < self.prediction.before);
-        let awaited = earlier.filter(|page| page.scene.is_none()).filter_map(|page| page.when.clone());
-        let with_steps_before = |end: Micros| {
-            let own: Vec<Step> = self.steps.iter().filter(|step| step.at < end).cloned().collect();
-            let mut steps = self.start.moments(&own);
-            steps.retain(|(due, _)| *due <= at);
-            let mut run = Run::new(self.start.scenario.setup.clone(), steps, &mut Vec::new());
-            run.watch_from(self.start.at, awaited.clone().collect());
-            run.run_until(at, &mut Vec::new());
-            run
-        };
         // The student has seen a step of that very moment only if a card before the question waits for it.
-        let run = with_steps_before(at);
-        let is_awaited = run.judges().iter().any(|judge| judge.met_at().is_none());
-        self.trial_as_supposed(if is_awaited { with_steps_before(at + Micros(1)) } else { run }).run
+        let mut run = self.run_with_steps_before(at, at);
+        let is_card_waiting = run.judges().iter().any(|judge| judge.met_at().is_none());
+        if is_card_waiting {
+            run = self.run_with_steps_before(at + Micros(1), at);
+        }
+        self.trial_as_supposed(run).run
+    }
+
+    /// Plays up to `until` with only those steps of the lesson that come before `steps_end`. The run has a judge
+    /// for each condition of the cards before the question.
+    fn run_with_steps_before(&self, steps_end: Micros, until: Micros) -> Run {
+        let own: Vec<Step> = self.steps.iter().filter(|step| step.at < steps_end).cloned().collect();
+        let mut steps = self.start.moments(&own);
+        steps.retain(|(due, _)| *due <= until);
+        let earlier_pages = self.guide.cards.iter().filter(|page| page.card + 1 < self.prediction.before);
+        let conditions =
+            earlier_pages.filter(|page| page.scene.is_none()).filter_map(|page| page.when.clone());
+
+        let mut run = Run::new(self.start.scenario.setup.clone(), steps, &mut Vec::new());
+        run.watch_from(self.start.at, conditions.collect());
+        run.run_until(until, &mut Vec::new());
+        run
     }
 
     /// Begins a trial in which all servers are back, if the question supposes that.
@@ -116,14 +126,15 @@ impl Lesson {
     pub(super) fn at_risk(&self, node: NodeId) -> Result<Vec<Mark>, String> {
         let present = Trial::new(self.when_asked());
         let world = present.run.world();
-        let (mut marks, is_sound) = (self.prediction.answer.marks(world), is_durability_guaranteed(world));
+        let mut marks = self.prediction.answer.marks(world);
+        let is_sound = is_durability_guaranteed(world);
         if marks.is_empty() && !is_sound {
             return Err(format!(
                 "nothing is certain about the entries of {node}: this run breaks a rule or loses a disk"
             ));
         }
-        marks.retain(|it| matches!(it, Mark::Entry(id) if risk(world, node, *id) != Risk::Safe));
-        // The later entries are lost with the first.
+        marks.retain(|mark| matches!(mark, Mark::Entry(id) if risk(world, node, *id) != Risk::Safe));
+        // It is enough to show that the first can be lost, because the later entries are lost with it.
         let Some(&Mark::Entry(first)) = marks.first() else { return Ok(marks) };
         let has_rival = is_sound && matches!(risk(world, node, first), Risk::Rival(_));
         if has_rival || lose(&present, first).is_some() {
@@ -150,15 +161,18 @@ impl Lesson {
 
     /// The entries that a node removes from its log during the lesson.
     fn removed(&self, node: NodeId) -> Vec<EntryId> {
-        let (mut run, mut events, mut removed) = (self.run(), Vec::new(), Vec::new());
+        let mut run = self.run();
+        let mut events = Vec::new();
+        let mut removed = Vec::new();
         run.run_until(self.start.at, &mut Vec::new());
         while run.next_at().is_some_and(|at| at <= self.until) {
-            let log = run.world().machine(node).and_then(Machine::node).map(|node| node.log().clone());
+            let log_before = run.world().machine(node).and_then(Machine::node).map(|node| node.log().clone());
             run.step(&mut events);
             for event in events.drain(..).filter(|event| event.node == Some(node)) {
-                if let EventKind::Truncate { from } = event.kind {
-                    removed
-                        .extend(log.iter().flat_map(|log: &Log| log.iter_from(from)).map(|entry| entry.id()));
+                if let EventKind::Truncate { from } = event.kind
+                    && let Some(log) = &log_before
+                {
+                    removed.extend(log.iter_from(from).map(|entry| entry.id()));
                 }
             }
         }

@@ -39,33 +39,31 @@ pub enum Mark {
 impl Question {
     /// Everything that a student can mark in this world; nothing if the question has another kind of answer.
     pub fn marks(&self, world: &World) -> Vec<Mark> {
-        let last_entries = |node: NodeId, count: u64| -> Vec<Mark> {
-            let Some(log) = world.machine(node).map(log_of) else { return Vec::new() };
-            let first = log.first_index().max(Index((log.last().index.0 + 1).saturating_sub(count)));
-            log.iter_from(first).map(|entry| Mark::Entry(entry.id())).collect()
-        };
         match self {
             Question::Nodes(_) | Question::CouldWin(_) => {
                 world.machines().iter().map(|machine| Mark::Node(machine.id())).collect()
             }
-            Question::Removed(node) => last_entries(*node, u64::MAX),
+            Question::Removed(node) => last_entries(world, *node, u64::MAX),
             Question::CouldBeLost(node) => {
                 let last = world.machine(*node).map_or(0, |machine| log_of(machine).last().index.0);
                 let safe = safe_up_to(world).get(node.0 as usize).map_or(0, |index| index.0);
                 let count = if last < safe + ENTRIES_MAX { ENTRIES_MAX } else { ENTRIES_AT_RISK_MAX };
-                let mut marks = last_entries(*node, count);
+                let mut marks = last_entries(world, *node, count);
                 // Neither answer about such an entry could be called wrong.
                 marks.retain(
-                    |it| !matches!(it, Mark::Entry(id) if risk(world, *node, *id) == Risk::NotGuaranteed),
+                    |mark| !matches!(mark, Mark::Entry(id) if risk(world, *node, *id) == Risk::NotGuaranteed),
                 );
                 marks
             }
             Question::Forgotten(node) => {
-                let mut marks = last_entries(*node, ENTRIES_MAX);
+                let mut marks = last_entries(world, *node, ENTRIES_MAX);
                 if let Some(node) = world.machine(*node).and_then(Machine::node) {
-                    marks.extend(node.voted_for().map(|vote| Mark::Vote(vote, node.current_term())));
-                    let index = node.commit_index();
-                    marks.extend((index > Index::ZERO).then_some(Mark::CommitIndex(index)));
+                    if let Some(vote) = node.voted_for() {
+                        marks.push(Mark::Vote(vote, node.current_term()));
+                    }
+                    if node.commit_index() > Index::ZERO {
+                        marks.push(Mark::CommitIndex(node.commit_index()));
+                    }
                 }
                 marks
             }
@@ -76,6 +74,13 @@ impl Question {
             | Question::Decides { .. } => Vec::new(),
         }
     }
+}
+
+/// Returns marks for at most `count` entries at the end of a node's log.
+fn last_entries(world: &World, node: NodeId, count: u64) -> Vec<Mark> {
+    let Some(log) = world.machine(node).map(log_of) else { return Vec::new() };
+    let first = log.first_index().max(Index((log.last().index.0 + 1).saturating_sub(count)));
+    log.iter_from(first).map(|entry| Mark::Entry(entry.id())).collect()
 }
 
 impl Lesson {
@@ -127,12 +132,13 @@ impl Lesson {
     pub(super) fn forgotten(&self, question: &Question, id: NodeId) -> Vec<Mark> {
         let trial = self.crash(id);
         let Some(node) = trial.run.world().machine(id).and_then(Machine::node) else { return Vec::new() };
-        let is_forgotten = |mark: &Mark| match mark {
+        let mut marks = question.marks(self.at_start().world());
+        marks.retain(|mark| match mark {
             Mark::Entry(entry) => !node.log().holds(*entry),
-            Mark::Vote(vote, term) => (node.voted_for(), node.current_term()) != (Some(*vote), *term),
+            Mark::Vote(vote, term) => node.voted_for() != Some(*vote) || node.current_term() != *term,
             Mark::CommitIndex(index) => node.commit_index() != *index,
             Mark::Node(_) => false,
-        };
-        question.marks(self.at_start().world()).into_iter().filter(is_forgotten).collect()
+        });
+        marks
     }
 }

@@ -17,29 +17,12 @@ impl Lesson {
         let too_long = format!("more than {EVENTS_MAX} events happen until then");
         if self.start.play(&self.steps, Vec::new(), self.until).is_none() {
             mistakes.add("until_ms", &too_long);
-        } else if let Question::CouldBeLost(node) = self.prediction.answer {
-            if let Err(why) = self.at_risk(node) {
-                mistakes.add(
-                    "prediction.answer.could_be_lost",
-                    format!("{why}; ask about another node or moment"),
-                );
-            }
-        } else if self.answer().is_none() {
-            match self.prediction.answer {
-                Question::Decides { node, .. } => {
-                    mistakes.add("prediction.answer.decides", self.why_no_case(node))
-                }
-                _ => mistakes.add("prediction.answer.choices", "exactly one choice must be true at until_ms"),
-            }
+        } else {
+            self.verify_prediction(&mut mistakes);
         }
         for (number, scene) in self.guide.scenes.iter().enumerate() {
             if scene.start.play(&scene.steps, Vec::new(), scene.until).is_none() {
-                let pages = &self.guide.cards;
-                let first = pages.iter().position(|page| page.scene == Some(number)).unwrap_or_default();
-                let card = pages[first].card;
-                let further = pages[..first].iter().filter(|page| page.card == card).count().checked_sub(1);
-                let then = further.map(|page| format!(".then[{page}]")).unwrap_or_default();
-                mistakes.add(format!("cards[{card}]{then}.until_ms"), &too_long);
+                mistakes.add(self.path_to_end_of_scene(number), &too_long);
             }
         }
         for (number, task) in self.tasks.iter().enumerate() {
@@ -55,18 +38,49 @@ impl Lesson {
         }
         if mistakes.0.is_empty() { Ok(()) } else { Err(mistakes) }
     }
+
+    /// Adds a mistake if the prediction has no certain answer.
+    fn verify_prediction(&self, mistakes: &mut Mistakes) {
+        if let Question::CouldBeLost(node) = self.prediction.answer {
+            if let Err(why) = self.at_risk(node) {
+                mistakes.add(
+                    "prediction.answer.could_be_lost",
+                    format!("{why}; ask about another node or moment"),
+                );
+            }
+        } else if self.answer().is_none() {
+            match self.prediction.answer {
+                Question::Decides { node, .. } => {
+                    mistakes.add("prediction.answer.decides", self.why_no_case(node))
+                }
+                _ => mistakes.add("prediction.answer.choices", "exactly one choice must be true at until_ms"),
+            }
+        }
+    }
+
+    /// Returns where the file has the `until_ms` of a scene: in the page that begins it.
+    fn path_to_end_of_scene(&self, scene: usize) -> String {
+        let pages = &self.guide.cards;
+        let first = pages.iter().position(|page| page.scene == Some(scene)).unwrap_or_default();
+        let card = pages[first].card;
+        // The first page of a card is the card itself, and the others are in its list `then`.
+        let earlier_pages = pages[..first].iter().filter(|page| page.card == card).count();
+        let then = earlier_pages.checked_sub(1).map(|page| format!(".then[{page}]")).unwrap_or_default();
+        format!("cards[{card}]{then}.until_ms")
+    }
 }
 
 impl StartingPoint {
     /// Plays these steps, with a judge for each check. Returns the run at its end, or `None` if it has too many events.
     pub fn play(&self, steps: &[Step], checks: Vec<Check>, until: Micros) -> Option<Run> {
-        let (mut events, mut left) = (Vec::new(), EVENTS_MAX);
+        let mut events = Vec::new();
+        let mut events_left = EVENTS_MAX;
         let mut run = Run::new(self.scenario.setup.clone(), self.moments(steps), &mut events);
         run.watch_from(self.at, checks);
         while run.next_at().is_some_and(|at| at <= until) {
             events.clear();
             run.step(&mut events);
-            left = left.checked_sub(events.len())?;
+            events_left = events_left.checked_sub(events.len())?;
         }
         run.run_until(until, &mut events);
         Some(run)

@@ -1,0 +1,116 @@
+//! Suggests goals for the task of a lesson, from what its solution achieves.
+
+use std::collections::BTreeSet;
+
+use mini_raft_protocol::{EntryId, Index};
+use mini_raft_sim::cluster::{Command, Target, World};
+use mini_raft_sim::kv::Op;
+use mini_raft_sim::scenario::{Check, EntryIs, LeaderIs, Step};
+
+use super::{Outline, Suggestion, json};
+use crate::moves::by_hand::{WAIT, fixed_key_moments, is_for_moves, next_rest};
+use crate::what_if::logs::log_of;
+
+/// A condition, after its description.
+type Goal = (String, Check);
+
+impl Outline {
+    /// The conditions that the solution achieves, and doing nothing does not. `None` if the run is too long.
+    pub(super) fn goals(&self, property_name: fn(&str) -> String) -> Option<Vec<Suggestion>> {
+        let solved = self.start.play(&self.solution, Vec::new(), self.until)?;
+        let start = self.start.play(&[], Vec::new(), self.start.at)?;
+        let mut goals = leader_goals(start.world(), solved.world());
+        for step in &self.solution {
+            if let Command::Request { op: Op::Set { key, value }, .. } = &step.command {
+                goals.extend(write_goals(key, value));
+            }
+        }
+        let is_by_hand = !fixed_key_moments(&self.start.scenario).is_empty() && is_for_moves(start.world());
+        if is_by_hand && let Some(last) = self.solution.last() {
+            let mut after_moves = self.start.play(&self.solution, Vec::new(), last.at)?;
+            after_moves.run_until(next_rest(&after_moves), &mut Vec::new());
+            goals.extend(entry_goals(start.world(), after_moves.world()));
+        }
+        for property in solved.checks().broken() {
+            let broken = Check::Violations(vec![(*property).to_owned()]);
+            goals.push((format!("{} is violated", property_name(property)), broken));
+        }
+        // By hand, no timer runs out for a student who does nothing.
+        let idle_step = is_by_hand.then_some(Step { at: self.start.at, command: WAIT });
+        self.met_only_by_solution(&goals, idle_step.as_slice())
+    }
+
+    /// Keeps the goals that the solution meets, and the steps of an idle student do not. `None` if a run is too long.
+    fn met_only_by_solution(&self, goals: &[Goal], idle_steps: &[Step]) -> Option<Vec<Suggestion>> {
+        let checks: Vec<Check> = goals.iter().map(|(_, check)| check.clone()).collect();
+        let solved = self.start.play(&self.solution, checks.clone(), self.until)?;
+        let idle = self.start.play(idle_steps, checks, self.until)?;
+        let mut suggestions = Vec::new();
+        for (position, (name, check)) in goals.iter().enumerate() {
+            if solved.judges()[position].met_at().is_some() && idle.judges()[position].met_at().is_none() {
+                suggestions.push(Suggestion::new(name, &json(check)));
+            }
+        }
+        Some(suggestions)
+    }
+}
+
+/// Returns the goals about who leads.
+fn leader_goals(start: &World, solved: &World) -> Vec<Goal> {
+    let mut goals = Vec::new();
+    // This goal comes first, because it depends on chance who wins an election.
+    if let Some(first) = start.leader() {
+        let is_gone = Check::Not(Box::new(Check::Leader(LeaderIs::Node(first))));
+        let is_replaced = Check::All(vec![Check::Leader(LeaderIs::Someone), is_gone]);
+        goals.push((format!("another server than {first} leads"), is_replaced));
+    }
+    if let Some(leader) = solved.leader() {
+        goals.push((format!("{leader} leads"), Check::Leader(LeaderIs::Node(leader))));
+    }
+    goals.push(("two servers lead at the same time".to_owned(), Check::Leaders(2)));
+    goals.push(("nobody leads".to_owned(), Check::Leader(LeaderIs::NoOne)));
+    goals
+}
+
+/// Returns the goals that a client's write is applied, and that it is lost.
+fn write_goals(key: &str, value: &str) -> Vec<Goal> {
+    let applied = Check::Applied { node: Target::Leader, key: key.to_owned(), value: Some(value.to_owned()) };
+    let is_nowhere = Check::Entry(EntryIs {
+        index: None,
+        term: None,
+        key: Some(key.to_owned()),
+        value: Some(value.to_owned()),
+        times: 1,
+        on: 0,
+    });
+    let vanishes = Check::Then(vec![Check::Not(Box::new(is_nowhere.clone())), is_nowhere]);
+    vec![
+        (format!("the leader has applied {key} = {value}"), applied),
+        (format!("{key} = {value} is written to a log, and later vanishes from all logs"), vanishes),
+    ]
+}
+
+/// Returns a goal for each entry that is in another number of logs afterwards, the latest entry first.
+fn entry_goals(before: &World, after: &World) -> Vec<Goal> {
+    let logs = before.machines().iter().chain(after.machines()).map(log_of);
+    let all: BTreeSet<EntryId> =
+        logs.flat_map(|log| log.iter_from(Index(1))).map(|entry| entry.id()).collect();
+    let changed = all.into_iter().rev().filter(|id| copies(before, *id) != copies(after, *id));
+    changed.map(|id| entry_goal(id, copies(after, id))).collect()
+}
+
+fn copies(world: &World, entry: EntryId) -> usize {
+    world.machines().iter().filter(|machine| log_of(machine).holds(entry)).count()
+}
+
+/// Returns the goal that an entry is in `on` logs.
+fn entry_goal(EntryId { index, term }: EntryId, on: usize) -> Goal {
+    let name = match on {
+        0 => format!("entry {index} of term {term} is in no log"),
+        1 => format!("entry {index} of term {term} is in one log"),
+        _ => format!("entry {index} of term {term} is in {on} logs"),
+    };
+    let entry =
+        EntryIs { index: Some(index), term: Some(term), key: None, value: None, times: 1, on: on as _ };
+    (name, Check::Entry(entry))
+}
