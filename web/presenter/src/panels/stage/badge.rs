@@ -2,7 +2,7 @@
 
 use mini_raft_course::parts::{Part, Parts};
 
-use super::figure::{Figure, Picture, Tone, transform};
+use super::figure::{BASELINE, Figure, Picture, Tone, WRAP_RATIO, rows_below_middle, transform};
 use super::scene::Scene;
 use crate::analysis::tally::{Answer, Count};
 use crate::cluster_view::nodes::NodeView;
@@ -16,12 +16,38 @@ use crate::stage_layout::geometry::{BADGE_HEIGHT, Geometry, RouteEnd, TEXT_SIZE}
 use crate::text::{self, clauses, short_index};
 use crate::tr;
 
-/// The sizes of a badge's parts, before it is scaled.
+const ROWS_MAX: usize = 2;
+
+// The sizes of a badge's parts, before it is scaled.
 const ROW_HEIGHT: f64 = 12.5;
+const ONE_ROW_BADGE_HEIGHT: f64 = 20.0;
+const CORNER_RADIUS: f64 = 10.0;
 const PADDING: f64 = 5.0;
+/// What a row of words needs beyond their estimated width.
+const WORDS_MARGIN: f64 = 4.0;
+
+/// The sign ≠ as a path, because some fonts put its stroke beside the bars.
+const UNEQUAL_SIGN: &str = "h10m0 4h-10m2.5 3.5l5 -11";
+const UNEQUAL_SIGN_WIDTH: f64 = 14.0;
+/// Where that path begins, from the middle of its row's left edge.
+const UNEQUAL_SIGN_START: Point = Point { x: 2.0, y: -2.0 };
+
+/// The room for the word that says which set of voters a row of dots shows.
+const LABEL_WIDTH: f64 = 2.2 * TEXT_SIZE;
+const LABEL_BASELINE: f64 = 4.0;
+/// The vertical line after the dot that completes a majority.
+const THRESHOLD_LINE: &str = "m2.5 -5.5v11";
 const THRESHOLD_WIDTH: f64 = 5.0;
 /// The least and the most room for a dot.
-const DOT_WIDTH: (f64, f64) = (8.5, 15.0);
+const DOT_WIDTH_MIN: f64 = 8.5;
+const DOT_WIDTH_MAX: f64 = 15.0;
+/// The radius of a dot, as a share of its room.
+const DOT_RADIUS_SHARE: f64 = 0.36;
+/// How far a stroke through a dot extends to each side, as a share of the dot's radius.
+const STROKE_REACH: f64 = 0.8;
+/// The slopes of such strokes. The y axis points down.
+const RISING: f64 = -1.0;
+const FALLING: f64 = 1.0;
 
 /// A few words about a server. Screen readers get them from its name and description.
 #[derive(Clone, Debug, PartialEq)]
@@ -53,36 +79,63 @@ impl Tag {
 
 /// Returns the badges. What the user has asked for with *What if* takes the place of a count.
 pub fn badges(scene: &Scene, nodes: &[NodeView], what_if: &WhatIfView, parts: Parts) -> Vec<Badge> {
-    let badge = |view: &NodeView| {
-        let answers = what_if.nodes.get(view.node as usize).cloned().unwrap_or_default();
-        let face = scene.faces.get(view.node as usize).cloned().unwrap_or_default();
-        let tone =
-            |chance| if matches!(chance, Chance::No | Chance::Leads) { Tone::Quiet } else { Tone::Notable };
-        let mut tags = Vec::from_iter(answers.chance.map(|it| Tag::new(strings::chance(it), tone(it))));
-        tags.extend(answers.loss.map(|it| Tag::new(it.words, if it.any { Tone::Bad } else { Tone::Quiet })));
-        let counts = if tags.is_empty() { face.counts } else { Vec::new() };
-        if counts.is_empty() {
-            tags.extend(face.tags);
-            let has_room = tags.len() < 2 && parts.has(Part::Laboratory);
-            tags.extend(indexes(view).filter(|_| has_room).map(|it| Tag::new(it, Tone::Quiet)));
+    nodes
+        .iter()
+        .filter(|view| scene.geometry.shows(RouteEnd::Node(view.node)))
+        .filter_map(|view| badge(scene, view, what_if, parts))
+        .collect()
+}
+
+/// Returns the badge of one server, or `None` if it would be empty.
+fn badge(scene: &Scene, view: &NodeView, what_if: &WhatIfView, parts: Parts) -> Option<Badge> {
+    let face = scene.faces.get(view.node as usize).cloned().unwrap_or_default();
+    let mut tags = what_if_tags(what_if, view.node);
+    let counts = if tags.is_empty() { face.counts } else { Vec::new() };
+    if counts.is_empty() {
+        tags.extend(face.tags);
+        if tags.len() < ROWS_MAX
+            && parts.has(Part::Laboratory)
+            && let Some(words) = commit_words(view)
+        {
+            tags.push(Tag::new(words, Tone::Quiet));
         }
-        (tags.len() + counts.len() > 0).then(|| Badge { node: view.node, hue: hue(view.term), counts, tags })
-    };
-    nodes.iter().filter(|view| scene.geometry.shows(RouteEnd::Node(view.node))).filter_map(badge).collect()
+    }
+    if tags.is_empty() && counts.is_empty() {
+        return None;
+    }
+    Some(Badge { node: view.node, hue: hue(view.term), counts, tags })
+}
+
+/// Returns the answers of *What if* for a server: whether it could win, and what would be lost.
+fn what_if_tags(what_if: &WhatIfView, node: u32) -> Vec<Tag> {
+    let answers = what_if.nodes.get(node as usize).cloned().unwrap_or_default();
+    let mut tags = Vec::new();
+    if let Some(chance) = answers.chance {
+        let tone = if matches!(chance, Chance::No | Chance::Leads) { Tone::Quiet } else { Tone::Notable };
+        tags.push(Tag::new(strings::chance(chance), tone));
+    }
+    if let Some(loss) = answers.loss {
+        let tone = if loss.any { Tone::Bad } else { Tone::Quiet };
+        tags.push(Tag::new(loss.words, tone));
+    }
+    tags
 }
 
 /// Returns how much of its log the selected server has committed. A crashed one has lost its commit index.
-fn indexes(view: &NodeView) -> Option<String> {
+fn commit_words(view: &NodeView) -> Option<String> {
+    if view.names.are_of_log() {
+        // In a message log, only the messages of a leader show its commit index.
+        return (view.commit_index > 0).then(|| tr!("commit {index}", index = view.commit_index));
+    }
+    if !view.selected {
+        return None;
+    }
     match view.state {
-        // Only the messages of a leader show its commit index.
-        _ if view.names.are_of_log() => {
-            (view.commit_index > 0).then(|| tr!("commit {index}", index = view.commit_index))
-        }
-        _ if !view.selected => None,
         NodeState::Down => Some(tr!("{entries} on disk", entries = short_index(view.last_index))),
         NodeState::Unheard => None,
         _ => {
-            let [committed, entries] = [view.commit_index, view.last_index].map(short_index);
+            let committed = short_index(view.commit_index);
+            let entries = short_index(view.last_index);
             Some(tr!("{committed} of {entries} committed"))
         }
     }
@@ -91,88 +144,120 @@ fn indexes(view: &NodeView) -> Option<String> {
 impl Badge {
     /// Returns its picture, and the area that this takes.
     pub(super) fn draw(&self, geometry: &Geometry) -> (Picture, Rectangle) {
-        let (place, unit) = (geometry.badge(self.node), geometry.text_scale());
-        let room = place.width / unit - 2.0 * PADDING;
-        let lines = match &self.tags[..] {
-            [] => Vec::new(),
-            [only] => wrapped(&only.words, 1.15 * room / TEXT_SIZE).into_iter().map(str::to_owned).collect(),
-            [first, rest @ ..] => vec![first.words.clone(), clauses(rest.iter().map(|it| &it.words))],
-        };
+        let place = geometry.badge(self.node);
+        let scale = geometry.text_scale();
+        let room = place.width / scale - 2.0 * PADDING;
+        let lines = self.tag_lines(room);
         let rows = lines.len() + self.counts.len();
-        let (mut figures, mut width) = (Vec::new(), 0.0_f64);
+
+        let mut figures = Vec::new();
+        let mut widest_row = 0.0_f64;
         for row in 0..rows {
-            let y = ROW_HEIGHT * (row as f64 - (rows - 1) as f64 / 2.0);
-            width = width.max(match self.counts.get(row) {
+            let y = ROW_HEIGHT * rows_below_middle(row, rows);
+            let row_width = match self.counts.get(row) {
                 Some(count) => draw_count(count, y, room, &mut figures),
                 None => draw_words(&lines[row - self.counts.len()], y, room, &mut figures),
-            });
+            };
+            widest_row = widest_row.max(row_width);
         }
-        let (width, height) = (width + 2.0 * PADDING, if rows == 1 { 20.0 } else { BADGE_HEIGHT });
+
+        let width = widest_row + 2.0 * PADDING;
+        let height = if rows == 1 { ONE_ROW_BADGE_HEIGHT } else { BADGE_HEIGHT };
         let is_enough = self.counts.iter().all(|count| count.missing() == 0);
         let (kind, class) = match self.tags.first() {
             Some(tag) => ("tag", tag.tone.class()),
-            None => ("count", if is_enough { "count-box count-enough" } else { "count-box" }),
+            None if is_enough => ("count", "count-box count-enough"),
+            None => ("count", "count-box"),
         };
-        figures
-            .insert(0, Figure::rounded(class, Rectangle { centre: Point::default(), width, height }, 10.0));
-        let centre = Point { y: place.top() + height * unit / 2.0, ..place.centre };
+        let background = Rectangle { centre: Point::default(), width, height };
+        figures.insert(0, Figure::rounded(class, background, CORNER_RADIUS));
+
+        let centre = Point { y: place.top() + height * scale / 2.0, ..place.centre };
         let picture = Picture {
             kind,
             hue: self.hue,
-            transform: transform(centre, unit),
+            transform: transform(centre, scale),
             figures,
             ..Picture::default()
         };
-        (picture, Rectangle { centre, width: width * unit, height: height * unit })
+        (picture, Rectangle { centre, width: width * scale, height: height * scale })
+    }
+
+    /// Returns the tags as at most two lines. A single tag may wrap; of several, all but the first share a line.
+    fn tag_lines(&self, room: f64) -> Vec<String> {
+        match &self.tags[..] {
+            [] => Vec::new(),
+            [only] => {
+                wrapped(&only.words, WRAP_RATIO * room / TEXT_SIZE).into_iter().map(str::to_owned).collect()
+            }
+            [first, rest @ ..] => vec![first.words.clone(), clauses(rest.iter().map(|tag| &tag.words))],
+        }
     }
 }
 
 /// Draws a row of words, and returns its width.
 fn draw_words(words: &str, y: f64, room: f64, figures: &mut Vec<Figure>) -> f64 {
-    let width = room.min(TEXT_SIZE * text_width(words) + 4.0);
-    // This sign is a shape, because some fonts put its stroke beside the bars.
-    let (words, indent) = words.strip_prefix('≠').map_or((words, 0.0), |rest| (rest.trim_start(), 14.0));
-    figures.push(Figure::line("", words, Point { x: indent / 2.0, y: y + 4.3 }, room - indent));
-    let sign = Point { x: 2.0 - width / 2.0, y: y - 2.0 };
-    figures
-        .extend((indent > 0.0).then(|| Figure::Path("unequal", format!("M{sign}h10m0 4h-10m2.5 3.5l5 -11"))));
+    let width = room.min(TEXT_SIZE * text_width(words) + WORDS_MARGIN);
+    let baseline = y + BASELINE;
+    if let Some(rest) = words.strip_prefix('≠') {
+        let at = Point { x: UNEQUAL_SIGN_WIDTH / 2.0, y: baseline };
+        figures.push(Figure::line("", rest.trim_start(), at, room - UNEQUAL_SIGN_WIDTH));
+        let start = Point { x: UNEQUAL_SIGN_START.x - width / 2.0, y: y + UNEQUAL_SIGN_START.y };
+        figures.push(Figure::Path("unequal", format!("M{start}{UNEQUAL_SIGN}")));
+    } else {
+        figures.push(Figure::line("", words, Point { x: 0.0, y: baseline }, room));
+    }
     width
 }
 
-/// Draws a dot for each voter and a line where they are enough, or digits if those do not fit. Returns the width.
+/// Draws a dot for each voter and a line after a majority of them, and returns the width.
+///
+/// Two votes of five look like `●●○|○○`, or like `2/5` if the dots do not fit.
 fn draw_count(count: &Count, y: f64, room: f64, figures: &mut Vec<Figure>) -> f64 {
-    let (label, voters) = (text::tally::voters(count.of), count.answers.len());
-    let indent = if label.is_empty() { 0.0 } else { 2.2 * TEXT_SIZE };
-    let step = ((room - indent - THRESHOLD_WIDTH) / voters as f64).min(DOT_WIDTH.1);
-    if step < DOT_WIDTH.0 {
+    let label = text::tally::voters(count.of);
+    let voters = count.answers.len();
+    let indent = if label.is_empty() { 0.0 } else { LABEL_WIDTH };
+    let dot_width = ((room - indent - THRESHOLD_WIDTH) / voters as f64).min(DOT_WIDTH_MAX);
+    if dot_width < DOT_WIDTH_MIN {
         let digits = format!("{label} {}/{voters}", count.those(Answer::Yes).len());
         return draw_words(digits.trim_start(), y, room, figures);
     }
-    let (width, radius) = (indent + step * voters as f64 + THRESHOLD_WIDTH, 0.36 * step);
+    let width = indent + dot_width * voters as f64 + THRESHOLD_WIDTH;
     let mut x = indent - width / 2.0;
-    figures.extend(
-        (indent > 0.0).then(|| Figure::line("", label, Point { x: x - indent / 2.0, y: y + 4.0 }, indent)),
-    );
+    if !label.is_empty() {
+        figures.push(Figure::line("", label, Point { x: x - indent / 2.0, y: y + LABEL_BASELINE }, indent));
+    }
     for (number, (_, answer)) in (1..).zip(&count.answers) {
-        let dot = Rectangle { centre: Point { x: x + step / 2.0, y }, ..Rectangle::default() }.grown(radius);
-        let stroke = |slope: f64| {
-            let [from, to] =
-                [-0.8, 0.8].map(|way| dot.centre.moved(Point { x: 1.0, y: slope }, way * radius));
-            Figure::Path("sign", format!("M{from}L{to}"))
-        };
-        match answer {
-            Answer::Yes => figures.push(Figure::rounded("pip pip-yes", dot, radius)),
-            Answer::Open => figures.push(Figure::rounded("pip", dot, radius)),
-            Answer::Uncounted => {
-                figures.extend([Figure::rounded("pip pip-uncounted", dot, radius), stroke(-1.0)])
-            }
-            Answer::No => figures.extend([stroke(1.0), stroke(-1.0)]),
-        }
-        x += step;
+        draw_answer(*answer, Point { x: x + dot_width / 2.0, y }, DOT_RADIUS_SHARE * dot_width, figures);
+        x += dot_width;
         if number == count.needed {
-            figures.push(Figure::Path("sign", format!("M{}m2.5 -5.5v11", Point { x, y })));
+            figures.push(Figure::Path("sign", format!("M{}{THRESHOLD_LINE}", Point { x, y })));
             x += THRESHOLD_WIDTH;
         }
     }
     width
+}
+
+/// Draws one voter's answer: a full dot, an empty one, one that is struck out, or a cross.
+fn draw_answer(answer: Answer, centre: Point, radius: f64, figures: &mut Vec<Figure>) {
+    let dot = Rectangle { centre, ..Rectangle::default() }.grown(radius);
+    match answer {
+        Answer::Yes => figures.push(Figure::rounded("pip pip-yes", dot, radius)),
+        Answer::Open => figures.push(Figure::rounded("pip", dot, radius)),
+        Answer::Uncounted => {
+            figures.push(Figure::rounded("pip pip-uncounted", dot, radius));
+            figures.push(stroke(centre, radius, RISING));
+        }
+        Answer::No => {
+            figures.push(stroke(centre, radius, FALLING));
+            figures.push(stroke(centre, radius, RISING));
+        }
+    }
+}
+
+fn stroke(centre: Point, radius: f64, slope: f64) -> Figure {
+    let direction = Point { x: 1.0, y: slope };
+    let from = centre.moved(direction, -STROKE_REACH * radius);
+    let to = centre.moved(direction, STROKE_REACH * radius);
+    Figure::Path("sign", format!("M{from}L{to}"))
 }

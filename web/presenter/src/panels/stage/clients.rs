@@ -15,6 +15,10 @@ use crate::{t, tr, trn};
 
 /// The number of lines beside a client.
 pub(super) const LINES_MAX: usize = 3;
+/// The position of the line that says what has become of the request.
+pub(super) const STATUS_LINE: usize = 1;
+/// Maximum width of a value that was read, in multiples of the font's size.
+const VALUE_WIDTH_MAX: f64 = 9.0;
 
 /// A client on the stage.
 #[derive(Clone, Debug, PartialEq)]
@@ -35,37 +39,42 @@ impl ClientView {
     pub fn sentence(&self) -> String {
         let name = labels::client(&self.name);
         let Some(((request, _), rest)) = self.lines.split_first() else { return tr!("A client: {name}.") };
-        let lines = [format!("“{request}”")].into_iter().chain(rest.iter().map(|(words, _)| words.clone()));
-        tr!(
-            "{name}: {words}.",
-            words = Vec::from_iter(lines).join(t!("between the lines of a label" => "; "))
-        )
+        let mut lines = vec![format!("“{request}”")];
+        lines.extend(rest.iter().map(|(words, _)| words.clone()));
+        tr!("{name}: {words}.", words = lines.join(t!("between the lines of a label" => "; ")))
     }
 }
 
-pub(super) fn clients<'a>(moment: &Moment<'a>) -> Vec<ClientView> {
-    let world = moment.analysis.world;
-    let view = |(position, client): (u32, &'a Client)| {
-        let request = moment
-            .analysis
-            .request(client)
-            .filter(|_| !(moment.is_play_scenario && is_left_over(client, world.now())));
-        let is_wrong = request.is_some_and(|it| it.flaw.is_some());
-        let room = if moment.geometry.request_width(position) > 0.0 { LINES_MAX } else { 0 };
-        let shows_source = |server| is_wrong || (room > 0 && moment.analysis.node(server).is_some());
-        let server =
-            request.and_then(|it| it.server).filter(|it| client.operation().is_some() || shows_source(*it));
-        let lines = request.map(|request| lines(moment, client, &request)).unwrap_or_default();
-        let mut view = ClientView { name: client.id().to_string(), server, lines, is_wrong, report: None };
-        if view.lines.len() > room {
-            let rank = if is_wrong { Rank::Wrong } else { moment.rank(&view.name, Rank::Client) };
-            view.report = Some(Report::new(rank, view.sentence()));
-        }
-        view
-    };
-    (0..).zip(world.clients()).map(view).collect()
+pub(super) fn clients(moment: &Moment) -> Vec<ClientView> {
+    let clients = (0..).zip(moment.analysis.world.clients());
+    clients.map(|(position, client)| client_view(moment, position, client)).collect()
 }
 
+fn client_view<'a>(moment: &Moment<'a>, position: u32, client: &'a Client) -> ClientView {
+    let name = client.id().to_string();
+    let mut view = ClientView { name, server: None, lines: Vec::new(), is_wrong: false, report: None };
+    let Some(request) = moment.analysis.request(client) else { return view };
+    if moment.is_play_scenario && is_left_over(client, moment.analysis.world.now()) {
+        return view;
+    }
+    view.is_wrong = request.flaw.is_some();
+    view.lines = lines(moment, client, &request);
+
+    let has_room = moment.geometry.request_width(position) > 0.0;
+    if let Some(server) = request.server {
+        let is_waiting = client.operation().is_some();
+        if is_waiting || view.is_wrong || (has_room && moment.analysis.node(server).is_some()) {
+            view.server = Some(server);
+        }
+    }
+    if !has_room || view.lines.len() > LINES_MAX {
+        let rank = if view.is_wrong { Rank::Wrong } else { moment.rank(&view.name, Rank::Client) };
+        view.report = Some(Report::new(rank, view.sentence()));
+    }
+    view
+}
+
+/// Returns the lines beside a client: its request, the status of that, and any details.
 fn lines(moment: &Moment, client: &Client, request: &Request) -> Vec<(String, Tone)> {
     let title = match request.op {
         Op::Get { key } => tr!("get {key}"),
@@ -73,16 +82,23 @@ fn lines(moment: &Moment, client: &Client, request: &Request) -> Vec<(String, To
     };
     let title = fitted(&moment.names.request(client.requests(), title), SUBJECT_WIDTH);
     let name = request.server.map(|server| moment.names.node(server.0));
-    let status = status(request, name.as_deref());
-    let source = request.flaw.and(name).map(|server| tr!("answered by {server}"));
-    let next =
-        if moment.analysis.world.waits() { tr!("can ask again") } else { tr!("waits for its timeout") };
-    let wait = (request.progress == Progress::WaitsInVain).then_some(next);
+    let mut lines = vec![(title, Tone::Notable), status(request, name.as_deref())];
+    if request.flaw.is_some()
+        && let Some(server) = name
+    {
+        lines.push((tr!("answered by {server}"), Tone::Quiet));
+    }
+    if request.progress == Progress::WaitsInVain {
+        let next =
+            if moment.analysis.world.waits() { tr!("can ask again") } else { tr!("waits for its timeout") };
+        lines.push((next, Tone::Quiet));
+    }
     let count = client.queued();
-    // Translators: after a client’s request: so many more wait for their turn.
-    let queue = (count > 0).then(|| trn!("then 1 more", "then {count} more", count));
-    let details = [source, wait, queue].into_iter().flatten().map(|words| (words, Tone::Quiet));
-    [(title, Tone::Notable), status].into_iter().chain(details).collect()
+    if count > 0 {
+        // Translators: after a client’s request: so many more wait for their turn.
+        lines.push((trn!("then 1 more", "then {count} more", count), Tone::Quiet));
+    }
+    lines
 }
 
 /// Says what has become of a request. `server` is the name of the one that it is with.
@@ -95,10 +111,10 @@ fn status(request: &Request, server: Option<&str>) -> (String, Tone) {
         (Progress::Waits | Progress::AsksAgain | Progress::WaitsInVain, None) => {
             (tr!("waiting …"), Tone::Quiet)
         }
-        (Progress::Ended(Ok(Outcome::Value(value))), _) => (
-            value.as_ref().map_or(tr!("value of a key that is not set" => "nothing"), |it| fitted(it, 9.0)),
-            Tone::Good,
-        ),
+        (Progress::Ended(Ok(Outcome::Value(Some(value)))), _) => (fitted(value, VALUE_WIDTH_MAX), Tone::Good),
+        (Progress::Ended(Ok(Outcome::Value(None))), _) => {
+            (tr!("value of a key that is not set" => "nothing"), Tone::Good)
+        }
         (Progress::Ended(Ok(Outcome::Done | Outcome::Swapped(true))), _) => {
             (tr!("request" => "done"), Tone::Good)
         }

@@ -1,10 +1,11 @@
 //! Draws a [`Scene`]: the sites, the sides of a partition, the clients and the badges, each in its fixed place.
 
 use super::badge::Badge;
-use super::clients::{ClientView, LINES_MAX};
-use super::figure::{Figure, NARROWEST, Picture, transform};
+use super::clients::{ClientView, LINES_MAX, STATUS_LINE};
+use super::figure::{BASELINE, Figure, NARROWEST, Picture, WRAP_RATIO, rows_below_middle, transform};
 use super::groups::{GroupKind, GroupView, SiteView};
 use super::scene::Scene;
+use super::servers::Face;
 use crate::graphics::plane::{LineSegment, Point, Rectangle, line};
 use crate::graphics::text_width::{text_width, wrapped};
 use crate::stage_layout::geometry::{CLIENT_SIZE, Geometry, RouteEnd, SITE_NAME_SIZE, TEXT_SIZE};
@@ -14,6 +15,15 @@ use crate::text::{self, labels};
 const PERSON: &str = "m-6 -14a6 6 0 1 0 12 0a6 6 0 1 0 -12 0m-5 20c0 -16 22 -16 22 0z";
 const PADDING: f64 = 8.0;
 const LINE_HEIGHT: f64 = 14.5;
+const CORNER_RADIUS: f64 = 8.0;
+/// How far a client's name stands below the middle of its area.
+const NAME_BASELINE: f64 = 19.0;
+/// How much narrower than that area the name is.
+const NAME_MARGIN: f64 = 2.0;
+/// The part of a person's width that is left out when its request is centred, which brings the two closer.
+const REQUEST_OVERLAP: f64 = 4.0;
+/// What `Corners::side` returns for the client on the right.
+const RIGHT_CORNER: usize = 1;
 /// The classes of the sites' areas, in their order.
 const SITE_TINTS: [&str; 3] = ["site-tint site-light", "site-tint site-dark", "site-tint"];
 
@@ -31,74 +41,98 @@ pub struct Drawing {
 /// Returns the pictures of a scene whose servers have these badges.
 pub fn drawing(scene: &Scene, badges: &[Badge]) -> Drawing {
     let geometry = &scene.geometry;
-    let (mut badges, mut taken): (Vec<_>, Vec<_>) = badges.iter().map(|it| it.draw(geometry)).unzip();
+    let (mut badges, mut taken): (Vec<_>, Vec<_>) = badges.iter().map(|badge| badge.draw(geometry)).unzip();
     // A screen reader gets every report, also those that the note leaves out.
-    badges.extend(scene.faces.iter().filter_map(|face| {
-        let counts = face.counts.iter().map(|count| labels::full_stop(&text::tally::spoken(count)));
-        let sentence = text::sentences(face.report.as_ref()?.written().into_iter().chain(counts));
-        Some(Picture { kind: "report", sentence, ..Picture::default() })
-    }));
-    let areas = Vec::from_iter((0..).zip(&scene.clients).map(|(position, client)| match client.lines[..] {
-        [] => geometry.idle_client_area(position),
-        _ => geometry.client_area(position),
-    }));
-    let mut background = Vec::from_iter(scene.sites.iter().enumerate().map(|it| site(geometry, it)));
-    background.extend(scene.groups.iter().enumerate().map(|it| side(geometry, it)));
+    badges.extend(scene.faces.iter().filter_map(spoken_report));
+
+    let mut background = Vec::new();
+    for (position, view) in scene.sites.iter().enumerate() {
+        background.push(site(geometry, position, view));
+    }
+    for (position, group) in scene.groups.iter().enumerate() {
+        background.push(side(geometry, position, group));
+    }
+    let client_areas = client_areas(scene);
     for area in &geometry.sites {
-        let is_free = |place: &&Rectangle| !areas.iter().any(|client| client.overlaps(place));
-        if let Some((site, place)) = scene.sites.get(area.site).zip(area.name_places.iter().find(is_free)) {
-            background.push(Picture {
-                kind: "site-name",
-                transform: transform(place.centre, geometry.site_scale()),
-                figures: vec![Figure::line(
-                    "subject",
-                    &site.name,
-                    Point { x: 0.0, y: 4.3 },
-                    SITE_NAME_SIZE.0,
-                )],
-                ..Picture::default()
-            });
+        let free_place =
+            area.name_places.iter().find(|place| !client_areas.iter().any(|client| client.overlaps(place)));
+        if let Some(site) = scene.sites.get(area.site)
+            && let Some(place) = free_place
+        {
+            background.push(site_name(geometry, site, place.centre));
             taken.push(*place);
         }
     }
     if !scene.groups.is_empty() && !geometry.borders.is_empty() {
-        // A client is on no side: it reaches all servers.
-        let is_free = |piece: &&LineSegment| !areas.iter().any(|area| area.is_crossed_by(piece));
-        background.push(lines("crack", "crack", geometry.borders.iter().filter(is_free)));
+        // The border leaves a gap for a client, which is on no side: it reaches all servers.
+        let pieces = geometry
+            .borders
+            .iter()
+            .filter(|piece| !client_areas.iter().any(|area| area.is_crossed_by(piece)));
+        background.push(lines("crack", "crack", pieces));
     }
-    let further =
-        Vec::from_iter((0..scene.clients.len() as u32).filter(|it| geometry.corners.side(*it).is_none()));
+    draw_clients(scene, &mut background);
+    taken.extend(client_areas);
+    Drawing { background, badges, taken }
+}
+
+/// Returns an invisible picture with a server's report and counts, for screen readers.
+fn spoken_report(face: &Face) -> Option<Picture> {
+    let report = face.report.as_ref()?;
+    let counts = face.counts.iter().map(|count| labels::full_stop(&text::tally::spoken(count)));
+    let sentence = text::sentences(report.written().into_iter().chain(counts));
+    Some(Picture { kind: "report", sentence, ..Picture::default() })
+}
+
+fn client_areas(scene: &Scene) -> Vec<Rectangle> {
+    let mut areas = Vec::new();
     for (position, client) in (0..).zip(&scene.clients) {
-        let area = geometry.client_area(position);
-        let figures = match further.iter().position(|it| *it == position) {
-            Some(1..) => Vec::new(),
-            Some(0) if further.len() > 1 => {
-                let is_wrong = further.iter().any(|it| scene.clients[*it as usize].is_wrong);
-                person(
-                    geometry,
-                    position,
-                    &ClientView { is_wrong, ..client.clone() },
-                    &format!("+{}", further.len()),
-                )
-            }
-            _ => person(geometry, position, client, labels::client(&client.name)),
+        if client.lines.is_empty() {
+            areas.push(scene.geometry.idle_client_area(position));
+        } else {
+            areas.push(scene.geometry.client_area(position));
+        }
+    }
+    areas
+}
+
+/// Draws each client, and the line to its server.
+///
+/// Only two clients have a corner of their own. If several are left, the first of them is drawn for all, with a name
+/// such as `+3`.
+fn draw_clients(scene: &Scene, pictures: &mut Vec<Picture>) {
+    let geometry = &scene.geometry;
+    let without_corner: Vec<u32> = (0..scene.clients.len() as u32)
+        .filter(|position| geometry.corners.side(*position).is_none())
+        .collect();
+    for (position, client) in (0..).zip(&scene.clients) {
+        let shares_place = without_corner.len() > 1 && without_corner.contains(&position);
+        let figures = if !shares_place {
+            person(geometry, position, client, labels::client(&client.name))
+        } else if position == without_corner[0] {
+            let is_wrong = without_corner.iter().any(|other| scene.clients[*other as usize].is_wrong);
+            let name = format!("+{}", without_corner.len());
+            person(geometry, position, &ClientView { is_wrong, ..client.clone() }, &name)
+        } else {
+            Vec::new()
         };
-        background.push(Picture {
+        pictures.push(Picture {
             kind: "client",
             sentence: client.sentence(),
             client: Some(client.name.clone()),
             hue: None,
-            transform: transform(area.centre, geometry.text_scale()),
+            transform: transform(geometry.client_area(position).centre, geometry.text_scale()),
             figures,
         });
         if let Some(server) = client.server {
             let way = geometry.client_way(RouteEnd::Client(position), RouteEnd::Node(server.0));
-            let way = lines(if client.is_wrong { "wrong" } else { "way" }, "client-line", way.iter());
-            background.extend((!background.contains(&way)).then_some(way));
+            let kind = if client.is_wrong { "wrong" } else { "way" };
+            let picture = lines(kind, "client-line", way.iter());
+            if !pictures.contains(&picture) {
+                pictures.push(picture);
+            }
         }
     }
-    taken.extend(areas);
-    Drawing { background, badges, taken }
 }
 
 fn lines<'a>(
@@ -111,63 +145,90 @@ fn lines<'a>(
 }
 
 fn polygon(points: &[Point]) -> String {
-    format!("M{}z", Vec::from_iter(points.iter().map(Point::to_string)).join("L"))
+    let corners: Vec<String> = points.iter().map(Point::to_string).collect();
+    format!("M{}z", corners.join("L"))
 }
 
 /// Returns the sentence and the tint of a site.
-fn site(geometry: &Geometry, (position, site): (usize, &SiteView)) -> Picture {
+fn site(geometry: &Geometry, position: usize, site: &SiteView) -> Picture {
     let areas = geometry.sites.iter().filter(|area| area.site == position);
     let path = areas.map(|area| polygon(&area.outline)).collect();
     let figures = vec![Figure::Path(SITE_TINTS[position % SITE_TINTS.len()], path)];
     Picture { kind: "site", sentence: site.sentence.clone(), figures, ..Picture::default() }
 }
 
-/// Returns the sentence of a group, and its tint if it cannot decide. The largest has what the others leave of the stage.
-fn side(geometry: &Geometry, (position, group): (usize, &GroupView)) -> Picture {
-    let rest = || {
-        let others = String::from_iter(geometry.outlines.iter().map(|it| polygon(it)));
-        format!("M0 0V{:.1}H{:.1}V0z{others}", geometry.height, geometry.width)
-    };
-    let tint = (group.kind == GroupKind::Minority && !geometry.outlines.is_empty())
-        .then(|| Figure::Path("tint", geometry.outlines.get(position).map_or_else(rest, |it| polygon(it))));
+fn site_name(geometry: &Geometry, site: &SiteView, centre: Point) -> Picture {
+    let (width, _) = SITE_NAME_SIZE;
     Picture {
-        kind: group.kind.name(),
-        sentence: group.sentence(),
-        figures: Vec::from_iter(tint),
+        kind: "site-name",
+        transform: transform(centre, geometry.site_scale()),
+        figures: vec![Figure::line("subject", &site.name, Point { x: 0.0, y: BASELINE }, width)],
         ..Picture::default()
     }
 }
 
+/// Returns the sentence of a group, and its tint if it cannot decide.
+fn side(geometry: &Geometry, position: usize, group: &GroupView) -> Picture {
+    let mut figures = Vec::new();
+    if group.kind == GroupKind::Minority && !geometry.outlines.is_empty() {
+        let path = match geometry.outlines.get(position) {
+            Some(outline) => polygon(outline),
+            None => rest_of_stage(geometry),
+        };
+        figures.push(Figure::Path("tint", path));
+    }
+    Picture { kind: group.kind.name(), sentence: group.sentence(), figures, ..Picture::default() }
+}
+
+/// Returns the area of the largest group, which has no outline: the whole stage, with a hole for each other group.
+fn rest_of_stage(geometry: &Geometry) -> String {
+    let holes: String = geometry.outlines.iter().map(|outline| polygon(outline)).collect();
+    format!("M0 0V{:.1}H{:.1}V0z{holes}", geometry.height, geometry.width)
+}
+
 /// Draws a client at the outer end of its area, and its request beside it.
 fn person(geometry: &Geometry, position: u32, client: &ClientView, name: &str) -> Vec<Figure> {
-    let ((width, height), room) = (CLIENT_SIZE, geometry.request_width(position));
-    let inward = if geometry.corners.side(position) == Some(1) { -0.5 } else { 0.5 };
-    let at = Point { x: -inward * room, y: 0.0 };
-    let mut lines = Vec::new();
-    for (number, (words, tone)) in
-        client.lines.iter().enumerate().take(if room > 0.0 { LINES_MAX } else { 0 })
-    {
-        let may_break = number == 1
-            && (client.lines.len() < LINES_MAX || NARROWEST * TEXT_SIZE * text_width(words) > room - PADDING);
-        let broken = wrapped(words, if may_break { 1.15 * room / TEXT_SIZE } else { f64::INFINITY });
-        lines.extend(broken.into_iter().map(|words| (tone.class(), words)));
-    }
-    lines.truncate(LINES_MAX);
-    let frame = Rectangle { centre: Point::default(), width: width + room, height };
+    let (width, height) = CLIENT_SIZE;
+    let room = geometry.request_width(position);
+    let inward = if geometry.corners.side(position) == Some(RIGHT_CORNER) { -1.0 } else { 1.0 };
+    let at = Point { x: -inward * room / 2.0, y: 0.0 };
+    let lines = if room > 0.0 { request_lines(client, room) } else { Vec::new() };
+
+    let whole_area = Rectangle { centre: Point::default(), width: width + room, height };
+    let frame = if client.is_wrong {
+        Figure::rounded("client-box client-wrong", whole_area, CORNER_RADIUS)
+    } else if lines.is_empty() {
+        Figure::rounded("client-idle", Rectangle { centre: at, width, height }, CORNER_RADIUS)
+    } else {
+        Figure::rounded("client-box", whole_area, CORNER_RADIUS)
+    };
     let mut figures = vec![
-        match client.is_wrong {
-            true => Figure::rounded("client-box client-wrong", frame, 8.0),
-            false if lines.is_empty() => {
-                Figure::rounded("client-idle", Rectangle { centre: at, width, height }, 8.0)
-            }
-            false => Figure::rounded("client-box", frame, 8.0),
-        },
+        frame,
         Figure::Path("person", format!("M{at}{PERSON}")),
-        Figure::line("aside", name, Point { y: 19.0, ..at }, width - 2.0),
+        Figure::line("aside", name, Point { y: NAME_BASELINE, ..at }, width - NAME_MARGIN),
     ];
-    for (number, (class, words)) in lines.iter().enumerate() {
-        let y = LINE_HEIGHT * (number as f64 - (lines.len() - 1) as f64 / 2.0) + 4.3;
-        figures.push(Figure::line(class, words, Point { x: inward * (width - 4.0), y }, room - PADDING));
+    let x = inward * (width - REQUEST_OVERLAP) / 2.0;
+    for (row, (class, words)) in lines.iter().enumerate() {
+        let y = LINE_HEIGHT * rows_below_middle(row, lines.len()) + BASELINE;
+        figures.push(Figure::line(class, words, Point { x, y }, room - PADDING));
     }
     figures
+}
+
+/// Returns the CSS class and the words of each line beside a client.
+///
+/// Only the status may wrap: if a line is free, or if it would be cut short. In that case it pushes out the last line.
+fn request_lines(client: &ClientView, room: f64) -> Vec<(&'static str, &str)> {
+    let has_free_line = client.lines.len() < LINES_MAX;
+    let mut lines = Vec::new();
+    for (number, (words, tone)) in client.lines.iter().enumerate().take(LINES_MAX) {
+        let may_wrap = number == STATUS_LINE
+            && (has_free_line || NARROWEST * TEXT_SIZE * text_width(words) > room - PADDING);
+        let width = if may_wrap { WRAP_RATIO * room / TEXT_SIZE } else { f64::INFINITY };
+        for line in wrapped(words, width) {
+            lines.push((tone.class(), line));
+        }
+    }
+    lines.truncate(LINES_MAX);
+    lines
 }

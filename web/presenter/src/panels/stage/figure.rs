@@ -7,6 +7,10 @@ use crate::stage_layout::geometry::TEXT_SIZE;
 
 /// Letters are narrowed to this share of their width. Longer words are shortened.
 pub(super) const NARROWEST: f64 = 0.7;
+/// Words are wrapped only if they are this many times as wide as their room. Up to that, their letters are narrowed.
+pub(super) const WRAP_RATIO: f64 = 1.15;
+/// How far the baseline of small words lies below the middle of their line.
+pub(super) const BASELINE: f64 = 4.3;
 
 /// A group of figures that says one thing.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -70,7 +74,7 @@ impl Figure {
         Figure::Path(class, rounded_path([area.left(), area.top(), area.width, area.height], radius))
     }
 
-    /// Returns a line of small words that is at most so wide.
+    /// Returns a line of small words, narrowed or shortened to fit into `width`.
     pub(super) fn line(class: &'static str, words: &str, at: Point, width: f64) -> Figure {
         let words = fitted(words, width / TEXT_SIZE / NARROWEST);
         let share = (width / TEXT_SIZE / text_width(&words)).min(1.0);
@@ -90,4 +94,9 @@ impl Figure {
 /// Returns the `transform` of a picture that is drawn around the origin.
 pub(super) fn transform(at: Point, zoom: f64) -> Option<String> {
     Some(format!("translate({at}) scale({zoom:.2})"))
+}
+
+/// Returns how many rows a row lies below the middle of all rows: -0.5 and 0.5 for two, and -1, 0 and 1 for three.
+pub(super) fn rows_below_middle(row: usize, rows: usize) -> f64 {
+    row as f64 - (rows - 1) as f64 / 2.0
 }

@@ -41,15 +41,24 @@ pub struct SiteView {
 }
 
 impl GroupView {
+    fn new(kind: GroupKind, servers: &[NodeId], lines: Vec<String>, tone: Tone) -> GroupView {
+        GroupView { kind, servers: servers.to_vec(), heading: (lines, tone) }
+    }
+
     /// Returns what a screen reader says.
     pub(super) fn sentence(&self) -> String {
         let heading = self.heading.0.join(t!("between a heading and its explanation" => ": "));
         tr!("The group of {servers}: {heading}.", servers = text::names(&self.servers))
     }
 
-    /// That a side of a partition is alone or has crashed can be seen without words.
+    /// Returns what the note says about the group, if anything.
     pub(super) fn report(&self) -> Option<Report> {
-        let words = text::clauses(&self.heading.0);
+        let (lines, tone) = &self.heading;
+        // The stage shows without words that a side is alone or has crashed.
+        if *tone == Tone::Quiet && self.kind != GroupKind::OldMembers {
+            return None;
+        }
+        let words = text::clauses(lines);
         let sentence = match self.kind {
             // Translators: a side of a split network. {words} is "2 of 5, cannot decide".
             GroupKind::Side | GroupKind::Minority => {
@@ -57,8 +66,7 @@ impl GroupView {
             }
             _ => tr!("{name}: {words}.", name = text::names(&self.servers)),
         };
-        (self.heading.1 != Tone::Quiet || self.kind == GroupKind::OldMembers)
-            .then(|| Report::new(Rank::Group, sentence))
+        Some(Report::new(Rank::Group, sentence))
     }
 }
 
@@ -76,21 +84,23 @@ impl GroupKind {
 
 /// Returns the groups. There are none while the servers sit in groups that no longer exist.
 pub(super) fn groups(moment: &Moment) -> Vec<GroupView> {
-    match (&moment.geometry.arrangement, joint_configuration(moment.analysis.world)) {
-        (shown, _) if *shown != Arrangement::of(moment.analysis.world) => Vec::new(),
-        (Arrangement::Partition(groups), _) => groups.iter().map(|group| side(moment, group)).collect(),
-        (_, Some(joint)) => {
-            vec![
-                members(moment, GroupKind::OldMembers, joint.outgoing()),
-                members(moment, GroupKind::NewMembers, joint.voters()),
-            ]
-        }
-        (_, None) => Vec::new(),
+    let world = moment.analysis.world;
+    let shown = &moment.geometry.arrangement;
+    if *shown != Arrangement::of(world) {
+        return Vec::new();
     }
+    if let Arrangement::Partition(groups) = shown {
+        return groups.iter().map(|group| side(moment, group)).collect();
+    }
+    let Some(joint) = joint_configuration(world) else { return Vec::new() };
+    vec![
+        members(moment, GroupKind::OldMembers, joint.outgoing()),
+        members(moment, GroupKind::NewMembers, joint.voters()),
+    ]
 }
 
 /// Returns the words for a site. Only the usual names are translated, because a teacher may have written any other.
-pub(super) fn site(moment: &Moment, site: &Site) -> SiteView {
+pub(super) fn site_view(moment: &Moment, site: &Site) -> SiteView {
     let name = match &*site.name {
         "West" => t!("site" => "West"),
         "East" => t!("site" => "East"),
@@ -99,17 +109,19 @@ pub(super) fn site(moment: &Moment, site: &Site) -> SiteView {
         other => other,
     };
     let servers = text::names(&site.servers);
-    let sentence = match site.servers.iter().any(|id| moment.analysis.node(*id).is_some()) {
-        true => tr!("The site {name} has {servers}."),
-        false => tr!("The site {name}, with {servers}, is down."),
+    let is_up = site.servers.iter().any(|id| moment.analysis.node(*id).is_some());
+    let sentence = if is_up {
+        tr!("The site {name} has {servers}.")
+    } else {
+        tr!("The site {name}, with {servers}, is down.")
     };
     SiteView { name: name.to_owned(), sentence }
 }
 
+/// Returns one side of a partition. Its heading says whether it can decide, once the student knows about roles.
 fn side(moment: &Moment, servers: &[NodeId]) -> GroupView {
-    let view = |kind, lines, tone| GroupView { kind, servers: servers.to_vec(), heading: (lines, tone) };
     let Some(Side { share, power }) = moment.analysis.side(servers) else {
-        return view(GroupKind::Minority, vec![tr!("down")], Tone::Quiet);
+        return GroupView::new(GroupKind::Minority, servers, vec![tr!("down")], Tone::Quiet);
     };
     if !moment.explains(Part::Roles) {
         let words = if servers.len() == 1 {
@@ -117,25 +129,28 @@ fn side(moment: &Moment, servers: &[NodeId]) -> GroupView {
         } else {
             t!("servers on one side of a partition" => "together")
         };
-        return view(GroupKind::Side, vec![words.to_owned()], Tone::Quiet);
+        return GroupView::new(GroupKind::Side, servers, vec![words.to_owned()], Tone::Quiet);
     }
     // Translators: so many of the voting servers run on one side of a partition.
     let share = share.map(|(running, voters)| tr!("{running} of {voters}"));
     let lines = share.into_iter().chain([text::tally::power(power).to_owned()]).collect();
-    match power {
-        Power::CanDecide => view(GroupKind::Side, lines, Tone::Good),
-        Power::NoCommitYet => view(GroupKind::Side, lines, Tone::Notable),
-        Power::CannotDecide => view(GroupKind::Minority, lines, Tone::Notable),
-    }
+    let (kind, tone) = match power {
+        Power::CanDecide => (GroupKind::Side, Tone::Good),
+        Power::NoCommitYet => (GroupKind::Side, Tone::Notable),
+        Power::CannotDecide => (GroupKind::Minority, Tone::Notable),
+    };
+    GroupView::new(kind, servers, lines, tone)
 }
 
+/// Returns the old or the new voters of a joint configuration.
 fn members(moment: &Moment, kind: GroupKind, voters: &[NodeId]) -> GroupView {
     let is_old = kind == GroupKind::OldMembers;
     let is_over = is_old && are_old_voters_released(moment.analysis.world);
     let name = if is_old { tr!("old members") } else { tr!("new members") };
-    let heading = match is_over {
-        true => (vec![name, tr!("no longer needed")], Tone::Quiet),
-        false => (vec![name], Tone::Notable),
+    let heading = if is_over {
+        (vec![name, tr!("no longer needed")], Tone::Quiet)
+    } else {
+        (vec![name], Tone::Notable)
     };
     let servers =
         moment.analysis.world.machines().iter().map(Machine::id).filter(|id| voters.contains(id)).collect();

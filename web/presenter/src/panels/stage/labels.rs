@@ -18,6 +18,8 @@ const STEP: f64 = 1.0;
 const DETOUR_STEPS_MAX: u32 = 60;
 /// How far a message may leave its link if that has no room, in CSS pixels.
 const SIDESTEPS: [f64; 7] = [0.0, 12.0, -12.0, 24.0, -24.0, 36.0, -36.0];
+/// An area that is more than this many times as high as a label is too large for the label to pass under.
+const HIDING_HEIGHT_RATIO: f64 = 1.5;
 
 /// The labels of one frame.
 pub struct Labels {
@@ -49,23 +51,25 @@ impl Labels {
 
     /// Whether this message can have a label of this size on all of its way.
     pub fn has_room(&self, flight: &PlacedFlight, (width, height): (f64, f64)) -> bool {
+        if flight.cut.is_some() {
+            return false;
+        }
         let label = self.between_nodes(Rectangle { centre: flight.at, width, height }, flight.heading);
-        // On a narrow stage, labels that start together would cover each other for most of their way.
-        let has_room = match self.is_narrow {
-            true => {
-                // It may have to pass the badge of its sender first.
-                let ahead = Rectangle { centre: label.centre.moved(flight.heading, height), ..label };
-                [label, ahead].iter().any(|label| {
-                    self.clearance(label) >= NARROW_RADIUS && !self.taken.iter().any(|it| it.overlaps(label))
-                })
-            }
-            false => self.clearance(&label) >= WORDS_RADIUS,
-        };
-        has_room && flight.cut.is_none()
+        if !self.is_narrow {
+            return self.clearance(&label) >= WORDS_RADIUS;
+        }
+        // On a narrow stage, labels that start together would cover each other for most of their way. So a label needs
+        // a free place: here, or just ahead if it has to pass the badge of its sender first.
+        let ahead = Rectangle { centre: label.centre.moved(flight.heading, height), ..label };
+        [label, ahead]
+            .iter()
+            .any(|label| self.clearance(label) >= NARROW_RADIUS && !overlaps_any(&self.taken, label))
     }
 
-    /// Returns the centre of this message's label. It waits at the edge of a node, and before a power button. A label
-    /// that moves would have to jump past other words. One that stands still avoids them, and is `None` if it cannot.
+    /// Reserves a place for this message's label, and returns its centre. `None` if there is no place.
+    ///
+    /// Every label keeps clear of nodes and power buttons. One that stands still also avoids all other words. One that
+    /// `moves` does not, because it would have to jump past them.
     pub fn place(
         &mut self,
         flight: &PlacedFlight,
@@ -73,17 +77,23 @@ impl Labels {
         moves: bool,
     ) -> Option<Point> {
         let label = self.between_nodes(Rectangle { centre: flight.at, width, height }, flight.heading);
-        let label = match moves {
-            true => self.free_place(label, flight.heading, &[]).unwrap_or(label),
-            false => self.free_place(label, flight.heading, &self.taken)?,
+        let label = if moves {
+            self.free_place(label, flight.heading, &[]).unwrap_or(label)
+        } else {
+            self.free_place(label, flight.heading, &self.taken)?
         };
-        // A client's box opens only after its request has left. Unlike a badge, it is too large to pass under.
-        let hides = |area: &Rectangle| area.height > 1.5 * height && area.distance(label.centre) == 0.0;
-        if self.is_narrow && self.taken[..self.fixed].iter().any(hides) {
+        if self.is_narrow && self.is_under_client(&label) {
             return None;
         }
         self.taken.push(label);
         Some(label.centre)
+    }
+
+    /// A client's box opens only after its request has left. Unlike a badge, it is too large to pass under.
+    fn is_under_client(&self, label: &Rectangle) -> bool {
+        self.taken[..self.fixed].iter().any(|area| {
+            area.height > HIDING_HEIGHT_RATIO * label.height && area.distance(label.centre) == 0.0
+        })
     }
 
     /// Returns the centre of the mark of a message that stands still, and would never come out from under a badge.
@@ -95,15 +105,20 @@ impl Labels {
     /// Returns the nearest place on the link, or else beside it, at which an area covers no button and none of these words.
     fn free_place(&self, area: Rectangle, heading: Point, words: &[Rectangle]) -> Option<Rectangle> {
         let clearance = self.clearance(&area).min(NODE_RADIUS);
-        let ways = (0..=DETOUR_STEPS_MAX).flat_map(|steps| [STEP, -STEP].map(|step| step * f64::from(steps)));
-        let mut places = SIDESTEPS.iter().flat_map(|aside| {
-            let start = area.centre.moved(Point { x: -heading.y, y: heading.x }, *aside);
-            ways.clone().map(move |way| Rectangle { centre: start.moved(heading, way), ..area })
-        });
-        places.find(|moved| {
-            !self.buttons.iter().chain(words).any(|it| it.overlaps(moved))
-                && self.clearance(moved) >= clearance
-        })
+        let sideways = Point { x: -heading.y, y: heading.x };
+        for sidestep in SIDESTEPS {
+            let start = area.centre.moved(sideways, sidestep);
+            for steps in 0..=DETOUR_STEPS_MAX {
+                for step in [STEP, -STEP] {
+                    let moved = Rectangle { centre: start.moved(heading, step * f64::from(steps)), ..area };
+                    let is_free = !overlaps_any(&self.buttons, &moved) && !overlaps_any(words, &moved);
+                    if is_free && self.clearance(&moved) >= clearance {
+                        return Some(moved);
+                    }
+                }
+            }
+        }
+        None
     }
 
     /// Moves a label along its way until it covers no node, or as little as it can. It may begin over a node's centre.
@@ -111,10 +126,12 @@ impl Labels {
         for step in [STEP, -STEP] {
             for _ in 0..(label.width / STEP) as u32 {
                 let next = Rectangle { centre: label.centre.moved(heading, step), ..label };
-                let (now, then) = (self.clearance(&label), self.clearance(&next));
+                let clearance = self.clearance(&label);
+                // While the label covers a node's centre, its clearance stays 0. Only its own centre shows progress.
                 let is_leaving =
-                    now == 0.0 && self.clearance_of(next.centre) > self.clearance_of(label.centre);
-                if now >= NODE_RADIUS || (then <= now && !is_leaving) {
+                    clearance == 0.0 && self.clearance_of(next.centre) > self.clearance_of(label.centre);
+                let is_no_better = self.clearance(&next) <= clearance && !is_leaving;
+                if clearance >= NODE_RADIUS || is_no_better {
                     break;
                 }
                 label = next;
@@ -131,6 +148,10 @@ impl Labels {
     fn clearance(&self, label: &Rectangle) -> f64 {
         self.nodes.iter().map(|node| label.distance(*node)).fold(f64::INFINITY, f64::min) / self.scale
     }
+}
+
+fn overlaps_any(areas: &[Rectangle], label: &Rectangle) -> bool {
+    areas.iter().any(|area| area.overlaps(label))
 }
 
 #[cfg(test)]

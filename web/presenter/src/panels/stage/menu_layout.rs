@@ -23,6 +23,11 @@ const STEP: f64 = 6.0;
 const OVERHANG: f64 = 56.0;
 /// Another column is worth it if it brings the menu this much nearer to its node.
 const COLUMN_COST: f64 = 60.0;
+const COLUMNS_MAX: usize = 3;
+/// How much the distance from a node to the centre of its menu counts, compared with that to the menu's edge.
+const CENTRE_WEIGHT: f64 = 0.2;
+/// The least gap between a menu and a node.
+const NODE_GAP: f64 = 0.5;
 
 /// The place of a menu on the stage.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -36,12 +41,15 @@ pub struct MenuLayout {
 
 /// Returns the width and the height that each of these items needs, with or without its second line.
 pub fn item_size(items: &[MenuItem], is_explained: bool) -> (f64, f64) {
-    let width = |item: &MenuItem| {
-        let words = if is_explained { WORDS_FONT * regular_width(item.second_line()) } else { 0.0 };
-        (words.max(NAME_FONT * regular_width(item.name) + KEY_WIDTH) + 2.0 * ITEM_PADDING).ceil()
-    };
+    let width = items.iter().map(|item| needed_width(item, is_explained)).fold(ITEM_WIDTH_MIN, f64::max);
     let height = if is_explained { EXPLAINED_ITEM_HEIGHT } else { ITEM_HEIGHT };
-    (items.iter().map(width).fold(ITEM_WIDTH_MIN, f64::max), height)
+    (width, height)
+}
+
+fn needed_width(item: &MenuItem, is_explained: bool) -> f64 {
+    let first_line = NAME_FONT * regular_width(item.name) + KEY_WIDTH;
+    let second_line = if is_explained { WORDS_FONT * regular_width(item.second_line()) } else { 0.0 };
+    (second_line.max(first_line) + 2.0 * ITEM_PADDING).ceil()
 }
 
 /// Returns the free place for a menu of so many items that is nearest to its node. Returns `None` if the stage has no
@@ -53,28 +61,37 @@ pub fn menu_layout(
     (item_width, item_height): (f64, f64),
 ) -> Option<MenuLayout> {
     let nodes: Vec<Point> = (0..geometry.nodes).map(|node| geometry.node(node)).collect();
-    let (own, reach) = (geometry.node(node), geometry.node_reach() + 0.5);
-    let centres = |size: f64, room: f64| {
-        let steps = (1..).map(move |step| size / 2.0 + STEP * f64::from(step));
-        steps.take_while(move |centre| centre + size / 2.0 + STEP <= room)
-    };
-    let candidates = (1..=3).flat_map(|columns: usize| {
+    let own = geometry.node(node);
+    let reach = geometry.node_reach() + NODE_GAP;
+    let mut best = None;
+    for columns in 1..=COLUMNS_MAX {
         let width = columns as f64 * item_width + 2.0 * PADDING;
         let height = items.div_ceil(columns) as f64 * item_height + HEAD_HEIGHT + 2.0 * PADDING;
-        let row = move |y| centres(width, geometry.width).map(move |x| Point { x, y });
-        let candidates = centres(height, geometry.height + OVERHANG).flat_map(row);
-        candidates.map(move |centre| MenuLayout {
-            area: Rectangle { centre, width, height },
-            columns,
-            item_width,
-        })
-    });
-    let cost = |MenuLayout { area, columns, .. }: &MenuLayout| {
-        area.distance(own) + 0.2 * area.centre.distance(own) + COLUMN_COST * *columns as f64
-    };
-    candidates
-        .filter(|layout| nodes.iter().all(|node| layout.area.distance(*node) >= reach))
-        .min_by(|one, other| cost(one).total_cmp(&cost(other)))
+        for y in centres(height, geometry.height + OVERHANG) {
+            for x in centres(width, geometry.width) {
+                let area = Rectangle { centre: Point { x, y }, width, height };
+                let layout = MenuLayout { area, columns, item_width };
+                let is_free = nodes.iter().all(|node| area.distance(*node) >= reach);
+                if is_free && best.is_none_or(|best| cost(&layout, own) < cost(&best, own)) {
+                    best = Some(layout);
+                }
+            }
+        }
+    }
+    best
+}
+
+/// Returns the centres to try along one axis, for a menu of this size.
+fn centres(size: f64, room: f64) -> impl Iterator<Item = f64> {
+    let steps = (1..).map(move |step| size / 2.0 + STEP * f64::from(step));
+    steps.take_while(move |centre| centre + size / 2.0 + STEP <= room)
+}
+
+/// Rates a layout: it should be near its node, and have few columns.
+fn cost(layout: &MenuLayout, node: Point) -> f64 {
+    layout.area.distance(node)
+        + CENTRE_WEIGHT * layout.area.centre.distance(node)
+        + COLUMN_COST * layout.columns as f64
 }
 
 #[cfg(test)]

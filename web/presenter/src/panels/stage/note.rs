@@ -4,6 +4,8 @@ use super::scene::Scene;
 use crate::graphics::text_width::text_width;
 use crate::{text, tr};
 
+const REPORTS_MAX: usize = 2;
+
 /// What there is to say about a server, a client or a group of servers.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Report {
@@ -39,33 +41,42 @@ impl Report {
 
     /// Returns its sentences, and one for each bar.
     pub fn written(&self) -> Vec<String> {
-        let bars = self.bars.iter().map(|(time, percent)| match percent {
-            0 => time.clone(),
-            _ => tr!("{time}: {percent} % left"),
-        });
-        self.sentences
-            .iter()
-            .cloned()
-            .chain(bars.map(|it| text::labels::full_stop(&text::capital(it))))
-            .collect()
+        let mut sentences = self.sentences.clone();
+        for (time, percent) in &self.bars {
+            let words = if *percent == 0 { time.clone() } else { tr!("{time}: {percent} % left") };
+            sentences.push(text::labels::full_stop(&text::capital(words)));
+        }
+        sentences
     }
 }
 
 /// Returns the reports that the note shows. `room` is the length of all its lines, in multiples of the font's size.
+///
+/// Only the reports of the highest rank are shown. Their first sentences get room first, and details fill the rest.
 pub fn note(scene: &Scene, mut room: f64) -> Vec<Report> {
     let mut reports = reports(scene);
     // Beside a wrong answer, the named server shows its cause.
     let least = reports.first().map_or(Rank::Group, |first| first.rank.clamp(Rank::Group, Rank::Named));
-    reports.retain(|it| it.rank >= least);
-    reports.truncate(2);
-    let mut fits = |sentence: &String| {
-        room -= text_width(sentence);
-        room >= 0.0
-    };
-    let leads = reports.iter().filter(|it| fits(&it.sentences[0]) || it.rank >= Rank::Named).count();
-    reports.truncate(leads.max(1));
+    reports.retain(|report| report.rank >= least);
+    reports.truncate(REPORTS_MAX);
+
+    let mut shown = 0;
+    for report in &reports {
+        room -= text_width(&report.sentences[0]);
+        if room >= 0.0 || report.rank >= Rank::Named {
+            shown += 1;
+        }
+    }
+    reports.truncate(shown.max(1));
+
     for report in &mut reports {
-        let details = report.sentences[1..].iter().filter(|it| fits(it)).count();
+        let mut details = 0;
+        for detail in &report.sentences[1..] {
+            room -= text_width(detail);
+            if room >= 0.0 {
+                details += 1;
+            }
+        }
         report.sentences.truncate(1 + details);
     }
     reports
@@ -73,16 +84,20 @@ pub fn note(scene: &Scene, mut room: f64) -> Vec<Report> {
 
 /// Returns all reports, the most important first.
 pub fn reports(scene: &Scene) -> Vec<Report> {
-    let of_servers = scene.faces.iter().filter_map(|face| face.report.clone());
-    let of_clients = scene.clients.iter().filter_map(|client| client.report.clone());
-    // The clients without a corner are one list, unless one of them stands out.
-    let (listed, of_clients): (Vec<_>, Vec<_>) = of_clients.partition(|it| it.rank == Rank::Client);
-    let list = listed
-        .into_iter()
-        .reduce(|all, next| Report { sentences: [all.sentences, next.sentences].concat(), ..all });
-    let mut all = Vec::from_iter(
-        of_servers.chain(of_clients).chain(list).chain(scene.groups.iter().filter_map(|it| it.report())),
-    );
-    all.sort_by_key(|it| std::cmp::Reverse(it.rank));
+    let mut all: Vec<Report> = scene.faces.iter().filter_map(|face| face.report.clone()).collect();
+    // The clients without a corner share one report, except those that stand out.
+    let mut shared: Option<Report> = None;
+    for report in scene.clients.iter().filter_map(|client| client.report.clone()) {
+        if report.rank != Rank::Client {
+            all.push(report);
+        } else if let Some(shared) = &mut shared {
+            shared.sentences.extend(report.sentences);
+        } else {
+            shared = Some(report);
+        }
+    }
+    all.extend(shared);
+    all.extend(scene.groups.iter().filter_map(|group| group.report()));
+    all.sort_by_key(|report| std::cmp::Reverse(report.rank));
     all
 }

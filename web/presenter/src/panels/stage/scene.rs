@@ -7,7 +7,7 @@ use mini_raft_course::parts::{Part, Parts};
 use super::badge::Tag;
 use super::clients::{ClientView, clients};
 use super::figure::Tone;
-use super::groups::{GroupView, SiteView, groups, site};
+use super::groups::{GroupView, SiteView, groups, site_view};
 use super::note::Rank;
 use super::servers::{Face, describe};
 use super::values::{shown_key, value_view};
@@ -42,46 +42,63 @@ pub(super) struct Moment<'a> {
     pub(super) geometry: &'a Geometry,
     /// Whether the run is Play's scenario.
     pub(super) is_play_scenario: bool,
+    /// The names of the servers and clients at which the user or a lesson points.
     subject: Option<Vec<String>>,
+    /// Whether the card of a lesson describes this moment.
     is_described: bool,
+    /// Whether a question is open, whose answer the stage must not give away.
     is_asked: bool,
 }
 
 /// Returns the scene of a page that shows these parts.
 pub fn scene(session: &PageSession, parts: Parts) -> Scene {
-    let (moment, stage) = (Moment::of(session, parts), &session.player.stage);
+    let moment = Moment::of(session, parts);
+    let stage = &session.player.stage;
     let mut scene = Scene {
         geometry: stage.geometry.clone(),
         faces: Vec::new(),
         clients: if parts.has(Part::Clients) { clients(&moment) } else { Vec::new() },
         groups: groups(&moment),
-        sites: stage.sites.iter().map(|it| site(&moment, it)).collect(),
+        sites: stage.sites.iter().map(|site| site_view(&moment, site)).collect(),
     };
     if session.message_log().is_none() {
-        let key = shown_key(&moment).filter(|_| parts.has(Part::Data));
-        for (machine, news) in moment.analysis.world.machines().iter().zip(moment.analysis.log_events()) {
-            let mut face = describe(&moment, machine, news, key.as_deref());
-            face.is_wrong |= face.is_deposed
-                && scene.clients.iter().any(|it| it.is_wrong && it.server == Some(machine.id()));
-            scene.faces.push(face);
-        }
+        scene.faces = faces(&moment, &scene.clients);
     }
     if matches!(stage.geometry.arrangement, Arrangement::Pair(..)) {
-        (scene.clients, scene.faces) = Default::default();
+        scene.clients.clear();
+        scene.faces.clear();
     }
     for node in session.course.possible_winners(session.run()) {
         if let Some(face) = scene.faces.get_mut(node as usize) {
-            (face.tags, face.counts) = (vec![Tag::new(t!("could win"), Tone::Good)], Vec::new());
+            face.tags = vec![Tag::new(t!("could win"), Tone::Good)];
+            face.counts.clear();
         }
     }
     scene
+}
+
+/// Returns the face of each server. A deposed leader is marked as wrong if a client has a wrong answer from it.
+fn faces(moment: &Moment, clients: &[ClientView]) -> Vec<Face> {
+    let key = if moment.parts.has(Part::Data) { shown_key(moment) } else { None };
+    let mut faces = Vec::new();
+    for (machine, news) in moment.analysis.world.machines().iter().zip(moment.analysis.log_events()) {
+        let mut face = describe(moment, machine, news, key.as_deref());
+        if face.is_deposed
+            && clients.iter().any(|client| client.is_wrong && client.server == Some(machine.id()))
+        {
+            face.is_wrong = true;
+        }
+        faces.push(face);
+    }
+    faces
 }
 
 /// Returns a number that changes whenever time alone may have changed the scene: all the time while the bar of a lease
 /// runs out, and otherwise often enough to end old news.
 pub fn tick(session: &PageSession) -> u64 {
     let world = session.world();
-    let has_lease = world.machines().iter().any(|it| it.node().is_some_and(|node| node.lease().is_some()));
+    let has_lease =
+        world.machines().iter().filter_map(|machine| machine.node()).any(|node| node.lease().is_some());
     if has_lease { world.now().0 } else { world.now().0 / BRIEFLY.0 }
 }
 
@@ -92,7 +109,7 @@ pub fn hides_data(session: &PageSession) -> bool {
     moment.analysis.world.machines().iter().any(|machine| {
         let mut pairs = machine.kv().into_iter().flat_map(|kv| kv.iter());
         pairs.any(|(key, value)| {
-            *key != shown || value_view(&moment, machine, key).is_some_and(|it| it.words != **value)
+            *key != shown || value_view(&moment, machine, key).is_some_and(|view| view.words != **value)
         })
     })
 }
@@ -121,15 +138,17 @@ impl<'a> Moment<'a> {
 
     /// Whether the user or a lesson points at the server or the client with this name.
     pub(super) fn is_about(&self, name: &str) -> bool {
-        self.subject.iter().flatten().any(|it| it == name)
+        self.subject.iter().flatten().any(|subject| subject == name)
     }
 
     /// Returns the rank of the server or the client with this name. Beside the subject of a card, nothing stands out.
     pub(super) fn rank(&self, name: &str, usual: Rank) -> Rank {
-        match self.subject {
-            _ if self.is_about(name) => Rank::Named,
-            Some(_) if self.is_described => Rank::Aside,
-            _ => usual,
+        if self.is_about(name) {
+            Rank::Named
+        } else if self.subject.is_some() && self.is_described {
+            Rank::Aside
+        } else {
+            usual
         }
     }
 }

@@ -39,8 +39,12 @@ pub struct Face {
 impl Face {
     /// Returns the tags whose place a count has taken. An old leader is known by its role.
     pub fn tag_in_row(&self) -> Option<String> {
-        let tags = self.tags.iter().filter(|tag| !tag.repeats_role).map(|tag| &tag.words);
-        Some(text::clauses(tags)).filter(|words| !words.is_empty() && !self.counts.is_empty())
+        if self.counts.is_empty() {
+            return None;
+        }
+        let tags = self.tags.iter().filter(|tag| !tag.repeats_role);
+        let words = text::clauses(tags.map(|tag| &tag.words));
+        if words.is_empty() { None } else { Some(words) }
     }
 
     /// Returns the value and the tags as a sentence.
@@ -51,59 +55,91 @@ impl Face {
     }
 }
 
-/// Returns the face of a server that shows this key. `news` is that of its log.
+/// Returns the face of a server, with its value of `key`. `news` is what has lately happened to its log.
 pub(super) fn describe(moment: &Moment, machine: &Machine, news: Option<LogNews>, key: Option<&str>) -> Face {
+    let server = machine.id();
     let value = key.and_then(|key| value_view(moment, machine, key));
     let agreement = value.as_ref().map_or(Agreement::Current, |value| value.agreement);
-    let offence = moment.analysis.offence(machine.id()).filter(|_| moment.explains(Part::Checks));
-    let node = machine.node().filter(|_| moment.parts.has(Part::Roles));
+    let offence = if moment.explains(Part::Checks) { moment.analysis.offence(server) } else { None };
+    let node = if moment.parts.has(Part::Roles) { machine.node() } else { None };
     let is_deposed = node.is_some_and(|node| is_deposed(moment.analysis.world, node));
-    let (server, tally) = (machine.id(), node.and_then(|node| tally(moment, node)));
-    let bars = lease_bars(moment, machine).unwrap_or_default();
-    let mut sentences = Vec::from_iter(offence.map(|it| offence_sentence(moment, server, it)));
-    sentences.extend(bars.first().map(|(_, left)| match left {
-        0 => tr!("{server} had a lease to read."),
-        _ => tr!("{server} has a lease to read."),
-    }));
-    if let (None, Some(node)) = (offence, node) {
+    let tally = node.and_then(|node| tally(moment, node));
+    let bars = lease_bars(moment, machine);
+    let has_lease = !bars.is_empty();
+
+    let mut sentences = Vec::new();
+    if let Some(offence) = offence {
+        sentences.push(offence_sentence(moment, server, offence));
+    }
+    if let Some((_, percent_left)) = bars.first() {
+        sentences.push(lease_sentence(server, *percent_left));
+    }
+    if offence.is_none()
+        && let Some(node) = node
+    {
         sentences.extend(role_sentences(
             moment,
             node,
             tally.as_ref(),
             news.as_ref(),
-            is_deposed && bars.is_empty(),
+            is_deposed && !has_lease,
         ));
     }
-    let mut tags = Vec::from_iter(match agreement {
-        Agreement::Disagrees(other) => Some(Tag::new(format!("≠ {}", moment.names.node(other.0)), Tone::Bad)),
-        _ if is_deposed => Some(Tag::old_leader()),
-        _ => tag(moment, machine, news, agreement).map(|(words, tone)| Tag::new(words, tone)),
-    });
+
+    let tags = tags(moment, machine, news, agreement, is_deposed);
+    let counts = match (node, tally) {
+        (Some(node), Some(tally)) => tally::rows(moment, node, &tally),
+        _ => Vec::new(),
+    };
+    let is_wrong = offence.is_some() || matches!(agreement, Agreement::Disagrees(_));
+    let mut face = Face { value, counts, tags, report: None, is_deposed, is_wrong };
+    if sentences.is_empty() {
+        return face;
+    }
+
+    // Not every view of the logs has room for a tag.
+    if let Some(words) = face.tag_in_row() {
+        sentences.push(tr!("{name}: {words}.", name = server));
+    }
+    let usual_rank = if has_lease { Rank::Lease } else { rank_by_role(moment, node, is_deposed) };
+    let rank = if offence.is_some() { Rank::Wrong } else { moment.rank(&server.to_string(), usual_rank) };
+    // Beside the subject of a card, a count that is over would only distract.
+    if rank == Rank::Aside && face.counts.iter().all(|count| count.missing() == 0) {
+        face.counts.clear();
+    }
+    face.report = Some(Report { rank, sentences, bars });
+    face
+}
+
+fn rank_by_role(moment: &Moment, node: Option<&Node<Switchable>>, is_deposed: bool) -> Rank {
+    let Some(node) = node else { return Rank::Other };
+    match node.role() {
+        RoleName::Leader if !is_deposed && reaches_majority(moment.analysis.world, node.id()) => Rank::Leader,
+        RoleName::Candidate | RoleName::PreCandidate => Rank::Candidate,
+        _ => Rank::Other,
+    }
+}
+
+/// Returns the most important tag of a server, and another one if its clock is fast or slow.
+fn tags(
+    moment: &Moment,
+    machine: &Machine,
+    news: Option<LogNews>,
+    agreement: Agreement,
+    is_deposed: bool,
+) -> Vec<Tag> {
+    let mut tags = Vec::new();
+    if let Agreement::Disagrees(other) = agreement {
+        tags.push(Tag::new(format!("≠ {}", moment.names.node(other.0)), Tone::Bad));
+    } else if is_deposed {
+        tags.push(Tag::old_leader());
+    } else if let Some((words, tone)) = tag(moment, machine, news, agreement) {
+        tags.push(Tag::new(words, tone));
+    }
     if machine.clock_rate() != 1.0 {
         tags.push(Tag::new(tr!("clock {rate}", rate = format!("×{}", machine.clock_rate())), Tone::Quiet));
     }
-    let counts = node.zip(tally).map(|(node, it)| tally::rows(moment, node, &it)).unwrap_or_default();
-    let is_wrong = offence.is_some() || matches!(agreement, Agreement::Disagrees(_));
-    let mut face = Face { value, counts, tags, report: None, is_deposed, is_wrong };
-    if !sentences.is_empty() {
-        // Not every view of the logs has room for a tag.
-        sentences.extend(face.tag_in_row().map(|words| tr!("{name}: {words}.", name = server)));
-        let rank = match node.map(Node::role) {
-            _ if !bars.is_empty() => Rank::Lease,
-            Some(RoleName::Leader) if !is_deposed && reaches_majority(moment.analysis.world, server) => {
-                Rank::Leader
-            }
-            Some(RoleName::Candidate | RoleName::PreCandidate) => Rank::Candidate,
-            _ => Rank::Other,
-        };
-        let rank = if offence.is_some() { Rank::Wrong } else { moment.rank(&server.to_string(), rank) };
-        // Beside the subject of a card, a count that is over would only distract.
-        if rank == Rank::Aside && face.counts.iter().all(|count| count.missing() == 0) {
-            face.counts.clear();
-        }
-        face.report = Some(Report { rank, sentences, bars });
-    }
-    face
+    tags
 }
 
 /// Returns the few words on the edge of a server. The first that applies is shown.
@@ -113,14 +149,16 @@ fn tag(
     news: Option<LogNews>,
     agreement: Agreement,
 ) -> Option<(&'static str, Tone)> {
-    let (world, shows_logs) = (moment.analysis.world, moment.parts.has(Part::Logs));
-    let votes_before_and_after = joint_configuration(world)
-        .map(|it| [it.outgoing(), it.voters()].map(|voters| voters.contains(&machine.id())));
+    let world = moment.analysis.world;
+    let shows_logs = moment.parts.has(Part::Logs);
+    let joint = joint_configuration(world);
+    let is_old_voter = joint.is_some_and(|joint| joint.outgoing().contains(&machine.id()));
+    let is_new_voter = joint.is_some_and(|joint| joint.voters().contains(&machine.id()));
     if has_lost_disk(world, machine) {
         Some((text::server::LOST_DISK.get(), Tone::Notable))
-    } else if votes_before_and_after == Some([false, true]) {
+    } else if is_new_voter && !is_old_voter {
         Some((text::server::JOINING.get(), Tone::Notable))
-    } else if votes_before_and_after == Some([true, false]) || is_leaving(world, machine.id()) {
+    } else if (is_old_voter && !is_new_voter) || is_leaving(world, machine.id()) {
         Some((text::server::LEAVING.get(), Tone::Notable))
     } else if shows_logs
         && !moment.is_play_scenario
@@ -136,7 +174,7 @@ fn tag(
     }
 }
 
-/// Returns what a server counts, and what has just become of its crown or of a snapshot.
+/// Says what a server counts, and whether it has just stepped down, skipped a snapshot, or lost its majority.
 fn role_sentences(
     moment: &Moment,
     node: &Node<Switchable>,
@@ -144,23 +182,27 @@ fn role_sentences(
     news: Option<&LogNews>,
     is_deposed: bool,
 ) -> Vec<String> {
-    let (world, server) = (moment.analysis.world, node.id());
+    let world = moment.analysis.world;
+    let server = node.id();
     // An old leader may still commit an entry that its successor has too.
     let may_commit = tally.is_some_and(|tally| match tally.subject {
         Subject::Open(entry) | Subject::OldTerm(entry) => {
-            world.leading().is_some_and(|it| it.log().holds(entry))
+            world.leading().is_some_and(|successor| successor.log().holds(entry))
         }
         _ => true,
     });
     let mut all = tally.map(|tally| tally::sentences(moment, node, tally)).unwrap_or_default();
-    if let Some(why) = moment.analysis.step_down(server).and_then(|it| text::server::step_down(&it)) {
+    if let Some(reason) = moment.analysis.step_down(server)
+        && let Some(why) = text::server::step_down(&reason)
+    {
         all.push(tr!("{server} gave up its crown: {why}."));
     } else if let Some(LogNews::Skipped(last)) = news {
         all.push(tr!("{server} skips a late snapshot: it already has entries 1 to {last}."));
     }
     // A majority is in a later term, and refuses whatever this leader adds from now on.
     if is_deposed && !may_commit && moment.explains(Part::Roles) && world.setup().without.is_empty() {
-        all.insert(all.len().min(1), tr!("{server} has lost its majority, and commits nothing new."));
+        let after_first = all.len().min(1);
+        all.insert(after_first, tr!("{server} has lost its majority, and commits nothing new."));
     }
     all
 }
@@ -176,22 +218,41 @@ fn offence_sentence(moment: &Moment, server: NodeId, offence: Offence) -> String
     }
 }
 
+fn lease_sentence(server: NodeId, percent_left: u8) -> String {
+    if percent_left == 0 {
+        tr!("{server} had a lease to read.")
+    } else {
+        tr!("{server} has a lease to read.")
+    }
+}
+
 /// Returns a leader's lease as bars that run out: by its own clock, and by any clock that differs.
-fn lease_bars(moment: &Moment, machine: &Machine) -> Option<Vec<(String, u8)>> {
-    let lease = moment.analysis.lease(machine).filter(|_| moment.parts.has(Part::Reads))?;
-    let bar = |clock: &str, left: f64| match (100.0 * left).ceil() as u8 {
-        // Translators: a lease has run out. {clock} is a phrase such as "by its clock".
-        0 => (tr!("{clock}: over"), 0),
-        left => (clock.to_owned(), left),
-    };
+fn lease_bars(moment: &Moment, machine: &Machine) -> Vec<(String, u8)> {
+    if !moment.parts.has(Part::Reads) {
+        return Vec::new();
+    }
+    let Some(lease) = moment.analysis.lease(machine) else { return Vec::new() };
     let clock = match machine.clock_rate() {
         ..1.0 => t!("by its slow clock"),
         1.0 => t!("by its clock"),
         _ => t!("by its fast clock"),
     };
-    let mut rows = vec![bar(clock, lease.by_own_clock)];
-    rows.extend(lease.by_true_time.map(|left| bar(t!("by true time"), left)));
-    // Translators: the time for which a server with a fast clock still refuses to vote.
-    rows.extend(lease.fastest_wait.map(|left| bar(t!("a fast voter says no"), left)));
-    Some(rows)
+    let mut bars = vec![lease_bar(clock, lease.by_own_clock)];
+    if let Some(left) = lease.by_true_time {
+        bars.push(lease_bar(t!("by true time"), left));
+    }
+    if let Some(left) = lease.fastest_wait {
+        // Translators: the time for which a server with a fast clock still refuses to vote.
+        bars.push(lease_bar(t!("a fast voter says no"), left));
+    }
+    bars
+}
+
+/// Returns the label of a bar, and the percentage that is left.
+fn lease_bar(clock: &str, share_left: f64) -> (String, u8) {
+    match (100.0 * share_left).ceil() as u8 {
+        // Translators: a lease has run out. {clock} is a phrase such as "by its clock".
+        0 => (tr!("{clock}: over"), 0),
+        percent => (clock.to_owned(), percent),
+    }
 }

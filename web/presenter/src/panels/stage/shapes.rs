@@ -9,6 +9,8 @@ use crate::stage_layout::messages_in_flight::MessageShape;
 const TICK: &str = r#"<path class="mark" d="M-3.6 0.2l2.6 2.8 4.8 -5.8"/>"#;
 const CROSS: &str = r#"<path class="mark" d="M-3 -3l6 6m0 -6l-6 6"/>"#;
 const LOSS: &str = r#"<path class="loss" d="M-6 -6L6 6M6 -6L-6 6"/>"#;
+const CYLINDER: &str = r#"<path class="wash" d="M-9 -7v14c0 4 18 4 18 0v-14c0 -4 -18 -4 -18 0c0 4 18 4 18 0M-9 0c0 4 18 4 18 0"/>"#;
+const LIGHTNING: &str = r#"<path class="wash" d="M2 -11l-9 13h6l-2 9 10 -13h-6l3 -9z"/>"#;
 /// The path of the crown on a leader, in the units of a node's drawing.
 pub const CROWN: &str = "M-14 -51l-3 -14 10 6 7 -9 7 9 10 -6 -3 14z";
 /// The height of a pill, the shape of a message with words.
@@ -17,19 +19,59 @@ pub const PILL_HEIGHT: f64 = 24.0;
 pub const PILL_PADDING: f64 = 8.0;
 /// The size of the font on a pill.
 const PILL_FONT: f64 = 12.5;
+/// What the words of a pill need beyond their estimated width.
+const PILL_WORDS_MARGIN: f64 = 4.0;
+/// The element for those words, on their baseline.
+const PILL_TEXT: &str = r#"<text y="4.4"></text>"#;
+
+/// Half the height of the area in which a click hits a message.
+const HIT_RADIUS: f64 = 14.0;
+/// How far that area extends beyond a wide shape.
+const HIT_MARGIN: f64 = 3.0;
+
+// The sizes of the shapes. A reach is how far a shape extends to both sides. An area is left, top, width and height.
+const VOTE_REQUEST_REACH: f64 = 9.0;
+const VOTE_REQUEST_SIDE: f64 = 13.0;
+const VOTE_REPLY_REACH: f64 = 12.0;
+const VOTE_REPLY_SIDE: f64 = 17.0;
+const HEARTBEAT_REACH: f64 = 11.0;
+const HEARTBEAT_RADIUS: f64 = 5.5;
+const HEARTBEAT_GLOW_RADIUS: f64 = 12.0;
+const HEARTBEAT_REPLY_RADIUS: f64 = 3.8;
+const HEARTBEAT_REPLY_GLOW_RADIUS: f64 = 10.0;
+const APPEND_REPLY_REACH: f64 = 9.0;
+const APPEND_REPLY_RADIUS: f64 = 8.5;
+const SNAPSHOT_REACH: f64 = 12.0;
+const SNAPSHOT_REPLY_REACH: f64 = 10.0;
+const SNAPSHOT_REPLY_AREA: [f64; 4] = [-8.0, -8.0, 16.0, 16.0];
+const TIMEOUT_NOW_REACH: f64 = 11.0;
+const CALL_REACH: f64 = 9.0;
+const CALL_RADIUS: f64 = 5.0;
+const ENTRY_WIDTH: f64 = 11.0;
+const ENTRY_HEIGHT: f64 = 14.0;
+const ENTRY_GAP: f64 = 1.0;
+const PILE_REACH: f64 = 16.0;
+const PILE_BACK_AREA: [f64; 4] = [-10.0, -9.0, 26.0, 15.0];
+const PILE_FRONT_AREA: [f64; 4] = [-13.0, -6.0, 26.0, 15.0];
+const PILE_BASELINE: f64 = 5.5;
+const BOX_CORNER_RADIUS: f64 = 3.0;
+const DIAMOND_CORNER_RADIUS: f64 = 2.0;
+/// How far from a diamond's tip its rounding begins, along each axis.
+const DIAMOND_CORNER_CUT: f64 = 1.4;
 
 /// Returns the markup of a message. It contains no text from users: the caller sets the words of a pill.
 pub fn draw(shape: &MessageShape) -> String {
     let (reach, body) = sprite(shape);
-    let hit = (reach + 3.0).max(14.0);
-    let area = |class| block(class, [-hit, -14.0, 2.0 * hit, 28.0], 14.0);
-    let target = if matches!(shape, MessageShape::Pill { .. }) { "hit" } else { "hit wordless" };
-    format!(r#"<title></title>{}{}<g class="figure">{body}</g>{LOSS}"#, area(target), area("hold"))
+    let hit_reach = (reach + HIT_MARGIN).max(HIT_RADIUS);
+    let hit_class = if matches!(shape, MessageShape::Pill { .. }) { "hit" } else { "hit wordless" };
+    let hit = capsule(hit_class, hit_reach, HIT_RADIUS);
+    let hold = capsule("hold", hit_reach, HIT_RADIUS);
+    format!(r#"<title></title>{hit}{hold}<g class="figure">{body}</g>{LOSS}"#)
 }
 
 /// Returns the width of a pill with these words.
 pub fn pill_width(words: &str) -> f64 {
-    (PILL_FONT * text_width(words) + 2.0 * PILL_PADDING + 4.0).round()
+    (PILL_FONT * text_width(words) + 2.0 * PILL_PADDING + PILL_WORDS_MARGIN).round()
 }
 
 /// Returns the markup of a shape alone.
@@ -48,33 +90,37 @@ pub fn reach(shape: &MessageShape) -> f64 {
 fn sprite(shape: &MessageShape) -> (f64, String) {
     match shape {
         MessageShape::VoteRequest { pre_vote } => {
-            (9.0, diamond(13.0, if *pre_vote { "hollow" } else { "wash" }))
+            let class = if *pre_vote { "hollow" } else { "wash" };
+            (VOTE_REQUEST_REACH, diamond(VOTE_REQUEST_SIDE, class))
         }
         MessageShape::VoteReply { pre_vote, granted } => {
             let class = if *pre_vote { "hollow" } else { "plain" };
-            (12.0, diamond(17.0, class) + mark(*granted))
+            (VOTE_REPLY_REACH, diamond(VOTE_REPLY_SIDE, class) + mark(*granted))
         }
-        MessageShape::Heartbeat => (11.0, circle("glow", 12.0) + &circle("solid", 5.5)),
-        MessageShape::HeartbeatReply => (11.0, circle("glow", 10.0) + &circle("plain", 3.8)),
-        MessageShape::Entries { hues, count } => boxes(hues, *count),
+        MessageShape::Heartbeat => {
+            let glow = circle("glow", HEARTBEAT_GLOW_RADIUS);
+            (HEARTBEAT_REACH, glow + &circle("solid", HEARTBEAT_RADIUS))
+        }
+        MessageShape::HeartbeatReply => {
+            let glow = circle("glow", HEARTBEAT_REPLY_GLOW_RADIUS);
+            (HEARTBEAT_REACH, glow + &circle("plain", HEARTBEAT_REPLY_RADIUS))
+        }
+        MessageShape::Entries { hues, count } if *count > hues.len() => (PILE_REACH, pile(hues, *count)),
+        MessageShape::Entries { hues, .. } => boxes(hues),
         MessageShape::AppendReply { accepted } => {
-            (9.0, circle("plain", 8.5) + mark(*accepted))
+            (APPEND_REPLY_REACH, circle("plain", APPEND_REPLY_RADIUS) + mark(*accepted))
         }
-        MessageShape::Snapshot => (
-            12.0,
-            r#"<path class="wash" d="M-9 -7v14c0 4 18 4 18 0v-14c0 -4 -18 -4 -18 0c0 4 18 4 18 0M-9 0c0 4 18 4 18 0"/>"#
-                .to_owned(),
-        ),
-        MessageShape::SnapshotReply => (10.0, block("plain", [-8.0, -8.0, 16.0, 16.0], 3.0) + TICK),
-        MessageShape::TimeoutNow => (
-            11.0,
-            r#"<path class="wash" d="M2 -11l-9 13h6l-2 9 10 -13h-6l3 -9z"/>"#.to_owned(),
-        ),
-        MessageShape::Call { request } => (9.0, block(pill_class(*request), [-9.0, -5.0, 18.0, 10.0], 5.0)),
+        MessageShape::Snapshot => (SNAPSHOT_REACH, CYLINDER.to_owned()),
+        MessageShape::SnapshotReply => {
+            (SNAPSHOT_REPLY_REACH, block("plain", SNAPSHOT_REPLY_AREA, BOX_CORNER_RADIUS) + TICK)
+        }
+        MessageShape::TimeoutNow => (TIMEOUT_NOW_REACH, LIGHTNING.to_owned()),
+        MessageShape::Call { request } => {
+            (CALL_REACH, capsule(pill_class(*request), CALL_REACH, CALL_RADIUS))
+        }
         MessageShape::Pill { words, request } => {
-            let (half, radius) = (pill_width(words) / 2.0, PILL_HEIGHT / 2.0);
-            let pill = block(pill_class(*request), [-half, -radius, 2.0 * half, PILL_HEIGHT], radius);
-            (half, pill + r#"<text y="4.4"></text>"#)
+            let reach = pill_width(words) / 2.0;
+            (reach, capsule(pill_class(*request), reach, PILL_HEIGHT / 2.0) + PILL_TEXT)
         }
     }
 }
@@ -84,7 +130,12 @@ fn pill_class(request: bool) -> &'static str {
 }
 
 fn circle(class: &str, radius: f64) -> String {
-    block(class, [-radius, -radius, 2.0 * radius, 2.0 * radius], radius)
+    capsule(class, radius, radius)
+}
+
+/// Returns a bar around the origin whose ends are half circles.
+fn capsule(class: &str, reach: f64, radius: f64) -> String {
+    block(class, [-reach, -radius, 2.0 * reach, 2.0 * radius], radius)
 }
 
 fn block(class: &str, area: [f64; 4], radius: f64) -> String {
@@ -97,7 +148,8 @@ fn path(class: &str, way: &str) -> String {
 
 /// Returns a rectangle with round corners, from its left edge, top edge, width and height.
 pub(super) fn rounded_path([left, top, width, height]: [f64; 4], radius: f64) -> String {
-    let (right, bottom) = (left + width, top + height);
+    let right = left + width;
+    let bottom = top + height;
     let corners = [
         [(right - radius, top), (right, top + radius)],
         [(right, bottom - radius), (right - radius, bottom)],
@@ -109,14 +161,15 @@ pub(super) fn rounded_path([left, top, width, height]: [f64; 4], radius: f64) ->
 
 /// Returns a square that stands on a corner, with slightly rounded corners.
 fn diamond(side: f64, class: &str) -> String {
-    let (cut, rest) = (1.4, side / SQRT_2 - 1.4);
+    let cut = DIAMOND_CORNER_CUT;
+    let rest = side / SQRT_2 - cut;
     let corners = [
         [(-cut, -rest), (cut, -rest)],
         [(rest, -cut), (rest, cut)],
         [(cut, rest), (-cut, rest)],
         [(-rest, cut), (-rest, -cut)],
     ];
-    path(class, &outline(corners, 2.0))
+    path(class, &outline(corners, DIAMOND_CORNER_RADIUS))
 }
 
 /// Returns a closed path through round corners, clockwise. Each corner is given by the two ends of its arc.
@@ -132,21 +185,24 @@ fn mark(good: bool) -> &'static str {
     if good { TICK } else { CROSS }
 }
 
-fn boxes(hues: &[u8], count: usize) -> (f64, String) {
-    if count > hues.len() {
-        let hue = hues.first().copied().unwrap_or(0);
-        let behind = block("wash", [-10.0, -9.0, 26.0, 15.0], 3.0);
-        let front = block("wash", [-13.0, -6.0, 26.0, 15.0], 3.0);
-        let body =
-            format!(r#"<g data-hue="{hue}">{behind}{front}<text class="count" y="5.5">{count}</text></g>"#);
-        return (16.0, body);
-    }
-    let half = 6.0 * hues.len() as f64;
+/// Returns two boxes behind each other with a number, for more entries than can be drawn.
+fn pile(hues: &[u8], count: usize) -> String {
+    let hue = hues.first().copied().unwrap_or(0);
+    let back = block("wash", PILE_BACK_AREA, BOX_CORNER_RADIUS);
+    let front = block("wash", PILE_FRONT_AREA, BOX_CORNER_RADIUS);
+    format!(r#"<g data-hue="{hue}">{back}{front}<text class="count" y="{PILE_BASELINE}">{count}</text></g>"#)
+}
+
+/// Returns the reach and the markup of a row with a box for each entry.
+fn boxes(hues: &[u8]) -> (f64, String) {
+    let step = ENTRY_WIDTH + ENTRY_GAP;
+    let reach = step / 2.0 * hues.len() as f64;
     let body = hues.iter().enumerate().map(|(position, hue)| {
-        let one = block("wash", [12.0 * position as f64 - half + 0.5, -7.0, 11.0, 14.0], 3.0);
-        format!(r#"<g data-hue="{hue}">{one}</g>"#)
+        let left = step * position as f64 - reach + ENTRY_GAP / 2.0;
+        let entry = block("wash", [left, -ENTRY_HEIGHT / 2.0, ENTRY_WIDTH, ENTRY_HEIGHT], BOX_CORNER_RADIUS);
+        format!(r#"<g data-hue="{hue}">{entry}</g>"#)
     });
-    (half, body.collect())
+    (reach, body.collect())
 }
 
 #[cfg(test)]

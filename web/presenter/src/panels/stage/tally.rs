@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use mini_raft_core::raft::{EntryId, Index, Node, Payload, RoleName, Switchable};
+use mini_raft_core::raft::{EntryId, Index, Node, NodeId, Payload, RoleName, Switchable};
 use mini_raft_course::parts::Part;
 
 use super::scene::{Moment, SUBJECT_WIDTH};
@@ -15,13 +15,16 @@ use crate::{tr, trn};
 /// Returns the tally that the stage shows at this server, if any.
 pub(super) fn tally(moment: &Moment, node: &Node<Switchable>) -> Option<Tally> {
     // The votes of a new leader stay until a follower confirms an entry that the page shows.
-    let has_copy =
-        moment.parts.has(Part::Logs) && node.progress().any(|(_, it)| it.match_index > Index::ZERO);
+    let has_copy = moment.parts.has(Part::Logs)
+        && node.progress().any(|(_, follower)| follower.match_index > Index::ZERO);
+    if !has_copy && let Some(votes) = moment.analysis.vote_tally(node) {
+        return Some(votes);
+    }
     let shows_copies = moment.explains(Part::Logs) || node.configuration().is_joint();
-    let votes = if has_copy { None } else { moment.analysis.vote_tally(node) };
-    votes
-        .or_else(|| if shows_copies { moment.analysis.copy_tally(node) } else { None })
-        .or_else(|| if moment.explains(Part::Reads) { moment.analysis.read_tally(node) } else { None })
+    if shows_copies && let Some(copies) = moment.analysis.copy_tally(node) {
+        return Some(copies);
+    }
+    if moment.explains(Part::Reads) { moment.analysis.read_tally(node) } else { None }
 }
 
 /// Returns the name of an entry in a sentence.
@@ -43,14 +46,68 @@ pub(super) fn rows(moment: &Moment, node: &Node<Switchable>, tally: &Tally) -> V
     old.into_iter().chain(tally.counts.clone()).collect()
 }
 
+/// Returns what the note says about a tally: how far it has come, and then the details.
 pub(super) fn sentences(moment: &Moment, node: &Node<Switchable>, tally: &Tally) -> Vec<String> {
-    let those = |answer| {
-        let voters = tally.counts.iter().flat_map(|count| count.those(answer));
-        Vec::from_iter(BTreeSet::from_iter(voters))
-    };
-    let (server, yes) = (node.id(), those(Answer::Yes));
-    let (count, servers) = (yes.len(), names(&yes));
-    let waits = |entry: String| match &tally.counts[..] {
+    let confirmed = voters_with(tally, Answer::Yes);
+    let mut all = progress_sentences(moment, node, tally, confirmed.len());
+    if let Some(voter) = voters_with(tally, Answer::Uncounted).first() {
+        all.push(text::server::lost_disks(&[*voter]));
+    }
+    if !voters_with(tally, Answer::No).is_empty() {
+        all.extend(refusal(moment, node));
+    }
+
+    let is_election = matches!(tally.subject, Subject::Votes);
+    if is_election && moment.explains(Part::Timers) && moment.analysis.has_just_timed_out(node) {
+        all.push(tr!("Its timer ran out."));
+    } else if !confirmed.is_empty() {
+        all.extend(confirmations(tally.subject, &confirmed));
+    } else if voters_with(tally, Answer::Open).contains(&node.id()) {
+        all.push(tr!("It is writing to its disk."));
+    }
+    all
+}
+
+/// Returns the voters who gave this answer, in order. One that is in both sets of a joint configuration appears once.
+fn voters_with(tally: &Tally, answer: Answer) -> Vec<NodeId> {
+    let voters: BTreeSet<NodeId> = tally.counts.iter().flat_map(|count| count.those(answer)).collect();
+    voters.into_iter().collect()
+}
+
+/// Says what a server has reached or still needs, now that `count` voters have said yes. A tally has one count, or two
+/// in a joint configuration.
+fn progress_sentences(moment: &Moment, node: &Node<Switchable>, tally: &Tally, count: usize) -> Vec<String> {
+    let server = node.id();
+    match (tally.subject, &tally.counts[..]) {
+        (Subject::Votes, [Count { needed, .. }]) if node.role() == RoleName::PreCandidate => {
+            vec![tr!("{server} has a yes from {count} and needs {needed}.")]
+        }
+        (Subject::Votes, [Count { needed, .. }]) => vec![text::tally::so_far(server, count, *needed)],
+        (Subject::Votes, _) => vec![tr!("{server} needs the votes of both majorities.")],
+        (Subject::Elected, _) => vec![tr!("{server} has enough votes: it is elected.")],
+        (Subject::Open(id), _) => vec![missing_answers(server, tally, entry_name(moment, id))],
+        (Subject::OldTerm(id), _) => vec![
+            tr!(
+                "{server} does not count copies of {entry}: its term is old.",
+                entry = entry_name(moment, id)
+            ),
+            missing_answers(server, tally, tr!("its entry of term {term}", term = node.current_term())),
+        ],
+        (Subject::Committed(id), _) => {
+            let entry = entry_name(moment, id);
+            let committed = committed_word(moment.parts);
+            // Translators: {committed} is "committed" or "final".
+            vec![tr!("{server} has enough answers: {entry} is {committed}.")]
+        }
+        (Subject::Read, counts) if counts.iter().all(Count::is_enough) => {
+            vec![tr!("{server} has enough answers: it serves the read.")]
+        }
+        (Subject::Read, _) => vec![missing_answers(server, tally, tr!("a read"))],
+    }
+}
+
+fn missing_answers(server: NodeId, tally: &Tally, entry: String) -> String {
+    match &tally.counts[..] {
         // Translators: {entry} is “city = Oslo”, "entry 3", "its entry of term 2" or "a read".
         [only] => trn!(
             "{server} needs 1 more answer for {entry}.",
@@ -59,49 +116,25 @@ pub(super) fn sentences(moment: &Moment, node: &Node<Switchable>, tally: &Tally)
             count = only.missing()
         ),
         _ => tr!("{server} needs both majorities for {entry}."),
-    };
-    let mut all = match (tally.subject, &tally.counts[..]) {
-        (Subject::Votes, [Count { needed, .. }]) if node.role() == RoleName::PreCandidate => {
-            vec![tr!("{server} has a yes from {count} and needs {needed}.")]
-        }
-        (Subject::Votes, [Count { needed, .. }]) => vec![text::tally::so_far(server, count, *needed)],
-        (Subject::Votes, _) => vec![tr!("{server} needs the votes of both majorities.")],
-        (Subject::Elected, _) => vec![tr!("{server} has enough votes: it is elected.")],
-        (Subject::Open(id), _) => vec![waits(entry_name(moment, id))],
-        (Subject::OldTerm(id), _) => vec![
-            tr!(
-                "{server} does not count copies of {entry}: its term is old.",
-                entry = entry_name(moment, id)
-            ),
-            waits(tr!("its entry of term {term}", term = node.current_term())),
-        ],
-        (Subject::Committed(id), _) => {
-            let (entry, committed) = (entry_name(moment, id), committed_word(moment.parts));
-            // Translators: {committed} is "committed" or "final".
-            vec![tr!("{server} has enough answers: {entry} is {committed}.")]
-        }
-        (Subject::Read, counts) if counts.iter().all(Count::is_enough) => {
-            vec![tr!("{server} has enough answers: it serves the read.")]
-        }
-        (Subject::Read, _) => vec![waits(tr!("a read"))],
-    };
-    all.extend(those(Answer::Uncounted).first().map(|voter| text::server::lost_disks(&[*voter])));
-    all.extend(refusal(moment, node).filter(|_| !those(Answer::No).is_empty()));
-    all.extend(match tally.subject {
-        Subject::Votes if moment.explains(Part::Timers) && moment.analysis.has_just_timed_out(node) => {
-            Some(tr!("Its timer ran out."))
-        }
-        _ if count == 0 => those(Answer::Open).contains(&server).then(|| tr!("It is writing to its disk.")),
+    }
+}
+
+/// Names the servers that have confirmed an entry or a read.
+fn confirmations(subject: Subject, confirmed: &[NodeId]) -> Option<String> {
+    let servers = names(confirmed);
+    match subject {
         Subject::Votes | Subject::Elected => None,
         Subject::Open(_) | Subject::OldTerm(_) | Subject::Read => Some(tr!("Confirmed: {servers}.")),
         Subject::Committed(_) => Some(tr!("Confirmed first: {servers}.")),
-    });
-    all
+    }
 }
 
-/// Says why all who refused their votes did so.
+/// Says why voters have refused a candidate, if they all have the same reason.
 fn refusal(moment: &Moment, node: &Node<Switchable>) -> Option<String> {
     let mut reasons = moment.analysis.votes(node).missing().into_iter().filter(|(why, _)| why.is_refusal());
     let (why, voters) = reasons.next()?;
-    vote::briefly(why, voters.len()).filter(|_| reasons.next().is_none() && moment.explains(Part::Roles))
+    if reasons.next().is_some() || !moment.explains(Part::Roles) {
+        return None;
+    }
+    vote::briefly(why, voters.len())
 }

@@ -27,24 +27,32 @@ pub fn timers(world: &World) -> impl Iterator<Item = TimerRing> {
 /// Describes the ring of each node for a screen reader. The numbers are left out while the run plays: they would have
 /// changed before they are spoken.
 pub fn timer_sentences(world: &World, is_playing: bool) -> Vec<Option<String>> {
-    let sentence = |machine: &Machine| {
-        let (server, (left, _)) = (machine.id(), running(machine, world)?);
-        if is_playing {
-            return Some(tr!("The election timer of {server} is running."));
-        }
-        let time = text::span(machine.to_world(machine.node()?.election_timer()?.deadline) - world.now());
-        let percent = format!("{:.0}", 100.0 * left);
-        Some(tr!("The election timer of {server} runs out in {time}. Its ring is {percent} % full."))
-    };
-    world.machines().iter().map(sentence).collect()
+    world.machines().iter().map(|machine| timer_sentence(world, machine, is_playing)).collect()
 }
 
+fn timer_sentence(world: &World, machine: &Machine, is_playing: bool) -> Option<String> {
+    let server = machine.id();
+    let (left, _) = running(machine, world)?;
+    if is_playing {
+        return Some(tr!("The election timer of {server} is running."));
+    }
+    let deadline = machine.node()?.election_timer()?.deadline;
+    let time = text::span(machine.to_world(deadline) - world.now());
+    let percent = format!("{:.0}", 100.0 * left);
+    Some(tr!("The election timer of {server} runs out in {time}. Its ring is {percent} % full."))
+}
+
+/// Returns the remaining fraction and the hue of a machine's election timer, if that runs.
 fn running(machine: &Machine, world: &World) -> Option<(f64, Option<u8>)> {
-    let node = machine.node().filter(|_| machine.status() == Status::Running)?;
+    if machine.status() != Status::Running {
+        return None;
+    }
+    let node = machine.node()?;
     let timer = node.election_timer()?;
     let span = (timer.deadline - timer.started_at).0.max(1) as f64;
     let rest = (timer.deadline - machine.to_local(world.now())).0 as f64;
-    Some(((rest / span).clamp(0.0, 1.0), Some(hue(node.current_term().0).unwrap_or(HUES))))
+    let hue = hue(node.current_term().0).unwrap_or(HUES);
+    Some(((rest / span).clamp(0.0, 1.0), Some(hue)))
 }
 
 #[cfg(test)]

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use mini_raft_core::raft::Index;
-use mini_raft_core::sim::{Client, Machine};
+use mini_raft_core::sim::{Machine, World};
 
 use super::figure::NARROWEST;
 use super::scene::Moment;
@@ -15,6 +15,16 @@ use crate::{t, tr};
 /// The room for a value in a server, and the largest size of its font, in the units of the server's drawing.
 pub const WIDTH: f64 = 90.0;
 const SIZE_MAX: f64 = 26.0;
+/// The share of its room that a value fills, if the size of its font allows.
+const VALUE_FILL: f64 = 0.94;
+/// The shares of their estimated widths that a key and the last line are expected to need.
+const KEY_WIDTH_FACTOR: f64 = 0.95;
+const LAST_LINE_WIDTH_FACTOR: f64 = 0.9;
+/// The widths to which keys and values are shortened, in multiples of the font's size.
+const KEY_WIDTH_MAX: f64 = 3.2;
+const SPOKEN_KEY_WIDTH_MAX: f64 = 40.0;
+const SPOKEN_VALUE_WIDTH_MAX: f64 = 80.0;
+const ROLE_FONT_MIN: f64 = 15.0;
 /// The room for a name, which stands above the middle.
 const NAME_ROOM: f64 = 76.0;
 /// The widths from which a name is narrowed and shortened, in multiples of its font's size.
@@ -48,75 +58,101 @@ pub struct ValueView {
 /// Returns the key that all servers show: one on which they disagree, or the user's, or the one last asked for.
 pub(super) fn shown_key(moment: &Moment) -> Option<Arc<str>> {
     let world = moment.analysis.world;
-    let keys = || {
-        world.machines().iter().flat_map(|machine| {
-            let pairs = machine.kv().into_iter().flat_map(|kv| kv.iter().take(LOOK_BACK));
-            pairs.map(|it| it.0).filter(move |key| !is_invented(world, machine, key))
-        })
-    };
-    if moment.analysis.is_broken()
-        && let Some(key) =
-            keys().find(|key| world.machines().iter().any(|it| moment.analysis.opponent(it, key).is_some()))
-    {
-        return Some(key.clone());
+    if moment.analysis.is_broken() {
+        for key in stored_keys(world) {
+            if world.machines().iter().any(|machine| moment.analysis.opponent(machine, key).is_some()) {
+                return Some(key.clone());
+            }
+        }
     }
-    let latest = |client: &Client| {
-        let open = client.operation().map(|it| (it.started_at, &it.op));
-        let (at, op) = open.or(client.last().map(|it| (it.started_at, &it.op)))?;
-        Some((is_you(client.id()), at, op.key().clone()))
-    };
+    last_requested_key(world)
+        .or_else(|| last_recorded_key(world))
+        .or_else(|| stored_keys(world).min().cloned())
+}
+
+/// Returns the first few keys of each server.
+fn stored_keys(world: &World) -> impl Iterator<Item = &Arc<str>> {
+    world.machines().iter().flat_map(move |machine| {
+        let pairs = machine.kv().into_iter().flat_map(|kv| kv.iter().take(LOOK_BACK));
+        pairs.map(|(key, _)| key).filter(move |key| !is_invented(world, machine, key))
+    })
+}
+
+/// Returns the key of the user's latest request, or else of the latest request of any client.
+fn last_requested_key(world: &World) -> Option<Arc<str>> {
     // Automatic clients change their keys faster than anybody could follow.
-    let asked = world.clients().filter(|client| client.setup().is_none()).filter_map(latest).max();
-    let written = || {
-        let node = world.leading().filter(|_| world.record().is_some())?;
-        let mut indexes = (1..=node.last_applied().0).rev().take(LOOK_BACK);
-        indexes.find_map(|index| command(node.log().get(Index(index))?)).map(|it| it.op.key().clone())
-    };
-    asked.map(|(.., key)| key).or_else(written).or_else(|| keys().min().cloned())
+    let clients = world.clients().filter(|client| client.setup().is_none());
+    let requests = clients.filter_map(|client| {
+        let open = client.operation().map(|open| (open.started_at, &open.op));
+        let ended = client.last().map(|ended| (ended.started_at, &ended.op));
+        let (started_at, op) = open.or(ended)?;
+        Some((is_you(client.id()), started_at, op.key().clone()))
+    });
+    requests.max().map(|(.., key)| key)
+}
+
+/// In the record of a real cluster, returns the key of the last command that the leader has applied.
+fn last_recorded_key(world: &World) -> Option<Arc<str>> {
+    world.record()?;
+    let leader = world.leading()?;
+    let mut indexes = (1..=leader.last_applied().0).rev().take(LOOK_BACK);
+    let latest = indexes.find_map(|index| command(leader.log().get(Index(index))?))?;
+    Some(latest.op.key().clone())
 }
 
 /// Returns a server's value of this key. A crashed server has none: it rebuilds its data from the log.
 pub(super) fn value_view(moment: &Moment, machine: &Machine, key: &str) -> Option<ValueView> {
-    let (world, agreement) = (moment.analysis.world, moment.analysis.agreement(machine, key)?);
+    let world = moment.analysis.world;
+    let agreement = moment.analysis.agreement(machine, key)?;
     if is_invented(world, machine, key) {
         return None;
     }
-    let (machines, own) = (world.machines(), value(world, machine, key));
+    let own = value(world, machine, key);
     let (words, spoken) = match own.as_ref().map(Option::as_deref) {
         None => ("?", t!("value of a key" => "not reported")),
         Some(None) => ("–", t!("value of a key" => "not set")),
         Some(Some("")) => ("“”", t!("value of a key" => "empty")),
         Some(Some(value)) => (value, value),
     };
-    let has_others =
-        machines.iter().filter_map(Machine::kv).any(|kv| kv.iter().any(|(other, _)| **other != *key));
-    let has_traffic = world.clients().any(|client| client.setup().is_some());
+    let is_set = matches!(own, Some(Some(_)));
     let is_quoted = looks_like_label(words);
-    let is_number = words.starts_with(|it: char| it.is_ascii_digit());
-    let least = moment.geometry.node_font().ceil();
-    let words = fitted(words, WIDTH / least / NARROWEST);
-    let width = text_width(&words) + if is_quoted { text_width("“”") } else { 0.0 };
-    let room_beside = |name: &str| WIDTH - 0.95 * least * text_width(name);
-    let needs_key = has_others || has_traffic || is_quoted || is_number || !matches!(own, Some(Some(_)));
-    let name = Some(format!("{}: ", fitted(key, 3.2)))
-        .filter(|name| needs_key && width * least <= room_beside(name));
-    let name = name.unwrap_or_default();
-    let size = (0.94 * room_beside(&name) / width).min(SIZE_MAX).max(least) as u8;
-    let sentence = tr!("{key} is {value}", key = fitted(key, 40.0), value = fitted(spoken, 80.0));
-    Some(ValueView {
-        key: name,
-        words,
-        size,
-        is_quoted,
-        is_condensed: width * least > WIDTH,
-        agreement,
-        sentence,
-    })
+    let is_number = words.starts_with(|first: char| first.is_ascii_digit());
+    let needs_key = may_have_other_keys(world, key) || is_quoted || is_number || !is_set;
+
+    // The value gets its room first, in the smallest font. The key is added if it still fits, and then the font grows.
+    let font_min = moment.geometry.node_font().ceil();
+    let words = fitted(words, WIDTH / font_min / NARROWEST);
+    let quotes_width = if is_quoted { text_width("“”") } else { 0.0 };
+    let width = text_width(&words) + quotes_width;
+    let prefix = format!("{}: ", fitted(key, KEY_WIDTH_MAX));
+    let shows_key = needs_key && width * font_min <= room_beside(&prefix, font_min);
+    let prefix = if shows_key { prefix } else { String::new() };
+    let size = (VALUE_FILL * room_beside(&prefix, font_min) / width).min(SIZE_MAX).max(font_min) as u8;
+    let is_condensed = width * font_min > WIDTH;
+
+    let sentence = tr!(
+        "{key} is {value}",
+        key = fitted(key, SPOKEN_KEY_WIDTH_MAX),
+        value = fitted(spoken, SPOKEN_VALUE_WIDTH_MAX)
+    );
+    Some(ValueView { key: prefix, words, size, is_quoted, is_condensed, agreement, sentence })
+}
+
+/// Whether a server stores another key, or an automatic client may write one.
+fn may_have_other_keys(world: &World, key: &str) -> bool {
+    let mut stores = world.machines().iter().filter_map(Machine::kv);
+    stores.any(|kv| kv.iter().any(|(other, _)| **other != *key))
+        || world.clients().any(|client| client.setup().is_some())
+}
+
+/// Returns the width that is left for a value after this prefix.
+fn room_beside(prefix: &str, font: f64) -> f64 {
+    WIDTH - KEY_WIDTH_FACTOR * font * text_width(prefix)
 }
 
 /// Whether a value begins like a name, a term or a role.
 fn looks_like_label(value: &str) -> bool {
-    let first_word = value.split(|it: char| !it.is_alphabetic()).next().unwrap_or_default();
+    let first_word = value.split(|character: char| !character.is_alphabetic()).next().unwrap_or_default();
     RESERVED_WORDS.split(' ').any(|reserved| reserved.eq_ignore_ascii_case(first_word))
 }
 
@@ -127,12 +163,12 @@ pub fn term_label(term: u64) -> String {
 
 /// Returns the share of its width at which a role fits into the middle of a server whose small words have this size.
 pub fn role_scale(role: &str, font: f64) -> f64 {
-    (ROLE_WIDTH / font.max(15.0) / text_width(role)).min(1.0)
+    (ROLE_WIDTH / font.max(ROLE_FONT_MIN) / text_width(role)).min(1.0)
 }
 
 /// The same for the last line in a server.
 pub fn last_line_scale(words: &str, font: f64) -> f64 {
-    (LAST_LINE_WIDTH / font / (0.9 * text_width(words))).min(1.0)
+    (LAST_LINE_WIDTH / font / (LAST_LINE_WIDTH_FACTOR * text_width(words))).min(1.0)
 }
 
 /// Returns a name as it fits into a server, and the width to which its letters must be narrowed, if any.

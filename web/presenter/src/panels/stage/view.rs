@@ -35,8 +35,10 @@ pub struct MessageView {
 
 /// Builds the view of a message in flight; `None` if it is not in flight.
 pub fn message_view(session: &PageSession, id: u64) -> Option<MessageView> {
-    let (world, names) = (session.world(), session.names());
-    let (geometry, delay_ms) = (&session.player.stage.geometry, session.view_options.delay_ms);
+    let world = session.world();
+    let names = session.names();
+    let geometry = &session.player.stage.geometry;
+    let delay_ms = session.view_options.delay_ms;
     let flight = world.flight(id)?;
     let (from, to) = ends(world, geometry, &flight.from, &flight.to)?;
     Some(MessageView {

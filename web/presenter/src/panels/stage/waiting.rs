@@ -4,6 +4,7 @@ use mini_raft_core::raft::{AppendOutcome, Body};
 use mini_raft_core::sim::{Flight, NetworkPayload};
 use mini_raft_course::moves::by_hand::is_for_moves;
 
+use super::figure::rows_below_middle;
 use crate::graphics::plane::{LineSegment, Point, Rectangle};
 use crate::graphics::text_width::{fitted, text_width};
 use crate::session::PageSession;
@@ -14,12 +15,26 @@ use crate::tr;
 
 /// The least height of a message that a finger can hit, in CSS pixels.
 const HEIGHT_MIN: f64 = 24.0;
+/// The usual height of a message, in multiples of the font's size.
+const LINE_HEIGHT: f64 = 1.8;
+/// How much larger the font is on a stage that is not narrow.
+const WIDE_FONT_SCALE: f64 = 1.1;
+/// The widths of a message's arrow and of a button such as `+2`, in heights of a message.
+const ARROW_WIDTH: f64 = 1.1;
+const COUNT_WIDTH: f64 = 1.1;
+/// The gap between two messages, and around a stack, in CSS pixels.
+const GAP: f64 = 1.0;
+/// Maximum widths of a message's short form and of a candidate's name, in multiples of the font's size.
+const SHORT_WIDTH_MAX: f64 = 5.0;
+const CANDIDATE_WIDTH_MAX: f64 = 4.0;
 /// The number of messages of one link that are drawn. Its menu has all.
 const STACK_MAX: usize = 3;
 /// The parts of its link at which a stack may stand, the best first. Beyond the middle, it is nearer to its receiver.
 const ALONG: [f64; 11] = [0.55, 0.65, 0.45, 0.75, 0.35, 0.85, 0.25, 0.95, 0.15, 1.05, 0.05];
 /// The distances from the link, in heights of a message.
 const ASIDE: [f64; 15] = [0.0, 0.55, -0.55, 1.1, -1.1, 1.7, -1.7, 2.3, -2.3, 3.0, -3.0, 4.0, -4.0, 5.0, -5.0];
+/// How many of these distances count as near the link.
+const NEAR_ASIDES: usize = 3;
 
 /// How much a stack shows, from the least to the most.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -30,7 +45,7 @@ pub enum Form {
     Word,
     /// That word, and the button of its menu.
     ShortPill,
-    /// So many of its latest messages in full, and the button of its menu.
+    /// This number of its latest messages in full, and the button of its menu.
     Pills(usize),
 }
 
@@ -73,7 +88,9 @@ pub struct Stack {
 
 /// Returns the links on which messages wait, in the order of their oldest messages.
 pub fn waiting_links(session: &PageSession) -> Vec<WaitingLink> {
-    let (world, names, geometry) = (session.world(), session.names(), &session.player.stage.geometry);
+    let world = session.world();
+    let names = session.names();
+    let geometry = &session.player.stage.geometry;
     let began_at = session.run().present().journal().last().map(|(at, _)| *at);
     let mut links: Vec<WaitingLink> = Vec::new();
     for flight in world.flights().filter(|flight| flight.held() && is_for_moves(world)) {
@@ -96,58 +113,54 @@ pub fn waiting_links(session: &PageSession) -> Vec<WaitingLink> {
 pub fn stacks(links: &[WaitingLink], geometry: &Geometry, taken: &[Rectangle]) -> Vec<Stack> {
     let mut taken = taken.to_vec();
     taken.extend((0..geometry.nodes).map(|node| geometry.power_button(node)));
-    let first = taken.len();
+    let first_stack = taken.len();
     let mut placed = Vec::new();
     for link in links {
         let (stack, _) = Stack::new(link, geometry, Form::Ends).placed(geometry, &taken);
-        taken.push(stack.area.grown(1.0));
+        taken.push(stack.area.grown(GAP));
         placed.push(stack);
     }
     for form in [Form::Word, Form::ShortPill, Form::Pills(1), Form::Pills(STACK_MAX)] {
         for (position, link) in links.iter().enumerate().rev() {
-            taken[first + position] = Rectangle::default();
+            // A stack is no obstacle to itself.
+            taken[first_stack + position] = Rectangle::default();
             let (larger, covered) = Stack::new(link, geometry, form).placed(geometry, &taken);
             if covered == 0.0 {
                 placed[position] = larger;
             }
-            taken[first + position] = placed[position].area.grown(1.0);
+            taken[first_stack + position] = placed[position].area.grown(GAP);
         }
     }
     placed
 }
 
 impl Stack {
-    /// Returns a stack around the origin.
+    /// Returns a stack around the origin: its pills below each other, and the menu's button to the right of the last.
     fn new(link: &WaitingLink, geometry: &Geometry, form: Form) -> Stack {
-        let font = TEXT_SIZE * geometry.text_scale() * if geometry.is_narrow() { 1.0 } else { 1.1 };
-        let height = HEIGHT_MIN.max(1.8 * font);
-        // The arrow takes a square. The estimate of the words is generous enough to be their margin.
-        let width_of = |words: &str| font * text_width(words) + 1.1 * height;
-        let pills = if let Form::Pills(count) = form { count } else { usize::from(form == Form::ShortPill) };
-        let (hidden, shown) = link.messages.split_at(link.messages.len().saturating_sub(pills));
-        let (words, menu_width) = match (form, hidden) {
-            (_, []) => ("⋯".to_owned(), height),
-            (Form::Pills(_) | Form::ShortPill, _) => (format!("+{}", hidden.len()), 1.1 * height),
-            (Form::Ends, _) => (link.name.replace(" → ", "→"), width_of(&link.name) - 1.1 * height),
-            (Form::Word, [only]) => (only.short.clone(), width_of(&only.short)),
-            (Form::Word, [older @ .., latest]) => {
-                let words = format!("{} +{}", latest.short, older.len());
-                (words.clone(), width_of(&words))
-            }
+        let font_scale = if geometry.is_narrow() { 1.0 } else { WIDE_FONT_SCALE };
+        let font = TEXT_SIZE * geometry.text_scale() * font_scale;
+        let height = pill_height(font);
+        let pills_max = match form {
+            Form::Ends | Form::Word => 0,
+            Form::ShortPill => 1,
+            Form::Pills(count) => count,
         };
+        let (hidden, shown) = link.messages.split_at(link.messages.len().saturating_sub(pills_max));
+        let (menu_words, menu_width) = menu_button(link, form, hidden, font);
         let mut shown = shown.to_vec();
         if form == Form::ShortPill {
             shown[0].words = shown[0].short.clone();
         }
-        let width = shown.iter().map(|it| width_of(&it.words)).fold(0.0, f64::max);
-        let rows = shown.len().max(1) as f64;
-        let part = |x, row: f64, width| Rectangle {
-            centre: Point { x, y: (height + 1.0) * (row - (rows - 1.0) / 2.0) },
-            width,
-            height,
-        };
-        let pill =
-            |(row, it): (usize, &WaitingMessage)| (it.clone(), part(-menu_width / 2.0, row as f64, width));
+
+        let width = shown.iter().map(|message| pill_width(&message.words, font)).fold(0.0, f64::max);
+        let rows = shown.len().max(1);
+        let row_height = height + GAP;
+        let mut pills = Vec::new();
+        for (row, message) in shown.into_iter().enumerate() {
+            let centre = Point { x: -menu_width / 2.0, y: row_height * rows_below_middle(row, rows) };
+            pills.push((message, Rectangle { centre, width, height }));
+        }
+        let menu_centre = Point { x: width / 2.0, y: row_height * rows_below_middle(rows - 1, rows) };
         let heading = link.lane.heading();
         Stack {
             link: link.clone(),
@@ -155,10 +168,10 @@ impl Stack {
             area: Rectangle {
                 centre: Point::default(),
                 width: width + menu_width,
-                height: rows * (height + 1.0) - 1.0,
+                height: rows as f64 * row_height - GAP,
             },
-            pills: shown.iter().enumerate().map(pill).collect(),
-            menu: (words, part(width / 2.0, rows - 1.0, menu_width)),
+            pills,
+            menu: (menu_words, Rectangle { centre: menu_centre, width: menu_width, height }),
             angle: heading.y.atan2(heading.x).to_degrees(),
             font,
         }
@@ -167,45 +180,97 @@ impl Stack {
     /// Moves to the first place near the link that covers nothing, or else to the one that covers least. Also returns how
     /// much it covers.
     fn placed(mut self, geometry: &Geometry, taken: &[Rectangle]) -> (Stack, f64) {
-        let (lane, step) = (self.link.lane, self.menu.1.height);
-        // Far from its link, a message could be taken for that of another.
-        let asides = if self.form == Form::Ends { &ASIDE[..] } else { &ASIDE[..3] };
-        // Links cross, so best of all its arrow lies on its own.
-        let arrow = self.pills.last().map_or(self.menu.1, |pill| pill.1).right() - 0.55 * step;
-        let shifts = if self.form == Form::Ends { &[0.0][..] } else { &[arrow, 0.0] };
-        let points =
-            asides.iter().flat_map(|by| ALONG.map(|part| lane.at(part).moved(lane.normal(), by * step)));
-        let centres =
-            shifts.iter().flat_map(|shift| points.clone().map(move |at| Point { x: at.x - shift, ..at }));
-        let cost = |area: Rectangle| {
-            let on_server = |node| (geometry.node_radius() - area.distance(geometry.node(node))).max(0.0);
-            let on_other = |other: &Rectangle| {
-                (area.right().min(other.right()) - area.left().max(other.left())).max(0.0)
-                    * (area.bottom().min(other.bottom()) - area.top().max(other.top())).max(0.0)
-            };
-            (
-                area,
-                step * (0..geometry.nodes).map(on_server).sum::<f64>()
-                    + taken.iter().map(on_other).sum::<f64>(),
-            )
-        };
-        let costs = centres.map(|centre| cost(geometry.pushed_in(Rectangle { centre, ..self.area })));
-        let (area, covered) = costs.min_by(|one, other| one.1.total_cmp(&other.1)).unwrap_or_default();
-        for part in self.pills.iter_mut().map(|pill| &mut pill.1).chain([&mut self.menu.1]) {
-            part.centre = part.centre.moved(area.centre, 1.0);
+        let (area, covered) = self.best_area(geometry, taken);
+        for (_, pill) in &mut self.pills {
+            pill.centre = pill.centre.moved(area.centre, 1.0);
         }
+        let (_, button) = &mut self.menu;
+        button.centre = button.centre.moved(area.centre, 1.0);
         (Stack { area, ..self }, covered)
     }
+
+    /// Tries places along and beside the link. Returns the first of those that cover least, and how much that is.
+    fn best_area(&self, geometry: &Geometry, taken: &[Rectangle]) -> (Rectangle, f64) {
+        let lane = self.link.lane;
+        let (_, button) = self.menu;
+        let height = button.height;
+        // Far from its link, a message could be taken for that of another, unless it names its ends.
+        let asides = if self.form == Form::Ends { &ASIDE[..] } else { &ASIDE[..NEAR_ASIDES] };
+        // Links cross, so the stack is clearest with its arrow on its link. Its centre is the second choice.
+        let last_row = self.pills.last().map_or(button, |(_, pill)| *pill);
+        let arrow_x = last_row.right() - ARROW_WIDTH / 2.0 * height;
+        let shifts = if self.form == Form::Ends { &[0.0][..] } else { &[arrow_x, 0.0] };
+
+        let mut best: Option<(Rectangle, f64)> = None;
+        for shift in shifts {
+            for aside in asides {
+                for along in ALONG {
+                    let anchor = lane.at(along).moved(lane.normal(), aside * height);
+                    let centre = Point { x: anchor.x - shift, ..anchor };
+                    let area = geometry.pushed_in(Rectangle { centre, ..self.area });
+                    let covered = covered_area(area, height, geometry, taken);
+                    if best.is_none_or(|(_, least)| covered < least) {
+                        best = Some((area, covered));
+                    }
+                }
+            }
+        }
+        best.unwrap_or_default()
+    }
+}
+
+fn pill_height(font: f64) -> f64 {
+    HEIGHT_MIN.max(LINE_HEIGHT * font)
+}
+
+/// Returns the width of these words and an arrow. The estimate of the words is generous enough to be their margin.
+fn pill_width(words: &str, font: f64) -> f64 {
+    font * text_width(words) + ARROW_WIDTH * pill_height(font)
+}
+
+/// Returns the words and the width of the button that opens a link's menu. The `hidden` messages have no pills.
+fn menu_button(link: &WaitingLink, form: Form, hidden: &[WaitingMessage], font: f64) -> (String, f64) {
+    let height = pill_height(font);
+    let Some((latest, older)) = hidden.split_last() else { return ("⋯".to_owned(), height) };
+    match form {
+        Form::Pills(_) | Form::ShortPill => (format!("+{}", hidden.len()), COUNT_WIDTH * height),
+        Form::Ends => (link.name.replace(" → ", "→"), pill_width(&link.name, font) - ARROW_WIDTH * height),
+        Form::Word => {
+            let words = if older.is_empty() {
+                latest.short.clone()
+            } else {
+                format!("{} +{}", latest.short, older.len())
+            };
+            let width = pill_width(&words, font);
+            (words, width)
+        }
+    }
+}
+
+/// Estimates how many square pixels of the servers and the `taken` areas a stack covers. For a server, that is how deep
+/// the stack reaches into it, times the height of a row.
+fn covered_area(stack: Rectangle, row_height: f64, geometry: &Geometry, taken: &[Rectangle]) -> f64 {
+    let depth_in_servers: f64 = (0..geometry.nodes)
+        .map(|node| (geometry.node_radius() - stack.distance(geometry.node(node))).max(0.0))
+        .sum();
+    let on_others: f64 = taken.iter().map(|other| overlap(&stack, other)).sum();
+    row_height * depth_in_servers + on_others
+}
+
+fn overlap(one: &Rectangle, other: &Rectangle) -> f64 {
+    let width = one.right().min(other.right()) - one.left().max(other.left());
+    let height = one.bottom().min(other.bottom()) - one.top().max(other.top());
+    width.max(0.0) * height.max(0.0)
 }
 
 /// Returns what a message says, and the same in a word. Unlike one that flies by, it must differ from its neighbours.
 fn words(flight: &Flight, sender: &str, plain: String) -> (String, String) {
-    let short = fitted(&plain, 5.0);
+    let short = fitted(&plain, SHORT_WIDTH_MAX);
     let NetworkPayload::Peer(message) = &*flight.payload else { return (plain, short) };
     let (words, short) = match &message.body {
         Body::RequestVote(_) => {
             // Candidates ask at the same time, on links that cross.
-            let candidate = fitted(sender, 4.0);
+            let candidate = fitted(sender, CANDIDATE_WIDTH_MAX);
             // Translators: a request for a vote, and the same where there is little room.
             (tr!("vote for {candidate}?"), tr!("for {candidate}?"))
         }
