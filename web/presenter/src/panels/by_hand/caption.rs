@@ -1,9 +1,9 @@
 //! What the page says about a move: its caption, what a receiver has checked, and a remark or a hint below.
 
 use mini_raft_core::kv::Op;
-use mini_raft_core::raft::{RoleName, Rule};
+use mini_raft_core::raft::{Node, RoleName, Rule, Switchable};
 use mini_raft_core::sim::command::MessageFilter;
-use mini_raft_core::sim::{Command, Endpoint, Flight, Target, World};
+use mini_raft_core::sim::{Command, Endpoint, Flight, Machine, Target, World};
 use mini_raft_course::moves::{Move, SmallMove, unanswered_client};
 use mini_raft_course::what_if::ballot::ballot;
 use mini_raft_course::what_if::logs::log_of;
@@ -26,11 +26,15 @@ pub(super) struct Ended<'a> {
     pub(super) made: Made<'a>,
 }
 
+/// Returns the caption and the hint at the start of a run.
 pub(super) fn before_first_move(world: &World, has_moves: bool) -> [String; 2] {
+    if has_moves {
+        return [
+            tr!("The lecture begins with these logs."),
+            tr!("The run waits. Page Down plays the next move."),
+        ];
+    }
     match world.leading() {
-        _ if has_moves => {
-            [tr!("The lecture begins with these logs."), tr!("The run waits. Page Down plays the next move.")]
-        }
         Some(leader) => [
             tr!(
                 "{leader} leads term {term}. Click a + in the logs to add or copy an entry.",
@@ -46,6 +50,7 @@ pub(super) fn before_first_move(world: &World, has_moves: bool) -> [String; 2] {
     }
 }
 
+/// Returns the caption while a move plays.
 pub(super) fn under_way(made: Made) -> String {
     match made {
         Made::Elect(node) => tr!("{node} asks for votes."),
@@ -83,64 +88,82 @@ impl Ended<'_> {
     /// Returns what a class easily misses.
     pub(super) fn remark(&self) -> Option<String> {
         let analysis = self.analysis;
-        let repeated = analysis.repeated_entry().map(|(node, index, repeat)| match repeat {
-            Repeat::Skipped => tr!("Entry {index} repeats a request, so {node} skips it: it counts once."),
-            Repeat::AppliedTwice => tr!("Entry {index} repeats a request, and {node} applies it again."),
-        });
-        (repeated.or_else(|| analysis.released_read().map(text::event)))
-            .or_else(|| analysis.lost_election().filter(|_| self.made == Made::DeliverAll).map(lost_election))
-            .or_else(|| {
-                analysis.is_all_cut_off().then(|| tr!("The links are cut, so the messages are lost."))
-            })
+        if let Some((node, index, repeat)) = analysis.repeated_entry() {
+            return Some(match repeat {
+                Repeat::Skipped => {
+                    tr!("Entry {index} repeats a request, so {node} skips it: it counts once.")
+                }
+                Repeat::AppliedTwice => tr!("Entry {index} repeats a request, and {node} applies it again."),
+            });
+        }
+        if let Some(read) = analysis.released_read() {
+            return Some(text::event(read));
+        }
+        if self.made == Made::DeliverAll
+            && let Some(why) = analysis.lost_election()
+        {
+            return Some(lost_election(why));
+        }
+        analysis.is_all_cut_off().then(|| tr!("The links are cut, so the messages are lost."))
     }
 
-    /// Says that a client waits in vain, and returns the move with which it asks the leader, with its name.
+    /// If a client's request will get no answer, says so, and returns the button that lets it ask the leader.
     pub(super) fn retry(&self) -> Option<(String, (String, Move))> {
         let world = self.analysis.world;
-        let ((client, open), leader) = (unanswered_client(world)?, world.leader()?);
+        let (client, open) = unanswered_client(world)?;
+        let leader = world.leader()?;
         let end = Endpoint::Client(client.clone());
-        let is_lost = matches!(self.made, Made::Lose(it) if it.from.is_none() || it.to.is_none());
+        if world.flights().any(|flight| flight.from == end || flight.to == end) {
+            return None;
+        }
+        // A filter names only servers, so an end without a name is a client.
+        let is_lost = matches!(self.made, Made::Lose(filter) if filter.from.is_none() || filter.to.is_none());
         let is_down = world.machine(open.to)?.node().is_none();
         // A follower answers a read itself.
-        let asks_other = open.to != leader && (is_down || !matches!(open.op, Op::Get { .. }));
-        let is_in_vain = is_lost || (!open.is_asked_once() && (asks_other || !open.awaiting));
-        (is_in_vain && world.flights().all(|it| it.from != end && it.to != end)).then(|| {
-            // Translators: a button. "It" is the client.
-            let offer = (tr!("Let it ask {leader}"), Move::Small(SmallMove::AskAgain(leader)));
-            (tr!("The client {client} has no answer.", client = labels::client(&client.0)), offer)
-        })
+        let asks_wrong_server = open.to != leader && (is_down || !matches!(open.op, Op::Get { .. }));
+        let needs_retry = is_lost || (!open.is_asked_once() && (asks_wrong_server || !open.awaiting));
+        if !needs_retry {
+            return None;
+        }
+        // Translators: a button. "It" is the client.
+        let offer = (tr!("Let it ask {leader}"), Move::Small(SmallMove::AskAgain(leader)));
+        Some((tr!("The client {client} has no answer.", client = labels::client(&client.0)), offer))
     }
 
     /// Returns what the teacher can do next.
     pub(super) fn hint(&self) -> &'static str {
         let world = self.analysis.world;
-        match (self.made, world.flights().any(Flight::held)) {
-            _ if self.old_entry().is_some_and(|it| !it.is_committed) => {
-                // Translators: "Break it …" is a button.
-                t!("With “Break it …”, you can leave this rule out.")
-            }
-            (Made::Append(_), _) if !world.waits() => {
+        if self.old_entry().is_some_and(|entry| !entry.is_committed) {
+            // Translators: "Break it …" is a button.
+            t!("With “Break it …”, you can leave this rule out.")
+        } else if !world.waits() {
+            match self.made {
                 // Translators: "Ask" is a field of the form.
-                t!("To send a request as a message, choose a server under “Ask”.")
+                Made::Append(_) => t!("To send a request as a message, choose a server under “Ask”."),
+                _ => "",
             }
-            _ if !world.waits() => "",
-            (Made::Deliver(_), true) => "",
-            (_, true) => {
-                t!("Click a message to deliver it, now or later. If it has no ⋯, a menu opens first.")
+        } else if world.flights().any(Flight::held) {
+            match self.made {
+                Made::Deliver(_) => "",
+                _ => t!("Click a message to deliver it, now or later. If it has no ⋯, a menu opens first."),
             }
-            _ if world.leader().is_some() => {
-                t!("No message waits. To send again, choose “Heartbeat” in the leader's menu.")
-            }
-            _ => t!("No message waits. Click a server to let its timer run out."),
+        } else if world.leader().is_some() {
+            t!("No message waits. To send again, choose “Heartbeat” in the leader's menu.")
+        } else {
+            t!("No message waits. Click a server to let its timer run out.")
         }
     }
 
     /// After Figure 8 (c): says that a leader knows of fewer copies of an old entry than there are, and returns the move
     /// with which it learns of one more, with its name.
     pub(super) fn unasked_follower(&self) -> Option<(String, (String, Move))> {
-        let Unasked { leader, follower: to, known } =
-            self.analysis.unasked_follower().filter(|_| matches!(self.made, Made::Copy { .. }))?;
-        let (index, up_to, known) = (known.entry.index, known.entry.index.next(), total(&known.counts));
+        if !matches!(self.made, Made::Copy { .. }) {
+            return None;
+        }
+        let Unasked { leader, follower: to, known: copies } = self.analysis.unasked_follower()?;
+        let index = copies.entry.index;
+        let up_to = index.next();
+        let known = total(&copies.counts);
         let hint = trn!(
             "{leader} has not asked {to} yet, so it knows of only 1 copy of entry {index}.",
             "{leader} has not asked {to} yet, so it knows of only {known} copies of entry {index}.",
@@ -150,63 +173,37 @@ impl Ended<'_> {
         Some((hint, (tr!("Let it ask {to}, with entry {up_to}"), Move::Copy { to, up_to })))
     }
 
+    /// Says what the move has led to. `None` if the caption from while it played says it all.
     fn caption(&self) -> Option<String> {
         let world = self.analysis.world;
-        let machine = |target: Target| world.machine(world.find(target).ok()?);
-        let last_entry = |leader: Target, of: Target| {
-            let (node, last) = machine(of).map(|it| (it.id(), log_of(it).last()))?;
-            Some(entry::fate(&fate(world, node, last), &holders(world, machine(leader)?.node()?, last)))
-        };
         Some(match self.made {
-            Made::Elect(node) | Made::TimeOut(node) => match machine(node)?.node()? {
-                it if it.role() == RoleName::Leader => {
-                    tr!(
-                        "{node} wins term {term}, and begins it with an entry of its own.",
-                        term = it.current_term()
-                    )
-                }
-                it if it.role() == RoleName::Candidate => {
-                    tr!(
-                        "{node} times out, votes for itself in term {term}, and asks the others.",
-                        term = it.current_term()
-                    )
-                }
-                _ => return None,
-            },
-            Made::Copy { from, to } if machine(from)?.node()?.role() != RoleName::Leader => {
+            Made::Elect(node) | Made::TimeOut(node) => after_timeout(node, machine(world, node)?.node()?)?,
+            Made::Copy { from, to } if machine(world, from)?.node()?.role() != RoleName::Leader => {
                 tr!("{to} is in a later term, and refuses. So {from} steps down.")
             }
-            Made::Copy { from, to } => self.old_entry().map(old_entry).or_else(|| last_entry(from, to))?,
-            Made::Append(to) => last_entry(to, to)?,
-            Made::Deliver(&MessageFilter { to: Some(to), .. }) if machine(to)?.node().is_none() => {
+            Made::Copy { from, to } => match self.old_entry() {
+                Some(entry) => old_entry(entry),
+                None => last_entry(world, from, to)?,
+            },
+            Made::Append(to) => last_entry(world, to, to)?,
+            Made::Deliver(&MessageFilter { to: Some(to), .. }) if machine(world, to)?.node().is_none() => {
                 tr!("{to} is down, so the message is lost.")
             }
             Made::Deliver(message) => {
                 text::capital(text::event(self.analysis.result_of_delivery(message.id?)?))
             }
             Made::Ask(Command::Request { client, op, to, .. }) => {
-                let attempts = world.clients().find(|it| it.id() == client)?.operation()?.attempts;
+                let sender = world.clients().find(|other| other.id() == client)?;
+                let attempts = sender.operation()?.attempts;
                 let client = labels::client(&client.0);
                 match attempts {
                     1 => tr!("The client {client} asks {to} to {operation}.", operation = text::op(op)),
                     _ => tr!("The client {client} sends the same request again, to {to}."),
                 }
             }
-            Made::DeliverAll => match world.leading() {
-                Some(it) => sentences([
-                    self.arrivals(),
-                    tr!("{leader} leads term {term}.", leader = it.id(), term = it.current_term()),
-                ]),
-                None => sentences([self.arrivals(), tr!("Nobody leads now.")]),
-            },
+            Made::DeliverAll => sentences([self.arrivals(), who_leads(world)]),
             Made::Fault(_) if world.leader().is_none() => {
-                let winners = world.machines().iter().filter(|it| ballot(world, it).could_win);
-                let servers = listed(winners.map(|it| it.id().to_string()).collect());
-                let chances = match servers.is_empty() {
-                    true => tr!("Nobody could win an election now."),
-                    false => tr!("{servers} could win an election now."),
-                };
-                sentences([under_way(self.made), chances])
+                sentences([under_way(self.made), who_could_win(world)])
             }
             _ => return None,
         })
@@ -222,21 +219,60 @@ impl Ended<'_> {
         let mut missed = self.analysis.missed_receivers();
         // These lie at a paused server.
         missed.extend(self.analysis.world.flights().map(|flight| &flight.to));
-        match missed.is_empty() {
-            true => tr!("All messages have arrived."),
-            false => tr!(
-                "Messages to {receivers} did not arrive; all others did.",
-                receivers = listed(missed.into_iter().map(labels::endpoint).collect())
-            ),
+        if missed.is_empty() {
+            return tr!("All messages have arrived.");
         }
+        let receivers = listed(missed.into_iter().map(labels::endpoint).collect());
+        tr!("Messages to {receivers} did not arrive; all others did.")
+    }
+}
+
+fn machine(world: &World, target: Target) -> Option<&Machine> {
+    world.machine(world.find(target).ok()?)
+}
+
+fn after_timeout(node: Target, state: &Node<Switchable>) -> Option<String> {
+    let term = state.current_term();
+    match state.role() {
+        RoleName::Leader => Some(tr!("{node} wins term {term}, and begins it with an entry of its own.")),
+        RoleName::Candidate => {
+            Some(tr!("{node} times out, votes for itself in term {term}, and asks the others."))
+        }
+        _ => None,
+    }
+}
+
+/// Says whether the last entry in the log of `holder` is safe, and who has it.
+fn last_entry(world: &World, leader: Target, holder: Target) -> Option<String> {
+    let holder = machine(world, holder)?;
+    let leader = machine(world, leader)?.node()?;
+    let last = log_of(holder).last();
+    Some(entry::fate(&fate(world, holder.id(), last), &holders(world, leader, last)))
+}
+
+fn who_leads(world: &World) -> String {
+    match world.leading() {
+        Some(node) => tr!("{leader} leads term {term}.", leader = node.id(), term = node.current_term()),
+        None => tr!("Nobody leads now."),
+    }
+}
+
+fn who_could_win(world: &World) -> String {
+    let winners = world.machines().iter().filter(|machine| ballot(world, machine).could_win);
+    let servers = listed(winners.map(|winner| winner.id().to_string()).collect());
+    if servers.is_empty() {
+        tr!("Nobody could win an election now.")
+    } else {
+        tr!("{servers} could win an election now.")
     }
 }
 
 fn old_entry(OldEntry { leader, copies, is_committed }: OldEntry) -> String {
     let leader = leader.to_string();
-    match is_committed {
-        true => sentences([entry::counted(&leader, &copies), left_out(Rule::CommitOnlyCurrentTerm)]),
-        false => entry::not_counted(&leader, &copies),
+    if is_committed {
+        sentences([entry::counted(&leader, &copies), left_out(Rule::CommitOnlyCurrentTerm)])
+    } else {
+        entry::not_counted(&leader, &copies)
     }
 }
 

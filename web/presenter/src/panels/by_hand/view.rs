@@ -1,6 +1,6 @@
 //! The view of a run by hand.
 
-use mini_raft_core::raft::{Index, NodeId, Progress, RoleName};
+use mini_raft_core::raft::{NodeId, RoleName};
 use mini_raft_core::sim::event::MessageKind;
 use mini_raft_core::sim::{Flight, Machine, World};
 use mini_raft_course::moves::{Move, leader_for};
@@ -78,11 +78,12 @@ pub fn by_hand_view(session: &PageSession) -> ByHandView {
     if !run.is_by_hand() {
         return ByHandView::default();
     }
-    let (moves, current) = (run.moves(), run.moves_begun());
-    let names = [tr!("name of a move" => "Start")]
-        .into_iter()
-        .chain(moves.iter().map(|steps| by_hand::name(Made::of(steps))));
-    let mut view = ByHandView { moves: names.collect(), current, ..ByHandView::default() };
+    let moves = run.moves();
+    let current = run.moves_begun();
+    let mut names = vec![tr!("name of a move" => "Start")];
+    names.extend(moves.iter().map(|steps| by_hand::name(Made::of(steps))));
+    let mut view = ByHandView { moves: names, current, ..ByHandView::default() };
+
     // A click completes the present move first, so the places are those after it.
     let mut ended = run.present().clone();
     ended.run_until(run.end_of_move(), &mut Vec::new());
@@ -90,6 +91,7 @@ pub fn by_hand_view(session: &PageSession) -> ByHandView {
         ended.world().machines().iter().flat_map(|machine| places(ended.world(), machine)).collect();
     view.waits = ended.now() == run.now();
     view.can_deliver = ended.world().flights().any(Flight::held);
+
     let without = &run.world().setup().without;
     view.without = without.iter().map(|rule| rule.name()).collect();
     match moves[..current].last() {
@@ -98,43 +100,60 @@ pub fn by_hand_view(session: &PageSession) -> ByHandView {
             view.remark = sentences(without.iter().copied().map(by_hand::left_out));
         }
         Some(steps) if view.waits => {
-            let ended = Ended { analysis: session.analysis(), made: Made::of(steps) };
-            (view.caption, view.checked) = ended.result();
-            let (remark, offer) = ended.unasked_follower().unzip();
-            (view.remark, view.offer) = (remark.or_else(|| ended.remark()).unwrap_or_default(), offer);
-            match ended.retry().filter(|_| view.remark.is_empty()) {
-                Some((hint, offer)) => (view.hint, view.offer) = (hint, Some(offer)),
-                None => ended.hint().clone_into(&mut view.hint),
-            }
+            describe_result(&mut view, &Ended { analysis: session.analysis(), made: Made::of(steps) });
         }
         Some(steps) => view.caption = under_way(Made::of(steps)),
     }
     view.marks = marks(run);
-    let key_moment =
-        run.scenario.key_moments.iter().skip(1).find(|it| it.at == run.now() && run.is_original_until(it.at));
+
+    let mut later_moments = run.scenario.key_moments.iter().skip(1);
+    let key_moment = later_moments.find(|moment| moment.at == run.now() && run.is_original_until(moment.at));
     if let Some(why) = session.refused_move() {
-        (view.caption, view.checked) = (why, None);
+        view.caption = why;
+        view.checked = None;
     } else if let Some(moment) = key_moment {
         view.caption = full_stop(translated_title(moment).unwrap_or(&moment.title));
     }
     view
 }
 
+/// Fills in what the page says after a move: the caption, a remark, a hint, and the move that one of these suggests.
+fn describe_result(view: &mut ByHandView, ended: &Ended) {
+    (view.caption, view.checked) = ended.result();
+    if let Some((remark, offer)) = ended.unasked_follower() {
+        view.remark = remark;
+        view.offer = Some(offer);
+    } else {
+        view.remark = ended.remark().unwrap_or_default();
+    }
+    if view.remark.is_empty()
+        && let Some((hint, offer)) = ended.retry()
+    {
+        view.hint = hint;
+        view.offer = Some(offer);
+    } else {
+        view.hint = ended.hint().to_owned();
+    }
+}
+
 /// Adds a column for the leader's free place, and keeps only the notes on the present copy and on a broken promise.
 pub(crate) fn adapt_logs(logs: &mut LogView, run: &ActiveRun) {
-    logs.built.1 += u64::from(logs.built.1 == logs.axis.last);
+    let (_, last_built) = &mut logs.built;
+    if *last_built == logs.axis.last {
+        *last_built += 1;
+    }
     logs.marks = marks(run).into_iter().map(|mark| mark.words).collect();
     let made = last_move(run);
     for (node, note) in (0..).map(NodeId).zip(&mut logs.notes) {
-        let is_told = match made {
-            // A short cut does not show how the leader finds the place at which the logs agree.
-            _ if matches!(note.news, Some(LogNews::Refused { .. } | LogNews::Matched { .. })) => false,
-            Some(Made::Copy { to, .. }) => to == node.into() && !note.is_vote(),
+        // A short cut does not show how the leader finds the place at which the logs agree.
+        let is_probe = matches!(note.news, Some(LogNews::Refused { .. } | LogNews::Matched { .. }));
+        let is_about_move = match made {
+            Some(Made::Copy { to, .. }) => to == node.into() && !note.is_vote() && !is_probe,
             // The checked lines tell the rest.
             Some(Made::Deliver(_)) => matches!(note.news, Some(LogNews::Replaced { .. })),
             _ => false,
         };
-        if note.wrong.is_none() && !is_told {
+        if note.wrong.is_none() && !is_about_move {
             *note = LogNote::default();
         }
     }
@@ -145,8 +164,10 @@ fn last_move(run: &ActiveRun) -> Option<Made<'_>> {
 }
 
 fn marks(run: &ActiveRun) -> Vec<LogMark> {
-    let made = last_move(run).filter(|_| !is_about_votes(run));
-    made.map(|made| next_indexes(run.world(), made)).unwrap_or_default()
+    match last_move(run) {
+        Some(made) if !is_about_votes(run) => next_indexes(run.world(), made),
+        _ => Vec::new(),
+    }
 }
 
 /// Whether the latest election is open, or has just been decided by a message.
@@ -159,44 +180,60 @@ pub(crate) fn is_about_votes(run: &ActiveRun) -> bool {
 /// Returns a leader's `next_index` for each follower that it does not know to be up to date. Of several leaders, this is
 /// the one that the move is about, or else the latest.
 pub(crate) fn next_indexes(world: &World, made: Made) -> Vec<LogMark> {
-    let leaders = || servers(world).filter(|it| it.role() == RoleName::Leader);
-    let leader = leaders().max_by_key(|it| (made.involves(it.id()), it.current_term()));
-    let Some(leader) = leader.filter(|_| made.is_small()) else { return Vec::new() };
-    let behind = leader.progress().filter(|(_, progress)| progress.match_index < leader.log().last().index);
-    let mark = |(node, &Progress { next_index: index, .. }): (NodeId, &Progress)| LogMark {
-        node: node.0,
-        index: index.0,
-        words: match leaders().count() {
-            1 => format!("next_index {index}"),
-            _ => tr!("{leader}’s next_index {index}", leader = leader.id()),
-        },
+    if !made.is_small() {
+        return Vec::new();
+    }
+    let leaders = || servers(world).filter(|node| node.role() == RoleName::Leader);
+    let Some(leader) = leaders().max_by_key(|node| (made.involves(node.id()), node.current_term())) else {
+        return Vec::new();
     };
-    behind.map(mark).collect()
+    let is_only_leader = leaders().count() == 1;
+    let behind = leader.progress().filter(|(_, progress)| progress.match_index < leader.log().last().index);
+    let mut marks = Vec::new();
+    for (node, progress) in behind {
+        let index = progress.next_index;
+        let words = if is_only_leader {
+            format!("next_index {index}")
+        } else {
+            tr!("{leader}’s next_index {index}", leader = leader.id())
+        };
+        marks.push(LogMark { node: node.0, index: index.0, words });
+    }
+    marks
 }
 
+/// Returns where a click in this machine's log makes a move: at each entry that a leader could copy to it, and after its
+/// last entry if it leads itself.
 fn places(world: &World, machine: &Machine) -> Vec<Place> {
-    let (node, log) = (machine.id(), log_of(machine));
-    let place = |index: Index, makes, label| Place {
-        node: node.0,
-        index: index.0,
-        is_taken: index <= log.last().index,
-        makes,
-        label,
-    };
-    let own = machine.node().filter(|it| it.role() == RoleName::Leader);
+    let node = machine.id();
+    let log = log_of(machine);
+    let as_leader = machine.node().filter(|own| own.role() == RoleName::Leader);
+    let mut places = Vec::new();
     // An old leader's places in the log of a new one would hide where that one adds an entry.
-    let leader = leader_for(world, node)
-        .ok()
-        .filter(|it| own.is_none_or(|own| own.current_term() < it.current_term()));
-    let offered = leader.into_iter().flat_map(|leader| leader.log().iter_from(log.first_index()));
-    let copy = |up_to| {
-        place(up_to, Move::Copy { to: node, up_to }, tr!("Copy to {node} up to entry {index}", index = up_to))
-    };
-    let mut places: Vec<Place> =
-        offered.filter(|entry| !log.holds(entry.id())).map(|entry| copy(entry.index)).collect();
+    if let Ok(leader) = leader_for(world, node)
+        && as_leader.is_none_or(|own| own.current_term() < leader.current_term())
+    {
+        let missing = leader.log().iter_from(log.first_index()).filter(|entry| !log.holds(entry.id()));
+        for entry in missing {
+            let index = entry.index;
+            places.push(Place {
+                node: node.0,
+                index: index.0,
+                is_taken: index <= log.last().index,
+                makes: Move::Copy { to: node, up_to: index },
+                label: tr!("Copy to {node} up to entry {index}"),
+            });
+        }
+    }
     let free = log.last().index.next();
-    if own.is_some() && places.iter().all(|it| it.index != free.0) {
-        places.push(place(free, Move::Append { leader: node, op: None }, tr!("Add an entry to {node}")));
+    if as_leader.is_some() && places.iter().all(|place| place.index != free.0) {
+        places.push(Place {
+            node: node.0,
+            index: free.0,
+            is_taken: false,
+            makes: Move::Append { leader: node, op: None },
+            label: tr!("Add an entry to {node}"),
+        });
     }
     places
 }

@@ -21,7 +21,7 @@ const CHARACTER_MS: f64 = 38.0;
 /// A Chinese character says as much as about three letters.
 const WIDE_CHARACTER_MS: f64 = 3.0 * CHARACTER_MS;
 /// The time after which a statement gives way to something new, even if it has not been read to its end.
-const GLANCE_MS: f64 = 1_200.0;
+const SHOWN_MS_MIN: f64 = 1_200.0;
 /// How long news may wait for its turn to be read, in real milliseconds.
 const WAIT_MS_MAX: f64 = 3_000.0;
 
@@ -38,7 +38,7 @@ pub struct Narrator {
     /// The real time at which the line has been read.
     read_at_ms: f64,
     /// The real time from which it gives way to something new.
-    glanced_at_ms: f64,
+    replaceable_at_ms: f64,
     /// Where the run was at the last update.
     position: Option<Position>,
     /// The number of the first event that may still be news.
@@ -83,39 +83,53 @@ impl Narrator {
     /// Returns the line to show at this real time. While it `is_held`, it changes only to stay true.
     pub fn update(&mut self, session: &PageSession, now_ms: f64, is_held: bool) -> Line {
         let states = session.analysis().states();
-        self.obstacle = match &states[0] {
-            state if state.is_deadlock() || matches!(state, State::TooSlow(_)) => Some(state.clone()),
-            // Leaders come and go while messages are too slow, and the obstacle is not new each time.
-            _ => self
-                .obstacle
-                .take()
-                .filter(|it| matches!(it, State::TooSlow(_)) && slow_network(session.world()).is_some()),
-        };
+        self.update_obstacle(session, &states[0]);
         self.known.retain(|known| states.iter().any(|state| state.is_like(known)));
-        let (position, is_playing) = (Position::of(session), session.player.is_playing());
-        let before = self.position.replace(position);
-        let before =
-            before.filter(|before| if is_playing { position.follows(*before) } else { position == *before });
-        let (Some(before), Some(line)) = (before, self.line.take()) else {
+
+        let position = Position::of(session);
+        let is_playing = session.player.is_playing();
+        let previous = self.position.replace(position);
+        let continues_from = previous
+            .filter(|before| if is_playing { position.follows(*before) } else { position == *before });
+        let (Some(before), Some(line)) = (continues_from, self.line.take()) else {
+            // This is the first update, or the run has jumped. The caption starts afresh.
             self.known.clear();
             return self.show(at_this_moment(session, &states), position.events, session, now_ms);
         };
         if has_acted(session, before) {
-            (self.news_from, self.read_at_ms) = (before.events, now_ms);
+            // The user's action is told at once: older news is skipped, and the line counts as read.
+            self.news_from = before.events;
+            self.read_at_ms = now_ms;
         }
-        let (next, news_from) = match is_playing {
-            true => self.next(session, &states),
-            false => (at_this_moment(session, &states), position.events),
+
+        let (next, news_from) = if is_playing {
+            self.next(session, &states)
+        } else {
+            (at_this_moment(session, &states), position.events)
         };
-        let stays =
-            |shown: &Statement| is_held || *shown == next || !self.gives_way(shown, &next, session, now_ms);
-        let Some(statement) = kept_true(line.statement, &states).filter(stays) else {
+        let Some(statement) = kept_true(line.statement, &states) else {
             return self.show(next, news_from, session, now_ms);
         };
         if statement == next {
             self.news_from = news_from;
+        } else if !is_held && self.gives_way(&statement, &next, session, now_ms) {
+            return self.show(next, news_from, session, now_ms);
         }
         self.line.insert(Line { statement }).clone()
+    }
+
+    /// Remembers what stops the cluster, given its most important state.
+    fn update_obstacle(&mut self, session: &PageSession, state: &State) {
+        if state.is_deadlock() || matches!(state, State::TooSlow(_)) {
+            self.obstacle = Some(state.clone());
+            return;
+        }
+        // Leaders come and go while messages are too slow, and the obstacle is not new each time.
+        let is_still_slow =
+            matches!(self.obstacle, Some(State::TooSlow(_))) && slow_network(session.world()).is_some();
+        if !is_still_slow {
+            self.obstacle = None;
+        }
     }
 
     /// Returns what stops the cluster, for screen readers. Empty if nothing does.
@@ -125,7 +139,10 @@ impl Narrator {
 
     /// Returns the real time after which the line may change although nothing happens in the run.
     pub fn unread_ms(&self, now_ms: f64) -> Option<f64> {
-        [self.glanced_at_ms, self.read_at_ms].into_iter().map(|at_ms| at_ms - now_ms).find(|left| *left > 0.0)
+        [self.replaceable_at_ms, self.read_at_ms]
+            .into_iter()
+            .map(|at_ms| at_ms - now_ms)
+            .find(|left| *left > 0.0)
     }
 
     /// Whether a statement that is still true is replaced by the next one now.
@@ -134,16 +151,16 @@ impl Narrator {
         let has_time = session.is_paced() && (shown.is_routine() || matches!(shown, Statement::News(_)));
         let is_old = next.is_background() || matches!(next, Statement::State(state) if self.is_known(state));
         let is_urgent = !is_old && (has_time || !next.is_routine());
-        now_ms >= self.read_at_ms || (is_urgent && (shown.is_background() || now_ms >= self.glanced_at_ms))
+        now_ms >= self.read_at_ms
+            || (is_urgent && (shown.is_background() || now_ms >= self.replaceable_at_ms))
     }
 
+    /// Makes a statement the present line, and sets how long it stays. A state that was shown before stays only briefly.
     fn show(&mut self, statement: Statement, news_from: u64, session: &PageSession, now_ms: f64) -> Line {
-        let time_ms = |letter| if is_wide(letter) { WIDE_CHARACTER_MS } else { CHARACTER_MS };
-        let reading_ms: f64 = statement.sentence(session.world()).chars().map(time_ms).sum();
-        self.read_at_ms = now_ms + NOTICE_MS + reading_ms;
-        self.glanced_at_ms = now_ms + GLANCE_MS;
+        self.read_at_ms = now_ms + NOTICE_MS + reading_ms(&statement.sentence(session.world()));
+        self.replaceable_at_ms = now_ms + SHOWN_MS_MIN;
         match &statement {
-            Statement::State(state) if self.is_known(state) => self.read_at_ms = self.glanced_at_ms,
+            Statement::State(state) if self.is_known(state) => self.read_at_ms = self.replaceable_at_ms,
             Statement::State(state) => self.known.push(state.clone()),
             Statement::News(_) => {}
         }
@@ -157,20 +174,28 @@ impl Narrator {
 
     /// Returns the next statement while the run plays, and the number of the first event that is still news after it.
     fn next(&self, session: &PageSession, states: &[State]) -> (Statement, u64) {
-        let (world, wait) = (session.world(), WAIT_MS_MAX * session.player.playback.speed());
+        let world = session.world();
+        let wait = WAIT_MS_MAX * session.player.playback.speed();
         let all = session.analysis().news_from(self.news_from, world.now() - Micros::from_millis_f64(wait));
         // Of equally important news, this takes the latest.
         let best =
             all.filter(|(news, _)| is_worth_telling(news, states)).max_by_key(|(news, _)| news.importance());
         let unknown = states.iter().find(|state| !state.is_routine() && !self.is_known(state));
-        match (best, unknown) {
-            (Some((news, seq)), _) if unknown.is_none() || news.importance() > Importance::Routine => {
-                (Statement::News(news), seq + 1)
-            }
-            _ if states[0].is_deadlock() => (Statement::State(states[0].clone()), world.event_count()),
-            (_, unknown) => (Statement::State(unknown.unwrap_or(&states[0]).clone()), self.news_from),
+        if let Some((news, seq)) = best
+            && (unknown.is_none() || news.importance() > Importance::Routine)
+        {
+            return (Statement::News(news), seq + 1);
         }
+        let main_state = &states[0];
+        if main_state.is_deadlock() {
+            return (Statement::State(main_state.clone()), world.event_count());
+        }
+        (Statement::State(unknown.unwrap_or(main_state).clone()), self.news_from)
     }
+}
+
+fn reading_ms(sentence: &str) -> f64 {
+    sentence.chars().map(|character| if is_wide(character) { WIDE_CHARACTER_MS } else { CHARACTER_MS }).sum()
 }
 
 /// Returns the statement about the present moment, for somebody who has not seen what led to it.

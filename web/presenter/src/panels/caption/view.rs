@@ -22,9 +22,10 @@ pub fn caption_view(line: &Line, announcement: &'static str, world: &World) -> C
 
 /// Returns the caption with this text.
 pub fn caption_with(text: String, announcement: &'static str, world: &World) -> CaptionView {
-    let server = |machine: &Machine| {
-        (machine.id().to_string(), machine.node().and_then(|node| hue(node.current_term().0)))
-    };
-    let servers = world.machines().iter().map(server).filter(|(name, _)| text.contains(name)).collect();
+    let servers = world.machines().iter().map(name_and_hue).filter(|(name, _)| text.contains(name)).collect();
     CaptionView { text, servers, announcement }
+}
+
+fn name_and_hue(machine: &Machine) -> (String, Option<u8>) {
+    (machine.id().to_string(), machine.node().and_then(|node| hue(node.current_term().0)))
 }

@@ -86,11 +86,17 @@ pub fn checks_view(session: &PageSession) -> ChecksView {
 
 /// Returns the view of these checks, without the times of the violations.
 fn checks_view_of(checks: &Checks) -> ChecksView {
-    let violations = |property: &Property| checks.status(*property).violations;
-    let holds = |property: &Property| checks.judges(*property).then(|| violations(property) == 0);
+    let mut violations = 0;
+    let mut properties = Vec::new();
+    for &property in Property::ALL.iter() {
+        let count = checks.status(property).violations;
+        violations += count;
+        let holds = if checks.judges(property) { Some(count == 0) } else { None };
+        properties.push((property, holds));
+    }
     ChecksView {
-        violations: Property::ALL.iter().map(violations).sum(),
-        properties: Property::ALL.iter().map(|property| (*property, holds(property))).collect(),
+        violations,
+        properties,
         undecided: checks.undecided(),
         is_explained: false,
         why_harmless: String::new(),

@@ -119,14 +119,18 @@ pub fn compare_view(session: &PageSession) -> Option<CompareView> {
 /// Compares the logs and the state machines of two worlds.
 fn compare_view_of(ours: &World, theirs: &World) -> CompareView {
     let worlds = [ours, theirs];
-    let machines = || ours.machines().iter().chain(theirs.machines());
-    let ids = (0..ours.machines().len().max(theirs.machines().len()) as u32).map(NodeId);
-    let mut nodes: Vec<NodePair> = ids.clone().map(|id| node_pair(id, worlds)).collect();
-    let first =
-        nodes.iter().filter_map(|pair| Some((pair.differs_at?, pair.node))).min().map(|(index, node)| {
-            Difference { node, index, entries: worlds.map(|world| entry_at(world, node, index)) }
-        });
-    let last = machines().map(|machine| log_of(machine).last().index.0).max().unwrap_or(0);
+    let node_count = ours.machines().len().max(theirs.machines().len()) as u32;
+    let mut nodes: Vec<NodePair> = (0..node_count).map(|node| node_pair(NodeId(node), worlds)).collect();
+    let differences = nodes.iter().filter_map(|pair| Some((pair.differs_at?, pair.node)));
+    let first = differences.min().map(|(index, node)| Difference {
+        node,
+        index,
+        entries: worlds.map(|world| entry_at(world, node, index)),
+    });
+
+    // The columns begin shortly before the first difference. Equal logs show their ends.
+    let machines = ours.machines().iter().chain(theirs.machines());
+    let last = machines.map(|machine| log_of(machine).last().index.0).max().unwrap_or(0);
     let begin = match &first {
         Some(first) => first.index.saturating_sub(BEFORE).max(1),
         None => (last + 1).saturating_sub(COLUMNS).max(1),
@@ -137,16 +141,29 @@ fn compare_view_of(ours: &World, theirs: &World) -> CompareView {
             pair.rows[side] = Some(row);
         }
     }
-    let pair = |key: &Arc<str>| KeyPair {
-        key: key.clone(),
-        values: ids.clone().map(|id| worlds.map(|world| world.machine(id)?.kv()?.get(key))).collect(),
-    };
-    let (mut keys, same): (Vec<_>, Vec<_>) =
-        all_keys(&worlds).into_iter().map(pair).partition(|pair| pair.differs_on().is_some());
-    keys.extend(same);
+
+    let mut keys = key_pairs(worlds, node_count);
     let more_keys = keys.len().saturating_sub(KEYS_MAX) as u64;
     keys.truncate(KEYS_MAX);
     CompareView { shown, nodes, first, keys, more_keys, ..CompareView::default() }
+}
+
+/// Returns the values of all keys in both worlds. The keys with a difference come first.
+fn key_pairs(worlds: [&World; 2], node_count: u32) -> Vec<KeyPair> {
+    let mut different = Vec::new();
+    let mut same = Vec::new();
+    for key in all_keys(&worlds) {
+        let values =
+            (0..node_count).map(|node| worlds.map(|world| world.machine(NodeId(node))?.kv()?.get(key)));
+        let pair = KeyPair { key: key.clone(), values: values.collect() };
+        if pair.differs_on().is_some() {
+            different.push(pair);
+        } else {
+            same.push(pair);
+        }
+    }
+    different.extend(same);
+    different
 }
 
 fn side(name: &str, world: &World, checks: &Checks) -> SideView {
@@ -172,12 +189,12 @@ fn node_pair(id: NodeId, worlds: [&World; 2]) -> NodePair {
 
 /// Describes what a machine does: `leader 3` in term 3, or `crashed`.
 fn role(machine: &Machine) -> String {
-    match machine.node().filter(|_| machine.status() == Status::Running) {
-        Some(node) => {
+    match machine.node() {
+        Some(node) if machine.status() == Status::Running => {
             let vote = node.voted_for().map(|vote| format!(", voted for {vote}")).unwrap_or_default();
             format!("{} {}{vote}", node.role(), node.current_term())
         }
-        None => machine.status().as_str().to_owned(),
+        _ => machine.status().as_str().to_owned(),
     }
 }
 
@@ -190,8 +207,9 @@ fn first_difference(ours: &Log, theirs: &Log) -> Option<u64> {
             return Some(entry.index.0);
         }
     }
-    let (ours, theirs) = (ours.last().index, theirs.last().index);
-    (ours != theirs).then(|| ours.min(theirs).0 + 1)
+    let our_last = ours.last().index;
+    let their_last = theirs.last().index;
+    (our_last != their_last).then(|| our_last.min(their_last).0 + 1)
 }
 
 /// Describes the entry at this index of a node's log.

@@ -90,16 +90,18 @@ pub(super) fn behaviour(rule: Rule, node: &str) -> [String; 2] {
 
 /// Says why nobody can be harmed without this rule alone. `None` if somebody can.
 pub(super) fn why_harmless(rule: Rule) -> Option<&'static str> {
-    match rule.breaks() {
-        Breaks::Liveness | Breaks::Pace => Some(t!(
+    if matches!(rule.breaks(), Breaks::Liveness | Breaks::Pace) {
+        Some(t!(
             "Nobody gets a wrong answer: this rule only keeps the cluster moving. Other rules keep it safe."
-        )),
+        ))
+    } else if rule == Rule::SnapshotDropsConflict {
         // The log ends as it did before the snapshot, so elections go as if the snapshot had been lost.
-        _ if rule == Rule::SnapshotDropsConflict => Some(t!(
+        Some(t!(
             "Nobody gets a wrong answer: no later leader has these entries, so they are never applied. But the \
              server cannot win an election until the next entry replaces them."
-        )),
-        _ => None,
+        ))
+    } else {
+        None
     }
 }
 

@@ -3,11 +3,12 @@
 use mini_raft_core::counterexample::{Aim, Explanation};
 use mini_raft_core::raft::{Breaks, Rule};
 use mini_raft_core::sim::{Event, EventKind};
+use mini_raft_core::time::Micros;
 
 use super::consequence::{behaviour, consequence, why_harmless};
 use super::strings;
 use crate::msg::{CounterexampleMsg, Msg, PlaybackMsg, SelectionMsg};
-use crate::session::{Case, PageSession};
+use crate::session::{Case, PageSession, Search};
 use crate::stored_english;
 use crate::text;
 use crate::{t, tr, trn};
@@ -58,26 +59,11 @@ pub fn counterexample_view(session: &PageSession) -> Option<CounterexampleView> 
     if session.course.open().is_some() {
         return None;
     }
-    let (case, search) = (session.counterexample(), session.counterexamples.search());
+    let case = session.counterexample();
+    let search = session.counterexamples.search();
     let search =
         search.filter(|search| search.is_running || search.found_nothing || !search.error.is_empty());
     let rules = case.map(|case| &case.rules).or(search.map(|search| &search.rules))?;
-    let search = search.map(|search| SearchView {
-        runs: search.runs,
-        status: if search.is_running {
-            strings::search(search.is_shrinking).to_owned()
-        } else if search.found_nothing {
-            trn!(
-                "Nothing went wrong in 1 run.",
-                "Nothing went wrong in {count} runs.",
-                search.runs,
-                count = search.runs
-            )
-        } else {
-            search.error.clone()
-        },
-        is_running: search.is_running,
-    });
     Some(CounterexampleView {
         title: strings::title(rules),
         rule: strings::rules(rules),
@@ -88,10 +74,23 @@ pub fn counterexample_view(session: &PageSession) -> Option<CounterexampleView> 
             .map(|case| format!("#break={}", case.link))
             .unwrap_or_default(),
         is_only_slow: rules.iter().all(|rule| rule.breaks() == Breaks::Pace),
-        search,
+        search: search.map(search_view),
     })
 }
 
+fn search_view(search: &Search) -> SearchView {
+    let count = search.runs;
+    let status = if search.is_running {
+        strings::search(search.is_shrinking).to_owned()
+    } else if search.found_nothing {
+        trn!("Nothing went wrong in 1 run.", "Nothing went wrong in {count} runs.", count)
+    } else {
+        search.error.clone()
+    };
+    SearchView { runs: count, status, is_running: search.is_running }
+}
+
+/// Returns the card's button. It leads to the violation, and from there to a run with visible harm, if there may be one.
 fn next(case: &Case, is_broken: bool) -> Option<(&'static str, Msg)> {
     if !is_broken {
         return Some((t!("See it break"), Msg::Playback(PlaybackMsg::StepForward)));
@@ -108,42 +107,66 @@ fn next(case: &Case, is_broken: bool) -> Option<(&'static str, Msg)> {
 /// Returns the explanation: where the rule would have said no, the promise that was made because it did not, and the
 /// harm.
 fn cards(rules: &[Rule], why: &Explanation) -> Vec<ExplanationCardView> {
+    vec![rule_card(rules, why), promise_card(rules, why), harm_card(rules, why)]
+}
+
+/// Returns the card about the moment at which the runs with and without the rule begin to differ.
+fn rule_card(rules: &[Rule], why: &Explanation) -> ExplanationCardView {
     let parted_at = why.parted_at();
     let node = text::or_none(why.without.as_ref().or(why.with.as_ref()).and_then(|event| event.node));
     let [without, with] = of_the_rule(rules, |rule| Some(behaviour(rule, &node))).unwrap_or_default();
-    let status = |event: &Option<Event>, conduct: String| match event {
-        _ if !conduct.is_empty() => conduct,
-        None => strings::NOTHING.to_string(),
-        Some(event) if event.at == parted_at => strings::in_detail(event),
-        Some(event) => strings::later(event),
-    };
-    let show_msg =
-        |event: &Event| Msg::Selection(SelectionMsg::JumpToEvent { at_us: event.at.0, event: event.seq });
-    let mut cards = vec![ExplanationCardView {
+    let without = what_happens(without, why.without.as_ref(), parted_at);
+    let with = what_happens(with, why.with.as_ref(), parted_at);
+    ExplanationCardView {
         title: t!("Here, the rule would have said no"),
         begins_in_english: false,
         at: text::moment(parted_at),
         lines: vec![
-            tr!("Without it: {sentence}", sentence = status(&why.without, without)),
-            tr!("With it: {sentence}", sentence = status(&why.with, with)),
+            tr!("Without it: {sentence}", sentence = without),
+            tr!("With it: {sentence}", sentence = with),
         ],
-        show_msg: why
-            .without
-            .as_ref()
-            .map_or(Msg::Playback(PlaybackMsg::Seek { at_us: parted_at.0 }), show_msg),
-    }];
+        show_msg: jump_to(why.without.as_ref(), parted_at),
+    }
+}
+
+/// Says what happens in one of the two runs: the rule's own text if it has one, or else the first event that differs.
+fn what_happens(rule_text: String, event: Option<&Event>, parted_at: Micros) -> String {
+    if !rule_text.is_empty() {
+        return rule_text;
+    }
+    match event {
+        None => strings::NOTHING.to_string(),
+        Some(event) if event.at == parted_at => strings::in_detail(event),
+        Some(event) => strings::later(event),
+    }
+}
+
+fn jump_to(event: Option<&Event>, fallback: Micros) -> Msg {
+    match event {
+        Some(event) => Msg::Selection(SelectionMsg::JumpToEvent { at_us: event.at.0, event: event.seq }),
+        None => Msg::Playback(PlaybackMsg::Seek { at_us: fallback.0 }),
+    }
+}
+
+/// Returns the card about the vote, acknowledgement or answer that the rule would have prevented.
+fn promise_card(rules: &[Rule], why: &Explanation) -> ExplanationCardView {
+    let parted_at = why.parted_at();
     // What a rule for clients protects is an answer, not a vote or an acknowledgement.
     let is_for_clients = rules.iter().all(|rule| rule.breaks() == Breaks::Client);
     let made =
         why.promise.as_ref().filter(|made| !is_for_clients || matches!(made.kind, EventKind::Return { .. }));
     let consequences = rules.iter().map(|rule| consequence(*rule).to_owned());
-    cards.push(ExplanationCardView {
+    ExplanationCardView {
         begins_in_english: false,
         title: if made.is_some() { t!("So a server made a promise") } else { t!("What follows from that") },
         at: text::moment(made.map_or(parted_at, |made| made.at)),
         lines: made.map(strings::promise).into_iter().chain(consequences).collect(),
-        show_msg: made.map_or(Msg::Playback(PlaybackMsg::Seek { at_us: parted_at.0 }), show_msg),
-    });
+        show_msg: jump_to(made, parted_at),
+    }
+}
+
+/// Returns the card about the result: a violation, or a cluster that is stuck.
+fn harm_card(rules: &[Rule], why: &Explanation) -> ExplanationCardView {
     let mut harmed = match why.broken.as_ref().map(|event| &event.kind) {
         Some(EventKind::Violation(violation)) => {
             vec![
@@ -154,14 +177,13 @@ fn cards(rules: &[Rule], why: &Explanation) -> Vec<ExplanationCardView> {
         _ => vec![strings::stuck(why.missing.as_ref())],
     };
     harmed.extend(of_the_rule(rules, why_harmless).map(str::to_owned));
-    cards.push(ExplanationCardView {
+    ExplanationCardView {
         title: strings::harm(why.broken.is_some(), why.is_visible()),
         at: text::moment(why.at),
         lines: harmed,
         begins_in_english: why.broken.is_some(),
         show_msg: Msg::Counterexample(CounterexampleMsg::GoBefore),
-    });
-    cards
+    }
 }
 
 /// Returns what is known about the rule, if only one is left out.

@@ -82,8 +82,8 @@ pub fn course_view(session: &PageSession) -> CourseView {
     }
     // A student who has begun with a later lesson goes on from there.
     let first_begun = items.iter().position(|item| item.state != UnitState::New).unwrap_or_default();
-    let is_next = |item: &&UnitView| item.state != UnitState::Done;
-    let unfinished = items[first_begun..].iter().chain(&items[..first_begun]).find(is_next);
+    let (before, from_there) = items.split_at(first_begun);
+    let unfinished = from_there.iter().chain(before).find(|item| item.state != UnitState::Done);
     let next = items.iter().find(|item| item.is_open).or(unfinished).or(items.first());
     let lessons = || items.iter().filter(|item| matches!(item.unit, Unit::Lesson(_)));
     let done = lessons().filter(|item| item.state == UnitState::Done).count();
@@ -108,17 +108,22 @@ pub struct AchievementView {
 
 /// Returns `None` unless the student is at the end of a lesson of the course.
 pub fn achievement_view(session: &PageSession) -> Option<AchievementView> {
-    let items = session.course.is_at_end_of_lesson().then(|| course_view(session).items)?;
+    if !session.course.is_at_end_of_lesson() {
+        return None;
+    }
+    let items = course_view(session).items;
     let lessons = items.iter().filter(|item| matches!(item.unit, Unit::Lesson(_)));
     let lessons: Vec<bool> = lessons.map(|item| item.state == UnitState::Done).collect();
-    let (done, all) = (lessons.iter().filter(|is_done| **is_done).count(), lessons.len());
-    let words = match done == all {
-        true => trn!(
+    let done = lessons.iter().filter(|is_done| **is_done).count();
+    let all = lessons.len();
+    let words = if done == all {
+        trn!(
             "You have finished the course: 1 lesson. Well done!",
             "You have finished the course: all {all} lessons. Well done!",
             all
-        ),
-        false => tr!("Lessons done: {done} of {all}"),
+        )
+    } else {
+        tr!("Lessons done: {done} of {all}")
     };
     Some(AchievementView { lessons, words, is_complete: done == all })
 }
@@ -141,11 +146,11 @@ fn lesson_item(lesson: &Lesson, progress: &LessonProgress, unit: Unit, open: Opt
     }
 }
 
+/// Returns the item for a sheet of questions. It leads to the open question, or else to the first without an answer.
 fn sheet_item(syllabus: &Syllabus, sheet: usize, of: &Sheet, open: Option<Unit>) -> UnitView {
     let answers = syllabus.answers(sheet);
-    let is_answered = |progress: &&LessonProgress| progress.said.is_some();
-    let answered = answers.iter().filter(is_answered).count();
-    let right = answers.iter().filter(is_answered).filter(|progress| !progress.missed).count();
+    let answered = answers.iter().filter(|progress| progress.said.is_some()).count();
+    let right = answers.iter().filter(|progress| progress.said.is_some() && !progress.missed).count();
     let state = match answered {
         0 => UnitState::New,
         answered if answered == answers.len() => UnitState::Done,

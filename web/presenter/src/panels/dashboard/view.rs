@@ -13,6 +13,11 @@ use crate::session::PageSession;
 use crate::text;
 use crate::text::server::follower;
 
+/// The extent of a sparkline. It keeps one unit away from the top and the bottom of its box.
+const SPARK_WIDTH: f64 = 100.0;
+const SPARK_HEIGHT: f64 = 18.0;
+const SPARK_BOTTOM: f64 = 19.0;
+
 /// The state of a cluster and its nodes.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Overview {
@@ -51,7 +56,8 @@ pub fn health_words(health: Health) -> (&'static str, &'static str, String) {
         }
         Health::NoLeader => ("no-leader", "No leader", "an election is under way, or about to begin"),
         Health::TooSlow(slow) => {
-            let (votes, timer) = (slow.round_trip.as_millis_f64(), slow.timeout.as_millis_f64());
+            let votes = slow.round_trip.as_millis_f64();
+            let timer = slow.timeout.as_millis_f64();
             let about = format!(
                 "votes take about {votes:.0} ms to arrive, but a timer runs out after about {timer:.0} ms"
             );
@@ -103,11 +109,7 @@ pub fn metrics(session: &PageSession) -> MetricsTable {
 /// Returns the five metrics that the visual guide names.
 pub(super) fn metric_rows(metrics: &MetricsView) -> Vec<MetricRow> {
     let seconds = &metrics.seconds;
-    // The last second is not over yet, so its low counts would look like a fall.
-    let line = |of: fn(&SecondView) -> f64| spark(seconds.iter().rev().skip(1).rev().map(of));
     let busiest = seconds.iter().map(|second| second.operations).max().unwrap_or(0);
-    let ms = |span: Option<Micros>| span.map_or(0.0, Micros::as_millis_f64);
-    let latency = |span: Option<Micros>| span.map_or_else(|| "–".to_owned(), text::span);
     vec![
         MetricRow {
             name: "Operations/sec",
@@ -117,28 +119,28 @@ pub(super) fn metric_rows(metrics: &MetricsView) -> Vec<MetricRow> {
                 failures => format!("{} failed", text::count(failures)),
             },
             bar: Some(fraction(metrics.operations_per_second, busiest as f64)),
-            spark: line(|second| second.operations as f64),
+            spark: sparkline(seconds, |second| second.operations as f64),
         },
         MetricRow {
             name: "Avg latency",
             value: latency(metrics.latency_average),
             note: format!("99 % within {}", latency(metrics.latency_p99)),
-            bar: Some(fraction(ms(metrics.latency_average), ms(metrics.latency_p99))),
-            spark: line(|second| second.latency_average.map_or(0.0, Micros::as_millis_f64)),
+            bar: Some(fraction(millis(metrics.latency_average), millis(metrics.latency_p99))),
+            spark: sparkline(seconds, |second| millis(second.latency_average)),
         },
         MetricRow {
             name: "Leader elections",
             value: text::count(metrics.elections),
             note: format!("{} since the start", text::count(metrics.elections_in_all)),
             bar: None,
-            spark: line(|second| second.elections as f64),
+            spark: sparkline(seconds, |second| second.elections as f64),
         },
         MetricRow {
             name: "Entries committed",
             value: text::count(metrics.committed),
             note: format!("{} since the start", text::count(metrics.committed_in_all)),
             bar: None,
-            spark: line(|second| second.committed as f64),
+            spark: sparkline(seconds, |second| second.committed as f64),
         },
         MetricRow {
             name: "RPC success rate",
@@ -150,12 +152,26 @@ pub(super) fn metric_rows(metrics: &MetricsView) -> Vec<MetricRow> {
                 lost => format!("{} lost", text::count(lost)),
             },
             bar: metrics.rpc_success,
-            spark: line(|second| {
+            spark: sparkline(seconds, |second| {
                 let sent = second.delivered + second.dropped;
                 if sent == 0 { 1.0 } else { second.delivered as f64 / sent as f64 }
             }),
         },
     ]
+}
+
+fn millis(span: Option<Micros>) -> f64 {
+    span.map_or(0.0, Micros::as_millis_f64)
+}
+
+fn latency(span: Option<Micros>) -> String {
+    span.map_or_else(|| "–".to_owned(), text::span)
+}
+
+fn sparkline(seconds: &[SecondView], value: fn(&SecondView) -> f64) -> String {
+    // The last second is not over yet, so its low counts would look like a fall.
+    let complete = seconds.len().saturating_sub(1);
+    spark(seconds[..complete].iter().map(value))
 }
 
 /// Returns the points of a line through these values in a box of 100 × 20. The bottom is 0, and the top is the greatest
@@ -166,9 +182,9 @@ fn spark(values: impl Iterator<Item = f64>) -> String {
     if values.len() < 2 || greatest <= 0.0 {
         return String::new();
     }
-    let step = 100.0 / (values.len() - 1) as f64;
+    let step = SPARK_WIDTH / (values.len() - 1) as f64;
     let points = values.iter().enumerate().map(|(position, value)| {
-        format!("{:.1},{:.1}", position as f64 * step, 19.0 - 18.0 * value / greatest)
+        format!("{:.1},{:.1}", position as f64 * step, SPARK_BOTTOM - SPARK_HEIGHT * value / greatest)
     });
     points.collect::<Vec<_>>().join(" ")
 }
@@ -176,7 +192,8 @@ fn spark(values: impl Iterator<Item = f64>) -> String {
 /// Returns the state of the cluster.
 pub fn overview(analysis: Analysis) -> Overview {
     let world = analysis.world;
-    let views: Vec<NodeView> = world.machines().iter().map(|it| node_view(world, it, false)).collect();
+    let views: Vec<NodeView> =
+        world.machines().iter().map(|machine| node_view(world, machine, false)).collect();
     let mut overview = Overview {
         health: analysis.health(),
         term: views.iter().map(|view| view.term).max().unwrap_or(0),
@@ -184,15 +201,15 @@ pub fn overview(analysis: Analysis) -> Overview {
         ..Overview::default()
     };
     for view in &views {
-        *match view.state {
-            NodeState::Leader => &mut overview.leaders,
-            NodeState::Follower if view.member == MemberKind::Voter => &mut overview.followers,
-            NodeState::Follower => &mut overview.without_vote,
-            NodeState::Candidate | NodeState::PreCandidate => &mut overview.candidates,
+        match view.state {
+            NodeState::Leader => overview.leaders += 1,
+            NodeState::Follower if view.member == MemberKind::Voter => overview.followers += 1,
+            NodeState::Follower => overview.without_vote += 1,
+            NodeState::Candidate | NodeState::PreCandidate => overview.candidates += 1,
             NodeState::Down | NodeState::Unheard | NodeState::Paused | NodeState::Silent => {
-                &mut overview.unreachable
+                overview.unreachable += 1;
             }
-        } += 1;
+        }
     }
     overview
 }

@@ -65,6 +65,19 @@ pub struct ChoiceView {
     decision: Decision,
 }
 
+impl ChoiceView {
+    fn new(label: &str, decision: Decision) -> ChoiceView {
+        ChoiceView { label: label.to_owned(), decision }
+    }
+
+    fn printed(&self) -> String {
+        match self.decision {
+            Decision::AcceptEntries { .. } => tr!("accept, and cross out the entries you remove"),
+            _ => answer(&self.decision),
+        }
+    }
+}
+
 impl CaseView {
     /// The case before the decision.
     pub fn asked(case: &Case) -> CaseView {
@@ -83,11 +96,7 @@ impl CaseView {
 
     /// The possible answers, for a handout.
     pub fn printed_choices(&self) -> Vec<String> {
-        let printed = |choice: &ChoiceView| match choice.decision {
-            Decision::AcceptEntries { .. } => tr!("accept, and cross out the entries you remove"),
-            _ => answer(&choice.decision),
-        };
-        self.choices.iter().map(printed).collect()
+        self.choices.iter().map(ChoiceView::printed).collect()
     }
 
     /// The position of the choice for which the student marks entries, if there is one.
@@ -112,72 +121,81 @@ impl CaseView {
             Decision::AcceptEntries { removed } => removed.iter().map(|index| index.0).collect(),
             _ => Vec::new(),
         };
-        (
-            (0..self.choices.len()).find(|choice| self.answer(*choice, &marked).as_ref() == Some(decision)),
-            marked,
-        )
+        let choice =
+            (0..self.choices.len()).find(|choice| self.answer(*choice, &marked).as_ref() == Some(decision));
+        (choice, marked)
     }
 
     fn of(case: &Case, commit_index: Index, removed: &[Index]) -> CaseView {
-        let server = &case.server;
-        let own = |entry: &EntryId| match entry.index {
-            index if removed.contains(&index) => cell(*entry, Mark::Removed),
-            index if index <= commit_index => cell(*entry, Mark::Committed),
-            _ => cell(*entry, Mark::Open),
-        };
-        let unknown = |index| CellView { index, term: 0, look: Mark::Implied };
-        let message = match &case.content {
-            Content::Vote { last } => {
-                let cells = (1..last.index.0).map(unknown).chain([cell(*last, Mark::Plain)]).collect();
-                let label = tr!(
-                    "The log of {server} ends with {entry}.",
-                    server = case.from,
-                    entry = text::log_end(*last)
-                );
-                Some(row(case.from.to_string(), label, cells))
-            }
-            // The sender's log may have more entries than it sends.
-            Content::Entries { previous, entries, .. } => {
-                let new = entries.iter().map(|entry| cell(*entry, Mark::Plain));
-                let label = match (in_words(entries), previous.index) {
-                    (entries, Index::ZERO) => tr!("The message has {entries}, for the start of the log."),
-                    (entries, _) => {
-                        tr!(
-                            "The message has {entries}. The entry before is {previous}.",
-                            previous = text::log_end(*previous)
-                        )
-                    }
-                };
-                Some(row(
-                    tr!("message"),
-                    label,
-                    [cell(*previous, Mark::Implied)].into_iter().chain(new).collect(),
-                ))
-            }
-            Content::Stored { .. } => None,
-        };
-        let follower = |(id, index): (_, Index)| FollowerView {
-            name: format!("{id}"),
-            match_index: index.0,
-            is_sender: id == case.from,
-        };
+        let message = message_row(case);
         CaseView {
-            columns: server.last().index.max(case.content.last_index()).0.max(1),
-            log: row(
-                tr!("your log"),
-                tr!("Your log has {entries}.", entries = in_words(&server.log)),
-                server.log.iter().map(own).collect(),
-            ),
-            followers: if message.is_none() {
-                case.matches().into_iter().map(follower).collect()
-            } else {
-                Vec::new()
-            },
+            columns: case.server.last().index.max(case.content.last_index()).0.max(1),
+            log: own_row(&case.server.log, commit_index, removed),
+            followers: if message.is_none() { followers(case) } else { Vec::new() },
             message,
             choices: choices(case),
             checked: None,
         }
     }
+}
+
+/// Returns the log of the server that the student plays.
+fn own_row(log: &[EntryId], commit_index: Index, removed: &[Index]) -> RowView {
+    let mut cells = Vec::new();
+    for entry in log {
+        let look = if removed.contains(&entry.index) {
+            Mark::Removed
+        } else if entry.index <= commit_index {
+            Mark::Committed
+        } else {
+            Mark::Open
+        };
+        cells.push(cell(*entry, look));
+    }
+    row(tr!("your log"), tr!("Your log has {entries}.", entries = in_words(log)), cells)
+}
+
+/// Returns what the message tells of its sender's log. `None` for a follower's reply.
+fn message_row(case: &Case) -> Option<RowView> {
+    match &case.content {
+        Content::Vote { last } => {
+            let unknown = (1..last.index.0).map(|index| CellView { index, term: 0, look: Mark::Implied });
+            let cells = unknown.chain([cell(*last, Mark::Plain)]).collect();
+            let label = tr!(
+                "The log of {server} ends with {entry}.",
+                server = case.from,
+                entry = text::log_end(*last)
+            );
+            Some(row(case.from.to_string(), label, cells))
+        }
+        // The sender's log may have more entries than it sends.
+        Content::Entries { previous, entries, .. } => {
+            let mut cells = vec![cell(*previous, Mark::Implied)];
+            cells.extend(entries.iter().map(|entry| cell(*entry, Mark::Plain)));
+            let entries = in_words(entries);
+            let label = if previous.index == Index::ZERO {
+                tr!("The message has {entries}, for the start of the log.")
+            } else {
+                tr!(
+                    "The message has {entries}. The entry before is {previous}.",
+                    previous = text::log_end(*previous)
+                )
+            };
+            Some(row(tr!("message"), label, cells))
+        }
+        Content::Stored { .. } => None,
+    }
+}
+
+fn followers(case: &Case) -> Vec<FollowerView> {
+    case.matches()
+        .into_iter()
+        .map(|(id, index)| FollowerView {
+            name: id.to_string(),
+            match_index: index.0,
+            is_sender: id == case.from,
+        })
+        .collect()
 }
 
 fn cell(entry: EntryId, look: Mark) -> CellView {
@@ -191,27 +209,27 @@ fn row(name: String, label: String, mut cells: Vec<CellView>) -> RowView {
 }
 
 fn in_words(entries: &[EntryId]) -> String {
-    match entries {
-        [] => tr!("no entries"),
-        _ => text::enumerated(&Vec::from_iter(entries.iter().copied().map(text::log_end))),
+    if entries.is_empty() {
+        return tr!("no entries");
     }
+    let names: Vec<String> = entries.iter().copied().map(text::log_end).collect();
+    text::enumerated(&names)
 }
 
 fn choices(case: &Case) -> Vec<ChoiceView> {
-    let choice = |label: &str, decision| ChoiceView { label: label.to_owned(), decision };
     match case.content {
         Content::Vote { .. } => {
             vec![
-                choice(t!("decision" => "Grant"), Decision::GrantVote),
-                choice(t!("decision" => "Refuse"), Decision::RefuseVote),
+                ChoiceView::new(t!("decision" => "Grant"), Decision::GrantVote),
+                ChoiceView::new(t!("decision" => "Refuse"), Decision::RefuseVote),
             ]
         }
         Content::Entries { .. } => vec![
-            choice(t!("decision" => "Accept"), Decision::AcceptEntries { removed: Vec::new() }),
-            choice(t!("decision" => "Refuse"), Decision::RefuseEntries),
+            ChoiceView::new(t!("decision" => "Accept"), Decision::AcceptEntries { removed: Vec::new() }),
+            ChoiceView::new(t!("decision" => "Refuse"), Decision::RefuseEntries),
         ],
         Content::Stored { .. } => (case.server.commit_index.0..=case.server.last().index.0)
-            .map(|index| choice(&index.to_string(), Decision::CommitIndex(Index(index))))
+            .map(|index| ChoiceView::new(&index.to_string(), Decision::CommitIndex(Index(index))))
             .collect(),
     }
 }

@@ -18,16 +18,20 @@ const LENGTH_PX_MIN: f64 = 3.0;
 /// The size of the font of a label, and its distance from the start or the side of its bar.
 const FONT_PX: f64 = 10.0;
 const GAP_PX: f64 = 6.0;
+/// How much longer than its label a bar must be.
+const LABEL_MARGINS_PX: f64 = 1.5 * GAP_PX;
 
 /// Returns all bars. Bars that look alike form one path.
 pub fn bars(view: &DiagramView, layout: &DiagramLayout) -> Vec<PathView> {
     let mut paths = Vec::new();
     for call in &view.calls {
         let (from, to) = ends(call, view, layout);
-        let (left, right) = (from.x - HALF_PX, from.x + HALF_PX);
+        let left = from.x - HALF_PX;
+        let right = from.x + HALF_PX;
+        let top = from.y;
+        let bottom = to.y;
         // The bar of an unfinished operation is open at the bottom.
         let close = if call.end.is_some() { "Z" } else { "" };
-        let (top, bottom) = (from.y, to.y);
         *add_to(&mut paths, call.look().name(), None) +=
             &format!("M{left:.1} {bottom:.1}V{top:.1}H{right:.1}V{bottom:.1}{close}");
     }
@@ -37,25 +41,29 @@ pub fn bars(view: &DiagramView, layout: &DiagramLayout) -> Vec<PathView> {
 /// Returns the labels along all bars with enough room, which run downwards, and those to the left of all operations
 /// that are not linearizable. Each has the look of its bar, its `transform` and its text.
 pub fn labels(view: &DiagramView, layout: &DiagramLayout) -> Vec<(&'static str, String, String)> {
-    let label = |call: &Call| {
-        let (from, to) = ends(call, view, layout);
-        let text = strings::call_label(call);
-        if call.look() == CallLook::Broken {
-            let transform = format!("translate({:.1} {:.1})", from.x - HALF_PX - GAP_PX, from.middle(to).y);
-            return (to.y > layout.top()).then_some((call.look().name(), transform, text));
-        }
-        let is_long_enough = text_width(&text) * FONT_PX + 1.5 * GAP_PX <= to.y - from.y;
-        let transform = || format!("translate({:.1} {:.1})rotate(90)", from.x, from.y + GAP_PX);
-        is_long_enough.then(|| (call.look().name(), transform(), text))
-    };
-    view.calls.iter().filter_map(label).collect()
+    view.calls.iter().filter_map(|call| label(call, view, layout)).collect()
+}
+
+fn label(call: &Call, view: &DiagramView, layout: &DiagramLayout) -> Option<(&'static str, String, String)> {
+    let (from, to) = ends(call, view, layout);
+    let text = strings::call_label(call);
+    if call.look() == CallLook::Broken {
+        let transform = format!("translate({:.1} {:.1})", from.x - HALF_PX - GAP_PX, from.middle(to).y);
+        return (to.y > layout.top()).then_some((call.look().name(), transform, text));
+    }
+    if text_width(&text) * FONT_PX + LABEL_MARGINS_PX > to.y - from.y {
+        return None;
+    }
+    let transform = format!("translate({:.1} {:.1})rotate(90)", from.x, from.y + GAP_PX);
+    Some((call.look().name(), transform, text))
 }
 
 /// Returns both ends of the centre line of a bar.
 pub(super) fn ends(call: &Call, view: &DiagramView, layout: &DiagramLayout) -> (Point, Point) {
     let line = Lifeline::Client(call.client);
     let end_us = call.end.as_ref().map_or(view.now_us, |end| end.at.at_us);
-    let (from, to) = (layout.point(line, call.began.at_us), layout.point(line, end_us));
+    let from = layout.point(line, call.began.at_us);
+    let to = layout.point(line, end_us);
     // Bars must not cover the names of the lines.
     let from = Point { y: from.y.max(layout.top()), ..from };
     (from, Point { y: to.y.max(from.y + LENGTH_PX_MIN), ..to })

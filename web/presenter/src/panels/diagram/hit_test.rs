@@ -33,12 +33,12 @@ pub fn hit(view: &DiagramView, layout: &DiagramLayout, at: Point) -> Option<Hit>
     if let Some(mark) = nearest(marks) {
         return Some(mark);
     }
-    let on_bar = |call: &&Call| {
+    // Later bars lie on top.
+    for call in view.calls.iter().rev() {
         let (from, to) = bars::ends(call, view, layout);
-        distance(at, from, to) <= bars::HALF_PX
-    };
-    if let Some(call) = view.calls.iter().rev().find(on_bar) {
-        return Some(of_call(call, view, layout));
+        if distance(at, from, to) <= bars::HALF_PX {
+            return Some(of_call(call, view, layout));
+        }
     }
     let arrows = view.arrows.iter().map(|arrow| {
         let (from, to) = ends(arrow, layout);
@@ -56,11 +56,13 @@ fn nearest<T>(all: impl Iterator<Item = (f64, T)>) -> Option<T> {
 /// Returns the arrow or the bar of the selected event, if it is drawn.
 pub fn selected(view: &DiagramView, layout: &DiagramLayout) -> Option<Hit> {
     let event = view.causes.event?;
-    let is_it = |arrow: &&Arrow| {
-        arrow.message.sent.event == event || arrow.message.end.is_some_and(|end| end.event == event)
-    };
-    let call = || view.calls.iter().find(|call| call.is_of(event)).map(|call| of_call(call, view, layout));
-    view.arrows.iter().find(is_it).map(|arrow| of_arrow(arrow, view, layout)).or_else(call)
+    for arrow in &view.arrows {
+        if arrow.message.sent.event == event || arrow.message.end.is_some_and(|end| end.event == event) {
+            return Some(of_arrow(arrow, view, layout));
+        }
+    }
+    let call = view.calls.iter().find(|call| call.is_of(event))?;
+    Some(of_call(call, view, layout))
 }
 
 /// Returns the moment of the next arrow or bar after the selected event, or of the previous one. Without a selected

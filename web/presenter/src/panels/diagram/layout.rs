@@ -6,6 +6,8 @@ use crate::graphics::scale::first_round;
 use crate::graphics::text_width::text_width;
 use crate::history::diagram_data::Lifeline;
 
+const WIDTH_PX_MIN: f64 = 160.0;
+const HEIGHT_PX_MIN: f64 = 120.0;
 /// Height of the names of the lines at the top.
 const HEAD_PX: f64 = 26.0;
 /// Width of the times at the left.
@@ -35,8 +37,8 @@ impl DiagramLayout {
     /// Creates a sheet of this size for a view.
     pub fn new(view: &DiagramView, width: f64, height: f64) -> DiagramLayout {
         DiagramLayout {
-            width: width.max(160.0),
-            height: height.max(120.0),
+            width: width.max(WIDTH_PX_MIN),
+            height: height.max(HEIGHT_PX_MIN),
             lines: view.lines.iter().map(|(line, _)| *line).collect(),
             from_us: view.from_us,
             to_us: view.to_us.max(view.from_us + 1),

@@ -13,6 +13,8 @@ const HEAD_PX: f64 = 6.0;
 const LOST_ASIDE: f64 = 0.4;
 /// The cosine and the sine of half the angle of an arrow's head.
 const HEAD_TURN: (f64, f64) = (0.91, 0.41);
+/// The cross at the end of a lost message.
+const CROSS: &str = "m-4 -4l8 8m0 -8l-8 8";
 
 /// Returns all arrows.
 pub fn paths(view: &DiagramView, layout: &DiagramLayout) -> Vec<PathView> {
@@ -40,14 +42,17 @@ pub(super) fn add_to<'a>(
 /// Returns both ends of the visible part of an arrow.
 pub(super) fn ends(arrow: &Arrow, layout: &DiagramLayout) -> (Point, Point) {
     let SentMessage { from, to, sent, lost, .. } = arrow.message;
-    let (from, to) = (layout.point(from, sent.at_us), layout.point(to, arrow.tip_us));
+    let from = layout.point(from, sent.at_us);
+    let to = layout.point(to, arrow.tip_us);
     let way = to.x - from.x;
     // The cross of a lost message is between two lines. On a line, it would look as if the message had arrived there.
     let aside = LOST_ASIDE * layout.line_width() * way.signum();
-    let x = match lost {
-        true if arrow.tip_us == sent.at_us => from.x + aside,
-        true => to.x - aside,
-        false => from.x + way * arrow.tip,
+    let x = if !lost {
+        from.x + way * arrow.tip
+    } else if arrow.tip_us == sent.at_us {
+        from.x + aside
+    } else {
+        to.x - aside
     };
     (from, Point { x, y: to.y })
 }
@@ -60,18 +65,21 @@ fn look(arrow: &Arrow) -> &'static str {
     }
 }
 
+/// Appends an arrow to the path `d`. A very short one has no head.
 fn draw(arrow: &Arrow, layout: &DiagramLayout, d: &mut String) {
     let (from, to) = ends(arrow, layout);
     *d += &line(from, to);
     if arrow.message.lost {
-        *d += "m-4 -4l8 8m0 -8l-8 8";
+        *d += CROSS;
         return;
     }
     let length = from.distance(to);
     if length < 2.0 * HEAD_PX {
         return;
     }
-    let (x, y) = ((to.x - from.x) / length * HEAD_PX, (to.y - from.y) / length * HEAD_PX);
+    // The two strokes of the head point back along the arrow, turned to either side.
+    let x = (to.x - from.x) / length * HEAD_PX;
+    let y = (to.y - from.y) / length * HEAD_PX;
     let (cos, sin) = HEAD_TURN;
     let left = Point { x: -x * cos + y * sin, y: -x * sin - y * cos };
     let right = Point { x: -x * cos - y * sin, y: x * sin - y * cos };
@@ -80,11 +88,11 @@ fn draw(arrow: &Arrow, layout: &DiagramLayout, d: &mut String) {
 
 /// Returns the parts of the nodes' lines in which the causes of the selected event happened.
 pub fn stretches(view: &DiagramView, layout: &DiagramLayout) -> Vec<PathView> {
-    let stretch = |(node, (first, last)): (&u32, &(u64, u64))| {
+    let mut d = String::new();
+    for (node, (first, last)) in &view.causes.spans {
         let node = Lifeline::Node(*node);
-        line(layout.point(node, *first), layout.point(node, *last))
-    };
-    let d: String = view.causes.spans.iter().map(stretch).collect();
+        d += &line(layout.point(node, *first), layout.point(node, *last));
+    }
     vec![PathView { look: "stretch", d, ..PathView::default() }]
 }
 

@@ -2,7 +2,7 @@
 //! bar for each operation of a client.
 
 use mini_raft_core::raft::Fact;
-use mini_raft_core::sim::{Event, EventKind, World};
+use mini_raft_core::sim::{EventKind, World};
 
 use super::proof::with_proof;
 use crate::graphics::node_state::NodeState;
@@ -88,9 +88,10 @@ impl DiagramView {
 
     /// Returns whether causes of the selected event are in view. These then stand out, and the rest fades.
     pub fn has_highlight(&self) -> bool {
-        let in_view = |(first, last): &(u64, u64)| *first <= self.to_us && *last >= self.from_us;
-        let proves = self.steps.iter().any(|step| in_view(&(step.at.at_us, step.at.at_us)));
-        proves || (!self.causes.events.is_empty() && self.causes.spans.values().any(in_view))
+        let shows_proof = self.steps.iter().any(|step| (self.from_us..=self.to_us).contains(&step.at.at_us));
+        let shows_causes = !self.causes.events.is_empty()
+            && self.causes.spans.values().any(|(first, last)| *first <= self.to_us && *last >= self.from_us);
+        shows_proof || shows_causes
     }
 
     /// Returns the part of the view that stands out: the selected event and its causes.
@@ -132,10 +133,11 @@ pub fn paper_windows(session: &PageSession) -> Vec<DiagramWindow> {
     let all_us = to_us.min(now_us).saturating_sub(from_us).max(1);
     let flights_us: u64 =
         arrows.iter().map(|arrow| arrow.tip_us.saturating_sub(arrow.message.sent.at_us)).sum();
+    // A sheet spans `FLIGHTS_ON_A_SHEET` times the average flight, which is `flights_us / arrows.len()`.
     let count = (all_us * arrows.len() as u64).div_ceil(FLIGHTS_ON_A_SHEET * flights_us.max(1));
     let count = count.clamp(1, SHEETS_MAX);
     let span_us = all_us.div_ceil(count);
-    (1..=count).map(|layout| DiagramWindow { end_us: Some(from_us + layout * span_us), span_us }).collect()
+    (1..=count).map(|sheet| DiagramWindow { end_us: Some(from_us + sheet * span_us), span_us }).collect()
 }
 
 /// Builds the part of the diagram that is on this sheet of paper.
@@ -145,13 +147,16 @@ pub fn on_paper(session: &PageSession, position: usize) -> DiagramView {
 }
 
 fn labelled_diagram(session: &PageSession, window: DiagramWindow) -> DiagramView {
-    let (mut view, names) = (diagram_of(session.world(), session.past(), window), session.names());
+    let mut view = diagram_of(session.world(), session.past(), window);
+    let names = session.names();
     for (line, name) in &mut view.lines {
         if let Lifeline::Node(node) = line {
             *name = names.node(*node);
         }
     }
-    view.calls.iter_mut().for_each(|call| call.add_expected(session.run().present().checks()));
+    for call in &mut view.calls {
+        call.add_expected(session.run().present().checks());
+    }
     view
 }
 
@@ -191,11 +196,12 @@ fn lines(world: &World, diagram_data: &DiagramData) -> Vec<(Lifeline, String)> {
     nodes.chain(clients).collect()
 }
 
+/// Whether an operation is not linearizable, and was answered on a lease.
 fn is_by_lease(past: Past, call: &Call) -> bool {
     let broken = call.end.as_ref().filter(|end| end.broken.is_some());
-    let ended = broken.and_then(|end| past.event(end.at.event));
-    let on_a_lease = |event: &Event| matches!(event.kind, EventKind::Fact(Fact::ReadByLease { .. }));
-    ended.is_some_and(|ended| chain(past, ended).events.into_iter().any(on_a_lease))
+    let Some(ended) = broken.and_then(|end| past.event(end.at.event)) else { return false };
+    let causes = chain(past, ended).events;
+    causes.iter().any(|cause| matches!(cause.kind, EventKind::Fact(Fact::ReadByLease { .. })))
 }
 
 /// Returns the first and the last moment in view.
@@ -205,6 +211,7 @@ fn span(window: DiagramWindow, now_us: u64) -> (u64, u64) {
     (end - window.span_us, end)
 }
 
+/// Returns the arrows in this span, and the number of messages that are left out.
 fn arrows(world: &World, diagram_data: &DiagramData, from_us: u64, to_us: u64) -> (Vec<Arrow>, usize) {
     let mut messages: Vec<&SentMessage> = diagram_data.messages(from_us, to_us).collect();
     let all = messages.len();
@@ -228,18 +235,19 @@ fn arrow(world: &World, message: &SentMessage) -> Arrow {
     Arrow { message: *message, tip_us, tip }
 }
 
+/// Returns a band for each state that a node has in this span, from one change of state to the next.
 fn bands(world: &World, diagram_data: &DiagramData, from_us: u64, to_us: u64) -> Vec<Band> {
     let mut bands = Vec::new();
     for machine in world.machines() {
         let node = machine.id().0;
         // A simulated node begins as a follower, in the term on its disk. Events say how the others begin.
-        let is_founder = world.record().is_none() && node < world.setup().nodes;
+        let is_there_from_start = world.record().is_none() && node < world.setup().nodes;
         let term = world.setup().initial.disks.get(&machine.id()).map_or(0, |disk| disk.term.0);
         let start = EventTime { at_us: 0, event: 0 };
-        let born = StateChange { since: start, node, term, state: NodeState::Follower };
-        let born = (is_founder && diagram_data.is_whole()).then_some(&born);
+        let initial = StateChange { since: start, node, term, state: NodeState::Follower };
+        let initial = (is_there_from_start && diagram_data.is_whole()).then_some(&initial);
         let state_changes = diagram_data.state_changes(to_us).filter(|change| change.node == node);
-        let mut state_changes = born.into_iter().chain(state_changes).peekable();
+        let mut state_changes = initial.into_iter().chain(state_changes).peekable();
         while let Some(change) = state_changes.next() {
             let end_us = state_changes.peek().map_or(to_us, |next| next.since.at_us);
             // States that lasted no time are invisible, and those that ended earlier are out of view.
@@ -256,6 +264,7 @@ fn bands(world: &World, diagram_data: &DiagramData, from_us: u64, to_us: u64) ->
 #[cfg(test)]
 mod tests {
     use mini_raft_core::raft::NodeId;
+    use mini_raft_core::sim::Event;
 
     use super::*;
     use crate::history::causes::causes_view;

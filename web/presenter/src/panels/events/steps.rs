@@ -1,7 +1,5 @@
 //! The view model of the list of steps, built from the run's journal.
 
-use mini_raft_core::time::Micros;
-
 use crate::session::PageSession;
 use crate::text;
 
@@ -43,8 +41,9 @@ pub struct StepLine {
 pub fn steps(session: &PageSession) -> StepsView {
     let timeline = session.run().timeline();
     let journal = timeline.journal();
-    let done_by = |moment: Micros| journal.partition_point(|(at, _)| *at <= moment);
-    let (past, known) = (done_by(session.world().now()), done_by(timeline.end()));
+    let past = journal.partition_point(|(at, _)| *at <= session.world().now());
+    let known = journal.partition_point(|(at, _)| *at <= timeline.end());
+    // The present is in the middle of the list, unless it is near an end of the journal.
     let first = past.saturating_sub(LISTED_MAX / 2).min(journal.len().saturating_sub(LISTED_MAX));
     let listed = journal.iter().enumerate().skip(first).take(LISTED_MAX);
     let steps = listed.map(|(position, (at, command))| StepLine {

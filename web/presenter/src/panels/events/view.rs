@@ -29,7 +29,8 @@ pub struct EventLine {
 
 /// Returns the latest events that match the user's filter, newest first.
 pub fn latest(session: &PageSession) -> Vec<EventLine> {
-    let (filter, past) = (session.view_options.event_filter, session.past());
+    let filter = session.view_options.event_filter;
+    let past = session.past();
     match filter.about {
         EventsAbout::Elections => lines(past.events, session.run().branch_milestones().iter(), filter),
         _ => lines(past.events, past.important.milestones(), filter),
@@ -46,8 +47,8 @@ fn lines<'a>(
     // Without any events, no event in `remembered` is older.
     let first = events.front().map_or(0, |event| event.seq);
     let older = remembered.rev().filter(|event| event.seq < first);
-    let is_wanted = |event: &&Event| is_listed(event, filter);
-    events.iter().rev().chain(older).filter(is_wanted).take(LINES_MAX).map(line).collect()
+    let newest_first = events.iter().rev().chain(older);
+    newest_first.filter(|event| is_listed(event, filter)).take(LINES_MAX).map(line).collect()
 }
 
 fn line(event: &Event) -> EventLine {

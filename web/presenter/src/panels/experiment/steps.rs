@@ -43,23 +43,26 @@ pub(super) fn next_step(experiment: Option<Experiment>, session: &PageSession) -
     let state = session.analysis().states().swap_remove(0);
     let lost_disks = world.machines().iter().filter(|machine| has_lost_disk(world, machine)).count();
     let now = Situation { world, results: session.run().results(), state, leader };
+    if now.state == State::Disconnected && has_broken_link(world) {
+        return heal(t!("No side has a majority. Heal the links."));
+    }
+    // Such a cluster has another majority, or elects no other leader.
+    if now.results.has_lost_voter() || lost_disks > 1 || matches!(now.state, State::TooSlow(_)) {
+        return Step {
+            sentence: t!("The experiment cannot work in this run any more."),
+            button: Some((tr!("Start over"), vec![LibraryMsg::LoadPlayScenario.into()])),
+        };
+    }
+    let needs_all_links = !matches!(experiment, Experiment::WriteToBothSides | Experiment::Heal);
+    if needs_all_links && has_broken_link(world) {
+        return heal_first();
+    }
     match experiment {
-        _ if now.state == State::Disconnected && has_broken_link(world) => {
-            heal(t!("No side has a majority. Heal the links."))
-        }
-        // Such a cluster has another majority, or elects no other leader.
-        _ if now.results.has_lost_voter() || lost_disks > 1 || matches!(now.state, State::TooSlow(_)) => {
-            Step {
-                sentence: t!("The experiment cannot work in this run any more."),
-                button: Some((tr!("Start over"), vec![LibraryMsg::LoadPlayScenario.into()])),
-            }
-        }
-        Experiment::WriteToBothSides => now.write_to_both_sides(),
-        Experiment::Heal => now.replace_entry(),
-        _ if has_broken_link(world) => heal_first(),
         Experiment::CrashLeader => now.crash_leader(),
         Experiment::Write => now.write(),
         Experiment::LeaveTwo => now.leave_two(),
+        Experiment::WriteToBothSides => now.write_to_both_sides(),
+        Experiment::Heal => now.replace_entry(),
     }
 }
 
@@ -96,54 +99,65 @@ impl Situation<'_> {
         }
     }
 
+    /// Shows that two of five servers cannot commit. Once the logs are quiet, it offers to crash the other three.
     fn leave_two(&self) -> Step {
         if self.stopped().count() > SERVERS / 2 {
-            let leader = self.world.leader().and_then(|id| voting_node(self.world, id));
-            let writes =
-                Vec::from_iter(self.results.writes().iter().filter(|it| self.may_commit(it, leader)));
-            let third = self.stopped().filter(|it| !has_lost_disk(self.world, it)).take(1).map(switch_on);
-            return match leader {
-                _ if writes.iter().any(|it| self.results.waits_in_vain(it, self.world.now())) => {
-                    offer(t!("No answer yet. What if a server comes back?"), tr!("Switch one on"), third)
-                }
-                _ if writes.iter().any(|it| it.is_awaited) => watch(t!("Will the servers answer “done”?")),
-                Some(leader) => self.send(t!("Can so few servers store a city?"), leader.id()),
-                None => self.switch_all_on(),
-            };
+            return self.write_without_majority();
         }
         let Some(leader) = self.leader else { return self.await_leader(t!("Wait for the crown.")) };
         if self.is_sending() || leader.commit_index() < leader.log().last().index {
             return watch(t!("Watch the logs."));
         }
         let follower = self.voters().find(|id| *id != leader.id());
-        let others =
-            self.world.machines().iter().filter(|it| it.status() != Status::Crashed).map(Machine::id);
+        let others = self
+            .world
+            .machines()
+            .iter()
+            .filter(|machine| machine.status() != Status::Crashed)
+            .map(Machine::id);
         let crashes = others.filter(|id| *id != leader.id() && Some(*id) != follower);
         let sentence = t!("What if only the leader and one other are on?");
         offer(sentence, tr!("Keep two on"), crashes.map(|id| ClusterMsg::Crash(id.0)))
     }
 
-    /// A write that is sent only once can be lost, although its client waits on.
-    fn may_commit(&self, write: &Write, leader: Option<&Node<Switchable>>) -> bool {
-        let client = self.world.clients().find(|client| *client.id() == write.request.0);
-        client.and_then(Client::operation).is_some_and(|it| !it.is_asked_once())
-            || write.stored.is_some_and(|(_, entry)| leader.is_none_or(|it| it.log().holds(entry)))
+    /// Offers a write, lets it wait for a while, and then offers to bring a third server back.
+    fn write_without_majority(&self) -> Step {
+        let leader = self.world.leader().and_then(|id| voting_node(self.world, id));
+        let writes: Vec<&Write> =
+            self.results.writes().iter().filter(|write| self.may_commit(write, leader)).collect();
+        if writes.iter().any(|write| self.results.waits_in_vain(write, self.world.now())) {
+            let third = self.stopped().find(|machine| !has_lost_disk(self.world, machine));
+            offer(
+                t!("No answer yet. What if a server comes back?"),
+                tr!("Switch one on"),
+                third.map(switch_on),
+            )
+        } else if writes.iter().any(|write| write.is_awaited) {
+            watch(t!("Will the servers answer “done”?"))
+        } else if let Some(leader) = leader {
+            self.send(t!("Can so few servers store a city?"), leader.id())
+        } else {
+            self.switch_all_on()
+        }
     }
 
+    /// Whether a write can still be committed. One that is sent only once can be lost, although its client waits on.
+    fn may_commit(&self, write: &Write, leader: Option<&Node<Switchable>>) -> bool {
+        let client = self.world.clients().find(|client| *client.id() == write.request.0);
+        let is_retried = client.and_then(Client::operation).is_some_and(|open| !open.is_asked_once());
+        let is_stored =
+            write.stored.is_some_and(|(_, entry)| leader.is_none_or(|leader| leader.log().holds(entry)));
+        is_retried || is_stored
+    }
+
+    /// Splits the network, writes to the old leader on the small side, and then to the new one on the large side.
     fn write_to_both_sides(&self) -> Step {
-        let Some(old) = self.cut_off_leader() else {
-            return match self.leader {
-                _ if has_broken_link(self.world) => heal_first(),
-                _ if self.stopped().next().is_some() => self.switch_all_on(),
-                Some(_) => {
-                    let split = [ClusterMsg::Partition(small_side(self.world))];
-                    offer(t!("What if the network splits in two?"), tr!("Split it"), split)
-                }
-                None => self.await_leader(t!("Wait for the crown.")),
-            };
-        };
-        let is_with_old = |(holder, entry): (NodeId, EntryId)| holder == old.id() && old.log().holds(entry);
-        if !self.results.writes().iter().any(|it| it.is_awaited && it.stored.is_some_and(is_with_old)) {
+        let Some(old) = self.cut_off_leader() else { return self.split_network() };
+        let awaited = self.results.writes().iter().filter(|write| write.is_awaited);
+        let old_has_write = awaited
+            .filter_map(|write| write.stored)
+            .any(|(holder, entry)| holder == old.id() && old.log().holds(entry));
+        if !old_has_write {
             return self.send(t!("Can the small side’s leader store a city?"), old.id());
         }
         match self.leader {
@@ -152,24 +166,41 @@ impl Situation<'_> {
         }
     }
 
+    /// Offers to cut the leader off, once the cluster is whole and has one.
+    fn split_network(&self) -> Step {
+        if has_broken_link(self.world) {
+            heal_first()
+        } else if self.stopped().next().is_some() {
+            self.switch_all_on()
+        } else if self.leader.is_none() {
+            self.await_leader(t!("Wait for the crown."))
+        } else {
+            let split = [ClusterMsg::Partition(small_side(self.world))];
+            offer(t!("What if the network splits in two?"), tr!("Split it"), split)
+        }
+    }
+
+    /// Heals the network, so that the small side loses its entry. Without such an entry, it first makes one.
     fn replace_entry(&self) -> Step {
-        let is_doomed = |(holder, entry): &(NodeId, EntryId)| {
-            self.world.machine(*holder).is_some_and(|it| it.disk().log().holds(*entry))
-                && self.world.committed().term > entry.term
-                && self.world.committed_term_at(entry.index) != Some(entry.term)
-        };
-        match self.results.minority_entries().find(is_doomed) {
+        match self.results.minority_entries().find(|(holder, entry)| self.will_be_replaced(*holder, *entry)) {
             None => self.write_to_both_sides(),
             Some(_) if has_broken_link(self.world) => heal(t!("Will the small side keep its new entry?")),
-            Some((holder, _)) if self.stopped().any(|it| it.id() == holder) => self.switch_all_on(),
+            Some((holder, _)) if self.stopped().any(|machine| machine.id() == holder) => self.switch_all_on(),
             Some(_) => self.await_leader(t!("Watch the logs.")),
         }
     }
 
+    /// Whether a server still has this entry, although a later leader has committed without it.
+    fn will_be_replaced(&self, holder: NodeId, entry: EntryId) -> bool {
+        self.world.machine(holder).is_some_and(|machine| machine.disk().log().holds(entry))
+            && self.world.committed().term > entry.term
+            && self.world.committed_term_at(entry.index) != Some(entry.term)
+    }
+
     /// Returns the latest leader on a side that has no majority, while another side has one.
     fn cut_off_leader(&self) -> Option<&Node<Switchable>> {
-        let has_majority = |side: &Vec<NodeId>| side.iter().any(|id| reaches_majority(self.world, *id));
-        let large = groups(self.world).into_iter().find(has_majority)?;
+        let mut sides = groups(self.world).into_iter();
+        let large = sides.find(|side| side.iter().any(|id| reaches_majority(self.world, *id)))?;
         let others =
             self.voters().filter(|id| !large.contains(id)).filter_map(|id| voting_node(self.world, id));
         others.filter(|node| node.role() == RoleName::Leader).max_by_key(|node| node.current_term())

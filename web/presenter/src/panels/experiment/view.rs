@@ -49,25 +49,26 @@ pub fn experiment_view(session: &PageSession) -> Option<ExperimentView> {
     if !has_experiments(session) {
         return None;
     }
-    let (results, world) = (session.run().results(), session.world());
-    let done = Experiment::ALL.map(|it| results.is_done(it));
+    let results = session.run().results();
+    let world = session.world();
+    let done = Experiment::ALL.map(|experiment| results.is_done(experiment));
     let next = done.iter().position(|is_done| !is_done);
     let mut step = next_step(next.map(|next| Experiment::ALL[next]), session);
     // Only a run that plays shows a result.
     if next.is_some() && !session.player.is_playing() {
-        step.button
-            .get_or_insert_with(|| (tr!("Go on"), Vec::new()))
-            .1
-            .push(Msg::Playback(PlaybackMsg::Play));
+        let (_, actions) = step.button.get_or_insert_with(|| (tr!("Go on"), Vec::new()));
+        actions.push(Msg::Playback(PlaybackMsg::Play));
     }
     let acted_at = session.run().last_action_at();
     let news = results.done().iter().filter(|(_, at)| acted_at < Some(*at));
     // The answer to a write follows its commit, and must not hide what that has shown.
-    let success =
-        news.map(|(experiment, _)| *experiment).max_by_key(|it| *it != Experiment::Write).map(success);
+    // So this takes the latest result, but that of `Write` only if there is no other.
+    let latest = news.max_by_key(|(experiment, _)| *experiment != Experiment::Write);
+    let success = latest.map(|(experiment, _)| success(*experiment));
     let is_untouched = acted_at.is_none();
     // The first entry is that of the first leader.
-    let are_logs_empty = is_untouched && world.machines().iter().all(|it| it.disk().log().last().index.0 < 2);
+    let are_logs_empty =
+        is_untouched && world.machines().iter().all(|machine| machine.disk().log().last().index.0 <= 1);
     Some(ExperimentView { done, next, success, step, is_untouched, are_logs_empty })
 }
 

@@ -36,16 +36,20 @@ pub fn slides(session: &PageSession, parts: Parts) -> Vec<Slide> {
     }
     let mut lecture = session.with_same_moves();
     lecture.update(Msg::StageSize { width: STAGE.0, height: STAGE.1 });
-    let slide = |count| {
+    let mut slides = Vec::new();
+    for count in 0..=moves {
         lecture.update(ByHandMsg::GoTo(count));
         lecture.arrange(0.0, &|| Movement::Jump);
-        lecture.run().is_by_hand().then(|| Slide {
+        if !lecture.run().is_by_hand() {
+            continue;
+        }
+        slides.push(Slide {
             words: by_hand_view(&lecture),
             stage: lecture.stage(),
             scene: scene(&lecture, parts),
             waiting: waiting_links(&lecture),
             logs: slide_logs(&lecture, &Scene::default(), &[]),
-        })
-    };
-    (0..=moves).filter_map(slide).collect()
+        });
+    }
+    slides
 }

@@ -7,7 +7,7 @@ use mini_raft_course::parts::Part;
 use crate::cluster_view::log::{LogRow, log_rows};
 use crate::graphics::entry::EntryView;
 use crate::panels::decision::view::CaseView;
-use crate::session::{PageSession, choices};
+use crate::session::{OpenLesson, PageSession, choices};
 use crate::{text, tr, trn};
 
 /// The number of entries side by side, so that each is readable on a sheet in portrait.
@@ -69,62 +69,25 @@ pub struct RowView {
 
 /// Returns the handout of the present moment.
 pub fn handout(session: &PageSession) -> HandoutView {
-    let rows = log_rows(session.world(), 1..u64::MAX, text::payload_label);
-    let last = rows.iter().map(|row| row.last).max().unwrap_or_default();
-    // Of the indexes that only snapshots have, the last one is enough.
-    let first_entry = rows.iter().filter_map(|row| Some(row.cells.first()?.index)).min();
-    let first = ((last.saturating_sub(COLUMNS * BLOCKS_MAX) / COLUMNS) * COLUMNS + 1)
-        .max(first_entry.map_or(last, |index| index - 1));
-    let states: Vec<String> = session
-        .stage()
-        .nodes
-        .iter()
-        .map(|node| tr!("{role}, term {term}", role = node.word(), term = node.term))
-        .collect();
-    let columns = if last <= COLUMNS_MAX { COLUMNS_MAX } else { COLUMNS };
-    let names = session.names();
-    let block = |first: u64| {
-        let indexes: Vec<u64> = (first..=last.min(first + columns - 1)).collect();
-        let row = |(row, state): (&LogRow, &String)| RowView {
-            name: names.node(row.node),
-            state: state.clone(),
-            cells: indexes.iter().map(|index| cell(row, *index, indexes.last() == Some(index))).collect(),
-        };
-        BlockView { rows: rows.iter().zip(&states).map(row).collect(), indexes }
-    };
     let open = session.course.lesson_of(session.run());
     let asking = open.filter(|open| matches!(open.attempt.page(), Page::Question | Page::Answer));
-    let question = asking.map(|open| {
-        let lesson = &open.attempt.lesson;
-        let logs = if let Question::Logs(logs) = &lesson.prediction.answer { Some(logs) } else { None };
-        let case = open.case.as_ref().map(|case| {
-            let words = format!("{}\n{}", text::decision::you(case), text::decision::message(case));
-            (words.replace("**", ""), CaseView::asked(case))
-        });
-        QuestionView {
-            ask: text::lesson::question(open.unit, lesson, session.world()).replace("**", ""),
-            choices: match &case {
-                Some((_, case)) => case.printed_choices(),
-                None => {
-                    choices(open.unit, lesson, session.world()).into_iter().map(|(_, name)| name).collect()
-                }
-            },
-            case,
-            are_logs: logs.is_some(),
-            beside: logs.and_then(|logs| logs.beside.as_deref()).map(text::lesson::log),
-        }
-    });
-    if let Some(open) =
-        asking.filter(|_| question.as_ref().is_some_and(|it| it.are_logs || it.case.is_some()))
-    {
-        // Such a question brings its own logs, and is about no run.
+    let question = asking.map(|open| question_view(session, open));
+    let has_own_logs = question.as_ref().is_some_and(|question| question.are_logs || question.case.is_some());
+    if has_own_logs && let Some(open) = asking {
+        // Such a question is about no run.
         return HandoutView { title: open.title().to_owned(), question, ..HandoutView::default() };
     }
+    let rows = log_rows(session.world(), 1..u64::MAX, text::payload_label);
+    let last = rows.iter().map(|row| row.last).max().unwrap_or_default();
+    let first = first_printed_index(&rows, last);
     let is_hidden = open.and(session.course.parts()).is_some_and(|parts| !parts.has(Part::Laboratory));
     HandoutView {
         has_diagram: question.is_none() && !is_hidden && session.world().event_count() > 0,
         // The scenario of a lesson has its title, in English.
-        title: open.map_or_else(|| text::scenario_name(&session.run_name()), |it| it.title().to_owned()),
+        title: match open {
+            Some(open) => open.title().to_owned(),
+            None => text::scenario_name(&session.run_name()),
+        },
         question,
         moment: tr!(
             "At {moment} of the run with seed {seed}",
@@ -136,8 +99,55 @@ pub fn handout(session: &PageSession) -> HandoutView {
         } else {
             String::new()
         },
-        blocks: (first..=last).step_by(columns as usize).map(block).collect(),
+        blocks: blocks(session, &rows, first, last),
     }
+}
+
+/// Returns the question of a lesson, without the marks for bold words.
+fn question_view(session: &PageSession, open: &OpenLesson) -> QuestionView {
+    let lesson = &open.attempt.lesson;
+    let logs = if let Question::Logs(logs) = &lesson.prediction.answer { Some(logs) } else { None };
+    let case = open.case.as_ref().map(|case| {
+        let words = format!("{}\n{}", text::decision::you(case), text::decision::message(case));
+        (words.replace("**", ""), CaseView::asked(case))
+    });
+    QuestionView {
+        ask: text::lesson::question(open.unit, lesson, session.world()).replace("**", ""),
+        choices: match &case {
+            Some((_, case)) => case.printed_choices(),
+            None => choices(open.unit, lesson, session.world()).into_iter().map(|(_, name)| name).collect(),
+        },
+        case,
+        are_logs: logs.is_some(),
+        beside: logs.and_then(|logs| logs.beside.as_deref()).map(text::lesson::log),
+    }
+}
+
+/// Logs that are too long lose whole blocks at their start.
+fn first_printed_index(rows: &[LogRow], last: u64) -> u64 {
+    let skipped_blocks = last.saturating_sub(COLUMNS * BLOCKS_MAX) / COLUMNS;
+    // Of the indexes that only snapshots have, the last one is enough.
+    let first_entry = rows.iter().filter_map(|row| Some(row.cells.first()?.index)).min();
+    let last_in_snapshots = first_entry.map_or(last, |index| index - 1);
+    (skipped_blocks * COLUMNS + 1).max(last_in_snapshots)
+}
+
+/// Cuts the indexes from `first` to `last` of all logs into blocks that fit the width of a sheet.
+fn blocks(session: &PageSession, logs: &[LogRow], first: u64, last: u64) -> Vec<BlockView> {
+    let stage = session.stage();
+    let names = session.names();
+    let columns = if last <= COLUMNS_MAX { COLUMNS_MAX } else { COLUMNS };
+    let mut blocks = Vec::new();
+    for start in (first..=last).step_by(columns as usize) {
+        let end = last.min(start + columns - 1);
+        let rows = logs.iter().zip(&stage.nodes).map(|(log, node)| RowView {
+            name: names.node(log.node),
+            state: tr!("{role}, term {term}", role = node.word(), term = node.term),
+            cells: (start..=end).map(|index| cell(log, index, index == end)).collect(),
+        });
+        blocks.push(BlockView { indexes: (start..=end).collect(), rows: rows.collect() });
+    }
+    blocks
 }
 
 /// A snapshot takes only its last cell in a block.

@@ -15,7 +15,7 @@ mod plain;
 mod what_if;
 
 use mini_raft_core::raft::{Clause, Index, NodeId, Term};
-use mini_raft_core::sim::{Event, World};
+use mini_raft_core::sim::World;
 use mini_raft_course::parts::{Part, Parts};
 
 use crate::analysis::Analysis;
@@ -275,13 +275,12 @@ pub fn inspector_view_of(analysis: Analysis, past: Past, selection: Selection) -
     let world = analysis.world;
     let view = match selection {
         Selection::Nothing => {
-            let leader = world.leader().and_then(|leader| {
-                Some(InspectorView {
-                    subject: Subject::Leader(leader.0),
-                    ..node::view(analysis, past, leader)?
-                })
-            });
-            return leader.unwrap_or_else(|| leaderless::view(&analysis.outlook()));
+            if let Some(leader) = world.leader()
+                && let Some(view) = node::view(analysis, past, leader)
+            {
+                return InspectorView { subject: Subject::Leader(leader.0), ..view };
+            }
+            return leaderless::view(&analysis.outlook());
         }
         Selection::Node(id) => node::view(analysis, past, NodeId(id)),
         Selection::Message(id) => message::view(world, past, id),
@@ -291,8 +290,10 @@ pub fn inspector_view_of(analysis: Analysis, past: Past, selection: Selection) -
     };
     let Some(mut view) = view else { return missing_view(selection) };
     view.sections.extend(message::checked(analysis, past, selection));
-    let to = |(how, event): (_, &Event)| RelatedView { event: event.seq, how, text: text::event(event) };
-    let related = related(world, past, selection).into_iter().map(to).collect();
+    let related = related(world, past, selection)
+        .into_iter()
+        .map(|(how, event)| RelatedView { event: event.seq, how, text: text::event(event) })
+        .collect();
     InspectorView { subject: Subject::Selected(selection), related, ..view }
 }
 

@@ -7,6 +7,9 @@ use mini_raft_core::time::Micros;
 use crate::stored_english;
 use crate::text::moments::typed;
 
+/// The number of decimal places of the seconds on the page's clock.
+const CLOCK_DECIMALS: usize = 3;
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum TextPart {
     /// Text without moments.
@@ -18,23 +21,20 @@ pub enum TextPart {
 /// Splits a text at its moments, which become links. A moment is a time with three decimal places, as the page's clock
 /// shows it (`0.099 s`), or a time after "at" (`at 99 ms`). All other times are durations.
 pub fn parts(text: &str) -> Vec<TextPart> {
-    let (mut parts, mut words_from, mut at) = (Vec::new(), 0, 0);
-    while let Some(start) = text[at..].find(|sign: char| sign.is_ascii_digit()).map(|position| at + position)
-    {
-        let length = text[start..].find(|sign: char| !sign.is_ascii_digit() && sign != '.');
-        let number = &text[start..length.map_or(text.len(), |length| start + length)];
+    let mut parts = Vec::new();
+    let mut words_from = 0;
+    let mut at = 0;
+    while let Some(skipped) = text[at..].find(|character: char| character.is_ascii_digit()) {
+        let start = at + skipped;
+        let number = leading_number(&text[start..]);
         at = start + number.len();
-        let unit = [" ms", " s"].into_iter().find(|unit| {
-            let rest = text[at..].strip_prefix(unit);
-            rest.is_some_and(|rest| !rest.starts_with(|sign: char| sign.is_ascii_alphanumeric()))
-        });
-        let Some(unit) = unit else { continue };
+        let Some(unit) = leading_unit(&text[at..]) else { continue };
         let is_moment = match unit {
-            " s" => number.split_once('.').is_some_and(|(_, behind)| behind.len() == 3),
+            " s" => number.split_once('.').is_some_and(|(_, decimals)| decimals.len() == CLOCK_DECIMALS),
             _ => stored_english::introduces_moment(&text[..start]),
         };
         let written = &text[start..at + unit.len()];
-        if let Some(moment) = typed(written).filter(|_| is_moment) {
+        if is_moment && let Some(moment) = typed(written) {
             parts.push(TextPart::Words(text[words_from..start].to_owned()));
             parts.push(TextPart::Moment(written.to_owned(), moment));
             at += unit.len();
@@ -44,6 +44,20 @@ pub fn parts(text: &str) -> Vec<TextPart> {
     parts.push(TextPart::Words(text[words_from..].to_owned()));
     parts.retain(|part| *part != TextPart::Words(String::new()));
     parts
+}
+
+/// Returns the digits and dots with which a text begins.
+fn leading_number(text: &str) -> &str {
+    let end = text.find(|character: char| !character.is_ascii_digit() && character != '.');
+    &text[..end.unwrap_or(text.len())]
+}
+
+/// Returns the unit of time with which a text begins. It must be a whole word: ` servers` has none.
+fn leading_unit(text: &str) -> Option<&'static str> {
+    [" ms", " s"].into_iter().find(|unit| {
+        let rest = text.strip_prefix(unit);
+        rest.is_some_and(|rest| !rest.starts_with(|next: char| next.is_ascii_alphanumeric()))
+    })
 }
 
 #[cfg(test)]

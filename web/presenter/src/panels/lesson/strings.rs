@@ -30,7 +30,7 @@ pub(super) fn mistyped(typed: &str, right: &str) -> String {
     }
 }
 
-/// Returns where the student is: at this one of so many steps or questions.
+/// Returns where the student is: at step or question `number` of `count`.
 pub(super) fn step_label(unit: Unit, number: usize, count: usize) -> String {
     match unit {
         Unit::Lesson(lesson) => tr!("Lesson {lesson} · step {number} of {count}"),
@@ -41,18 +41,18 @@ pub(super) fn step_label(unit: Unit, number: usize, count: usize) -> String {
     }
 }
 
-/// Returns the hint after so many requests. After the last hint, the first one comes again.
+/// Returns the hint for a student who has asked `requests` times. After the last hint, the first one comes again.
 pub(super) fn hint(unit: Unit, hints: &[String], requests: usize) -> String {
-    let position = requests.checked_sub(1).and_then(|given| given.checked_rem(hints.len()));
-    let hint = |at: usize| {
-        tr!(
-            "Hint {number} of {count}: {hint}",
-            number = at + 1,
-            count = hints.len(),
-            hint = words(unit, &hints[at])
-        )
-    };
-    position.map(hint).unwrap_or_default()
+    if requests == 0 || hints.is_empty() {
+        return String::new();
+    }
+    let at = (requests - 1) % hints.len();
+    tr!(
+        "Hint {number} of {count}: {hint}",
+        number = at + 1,
+        count = hints.len(),
+        hint = words(unit, &hints[at])
+    )
 }
 
 /// Returns what a task does not allow. The page gives the reason when the student tries it.
@@ -93,17 +93,22 @@ pub(super) fn right_answer(names: &[&str]) -> String {
 
 /// Repeats an answer that is none of today's choices. It was stored in English.
 pub(super) fn earlier_verdict(answer: &str, is_right: bool) -> String {
-    match (in_english(|| within_a_sentence(answer)), is_right) {
-        (answer, true) => tr!("In an earlier form of this question, “{answer}” was right."),
-        (answer, false) => tr!("In an earlier form of this question, “{answer}” was wrong."),
+    let answer = in_english(|| within_a_sentence(answer));
+    if is_right {
+        tr!("In an earlier form of this question, “{answer}” was right.")
+    } else {
+        tr!("In an earlier form of this question, “{answer}” was wrong.")
     }
 }
 
-/// Removes the full stops from a list of choices.
+/// Removes the full stops from a list of choices: `It waits., It votes.` becomes `It waits; It votes`.
 fn within_a_sentence(choices: &str) -> String {
     const FULL_STOPS: [&str; 2] = [".", "。"];
     let semicolon = t!("between the sentences of a list" => "; ");
-    let without =
-        |text: String, stop| text.trim_end_matches(stop).replace(&enumerated(&[stop, ""]), semicolon);
-    FULL_STOPS.into_iter().fold(choices.to_owned(), without)
+    let mut text = choices.to_owned();
+    for stop in FULL_STOPS {
+        let stop_and_comma = enumerated(&[stop, ""]);
+        text = text.trim_end_matches(stop).replace(&stop_and_comma, semicolon);
+    }
+    text
 }

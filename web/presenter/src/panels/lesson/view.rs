@@ -1,7 +1,7 @@
 //! What the card of a lesson shows.
 
 use mini_raft_core::judge::Standing;
-use mini_raft_core::lesson::Question;
+use mini_raft_core::lesson::{Question, Task};
 use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::attempt::{Action, Attempt, Page};
 use mini_raft_course::parts::Part;
@@ -216,11 +216,12 @@ pub fn figure(session: &PageSession) -> Option<QuestionFigure> {
 /// Returns the card of the open lesson.
 pub fn lesson_view(session: &PageSession) -> Option<LessonView> {
     let course = &session.course;
-    let (open, syllabus) = (course.open()?, &course.syllabus);
-    let (attempt, page) = (&open.attempt, open.attempt.page());
+    let open = course.open()?;
+    let attempt = &open.attempt;
+    let page = attempt.page();
     let action = attempt.action(session.run().present());
     let (steps, at) = match open.unit {
-        Unit::Question { sheet, question } => (questions(syllabus, sheet), question),
+        Unit::Question { sheet, question } => (questions(&course.syllabus, sheet), question),
         Unit::Practice(_) | Unit::Decision(_) => (Vec::new(), 0),
         _ => (pages(attempt), attempt.position()),
     };
@@ -229,8 +230,6 @@ pub fn lesson_view(session: &PageSession) -> Option<LessonView> {
         Page::Task(task) if offers_help => Some(&attempt.lesson.tasks[task]),
         _ => None,
     };
-    let is_shown = |act: &&str| course.parts().is_some_and(|parts| parts.has(Part::of_act(act)));
-    let forbidden = task.iter().flat_map(|task| &task.forbid).map(|forbidden| forbidden.act).filter(is_shown);
     let parts = checklist(open.unit, attempt, session.run().present(), session.player.is_playing());
     Some(LessonView {
         link: course.link(),
@@ -245,28 +244,14 @@ pub fn lesson_view(session: &PageSession) -> Option<LessonView> {
         shows_other_run: !session.shows_lesson(),
         steps,
         at,
-        kind: match page {
-            Page::Card(_) => "card",
-            Page::Question => "question",
-            Page::Answer => "answer",
-            Page::Task(_) => "task",
-            Page::Idea => "idea",
-        },
+        kind: page_kind(page),
         figure: figure(session),
-        say: match (page, &open.case) {
-            (Page::Question, Some(case)) if action == Action::Answer => {
-                format!("{}\n\n{}", decision::you(case), decision::message(case))
-            }
-            (Page::Question, _) => text::lesson::question(open.unit, &attempt.lesson, session.world()),
-            (Page::Task(_), _) => tr!("**Your task:** {task}", task = open.text()),
-            (Page::Idea, _) => tr!("**The idea:** {idea}", idea = open.text()),
-            _ => open.text().to_owned(),
-        },
+        say: page_text(open, action, session),
         state: state(open, &parts, session),
         parts,
         question: (action == Action::Answer).then(|| question(open, session)),
         answer: (page == Page::Answer).then(|| answer(open, session)),
-        rule: strings::rule(&forbidden.map(text::condition::action).collect::<Vec<_>>()),
+        rule: task.map(|task| task_rule(task, session)).unwrap_or_default(),
         hint: task.map(|task| strings::hint(open.unit, &task.hints, attempt.state.hints)).unwrap_or_default(),
         button: button(open, action, session),
         can_go_back: attempt.position() > 0 || open.unit.previous().is_some(),
@@ -277,6 +262,40 @@ pub fn lesson_view(session: &PageSession) -> Option<LessonView> {
     })
 }
 
+fn page_kind(page: Page) -> &'static str {
+    match page {
+        Page::Card(_) => "card",
+        Page::Question => "question",
+        Page::Answer => "answer",
+        Page::Task(_) => "task",
+        Page::Idea => "idea",
+    }
+}
+
+fn page_text(open: &OpenLesson, action: Action, session: &PageSession) -> String {
+    match (open.attempt.page(), &open.case) {
+        (Page::Question, Some(case)) if action == Action::Answer => {
+            format!("{}\n\n{}", decision::you(case), decision::message(case))
+        }
+        (Page::Question, _) => text::lesson::question(open.unit, &open.attempt.lesson, session.world()),
+        (Page::Task(_), _) => tr!("**Your task:** {task}", task = open.text()),
+        (Page::Idea, _) => tr!("**The idea:** {idea}", idea = open.text()),
+        _ => open.text().to_owned(),
+    }
+}
+
+/// Says what a task forbids. Actions that the page does not offer yet are left out.
+fn task_rule(task: &Task, session: &PageSession) -> String {
+    let mut actions = Vec::new();
+    for forbidden in &task.forbid {
+        if session.course.parts().is_some_and(|parts| parts.has(Part::of_act(forbidden.act))) {
+            actions.push(text::condition::action(forbidden.act));
+        }
+    }
+    strings::rule(&actions)
+}
+
+/// Returns the main button for the student's next action. A card may have its own name for it.
 fn button(open: &OpenLesson, action: Action, session: &PageSession) -> ButtonView {
     let attempt = &open.attempt;
     let own = attempt.card().and_then(|card| card.button.as_deref()).map(|name| open.words(name));
@@ -299,9 +318,10 @@ fn button(open: &OpenLesson, action: Action, session: &PageSession) -> ButtonVie
         Action::Answer => (t!("That is my prediction"), ButtonKind::Answer),
         Action::StartOver if attempt.state.was_shown => (t!("Try it yourself"), ButtonKind::Other),
         Action::StartOver => (t!("Try again"), ButtonKind::Other),
-        Action::Next if attempt.position() + 1 < attempt.pages.len() => {
-            (own.filter(|_| attempt.is_only_text()).unwrap_or(t!("next page" => "Next")), ButtonKind::Other)
-        }
+        Action::Next if attempt.position() + 1 < attempt.pages.len() => match own {
+            Some(name) if attempt.is_only_text() => (name, ButtonKind::Other),
+            _ => (t!("next page" => "Next"), ButtonKind::Other),
+        },
         Action::Next => match (open.unit, session.course.syllabus.next(open.unit)) {
             (Unit::Lesson(_), None) => (t!("Finish the course"), ButtonKind::Ending),
             (_, None) => (t!("All lessons"), ButtonKind::List),
@@ -315,22 +335,24 @@ fn button(open: &OpenLesson, action: Action, session: &PageSession) -> ButtonVie
 
 /// Returns the questions of a sheet as segments.
 fn questions(syllabus: &Syllabus, sheet: usize) -> Vec<StepView> {
-    let question = |(position, progress): (usize, LessonProgress)| {
+    let mut segments = Vec::new();
+    for (position, progress) in syllabus.answers(sheet).into_iter().enumerate() {
         let number = position + 1;
         let (name, done) = match progress {
             LessonProgress { said: None, .. } => (tr!("Question {number}"), "false"),
             LessonProgress { missed: true, .. } => (tr!("Question {number}, missed"), "missed"),
             _ => (tr!("Question {number}, right"), "true"),
         };
-        StepView { name, done, is_prediction: false, continues_step: false }
-    };
-    syllabus.answers(sheet).into_iter().enumerate().map(question).collect()
+        segments.push(StepView { name, done, is_prediction: false, continues_step: false });
+    }
+    segments
 }
 
 /// Returns the pages of a lesson as segments.
 fn pages(attempt: &Attempt) -> Vec<StepView> {
     let progress = &attempt.state.progress;
-    let segment = |(position, page): (usize, &Page)| {
+    let mut segments = Vec::new();
+    for (position, page) in attempt.pages.iter().enumerate() {
         let step = attempt.steps()[position];
         let earlier = position - attempt.first_page_of(step);
         let (name, is_done) = match page {
@@ -344,13 +366,20 @@ fn pages(attempt: &Attempt) -> Vec<StepView> {
             Page::Idea => (tr!("The idea"), false),
         };
         let (name, done) = if is_done { (tr!("{step}, done", step = name), "true") } else { (name, "false") };
-        StepView { name, done, is_prediction: *page == Page::Question, continues_step: earlier > 0 }
-    };
-    attempt.pages.iter().enumerate().map(segment).collect()
+        segments.push(StepView {
+            name,
+            done,
+            is_prediction: *page == Page::Question,
+            continues_step: earlier > 0,
+        });
+    }
+    segments
 }
 
+/// Says how far the student has come with the present page.
 fn state(open: &OpenLesson, parts: &[PartView], session: &PageSession) -> JudgementView {
-    let (attempt, progress) = (&open.attempt, open.progress());
+    let attempt = &open.attempt;
+    let progress = open.progress();
     let (state, words) = match (attempt.page(), attempt.standing(session.run().present())) {
         (Page::Question, _) => {
             let words = open.said().as_deref().map(strings::said).unwrap_or_default();
@@ -409,20 +438,12 @@ fn beside(question: &Question) -> String {
 }
 
 fn answer(open: &OpenLesson, session: &PageSession) -> AnswerView {
-    let (lesson, said) = (&open.attempt.lesson, open.progress().said.as_deref());
+    let lesson = &open.attempt.lesson;
     let question = &lesson.prediction.answer;
-    // If the question had other choices when the student answered, the stored verdict counts.
-    let unknown = said.filter(|_| open.choices().iter().all(|choice| choice.is_chosen.is_none()));
-    let is_right = said.map(|_| match unknown {
-        Some(_) => !open.progress().missed,
-        None => open.choices().iter().all(|choice| choice.is_chosen == Some(choice.is_right)),
-    });
+    let (is_right, verdict) = verdict(open);
     AnswerView {
         is_right,
-        verdict: match unknown {
-            Some(said) => strings::earlier_verdict(said, is_right == Some(true)),
-            None => strings::verdict(is_right).to_owned(),
-        },
+        verdict,
         right: right_answer(open),
         ask: match question {
             Question::Choices(_) | Question::Number { .. } => {
@@ -438,20 +459,33 @@ fn answer(open: &OpenLesson, session: &PageSession) -> AnswerView {
     }
 }
 
+/// Returns whether the student was right, or `None` for a skipped question, and the same in words.
+fn verdict(open: &OpenLesson) -> (Option<bool>, String) {
+    let Some(said) = open.progress().said.as_deref() else {
+        return (None, strings::verdict(None).to_owned());
+    };
+    let choices = open.choices();
+    // If the question had other choices when the student answered, the stored verdict counts.
+    if choices.iter().all(|choice| choice.is_chosen.is_none()) {
+        let is_right = !open.progress().missed;
+        return (Some(is_right), strings::earlier_verdict(said, is_right));
+    }
+    let is_right = Some(choices.iter().all(|choice| choice.is_chosen == Some(choice.is_right)));
+    (is_right, strings::verdict(is_right).to_owned())
+}
+
 fn right_answer(open: &OpenLesson) -> String {
     /// A longer list of marks is easier to read among the choices, in multiples of the font's size.
     const MARKS_WIDTH_MAX: f64 = 36.0;
     let choices = open.choices();
     let right = choices.iter().filter(|choice| choice.is_right);
-    let names = Vec::from_iter(right.map(|choice| &*choice.name));
+    let names: Vec<&str> = right.map(|choice| &*choice.name).collect();
     let is_long = names.len() > 1 && names.iter().map(|name| text_width(name)).sum::<f64>() > MARKS_WIDTH_MAX;
-    match open.attempt.lesson.prediction.answer {
-        Question::Logs(_) => String::new(),
-        _ if is_long => String::new(),
-        _ => strings::right_answer(&names),
-    }
+    let are_logs = matches!(open.attempt.lesson.prediction.answer, Question::Logs(_));
+    if are_logs || is_long { String::new() } else { strings::right_answer(&names) }
 }
 
+/// Returns a choice of an answered question. If the student was a server, a wrong choice tells what it would lead to.
 fn choice(open: &OpenLesson, position: usize) -> ChoiceView {
     let choice = &open.choices()[position];
     let (sign, remark) = match (choice.is_right, choice.is_chosen) {

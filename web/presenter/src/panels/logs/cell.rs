@@ -28,7 +28,8 @@ pub struct LogCellView {
 impl LogCellView {
     /// Returns the entry with the attributes of a cell in a grid.
     pub fn in_grid(&self, names: &Names, parts: Parts) -> EntryView {
-        let (node, LogCell { index, term, label, .. }) = (self.node, &self.entry);
+        let node = self.node;
+        let LogCell { index, term, label, .. } = &self.entry;
         let state = self.proof.map_or(self.state.name(), CellProof::name);
         let label =
             if label.is_empty() { t!("a new leader's first entry, which is empty") } else { &**label };
@@ -63,7 +64,7 @@ pub fn cell_views(
     selected: Option<(u32, u64)>,
     shift: u64,
 ) -> Vec<LogCellView> {
-    let cell = |(position, entry): (usize, &LogCell)| LogCellView {
+    let cells = row.cells.iter().enumerate().map(|(position, entry)| LogCellView {
         key: entry.index.wrapping_sub(shift),
         node: row.node,
         entry: entry.clone(),
@@ -71,8 +72,8 @@ pub fn cell_views(
         proof: row.proofs.get(position).copied(),
         picture: EntryView { is_safe: safe.map(|up_to| entry.index <= up_to), ..row.picture(position) },
         is_selected: selected == Some((row.node, entry.index)),
-    };
-    row.cells.iter().enumerate().map(cell).collect()
+    });
+    cells.collect()
 }
 
 /// Returns the id of the selected cell, for `aria-activedescendant`.

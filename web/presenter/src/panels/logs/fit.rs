@@ -12,6 +12,8 @@ const NAME_EM: f64 = 5.4;
 const NAME_TEXT_EM: f64 = 4.4;
 /// A snapshot without its words.
 const SNAPSHOT_EM: f64 = 1.74;
+/// The words of a snapshot are measured with this index, which stands for any of one digit.
+const SAMPLE_SNAPSHOT_INDEX: u64 = 9;
 /// An entry that shows only its term.
 const TERM_EM: f64 = 2.0;
 /// What a crown adds, or the gap before a label.
@@ -24,6 +26,8 @@ const VOTE_FONT_EM: f64 = 0.8;
 /// The least room for a `next_index` in a run by hand, and the size of its font.
 const MARK_EM: f64 = 7.5;
 const MARK_FONT_EM: f64 = 0.68;
+/// The room after logs that have no such mark.
+const NO_MARK_EM: f64 = 1.0;
 /// Longer labels are cut.
 const LABEL_EM_MAX: f64 = 9.0;
 /// The smallest fonts for labels and for terms, and the font of logs that scroll.
@@ -47,45 +51,71 @@ pub struct Fit {
 }
 
 /// Returns the largest picture that shows all columns. Logs that are too long for that scroll.
+///
+/// Short logs keep their labels, even in a small font. Longer ones show only their terms if the labels would need too
+/// small a font and the terms alone fit. All others keep their labels, and scroll if they must.
 pub fn fit(view: &LogView, width_px: f64, may_drop_labels: bool) -> Fit {
-    let (first, last) = view.built;
-    let mut labels_em = vec![0.0; (last + 1).saturating_sub(first) as usize];
-    let own = view.rows.iter().flat_map(LogRow::labels).map(|(index, label)| (index, label, 0.0));
-    let below = view
-        .notes
-        .iter()
-        .flat_map(|note| &note.below)
-        .map(|it| (*it.indexes.start(), &it.entry.label, SIGN_EM));
-    for (index, label, sign) in own.chain(below) {
-        if let Some(most) = index.checked_sub(first).and_then(|column| labels_em.get_mut(column as usize)) {
-            let width = if label.is_empty() { CROWN_EM } else { GAP_EM + text_width(label) };
-            *most = (width.min(LABEL_EM_MAX) + sign).max(*most);
-        }
-    }
+    let (first, _) = view.built;
+    let labels_em = label_widths(view);
     let has_snapshot = view.rows.iter().any(|row| (1..=first).contains(&row.snapshot));
-    let snapshot = if has_snapshot { SNAPSHOT_EM + regular_width(&snapshot_words(9)) } else { 0.0 };
+    let snapshot =
+        if has_snapshot { SNAPSHOT_EM + regular_width(&snapshot_words(SAMPLE_SNAPSHOT_INDEX)) } else { 0.0 };
     let votes = view.votes.as_ref().map_or(0.0, VoteColumn::width_em);
-    let mark = |words: &String| MARK_EM.max(GAP_EM + MARK_FONT_EM * regular_width(words));
-    let marks = view.marks.iter().map(mark).fold(1.0, f64::max);
+    let marks = view.marks.iter().map(|words| mark_width(words)).fold(NO_MARK_EM, f64::max);
     let names = NAME_EM + (text_width(&view.widest_name) - NAME_TEXT_EM).max(0.0);
     let as_terms = names + snapshot + labels_em.len() as f64 * TERM_EM + marks;
     let with_labels = as_terms + labels_em.iter().sum::<f64>();
-    let font_px =
-        |em: f64| (width_px / (em + VOTE_FONT_EM * votes)).min((width_px - TERM_PX_MIN * votes) / em);
-    let (terms_px, labels_px) = (font_px(as_terms), font_px(with_labels));
-    let (font_px, is_narrow) = if labels_em.len() <= SHORT_LOG
-        && (labels_px >= LABEL_PX_MIN || !view.are_entries_choices)
-    {
+
+    let terms_px = largest_font_px(width_px, as_terms, votes);
+    let labels_px = largest_font_px(width_px, with_labels, votes);
+    let is_short = labels_em.len() <= SHORT_LOG;
+    let terms_fit = width_px / (as_terms - marks) >= TERM_PX_MIN;
+    let (font_px, is_narrow) = if is_short && (labels_px >= LABEL_PX_MIN || !view.are_entries_choices) {
         (labels_px.max(LABEL_PX_MIN), false)
-    } else if may_drop_labels && labels_px < SCROLLING_PX && width_px / (as_terms - marks) >= TERM_PX_MIN {
+    } else if may_drop_labels && labels_px < SCROLLING_PX && terms_fit {
         (terms_px.max(TERM_PX_MIN), true)
     } else {
         (labels_px.max(SCROLLING_PX), false)
     };
+
     let entries = labels_em.iter().map(|label| if is_narrow { TERM_EM } else { TERM_EM + label });
-    let columns = [names, snapshot].into_iter().chain(entries).map(|width| format!("{width:.2}em"));
-    let scrolls = font_px > if is_narrow { terms_px } else { labels_px };
-    Fit { font_px, is_narrow, scrolls, columns: Vec::from_iter(columns).join(" ") }
+    let columns: Vec<String> =
+        [names, snapshot].into_iter().chain(entries).map(|width| format!("{width:.2}em")).collect();
+    let fitting_px = if is_narrow { terms_px } else { labels_px };
+    Fit { font_px, is_narrow, scrolls: font_px > fitting_px, columns: columns.join(" ") }
+}
+
+/// Returns the width of the widest label in each column, among the logs' entries and those compared with them.
+fn label_widths(view: &LogView) -> Vec<f64> {
+    let (first, last) = view.built;
+    let mut widths = vec![0.0; (last + 1).saturating_sub(first) as usize];
+    let own = view.rows.iter().flat_map(LogRow::labels).map(|(index, label)| (index, label_width(label)));
+    let below = view.notes.iter().flat_map(|note| &note.below);
+    let below =
+        below.map(|compared| (*compared.indexes.start(), label_width(&compared.entry.label) + SIGN_EM));
+    for (index, width) in own.chain(below) {
+        if let Some(column) = index.checked_sub(first)
+            && let Some(widest) = widths.get_mut(column as usize)
+        {
+            *widest = width.max(*widest);
+        }
+    }
+    widths
+}
+
+fn label_width(label: &str) -> f64 {
+    if label.is_empty() { CROWN_EM } else { (GAP_EM + text_width(label)).min(LABEL_EM_MAX) }
+}
+
+fn mark_width(words: &str) -> f64 {
+    MARK_EM.max(GAP_EM + MARK_FONT_EM * regular_width(words))
+}
+
+/// Returns the largest font at which the logs and the votes fit. The font of the votes shrinks with it, up to a limit.
+fn largest_font_px(width_px: f64, logs_em: f64, votes_em: f64) -> f64 {
+    let with_scaled_votes = width_px / (logs_em + VOTE_FONT_EM * votes_em);
+    let with_smallest_votes = (width_px - TERM_PX_MIN * votes_em) / logs_em;
+    with_scaled_votes.min(with_smallest_votes)
 }
 
 #[cfg(test)]

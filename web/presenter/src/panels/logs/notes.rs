@@ -1,9 +1,12 @@
-//! The news of a log as a picture: the entries with which it was compared, joined to its own by = or ≠, and a few words.
+//! Shows what has just happened to a log, such as a refused append or a replaced entry.
+//!
+//! The entries with which the server has compared its log are drawn in a line below it, joined to its own by = or ≠. A
+//! sentence says what the server did.
 
 use std::ops::RangeInclusive;
 
 use mini_raft_core::raft::{Entry, EntryId, Index, NodeId};
-use mini_raft_core::sim::World;
+use mini_raft_core::sim::{Machine, World};
 use mini_raft_course::what_if::logs::log_of;
 
 use super::cell::LogCellView;
@@ -50,6 +53,14 @@ impl LogNote {
         matches!(self.news, Some(LogNews::Voted { .. }))
     }
 
+    /// Whether both notes report the same thing, at different servers.
+    fn is_like(&self, other: &LogNote) -> bool {
+        match (&self.news, &other.news) {
+            (Some(own), Some(other)) => own.is_like(other),
+            _ => false,
+        }
+    }
+
     /// Adds what the note says about one of the log's own entries.
     pub fn mark(&self, LogCellView { entry, picture, .. }: &mut LogCellView) {
         picture.is_wrong = self.wrong == Some(entry.index);
@@ -69,19 +80,15 @@ pub struct Compared {
 
 /// Returns the note of each server, for logs whose first column has this index.
 pub fn log_notes(analysis: Analysis, first: u64) -> Vec<LogNote> {
-    let (news, mut notes) = (analysis.log_news(), Vec::<LogNote>::new());
+    let news = analysis.log_news();
+    let mut notes = Vec::new();
     for (machine, own) in analysis.world.machines().iter().zip(&news) {
         let mut note = own.as_ref().map(|own| note(analysis, machine.id(), own)).unwrap_or_default();
         // Snapshots have a column before the first.
-        note.below.retain(|it| *it.indexes.end() >= first || matches!(own, Some(LogNews::Skipped(_))));
-        note.wrong = news.iter().flatten().find_map(|any| match any {
-            LogNews::Lacks { entry, .. } if Some(any) == own.as_ref() => Some(entry.index.0),
-            LogNews::Lacks { by, .. } if *by != Some(machine.id()) => None,
-            LogNews::Lacks { entry, .. } | LogNews::Mismatched(entry) => {
-                log_of(machine).holds(*entry).then_some(entry.index.0)
-            }
-            _ => None,
-        });
+        if !matches!(own, Some(LogNews::Skipped(_))) {
+            note.below.retain(|compared| *compared.indexes.end() >= first);
+        }
+        note.wrong = news.iter().flatten().find_map(|any| wrong_index(machine, any, own.as_ref()));
         notes.push(note);
     }
     // Beside a broken promise, ordinary repairs would only distract.
@@ -91,6 +98,23 @@ pub fn log_notes(analysis: Analysis, first: u64) -> Vec<LogNote> {
         }
     }
     notes
+}
+
+/// If `news` of any log reports a broken promise that involves this machine, returns the index to mark in its log. `own`
+/// is the machine's own news.
+///
+/// A missing entry is marked at the server that lacks it, and at the first that applied it. A mismatched entry is
+/// marked at every server that has it.
+fn wrong_index(machine: &Machine, news: &LogNews, own: Option<&LogNews>) -> Option<u64> {
+    let (entry, is_involved) = match news {
+        LogNews::Lacks { entry, by, .. } => {
+            let has_applied = *by == Some(machine.id()) && log_of(machine).holds(*entry);
+            (entry, own == Some(news) || has_applied)
+        }
+        LogNews::Mismatched(entry) => (entry, log_of(machine).holds(*entry)),
+        _ => return None,
+    };
+    is_involved.then_some(entry.index.0)
 }
 
 /// Finds the repeated requests that a server has skipped.
@@ -111,28 +135,39 @@ pub(super) fn mark_skipped(notes: &mut [LogNote], rows: &[LogRow], world: &World
 
 /// Returns the words below the logs. They tell only the most important news, or both sides of a danger or an election.
 pub(super) fn remark(notes: &[LogNote], named: &[u32]) -> String {
-    let told = || (0..).zip(notes).filter(|(_, note)| !note.words.is_empty());
-    let is_like = |one: &LogNote, other: &LogNote| {
-        one.news.iter().zip(&other.news).any(|(one, other)| one.is_like(other))
-    };
-    let sentence = |(node, note): (u32, &LogNote)| {
-        let same = told().filter(|(other, it)| *other != node && is_like(it, note));
-        match &same.map(|(other, _)| NodeId(other)).collect::<Vec<_>>()[..] {
-            [] => note.words.clone(),
-            same => sentences([&note.words, &tr!("The same at {servers}.", servers = text::names(same))]),
-        }
-    };
-    let first = told()
+    // `false` sorts first. So votes come last, and before them the order is: named servers, bad news, no spoilers.
+    let most_important = with_words(notes)
         .min_by_key(|(node, note)| (note.is_vote(), !named.contains(node), !note.is_bad, note.is_spoiler));
-    let Some((node, first)) = first else { return String::new() };
-    let other_side = told().find(|(_, note)| match first.is_vote() {
-        true => note.is_bad != first.is_bad,
-        false => first.is_spoiler && note.is_spoiler && !is_like(note, first),
+    let Some((node, first)) = most_important else { return String::new() };
+    let other_side = with_words(notes).find(|(_, note)| {
+        if first.is_vote() {
+            note.is_bad != first.is_bad
+        } else {
+            first.is_spoiler && note.is_spoiler && !note.is_like(first)
+        }
     });
+    let words = remark_on(node, first, notes);
     match other_side {
-        Some(other) => sentences([sentence((node, first)), sentence(other)]),
-        None => sentence((node, first)),
+        Some((other, note)) => sentences([words, remark_on(other, note, notes)]),
+        None => words,
     }
+}
+
+/// Returns the notes that say something, each with the number of its server.
+fn with_words(notes: &[LogNote]) -> impl Iterator<Item = (u32, &LogNote)> {
+    (0..).zip(notes).filter(|(_, note)| !note.words.is_empty())
+}
+
+/// Returns the words of a server's note, and names the other servers at which the same has happened.
+fn remark_on(node: u32, note: &LogNote, notes: &[LogNote]) -> String {
+    let same: Vec<NodeId> = with_words(notes)
+        .filter(|(other, other_note)| *other != node && other_note.is_like(note))
+        .map(|(other, _)| NodeId(other))
+        .collect();
+    if same.is_empty() {
+        return note.words.clone();
+    }
+    sentences([&note.words, &tr!("The same at {servers}.", servers = text::names(&same))])
 }
 
 /// Maximum number of removed entries that are drawn.
@@ -140,65 +175,93 @@ const REMOVED_MAX: usize = 12;
 
 /// Returns the note that shows the news of a server's log.
 pub(super) fn note(analysis: Analysis, node: NodeId, news: &LogNews) -> LogNote {
-    let label = |entry: Option<&Entry>| {
-        let entry = entry.filter(|entry| !has_only_term(analysis.world, entry.id()));
-        entry.map(|entry| entry_words(&entry.payload)).unwrap_or_default()
+    let words = text::entry::news(node, news, &|id| entry_name(analysis, id));
+    let sentence = match text::entry::news_details(news) {
+        Some(details) => sentences([&words, &details]),
+        None => words.clone(),
     };
-    let name = |id: EntryId| {
-        Some(label(analysis.entry(id)))
-            .filter(|it| !it.is_empty())
-            .unwrap_or_else(|| tr!("entry {index}", index = id.index))
-    };
-    let compared = |id: EntryId, mark, agrees| Compared {
-        indexes: id.index.0..=id.index.0,
-        entry: EntryView { label: label(analysis.entry(id)).into(), ..EntryView::new(id.term.0, mark) },
-        agrees: Some(agrees),
-    };
-    let words = text::entry::news(node, news, &name);
-    let sentence = text::entry::news_details(news)
-        .map_or_else(|| words.clone(), |details| sentences([&words, &details]));
     let mut note = LogNote { news: Some(news.clone()), words, sentence, is_bad: true, ..LogNote::default() };
     match *news {
         LogNews::Refused { leader, ref tries } => {
             note.name = tr!("name of a line of entries below a log" => "{leader} has");
-            note.below = tries.iter().map(|id| compared(*id, Mark::Plain, false)).collect();
+            note.below = tries.iter().map(|id| differing(analysis, *id, Mark::Plain)).collect();
         }
         LogNews::Matched { leader, at } => {
-            (note.name, note.is_bad) =
-                (tr!("name of a line of entries below a log" => "{leader} has"), false);
-            note.below.push(compared(at, Mark::Plain, true));
+            note.name = tr!("name of a line of entries below a log" => "{leader} has");
+            note.is_bad = false;
+            note.below.push(agreeing(analysis, at));
         }
         LogNews::Replaced { matched, first, last, seq, .. } => {
             note.name = tr!("name of a line of entries below a log" => "it had");
-            note.below.extend((matched.index > Index::ZERO).then(|| compared(matched, Mark::Plain, true)));
+            if matched.index > Index::ZERO {
+                note.below.push(agreeing(analysis, matched));
+            }
             let before = analysis.entries_before(seq, node, first.index);
             for index in (first.index.0..=last.0).take(REMOVED_MAX) {
-                let (old, is_first) =
-                    (before.iter().find(|old| old.index.0 == index), index == first.index.0);
-                let term = old.map_or(if is_first { first.term.0 } else { 0 }, |old| old.term.0);
-                let entry = EntryView { label: label(old).into(), ..EntryView::new(term, Mark::Removed) };
-                note.below.push(Compared {
-                    indexes: index..=index,
-                    entry,
-                    agrees: is_first.then_some(false),
-                });
+                let old = before.iter().find(|old| old.index.0 == index);
+                note.below.push(removed(analysis.world, index, old, first));
             }
         }
         LogNews::Voted { is_granted, .. } => note.is_bad = !is_granted,
         LogNews::Skipped(last) => {
-            (note.name, note.is_bad) = (tr!("name of a line of entries below a log" => "came late"), false);
+            note.name = tr!("name of a line of entries below a log" => "came late");
+            note.is_bad = false;
             let entry =
                 EntryView { label: snapshot_words(last.0).into(), is_skipped: true, ..EntryView::default() };
             note.below.push(Compared { indexes: 1..=last.0, entry, agrees: None });
         }
         LogNews::Lacks { entry, .. } => {
             note.name = tr!("name of a line of entries below a log" => "promised");
-            note.below.push(compared(entry, Mark::Committed, false));
-            note.below[0].entry.is_wrong = true;
+            let mut promised = differing(analysis, entry, Mark::Committed);
+            promised.entry.is_wrong = true;
+            note.below.push(promised);
         }
         LogNews::Installed(_) | LogNews::CommittedLate { .. } => note.is_bad = false,
         LogNews::Uncounted { .. } | LogNews::Rival { .. } | LogNews::LostDisk => note.is_spoiler = true,
         LogNews::UnsyncedVote(_) | LogNews::Mismatched(_) => {}
     }
     note
+}
+
+/// Returns an entry that differs from the log's own at its index.
+fn differing(analysis: Analysis, id: EntryId, mark: Mark) -> Compared {
+    let label = label(analysis.world, analysis.entry(id)).into();
+    Compared {
+        indexes: id.index.0..=id.index.0,
+        entry: EntryView { label, ..EntryView::new(id.term.0, mark) },
+        agrees: Some(false),
+    }
+}
+
+fn agreeing(analysis: Analysis, id: EntryId) -> Compared {
+    Compared { agrees: Some(true), ..differing(analysis, id, Mark::Plain) }
+}
+
+/// Returns the entry that was removed at this index. `old` is `None` if the page no longer remembers it. The server has
+/// compared only the `first` of the entries that it removed.
+fn removed(world: &World, index: u64, old: Option<&Entry>, first: EntryId) -> Compared {
+    let is_first = index == first.index.0;
+    let term = match old {
+        Some(old) => old.term.0,
+        None if is_first => first.term.0,
+        None => 0,
+    };
+    Compared {
+        indexes: index..=index,
+        entry: EntryView { label: label(world, old).into(), ..EntryView::new(term, Mark::Removed) },
+        agrees: if is_first { Some(false) } else { None },
+    }
+}
+
+/// Returns the content of an entry in a few words. Empty if that is unknown.
+fn label(world: &World, entry: Option<&Entry>) -> String {
+    match entry {
+        Some(entry) if !has_only_term(world, entry.id()) => entry_words(&entry.payload),
+        _ => String::new(),
+    }
+}
+
+fn entry_name(analysis: Analysis, id: EntryId) -> String {
+    let label = label(analysis.world, analysis.entry(id));
+    if label.is_empty() { tr!("entry {index}", index = id.index) } else { label }
 }

@@ -15,7 +15,10 @@ pub fn without_vote(row: &LogRow) -> Option<&'static str> {
 
 /// Returns the role of a server, in words that a student of these parts knows. A follower needs none.
 pub fn role_word(node: u32, stage: &StageView, parts: Parts) -> Option<&'static str> {
-    let own = stage.nodes.iter().find(|it| it.node == node).filter(|_| parts.has(Part::Roles))?;
+    if !parts.has(Part::Roles) {
+        return None;
+    }
+    let own = stage.nodes.iter().find(|view| view.node == node)?;
     match own.state {
         NodeState::Follower => None,
         NodeState::Leader if own.is_deposed => Some(OLD_LEADER.get()),
@@ -26,5 +29,5 @@ pub fn role_word(node: u32, stage: &StageView, parts: Parts) -> Option<&'static 
 
 /// Whether a server leads, and no other leads a later term.
 pub fn is_latest_leader(node: u32, stage: &StageView) -> bool {
-    stage.nodes.iter().any(|it| it.node == node && it.state == NodeState::Leader && !it.is_deposed)
+    stage.nodes.iter().any(|view| view.node == node && view.state == NodeState::Leader && !view.is_deposed)
 }

@@ -19,18 +19,18 @@ pub fn are_logs_the_subject(session: &PageSession) -> bool {
     let Some(open) = session.course.lesson_of(session.run()) else {
         return are_given || (session.counterexample().is_some() && has_turned_to_logs());
     };
-    if !session.course.parts().is_some_and(|parts| parts.has(Part::Logs)) {
+    let shows_logs = session.course.parts().is_some_and(|parts| parts.has(Part::Logs));
+    if !shows_logs || matches!(open.attempt.page(), Page::Task(_)) {
         return false;
     }
     match &open.attempt.lesson.prediction.answer {
-        _ if matches!(open.attempt.page(), Page::Task(_)) => false,
         // These bring logs of their own.
         Question::Logs(_) | Question::Decides { .. } => false,
         Question::Removed(_) | Question::CouldWin(_) | Question::CouldBeLost(_) | Question::Forgotten(_) => {
             true
         }
         Question::Choices(choices) | Question::Several(choices)
-            if choices.iter().any(|it| asks_about_logs(&it.when)) =>
+            if choices.iter().any(|choice| asks_about_logs(&choice.when)) =>
         {
             true
         }
@@ -41,17 +41,21 @@ pub fn are_logs_the_subject(session: &PageSession) -> bool {
 /// Whether it matters which entries are only in memory. An ordinary disk is too quick for that.
 pub fn are_disks_the_subject(session: &PageSession) -> bool {
     let setup = session.world().setup();
-    let is_slow = |(shortest, _): (Micros, Micros)| shortest > setup.network.latency.1;
-    let journal = session.run().branches().timeline().journal();
     let question = session.course.lesson_of(session.run()).map(|open| &open.attempt.lesson.prediction.answer);
-    matches!(question, Some(Question::Forgotten(_)))
-        || setup.without.iter().any(|rule| {
-            matches!(rule, Rule::AckAfterSync | Rule::LeaderCountsAfterSync | Rule::TermBeforeEntries)
-        })
-        || is_slow(setup.disk.sync)
-        || journal
-            .iter()
-            .any(|(_, command)| matches!(command, Command::Disk { sync: Some(sync), .. } if is_slow(*sync)))
+    let lacks_disk_rule = setup.without.iter().any(|rule| {
+        matches!(rule, Rule::AckAfterSync | Rule::LeaderCountsAfterSync | Rule::TermBeforeEntries)
+    });
+    matches!(question, Some(Question::Forgotten(_))) || lacks_disk_rule || has_slow_disk(session)
+}
+
+/// Whether a disk is slower than any message, at the start of the run or after one of its steps.
+fn has_slow_disk(session: &PageSession) -> bool {
+    let setup = session.world().setup();
+    let (_, latency_max) = setup.network.latency;
+    let is_slow = |(sync_min, _): (Micros, Micros)| sync_min > latency_max;
+    let mut commands = session.run().branches().timeline().journal().iter().map(|(_, command)| command);
+    is_slow(setup.disk.sync)
+        || commands.any(|command| matches!(command, Command::Disk { sync: Some(sync), .. } if is_slow(*sync)))
 }
 
 fn asks_about_logs(check: &Check) -> bool {

@@ -104,20 +104,19 @@ pub fn fitted_log_view(session: &PageSession, end: Option<u64>, columns: u64, wi
     view
 }
 
+/// Builds the logs of Play and Learn with their notes, votes and remark. `label` gives the words of an entry.
 fn labelled_log_view(
     session: &PageSession,
     end: Option<u64>,
     columns: u64,
     label: fn(&Payload) -> String,
 ) -> LogView {
-    let window = |last: u64| {
-        let to = end.map_or(last, |end| end.min(last)) + 1;
-        to.saturating_sub(columns)..to
-    };
     let names = session.names();
-    let mut view = logs_in(session.world(), session.selection.current(), window, label);
+    let selection = session.selection.current();
+    let mut view = logs_in(session.world(), selection, |last| window_up_to(end, columns, last), label);
     let all_names = view.rows.iter().map(|row| names.node(row.node));
     view.widest_name = all_names.max_by(|a, b| text_width(a).total_cmp(&text_width(b))).unwrap_or_default();
+
     // Logs are compared by their terms, which the first lesson has not introduced.
     if session.course.parts().is_none_or(|parts| parts.has(Part::Terms)) {
         view.notes = log_notes(session.analysis(), view.built.0);
@@ -126,14 +125,28 @@ fn labelled_log_view(
     if session.run().is_by_hand() {
         adapt_logs(&mut view, session.run());
     }
+    let last_allowed = end.unwrap_or(view.axis.last + columns);
     for note in &mut view.notes {
         if session.has_open_question() && note.is_spoiler {
             *note = LogNote::default();
         }
-        note.below.retain(|it| *it.indexes.end() <= end.unwrap_or(view.axis.last + columns));
+        note.below.retain(|compared| *compared.indexes.end() <= last_allowed);
         // Removed entries may reach beyond the longest log.
-        view.built.1 = note.below.iter().map(|it| *it.indexes.end()).fold(view.built.1, u64::max);
+        for compared in &note.below {
+            view.built.1 = view.built.1.max(*compared.indexes.end());
+        }
     }
+    adapt_to_question(&mut view, session);
+    mark_skipped(&mut view.notes, &view.rows, session.world());
+
+    let named = session.course.highlight(session.run()).nodes;
+    view.remark = remark(&view.notes, &named);
+    view.receding = receding(&view, session, &named);
+    view
+}
+
+/// Adds what a lesson's question needs. One about what a crash would lose shows a vote that is not on disk yet.
+fn adapt_to_question(view: &mut LogView, session: &PageSession) {
     let question = session.course.lesson_of(session.run()).map(|open| &open.attempt.lesson.prediction.answer);
     view.are_entries_choices = matches!(question, Some(Question::CouldBeLost(_) | Question::Forgotten(_)));
     if let Some(Question::Forgotten(node)) = question
@@ -143,21 +156,26 @@ fn labelled_log_view(
     {
         *own = note(session.analysis(), *node, &LogNews::UnsyncedVote(candidate));
     }
-    mark_skipped(&mut view.notes, &view.rows, session.world());
-    let named = session.course.highlight(session.run()).nodes;
-    view.remark = remark(&view.notes, &named);
+}
+
+/// Returns the nodes whose logs get less room, while a card explains how the logs of the `named` ones differ.
+fn receding(view: &LogView, session: &PageSession, named: &[u32]) -> Vec<u32> {
     // The student compares all logs in a question, and watches all of them in a task or while a step plays.
-    let is_told = session.course.lesson_of(session.run()).is_some_and(|open| {
+    let is_explaining = session.course.lesson_of(session.run()).is_some_and(|open| {
         !matches!(open.attempt.page(), Page::Question | Page::Task(_)) && !session.player.is_playing()
     });
     let logs_differ = view.rows.windows(2).any(|pair| pair[0].cells != pair[1].cells);
-    if !named.is_empty() && logs_differ && is_told {
-        let is_quiet = |node: &u32| {
-            !named.contains(node) && view.notes.get(*node as usize).is_none_or(LogNote::is_blank)
-        };
-        view.receding = view.rows.iter().map(|row| row.node).filter(is_quiet).collect();
+    if named.is_empty() || !logs_differ || !is_explaining {
+        return Vec::new();
     }
-    view
+    let others = view.rows.iter().map(|row| row.node).filter(|node| !named.contains(node));
+    others.filter(|node| view.notes.get(*node as usize).is_none_or(LogNote::is_blank)).collect()
+}
+
+/// Returns the `columns` indexes up to `end`, or up to the `last` index of the longest log.
+fn window_up_to(end: Option<u64>, columns: u64, last: u64) -> Range<u64> {
+    let to = end.map_or(last, |end| end.min(last)) + 1;
+    to.saturating_sub(columns)..to
 }
 
 /// Returns the indexes that the strip builds, if the longest log ends at `last`.
@@ -196,11 +214,7 @@ fn logs_in(
     let from = from.max(origin);
     let mut rows = log_rows(world, from..to, label);
 
-    let leads = |id: &NodeId| {
-        let node = world.machine(*id).and_then(Machine::node);
-        node.is_some_and(|node| node.role() == RoleName::Leader)
-    };
-    let leader = seen_by.map(NodeId).filter(leads).or_else(|| world.leader());
+    let leader = seen_by.map(NodeId).filter(|id| is_leader(world, *id)).or_else(|| world.leader());
     let known = leader.and_then(|id| world.machine(id)).and_then(Machine::node);
     for (id, progress) in known.iter().flat_map(|node| node.progress()) {
         if let Some(row) = rows.iter_mut().find(|row| row.node == id.0) {
@@ -217,6 +231,11 @@ fn logs_in(
         rows,
         ..LogView::default()
     }
+}
+
+fn is_leader(world: &World, id: NodeId) -> bool {
+    let node = world.machine(id).and_then(Machine::node);
+    node.is_some_and(|node| node.role() == RoleName::Leader)
 }
 
 /// Returns the entry to which this key leads from the selected one, or from the end of the leader's log.

@@ -10,6 +10,10 @@ use crate::session::PageSession;
 use crate::text::vote;
 use crate::tr;
 
+/// The share of a text that the longer of its two lines takes. They seldom break in the very middle.
+const LONGER_LINE_SHARE: f64 = 0.62;
+const PADDING_EM: f64 = 0.6;
+
 #[derive(Clone, Debug, PartialEq)]
 pub struct VoteColumn {
     pub title: String,
@@ -26,17 +30,7 @@ pub struct VoteCell {
 impl VoteColumn {
     /// Returns its width, in units of its font's size.
     pub fn width_em(&self) -> f64 {
-        let width = |cell: &VoteCell| {
-            let longest_word =
-                cell.words.split(' ').filter(|word| word.is_ascii()).map(regular_width).fold(0.0, f64::max);
-            // Two lines seldom break in the very middle.
-            if cell.is_name() {
-                text_width(&cell.words)
-            } else {
-                longest_word.max(0.62 * regular_width(&cell.words))
-            }
-        };
-        self.cells.iter().map(width).fold(regular_width(&self.title), f64::max) + 0.6
+        self.cells.iter().map(VoteCell::width_em).fold(regular_width(&self.title), f64::max) + PADDING_EM
     }
 }
 
@@ -45,26 +39,46 @@ impl VoteCell {
     pub fn is_name(&self) -> bool {
         matches!(self.choice, Choice::For(_))
     }
+
+    fn width_em(&self) -> f64 {
+        if self.is_name() {
+            return text_width(&self.words);
+        }
+        let unbreakable = self.words.split(' ').filter(|word| word.is_ascii());
+        let longest_word = unbreakable.map(regular_width).fold(0.0, f64::max);
+        longest_word.max(LONGER_LINE_SHARE * regular_width(&self.words))
+    }
 }
 
 /// Returns the column during an election. A lesson without logs always has it, once the timers have brought up elections.
 pub(super) fn vote_column(session: &PageSession, notes: &[LogNote]) -> Option<VoteColumn> {
     let parts = session.course.parts().unwrap_or(Parts::ALL);
-    let is_shown = match session.run() {
-        _ if !parts.has(Part::Timers) && !parts.has(Part::Terms) => false,
-        _ if !parts.has(Part::Logs) => true,
-        run if run.is_by_hand() => is_about_votes(run),
-        _ => notes.iter().any(LogNote::is_vote) || session.analysis().is_election_news(),
-    };
-    let Poll { term, choices } =
-        is_shown.then(|| poll(session.world(), |node| notes.get(node.0 as usize)?.news.as_ref()))?;
-    let title = match parts.has(Part::Terms) && term.0 > 0 {
+    if !shows_votes(session, notes, parts) {
+        return None;
+    }
+    let Poll { term, choices } = poll(session.world(), |node| notes.get(node.0 as usize)?.news.as_ref());
+    let title = if !parts.has(Part::Terms) || term.0 == 0 {
+        tr!("title of a column" => "voted for")
+    } else if parts.has(Part::Logs) {
         // Translators: the title of a narrow column with the names of candidates.
-        true if parts.has(Part::Logs) => tr!("vote in t{term}"),
-        true => tr!("vote in term {term}"),
-        false => tr!("title of a column" => "voted for"),
+        tr!("vote in t{term}")
+    } else {
+        tr!("vote in term {term}")
     };
     let names = session.names();
-    let cell = |choice| VoteCell { choice, words: vote::choice(choice, &names) };
-    Some(VoteColumn { title, cells: choices.into_iter().map(cell).collect() })
+    let cells = choices.into_iter().map(|choice| VoteCell { choice, words: vote::choice(choice, &names) });
+    Some(VoteColumn { title, cells: cells.collect() })
+}
+
+fn shows_votes(session: &PageSession, notes: &[LogNote], parts: Parts) -> bool {
+    if !parts.has(Part::Timers) && !parts.has(Part::Terms) {
+        return false;
+    }
+    if !parts.has(Part::Logs) {
+        return true;
+    }
+    if session.run().is_by_hand() {
+        return is_about_votes(session.run());
+    }
+    notes.iter().any(LogNote::is_vote) || session.analysis().is_election_news()
 }

@@ -52,7 +52,10 @@ pub struct Pick {
     pub seed: u64,
 }
 
-/// Returns the chart of these values, which must be in ascending order.
+/// Returns the histogram of these values, which must be in ascending order. `amount` formats a value.
+///
+/// Each bar covers a round step, such as 1, 2, 5 or 10: the smallest that needs no more than `BARS_MAX` bars. Bars begin
+/// at multiples of the step, and empty ones are left out.
 pub(super) fn chart(
     name: &'static str,
     title: String,
@@ -68,7 +71,8 @@ pub(super) fn chart(
     let mut rest = &values[..];
     let mut highest = 1;
     for position in 0..bars {
-        let (from, to) = ((first + position) * step, (first + position + 1) * step);
+        let from = (first + position) * step;
+        let to = from + step;
         let (of_bar, later) = rest.split_at(rest.partition_point(|value| value.amount < to));
         rest = later;
         let Some(middle) = of_bar.get(of_bar.len() / 2) else { continue };

@@ -76,8 +76,7 @@ fn within(
     [many, one, one_not, many_not]: [&str; 4],
 ) -> String {
     let never = all - values.len();
-    let position = |part: usize| (all * part).div_ceil(10).saturating_sub(1);
-    let Some(half) = values.get(position(5)) else {
+    let Some(half) = values.get(decile_position(all, 5)) else {
         return match values.len() {
             0 => format!("No future {one} within {}.", long(length)),
             few => format!(
@@ -89,7 +88,7 @@ fn within(
         };
     };
     let mut summary = format!("Half of the futures {many} within {}", after(half.amount));
-    if let Some(most) = values.get(position(9)) {
+    if let Some(most) = values.get(decile_position(all, 9)) {
         summary += &format!(", nine of ten within {}", after(most.amount));
     }
     if never > 0 {
@@ -97,6 +96,11 @@ fn within(
         summary += &format!(". {} {verb} within {}", of(never, all), long(length));
     }
     summary + "."
+}
+
+/// Returns the position of the value that completes this many tenths of `all` sorted values.
+fn decile_position(all: usize, tenths: usize) -> usize {
+    (all * tenths).div_ceil(10).saturating_sub(1)
 }
 
 fn of(part: usize, all: usize) -> String {

@@ -63,8 +63,8 @@ fn commits(futures: &Futures) -> ChartView {
 
 /// Returns the chart of the availability: the percentage of the time in which a majority follows a leader.
 fn availability(futures: &Futures) -> ChartView {
-    let part = |future: &Future| future.led_for.0 * 100 / futures.span.0.max(1);
-    let values = values(futures, |future| Some(part(future)));
+    let span_us = futures.span.0.max(1);
+    let values = values(futures, |future| Some(future.led_for.0 * 100 / span_us));
     let summary = strings::availability(&values, futures.span);
     let values = if values.iter().all(|value| value.amount == 100) { Vec::new() } else { values };
     let title = "How much of the time a leader is at work".to_owned();
@@ -77,14 +77,18 @@ fn broken(futures: &Futures) -> Option<ChartView> {
     let first = broken.first()?;
     let summary = strings::broken(broken.len(), futures.known.len());
     let pick = Pick { label: "one of them".to_owned(), seed: first.seed };
-    let (name, title) = ("broken", "Laws of Raft".to_owned());
-    Some(ChartView { name, title, summary, picks: vec![pick], ..ChartView::default() })
+    let title = "Laws of Raft".to_owned();
+    Some(ChartView { name: "broken", title, summary, picks: vec![pick], ..ChartView::default() })
 }
 
 /// Returns the measured values in ascending order. Futures without a value are left out.
 fn values(futures: &Futures, of: impl Fn(&Future) -> Option<u64>) -> Vec<Measurement> {
-    let value = |future: &Future| Some(Measurement { amount: of(future)?, seed: future.seed });
-    let mut values: Vec<Measurement> = futures.known.iter().filter_map(value).collect();
+    let mut values = Vec::new();
+    for future in &futures.known {
+        if let Some(amount) = of(future) {
+            values.push(Measurement { amount, seed: future.seed });
+        }
+    }
     values.sort_unstable();
     values
 }

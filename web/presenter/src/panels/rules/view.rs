@@ -26,16 +26,19 @@ pub struct RuleView {
 }
 
 pub fn groups() -> Vec<RuleGroupView> {
-    let item = |rule: &Rule| RuleView {
-        name: rule.name(),
-        question: question(*rule),
-        about: translate(rule.about()),
-        section: translate(rule.section()),
-    };
     TOPICS
         .iter()
         .map(|(title, rules)| RuleGroupView { title: title.get(), items: rules.iter().map(item).collect() })
         .collect()
+}
+
+fn item(rule: &Rule) -> RuleView {
+    RuleView {
+        name: rule.name(),
+        question: question(*rule),
+        about: translate(rule.about()),
+        section: translate(rule.section()),
+    }
 }
 
 #[cfg(test)]

@@ -10,6 +10,12 @@ use crate::stage_layout::geometry::Geometry;
 
 /// The width and height of the drawing, in its own units.
 pub const SIZE: f64 = 200.0;
+/// A node that runs, from its leftmost point.
+const CIRCLE: &str = "a16 16 0 1 0 32 0a16 16 0 1 0 -32 0";
+const CIRCLE_RADIUS: f64 = 16.0;
+/// A node that is down, from its top left corner.
+const CROSS: &str = "l24 24m0 -24l-24 24";
+const CROSS_REACH: f64 = 12.0;
 
 /// The drawing: the `d` of a path for each kind of line.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -32,7 +38,7 @@ struct ThumbnailState {
 }
 
 impl ThumbnailState {
-    fn take(&mut self, command: &Command) {
+    fn apply(&mut self, command: &Command) {
         match command {
             Command::Crash { node } | Command::Pause { node } if !self.down.contains(&number(node)) => {
                 self.down.push(number(node));
@@ -45,10 +51,9 @@ impl ThumbnailState {
             Command::Partition { groups } => {
                 self.cut.clear();
                 for (position, group) in groups.iter().enumerate() {
-                    let others = groups[..position].iter().flatten();
-                    self.cut.extend(
-                        others.flat_map(|other| group.iter().map(|node| (number(node), number(other)))),
-                    );
+                    for other in groups[..position].iter().flatten() {
+                        self.cut.extend(group.iter().map(|node| (number(node), number(other))));
+                    }
                 }
             }
             _ => {}
@@ -66,14 +71,15 @@ impl ThumbnailState {
 
 /// Draws a scenario.
 pub fn thumbnail(scenario: &Scenario) -> Thumbnail {
-    let (mut ring, mut worst, mut marked) =
-        (ThumbnailState::default(), ThumbnailState::default(), Vec::new());
+    let mut state = ThumbnailState::default();
+    let mut worst = ThumbnailState::default();
+    let mut marked = Vec::new();
     for step in &scenario.steps {
-        ring.take(&step.command);
-        if ring.fault_count() > worst.fault_count() {
-            worst = ring.clone();
+        state.apply(&step.command);
+        if state.fault_count() > worst.fault_count() {
+            worst = state.clone();
         }
-        if is_telling(&step.command) {
+        if marks_its_targets(&step.command) {
             marked.extend(step.command.targets().iter().map(number));
         }
     }
@@ -86,17 +92,17 @@ pub fn thumbnail(scenario: &Scenario) -> Thumbnail {
             thumbnail.links += &line(at, geometry.node(other));
         }
         if worst.down.contains(&node) {
-            thumbnail.down += &format!("M{:.0} {:.0}l24 24m0 -24l-24 24", at.x - 12.0, at.y - 12.0);
+            thumbnail.down += &format!("M{:.0} {:.0}{CROSS}", at.x - CROSS_REACH, at.y - CROSS_REACH);
         } else {
             let nodes = if marked.contains(&node) { &mut thumbnail.marked } else { &mut thumbnail.nodes };
-            *nodes += &format!("M{:.0} {:.0}a16 16 0 1 0 32 0a16 16 0 1 0 -32 0", at.x - 16.0, at.y);
+            *nodes += &format!("M{:.0} {:.0}{CIRCLE}", at.x - CIRCLE_RADIUS, at.y);
         }
     }
     thumbnail
 }
 
-/// What happens to a node that does not fall and is not cut off.
-fn is_telling(command: &Command) -> bool {
+/// Whether a command does something to a node that the picture shows neither as a cross nor as a missing link.
+fn marks_its_targets(command: &Command) -> bool {
     matches!(
         command,
         Command::Wipe { .. }

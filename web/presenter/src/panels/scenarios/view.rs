@@ -1,6 +1,6 @@
 //! What the library shows.
 
-use mini_raft_core::scenario::library;
+use mini_raft_core::scenario::{Scenario, library};
 use mini_raft_course::faq::headings;
 
 use super::thumbnail::{Thumbnail, thumbnail};
@@ -42,30 +42,36 @@ pub struct ScenarioCardView {
 pub fn groups(session: &PageSession) -> Vec<ScenarioGroupView> {
     let (scenarios, current) = session.library.menu(session.run());
     let library = library();
-    let card = |position: usize, line: &str| ScenarioCardView {
-        position,
-        name: scenario_name(&scenarios[position].name),
-        line: line.to_owned(),
-        thumbnail: thumbnail(scenarios[position]),
-        is_chosen: position == current,
-    };
-    let opened = (library.len()..scenarios.len()).map(|position| ScenarioGroupView {
-        question: OPENED.get(),
-        level: "",
-        cards: vec![card(position, first_sentence(&scenarios[position].about))],
-    });
-    let by_heading = headings().iter().filter(|heading| !heading.library.is_empty()).map(|heading| {
-        let answers = heading.library.iter().filter_map(|(stem, line)| {
-            let position = library.iter().position(|builtin| builtin.stem == *stem)?;
-            Some(card(position, line))
-        });
-        ScenarioGroupView {
+    let mut groups = Vec::new();
+    // The menu lists the library, and then what was opened from outside.
+    for (position, scenario) in scenarios.iter().enumerate().skip(library.len()) {
+        let cards = vec![card(scenario, position, first_sentence(&scenario.about), current)];
+        groups.push(ScenarioGroupView { question: OPENED.get(), level: "", cards });
+    }
+    for heading in headings().iter().filter(|heading| !heading.library.is_empty()) {
+        let mut cards = Vec::new();
+        for (stem, line) in heading.library.iter() {
+            if let Some(position) = library.iter().position(|builtin| builtin.stem == *stem) {
+                cards.push(card(scenarios[position], position, line, current));
+            }
+        }
+        groups.push(ScenarioGroupView {
             question: translate(&heading.title),
             level: LEVELS[heading.level],
-            cards: answers.collect(),
-        }
-    });
-    opened.chain(by_heading).collect()
+            cards,
+        });
+    }
+    groups
+}
+
+fn card(scenario: &Scenario, position: usize, line: &str, current: usize) -> ScenarioCardView {
+    ScenarioCardView {
+        position,
+        name: scenario_name(&scenario.name),
+        line: line.to_owned(),
+        thumbnail: thumbnail(scenario),
+        is_chosen: position == current,
+    }
 }
 
 /// A text up to the first full stop that ends a sentence.

@@ -125,7 +125,11 @@ pub fn state_view(session: &PageSession) -> MachinesView {
 
 /// Returns the user's latest requests and their results, the newest first.
 fn requests(analysis: Analysis) -> Vec<RequestView> {
-    let view = |own: UserRequest| RequestView {
+    analysis.user_requests().take(REQUESTS_MAX).map(request_view).collect()
+}
+
+fn request_view(own: UserRequest) -> RequestView {
+    RequestView {
         request: own.number,
         asked: text::op(own.request.op),
         outcome: text::request::progress(&own),
@@ -135,26 +139,16 @@ fn requests(analysis: Analysis) -> Vec<RequestView> {
             Progress::Ended(Err(_)) => RequestState::Failed,
             _ => RequestState::Waiting,
         },
-    };
-    analysis.user_requests().take(REQUESTS_MAX).map(view).collect()
+    }
 }
 
 fn state_view_of(world: &World) -> MachinesView {
     let machines = world.machines();
-    let applied = |machine: &Machine| machine.node().map_or(0, |node| node.last_applied().0);
     let ahead =
         machines.iter().filter(|machine| machine.kv().is_some()).max_by_key(|machine| applied(machine));
     let most = ahead.map_or(0, applied);
 
     let keys = all_keys(&[world]);
-    let row = |key: &Arc<str>| {
-        let expected = ahead.and_then(Machine::kv).and_then(|kv| kv.get(key));
-        let value = |machine: &Machine| {
-            let value = machine.kv().and_then(|kv| kv.get(key));
-            ValueView { differs: machine.kv().is_some() && value != expected, value }
-        };
-        KeyRow { key: key.clone(), values: machines.iter().map(value).collect() }
-    };
     MachinesView {
         nodes: machines
             .iter()
@@ -166,9 +160,23 @@ fn state_view_of(world: &World) -> MachinesView {
             })
             .collect(),
         more_keys: keys.len().saturating_sub(KEYS_MAX) as u64,
-        keys: keys.into_iter().take(KEYS_MAX).map(row).collect(),
+        keys: keys.into_iter().take(KEYS_MAX).map(|key| key_row(key, machines, ahead)).collect(),
         requests: Vec::new(),
     }
+}
+
+fn applied(machine: &Machine) -> u64 {
+    machine.node().map_or(0, |node| node.last_applied().0)
+}
+
+/// Returns each machine's value of a key, compared with that of `ahead`, which has applied most.
+fn key_row(key: &Arc<str>, machines: &[Machine], ahead: Option<&Machine>) -> KeyRow {
+    let expected = ahead.and_then(Machine::kv).and_then(|kv| kv.get(key));
+    let values = machines.iter().map(|machine| {
+        let value = machine.kv().and_then(|kv| kv.get(key));
+        ValueView { differs: machine.kv().is_some() && value != expected, value }
+    });
+    KeyRow { key: key.clone(), values: values.collect() }
 }
 
 #[cfg(test)]

@@ -14,10 +14,22 @@ const LEADERSHIP_BOTTOM: f64 = 35.0;
 const LEADERSHIP_LABEL_Y: f64 = 30.0;
 const AXIS_Y: f64 = 46.0;
 const TIMES_Y: f64 = 58.0;
+const TICK_TOP: f64 = LABELS_Y + 3.0;
+const COMMITS_BOTTOM: f64 = AXIS_Y - 1.0;
+/// The margins of a leadership's bar, which keep it apart from its neighbours.
+const BAR_LEFT_MARGIN_PX: f64 = 1.0;
+const BAR_RIGHT_MARGIN_PX: f64 = 0.5;
+const BAR_WIDTH_PX_MIN: f64 = 0.5;
+/// The distances of a leadership's label from its start and its end.
+const LABEL_LEFT_MARGIN_PX: f64 = 7.0;
+const LABEL_RIGHT_MARGIN_PX: f64 = 4.0;
 /// Radius of the corners of a leadership's bar.
 const CORNER_PX: f64 = 4.0;
 /// Height of the column with the most commits.
 const COMMITS_PX: f64 = 8.0;
+/// The share of that height that any column with commits has, and the share that grows with their number.
+const COMMITS_BASE_SHARE: f64 = 0.3;
+const COMMITS_GROWING_SHARE: f64 = 0.7;
 /// The size of the font of the labels.
 const FONT_PX: f64 = 11.0;
 /// Minimum distance between two labels.
@@ -68,7 +80,6 @@ impl TimeAxis {
 /// Returns the strip as a few paths, from back to front.
 pub fn paths(view: &TimelineView, width: f64) -> Vec<PathView> {
     let axis = TimeAxis::new(view, width);
-    let path = |look, d| PathView { look, d, ..PathView::default() };
     let mut paths = vec![path("gap", gaps(view, axis))];
     for (kind, look, _) in KINDS {
         let of_kind = view.marks.iter().filter(|mark| mark.kind == kind);
@@ -86,6 +97,10 @@ pub fn paths(view: &TimelineView, width: f64) -> Vec<PathView> {
     paths
 }
 
+fn path(look: &'static str, d: String) -> PathView {
+    PathView { look, d, ..PathView::default() }
+}
+
 /// Returns as many labels as the laboratory's strip has room for. They are not translated.
 pub fn labels(view: &TimelineView, width: f64) -> Vec<Label> {
     let axis = TimeAxis::new(view, width);
@@ -101,9 +116,10 @@ pub fn labels(view: &TimelineView, width: f64) -> Vec<Label> {
                 None => word.to_owned(),
             };
             let x = axis.x(mark.at.0);
-            let (from, to) = (x, x + text_width(&text) * FONT_PX + LABEL_GAP_PX);
-            if to - LABEL_GAP_PX <= width && taken.iter().all(|(left, right)| to <= *left || from >= *right) {
-                taken.push((from, to));
+            let end = x + text_width(&text) * FONT_PX + LABEL_GAP_PX;
+            let is_free = taken.iter().all(|(left, right)| end <= *left || x >= *right);
+            if is_free && end - LABEL_GAP_PX <= width {
+                taken.push((x, end));
                 labels.push(Label { about: "mark", x, y: LABELS_Y, hue: None, text });
             }
         }
@@ -154,11 +170,12 @@ fn gaps(view: &TimelineView, axis: TimeAxis) -> String {
     let y = (LEADERSHIP_TOP + LEADERSHIP_BOTTOM) / 2.0;
     let end = view.end_us.min(view.to_us);
     let leaderships = view.leaderships.iter().map(|leadership| (leadership.from_us, leadership.to_us));
-    let mut known: Vec<(u64, u64)> = leaderships.chain([(end, end)]).collect();
-    for gaps in &view.gaps {
-        known.insert(known.partition_point(|other| other < gaps), *gaps);
+    // The periods without a line, in order. An empty one at the end closes the last line.
+    let mut periods: Vec<(u64, u64)> = leaderships.chain([(end, end)]).collect();
+    for missed in &view.gaps {
+        periods.insert(periods.partition_point(|other| other < missed), *missed);
     }
-    for (from_us, to_us) in known {
+    for (from_us, to_us) in periods {
         if from_us > free_from {
             d += &format!("M{:.1} {y:.1}H{:.1}", axis.x(free_from), axis.x(from_us));
         }
@@ -167,50 +184,58 @@ fn gaps(view: &TimelineView, axis: TimeAxis) -> String {
     d
 }
 
+/// Returns the path of a leadership: a rectangle with round corners, clockwise from the top left.
 fn bar(leadership: &LeadershipView, axis: TimeAxis) -> String {
-    let (left, right) = (axis.x(leadership.from_us) + 1.0, axis.x(leadership.to_us) - 0.5);
-    let right = right.max(left + 0.5);
+    let left = axis.x(leadership.from_us) + BAR_LEFT_MARGIN_PX;
+    let right = (axis.x(leadership.to_us) - BAR_RIGHT_MARGIN_PX).max(left + BAR_WIDTH_PX_MIN);
     let r = CORNER_PX.min((right - left) / 2.0);
     let corner = |x: f64, y: f64| format!("a{r:.1} {r:.1} 0 0 1 {x:.1} {y:.1}");
-    let (start, end, top, bottom) = (left + r, right - r, LEADERSHIP_TOP, LEADERSHIP_BOTTOM);
-    [
-        format!("M{start:.1} {top:.1}H{end:.1}{}V{:.1}{}", corner(r, r), bottom - r, corner(-r, r)),
-        format!("H{start:.1}{}V{:.1}{}Z", corner(-r, -r), top + r, corner(r, -r)),
-    ]
-    .concat()
+    let mut d = format!("M{:.1} {LEADERSHIP_TOP:.1}", left + r);
+    d += &format!("H{:.1}{}", right - r, corner(r, r));
+    d += &format!("V{:.1}{}", LEADERSHIP_BOTTOM - r, corner(-r, r));
+    d += &format!("H{:.1}{}", left + r, corner(-r, -r));
+    d += &format!("V{:.1}{}Z", LEADERSHIP_TOP + r, corner(r, -r));
+    d
 }
 
+/// Returns a vertical line for each column with commits. The more it has, the higher the line.
 fn commits(view: &TimelineView, width: f64) -> String {
     let most = view.commits.iter().copied().max().unwrap_or(0).max(1);
     let column = width / view.commits.len().max(1) as f64;
     let counts = view.commits.iter().enumerate().filter(|(_, count)| **count > 0);
-    let line = |(position, count): (usize, &u32)| {
-        let height = COMMITS_PX * (0.3 + 0.7 * f64::from(*count) / f64::from(most));
-        format!("M{:.1} {:.1}V{:.1}", (position as f64 + 0.5) * column, AXIS_Y - 1.0, AXIS_Y - 1.0 - height)
-    };
-    counts.map(line).collect()
+    let mut d = String::new();
+    for (position, count) in counts {
+        let x = (position as f64 + 0.5) * column;
+        let share = COMMITS_BASE_SHARE + COMMITS_GROWING_SHARE * f64::from(*count) / f64::from(most);
+        let top = COMMITS_BOTTOM - COMMITS_PX * share;
+        d += &format!("M{x:.1} {COMMITS_BOTTOM:.1}V{top:.1}");
+    }
+    d
 }
 
 fn tick(mark: &TimelineMark, axis: TimeAxis) -> String {
-    format!("M{:.1} {:.1}V{AXIS_Y:.1}", axis.x(mark.at.0), LABELS_Y + 3.0)
+    format!("M{:.1} {TICK_TOP:.1}V{AXIS_Y:.1}", axis.x(mark.at.0))
 }
 
 /// Labels each leadership with the first of its `words`, for its node and term, that fits.
 fn leadership_labels(view: &TimelineView, axis: TimeAxis, words: fn(&str, u64) -> [String; 2]) -> Vec<Label> {
-    let label = |leadership: &LeadershipView| {
-        let x = axis.x(leadership.from_us) + 7.0;
-        let room = axis.x(leadership.to_us) - x - 4.0;
-        let fits = |words: &String| text_width(words) * FONT_PX <= room;
-        let text = words(&view.names.node(leadership.node), leadership.term).into_iter().find(fits)?;
-        Some(Label { about: "reign", x, y: LEADERSHIP_LABEL_Y, hue: hue(leadership.term), text })
-    };
-    view.leaderships.iter().filter_map(label).collect()
+    let mut labels = Vec::new();
+    for leadership in &view.leaderships {
+        let x = axis.x(leadership.from_us) + LABEL_LEFT_MARGIN_PX;
+        let room = axis.x(leadership.to_us) - x - LABEL_RIGHT_MARGIN_PX;
+        let texts = words(&view.names.node(leadership.node), leadership.term);
+        if let Some(text) = texts.into_iter().find(|text| text_width(text) * FONT_PX <= room) {
+            labels.push(Label { about: "reign", x, y: LEADERSHIP_LABEL_Y, hue: hue(leadership.term), text });
+        }
+    }
+    labels
 }
 
+/// Returns the labels of the axis: the multiples of the smallest round step that keeps them apart.
 fn times(view: &TimelineView, axis: TimeAxis) -> impl Iterator<Item = Label> {
     let least = axis.span_us / axis.width * TIMES_PX;
     let mut steps_us = STEPS_MS.into_iter().map(|ms| ms * 1_000);
-    let step = steps_us.find(|step| *step as f64 >= least).unwrap_or(36_000_000_000);
+    let step = steps_us.find(|step| *step as f64 >= least).unwrap_or(STEP_US_MAX);
     let first = view.from_us.div_ceil(step);
     (first..=view.to_us / step).map(move |position| position * step).filter_map(move |at_us| {
         let text = time_words(at_us, step);
@@ -237,6 +262,8 @@ const STEPS_MS: [u64; 20] = [
     1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 30_000, 60_000, 120_000, 300_000,
     600_000, 1_800_000, 3_600_000,
 ];
+/// The step if all of those are too small: ten hours.
+const STEP_US_MAX: u64 = 36_000_000_000;
 
 #[cfg(test)]
 mod tests {

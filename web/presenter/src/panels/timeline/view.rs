@@ -1,7 +1,7 @@
 //! The view model of the timeline: the whole run with its history, and the other branches.
 
 use mini_raft_core::time::Micros;
-use mini_raft_core::timeline::{BranchId, Branches, parting};
+use mini_raft_core::timeline::{Branches, parting};
 
 use crate::graphics::scale::first_round;
 use crate::history::timeline_summary::{TimelineMark, TimelineSummary};
@@ -15,6 +15,10 @@ const COLUMNS: usize = 240;
 const SPAN_US_MIN: u64 = 20_000;
 /// Span of a run that has just begun, in microseconds. It is shorter if the steps of the scenario end earlier.
 const WHOLE_US_MIN: u64 = 2_000_000;
+/// The span of a whole run is a round multiple of this.
+const WHOLE_UNIT_US: u64 = 10_000;
+/// That span is longer than the run by at least one part in this many.
+const HEADROOM_PARTS: u64 = 50;
 /// Position of the present after the view has moved to show it, as a fraction of the span.
 const PRESENT_AT: f64 = 0.8;
 
@@ -133,7 +137,6 @@ pub(super) fn timeline_of(
             commits[((at.0 - from_us) * COLUMNS as u64 / span) as usize] += count;
         }
     }
-    let in_view = |at: u64| (from_us..=to_us).contains(&at);
     TimelineView {
         from_us,
         to_us,
@@ -141,7 +144,12 @@ pub(super) fn timeline_of(
         leaderships: leaderships
             .filter(|leadership| leadership.from_us <= to_us && leadership.to_us >= from_us)
             .collect(),
-        marks: summary.marks().iter().filter(|mark| in_view(mark.at.0)).copied().collect(),
+        marks: summary
+            .marks()
+            .iter()
+            .filter(|mark| (from_us..=to_us).contains(&mark.at.0))
+            .copied()
+            .collect(),
         commits,
         ..TimelineView::default()
     }
@@ -164,18 +172,22 @@ fn span(window: Option<(u64, u64)>, whole_us: u64, now_us: u64) -> (u64, u64) {
 
 /// Returns a round span that contains a run of this length, and stays the same for a while as the run grows.
 fn whole(end_us: u64, least_us: u64) -> u64 {
-    let end_us = (end_us + end_us / 50).max(least_us);
-    10_000 * first_round(&[10, 12, 15, 20, 25, 30, 40, 50, 60, 80], &|parts| parts * 10_000 >= end_us)
+    let end_us = (end_us + end_us / HEADROOM_PARTS).max(least_us);
+    let round_numbers = [10, 12, 15, 20, 25, 30, 40, 50, 60, 80];
+    WHOLE_UNIT_US * first_round(&round_numbers, &|units| units * WHOLE_UNIT_US >= end_us)
 }
 
 fn branch_views(branches: &Branches) -> Vec<BranchView> {
     let present = branches.timeline();
-    let view = |((id, name), (_, label)): ((BranchId, String), (BranchId, String))| {
+    let english_names = i18n::in_english(|| text::branches::names(branches));
+    let labels = text::branches::names(branches);
+    let mut views = Vec::new();
+    for ((id, name), (_, label)) in english_names.into_iter().zip(labels) {
         let other = branches.others().find(|(branch, _)| branch.id == id);
         let (branch, timeline) = other.unwrap_or((branches.current(), present));
         let end = timeline.end();
         let parted_at = other.and_then(|(_, other)| parting(present, other)).map(|parting| parting.at);
-        BranchView {
+        views.push(BranchView {
             branch: id.0,
             name,
             label,
@@ -183,10 +195,9 @@ fn branch_views(branches: &Branches) -> Vec<BranchView> {
             is_present: other.is_none(),
             from_us: parted_at.unwrap_or_default().min(end).0,
             to_us: end.0,
-        }
-    };
-    let names = || text::branches::names(branches);
-    i18n::in_english(names).into_iter().zip(names()).map(view).collect()
+        });
+    }
+    views
 }
 
 #[cfg(test)]

@@ -43,9 +43,12 @@ impl Edit {
         match self {
             Edit::Servers(size) => {
                 logs.servers.truncate(size);
-                (logs.servers.len()..size.min(SERVERS_MAX)).for_each(|_| logs.add_server());
+                for _ in logs.servers.len()..size.min(SERVERS_MAX) {
+                    logs.add_server();
+                }
             }
             Edit::Server(position, change) => {
+                // Clicks can raise a term to one above those of all other logs.
                 let others = before.servers.iter().enumerate().filter(|(other, _)| *other != position);
                 let highest = others.flat_map(|(_, server)| &server.log).max().map_or(0, |term| term + 1);
                 change.apply(logs.servers.get_mut(position)?, highest.clamp(CLICKED_TERM_MAX, TERM_MAX))?;
@@ -56,6 +59,7 @@ impl Edit {
 }
 
 impl Change {
+    /// Returns `None` if the log has no such entry. `highest` is the term after which `Raise` begins again.
     fn apply(self, server: &mut Server, highest: u64) -> Option<()> {
         let log = &mut server.log;
         match self {

@@ -10,19 +10,23 @@ pub struct ReadingNote {
     pub offer: Option<(&'static str, String)>,
 }
 
+/// Returns a note for each ambiguity, then one on the order in pairs unless that is ambiguous, then the skipped parts.
 pub(super) fn notes(reading: &Reading) -> Vec<ReadingNote> {
-    let offer = |Ambiguity { choice, taken, other }: &Ambiguity| ReadingNote {
-        text: wording(*choice, *taken).0.to_owned(),
-        offer: Some((wording(*choice, !taken).1, other.to_string())),
-    };
-    let is_order_open = reading.ambiguities.iter().any(|it| it.choice == Choice::IndexIsFirst);
-    let order = reading
-        .index_is_first
-        .filter(|_| !is_order_open)
-        .map(|it| wording(Choice::IndexIsFirst, it).0.to_owned());
-    let plain =
-        order.into_iter().chain(skipped(&reading.skipped)).map(|text| ReadingNote { text, offer: None });
-    reading.ambiguities.iter().map(offer).chain(plain).collect()
+    let mut notes = Vec::new();
+    for Ambiguity { choice, taken, other } in &reading.ambiguities {
+        let (sentence, _) = wording(*choice, *taken);
+        let (_, other_name) = wording(*choice, !taken);
+        notes.push(ReadingNote { text: sentence.to_owned(), offer: Some((other_name, other.to_string())) });
+    }
+    let is_order_open = reading.ambiguities.iter().any(|ambiguity| ambiguity.choice == Choice::IndexIsFirst);
+    if !is_order_open && let Some(index_is_first) = reading.index_is_first {
+        let (sentence, _) = wording(Choice::IndexIsFirst, index_is_first);
+        notes.push(ReadingNote { text: sentence.to_owned(), offer: None });
+    }
+    if let Some(text) = skipped(&reading.skipped) {
+        notes.push(ReadingNote { text, offer: None });
+    }
+    notes
 }
 
 /// Returns the sentence that says how a choice was made, and the name of that reading.
@@ -80,10 +84,13 @@ fn wording(choice: Choice, answer: bool) -> (&'static str, &'static str) {
 }
 
 fn skipped(parts: &[Skipped]) -> Option<String> {
-    let line = |parts: &[Skipped]| {
-        let quoted: Vec<String> = parts.iter().map(|part| format!("“{}”", part.text)).collect();
-        format!("{} (line {})", quoted.join(", "), parts[0].line)
-    };
-    let lines: Vec<String> = parts.chunk_by(|one, next| one.line == next.line).map(line).collect();
-    (!lines.is_empty()).then(|| format!("Skipped, so the answers ignore it: {}.", lines.join("; ")))
+    if parts.is_empty() {
+        return None;
+    }
+    let mut lines = Vec::new();
+    for of_line in parts.chunk_by(|one, next| one.line == next.line) {
+        let quoted: Vec<String> = of_line.iter().map(|part| format!("“{}”", part.text)).collect();
+        lines.push(format!("{} (line {})", quoted.join(", "), of_line[0].line));
+    }
+    Some(format!("Skipped, so the answers ignore it: {}.", lines.join("; ")))
 }

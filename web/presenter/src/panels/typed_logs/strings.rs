@@ -35,10 +35,13 @@ pub const EXAMPLES: [(&str, &str); 3] = [
 
 /// Names the commands that the history cannot keep, apart from those that are `told` already.
 pub(super) fn lost_in_history(lost: &[LostCommand], told: &[LostCommand]) -> Option<String> {
-    let commands = lost.iter().filter(|it| !told.contains(it)).map(|it| match it {
+    let commands = lost.iter().filter(|loss| !told.contains(loss)).map(|loss| match loss {
         LostCommand::BeginsTerm(_, command) | LostCommand::NoAssignment(command) => format!("“{command}”"),
     });
-    let commands = Some(listed(commands.collect())).filter(|it| !it.is_empty())?;
+    let commands = listed(commands.collect());
+    if commands.is_empty() {
+        return None;
+    }
     Some(format!(
         "The history lacks {commands}, because each leader begins its term with an empty entry (§8)."
     ))
@@ -46,7 +49,8 @@ pub(super) fn lost_in_history(lost: &[LostCommand], told: &[LostCommand]) -> Opt
 
 /// Says why a run cannot keep these commands.
 pub(super) fn lost_commands(lost: &[LostCommand]) -> Vec<String> {
-    let (mut sentences, mut others) = (Vec::new(), Vec::new());
+    let mut sentences = Vec::new();
+    let mut others = Vec::new();
     for command in lost {
         match command {
             LostCommand::BeginsTerm(EntryId { term, index }, command) => sentences.push(format!(
@@ -126,7 +130,8 @@ impl<'a> Names<'a> {
     /// Tells what happens in a term of a history.
     pub(super) fn term(self, election: &Election) -> String {
         let Election { term, leader, voters, appends, receivers, .. } = election;
-        let (leader, names) = (self.of(*leader), self.list(voters));
+        let leader = self.of(*leader);
+        let names = self.list(voters);
         let wins = match voters.len() {
             0 => format!("Term {term}: {leader} wins."),
             1 => format!("Term {term}: {leader} wins with the vote of {names}."),
@@ -137,24 +142,28 @@ impl<'a> Names<'a> {
             1 => "It appends 1 entry.".to_owned(),
             count => format!("It appends {count} entries."),
         };
-        let gets =
-            |node: &NodeId| format!("{} up to index {}", self.of(*node), election.lengths[node.0 as usize]);
-        let copies = (!receivers.is_empty())
-            .then(|| format!("It copies its log to {}.", listed(receivers.iter().map(gets).collect())));
-        sentences([wins, appends].into_iter().chain(copies))
+        let mut all = vec![wins, appends];
+        if !receivers.is_empty() {
+            let copies = receivers
+                .iter()
+                .map(|node| format!("{} up to index {}", self.of(*node), election.lengths[node.0 as usize]));
+            all.push(format!("It copies its log to {}.", listed(copies.collect())));
+        }
+        sentences(all)
     }
 
-    /// Tells wrong logs from those that only do not fit another: a question may ask about each log alone.
-    pub(super) fn breakers(self, broken: &[BrokenRule]) -> String {
+    /// Says which logs are impossible, and which only conflict with another: a question may ask about each log alone.
+    pub(super) fn impossible_logs(self, broken: &[BrokenRule]) -> String {
         let mut by_other: BTreeMap<Option<NodeId>, Vec<NodeId>> = BTreeMap::new();
-        broken.iter().for_each(|rule| by_other.entry(rule.beside()).or_default().push(rule.node));
-        let sentence = |(other, nodes): (Option<NodeId>, Vec<NodeId>)| match other {
+        for rule in broken {
+            by_other.entry(rule.beside()).or_default().push(rule.node);
+        }
+        sentences(by_other.into_iter().map(|(other, nodes)| match other {
             None => format!("{} cannot exist in any cluster.", self.list(&nodes)),
             Some(other) => {
                 format!("{} could exist alone, but not beside {}.", self.list(&nodes), self.of(other))
             }
-        };
-        sentences(by_other.into_iter().map(sentence))
+        }))
     }
 
     pub(super) fn possible_others(self, others: &[NodeId]) -> Option<String> {
@@ -165,22 +174,26 @@ impl<'a> Names<'a> {
         }
     }
 
+    /// Says how the leaders at the start of a run differ from those in the text. Empty if they do not.
     pub(super) fn start(self, existence: &Existence) -> String {
-        let mut leaders = (0..).zip(&self.0.servers).filter(|(_, it)| it.leads() && !it.is_down);
+        let mut leaders = (0..).zip(&self.0.servers).filter(|(_, server)| server.leads() && !server.is_down);
         let Existence::Yes(history) = existence else {
             let why = "No election was found that fits the text, so all servers begin as followers.";
-            return leaders.next().map(|_| why.to_owned()).unwrap_or_default();
+            return if leaders.next().is_some() { why.to_owned() } else { String::new() };
         };
-        let empty_entry = |(id, server): (u32, &Server)| {
-            let won = history.elections.iter().rfind(|it| it.leader.0 == id).filter(|it| it.appends == 0)?;
-            Some(format!("In the run, {} begins term {} with an empty entry (§8).", server.name, won.term))
-        };
-        sentences(leaders.filter_map(empty_entry))
+        let mut all = Vec::new();
+        for (id, server) in leaders {
+            let last_won = history.elections.iter().rfind(|election| election.leader == NodeId(id));
+            if let Some(Election { term, appends: 0, .. }) = last_won {
+                all.push(format!("In the run, {} begins term {term} with an empty entry (§8).", server.name));
+            }
+        }
+        sentences(all)
     }
 
     pub(super) fn two_commands(self, conflict: &CommandConflict) -> String {
         let [one, other] =
-            conflict.commands.each_ref().map(|(node, it)| format!("“{it}” in {}", self.of(*node)));
+            conflict.commands.each_ref().map(|(node, command)| format!("“{command}” in {}", self.of(*node)));
         let EntryId { term, index } = conflict.entry;
         format!(
             "Entry {index} of term {term} has two commands: {one}, and {other}. A leader makes only one entry at an \
@@ -223,17 +236,21 @@ impl<'a> Names<'a> {
 
     /// Tells which term each given leader has in a history.
     pub(super) fn leaders(self, elections: &[Election]) -> Vec<String> {
-        let sentence = |(id, server): (u32, &Server)| {
-            let at = elections.iter().rposition(|it| server.leads() && it.leader.0 == id)?;
-            let (leader, term) = (&server.name, elections[at].term);
-            Some(match at + 1 < elections.len() {
-                true => format!(
-                    "In this history, {leader} wins term {term}, and has not heard of the later leader."
-                ),
-                false => format!("In this history, {leader} wins term {term}."),
-            })
-        };
-        (0..).zip(&self.0.servers).filter_map(sentence).collect()
+        let mut all = Vec::new();
+        for (id, server) in (0..).zip(&self.0.servers).filter(|(_, server)| server.leads()) {
+            let Some(at) = elections.iter().rposition(|election| election.leader == NodeId(id)) else {
+                continue;
+            };
+            let leader = &server.name;
+            let term = elections[at].term;
+            let has_successor = at + 1 < elections.len();
+            all.push(if has_successor {
+                format!("In this history, {leader} wins term {term}, and has not heard of the later leader.")
+            } else {
+                format!("In this history, {leader} wins term {term}.")
+            });
+        }
+        all
     }
 
     pub(super) fn wrong_leader(self, conflict: &LeaderConflict) -> String {
@@ -251,7 +268,8 @@ impl<'a> Names<'a> {
                 self.of(*leader)
             ),
             LeaderConflict::NotElected { leaders, .. } => {
-                let (names, servers) = (self.list(leaders), self.0.servers.len());
+                let names = self.list(leaders);
+                let servers = self.0.servers.len();
                 match leaders.len() {
                     1 => format!("{names} could not have been elected among these {servers} servers."),
                     _ => format!("{names} could not all have been elected among these {servers} servers."),
@@ -274,33 +292,27 @@ impl<'a> Names<'a> {
 
     pub(super) fn refusals(self, election: &LostElection) -> Vec<String> {
         let LostElection { term, log, needed, refusals } = election;
-        let had = match terms(log) {
-            _ if log.is_empty() => {
-                format!(
-                    "The leader of term {term} had an empty log when it was elected, and needed {needed} votes."
-                )
-            }
-            log => format!(
-                "The leader of term {term} had the log {log} when it was elected, and needed {needed} votes."
-            ),
-        };
+        let had = if log.is_empty() { "an empty log".to_owned() } else { format!("the log {}", terms(log)) };
+        let leader =
+            format!("The leader of term {term} had {had} when it was elected, and needed {needed} votes.");
         let refusing: Vec<String> =
             refusals.iter().map(|(node, log)| format!("{} with {}", self.of(*node), terms(log))).collect();
-        vec![had, vote::too_many_refused(&listed(refusing))]
+        vec![leader, vote::too_many_refused(&listed(refusing))]
     }
 
     pub(super) fn votes(self, ballot: &Ballot) -> String {
+        if ballot.standing == Eligibility::Down {
+            return "it is down".to_owned();
+        }
         match ballot.granted().len() {
-            _ if ballot.standing == Eligibility::Down => "it is down".to_owned(),
             1 => "only its own vote".to_owned(),
             votes => format!("{votes} votes: {}", self.list(&ballot.granted())),
         }
     }
 
+    /// Says which entries are safe, and what could become of the others.
     pub(super) fn safety(self, outlook: &Outlook) -> String {
-        let count_safe =
-            |fates: &Vec<Fate>| fates.iter().take_while(|fate| **fate == Fate::Safe).count() as u64;
-        let safe = outlook.fates.iter().map(count_safe).max().unwrap_or(0);
+        let safe = outlook.fates.iter().map(|fates| safe_length(fates)).max().unwrap_or(0);
         let mut all = vec![match safe {
             0 => "No entry is safe, so no server may apply one yet.".to_owned(),
             1 => "Entry 1 is safe: every future leader has it.".to_owned(),
@@ -309,31 +321,13 @@ impl<'a> Names<'a> {
         if safe > 0 && outlook.fates.iter().flatten().any(|fate| *fate != Fate::Safe) {
             all.push("No server may apply another entry yet.".to_owned());
         }
-        let servers = self.0.servers.len();
-        if safe > 0 && 2 * outlook.fates.iter().map(count_safe).filter(|own| *own == safe).count() <= servers
-        {
+        let holders = outlook.fates.iter().filter(|fates| safe_length(fates) == safe).count();
+        if safe > 0 && 2 * holders <= self.0.servers.len() {
             all.push(format!(
                 "Only half of the servers have entry {safe}, so no leader has committed it yet."
             ));
         }
-        if let Some(Threat { entry: EntryId { term, index }, holders, rival, could_win_now, must_append }) =
-            outlook.threat
-        {
-            let later = outlook.wins_once_back.iter().find(|(_, later)| later.node == rival);
-            let rival = self.of(rival);
-            all.push(format!("Entry {index} of term {term} is on {holders} of {servers} servers."));
-            all.push(match later {
-                _ if !could_win_now => format!(
-                    "But {rival} could win without it after another leader has cut back the newer logs, and replace it."
-                ),
-                Some((Back::Itself, _)) => format!("But {rival} could win without it once it is back, and replace it."),
-                Some((Back::All, _)) => format!("But {rival} could win without it once all are back, and replace it."),
-                None => format!("But {rival} could win without it, and replace it."),
-            });
-            all.extend(
-                must_append.then(|| format!("For that, {rival} must first append an entry as a leader.")),
-            );
-        }
+        all.extend(self.threat(outlook));
         if outlook.fates.iter().flatten().any(|fate| *fate == Fate::WithoutWinner) {
             all.push(
                 "No possible winner has the struck-out entries, so the next leader cannot commit them."
@@ -342,6 +336,38 @@ impl<'a> Names<'a> {
         }
         sentences(all)
     }
+
+    /// Says which server could still win and replace an entry that a majority has (Figure 8), if any.
+    fn threat(self, outlook: &Outlook) -> Vec<String> {
+        let Some(Threat { entry, holders, rival, could_win_now, must_append }) = outlook.threat else {
+            return Vec::new();
+        };
+        let EntryId { term, index } = entry;
+        let servers = self.0.servers.len();
+        let when = if could_win_now {
+            match outlook.wins_once_back.iter().find(|(_, later)| later.node == rival) {
+                Some((Back::Itself, _)) => " once it is back",
+                Some((Back::All, _)) => " once all are back",
+                None => "",
+            }
+        } else {
+            " after another leader has cut back the newer logs"
+        };
+        let rival = self.of(rival);
+        let mut all = vec![
+            format!("Entry {index} of term {term} is on {holders} of {servers} servers."),
+            format!("But {rival} could win without it{when}, and replace it."),
+        ];
+        if must_append {
+            all.push(format!("For that, {rival} must first append an entry as a leader."));
+        }
+        all
+    }
+}
+
+/// Returns how many entries at the start of a log are safe.
+fn safe_length(fates: &[Fate]) -> usize {
+    fates.iter().take_while(|fate| **fate == Fate::Safe).count()
 }
 
 fn terms(log: &[u64]) -> String {

@@ -1,7 +1,10 @@
 //! What the dialog shows of a text.
 
 use mini_raft_core::scenario::Scenario;
-use mini_raft_course::typed_logs::{Existence, Fate, LeaderConflict, Outlook, TypedLogs};
+use mini_raft_course::typed_logs::{
+    Existence, Fate, LeaderConflict, LostCommand, Outlook, Reading, TypedLogs,
+};
+use mini_raft_course::what_if::ballot::Ballot;
 
 use super::reading::{ReadingNote, notes};
 use super::strings::{self, Names};
@@ -132,30 +135,45 @@ pub fn typed_view(text: &str) -> Result<TypedView, String> {
     }
     if let Some(outlook) = outlook {
         view.election = strings::election(logs.servers.len());
-        let [lost, lost_in_history] = [Start::Logs, Start::Empty].map(|start| {
-            let run = if reading.commands.is_empty() { None } else { run_of(logs, start) };
-            run.map(|mut run| reading.put_commands_into(&mut run)).unwrap_or_default()
-        });
-        let notes = [names.start(&existence)].into_iter().chain(strings::lost_commands(&lost));
-        let notes = notes.chain(strings::lost_in_history(&lost_in_history, &lost));
-        view.start = notes.filter(|note| !note.is_empty()).collect::<Vec<_>>().join(" ");
+        view.start = start_note(&reading, &existence);
         view.safety = names.safety(&outlook);
-        let candidates = outlook.ballots.iter().map(|ballot| {
-            let later = outlook.wins_once_back.iter().find(|(_, later)| later.node == ballot.node);
-            CandidateView {
-                name: names.of(ballot.node).to_owned(),
-                could_win: ballot.could_win,
-                answer: match later {
-                    Some((back, _)) => once(*back),
-                    None if ballot.could_win => "✓ yes",
-                    None => "✕ no",
-                },
-                votes: names.votes(later.map_or(ballot, |(_, later)| later)),
-            }
-        });
-        view.candidates = candidates.collect();
+        view.candidates = outlook.ballots.iter().map(|ballot| candidate(ballot, &outlook, names)).collect();
     }
     Ok(view)
+}
+
+/// Says how a run differs from the text: in its leaders, and in the commands that it cannot keep.
+fn start_note(reading: &Reading, existence: &Existence) -> String {
+    let lost = lost_commands(reading, Start::Logs);
+    let lost_in_history = lost_commands(reading, Start::Empty);
+    let mut notes = vec![Names(&reading.logs).start(existence)];
+    notes.extend(strings::lost_commands(&lost));
+    notes.extend(strings::lost_in_history(&lost_in_history, &lost));
+    notes.retain(|note| !note.is_empty());
+    notes.join(" ")
+}
+
+fn lost_commands(reading: &Reading, start: Start) -> Vec<LostCommand> {
+    if reading.commands.is_empty() {
+        return Vec::new();
+    }
+    let Some(mut run) = run_of(&reading.logs, start) else { return Vec::new() };
+    reading.put_commands_into(&mut run)
+}
+
+/// Says whether a server could win now, or once crashed servers are back, and with which votes.
+fn candidate(ballot: &Ballot, outlook: &Outlook, names: Names<'_>) -> CandidateView {
+    let later = outlook.wins_once_back.iter().find(|(_, later)| later.node == ballot.node);
+    CandidateView {
+        name: names.of(ballot.node).to_owned(),
+        could_win: ballot.could_win,
+        answer: match later {
+            Some((back, _)) => once(*back),
+            None if ballot.could_win => "✓ yes",
+            None => "✕ no",
+        },
+        votes: names.votes(later.map_or(ballot, |(_, later)| later)),
+    }
 }
 
 /// Returns the scenario for the logs of a text, if there is one.
@@ -175,37 +193,43 @@ fn run_of(logs: &TypedLogs, start: Start) -> Option<Scenario> {
 }
 
 fn rows(logs: &TypedLogs, existence: &Existence, outlook: Option<&Outlook>) -> Vec<RowView> {
-    let is_wrong = |server: usize, index: u64| match existence {
-        Existence::BreaksRules { broken, .. } => broken
-            .iter()
-            .any(|rule| rule.node.0 as usize == server && rule.index.is_some_and(|at| at.0 == index)),
-        _ => false,
+    let mut rows = Vec::new();
+    for (position, server) in logs.servers.iter().enumerate() {
+        let mut cells = Vec::new();
+        for (column, term) in server.log.iter().enumerate() {
+            let index = column as u64 + 1;
+            let fate = outlook.map(|outlook| outlook.fates[position][column]);
+            let is_wrong = fate.is_none() && breaks_rule(existence, position, index);
+            cells.push(cell(index, *term, fate, is_wrong));
+        }
+        rows.push(RowView {
+            name: server.name.clone(),
+            cells,
+            term: strings::role_and_term(server),
+            is_down: server.is_down,
+        });
+    }
+    rows
+}
+
+fn breaks_rule(existence: &Existence, server: usize, index: u64) -> bool {
+    let Existence::BreaksRules { broken, .. } = existence else { return false };
+    broken.iter().any(|rule| rule.node.0 as usize == server && rule.index.is_some_and(|at| at.0 == index))
+}
+
+fn cell(index: u64, term: u64, fate: Option<Fate>, is_wrong: bool) -> CellView {
+    let words = match fate {
+        Some(Fate::Safe) => ", safe",
+        Some(Fate::Open) => ", not safe yet",
+        Some(Fate::WithoutWinner) => ", no possible winner has it",
+        None if is_wrong => ", breaks a rule",
+        None => "",
     };
-    let cell = |server: usize, column: usize, term: u64| {
-        let fate = outlook.map(|outlook| outlook.fates[server][column]);
-        let is_wrong = fate.is_none() && is_wrong(server, column as u64 + 1);
-        let words = match fate {
-            Some(Fate::Safe) => ", safe",
-            Some(Fate::Open) => ", not safe yet",
-            Some(Fate::WithoutWinner) => ", no possible winner has it",
-            None if is_wrong => ", breaks a rule",
-            None => "",
-        };
-        CellView { term, fate, is_wrong, label: format!("entry {}, term {term}{words}", column + 1) }
-    };
-    let rows = logs.servers.iter().enumerate().map(|(position, server)| RowView {
-        name: server.name.clone(),
-        cells: server.log.iter().enumerate().map(|(column, term)| cell(position, column, *term)).collect(),
-        term: strings::role_and_term(server),
-        is_down: server.is_down,
-    });
-    rows.collect()
+    CellView { term, fate, is_wrong, label: format!("entry {index}, term {term}{words}") }
 }
 
 fn verdict(existence: &Existence, names: Names<'_>) -> VerdictView {
     let no = VerdictView { name: "no", answer: "No.", ..VerdictView::default() };
-    let undecided =
-        |reason| VerdictView { name: "undecided", answer: "Undecided.", reason, ..VerdictView::default() };
     match existence {
         Existence::Yes(history) => VerdictView {
             name: "yes",
@@ -213,25 +237,18 @@ fn verdict(existence: &Existence, names: Names<'_>) -> VerdictView {
             reason: strings::yes(history.elections.len()),
             details: names.leaders(&history.elections),
             history: history.elections.iter().map(|election| names.term(election)).collect(),
-            ..no
+            possible_among: None,
         },
-        Existence::BreaksRules { broken, possible_others: others } => VerdictView {
-            reason: names.breakers(broken),
-            details: (broken.iter().map(|rule| names.broken_rule(rule)))
-                .chain(names.possible_others(others))
-                .collect(),
-            ..no
-        },
-        Existence::NoWinner { election, possible_among } => VerdictView {
-            reason: names.no_winner(election),
-            details: names
-                .refusals(election)
-                .into_iter()
-                .chain(possible_among.map(strings::larger_cluster))
-                .collect(),
-            possible_among: *possible_among,
-            ..no
-        },
+        Existence::BreaksRules { broken, possible_others } => {
+            let mut details: Vec<String> = broken.iter().map(|rule| names.broken_rule(rule)).collect();
+            details.extend(names.possible_others(possible_others));
+            VerdictView { reason: names.impossible_logs(broken), details, ..no }
+        }
+        Existence::NoWinner { election, possible_among } => {
+            let mut details = names.refusals(election);
+            details.extend(possible_among.map(strings::larger_cluster));
+            VerdictView { reason: names.no_winner(election), details, possible_among: *possible_among, ..no }
+        }
         Existence::NoVoters { term, behind } => VerdictView { reason: names.no_voters(*term, behind), ..no },
         Existence::WrongLeader(conflict) => VerdictView {
             reason: names.wrong_leader(conflict),
@@ -244,6 +261,10 @@ fn verdict(existence: &Existence, names: Names<'_>) -> VerdictView {
         Existence::UndecidedTerms => undecided(strings::UNDECIDED_TERMS.to_owned()),
         Existence::Undecided => undecided(strings::undecided()),
     }
+}
+
+fn undecided(reason: String) -> VerdictView {
+    VerdictView { name: "undecided", answer: "Undecided.", reason, ..VerdictView::default() }
 }
 
 #[cfg(test)]

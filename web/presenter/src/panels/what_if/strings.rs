@@ -42,10 +42,15 @@ pub fn chance(chance: Chance) -> &'static str {
 
 /// Returns the text of a badge: what a crash would lose.
 pub fn loss_note(node: Option<&Node<Switchable>>, loss: &CrashLoss) -> String {
-    let Some(_) = node else { return tr!("down") };
-    let entries = loss.entries.map(|(first, last)| match first == last {
-        true => tr!("entry {index}", index = first),
-        false => tr!("entries" => "{first} to {last}"),
+    if node.is_none() {
+        return tr!("down");
+    }
+    let entries = loss.entries.map(|(first, last)| {
+        if first == last {
+            tr!("entry {index}", index = first)
+        } else {
+            tr!("entries" => "{first} to {last}")
+        }
     });
     match (entries, loss.vote, loss.term) {
         // Translators: Badges with little room: what a server loses if it crashes. {entries} is "entry 4" or "4 to 6".

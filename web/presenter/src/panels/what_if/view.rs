@@ -1,7 +1,7 @@
 //! The overlays of *What if …*: which nodes could win an election now, which entries are safe whatever fails, and what
 //! each node would lose in a crash. All are pure functions of the present state of a world.
 
-use mini_raft_core::sim::World;
+use mini_raft_core::sim::{Machine, World};
 use mini_raft_course::what_if::ballot::{Eligibility, ballot};
 use mini_raft_course::what_if::repair::{Back, win_once_back};
 use mini_raft_course::what_if::safety::safe_up_to;
@@ -124,27 +124,36 @@ impl Chance {
 
 /// Builds the content of these overlays for a world.
 pub fn what_if_view(world: &World, overlays: Overlays) -> WhatIfView {
-    let machines = world.machines().iter();
+    let nodes = world.machines().iter().map(|machine| NodeNote {
+        chance: overlays.shows(Overlay::Elections).then(|| chance(world, machine)),
+        loss: overlays.shows(Overlay::Crashes).then(|| loss_note(machine)),
+    });
     WhatIfView {
-        nodes: machines
-            .map(|machine| NodeNote {
-                chance: overlays.shows(Overlay::Elections).then(|| match ballot(world, machine) {
-                    ballot if ballot.standing == Eligibility::Leads => Chance::Leads,
-                    ballot if ballot.could_win => Chance::Yes,
-                    _ => win_once_back(world, machine).map_or(Chance::No, |(back, _)| Chance::OnceBack(back)),
-                }),
-                loss: overlays.shows(Overlay::Crashes).then(|| {
-                    let loss = crash_loss(machine);
-                    LossNote { any: !loss.is_empty(), words: strings::loss_note(machine.node(), &loss) }
-                }),
-            })
-            .collect(),
+        nodes: nodes.collect(),
         safe: if overlays.shows(Overlay::Entries) {
             safe_up_to(world).into_iter().map(|index| index.0).collect()
         } else {
             Vec::new()
         },
     }
+}
+
+fn chance(world: &World, machine: &Machine) -> Chance {
+    let ballot = ballot(world, machine);
+    if ballot.standing == Eligibility::Leads {
+        Chance::Leads
+    } else if ballot.could_win {
+        Chance::Yes
+    } else if let Some((back, _)) = win_once_back(world, machine) {
+        Chance::OnceBack(back)
+    } else {
+        Chance::No
+    }
+}
+
+fn loss_note(machine: &Machine) -> LossNote {
+    let loss = crash_loss(machine);
+    LossNote { any: !loss.is_empty(), words: strings::loss_note(machine.node(), &loss) }
 }
 
 #[cfg(test)]

@@ -22,9 +22,10 @@ const LEARNS: Clause = Clause {
 /// Explains why a candidate or a pre-candidate has not won yet, by the votes that it has.
 pub(super) fn why_not_leader(votes: &Votes) -> Why {
     let Votes { node, pre_vote, .. } = *votes;
-    let question = match pre_vote {
-        true => format!("Why does {node} not stand for election yet?"),
-        false => format!("Why is {node} not the leader yet?"),
+    let question = if pre_vote {
+        format!("Why does {node} not stand for election yet?")
+    } else {
+        format!("Why is {node} not the leader yet?")
     };
     Why::new(question, text::tally::votes(votes), majority(pre_vote))
 }
@@ -41,7 +42,8 @@ pub(super) fn why_not_won(campaign: &Campaign) -> Option<Why> {
     };
     let replies = match round {
         Some(round) => replies(round, *pre_vote),
-        None => ended.map(|_| "The page no longer remembers the answers.".to_owned())?,
+        None if ended.is_some() => "The page no longer remembers the answers.".to_owned(),
+        None => return None,
     };
     let end = ended.map(|event| format!("Then: {}", text::event(event)));
     let answer = text::sentences([replies].into_iter().chain(end));
@@ -54,7 +56,8 @@ fn replies(round: &Round, pre_vote: bool) -> String {
     let at = text::moment(round.began.at);
     let counted = round.replies.iter().filter(|(_, reply)| *reply == Reply::Counted);
     let counted: Vec<NodeId> = counted.map(|(voter, _)| *voter).collect();
-    let (count, voters) = (counted.len(), text::names(&counted));
+    let count = counted.len();
+    let voters = text::names(&counted);
     let mut all = vec![match (round.needed, pre_vote, count) {
         (None, ..) => {
             format!("It stood at {at}. A candidate asks the others only once its own vote is on its disk.")
@@ -97,9 +100,10 @@ fn replies(round: &Round, pre_vote: bool) -> String {
 /// Returns the rule by which a node wins an election or a pre-vote.
 pub(super) fn majority(pre_vote: bool) -> Clause {
     // The rule is the same for all numbers.
-    let won = match pre_vote {
-        true => RoleReason::PreVoteWon { votes: 0, needed: 0 },
-        false => RoleReason::ElectionWon { votes: 0, needed: 0 },
+    let won = if pre_vote {
+        RoleReason::PreVoteWon { votes: 0, needed: 0 }
+    } else {
+        RoleReason::ElectionWon { votes: 0, needed: 0 }
     };
     won.clause()
 }

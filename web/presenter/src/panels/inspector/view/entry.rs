@@ -2,7 +2,7 @@
 
 use mini_raft_core::kv::KvCommand;
 use mini_raft_core::raft::{Clause, Entry, EntryId, Index, Node, NodeId, Payload, Switchable, Term};
-use mini_raft_core::sim::{Machine, World};
+use mini_raft_core::sim::World;
 use mini_raft_course::what_if::logs::log_of;
 use mini_raft_course::what_if::safety::is_durability_guaranteed;
 
@@ -36,8 +36,8 @@ pub(super) fn view(world: &World, node: NodeId, index: Index) -> Option<Inspecto
     let machine = world.machine(node)?;
     let log = log_of(machine);
     let Some(entry) = log.get(index) else {
-        return (index <= log.snapshot_id().index && index > Index::ZERO)
-            .then(|| compacted(world, node, index));
+        let is_in_snapshot = index > Index::ZERO && index <= log.snapshot_id().index;
+        return is_in_snapshot.then(|| compacted(world, node, index));
     };
     let id = entry.id();
     Some(InspectorView {
@@ -75,14 +75,11 @@ fn why(world: &World, id: EntryId, commit: &Commit) -> Why {
     let EntryId { index, term } = id;
     let (answer, rule) = match commit {
         Commit::Committed { known_by, disks } => {
-            let promise = match is_durability_guaranteed(world) {
-                true => t!("Every later leader will have it."),
-                false => {
-                    t!(
-                        "By the rules of Raft, every later leader has it. But this run leaves out a rule, began \
-                         in an impossible state, or has lost a disk."
-                    )
-                }
+            let promise = if is_durability_guaranteed(world) {
+                t!("Every later leader will have it.")
+            } else {
+                t!("By the rules of Raft, every later leader has it. But this run leaves out a rule, began \
+                     in an impossible state, or has lost a disk.")
             };
             let servers = world.machines().len();
             let copies = trn!(
@@ -148,7 +145,10 @@ pub(super) fn waits_for_own_term(old: Term, Copies { leader, awaited, .. }: &Cop
 /// Says on which nodes a leader counts the entry that it waits for, and what delays the others.
 fn holders(count: &Copies) -> String {
     let Copies { awaited, holders, quorum, old_voters, missing, .. } = count;
-    let (index, copies, voters, names) = (awaited.index, holders.len(), quorum.voters, text::names(holders));
+    let index = awaited.index;
+    let copies = holders.len();
+    let voters = quorum.voters;
+    let names = text::names(holders);
     let mut all = vec![
         trn!(
             "The leader counts entry {index} on {copies} of 1 voter ({names}).",
@@ -164,6 +164,7 @@ fn holders(count: &Copies) -> String {
             old_voters = text::names(old_voters),
         ));
     }
+    // Each reason gets one sentence, which names all nodes to which it applies.
     let mut missing = missing.clone();
     while let Some(first) = missing.iter().map(|(_, why)| *why).min() {
         let nodes: Vec<_> = missing.extract_if(.., |(_, why)| *why == first).map(|(node, _)| node).collect();
@@ -174,7 +175,8 @@ fn holders(count: &Copies) -> String {
 
 /// Says why a leader does not count these nodes.
 fn not_counted(why: NotCounted, nodes: &[NodeId]) -> String {
-    let (count, servers) = (nodes.len(), text::names(nodes));
+    let count = nodes.len();
+    let servers = text::names(nodes);
     match why {
         NotCounted::Down => text::server::are_down(nodes),
         NotCounted::Paused => text::server::are_paused(nodes),
@@ -252,7 +254,8 @@ fn about(entry: &Entry) -> Section {
 
 /// Returns what each node has at this index. `id` is the entry there, unless it is in a snapshot.
 fn entry_on_nodes(world: &World, index: Index, id: Option<EntryId>) -> Section {
-    let field = |machine: &Machine| {
+    let mut fields = Vec::new();
+    for machine in world.machines() {
         let value = match replica(world, machine, index, id) {
             Replica::Missing => "not there",
             Replica::Another(term) => &format!("another entry, of term {term}"),
@@ -265,9 +268,9 @@ fn entry_on_nodes(world: &World, index: Index, id: Option<EntryId>) -> Section {
             Replica::OnDisk => "on disk",
             Replica::InMemory => "in memory only",
         };
-        FieldView::new(machine.id().to_string(), value)
-    };
-    Section::new("Where it is", "node by node", world.machines().iter().map(field).collect())
+        fields.push(FieldView::new(machine.id().to_string(), value));
+    }
+    Section::new("Where it is", "node by node", fields)
 }
 
 #[cfg(test)]

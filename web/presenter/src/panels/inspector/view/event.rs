@@ -101,18 +101,21 @@ fn message(kind: &EventKind) -> Option<Section> {
     Some(Section::new("Message", "in the paper's words", fields.collect()))
 }
 
+/// Lists the causes of an event, the latest first. Of a long chain, the middle is left out.
 fn chain_view(past: Past, event: &Event) -> ChainView {
     // The chain starts with the event itself, which the inspector already shows at the top.
     let chain = chain(past, event);
-    let known_from = chain.events.last().copied().filter(|_| chain.root == RootCause::Forgotten);
-    let causes: Vec<&Event> =
+    let known_from = if chain.root == RootCause::Forgotten { chain.events.last().copied() } else { None };
+    let mut causes: Vec<&Event> =
         chain.events.into_iter().skip(1).filter(|event| is_informative(&event.kind)).collect();
     let left_out = causes.len().saturating_sub(NEAR_MAX + FAR_MAX);
-    let is_shown = |position: &usize| *position < NEAR_MAX || *position >= NEAR_MAX + left_out;
-    let steps = (0..causes.len()).filter(is_shown).map(|position| RelatedView {
-        event: causes[position].seq,
+    if left_out > 0 {
+        causes.drain(NEAR_MAX..NEAR_MAX + left_out);
+    }
+    let steps = causes.iter().map(|cause| RelatedView {
+        event: cause.seq,
         how: Relation::Cause,
-        text: text::brief_event(causes[position]),
+        text: text::brief_event(cause),
     });
     ChainView {
         steps: steps.collect(),

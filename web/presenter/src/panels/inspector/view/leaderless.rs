@@ -19,7 +19,8 @@ pub(super) fn view(outlook: &Outlook) -> InspectorView {
     let starts = Fact::ElectionTimedOut { leader: None }.clause();
     let (heading, question, answer, rule) = match outlook {
         Outlook::TooSlow(slow) => {
-            let (votes, timer) = (slow.round_trip.as_millis_f64(), slow.timeout.as_millis_f64());
+            let votes = slow.round_trip.as_millis_f64();
+            let timer = slow.timeout.as_millis_f64();
             let answer = format!(
                 "Votes take about {votes:.0} ms to arrive, but a timer runs out after about {timer:.0} ms. Lower the \
                  latency, or make the timers longer."
@@ -51,7 +52,9 @@ pub(super) fn view(outlook: &Outlook) -> InspectorView {
 /// Says how many votes a candidate has.
 fn vote_count(tally: &Votes) -> String {
     let Votes { node, term, quorum: Quorum { needed, .. }, .. } = *tally;
-    let (count, voters) = (tally.counted().len(), text::names(&tally.counted()));
+    let counted = tally.counted();
+    let count = counted.len();
+    let voters = text::names(&counted);
     match (tally.pre_vote, tally.is_joint) {
         (false, false) => format!("{node} has {count} of the {needed} votes that it needs in term {term}."),
         (true, false) => {
@@ -70,8 +73,10 @@ fn vote_count(tally: &Votes) -> String {
 }
 
 fn why_nobody_can_win(stuck: &Stuck) -> String {
-    let mut all =
-        stuck.best.as_ref().map_or_else(|| vec!["No node may stand for election.".to_owned()], best_try);
+    let mut all = match &stuck.best {
+        Some(ballot) => best_try(ballot),
+        None => vec!["No node may stand for election.".to_owned()],
+    };
     if !stuck.is_final {
         all.extend(obstacles(stuck));
     }
@@ -88,13 +93,16 @@ fn why_nobody_can_win(stuck: &Stuck) -> String {
 
 /// Explains why even the node with the most votes cannot win.
 fn best_try(ballot: &Ballot) -> Vec<String> {
-    let (node, needed, granted) = (ballot.node, ballot.needed, ballot.granted());
+    let Ballot { node, needed, .. } = *ballot;
+    let granted = ballot.granted();
     let voters = text::names(&granted);
     let mut all = vec![match granted.len() {
         1 => format!("No node can get more than 1 vote ({voters}), and {node} needs {needed}."),
         count => format!("No node can get more than {count} votes ({voters}), and {node} needs {needed}."),
     }];
-    all.extend((granted.len() >= needed).then(|| text::TWO_MAJORITIES.to_string()));
+    if granted.len() >= needed {
+        all.push(text::TWO_MAJORITIES.to_string());
+    }
     let refusals = ballot.refused().filter(|(_, why)| *why != VoteRefusal::LostDisk);
     all.extend(refusals.map(|(voter, why)| text::vote::would_refuse(voter, &why)));
     all

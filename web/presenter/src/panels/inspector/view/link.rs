@@ -10,13 +10,17 @@ use crate::{text, tr};
 
 /// Returns the view of a link, or `None` if there is no link between these nodes.
 pub(super) fn view(world: &World, from: NodeId, to: NodeId) -> Option<InspectorView> {
-    let link = world.network().link(from, to).filter(|_| from != to)?;
+    if from == to {
+        return None;
+    }
+    let link = world.network().link(from, to)?;
     let under_way = world
         .flights()
         .filter(|flight| flight.from == Endpoint::Node(from) && flight.to == Endpoint::Node(to))
         .map(|flight| FieldView::new(format!("message {}", flight.id), text::message_name(&flight.payload)))
         .collect::<Vec<_>>();
-    let section = (!under_way.is_empty()).then_some(Section::new("Under way", "", under_way));
+    let sections =
+        if under_way.is_empty() { Vec::new() } else { vec![Section::new("Under way", "", under_way)] };
     let heading = match (link.cut, link.loss) {
         (true, _) => tr!("{from} → {to}: cut, it drops everything"),
         (false, 1.0..) => tr!("{from} → {to}: it loses everything"),
@@ -27,26 +31,28 @@ pub(super) fn view(world: &World, from: NodeId, to: NodeId) -> Option<InspectorV
     Some(InspectorView {
         heading,
         link: Some(LinkSettings { from: from.0, to: to.0, cut: link.cut, sliders }),
-        sections: section.into_iter().collect(),
+        sections,
         ..InspectorView::default()
     })
 }
 
 /// Returns both directions of a link, without their sliders. The one from the lower number comes first.
 pub(super) fn directions(world: &World, one: NodeId, other: NodeId) -> Vec<LinkSettings> {
-    let (low, high) = (one.min(other), one.max(other));
-    let direction = |(from, to): (NodeId, NodeId)| LinkSettings {
-        from: from.0,
-        to: to.0,
-        cut: world.network().is_cut(from, to),
-        sliders: None,
-    };
-    [(low, high), (high, low)].map(direction).to_vec()
+    let low = one.min(other);
+    let high = one.max(other);
+    vec![direction(world, low, high), direction(world, high, low)]
+}
+
+fn direction(world: &World, from: NodeId, to: NodeId) -> LinkSettings {
+    LinkSettings { from: from.0, to: to.0, cut: world.network().is_cut(from, to), sliders: None }
 }
 
 /// Returns the settings that the user can change in this kind of run, or `None` if there are none.
 pub(super) fn editable_settings(link: LinkSettings, source: RunSource) -> Option<LinkSettings> {
-    let allows = |msg: ClusterMsg| source.forbids(&msg).is_empty();
-    let sliders = link.sliders.filter(|_| allows(ClusterMsg::Network(NetworkUpdate::default())));
-    allows(ClusterMsg::Cut { from: link.from, to: link.to }).then_some(LinkSettings { sliders, ..link })
+    let can_cut = source.forbids(&ClusterMsg::Cut { from: link.from, to: link.to }).is_empty();
+    if !can_cut {
+        return None;
+    }
+    let can_adjust = source.forbids(&ClusterMsg::Network(NetworkUpdate::default())).is_empty();
+    Some(if can_adjust { link } else { LinkSettings { sliders: None, ..link } })
 }

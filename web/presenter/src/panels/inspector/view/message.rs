@@ -32,13 +32,15 @@ pub(super) fn view(world: &World, past: Past, id: u64) -> Option<InspectorView> 
         }
     };
     let mut way = vec![FieldView::new("from", from), FieldView::new("to", to)];
-    way.extend(sent.map(|event| FieldView::new("sent", format!("at {}", text::moment(event.at)))));
+    if let Some(event) = sent {
+        way.push(FieldView::new("sent", format!("at {}", text::moment(event.at))));
+    }
     way.push(FieldView::new("now", state));
     let term = term_of(payload);
     let fields = message_fields(payload)
         .into_iter()
         .map(|(name, value)| FieldView {
-            term: term.filter(|_| name == "term"),
+            term: if name == "term" { term } else { None },
             ..FieldView::new(name, value)
         })
         .collect();
@@ -88,7 +90,8 @@ fn state_of(flight: &Flight) -> String {
 /// Explains why the message was sent.
 fn reason(past: Past, sent: &Event) -> Option<String> {
     let cause = cause_of(past, sent)?;
-    let (ago, cause) = (sent.at - cause.at, text::event(cause));
+    let ago = sent.at - cause.at;
+    let cause = text::event(cause);
     Some(match ago {
         Micros::ZERO => format!("It was sent because of this: {cause}"),
         _ => format!("It was sent because of this ({} before): {cause}", text::span(ago)),

@@ -42,7 +42,8 @@ pub(super) fn view(analysis: Analysis, past: Past, id: NodeId) -> Option<Inspect
             view.sections.push(state_machine(machine));
             view.more.extend(why_leader(analysis, past, machine));
             view.more.extend(analysis.last_campaign(node).and_then(|last| campaign::why_not_won(&last)));
-            view.more.extend(following(world, machine).and_then(|it| campaign::why_follower(node, it)));
+            view.more
+                .extend(following(world, machine).and_then(|reason| campaign::why_follower(node, reason)));
             view.more.push(what_if::could_win(world, machine));
             view.more.push(what_if::would_lose(machine));
         }
@@ -109,7 +110,8 @@ fn volatile(analysis: Analysis, node: &Node<Switchable>) -> Section {
         let name = if votes.pre_vote { "pre-votes" } else { "votes" };
         fields.push(FieldView::new(name, text::names(&votes.counted())));
         fields.push(FieldView::new("needed", votes.quorum.needed));
-        fields.push(FieldView::new("refused by", text::names(&Vec::from_iter(node.votes_denied()))));
+        let refused_by: Vec<NodeId> = node.votes_denied().collect();
+        fields.push(FieldView::new("refused by", text::names(&refused_by)));
     }
     if let Some(timer) = node.election_timer() {
         fields.push(FieldView::new("election timeout", text::span(timer.deadline - timer.started_at)));
@@ -156,13 +158,13 @@ fn state_machine(machine: &Machine) -> Section {
 fn storage(world: &World, machine: &Machine) -> Section {
     let disk = machine.disk();
     let waiting = disk.pending().count();
-    let snapshot = disk.snapshot().map_or_else(
-        || "none".to_owned(),
-        |snapshot| {
+    let snapshot = match disk.snapshot() {
+        Some(snapshot) => {
             let bytes = text::plural(snapshot.data.len() as u64, "byte", "bytes");
             format!("up to {}, {bytes}", entry_id(snapshot.last_included))
-        },
-    );
+        }
+        None => "none".to_owned(),
+    };
     let unsynced = match disk.first_unsynced() {
         Some(first) => format!("{waiting}, log from {first} on"),
         None => waiting.to_string(),
@@ -192,25 +194,29 @@ fn entry_id(id: EntryId) -> String {
 }
 
 fn log_range(log: &Log) -> String {
-    let (first, last) = (log.first_index(), log.last().index);
+    let first = log.first_index();
+    let last = log.last().index;
     let entries = if first == last { format!("{first} … {last}") } else { text::range(first, last) };
     if log.snapshot_id().index.0 == 0 { entries } else { format!("{entries}, after a snapshot") }
 }
 
+/// Returns the main question about a node, with its answer. `None` if the node has not reported its state yet.
 fn why(analysis: Analysis, past: Past, machine: &Machine) -> Option<Why> {
     let world = analysis.world;
     let Some(node) = machine.node() else {
         return (machine.boots() > 0).then(|| why_in_state(analysis, past, machine));
     };
     let event = reason(world, past, machine).map(|event| event.seq);
-    Some(match (first_open(world, node), node.role()) {
-        (Some(open), _) => Why { event, ..entry::why_not_committed_by(world, node, open) },
-        _ if node.forgets().is_some() => why_no_vote(node),
-        (_, RoleName::Candidate | RoleName::PreCandidate) => {
-            Why { event, ..campaign::why_not_leader(&analysis.votes(node)) }
-        }
-        _ => why_in_state(analysis, past, machine),
-    })
+    let why = if let Some(uncommitted) = first_open(world, node) {
+        Why { event, ..entry::why_not_committed_by(world, node, uncommitted) }
+    } else if node.forgets().is_some() {
+        why_no_vote(node)
+    } else if matches!(node.role(), RoleName::Candidate | RoleName::PreCandidate) {
+        Why { event, ..campaign::why_not_leader(&analysis.votes(node)) }
+    } else {
+        why_in_state(analysis, past, machine)
+    };
+    Some(why)
 }
 
 /// Explains why a leader leads, while the first question about it is why an entry is not committed.
@@ -221,15 +227,7 @@ fn why_leader(analysis: Analysis, past: Past, machine: &Machine) -> Option<Why> 
 /// Explains the state of a node by the event that led to it.
 fn why_in_state(analysis: Analysis, past: Past, machine: &Machine) -> Why {
     let Origin { status, role, event } = analysis.origin(machine);
-    let server = machine.id();
-    let question = match role {
-        _ if status == Status::Paused => tr!("Why is {server} paused?"),
-        None => tr!("Why is {server} down?"),
-        Some(RoleName::Follower) => tr!("Why is {server} a follower?"),
-        Some(RoleName::PreCandidate) => tr!("Why is {server} a pre-candidate?"),
-        Some(RoleName::Candidate) => tr!("Why is {server} a candidate?"),
-        Some(RoleName::Leader) => tr!("Why is {server} the leader?"),
-    };
+    let question = question_about_state(machine.id(), status, role);
     match event {
         Some(event) => {
             let answer = text::sentences([
@@ -247,6 +245,19 @@ fn why_in_state(analysis: Analysis, past: Past, machine: &Machine) -> Why {
             let answer = tr!("That began long ago, and the page no longer remembers it.");
             Why { question, answer, ..Why::default() }
         }
+    }
+}
+
+fn question_about_state(server: NodeId, status: Status, role: Option<RoleName>) -> String {
+    if status == Status::Paused {
+        return tr!("Why is {server} paused?");
+    }
+    match role {
+        None => tr!("Why is {server} down?"),
+        Some(RoleName::Follower) => tr!("Why is {server} a follower?"),
+        Some(RoleName::PreCandidate) => tr!("Why is {server} a pre-candidate?"),
+        Some(RoleName::Candidate) => tr!("Why is {server} a candidate?"),
+        Some(RoleName::Leader) => tr!("Why is {server} the leader?"),
     }
 }
 

@@ -17,23 +17,20 @@ fn why(question: String, answer: impl Into<String>) -> Why {
 /// Explains the role of a server. Returns `None` if it has lost its disk, which its main question explains.
 pub(super) fn why_in_role(analysis: Analysis, server: NodeId) -> Option<Why> {
     let machine = analysis.world.machine(server)?;
-    let is_silent = || tr!("Why is {server} silent?");
     let Some(node) = machine.node() else {
-        return Some(why(
-            is_silent(),
-            t!("It is down. Until it restarts, it sends nothing and answers nothing."),
-        ));
+        let answer = t!("It is down. Until it restarts, it sends nothing and answers nothing.");
+        return Some(why_silent(server, answer));
     };
     if machine.status() == Status::Paused {
-        return Some(why(is_silent(), t!("It is paused. Until it resumes, its messages wait for it.")));
+        return Some(why_silent(server, t!("It is paused. Until it resumes, its messages wait for it.")));
     }
     Some(match node.role() {
         RoleName::Leader => {
-            let won = || tr!("It won the election of term {term}.", term = node.current_term());
-            why(
-                tr!("Why is {server} the leader?"),
-                analysis.elected(node).as_ref().map_or_else(won, text::tally::elected),
-            )
+            let answer = match analysis.elected(node) {
+                Some(election) => text::tally::elected(&election),
+                None => tr!("It won the election of term {term}.", term = node.current_term()),
+            };
+            why(tr!("Why is {server} the leader?"), answer)
         }
         RoleName::Follower => {
             why(tr!("Why is {server} a follower?"), follows(server, following(analysis.world, machine)?)?)
@@ -42,6 +39,10 @@ pub(super) fn why_in_role(analysis: Analysis, server: NodeId) -> Option<Why> {
             why(tr!("Why has {server} not won?"), text::tally::votes(&analysis.votes(node)))
         }
     })
+}
+
+fn why_silent(server: NodeId, answer: &str) -> Why {
+    why(tr!("Why is {server} silent?"), answer)
 }
 
 fn follows(server: NodeId, following: Following) -> Option<String> {

@@ -1,7 +1,7 @@
 //! Tests that the inspector says only true things about leaders and votes.
 
 use mini_raft_core::raft::Fact;
-use mini_raft_core::sim::Setup;
+use mini_raft_core::sim::{Event, Setup};
 
 use super::*;
 
