@@ -19,23 +19,27 @@ pub enum Announcement<'a> {
 impl<'a> Analysis<'a> {
     /// Returns what has happened from the event `seq` on, in order.
     pub fn announcements(self, seq: u64) -> Vec<Announcement<'a>> {
-        let (mut all, mut has_election) = (Vec::new(), false);
+        let mut all = Vec::new();
+        let mut has_election = false;
         for event in self.milestones(seq, Default::default()).into_iter().rev() {
             has_election |= begins_election(event);
             let news = self.news_in(event);
-            if let Some(news) = &news {
-                all.pop_if(|last| matches!(last, Announcement::News(earlier) if news.includes(earlier)));
-            }
             let has_details = match event.kind {
                 EventKind::Violation(_) => true,
                 EventKind::Fault(_) => news.is_none(),
                 _ => false,
             };
-            all.extend(news.map(Announcement::News));
-            all.extend(has_details.then_some(Announcement::Event(event)));
+            if let Some(news) = news {
+                // For example, "partitioned" replaces the news of the first link that was cut.
+                all.pop_if(|last| matches!(last, Announcement::News(earlier) if news.includes(earlier)));
+                all.push(Announcement::News(news));
+            }
+            if has_details {
+                all.push(Announcement::Event(event));
+            }
         }
-        if has_election {
-            all.extend(self.states().into_iter().find(State::is_election).map(Announcement::Election));
+        if has_election && let Some(election) = self.states().into_iter().find(State::is_election) {
+            all.push(Announcement::Election(election));
         }
         all
     }

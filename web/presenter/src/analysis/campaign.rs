@@ -83,17 +83,12 @@ impl<'a> Analysis<'a> {
 
 impl<'a> Campaign<'a> {
     fn last_round(&self, past: Past<'a>) -> Option<Round<'a>> {
-        // A pre-candidate asks again without another change of role.
-        let during = self.began.seq..self.ended.map_or(u64::MAX, |event| event.seq);
-        let asks_again = |event: &&Event| {
-            self.pre_vote
-                && during.contains(&event.seq)
-                && matches!(event.kind, EventKind::Fact(Fact::ElectionTimedOut { .. }))
-        };
-        let began = past.on_node(self.node).rfind(asks_again).unwrap_or(self.began);
+        let began = self.start_of_last_round(past);
         let first = past.events.binary_search_by_key(&began.seq, |event| event.seq).ok()?;
         let events: Vec<&Event> = past.events.range(first..).filter(|event| self.concerns(event)).collect();
-        let (mut needed, mut counted, mut asked) = (None, Vec::new(), Vec::new());
+        let mut needed = None;
+        let mut counted = Vec::new();
+        let mut asked = Vec::new();
         for event in events.iter().filter(|event| event.node == Some(self.node)) {
             match &event.kind {
                 EventKind::Fact(Fact::VoteCounted { voter, needed: majority, .. }) => {
@@ -107,9 +102,25 @@ impl<'a> Campaign<'a> {
         asked.extend(&counted);
         asked.sort_unstable();
         asked.dedup();
-        let reply =
-            |voter| if counted.contains(&voter) { Reply::Counted } else { self.reply(&events, voter) };
-        Some(Round { began, needed, replies: asked.into_iter().map(|voter| (voter, reply(voter))).collect() })
+        let mut replies = Vec::with_capacity(asked.len());
+        for voter in asked {
+            let reply = if counted.contains(&voter) { Reply::Counted } else { self.reply(&events, voter) };
+            replies.push((voter, reply));
+        }
+        Some(Round { began, needed, replies })
+    }
+
+    /// A candidate has only one round. A pre-candidate asks again at each timeout, without another change of role.
+    fn start_of_last_round(&self, past: Past<'a>) -> &'a Event {
+        if !self.pre_vote {
+            return self.began;
+        }
+        let during = self.began.seq..self.ended.map_or(u64::MAX, |event| event.seq);
+        let last_timeout = past.on_node(self.node).rfind(|event| {
+            during.contains(&event.seq)
+                && matches!(event.kind, EventKind::Fact(Fact::ElectionTimedOut { .. }))
+        });
+        last_timeout.unwrap_or(self.began)
     }
 
     /// Whether an event is about a request of this campaign, a voter's decision on one, or a granted vote.
@@ -148,10 +159,10 @@ impl<'a> Campaign<'a> {
                 Some(EventKind::Fact(Fact::VoteRefused { why, .. })) => reply = Reply::Refused(*why),
                 Some(EventKind::Fact(Fact::VoteGranted { .. })) => {
                     let grant = Journey::of(&events[position..], voter, self.node);
-                    return match grant.deliveries.is_empty() {
-                        true => grant.lost.map_or(Reply::GrantMissing, Reply::GrantLost),
-                        false => Reply::GrantTooLate,
-                    };
+                    if !grant.deliveries.is_empty() {
+                        return Reply::GrantTooLate;
+                    }
+                    return grant.lost.map_or(Reply::GrantMissing, Reply::GrantLost);
                 }
                 _ => {}
             }
@@ -171,11 +182,13 @@ struct Journey {
 impl Journey {
     /// Follows the messages that one server sends another in these events.
     fn of(events: &[&Event], from: NodeId, to: NodeId) -> Journey {
-        let (mut ids, mut deliveries, mut losses) = (Vec::new(), Vec::new(), Vec::new());
+        let mut ids = Vec::new();
+        let mut deliveries = Vec::new();
+        let mut losses = Vec::new();
         for (position, event) in events.iter().enumerate() {
             match &event.kind {
                 EventKind::Send { message, payload, .. }
-                    if peer(payload).is_some_and(|it| (it.from, it.to) == (from, to)) =>
+                    if peer(payload).is_some_and(|sent| sent.from == from && sent.to == to) =>
                 {
                     ids.push(*message);
                 }
@@ -184,7 +197,9 @@ impl Journey {
                 _ => {}
             }
         }
-        Journey { deliveries, lost: losses.last().copied().filter(|_| losses.len() == ids.len()) }
+        let are_all_lost = losses.len() == ids.len();
+        let lost = if are_all_lost { losses.last().copied() } else { None };
+        Journey { deliveries, lost }
     }
 }
 

@@ -149,8 +149,10 @@ pub fn commit_of(world: &World, id: EntryId) -> Commit {
     {
         return Commit::Superseded;
     }
+    if is_covered {
+        return Commit::Hidden;
+    }
     match world.leading() {
-        _ if is_covered => Commit::Hidden,
         None => Commit::NoLeader { outdated: None },
         Some(leader) if leader.current_term() < id.term => Commit::NoLeader { outdated: Some(leader.id()) },
         Some(leader) if !leader.log().holds(id) => {
@@ -176,27 +178,33 @@ pub fn fate(world: &World, node: NodeId, entry: EntryId) -> Fate {
 
 /// Returns which voters of a leader have an entry in their logs. The leader may know of fewer.
 pub fn holders(world: &World, leader: &Node<Switchable>, entry: EntryId) -> Vec<Count> {
-    let has = |machine: &Machine| {
+    counts_of(leader, None, &|voter| {
+        let Some(machine) = world.machine(voter) else { return false };
         log_of(machine).holds(entry)
             || replica(world, machine, entry.index, Some(entry)) == Replica::InSnapshot
-    };
-    counts_of(leader, None, &|voter| world.machine(voter).is_some_and(has))
+    })
 }
 
 /// Returns what a server has at this index. `id` is the entry in question; `None` stands for the one in a snapshot.
 pub fn replica(world: &World, machine: &Machine, index: Index, id: Option<EntryId>) -> Replica {
     let log = log_of(machine);
     let Some(entry) = log.get(index).map(Entry::id) else {
+        if index > log.snapshot_id().index {
+            return Replica::Missing;
+        }
         return match id {
-            _ if index > log.snapshot_id().index => Replica::Missing,
             Some(id) if !is_committed(world, id) => Replica::Covered,
             _ => Replica::InSnapshot,
         };
     };
     let is_committed = is_committed(world, entry);
+    if id.is_some_and(|id| id != entry) {
+        return Replica::Another(entry.term);
+    }
+    if id.is_none() && !is_committed {
+        return Replica::Uncertain(entry.term);
+    }
     match machine.node() {
-        _ if id.is_some_and(|id| id != entry) => Replica::Another(entry.term),
-        _ if id.is_none() && !is_committed => Replica::Uncertain(entry.term),
         None => Replica::Down,
         Some(node) if index <= node.last_applied() => Replica::Applied,
         // A paused server learns of a finished write only when it resumes.
@@ -214,15 +222,15 @@ pub(super) fn confirmation(
     index: Index,
 ) -> Confirmation {
     // A recording does not tell what a leader knows of lost disks, but the follower reports its own.
-    let reports_loss =
-        world.record().is_some() && world.machine(voter).and_then(|it| it.node()?.forgets()).is_some();
+    let reports_loss = world.record().is_some()
+        && world.machine(voter).and_then(Machine::node).and_then(Node::forgets).is_some();
     match known_confirmation(leader, voter, index) {
         Confirmation::Counted if reports_loss && voter != leader.id() => Confirmation::LostDisk,
         known => known,
     }
 }
 
-/// Returns the same from the state of the leader alone.
+/// Like [`confirmation`], but from the state of the leader alone.
 pub(super) fn known_confirmation(leader: &Node<Switchable>, voter: NodeId, index: Index) -> Confirmation {
     let has_own = leader.durable_index() >= index || !leader.rules().keeps(Rule::LeaderCountsAfterSync);
     match leader.progress().find(|(id, _)| *id == voter) {
@@ -238,46 +246,60 @@ fn status(world: &World, id: NodeId) -> Status {
     world.machine(id).map_or(Status::Crashed, Machine::status)
 }
 
+/// Returns how far a leader is from committing an entry of its log.
 fn count(world: &World, leader: &Node<Switchable>, id: EntryId) -> Copies {
     let counts_old_terms = world.setup().without.contains(&Rule::CommitOnlyCurrentTerm);
-    let own = leader.log().iter_from(id.index).find(|entry| entry.term == leader.current_term());
-    let awaited = own.filter(|_| !counts_old_terms).map_or(id, Entry::id);
-    let is_counted = |voter| confirmation(world, leader, voter, awaited.index) == Confirmation::Counted;
-    let counted =
-        |voters: &[NodeId]| voters.iter().copied().filter(|voter| is_counted(*voter)).collect::<Vec<_>>();
+    let first_of_own_term =
+        leader.log().iter_from(id.index).find(|entry| entry.term == leader.current_term());
+    let awaited = if counts_old_terms { id } else { first_of_own_term.map_or(id, Entry::id) };
+    let is_counted =
+        |voter: &NodeId| confirmation(world, leader, *voter, awaited.index) == Confirmation::Counted;
+
     let configuration = leader.quorum_configuration();
-    let others = configuration.all_voters().into_iter().filter(|voter| !is_counted(*voter));
+    let uncounted = configuration.all_voters().into_iter().filter(|voter| !is_counted(voter));
     let mut missing: Vec<_> =
-        others.map(|voter| (voter, not_counted(world, leader, voter, awaited))).collect();
-    if configuration
-        .decides(0, |voter| !missing.iter().any(|(it, why)| *it == voter && why.is_out_of_reach()))
-    {
+        uncounted.map(|voter| (voter, not_counted(world, leader, voter, awaited))).collect();
+    let are_enough_in_reach = configuration
+        .decides(0, |voter| !missing.iter().any(|(node, why)| *node == voter && why.is_out_of_reach()));
+    if are_enough_in_reach {
         missing.retain(|(_, why)| !why.is_out_of_reach());
     }
+
     let old = configuration.outgoing();
+    let old_holders = old.iter().copied().filter(is_counted).count();
     Copies {
         leader: leader.id(),
         awaited,
-        holders: counted(configuration.voters()),
+        holders: configuration.voters().iter().copied().filter(is_counted).collect(),
         quorum: Quorum::of(leader, Rule::CommitMajority, configuration.voters()),
-        old_voters: configuration.is_joint().then(|| (old.to_vec(), counted(old).len())),
+        old_voters: configuration.is_joint().then(|| (old.to_vec(), old_holders)),
         missing,
     }
 }
 
 fn not_counted(world: &World, leader: &Node<Switchable>, voter: NodeId, id: EntryId) -> NotCounted {
-    match world.machine(voter).and_then(Machine::node) {
-        _ if voter == leader.id() => NotCounted::InMemory,
-        None => NotCounted::Down,
-        Some(_) if status(world, voter) == Status::Paused => NotCounted::Paused,
-        Some(node) if node.forgets().is_some() => NotCounted::LostDisk,
-        Some(_) if !works(world, leader.id(), voter) => NotCounted::LinkCut,
-        Some(node) if node.current_term() > leader.current_term() => NotCounted::LaterTerm,
-        Some(node) if !node.log().holds(id) => NotCounted::NotReached,
-        Some(node) if node.durable_index() < id.index => NotCounted::InMemory,
-        Some(_) if !works(world, voter, leader.id()) => NotCounted::LinkBackCut,
-        Some(_) if acknowledges(world, voter, leader, id.index) => NotCounted::AnswerUnderWay,
-        Some(_) => NotCounted::Unheard,
+    if voter == leader.id() {
+        return NotCounted::InMemory;
+    }
+    let Some(node) = world.machine(voter).and_then(Machine::node) else { return NotCounted::Down };
+    if status(world, voter) == Status::Paused {
+        NotCounted::Paused
+    } else if node.forgets().is_some() {
+        NotCounted::LostDisk
+    } else if !works(world, leader.id(), voter) {
+        NotCounted::LinkCut
+    } else if node.current_term() > leader.current_term() {
+        NotCounted::LaterTerm
+    } else if !node.log().holds(id) {
+        NotCounted::NotReached
+    } else if node.durable_index() < id.index {
+        NotCounted::InMemory
+    } else if !works(world, voter, leader.id()) {
+        NotCounted::LinkBackCut
+    } else if acknowledges(world, voter, leader, id.index) {
+        NotCounted::AnswerUnderWay
+    } else {
+        NotCounted::Unheard
     }
 }
 
@@ -285,8 +307,10 @@ fn not_counted(world: &World, leader: &Node<Switchable>, voter: NodeId, id: Entr
 fn acknowledges(world: &World, voter: NodeId, leader: &Node<Switchable>, index: Index) -> bool {
     world.flights().any(|flight| match &*flight.payload {
         NetworkPayload::Peer(Message { from, to, term, body: Body::AppendEntriesReply(reply) }) => {
-            let ends = (*from, *to, *term) == (voter, leader.id(), leader.current_term());
-            ends && matches!(reply.outcome, AppendOutcome::Success { match_index } if match_index >= index)
+            *from == voter
+                && *to == leader.id()
+                && *term == leader.current_term()
+                && matches!(reply.outcome, AppendOutcome::Success { match_index } if match_index >= index)
         }
         _ => false,
     })

@@ -29,16 +29,16 @@ impl CrashLoss {
 pub fn crash_loss(machine: &Machine) -> CrashLoss {
     let Some(node) = machine.node() else { return CrashLoss::default() };
     let HardState { current_term, voted_for, .. } = machine.disk().hard_state();
-    let (kept, last) = (machine.disk().log(), node.log().last().index);
+    let last = node.log().last().index;
+    let last_on_disk = machine.disk().log().last().index;
     let first_lost = machine.disk().first_unsynced().unwrap_or(last.next());
     let removed = machine.disk().pending().filter_map(|write| write.truncate_from).min();
+    let is_vote_on_disk = node.current_term() == current_term && node.voted_for() == voted_for;
+    let lost_vote = if is_vote_on_disk { None } else { node.voted_for() };
     CrashLoss {
         entries: (first_lost <= last).then_some((first_lost, last)),
-        vote: node
-            .voted_for()
-            .filter(|vote| (node.current_term(), Some(*vote)) != (current_term, voted_for))
-            .map(|vote| (vote, node.current_term())),
+        vote: lost_vote.map(|candidate| (candidate, node.current_term())),
         term: (node.current_term() != current_term).then_some((node.current_term(), current_term)),
-        returns: removed.filter(|first| *first <= kept.last().index).map(|first| (first, kept.last().index)),
+        returns: removed.filter(|first| *first <= last_on_disk).map(|first| (first, last_on_disk)),
     }
 }

@@ -45,42 +45,41 @@ impl Analysis<'_> {
     /// Returns how a server's value of this key relates to those of the others. `None` while it is down.
     pub fn agreement(self, machine: &Machine, key: &str) -> Option<Agreement> {
         let applied = machine.node()?.last_applied();
+        if let Some(other) = self.opponent(machine, key) {
+            return Some(Agreement::Disagrees(other));
+        }
         let newest =
-            self.world.machines().iter().max_by_key(|it| it.node().map(|node| node.last_applied()))?;
-        Some(match self.opponent(machine, key) {
-            Some(other) => Agreement::Disagrees(other),
-            None if applied < newest.node()?.last_applied() && differ(self.world, machine, newest, key) => {
-                Agreement::Behind
-            }
-            None => Agreement::Current,
-        })
+            self.world.machines().iter().max_by_key(|other| other.node().map(|node| node.last_applied()))?;
+        let is_behind = applied < newest.node()?.last_applied() && differ(self.world, machine, newest, key);
+        Some(if is_behind { Agreement::Behind } else { Agreement::Current })
     }
 
     /// Returns a server with another value that has applied as many entries, or different ones.
     pub fn opponent(self, machine: &Machine, key: &str) -> Option<NodeId> {
-        let own = machine.node().filter(|_| self.is_broken())?;
+        if !self.is_broken() {
+            return None;
+        }
+        let own = machine.node()?;
         let others = self.world.machines().iter().filter(|other| differ(self.world, machine, other, key));
         let opponent = others.filter_map(Machine::node).find(|other| {
             let shared = own.last_applied().min(other.last_applied());
-            own.last_applied() == other.last_applied()
-                || own
-                    .log()
-                    .get(shared)
-                    .zip(other.log().get(shared))
-                    .is_some_and(|(ours, theirs)| ours != theirs)
+            let entries = own.log().get(shared).zip(other.log().get(shared));
+            let have_diverged = entries.is_some_and(|(ours, theirs)| ours != theirs);
+            own.last_applied() == other.last_applied() || have_diverged
         });
         opponent.map(|node| node.id())
     }
 
     /// Returns what a server did with the request that it has lately applied, if that was a repeat.
     pub fn latest_repeat(self, machine: &Machine) -> Option<Repeat> {
-        let mut own = self.recent(A_WHILE).filter(|event| event.node == Some(machine.id()));
-        let latest = own.find_map(|event| match &event.kind {
-            EventKind::Apply { entry, outcome: Some(_), .. } => Some(Some(entry.index)),
-            EventKind::Restart { .. } => Some(None),
-            _ => None,
-        });
-        repeat(machine, latest.flatten()?)
+        for event in self.recent(A_WHILE).filter(|event| event.node == Some(machine.id())) {
+            match &event.kind {
+                EventKind::Apply { entry, outcome: Some(_), .. } => return repeat(machine, entry.index),
+                EventKind::Restart { .. } => return None,
+                _ => {}
+            }
+        }
+        None
     }
 }
 
@@ -91,7 +90,8 @@ pub fn repeat(machine: &Machine, index: Index) -> Option<Repeat> {
     let earlier = (1..index.0).rev().take(LOOK_BACK).filter_map(|index| node.log().get(Index(index)));
     let before = earlier.filter_map(command).find(|other| other.client == own.client)?;
     // A request that found no session had no effect, and comes again with another stamp.
-    if (before.request, before.stamp.map(|it| it.since)) != (own.request, own.stamp.map(|it| it.since)) {
+    let has_same_stamp = before.stamp.map(|stamp| stamp.since) == own.stamp.map(|stamp| stamp.since);
+    if before.request != own.request || !has_same_stamp {
         return None;
     }
     if !node.rules().keeps(Rule::RequestAppliedOnce) {
@@ -120,11 +120,11 @@ pub fn value(world: &World, machine: &Machine, key: &str) -> Option<Option<Arc<s
 
 /// Whether a server's value comes from an entry that shows only its term, so that nobody could tell where it is from.
 pub fn is_invented(world: &World, machine: &Machine, key: &str) -> bool {
-    let own = value(world, machine, key).flatten();
+    let Some(value) = value(world, machine, key).flatten() else { return false };
     let given = world.setup().initial.disks.values().map(|disk| disk.log.len()).max().unwrap_or(0);
     let entries = (1..=given as u64).rev().filter_map(|index| machine.node()?.log().get(Index(index)));
     let mut hidden = entries.filter(|entry| has_only_term(world, entry.id())).filter_map(command);
-    own.is_some_and(|value| hidden.any(|it| it.op == Op::Set { key: key.into(), value: value.clone() }))
+    hidden.any(|command| command.op == Op::Set { key: key.into(), value: value.clone() })
 }
 
 fn differ(world: &World, one: &Machine, other: &Machine, key: &str) -> bool {

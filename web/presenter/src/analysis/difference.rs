@@ -1,4 +1,4 @@
-//! What looks like a broken promise, and is none: two leaders, or logs that differ.
+//! Harmless differences between servers, which a visitor may mistake for a violation: two leaders, or logs that differ.
 
 use mini_raft_core::raft::NodeId;
 use mini_raft_core::sim::{Machine, World};
@@ -22,24 +22,32 @@ pub enum Difference {
 
 /// Returns the most striking difference. `None` if there is none, or if harm may yet come of it.
 pub fn difference(world: &World) -> Option<Difference> {
-    let (committed, machines) = (world.committed(), world.machines());
-    let conflicts = |machine: &Machine| {
-        let last = log_of(machine).last();
-        let is_superseded = last.term < committed.term
-            && (last.index > committed.index || world.committed_term_at(last.index)? != last.term);
-        is_superseded.then_some(Difference::Conflict(machine.id()))
+    let machines = world.machines();
+    let difference = if let Some(node) = servers(world).find(|node| is_deposed(world, node)) {
+        Difference::OldLeader(node.id())
+    } else if let Some(machine) = machines.iter().find(|machine| has_conflict(world, machine)) {
+        Difference::Conflict(machine.id())
+    } else {
+        let machine = machines.iter().find(|machine| stays_behind(world, machine))?;
+        Difference::Behind(machine.id())
     };
-    let lags = |machine: &Machine| {
-        // A follower that the leader reaches is behind only for a moment.
-        let is_reached = || world.leader().is_some_and(|leader| reaches(world, leader, machine.id()));
-        (log_of(machine).last().index < committed.index && !is_reached())
-            .then_some(Difference::Behind(machine.id()))
-    };
-    let old_leader = servers(world).find(|node| is_deposed(world, node));
-    (old_leader.map(|node| Difference::OldLeader(node.id())))
-        .or_else(|| machines.iter().find_map(conflicts))
-        .or_else(|| machines.iter().find_map(lags))
-        .filter(|_| keeps_promises(world))
+    keeps_promises(world).then_some(difference)
+}
+
+/// Whether a server's last entry can never be committed, because an entry of a later term was committed without it.
+fn has_conflict(world: &World, machine: &Machine) -> bool {
+    let committed = world.committed();
+    let last = log_of(machine).last();
+    if last.term >= committed.term {
+        return false;
+    }
+    last.index > committed.index || world.committed_term_at(last.index).is_some_and(|term| term != last.term)
+}
+
+/// A follower that the leader reaches does not count: it is behind only for a moment.
+fn stays_behind(world: &World, machine: &Machine) -> bool {
+    log_of(machine).last().index < world.committed().index
+        && !world.leader().is_some_and(|leader| reaches(world, leader, machine.id()))
 }
 
 #[cfg(test)]

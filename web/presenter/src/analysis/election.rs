@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use mini_raft_core::raft::{Node, RoleName, Switchable};
+use mini_raft_core::raft::{Node, NodeId, RoleName, Switchable};
 use mini_raft_core::sim::{Machine, Status, World};
 use mini_raft_core::time::Micros;
 use mini_raft_course::what_if::ballot::{Ballot, Eligibility, ballot};
@@ -36,23 +36,42 @@ pub fn slow_network(world: &World) -> Option<SlowNetwork> {
     if world.record().is_some() {
         return None;
     }
-    let mean = |(least, most): (Micros, Micros)| (least.0 + most.0) / 2;
-    let times = |machine: &Machine| {
-        let node = voting_node(world, machine.id())?;
-        let one_way = |from, to| world.network().link(from, to).map_or(0, |link| mean(link.latency));
-        let round_trip = |voter| match voter {
-            _ if voter == node.id() => 0,
-            _ if reaches(world, node.id(), voter) => one_way(node.id(), voter) + one_way(voter, node.id()),
-            _ => u64::MAX,
-        };
-        let Reverse(round_trip) =
-            node.configuration().reached(0, |voter| Reverse(round_trip(voter)), Reverse(u64::MAX));
-        let timeout =
-            Micros((mean(world.setup().config.election_timeout) as f64 / machine.clock_rate()) as u64);
-        (round_trip < u64::MAX).then_some(SlowNetwork { round_trip: Micros(round_trip), timeout })
-    };
-    let spare_time = |times: &SlowNetwork| times.timeout.0 as i64 - times.round_trip.0 as i64;
-    world.machines().iter().filter_map(times).max_by_key(spare_time).filter(|best| spare_time(best) < 0)
+    let times = world.machines().iter().filter_map(|machine| election_times(world, machine));
+    let best = times.max_by_key(|times| times.timeout.0 as i64 - times.round_trip.0 as i64)?;
+    (best.timeout < best.round_trip).then_some(best)
+}
+
+/// Returns the times that this server would have as a candidate. `None` if it cannot vote, or reaches no majority.
+fn election_times(world: &World, machine: &Machine) -> Option<SlowNetwork> {
+    const NEVER: u64 = u64::MAX;
+    let node = voting_node(world, machine.id())?;
+    // `reached` finds the highest value that a majority has. Reversed, that is the shortest time in which one answers.
+    let Reverse(round_trip) = node.configuration().reached(
+        0,
+        |voter| Reverse(mean_round_trip(world, node.id(), voter).unwrap_or(NEVER)),
+        Reverse(NEVER),
+    );
+    if round_trip == NEVER {
+        return None;
+    }
+    let timeout = mean(world.setup().config.election_timeout) as f64 / machine.clock_rate();
+    Some(SlowNetwork { round_trip: Micros(round_trip), timeout: Micros(timeout as u64) })
+}
+
+/// In microseconds. `None` if the candidate does not reach the voter.
+fn mean_round_trip(world: &World, candidate: NodeId, voter: NodeId) -> Option<u64> {
+    if voter == candidate {
+        return Some(0);
+    }
+    if !reaches(world, candidate, voter) {
+        return None;
+    }
+    let one_way = |from, to| world.network().link(from, to).map_or(0, |link| mean(link.latency));
+    Some(one_way(candidate, voter) + one_way(voter, candidate))
+}
+
+fn mean((least, most): (Micros, Micros)) -> u64 {
+    (least.0 + most.0) / 2
 }
 
 /// Returns the running candidates and pre-candidates.

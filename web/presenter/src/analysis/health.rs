@@ -1,5 +1,7 @@
 //! The states of a cluster, summed up in one verdict.
 
+use mini_raft_core::raft::NodeId;
+
 use super::Analysis;
 use super::election::{SlowNetwork, reaches};
 use super::states::State;
@@ -21,16 +23,17 @@ pub enum Health {
 
 impl Analysis<'_> {
     pub fn health(self) -> Health {
-        let reaches_all = |leader| {
-            let voters = self.node(leader).map(|node| node.configuration().all_voters()).unwrap_or_default();
-            voters.into_iter().all(|voter| reaches(self.world, leader, voter))
-        };
-        let verdict = |state| match state {
-            State::Leading { leader } if reaches_all(leader) => Some(Health::Healthy),
+        let verdict = self.states().into_iter().find_map(|state| match state {
+            State::Leading { leader } if self.reaches_all_voters(leader) => Some(Health::Healthy),
             State::Leading { .. } | State::Degraded { .. } => Some(Health::Degraded),
             State::TooSlow(slow) => Some(Health::TooSlow(slow)),
             _ => state.is_deadlock().then_some(Health::NoMajority),
-        };
-        self.states().into_iter().find_map(verdict).unwrap_or(Health::NoLeader)
+        });
+        verdict.unwrap_or(Health::NoLeader)
+    }
+
+    fn reaches_all_voters(self, leader: NodeId) -> bool {
+        let voters = self.node(leader).map(|node| node.configuration().all_voters()).unwrap_or_default();
+        voters.into_iter().all(|voter| reaches(self.world, leader, voter))
     }
 }

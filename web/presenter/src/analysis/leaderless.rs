@@ -1,7 +1,7 @@
 //! What to expect while there is no leader.
 
 use mini_raft_core::raft::NodeId;
-use mini_raft_core::sim::{Machine, Status, World};
+use mini_raft_core::sim::{Status, World};
 use mini_raft_course::what_if::ballot::Ballot;
 
 use super::Analysis;
@@ -64,15 +64,23 @@ impl Analysis<'_> {
 }
 
 fn stuck(world: &World, best: Option<Ballot>) -> Stuck {
-    let servers = |is_it: &dyn Fn(&Machine) -> bool| -> Vec<NodeId> {
-        world.machines().iter().filter(|machine| is_it(machine)).map(Machine::id).collect()
-    };
-    let with_disk = |status| servers(&|machine| machine.status() == status && !has_lost_disk(world, machine));
+    let mut down = Vec::new();
+    let mut paused = Vec::new();
+    let mut lost_disks = Vec::new();
+    for machine in world.machines() {
+        if has_lost_disk(world, machine) {
+            lost_disks.push(machine.id());
+        } else if machine.status() == Status::Crashed {
+            down.push(machine.id());
+        } else if machine.status() == Status::Paused {
+            paused.push(machine.id());
+        }
+    }
     Stuck {
         best,
-        down: with_disk(Status::Crashed),
-        paused: with_disk(Status::Paused),
-        lost_disks: servers(&|machine| has_lost_disk(world, machine)),
+        down,
+        paused,
+        lost_disks,
         has_cuts: world.network().links().any(|(_, _, link)| link.cut),
         has_total_loss: world.network().links().any(|(_, _, link)| !link.cut && link.loss >= 1.0),
         is_final: lost_too_many_disks(world),

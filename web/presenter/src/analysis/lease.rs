@@ -21,25 +21,30 @@ impl Analysis<'_> {
     pub fn lease(self, machine: &Machine) -> Option<Lease> {
         let lease = machine.node()?.lease()?;
         let length = (lease.end - lease.start).0 as f64;
-        let left = |length: f64, age: f64| fraction(length - age, length);
         let own_age = (machine.to_local(self.world.now()) - lease.start).0 as f64;
-        let true_age =
-            convert(own_age, self.rates(machine.id()).iter().map(|(span, rate)| (span * rate, 1.0 / rate)));
-        let others = self.world.machines().iter().filter(|it| it.id() != machine.id() && it.node().is_some());
+        // A span of true time lasts `span * rate` by the server's own clock.
+        let rates = self.rates(machine.id());
+        let true_age = convert(own_age, rates.iter().map(|(span, rate)| (span * rate, 1.0 / rate)));
+        let has_drifted = (true_age - own_age).abs() > 1.0;
+
+        let others =
+            self.world.machines().iter().filter(|other| other.id() != machine.id() && other.node().is_some());
         let fast = others.filter(|other| other.clock_rate() > 1.0);
         let ages = fast.map(|other| convert(true_age, self.rates(other.id()).into_iter()));
         // The others wait longer than the lease, which leaves room for some drift.
-        let wait = self.world.setup().config.election_timeout.0.0 as f64;
+        let (shortest_timeout, _) = self.world.setup().config.election_timeout;
+        let wait = shortest_timeout.0 as f64;
         Some(Lease {
-            by_own_clock: left(length, own_age),
-            by_true_time: ((true_age - own_age).abs() > 1.0).then(|| left(length, true_age)),
-            fastest_wait: ages.reduce(f64::max).map(|age| left(wait, age)),
+            by_own_clock: fraction(length - own_age, length),
+            by_true_time: has_drifted.then(|| fraction(length - true_age, length)),
+            fastest_wait: ages.reduce(f64::max).map(|age| fraction(wait - age, wait)),
         })
     }
 
     /// Returns for how many true microseconds a clock has had each of its rates, from now backwards.
     fn rates(self, id: NodeId) -> Vec<(f64, f64)> {
-        let (mut rates, mut until) = (Vec::new(), self.world.now());
+        let mut rates = Vec::new();
+        let mut until = self.world.now();
         for event in self.past.important.milestones().rev() {
             if let EventKind::Fault(Command::Clock { node, rate }) = event.kind
                 && node == Target::Node(id)
@@ -48,13 +53,17 @@ impl Analysis<'_> {
                 until = event.at;
             }
         }
-        let unchanged = self.world.machine(id).filter(|_| rates.is_empty());
-        rates.push((f64::INFINITY, unchanged.map_or(1.0, Machine::clock_rate)));
+        // Before its first change, a clock is taken to have been exact.
+        let first_rate =
+            if rates.is_empty() { self.world.machine(id).map_or(1.0, Machine::clock_rate) } else { 1.0 };
+        rates.push((f64::INFINITY, first_rate));
         rates
     }
 }
 
 /// Converts an age to another clock, given the length of each span of the past and the factor in it.
+///
+/// The latest span comes first. With the spans (10, 2.0) and (∞, 1.0), an age of 30 becomes 10 × 2 + 20 × 1 = 40.
 fn convert(mut age: f64, spans: impl Iterator<Item = (f64, f64)>) -> f64 {
     let mut converted = 0.0;
     for (span, factor) in spans {

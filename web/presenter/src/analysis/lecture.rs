@@ -39,32 +39,36 @@ impl<'a> Analysis<'a> {
     /// Returns the last entry that a server has applied in this move although it repeats a request.
     pub fn repeated_entry(self) -> Option<(NodeId, Index, Repeat)> {
         self.of_move().find_map(|event| {
-            let (EventKind::Apply { entry, .. }, Some(node)) = (&event.kind, event.node) else { return None };
+            let EventKind::Apply { entry, .. } = &event.kind else { return None };
+            let node = event.node?;
             Some((node, entry.index, repeat(self.world.machine(node)?, entry.index)?))
         })
     }
 
     /// Returns the event with which a leader has released a read in this move.
     pub fn released_read(self) -> Option<&'a Event> {
-        self.of_move().find(|it| matches!(it.kind, EventKind::Fact(Fact::ReadConfirmed { .. })))
+        self.of_move().find(|event| matches!(event.kind, EventKind::Fact(Fact::ReadConfirmed { .. })))
     }
 
     /// Returns the event that says most about a delivery: the last rule that the receiver applied, or else the delivery.
     pub fn result_of_delivery(self, message: u64) -> Option<&'a Event> {
-        self.of_move().find(|it| matches!(it.kind, EventKind::Fact(_))).or(self.past.end_of(message))
+        self.of_move().find(|event| matches!(event.kind, EventKind::Fact(_))).or(self.past.end_of(message))
     }
 
     /// Whether no message waits because a cut has lost them in this move.
     pub fn is_all_cut_off(self) -> bool {
-        let is_cut = |event: &Event| matches!(event.kind, EventKind::Drop { why: DropReason::Cut, .. });
-        self.world.waits() && !self.world.flights().any(Flight::held) && self.of_move().any(is_cut)
+        self.world.waits()
+            && !self.world.flights().any(Flight::held)
+            && self.of_move().any(|event| matches!(event.kind, EventKind::Drop { why: DropReason::Cut, .. }))
     }
 
     /// Returns the receivers of the messages that this move has lost.
     pub fn missed_receivers(self) -> BTreeSet<&'a Endpoint> {
-        let lost =
-            |event: &'a Event| if let EventKind::Drop { to, .. } = &event.kind { Some(to) } else { None };
-        self.of_move().filter_map(lost).collect()
+        let receivers = self.of_move().filter_map(|event| match &event.kind {
+            EventKind::Drop { to, .. } => Some(to),
+            _ => None,
+        });
+        receivers.collect()
     }
 
     /// Returns the entry that a leader has counted last in this move, if it is of an old term and this voter has it.
@@ -76,17 +80,26 @@ impl<'a> Analysis<'a> {
             ) => Some((self.node(event.node?)?, index)),
             _ => None,
         })?;
-        let entry = leader.log().get(index).filter(|it| it.term < leader.current_term())?.id();
+        let entry = leader.log().get(index)?.id();
+        if entry.term >= leader.current_term() {
+            return None;
+        }
         let counts = self.copies(leader, index, Answer::Yes);
-        counts.iter().any(|it| it.answers.contains(&(voter, Answer::Yes))).then(|| OldEntry {
+        if !counts.iter().any(|count| count.answers.contains(&(voter, Answer::Yes))) {
+            return None;
+        }
+        Some(OldEntry {
             leader: leader.id(),
             copies: KnownCopies { entry, counts },
             is_committed: leader.commit_index() >= index,
         })
     }
 
+    /// Finds a follower that has the leader's last entry of an old term, but has not answered the leader yet.
+    /// `None` unless the leader lacks just this one copy for a majority, and some other log lacks the entry.
     pub fn unasked_follower(self) -> Option<Unasked> {
-        let (world, leader) = (self.world, self.world.leading()?);
+        let world = self.world;
+        let leader = world.leading()?;
         let open = leader.log().iter_from(leader.commit_index().next());
         let entry = open.take_while(|entry| entry.term < leader.current_term()).last()?.id();
         let counts = self.copies(leader, entry.index, Answer::Yes);
@@ -95,26 +108,31 @@ impl<'a> Analysis<'a> {
             !progress.answered
                 && count.answers.contains(&(*id, Answer::Open))
                 && reaches(world, leader.id(), *id)
-                && world.machine(*id).is_some_and(|it| log_of(it).last() == entry)
+                && world.machine(*id).is_some_and(|machine| log_of(machine).last() == entry)
         })?;
-        let is_everywhere = world.machines().iter().all(|it| log_of(it).holds(entry));
-        (count.yes() + 1 == count.needed && !is_everywhere).then(|| Unasked {
-            leader: leader.id(),
-            follower,
-            known: KnownCopies { entry, counts },
-        })
+        let is_everywhere = world.machines().iter().all(|machine| log_of(machine).holds(entry));
+        if count.missing() != 1 || is_everywhere {
+            return None;
+        }
+        Some(Unasked { leader: leader.id(), follower, known: KnownCopies { entry, counts } })
     }
 
-    /// Assumes that all answers are in.
+    /// Returns why the latest term has candidates but no leader, assuming that all answers have arrived.
     pub fn lost_election(self) -> Option<LostElection> {
         let term = running(self.world).map(Node::current_term).max()?;
-        let those =
-            |role| running(self.world).filter(move |it| (it.current_term(), it.role()) == (term, role));
-        let first = those(RoleName::Candidate).next().filter(|_| those(RoleName::Leader).next().is_none())?;
-        let count = self.vote_tally(first)?.counts.into_iter().find(|it| !it.is_enough())?;
-        let (candidate, candidates) = (first.id(), Vec::from_iter(those(RoleName::Candidate).map(Node::id)));
-        Some(match self.votes(first).missing().remove(&NoVote::MoreUpToDate) {
-            _ if candidates.len() > 1 => LostElection::Split { candidates, needed: count.needed },
+        let in_term = || running(self.world).filter(|node| node.current_term() == term);
+        if in_term().any(|node| node.role() == RoleName::Leader) {
+            return None;
+        }
+        let candidates: Vec<NodeId> =
+            in_term().filter(|node| node.role() == RoleName::Candidate).map(Node::id).collect();
+        let candidate = *candidates.first()?;
+        let node = self.node(candidate)?;
+        let count = self.vote_tally(node)?.counts.into_iter().find(|count| !count.is_enough())?;
+        if candidates.len() > 1 {
+            return Some(LostElection::Split { candidates, needed: count.needed });
+        }
+        Some(match self.votes(node).missing().remove(&NoVote::MoreUpToDate) {
             Some(refused_by) => LostElection::OldLog { candidate, refused_by },
             None => LostElection::TooFew { candidate, count },
         })

@@ -13,7 +13,7 @@ use super::tally::last_old_entry;
 use super::{A_WHILE, Analysis};
 use crate::history::past_events::Past;
 
-/// So many new commands end the news of all logs, because the entries that it is about move out of sight.
+/// This many new commands end the news of all logs, because the entries that it is about move out of sight.
 const PROPOSALS_MAX: usize = 2;
 
 /// The one thing to show about a log.
@@ -66,15 +66,44 @@ impl LogNews {
 impl<'a> Analysis<'a> {
     /// Returns what has lately happened to each log.
     pub fn log_events(self) -> Vec<Option<LogNews>> {
-        let Analysis { world, past, .. } = self;
+        let world = self.world;
+        let mut news = self.replay_log_events();
+        for (own, machine) in news.iter_mut().zip(world.machines()) {
+            own.take_if(|news| !is_current(news, machine, world));
+            if member(world, machine.id()) == MemberKind::Forgetful {
+                *own = Some(LogNews::LostDisk);
+            }
+        }
+        if !news.iter().flatten().any(is_vote_about_logs) {
+            for own in &mut news {
+                own.take_if(|news| matches!(news, LogNews::Voted { .. }));
+            }
+        }
+        news
+    }
+
+    /// Returns how many of the latest events are recent enough to be the news of a log.
+    fn recent_event_count(self) -> usize {
+        let mut count = 0;
         let mut proposals = 0;
-        let recent = self.recent(A_WHILE).take_while(|event| {
-            proposals += usize::from(matches!(event.kind, EventKind::Fact(Fact::Proposed { .. })));
-            proposals < PROPOSALS_MAX
-        });
+        for event in self.recent(A_WHILE) {
+            if matches!(event.kind, EventKind::Fact(Fact::Proposed { .. })) {
+                proposals += 1;
+            }
+            if proposals == PROPOSALS_MAX {
+                break;
+            }
+            count += 1;
+        }
+        count
+    }
+
+    /// Goes through the recent events in order, and returns the last news that they bring for each log.
+    fn replay_log_events(self) -> Vec<Option<LogNews>> {
+        let Analysis { world, past, .. } = self;
         let mut news = vec![None; world.machines().len()];
         let mut conflict = None;
-        for event in past.events.range(past.events.len() - recent.count()..) {
+        for event in past.events.range(past.events.len() - self.recent_event_count()..) {
             let Some(own) = event.node.and_then(|node| news.get_mut(node.0 as usize)) else { continue };
             match &event.kind {
                 EventKind::Crash { .. } | EventKind::Sight { .. } => *own = None,
@@ -83,7 +112,9 @@ impl<'a> Analysis<'a> {
                     conflict = Some((event, *ours, *last))
                 }
                 EventKind::Fact(Fact::AppendAccepted { leader, prev_log, .. }) => {
-                    if let Some((removal, first, last)) = conflict.take_if(|(it, ..)| it.node == event.node) {
+                    if let Some((removal, first, last)) =
+                        conflict.take_if(|(removal, ..)| removal.node == event.node)
+                    {
                         *own = Some(LogNews::Replaced {
                             leader: *leader,
                             matched: *prev_log,
@@ -106,27 +137,11 @@ impl<'a> Analysis<'a> {
                 // A follower that was merely behind is no news once the leader has its answer.
                 EventKind::Fact(Fact::MatchAdvanced { follower, .. }) => {
                     if let Some(news) = news.get_mut(follower.0 as usize) {
-                        news.take_if(|it| matches!(it, LogNews::Matched { .. }));
+                        news.take_if(|news| matches!(news, LogNews::Matched { .. }));
                     }
                 }
                 EventKind::Fact(fact) => observe(own, fact),
                 _ => {}
-            }
-        }
-        for (own, machine) in news.iter_mut().zip(world.machines()) {
-            own.take_if(|news| !is_current(news, machine, world));
-            if member(world, machine.id()) == MemberKind::Forgetful {
-                *own = Some(LogNews::LostDisk);
-            }
-        }
-        // An election is about logs only if they end in different terms, or cost a vote.
-        let is_about_logs = |news: &LogNews| match news {
-            LogNews::Voted { ours, theirs, is_granted, .. } => ours.term != theirs.term || !is_granted,
-            _ => false,
-        };
-        if !news.iter().flatten().any(is_about_logs) {
-            for own in &mut news {
-                own.take_if(|it| matches!(it, LogNews::Voted { .. }));
             }
         }
         news
@@ -172,12 +187,28 @@ impl<'a> Analysis<'a> {
     }
 }
 
+/// An election is about logs only if they end in different terms, or cost a vote.
+fn is_vote_about_logs(news: &LogNews) -> bool {
+    match news {
+        LogNews::Voted { ours, theirs, is_granted, .. } => ours.term != theirs.term || !is_granted,
+        _ => false,
+    }
+}
+
 /// Returns the two sides of the paper's Figure 8: a leader whose old entry is on a majority, and its rival.
 fn endangered_entry(world: &World) -> Option<[(NodeId, LogNews); 2]> {
-    let leader = world.leading().filter(|it| !it.configuration().is_joint() && keeps_promises(world))?;
+    let leader = world.leading()?;
+    if leader.configuration().is_joint() || !keeps_promises(world) {
+        return None;
+    }
     let entry = last_old_entry(leader)?;
-    let has_it = |voter| world.machine(voter).is_some_and(|machine| log_of(machine).holds(entry));
-    let fate = leader.configuration().decides(0, has_it).then(|| fate(world, leader.id(), entry))?;
+    let is_on_majority = leader
+        .configuration()
+        .decides(0, |voter| world.machine(voter).is_some_and(|machine| log_of(machine).holds(entry)));
+    if !is_on_majority {
+        return None;
+    }
+    let fate = fate(world, leader.id(), entry);
     let Risk::Rival(rival) = fate.risk else { return None };
     Some([
         (leader.id(), LogNews::Uncounted { entry, copies: fate.copies }),
@@ -185,6 +216,8 @@ fn endangered_entry(world: &World) -> Option<[(NodeId, LogNews); 2]> {
     ])
 }
 
+/// Updates the news of a log with a fact of its server. Refusals of the same leader add up; other news replaces the
+/// old.
 fn observe(news: &mut Option<LogNews>, fact: &Fact) {
     *news = match *fact {
         Fact::AppendRefused { leader, prev_log, .. } => {
@@ -226,7 +259,8 @@ fn is_current(news: &LogNews, machine: &Machine, world: &World) -> bool {
         LogNews::Voted { candidate, term, ours, .. } => {
             let candidate = world.machine(candidate).and_then(Machine::node);
             log.last() == ours
-                && candidate.is_some_and(|it| it.role() != RoleName::Follower && it.current_term() <= term)
+                && candidate
+                    .is_some_and(|node| node.role() != RoleName::Follower && node.current_term() <= term)
         }
         LogNews::Refused { leader, ref tries } => {
             let compacted = world.machine(leader).map(|leader| log_of(leader).snapshot_id().index);

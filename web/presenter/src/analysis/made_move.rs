@@ -32,7 +32,7 @@ pub(crate) enum Made<'a> {
 }
 
 impl Made<'_> {
-    /// `steps` is not empty.
+    /// Recognises a move by its commands. `steps` must not be empty.
     pub(crate) fn of(steps: &[(Micros, Command)]) -> Made<'_> {
         let commands = || steps.iter().map(|(_, command)| command);
         let copy = commands().find_map(|command| match command {
@@ -41,10 +41,16 @@ impl Made<'_> {
             }
             _ => None,
         });
+        if let Some(copy) = copy {
+            return copy;
+        }
+        if commands().any(|command| *command == let_it_run()) {
+            return Made::LetRun;
+        }
+        // A large move, such as a whole election, also decides which messages arrive.
         let is_large = commands().any(steers);
-        let main = commands().find(|it| is_main(it)).unwrap_or(&steps[0].1);
-        copy.unwrap_or_else(|| match main {
-            _ if commands().any(|it| *it == let_it_run()) => Made::LetRun,
+        let main = commands().find(|command| is_main(command)).unwrap_or(&steps[0].1);
+        match main {
             Command::Timeout { node } if is_large => Made::Elect(*node),
             Command::Timeout { node } if commands().next_back() == Some(main) => Made::Heartbeat(*node),
             Command::Timeout { node } => Made::TimeOut(*node),
@@ -56,15 +62,17 @@ impl Made<'_> {
             Command::Duplicate(filter) => Made::Duplicate(filter),
             Command::Network { .. } => Made::Resume,
             _ => Made::Fault(main),
-        })
+        }
     }
 
     /// Whether a small move is about this server's heartbeat, or about a message from or to it.
     pub(crate) fn involves(self, node: NodeId) -> bool {
         match self {
-            Made::Heartbeat(it) | Made::Ask(&Command::Request { to: it, .. }) => it == node.into(),
-            Made::Deliver(it) | Made::Lose(it) | Made::Duplicate(it) => {
-                [it.from, it.to].contains(&Some(node.into()))
+            Made::Heartbeat(server) | Made::Ask(&Command::Request { to: server, .. }) => {
+                server == node.into()
+            }
+            Made::Deliver(message) | Made::Lose(message) | Made::Duplicate(message) => {
+                [message.from, message.to].contains(&Some(node.into()))
             }
             _ => false,
         }

@@ -51,6 +51,8 @@ pub const BRIEFLY: Micros = Micros::from_millis(70);
 const A_WHILE: Micros = Micros::from_millis(500);
 /// The latency up to which these two apply. They are longer in a run whose messages take longer.
 const USUAL_LATENCY: Micros = Micros::from_millis(20);
+/// In such a run, they are at most this many times as long.
+const STRETCH_MAX: u64 = 8;
 /// News also ends after this many events, because the page has no more after a jump.
 const EVENTS_MAX: usize = 1_000;
 
@@ -84,7 +86,8 @@ impl<'a> Analysis<'a> {
 
     /// Returns the moment from which on something is news, if it is so for this span of time.
     fn since(self, span: Micros) -> Micros {
-        let stretch = (self.world.setup().network.latency.1.0 / USUAL_LATENCY.0).clamp(1, 8);
+        let (_, longest_latency) = self.world.setup().network.latency;
+        let stretch = (longest_latency.0 / USUAL_LATENCY.0).clamp(1, STRETCH_MAX);
         self.move_began_at.unwrap_or(self.world.now() - Micros(span.0 * stretch))
     }
 

@@ -66,7 +66,7 @@ pub enum News {
         leader: NodeId,
         refusal: Refusal,
     },
-    /// A leader has committed a configuration that is not joint, with so many voters and learners.
+    /// A leader has committed a configuration that is not joint, with this many voters and learners.
     MembersCommitted {
         leader: NodeId,
         voters: usize,
@@ -213,7 +213,9 @@ fn news(event: &Event, world: &World, past: Past) -> Option<News> {
         }
         (EventKind::Restart { hard_state, last, .. }, Some(node)) => {
             // The first start of a server is no news.
-            world.machine(node).filter(|machine| machine.boots() > 1)?;
+            if world.machine(node)?.boots() <= 1 {
+                return None;
+            }
             News::Restarted {
                 node,
                 is_empty: hard_state.current_term == Term::ZERO && *last == EntryId::ZERO,
@@ -229,8 +231,11 @@ fn news(event: &Event, world: &World, past: Past) -> Option<News> {
 fn of_fact(fact: &Fact, node: NodeId, term: Term, world: &World) -> Option<News> {
     Some(match *fact {
         Fact::RoleChanged { term, why: RoleReason::ElectionWon { votes, .. }, .. } => {
-            let winner = world.machine(node).and_then(Machine::node).filter(|it| it.current_term() == term);
-            News::Won { node, term, votes: votes.saturating_sub(winner.is_some_and(won_as_outsider).into()) }
+            let winner = world.machine(node).and_then(Machine::node);
+            let is_own_vote_void =
+                winner.is_some_and(|winner| winner.current_term() == term && won_as_outsider(winner));
+            let votes = if is_own_vote_void { votes.saturating_sub(1) } else { votes };
+            News::Won { node, term, votes }
         }
         Fact::RoleChanged { from: RoleName::Leader, why, .. } => match why {
             RoleReason::HigherTerm { from, term, .. } => News::Deposed { node, by: from, term },
@@ -244,74 +249,102 @@ fn of_fact(fact: &Fact, node: NodeId, term: Term, world: &World) -> Option<News>
         }
         Fact::SnapshotInstalled { .. } => News::SnapshotInstalled { node },
         Fact::ChangeRefused { refusal } => News::ChangeRefused { leader: node, refusal },
-        Fact::Committed { from, to, .. } => {
-            let mut logs = world.machines().iter().filter_map(Machine::node).map(|server| server.log());
-            let log = logs.find(|log| log.get(to).is_some_and(|entry| entry.term == term))?;
-            let committed = (from.0 + 1..=to.0).rev().map_while(|index| log.get(Index(index)));
-            let mut configurations = committed.filter_map(|entry| match &entry.payload {
-                // A new leader commits old entries again, and those are no news.
-                Payload::Configuration(configuration) if entry.term == term => Some(configuration),
-                _ => None,
-            });
-            match configurations.find(|configuration| !configuration.is_joint()) {
-                Some(members) => {
-                    let (voters, learners) = (members.voters().len(), members.learners().len());
-                    News::MembersCommitted { leader: node, voters, learners }
-                }
-                None => News::Committed { leader: node, op: op_of(log.get(to)?)? },
-            }
-        }
+        Fact::Committed { from, to, .. } => of_commit(node, from, EntryId { term, index: to }, world)?,
         _ => return None,
     })
 }
 
+/// Returns the news that a leader has committed the entries after `from`, up to `last`: a finished change of members if
+/// one is among them, or else the last command.
+fn of_commit(leader: NodeId, from: Index, last: EntryId, world: &World) -> Option<News> {
+    let EntryId { term, index: to } = last;
+    // The leader may have crashed since, so any log with that entry will do.
+    let mut logs = world.machines().iter().filter_map(Machine::node).map(|server| server.log());
+    let log = logs.find(|log| log.get(to).is_some_and(|entry| entry.term == term))?;
+    let committed = (from.0 + 1..=to.0).rev().map_while(|index| log.get(Index(index)));
+    let mut configurations = committed.filter_map(|entry| match &entry.payload {
+        // A new leader commits old entries again, and those are no news.
+        Payload::Configuration(configuration) if entry.term == term => Some(configuration),
+        _ => None,
+    });
+    Some(match configurations.find(|configuration| !configuration.is_joint()) {
+        Some(members) => News::MembersCommitted {
+            leader,
+            voters: members.voters().len(),
+            learners: members.learners().len(),
+        },
+        None => News::Committed { leader, op: op_of(log.get(to)?)? },
+    })
+}
+
 fn of_command(command: &Command, event: &Event, world: &World, past: Past) -> Option<News> {
-    // One action of the user may be several commands, at the same moment.
-    let is_simultaneous = |other: &Event| other.at == event.at;
-    let links = |of: fn(&Command) -> Option<(NodeId, NodeId, bool)>| -> Vec<(NodeId, NodeId, bool)> {
-        let earlier = past.important.milestones().rev().skip_while(|other| other.seq > event.seq);
-        let link =
-            |other: &Event| if let EventKind::Fault(command) = &other.kind { of(command) } else { None };
-        earlier.take_while(|other| is_simultaneous(other)).map_while(link).collect()
-    };
     Some(match command {
-        Command::Cut { .. } => match one_link(&links(cut_link)) {
-            Some((from, to, both)) => News::Cut { from, to, both },
+        Command::Cut { .. } => match one_link(&changed_links(event, past, cut_link)) {
+            Some(Link { from, to, both }) => News::Cut { from, to, both },
             None => News::Partitioned,
         },
         Command::Heal { .. } => {
-            News::Healed { link: one_link(&links(healed_link)).map(|(from, to, _)| (from, to)) }
+            let link = one_link(&changed_links(event, past, healed_link));
+            News::Healed { link: link.map(|link| (link.from, link.to)) }
         }
         Command::Partition { groups } if groups.iter().any(|group| group.len() == world.machines().len()) => {
             News::Healed { link: None }
         }
         Command::Partition { .. } => News::Partitioned,
-        Command::Members { add, remove, learners } => {
-            let ids = |targets: &[Target]| targets.iter().filter_map(|it| world.find(*it).ok()).collect();
-            News::ChangeAsked { add: ids(add), remove: ids(remove), learners: ids(learners) }
-        }
+        Command::Members { add, remove, learners } => News::ChangeAsked {
+            add: node_ids(world, add),
+            remove: node_ids(world, remove),
+            learners: node_ids(world, learners),
+        },
         Command::Drop(filter) if filter.id.is_some() => News::Dropped,
         _ => return None,
     })
 }
 
-fn cut_link(command: &Command) -> Option<(NodeId, NodeId, bool)> {
+fn node_ids(world: &World, targets: &[Target]) -> Vec<NodeId> {
+    targets.iter().filter_map(|target| world.find(*target).ok()).collect()
+}
+
+/// A link between two servers, in one direction or in both.
+#[derive(Clone, Copy)]
+struct Link {
+    from: NodeId,
+    to: NodeId,
+    both: bool,
+}
+
+/// Returns the links that `link_of` finds in this event and in those just before it, the latest first. One action
+/// of the user may be several commands, at the same moment.
+fn changed_links(event: &Event, past: Past, link_of: fn(&Command) -> Option<Link>) -> Vec<Link> {
+    let earlier = past.important.milestones().rev().skip_while(|other| other.seq > event.seq);
+    let simultaneous = earlier.take_while(|other| other.at == event.at);
+    let links = simultaneous.map_while(|other| match &other.kind {
+        EventKind::Fault(command) => link_of(command),
+        _ => None,
+    });
+    links.collect()
+}
+
+fn cut_link(command: &Command) -> Option<Link> {
     match *command {
-        Command::Cut { from: Target::Node(from), to: Target::Node(to), both } => Some((from, to, both)),
+        Command::Cut { from: Target::Node(from), to: Target::Node(to), both } => {
+            Some(Link { from, to, both })
+        }
         _ => None,
     }
 }
 
-fn healed_link(command: &Command) -> Option<(NodeId, NodeId, bool)> {
+fn healed_link(command: &Command) -> Option<Link> {
     let Command::Heal { link: Some(link) } = command else { return None };
     cut_link(&Command::Cut { from: link.from, to: link.to, both: link.both })
 }
 
-/// Returns the ends of the link, and whether both directions are meant, if these are all the same link.
-fn one_link(links: &[(NodeId, NodeId, bool)]) -> Option<(NodeId, NodeId, bool)> {
-    let (from, to, _) = *links.last()?;
-    let is_same = links.iter().all(|(one, other, _)| [(from, to), (to, from)].contains(&(*one, *other)));
-    is_same.then(|| (from, to, links.iter().any(|(one, _, both)| *both || *one == to)))
+/// Merges these links into one, if all are between the same two servers.
+fn one_link(links: &[Link]) -> Option<Link> {
+    let Link { from, to, .. } = *links.last()?;
+    let is_same = links.iter().all(|link| [(from, to), (to, from)].contains(&(link.from, link.to)));
+    let both = links.iter().any(|link| link.both || link.from == to);
+    is_same.then_some(Link { from, to, both })
 }
 
 /// Whether a node was a leader just before this event.

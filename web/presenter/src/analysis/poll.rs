@@ -35,40 +35,59 @@ pub fn poll<'a>(world: &World, news: impl Fn(NodeId) -> Option<&'a LogNews>) -> 
         _ => None,
     });
     let latest = asked_for.fold(latest_term(world), Term::max);
-    let choice = |machine: &Machine| match (vote_of(machine), news(machine.id())) {
-        ((term, Some(candidate)), _) if term == latest => Choice::For(candidate),
-        (_, Some(&LogNews::Voted { term, is_granted: false, .. })) if term == latest => Choice::HasNewerLog,
-        (_, Some(&LogNews::Voted { term, candidate, pre_vote: true, .. })) if term == latest => {
-            Choice::WouldVote(candidate)
+    let choices = world.machines().iter().map(|machine| choice(world, machine, news(machine.id()), latest));
+    Poll { term: latest, choices: choices.collect() }
+}
+
+/// Returns what a server has done with its vote in the term `latest`.
+fn choice(world: &World, machine: &Machine, news: Option<&LogNews>, latest: Term) -> Choice {
+    let (own_term, vote) = vote_of(machine);
+    if own_term == latest
+        && let Some(candidate) = vote
+    {
+        return Choice::For(candidate);
+    }
+    if let Some(&LogNews::Voted { term, candidate, is_granted, pre_vote, .. }) = news
+        && term == latest
+    {
+        if !is_granted {
+            return Choice::HasNewerLog;
         }
-        ((term, Some(candidate)), _) if candidates_of(world, term).any(|it| it == candidate) => {
-            Choice::Earlier(candidate, term)
+        if pre_vote {
+            return Choice::WouldVote(candidate);
+        }
+    }
+    match vote {
+        Some(candidate) if candidates_of(world, own_term).any(|id| id == candidate) => {
+            Choice::Earlier(candidate, own_term)
         }
         _ => Choice::Open,
-    };
-    Poll { term: latest, choices: world.machines().iter().map(choice).collect() }
+    }
 }
 
 /// Whether the latest term has a candidate, and no leader.
 pub fn is_election_open(world: &World) -> bool {
     let term = latest_term(world);
-    candidates_of(world, term).next().is_some() && world.leading().is_none_or(|it| it.current_term() < term)
+    candidates_of(world, term).next().is_some()
+        && world.leading().is_none_or(|leader| leader.current_term() < term)
 }
 
 impl Analysis<'_> {
     /// Whether the latest election is open, or has just been won by a leader that has committed nothing yet.
     pub fn is_election_news(self) -> bool {
-        is_election_open(self.world)
-            || self.world.leading().is_some_and(|it| {
-                it.log().term_at(it.commit_index()) < Some(it.current_term()) && self.vote_tally(it).is_some()
-            })
+        if is_election_open(self.world) {
+            return true;
+        }
+        let Some(leader) = self.world.leading() else { return false };
+        let has_committed = leader.log().term_at(leader.commit_index()) >= Some(leader.current_term());
+        !has_committed && self.vote_tally(leader).is_some()
     }
 }
 
 fn candidates_of(world: &World, term: Term) -> impl Iterator<Item = NodeId> {
     servers(world)
-        .filter(move |it| it.role() == RoleName::Candidate && it.current_term() == term)
-        .map(|it| it.id())
+        .filter(move |node| node.role() == RoleName::Candidate && node.current_term() == term)
+        .map(|node| node.id())
 }
 
 fn latest_term(world: &World) -> Term {
@@ -76,7 +95,7 @@ fn latest_term(world: &World) -> Term {
 }
 
 /// Returns a server's term and its vote in that term. A crashed one has those of its disk.
-fn vote_of(machine: &Machine) -> (Term, Option<NodeId>) {
+pub(super) fn vote_of(machine: &Machine) -> (Term, Option<NodeId>) {
     let disk = machine.disk().hard_state();
     machine.node().map_or((disk.current_term, disk.voted_for), |node| (node.current_term(), node.voted_for()))
 }

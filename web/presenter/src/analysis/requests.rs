@@ -65,7 +65,7 @@ impl<'a> Analysis<'a> {
         let server = (operation.awaiting && self.world.record().is_none()).then_some(operation.to);
         let progress = match server {
             None if !operation.awaiting => Progress::LooksForLeader,
-            Some(to) if self.waits_in_vain(client, to) => Progress::WaitsInVain,
+            Some(to) if self.is_attempt_lost(client, to) => Progress::WaitsInVain,
             Some(_) if operation.attempts > 1 => Progress::AsksAgain,
             _ => Progress::Waits,
         };
@@ -74,66 +74,75 @@ impl<'a> Analysis<'a> {
 
     /// Returns the remembered requests of the user, the newest first.
     pub fn user_requests(self) -> impl Iterator<Item = UserRequest<'a>> {
-        let events = move || self.past.important.requests().rev();
-        events().filter_map(move |began| {
-            let EventKind::Invoke { request: number, ref op, .. } = began.kind else { return None };
-            let end = events().find_map(|event| match event.kind {
-                EventKind::Return { request, served_by, .. } if request == number => Some((event, served_by)),
-                _ => None,
-            });
-            if let Some((end, served_by)) = end {
-                let (took, index) = (end.at - began.at, served_by.map(|(_, index)| index));
-                return Some(UserRequest { number, request: self.ended_by(end)?, took, index, queued: 0 });
-            }
-            let is_busy = |client: &&Client| client.operation().is_some_and(|it| it.request == number);
-            let client = self.world.clients().find(|client| is_you(client.id())).filter(is_busy);
-            let waits = Request { op, server: None, progress: Progress::Waits, flaw: None };
-            Some(UserRequest {
-                number,
-                request: client.and_then(|client| self.request(client)).unwrap_or(waits),
-                took: self.world.now() - began.at,
-                index: None,
-                queued: client.map_or(0, Client::queued),
-            })
+        self.past.important.requests().rev().filter_map(move |event| self.user_request(event))
+    }
+
+    /// Returns the request that this event begins, if it begins one.
+    fn user_request(self, began: &'a Event) -> Option<UserRequest<'a>> {
+        let EventKind::Invoke { request: number, ref op, .. } = began.kind else { return None };
+        let end = self.past.important.requests().rev().find_map(|event| match event.kind {
+            EventKind::Return { request, served_by, .. } if request == number => Some((event, served_by)),
+            _ => None,
+        });
+        if let Some((end, served_by)) = end {
+            let took = end.at - began.at;
+            let index = served_by.map(|(_, index)| index);
+            return Some(UserRequest { number, request: self.ended_by(end)?, took, index, queued: 0 });
+        }
+        // The user's client knows more, if it is working on this request.
+        let user = self.world.clients().find(|client| is_you(client.id()));
+        let client = user.filter(|client| client.operation().is_some_and(|open| open.request == number));
+        let waits = Request { op, server: None, progress: Progress::Waits, flaw: None };
+        Some(UserRequest {
+            number,
+            request: client.and_then(|client| self.request(client)).unwrap_or(waits),
+            took: self.world.now() - began.at,
+            index: None,
+            queued: client.map_or(0, Client::queued),
         })
     }
 
-    fn waits_in_vain(self, own: &Client, server: NodeId) -> bool {
-        let is_own = |payload: &NetworkPayload| match payload {
-            NetworkPayload::Request { client, .. } | NetworkPayload::Reply { client, .. } => {
-                client == own.id()
+    /// Whether no message of a client is in flight, and its server is down or its last message was lost.
+    fn is_attempt_lost(self, client: &Client, server: NodeId) -> bool {
+        if self.world.flights().any(|flight| is_message_of(client, &flight.payload)) {
+            return false;
+        }
+        if self.node(server).is_none() {
+            return true;
+        }
+        for event in self.past.events.iter().rev() {
+            match &event.kind {
+                EventKind::Drop { payload, .. } if is_message_of(client, payload) => return true,
+                EventKind::Deliver { payload, .. } if is_message_of(client, payload) => return false,
+                _ => {}
             }
-            NetworkPayload::Peer(_) => false,
-        };
-        let is_loss = |event: &Event| match &event.kind {
-            EventKind::Drop { payload, .. } if is_own(payload) => Some(true),
-            EventKind::Deliver { payload, .. } if is_own(payload) => Some(false),
-            _ => None,
-        };
-        !self.world.flights().any(|flight| is_own(&flight.payload))
-            && (self.node(server).is_none() || self.past.events.iter().rev().find_map(is_loss) == Some(true))
+        }
+        false
     }
 
     fn ended_request(self, own: &Client) -> Option<Request<'a>> {
-        let is_own =
-            |event: &&Event| matches!(&event.kind, EventKind::Return { client, .. } if client == own.id());
-        let event = self.past.important.milestones().rev().find(is_own)?;
+        let mut latest_first = self.past.important.milestones().rev();
+        let event = latest_first
+            .find(|event| matches!(&event.kind, EventKind::Return { client, .. } if client == own.id()))?;
         // In a broken run, an earlier answer may be what a later one contradicts.
-        self.ended_by(event).filter(|_| event.at >= self.since(A_WHILE) || self.is_broken())
+        if event.at < self.since(A_WHILE) && !self.is_broken() {
+            return None;
+        }
+        self.ended_by(event)
     }
 
     /// Returns the request that this event ends.
     fn ended_by(self, event: &'a Event) -> Option<Request<'a>> {
         let EventKind::Return { op, result, served_by, .. } = &event.kind else { return None };
-        let holds = |property| self.checks.status(property).holds();
         let flaw = if self.violations(Property::Linearizability).any(|(seq, _)| *seq == event.seq) {
             let is_old = matches!(op, Op::Get { .. })
-                && holds(Property::ExactlyOnce)
-                && holds(Property::StateMachineSafety);
+                && self.checks.status(Property::ExactlyOnce).holds()
+                && self.checks.status(Property::StateMachineSafety).holds();
             Some(if is_old { Flaw::OutOfDate } else { Flaw::Wrong })
         } else {
             let has_written = matches!(result, Ok(Outcome::Done | Outcome::Swapped(true)));
-            served_by.filter(|(_, index)| has_written && self.is_lost(op, *index)).map(|_| Flaw::Lost)
+            let is_lost = has_written && served_by.is_some_and(|(_, index)| self.is_lost(op, index));
+            is_lost.then_some(Flaw::Lost)
         };
         let server = served_by.map(|(node, _)| node);
         Some(Request { op, server, progress: Progress::Ended(result), flaw })
@@ -142,7 +151,8 @@ impl<'a> Analysis<'a> {
     /// Whether a leader that lacks committed entries lacks this write.
     fn is_lost(self, op: &Op, index: Index) -> bool {
         self.world.leading().is_some_and(|leader| {
-            self.violations(Property::LeaderCompleteness).any(|(_, it)| it.nodes == [leader.id()])
+            self.violations(Property::LeaderCompleteness)
+                .any(|(_, violation)| violation.nodes == [leader.id()])
                 && index >= leader.log().first_index()
                 && leader.log().get(index).and_then(op_of).as_ref() != Some(op)
         })
@@ -152,7 +162,20 @@ impl<'a> Analysis<'a> {
 /// Whether this is the client of Play's scenario, with a request that a fault has left without an answer. It does not ask
 /// again, and would only distract from the visitor's requests.
 pub(crate) fn is_left_over(client: &Client, now: Micros) -> bool {
-    let open = client.operation().map(|it| it.attempts == 1 && now > it.started_at + LEFT_OVER_AFTER);
-    let ended = client.last().map(|it| it.result.is_err() && now > it.started_at + LEFT_OVER_AFTER);
-    &*client.id().0 == SCRIPTED_CLIENT && open.or(ended) == Some(true)
+    if &*client.id().0 != SCRIPTED_CLIENT {
+        return false;
+    }
+    match client.operation() {
+        Some(open) => open.attempts == 1 && now > open.started_at + LEFT_OVER_AFTER,
+        None => client
+            .last()
+            .is_some_and(|ended| ended.result.is_err() && now > ended.started_at + LEFT_OVER_AFTER),
+    }
+}
+
+fn is_message_of(own: &Client, payload: &NetworkPayload) -> bool {
+    match payload {
+        NetworkPayload::Request { client, .. } | NetworkPayload::Reply { client, .. } => client == own.id(),
+        NetworkPayload::Peer(_) => false,
+    }
 }

@@ -53,8 +53,11 @@ pub enum Silence {
 impl<'a> Analysis<'a> {
     /// Returns the state of a server, and the event that led to it.
     pub fn origin(self, machine: &Machine) -> Origin<'a> {
-        let (status, role) = (machine.status(), machine.node().map(Node::role));
-        Origin { status, role, event: self.past.important.last_of(machine.id()) }
+        Origin {
+            status: machine.status(),
+            role: machine.node().map(Node::role),
+            event: self.past.important.last_of(machine.id()),
+        }
     }
 
     /// Whether its timer has given a server its role.
@@ -75,7 +78,7 @@ impl<'a> Analysis<'a> {
 /// Whether a server leads a term that a later leader has ended.
 pub fn is_deposed(world: &World, node: &Node<Switchable>) -> bool {
     node.role() == RoleName::Leader
-        && world.leading().is_some_and(|it| node.current_term() < it.current_term())
+        && world.leading().is_some_and(|latest| node.current_term() < latest.current_term())
 }
 
 /// Whether the change of members that the leader has begun removes this voter, which may be the leader itself.
@@ -91,12 +94,16 @@ pub fn is_leaving(world: &World, id: NodeId) -> bool {
 /// Returns why a follower does not ask for votes. `None` for any other server.
 pub fn following(world: &World, machine: &Machine) -> Option<Following> {
     let node = machine.node().filter(|node| node.role() == RoleName::Follower)?;
-    Some(match node.leader() {
-        _ if node.forgets().is_some() => Following::LostDisk,
-        _ if !node.may_campaign() => Following::NoVote,
-        _ if machine.status() == Status::Paused => Following::Paused,
-        Some(leader) => Following::Leader { leader, silence: silence(world, node, leader) },
-        None => Following::NoLeader,
+    Some(if node.forgets().is_some() {
+        Following::LostDisk
+    } else if !node.may_campaign() {
+        Following::NoVote
+    } else if machine.status() == Status::Paused {
+        Following::Paused
+    } else if let Some(leader) = node.leader() {
+        Following::Leader { leader, silence: silence(world, node, leader) }
+    } else {
+        Following::NoLeader
     })
 }
 

@@ -35,38 +35,54 @@ impl Analysis<'_> {
         let configuration = configuration_of(world, world.machine(newest.id())?);
         let voters = configuration.voters();
         let count = voters.iter().filter(|id| ids.contains(id) && voting_node(world, **id).is_some()).count();
-        let connected = || {
-            ids.iter().filter_map(|id| voting_node(world, *id)).filter(|node| {
-                let short = usize::from(!node.rules().keeps(Rule::CommitMajority));
-                node.quorum_configuration().decides(short, |voter| reaches(world, node.id(), voter))
-            })
-        };
-        let waits = |node| self.copy_tally(node).is_some_and(|it| matches!(it.subject, Subject::OldTerm(_)));
-        let decides = |node: &Node<Switchable>| {
-            // Where a minority may commit, an old leader still does.
-            (node.role() == RoleName::Leader
-                && (!is_deposed(world, node) || !world.setup().without.is_empty()))
-                || world.machine(node.id()).is_some_and(|machine| ballot(world, machine).could_win)
-        };
-        let power = match connected().any(decides) {
-            true if connected().any(waits) => Power::NoCommitYet,
-            true => Power::CanDecide,
-            false => Power::CannotDecide,
-        };
-        Some(Side { share: (count > 0 && !configuration.is_joint()).then_some((count, voters.len())), power })
+        let share = (count > 0 && !configuration.is_joint()).then_some((count, voters.len()));
+        Some(Side { share, power: self.power(ids) })
     }
+
+    fn power(self, ids: &[NodeId]) -> Power {
+        let world = self.world;
+        let voting = ids.iter().filter_map(|id| voting_node(world, *id));
+        let mut connected = voting.filter(|node| reaches_quorum(world, node));
+        if !connected.clone().any(|node| leads_or_could_win(world, node)) {
+            Power::CannotDecide
+        } else if connected.any(|node| self.waits_with_old_entry(node)) {
+            Power::NoCommitYet
+        } else {
+            Power::CanDecide
+        }
+    }
+
+    fn waits_with_old_entry(self, node: &Node<Switchable>) -> bool {
+        self.copy_tally(node).is_some_and(|tally| matches!(tally.subject, Subject::OldTerm(_)))
+    }
+}
+
+/// Whether a server reaches enough voters to commit. Without the rule, one less than a majority will do.
+fn reaches_quorum(world: &World, node: &Node<Switchable>) -> bool {
+    let short = usize::from(!node.rules().keeps(Rule::CommitMajority));
+    node.quorum_configuration().decides(short, |voter| reaches(world, node.id(), voter))
+}
+
+fn leads_or_could_win(world: &World, node: &Node<Switchable>) -> bool {
+    // Where a minority may commit, an old leader still does.
+    let lacks_rules = !world.setup().without.is_empty();
+    let leads = node.role() == RoleName::Leader && (lacks_rules || !is_deposed(world, node));
+    leads || world.machine(node.id()).is_some_and(|machine| ballot(world, machine).could_win)
 }
 
 /// Returns the old and the new voters, until the leader has committed the end of their change.
 pub fn joint_configuration(world: &World) -> Option<&Configuration> {
     let Some(leader) = world.leading() else {
         let newest = servers(world).max_by_key(|node| node.log().last())?;
-        return Some(newest.configuration()).filter(|it| it.is_joint());
+        return newest.configuration().is_joint().then_some(newest.configuration());
     };
+    if leader.configuration().is_joint() {
+        return Some(leader.configuration());
+    }
     // A later leader may merely not know yet that the change is over.
     let is_own = leader.log().term_at(leader.configuration_index()) == Some(leader.current_term());
-    let applied = is_own.then(|| &**leader.applied_configuration());
-    [leader.configuration()].into_iter().chain(applied).find(|it| it.is_joint())
+    let applied: &Configuration = leader.applied_configuration();
+    (is_own && applied.is_joint()).then_some(applied)
 }
 
 /// Whether the leader of a change of members no longer counts the old voters.

@@ -10,6 +10,7 @@ use super::election::{
     SlowNetwork, can_elect, candidates, has_lost_disk, lost_too_many_disks, reaches, reaches_majority,
     slow_network, voting_node,
 };
+use super::poll::vote_of;
 use super::sides::joint_configuration;
 use super::tally::Quorum;
 use super::{Analysis, servers};
@@ -41,7 +42,7 @@ pub enum State {
     Refused { node: NodeId },
     /// This is the oldest command of the leader's own term that it has not committed.
     Copying { leader: NodeId, op: Op, quorum: Quorum },
-    /// The leader's configuration is joint, with so many old and new voters.
+    /// The leader's configuration is joint, with this many old and new voters.
     Joint { leader: NodeId, old: usize, new: usize },
     /// A server that the leader reaches lacks committed entries.
     Behind { node: NodeId, leader: NodeId },
@@ -131,35 +132,46 @@ fn runs(world: &World, id: NodeId) -> bool {
 
 /// Returns the states while this leader reaches a majority.
 fn with_leader(analysis: Analysis, leader: &Server) -> Vec<State> {
-    let (world, id) = (analysis.world, leader.id());
-    let mut states = Vec::from_iter(election(analysis, Some(leader)));
-    let (old, new) = (leader.configuration().outgoing().len(), leader.configuration().voters().len());
-    states.extend((old > 0).then_some(State::Joint { leader: id, old, new }));
-    // Counting commits only entries of the leader's own term (§5.4.2). During a change of members, two majorities count.
-    let uncommitted = leader.log().iter_from(leader.commit_index().next());
-    let op = uncommitted.filter(|entry| entry.term == leader.current_term()).find_map(op_of);
-    let op = op.filter(|_| !leader.configuration().is_joint());
-    let quorum = Quorum::of(leader, Rule::CommitMajority, leader.configuration().voters());
-    states.extend(op.map(|op| State::Copying { leader: id, op, quorum }));
+    let world = analysis.world;
+    let id = leader.id();
+    let configuration = leader.configuration();
+    let mut states = Vec::new();
+    states.extend(election(analysis, Some(leader)));
+    if configuration.is_joint() {
+        let old = configuration.outgoing().len();
+        let new = configuration.voters().len();
+        states.push(State::Joint { leader: id, old, new });
+    } else if let Some(op) = oldest_uncommitted_op(leader) {
+        let quorum = Quorum::of(leader, Rule::CommitMajority, configuration.voters());
+        states.push(State::Copying { leader: id, op, quorum });
+    }
     states.extend(unanswered(world));
     let others = servers(world).filter(|node| node.id() != id && runs(world, node.id()));
     states.extend(others.filter_map(|node| trouble(world, leader, node)));
-    let voters = leader.configuration().all_voters();
-    states.push(match voters.iter().filter(|voter| runs(world, **voter)).count() {
-        running if running < voters.len() => State::Degraded { leader: id, running, voters: voters.len() },
-        _ => State::Leading { leader: id },
-    });
+
+    let voters = configuration.all_voters();
+    let running = voters.iter().filter(|voter| runs(world, **voter)).count();
+    if running < voters.len() {
+        states.push(State::Degraded { leader: id, running, voters: voters.len() });
+    } else {
+        states.push(State::Leading { leader: id });
+    }
     states
+}
+
+/// Skips the entries of earlier terms, because counting their copies does not commit them (§5.4.2).
+fn oldest_uncommitted_op(leader: &Server) -> Option<Op> {
+    let uncommitted = leader.log().iter_from(leader.commit_index().next());
+    uncommitted.filter(|entry| entry.term == leader.current_term()).find_map(op_of)
 }
 
 /// Returns what keeps a running server from following the leader.
 fn trouble(world: &World, leader: &Server, server: &Server) -> Option<State> {
-    let (node, term) = (server.id(), server.current_term());
+    let node = server.id();
+    let term = server.current_term();
     let is_cut_off = || !reaches_majority(world, node);
-    let is_behind = || {
-        let index = leader.commit_index();
-        server.commit_index() < index && server.log().last().index < index
-    };
+    let committed = leader.commit_index();
+    let is_behind = server.commit_index() < committed && server.log().last().index < committed;
     match server.role() {
         RoleName::Leader if term < leader.current_term() && is_cut_off() => {
             Some(State::OldLeader { old: node, new: leader.id() })
@@ -170,7 +182,7 @@ fn trouble(world: &World, leader: &Server, server: &Server) -> Option<State> {
         RoleName::Follower if !works(world, leader.id(), node) => {
             Some(State::FollowerCutOff { node, leader: leader.id() })
         }
-        RoleName::Follower if reaches(world, leader.id(), node) && is_behind() => {
+        RoleName::Follower if is_behind && reaches(world, leader.id(), node) => {
             Some(State::Behind { node, leader: leader.id() })
         }
         _ => None,
@@ -194,27 +206,28 @@ fn hindered_leader(world: &World) -> Option<State> {
 fn election(analysis: Analysis, leader: Option<&Server>) -> Option<State> {
     let world = analysis.world;
     let connected = || candidates(world).filter(|node| reaches_majority(world, node.id()));
-    let is_open = |node: &&Server| {
-        node.role() == RoleName::Candidate
-            && leader.is_none_or(|leader| leader.current_term() < node.current_term())
-    };
-    let Some(term) = connected().filter(is_open).map(Server::current_term).max() else {
+    let mut rivals: Vec<&Server> = connected()
+        .filter(|node| node.role() == RoleName::Candidate)
+        .filter(|node| leader.is_none_or(|leader| leader.current_term() < node.current_term()))
+        .collect();
+    let Some(term) = rivals.iter().map(|node| node.current_term()).max() else {
         let asking = connected().find(|node| node.role() == RoleName::PreCandidate);
         return asking.map(|node| State::PreCandidate { node: node.id() });
     };
-    let rivals: Vec<&Server> =
-        connected().filter(is_open).filter(|node| node.current_term() == term).collect();
+    rivals.retain(|node| node.current_term() == term);
+    if let [only] = rivals[..] {
+        return Some(candidacy(analysis, only));
+    }
     let nodes = rivals.iter().map(|node| node.id()).collect();
-    Some(match rivals[..] {
-        [only] => candidacy(analysis, only),
-        _ if rivals.iter().any(|rival| has_votes_left(world, rival)) => State::Rivals { nodes, term },
-        _ => State::SplitVote { nodes, term },
-    })
+    let can_one_win = rivals.iter().any(|rival| has_votes_left(world, rival));
+    Some(if can_one_win { State::Rivals { nodes, term } } else { State::SplitVote { nodes, term } })
 }
 
 fn candidacy(analysis: Analysis, candidate: &Server) -> State {
     let node = candidate.id();
-    if !candidate.configuration().decides(0, |voter| candidate.votes_denied().all(|denied| denied != voter)) {
+    let can_still_win =
+        candidate.configuration().decides(0, |voter| candidate.votes_denied().all(|denied| denied != voter));
+    if !can_still_win {
         return State::Refused { node };
     }
     let votes = analysis.votes(candidate);
@@ -231,10 +244,7 @@ fn has_votes_left(world: &World, candidate: &Server) -> bool {
     let term = candidate.current_term();
     candidate.configuration().decides(0, |voter| {
         let Some(machine) = world.machine(voter) else { return false };
-        let on_disk = machine.disk().hard_state();
-        let (its_term, vote) = machine
-            .node()
-            .map_or((on_disk.current_term, on_disk.voted_for), |it| (it.current_term(), it.voted_for()));
+        let (its_term, vote) = vote_of(machine);
         let is_free = its_term < term || (its_term == term && vote.is_none());
         (is_free && runs(world, voter))
             || (its_term == term && vote == Some(candidate.id()))
@@ -250,22 +260,30 @@ fn deadlock(world: &World) -> Option<State> {
     if is_connected && (!may_be_old || can_elect(world)) {
         return None;
     }
+
+    // Find the set of voters that lacks a majority, according to the server with the newest log.
     let all: Vec<NodeId> = world.machines().iter().map(Machine::id).collect();
-    let counts = |voter| voting_node(world, voter).is_some();
-    let latest = servers(world).max_by_key(|node| node.log().last()).map(Server::configuration);
-    // A new server that waits to be added knows no voters.
-    let voters = latest.filter(|it| !it.voters().is_empty()).map_or(&all[..], |it| it.undecided(counts));
-    let machines = || voters.iter().filter_map(|voter| world.machine(*voter));
-    let running = voters.iter().filter(|voter| counts(**voter)).count();
+    let can_vote = |voter| voting_node(world, voter).is_some();
+    let newest = servers(world).max_by_key(|node| node.log().last());
+    let voters = match newest.map(Server::configuration) {
+        Some(configuration) if !configuration.voters().is_empty() => configuration.undecided(can_vote),
+        // A new server that waits to be added knows no voters.
+        _ => &all[..],
+    };
+    let running = voters.iter().filter(|voter| can_vote(**voter)).count();
     if voters.is_empty() || running * 2 > voters.len() {
+        // Enough voters run, so only the links can be at fault.
         return (!is_connected || has_broken_link(world)).then_some(State::Disconnected);
     }
+
+    let machines = || voters.iter().filter_map(|voter| world.machine(*voter));
     let lost = machines().filter(|machine| has_lost_disk(world, machine)).count();
-    let can_return = machines().any(|machine| !counts(machine.id()) && !has_lost_disk(world, machine));
-    Some(match can_return && !lost_too_many_disks(world) {
-        true => State::TooFewRunning { running, voters: voters.len(), has_lost_disks: lost > 0 },
-        false => State::DisksLost { lost, voters: voters.len() },
-    })
+    let can_return = machines().any(|machine| !can_vote(machine.id()) && !has_lost_disk(world, machine));
+    if can_return && !lost_too_many_disks(world) {
+        Some(State::TooFewRunning { running, voters: voters.len(), has_lost_disks: lost > 0 })
+    } else {
+        Some(State::DisksLost { lost, voters: voters.len() })
+    }
 }
 
 #[cfg(test)]

@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use mini_raft_core::raft::{Entry, EntryId, Fact, Index, Node, NodeId, RoleName, Rule, Rules, Switchable};
-use mini_raft_core::sim::Machine;
 
 use super::Analysis;
 use super::commit::{Confirmation, confirmation};
@@ -115,19 +114,24 @@ impl Analysis<'_> {
             // A leader whose last entry changes the members no longer has the voters of its election.
             RoleName::Leader if node.configuration_index() >= node.log().last().index => return None,
             RoleName::Leader => {
-                self.latest_facts(node.id()).find(|fact| matches!(fact, Fact::RoleChanged { .. }))?;
-                (
-                    Subject::Elected,
-                    self.elected(node)?.voters.into_iter().map(|it| (it, Vote::Counted)).collect(),
-                )
+                let has_just_won =
+                    self.latest_facts(node.id()).any(|fact| matches!(fact, Fact::RoleChanged { .. }));
+                if !has_just_won {
+                    return None;
+                }
+                let voters = self.elected(node)?.voters;
+                (Subject::Elected, voters.into_iter().map(|voter| (voter, Vote::Counted)).collect())
             }
         };
-        let answer = |voter| match votes.iter().find(|(id, _)| *id == voter) {
+        let counts = counts(node, Some(Rule::ElectionMajority), &|voter| match votes
+            .iter()
+            .find(|(id, _)| *id == voter)
+        {
             Some((_, Vote::Counted)) => Answer::Yes,
             Some((_, Vote::Refused(_))) => Answer::No,
             _ => Answer::Open,
-        };
-        Some(Tally { subject, counts: counts(node, Some(Rule::ElectionMajority), &answer) })
+        });
+        Some(Tally { subject, counts })
     }
 
     /// Returns the copies for which a leader waits, or with which it has just committed.
@@ -135,20 +139,25 @@ impl Analysis<'_> {
         if node.role() != RoleName::Leader {
             return None;
         }
-        // A lecture begins with entries that every log has. They are not what the teacher copies.
-        let is_given = |entry: &EntryId| {
-            let has =
-                |machine: &Machine| machine.disk().log().get(entry.index).map(Entry::id) == Some(*entry);
-            self.is_by_hand() && entry.term < node.current_term() && self.world.machines().iter().all(has)
+        if let Some(old) = last_old_entry(node)
+            && !self.is_given_by_lecture(node, old)
+        {
+            let counts = self.copies(node, old.index.next(), Answer::Yes);
+            return Some(Tally { subject: Subject::OldTerm(old), counts });
+        }
+        let mut uncommitted = node.log().iter_from(node.commit_index().next()).map(Entry::id);
+        let Some(oldest) = uncommitted.find(|entry| !self.is_given_by_lecture(node, *entry)) else {
+            return self.commit_tally(node);
         };
-        let old = last_old_entry(node).filter(|old| !is_given(old));
-        let oldest = node.log().iter_from(node.commit_index().next()).map(Entry::id).find(|it| !is_given(it));
-        let (subject, index) = match (old, oldest) {
-            (Some(old), _) => (Subject::OldTerm(old), old.index.next()),
-            (_, Some(oldest)) => (Subject::Open(oldest), oldest.index),
-            (_, None) => return self.commit_tally(node),
-        };
-        Some(Tally { subject, counts: self.copies(node, index, Answer::Yes) })
+        Some(Tally { subject: Subject::Open(oldest), counts: self.copies(node, oldest.index, Answer::Yes) })
+    }
+
+    /// A lecture begins with entries that every log has. They are not what the teacher copies.
+    fn is_given_by_lecture(self, leader: &Node<Switchable>, entry: EntryId) -> bool {
+        let mut logs = self.world.machines().iter().map(|machine| machine.disk().log());
+        self.is_by_hand()
+            && entry.term < leader.current_term()
+            && logs.all(|log| log.get(entry.index).map(Entry::id) == Some(entry))
     }
 
     /// Leaves out the answers that came after the commit, so that the majority is seen even if they came with it.
@@ -158,57 +167,70 @@ impl Analysis<'_> {
             _ => None,
         })?;
         let subject = Subject::Committed(leader.log().get(leader.commit_index())?.id());
-        let answer = |voter| match confirmation(self.world, leader, voter, leader.commit_index()) {
-            _ if holders.contains(&voter) => Answer::Yes,
-            Confirmation::LostDisk => Answer::Uncounted,
-            Confirmation::Counted | Confirmation::Awaited => Answer::Open,
-        };
-        Some(Tally { subject, counts: counts(leader, Some(Rule::CommitMajority), &answer) })
+        let counts = counts(leader, Some(Rule::CommitMajority), &|voter| {
+            if holders.contains(&voter) {
+                return Answer::Yes;
+            }
+            match confirmation(self.world, leader, voter, leader.commit_index()) {
+                Confirmation::LostDisk => Answer::Uncounted,
+                Confirmation::Counted | Confirmation::Awaited => Answer::Open,
+            }
+        });
+        Some(Tally { subject, counts })
     }
 
     /// Returns the answers for which a read waits, or with which a leader has just served one.
     pub fn read_tally(self, node: &Node<Switchable>) -> Option<Tally> {
-        let tally = |counts| Tally { subject: Subject::Read, counts };
         if let Some(round) = node.round_of_read() {
-            return Some(tally(counts_of(node, None, &|voter| has_answered(node, voter, round))));
+            let counts = counts_of(node, None, &|voter| has_answered(node, voter, round));
+            return Some(Tally { subject: Subject::Read, counts });
         }
         let confirmed_by = self.latest_facts(node.id()).find_map(|fact| match fact {
             Fact::ReadConfirmed { confirmed_by, .. } => Some(confirmed_by),
             _ => None,
         })?;
-        let has_confirmed = |voter| voter == node.id() || confirmed_by.contains(&voter);
-        let counts = counts_of(node, None, &|voter| has_confirmed(voter) && has_answered(node, voter, 0));
+        let counts = counts_of(node, None, &|voter| {
+            let has_confirmed = voter == node.id() || confirmed_by.contains(&voter);
+            has_confirmed && has_answered(node, voter, 0)
+        });
         // Since then, it may have stepped down, or a voter may have lost its disk.
-        (node.role() == RoleName::Leader && counts.iter().all(Count::is_enough)).then(|| tally(counts))
+        let still_holds = node.role() == RoleName::Leader && counts.iter().all(Count::is_enough);
+        still_holds.then_some(Tally { subject: Subject::Read, counts })
     }
 
     /// Returns the copies of an entry that its leader knows of. A confirmed one is given the answer `confirmed`.
     pub fn copies(self, leader: &Node<Switchable>, index: Index, confirmed: Answer) -> Vec<Count> {
-        let answer = |voter| match confirmation(self.world, leader, voter, index) {
+        counts(leader, Some(Rule::CommitMajority), &|voter| match confirmation(
+            self.world, leader, voter, index,
+        ) {
             Confirmation::Counted => confirmed,
             Confirmation::LostDisk => Answer::Uncounted,
             Confirmation::Awaited => Answer::Open,
-        };
-        counts(leader, Some(Rule::CommitMajority), &answer)
+        })
     }
 }
 
 /// Returns the last uncommitted entry of a leader whose copies it does not count, because it is from an earlier term.
 pub(super) fn last_old_entry(leader: &Node<Switchable>) -> Option<EntryId> {
+    if !leader.rules().keeps(Rule::CommitOnlyCurrentTerm) {
+        return None;
+    }
     let open = leader.log().iter_from(leader.commit_index().next()).map(Entry::id);
-    let old = open.take_while(|entry| entry.term < leader.current_term()).last();
-    old.filter(|_| leader.rules().keeps(Rule::CommitOnlyCurrentTerm))
+    open.take_while(|entry| entry.term < leader.current_term()).last()
 }
 
 /// Whether a leader counts this voter for a read that waits for this round.
 pub(super) fn has_answered(leader: &Node<Switchable>, voter: NodeId, round: u64) -> bool {
-    let progress = leader.progress().find(|(id, _)| *id == voter);
-    progress.map_or(voter == leader.id(), |(_, it)| it.round_answered >= round && it.forgetful.is_none())
+    match leader.progress().find(|(id, _)| *id == voter) {
+        Some((_, progress)) => progress.round_answered >= round && progress.forgetful.is_none(),
+        None => voter == leader.id(),
+    }
 }
 
 /// Returns the number of different voters whose answers count.
 pub fn total(counts: &[Count]) -> usize {
-    BTreeSet::from_iter(counts.iter().flat_map(|count| count.those(Answer::Yes))).len()
+    let voters: BTreeSet<NodeId> = counts.iter().flat_map(|count| count.those(Answer::Yes)).collect();
+    voters.len()
 }
 
 /// Counts the voters of a server that have said yes. `rule` asks for their majority, if a run can leave that out.
@@ -220,21 +242,23 @@ pub(super) fn counts_of(
     counts(node, rule, &|voter| if is_yes(voter) { Answer::Yes } else { Answer::Open })
 }
 
+/// Returns a count for each set of voters of which a server needs a majority.
 fn counts(node: &Node<Switchable>, rule: Option<Rule>, answer: &dyn Fn(NodeId) -> Answer) -> Vec<Count> {
     let configuration = node.quorum_configuration();
-    let count = |of, voters: &[NodeId]| {
+    let sets: &[(Voters, &[NodeId])] = if configuration.is_joint() {
+        &[(Voters::Old, configuration.outgoing()), (Voters::New, configuration.voters())]
+    } else {
+        &[(Voters::All, configuration.voters())]
+    };
+    let mut counts = Vec::with_capacity(sets.len());
+    for &(of, voters) in sets {
         let mut answers: Vec<_> = voters.iter().map(|voter| (*voter, answer(*voter))).collect();
         answers.sort_unstable_by_key(|(voter, answer)| (*answer, *voter));
-        Count {
-            of,
-            answers,
-            needed: rule.map_or(voters.len() / 2 + 1, |rule| Quorum::of(node, rule, voters).needed),
-        }
-    };
-    match configuration.is_joint() {
-        true => {
-            vec![count(Voters::Old, configuration.outgoing()), count(Voters::New, configuration.voters())]
-        }
-        false => vec![count(Voters::All, configuration.voters())],
+        let needed = match rule {
+            Some(rule) => Quorum::of(node, rule, voters).needed,
+            None => voters.len() / 2 + 1,
+        };
+        counts.push(Count { of, answers, needed });
     }
+    counts
 }

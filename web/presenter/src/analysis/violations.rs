@@ -48,34 +48,41 @@ impl<'a> Analysis<'a> {
         if !self.is_broken() {
             return None;
         }
-        let leaders = || servers(self.world).filter(|it| it.role() == RoleName::Leader);
+        let leaders = || servers(self.world).filter(|node| node.role() == RoleName::Leader);
         if let Some(term) = leaders().find(|leader| leader.id() == id).map(|own| own.current_term())
-            && let Some(rival) = leaders().find(|it| it.id() != id && it.current_term() == term)
+            && let Some(rival) = leaders().find(|other| other.id() != id && other.current_term() == term)
         {
             return Some(Offence::SharesTerm { term, rival: rival.id() });
         }
-        let of_leader = |(_, it): &&(u64, Violation)| it.nodes.first().copied() == self.world.leader();
-        let incomplete = self.violations(Property::LeaderCompleteness).find(of_leader);
-        if let Some((leader, LogNews::Lacks { entry, by })) =
-            incomplete.and_then(|(_, it)| self.contradiction(it))
+        let of_present_leader = self
+            .violations(Property::LeaderCompleteness)
+            .find(|(_, violation)| violation.nodes.first().copied() == self.world.leader());
+        if let Some((_, violation)) = of_present_leader
+            && let Some((leader, LogNews::Lacks { entry, by })) = self.contradiction(violation)
         {
-            return (id == leader)
-                .then_some(Offence::Lacks(entry))
-                .or((by == Some(id)).then_some(Offence::Committed(entry)));
-        }
-        let first = |property| self.violations(property).next().map(|(_, violation)| &violation.nodes);
-        match OFFENDERS.into_iter().find_map(|(property, count)| Some((property, first(property)?, count))) {
-            Some((property, nodes, count)) => {
-                nodes.iter().take(count).any(|node| *node == id).then_some(Offence::Broke(property))
+            if id == leader {
+                return Some(Offence::Lacks(entry));
             }
-            // While a client has the wrong answer, that says it better.
-            None if self.world.clients().any(|it| self.request(it).is_some_and(|it| it.flaw.is_some())) => {
-                None
-            }
-            None => first(Property::Linearizability)?
-                .contains(&id)
-                .then_some(Offence::Broke(Property::Linearizability)),
+            return (by == Some(id)).then_some(Offence::Committed(entry));
         }
+        self.property_broken_by(id).map(Offence::Broke)
+    }
+
+    /// Returns the most basic property that is broken, if this server is among those that first broke it.
+    fn property_broken_by(self, id: NodeId) -> Option<Property> {
+        for (property, count) in OFFENDERS {
+            if let Some((_, violation)) = self.violations(property).next() {
+                let is_offender = violation.nodes.iter().take(count).any(|node| *node == id);
+                return is_offender.then_some(property);
+            }
+        }
+        // While a client shows the wrong answer, no server needs to be marked for it.
+        let mut requests = self.world.clients().filter_map(|client| self.request(client));
+        if requests.any(|request| request.flaw.is_some()) {
+            return None;
+        }
+        let (_, violation) = self.violations(Property::Linearizability).next()?;
+        violation.nodes.contains(&id).then_some(Property::Linearizability)
     }
 
     /// Returns the log that still shows a violation, and how. Later violations mostly follow from the first.
@@ -88,21 +95,28 @@ impl<'a> Analysis<'a> {
         self.checks.violations().iter().filter(move |(_, violation)| violation.property == property.name())
     }
 
+    /// Returns a log in which this violation can still be seen: it has the mismatched entry, or lacks the committed
+    /// one.
     fn contradiction(self, violation: &Violation) -> Option<(NodeId, LogNews)> {
-        let (world, index) = (self.world, *violation.indexes.first()?);
-        let is = |property: Property| violation.property == property.name();
+        let world = self.world;
+        let index = *violation.indexes.first()?;
         let mut logs = violation.nodes.iter().filter_map(|node| Some((*node, log_of(world.machine(*node)?))));
-        if is(Property::LogMatching) {
+        if violation.property == Property::LogMatching.name() {
             return logs.find_map(|(node, log)| Some((node, LogNews::Mismatched(log.get(index)?.id()))));
         }
-        if !is(Property::LeaderCompleteness) && !is(Property::StateMachineSafety) {
+        if violation.property != Property::LeaderCompleteness.name()
+            && violation.property != Property::StateMachineSafety.name()
+        {
             return None;
         }
         let applied = self.past.entry_events().find_map(|event| match &event.kind {
             EventKind::Apply { entry, .. } if entry.index == index => Some((entry.term, event.node)),
             _ => None,
         });
-        let (term, by) = applied.or_else(|| Some((world.committed_term_at(index)?, None)))?;
+        let (term, by) = match applied {
+            Some(first_applied) => first_applied,
+            None => (world.committed_term_at(index)?, None),
+        };
         let entry = EntryId { term, index };
         let (node, _) = logs.find(|(_, log)| log.snapshot_id().index < index && !log.holds(entry))?;
         Some((node, LogNews::Lacks { entry, by }))

@@ -139,38 +139,54 @@ fn by_reason<T: Copy>(votes: &[(NodeId, T)], reason: fn(T) -> Option<NoVote>) ->
 impl Analysis<'_> {
     /// Returns the votes of a candidate or a pre-candidate.
     pub fn votes(self, node: &Node<Switchable>) -> Votes {
-        let (id, configuration) = (node.id(), node.quorum_configuration());
+        let id = node.id();
+        let configuration = node.quorum_configuration();
         let pre_vote = node.role() == RoleName::PreCandidate;
         let term = if pre_vote { node.current_term().next() } else { node.current_term() };
-        let reason = |voter| {
-            self.past.on_node(voter).rev().find_map(|event| match event.kind {
-                EventKind::Fact(Fact::VoteRefused { candidate, campaign_term, pre_vote: is_pre, why }) => {
-                    ((candidate, campaign_term, is_pre) == (id, term, pre_vote)).then_some(why)
-                }
-                _ => None,
-            })
-        };
-        let vote = |voter| match voter {
-            _ if node.votes_granted().any(|granted| granted == voter) => Vote::Counted,
-            _ if voter == id => Vote::NotOnDisk,
-            _ if node.votes_denied().any(|denied| denied == voter) => Vote::Refused(reason(voter)),
-            _ if known(self.world, voter).is_some_and(|machine| machine.node().is_none()) => Vote::Down,
-            _ => Vote::Awaited,
-        };
+        let votes = configuration.all_voters().into_iter().map(|voter| {
+            let vote = if node.votes_granted().any(|granted| granted == voter) {
+                Vote::Counted
+            } else if voter == id {
+                Vote::NotOnDisk
+            } else if node.votes_denied().any(|denied| denied == voter) {
+                Vote::Refused(self.reason_of_refusal(voter, node, term))
+            } else if known(self.world, voter).is_some_and(|machine| machine.node().is_none()) {
+                Vote::Down
+            } else {
+                Vote::Awaited
+            };
+            (voter, vote)
+        });
         Votes {
             node: id,
             pre_vote,
             term,
-            votes: configuration.all_voters().into_iter().map(|voter| (voter, vote(voter))).collect(),
+            votes: votes.collect(),
             quorum: Quorum::of(node, Rule::ElectionMajority, configuration.voters()),
             is_joint: configuration.is_joint(),
         }
     }
 
+    /// Returns why a voter has refused the server that wants to lead this term, if that is remembered.
+    fn reason_of_refusal(self, voter: NodeId, node: &Node<Switchable>, term: Term) -> Option<VoteRefusal> {
+        let is_pre_candidate = node.role() == RoleName::PreCandidate;
+        self.past.on_node(voter).rev().find_map(|event| match event.kind {
+            EventKind::Fact(Fact::VoteRefused { candidate, campaign_term, pre_vote, why })
+                if candidate == node.id() && campaign_term == term && pre_vote == is_pre_candidate =>
+            {
+                Some(why)
+            }
+            _ => None,
+        })
+    }
+
     /// Returns how a leader was elected. `None` if the server does not lead, or if its votes are no longer remembered.
     pub fn elected(self, node: &Node<Switchable>) -> Option<Elected> {
-        let (mut voters, mut won) = (Vec::new(), None);
-        for event in self.past.important.elections(node.id()).filter(|it| it.term == node.current_term()) {
+        let mut voters = Vec::new();
+        let mut won = None;
+        for event in
+            self.past.important.elections(node.id()).filter(|event| event.term == node.current_term())
+        {
             match event.kind {
                 EventKind::Fact(Fact::VoteCounted { voter, .. }) => voters.push(voter),
                 EventKind::Fact(Fact::RoleChanged {
@@ -181,8 +197,10 @@ impl Analysis<'_> {
                 _ => {}
             }
         }
-        let (_, needed) =
-            won.filter(|(votes, _)| node.role() == RoleName::Leader && voters.len() >= *votes)?;
+        let (votes, needed) = won?;
+        if node.role() != RoleName::Leader || voters.len() < votes {
+            return None;
+        }
         voters.retain(|voter| *voter != node.id() || !won_as_outsider(node));
         voters.sort_unstable();
         Some(Elected { voters, needed, is_majority: node.rules().keeps(Rule::ElectionMajority) })

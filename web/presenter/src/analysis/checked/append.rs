@@ -34,6 +34,8 @@ pub struct LogChange {
 }
 
 impl Checked {
+    /// Adds a line for each of the five steps of Figure 2: the term, the previous entry, conflicts, new entries,
+    /// and the commit index.
     pub(super) fn append_request(&mut self, delivery: &Delivery, request: &AppendEntries) {
         let Delivery { message, before, after, facts } = delivery;
         let is_accepted = facts.iter().any(|fact| matches!(fact, Fact::AppendAccepted { .. }));
@@ -41,15 +43,24 @@ impl Checked {
         let is_ignored = !is_accepted && !is_refused;
         self.term_of_request(delivery, message.term >= before.current_term() || !is_ignored);
 
-        let (theirs, previous_at) = (request.prev_log, self.lines.len());
-        let is_in_snapshot = theirs.index <= before.log().snapshot_id().index;
-        let ours = before.log().get(theirs.index).map(Entry::id).or(is_in_snapshot.then_some(theirs));
+        let previous_line = self.lines.len();
+        let theirs = request.prev_log;
+        let ours = match before.log().get(theirs.index) {
+            Some(entry) => Some(entry.id()),
+            // A snapshot has only committed entries, and those match the leader's.
+            None if theirs.index <= before.log().snapshot_id().index => Some(theirs),
+            None => None,
+        };
         let sign = Sign::of(!is_refused).by_rule(ours == Some(theirs));
         self.add(Check::Append(AppendCheck::Previous { theirs, ours, is_ignored }), sign);
-        self.decided_at = self.decided_at.or(is_ignored.then_some(previous_at));
+        if is_ignored {
+            self.decided_at.get_or_insert(previous_line);
+        }
 
-        let (change, keeps_at) = (LogChange::of(delivery, request), self.lines.len());
-        let (has_conflict, removes) = (change.conflict.is_some(), change.removed.is_some());
+        let keeps_line = self.lines.len();
+        let change = LogChange::of(delivery, request);
+        let has_conflict = change.conflict.is_some();
+        let removes = change.removed.is_some();
         let keeps = Check::Append(AppendCheck::Keeps(change));
         if has_conflict && removes {
             // Unlike other lines that fail, this one lets the follower go on.
@@ -57,30 +68,42 @@ impl Checked {
         } else {
             self.add(keeps, Sign::Holds.by_rule(!has_conflict && !removes));
         }
-        let (from, to, appends_at) = (before.commit_index(), after.commit_index(), self.lines.len());
+
+        let appends_line = self.lines.len();
         self.add(Check::Append(AppendCheck::Appends(change)), Sign::Holds);
-        self.add(Check::Append(AppendCheck::Commits { from, to }), Sign::Holds);
-        self.decided_at.get_or_insert(match change.kept {
-            _ if removes => keeps_at,
-            _ if request.entries.is_empty() => previous_at,
-            Some(_) => keeps_at,
-            None => appends_at,
-        });
+        let commits = AppendCheck::Commits { from: before.commit_index(), to: after.commit_index() };
+        self.add(Check::Append(commits), Sign::Holds);
+
+        // If no line has stopped the follower, the one that best explains its new log counts as deciding.
+        let main_line = if removes {
+            keeps_line
+        } else if request.entries.is_empty() {
+            previous_line
+        } else if change.kept.is_some() {
+            keeps_line
+        } else {
+            appends_line
+        };
+        self.decided_at.get_or_insert(main_line);
     }
 }
 
 impl LogChange {
     fn of(delivery: &Delivery, request: &AppendEntries) -> LogChange {
-        let (before, after) = (delivery.before.log(), delivery.after.log());
+        let before = delivery.before.log();
+        let after = delivery.after.log();
         let sent = || request.entries.iter().map(Entry::id);
-        let (end, last) = (sent().next_back().unwrap_or(request.prev_log).index, before.last().index);
-        let mut pairs = sent().filter_map(|theirs| Some((before.get(theirs.index)?.id(), theirs)));
-        let removed = before.iter_from(before.first_index()).find(|entry| !after.holds(entry.id()));
+        let last_sent = sent().next_back().unwrap_or(request.prev_log).index;
+        let last_before = before.last().index;
+        let mut at_same_index = sent().filter_map(|theirs| Some((before.get(theirs.index)?.id(), theirs)));
+        let first_removed = before.iter_from(before.first_index()).find(|entry| !after.holds(entry.id()));
+        let first_added = sent().find(|entry| !before.holds(*entry) && after.holds(*entry));
+        let keeps_tail = first_removed.is_none() && last_sent < last_before;
         LogChange {
-            conflict: pairs.find(|(ours, theirs)| ours != theirs),
-            removed: removed.map(|first| (first.index, last)),
-            added: sent().find(|it| !before.holds(*it) && after.holds(*it)).map(|first| (first.index, end)),
-            kept: (removed.is_none() && end < last).then_some((end.next(), last)),
+            conflict: at_same_index.find(|(ours, theirs)| ours != theirs),
+            removed: first_removed.map(|first| (first.index, last_before)),
+            added: first_added.map(|first| (first.index, last_sent)),
+            kept: keeps_tail.then_some((last_sent.next(), last_before)),
         }
     }
 }

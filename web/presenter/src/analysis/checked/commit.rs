@@ -1,7 +1,8 @@
 //! What a leader checks of the reply to an AppendEntries.
 
 use mini_raft_core::raft::{
-    AppendEntriesReply, AppendOutcome, Entry, EntryId, Fact, Index, RoleName, Rule, Term,
+    AppendEntriesReply, AppendOutcome, Entry, EntryId, Fact, Index, Node, NodeId, RoleName, Rule, Switchable,
+    Term,
 };
 use mini_raft_course::decision::Delivery;
 
@@ -70,6 +71,16 @@ pub enum Standing {
 }
 
 impl KnownCopies {
+    /// Counts the copies that a leader knows of. `new_match` is a follower that has just confirmed its log up to an
+    /// index.
+    fn of(leader: &Node<Switchable>, entry: EntryId, new_match: Option<(NodeId, Index)>) -> KnownCopies {
+        let counts = counts_of(leader, Some(Rule::CommitMajority), &|voter| {
+            new_match.is_some_and(|(follower, index)| voter == follower && entry.index <= index)
+                || known_confirmation(leader, voter, entry.index) == Confirmation::Counted
+        });
+        KnownCopies { entry, counts }
+    }
+
     fn are_enough(&self) -> bool {
         self.counts.iter().all(Count::is_enough)
     }
@@ -82,8 +93,10 @@ impl Checked {
         self.add(Check::Commit(CommitCheck::Leads(role)), Sign::of(role == RoleName::Leader));
 
         let news = acknowledgement(delivery, reply.outcome);
-        let read = read(delivery, reply).filter(|_| self.decided_at.is_none());
-        if read.is_none() || !matches!(news, Acknowledgement::Known(_) | Acknowledgement::OutdatedRefusal) {
+        let read = if self.decided_at.is_none() { read_line(delivery, reply) } else { None };
+        let only_serves_read =
+            read.is_some() && matches!(news, Acknowledgement::Known(_) | Acknowledgement::OutdatedRefusal);
+        if !only_serves_read {
             let confirmed = if let Acknowledgement::More { to, .. } = news { Some(to) } else { None };
             self.add(Check::Commit(CommitCheck::Accepted(news)), Sign::of(confirmed.is_some()));
             self.commit(delivery, reply, confirmed.unwrap_or_default());
@@ -93,52 +106,55 @@ impl Checked {
         self.lines.extend(read);
     }
 
-    /// Counts in the state before the reply, because a commit may change the voters or end the leadership.
+    /// Adds the two lines of the commit rule, for a reply that confirms the log up to `confirmed`: has it brought
+    /// an entry onto a majority, and is that entry of the leader's own term?
+    ///
+    /// Both count in the state before the reply, because a commit may change the voters or end the leadership.
     fn commit(&mut self, delivery: &Delivery, reply: &AppendEntriesReply, confirmed: Index) {
         let Delivery { message, before, after, .. } = delivery;
-        let copies_with = |entry: EntryId, confirmed: Index| {
-            let has = |voter| {
-                (voter == message.from && entry.index <= confirmed && reply.forgetful.is_none())
-                    || known_confirmation(before, voter, entry.index) == Confirmation::Counted
-            };
-            KnownCopies { entry, counts: counts_of(before, Some(Rule::CommitMajority), &has) }
-        };
-        let standing = |entry: EntryId| match entry.index <= before.commit_index() {
-            true => Standing::Committed,
-            false if copies_with(entry, Index::ZERO).are_enough() => Standing::OnMajority,
-            false => Standing::OnMinority,
-        };
-        let open = || before.log().iter_from(before.commit_index().next()).map(Entry::id);
-        let is_counted =
-            |it: &EntryId| it.index <= after.commit_index() || copies_with(*it, confirmed).are_enough();
-        let on_majority = open().take_while(is_counted).last();
+        // The copies of a follower that has lost its disk do not count.
+        let new_match = reply.forgetful.is_none().then_some((message.from, confirmed));
+        let uncommitted = || before.log().iter_from(before.commit_index().next()).map(Entry::id);
+        let last_on_majority = uncommitted()
+            .take_while(|entry| {
+                entry.index <= after.commit_index() || KnownCopies::of(before, *entry, new_match).are_enough()
+            })
+            .last();
 
-        let new = on_majority.filter(|entry| standing(*entry) == Standing::OnMinority);
-        let entry = new.unwrap_or(EntryId {
+        let new_on_majority =
+            last_on_majority.filter(|entry| standing(before, *entry) == Standing::OnMinority);
+        let entry = new_on_majority.unwrap_or(EntryId {
             index: confirmed,
             term: before.log().term_at(confirmed).unwrap_or_default(),
         });
-        let copies = copies_with(entry, confirmed);
-        let sign = Sign::of(new.is_some()).by_rule(copies.counts.iter().all(Count::is_majority));
-        self.add(Check::Commit(CommitCheck::NewOnMajority { copies, was: standing(entry) }), sign);
+        let copies = KnownCopies::of(before, entry, new_match);
+        let sign = Sign::of(new_on_majority.is_some()).by_rule(copies.counts.iter().all(Count::is_majority));
+        self.add(Check::Commit(CommitCheck::NewOnMajority { copies, was: standing(before, entry) }), sign);
 
         let term = before.current_term();
-        let copies = on_majority.or(open().next()).map(|entry| copies_with(entry, confirmed));
+        let next_to_commit = last_on_majority.or(uncommitted().next());
+        let copies = next_to_commit.map(|entry| KnownCopies::of(before, entry, new_match));
         let sign = Sign::of(after.commit_index() > before.commit_index()).by_rule(entry.term == term);
         self.add(Check::Commit(CommitCheck::OwnTerm { copies, term }), sign);
     }
 }
 
+fn standing(leader: &Node<Switchable>, entry: EntryId) -> Standing {
+    if entry.index <= leader.commit_index() {
+        Standing::Committed
+    } else if KnownCopies::of(leader, entry, None).are_enough() {
+        Standing::OnMajority
+    } else {
+        Standing::OnMinority
+    }
+}
+
 fn acknowledgement(Delivery { before, facts, .. }: &Delivery, outcome: AppendOutcome) -> Acknowledgement {
-    let has_term = |term| before.log().iter_from(before.log().first_index()).any(|it| it.term == term);
     let news = facts.iter().find_map(|fact| match *fact {
         Fact::MatchAdvanced { from, to, .. } => Some(Acknowledgement::More { from, to }),
         Fact::NextIndexBacked { from, to, conflict_term, .. } if to < from => {
-            let hint = (to.next() < from).then(|| match conflict_term {
-                None => Hint::Shorter,
-                Some(term) if has_term(term) => Hint::SharedTerm(term),
-                Some(term) => Hint::ForeignTerm(term),
-            });
+            let skips_entries = to.next() < from;
+            let hint = skips_entries.then(|| hint(before, conflict_term));
             Some(Acknowledgement::Refused { from, to, hint })
         }
         _ => None,
@@ -149,17 +165,31 @@ fn acknowledgement(Delivery { before, facts, .. }: &Delivery, outcome: AppendOut
     })
 }
 
+fn hint(leader: &Node<Switchable>, conflict_term: Option<Term>) -> Hint {
+    let Some(term) = conflict_term else { return Hint::Shorter };
+    let log = leader.log();
+    if log.iter_from(log.first_index()).any(|entry| entry.term == term) {
+        Hint::SharedTerm(term)
+    } else {
+        Hint::ForeignTerm(term)
+    }
+}
+
 /// Returns the line for the read that waits, if this reply counts for it.
-fn read(
+fn read_line(
     Delivery { message, before, facts, .. }: &Delivery,
     reply: &AppendEntriesReply,
 ) -> Option<(Check, Sign)> {
     let round = before.round_of_read()?;
-    let had = |voter| has_answered(before, voter, round);
     let confirms = reply.round >= round && reply.forgetful.is_none();
-    let counts = counts_of(before, None, &|voter| had(voter) || (confirms && voter == message.from));
+    let counts = counts_of(before, None, &|voter| {
+        has_answered(before, voter, round) || (confirms && voter == message.from)
+    });
+    let counts_before = counts_of(before, None, &|voter| has_answered(before, voter, round));
     let is_released = facts.iter().any(|fact| matches!(fact, Fact::ReadConfirmed { .. }));
+    if !is_released && counts == counts_before {
+        return None;
+    }
     let sign = Sign::of(is_released).by_rule(counts.iter().all(Count::is_majority));
-    (is_released || counts != counts_of(before, None, &had))
-        .then_some((Check::Commit(CommitCheck::Read(counts)), sign))
+    Some((Check::Commit(CommitCheck::Read(counts)), sign))
 }

@@ -66,16 +66,19 @@ impl Analysis<'_> {
     pub fn checked(self, message: u64) -> Option<Checked> {
         let end = self.past.end_of(message)?;
         let EventKind::Deliver { from, to, payload, .. } = &end.kind else { return None };
+        // Replay the moment of the delivery step by step, to get the world just before it and just after it.
         let mut run = self.lecture?.at(end.at - Micros(1));
         while run.next_at()? <= end.at {
-            let (before, mut events) = (run.world().clone(), Vec::new());
+            let before = run.world().clone();
+            let mut events = Vec::new();
             run.step(&mut events);
             if events.first() == Some(end) {
                 let arrival = Arrival { before: &before, after: run.world(), events: &events };
-                return arrival.checked(from, to, payload).or_else(|| match &**payload {
-                    NetworkPayload::Peer(message) => Checked::of(&Delivery::of(&before, end.at, message)?),
-                    _ => None,
-                });
+                if let Some(checked) = arrival.checked(from, to, payload) {
+                    return Some(checked);
+                }
+                let NetworkPayload::Peer(message) = &**payload else { return None };
+                return Checked::of(&Delivery::of(&before, end.at, message)?);
             }
         }
         None
@@ -86,7 +89,10 @@ impl Checked {
     /// Returns the checks for a message between servers. `None` if Figure 2 does not decide what happens to it.
     pub fn of(delivery: &Delivery) -> Option<Checked> {
         let Delivery { message, facts, .. } = delivery;
-        if facts.iter().any(|it| matches!(it, Fact::OldAnswerIgnored { .. } | Fact::DiskLossNoticed { .. })) {
+        if facts
+            .iter()
+            .any(|fact| matches!(fact, Fact::OldAnswerIgnored { .. } | Fact::DiskLossNoticed { .. }))
+        {
             return None;
         }
         let mut checked = Checked::new(message.from.into(), message.to.into());
@@ -147,7 +153,8 @@ impl Sign {
         if goes_on { Sign::Holds } else { Sign::Fails }
     }
 
-    /// Corrects the sign of a line whose rule a run can leave out.
+    /// Turns `Holds` into `LeftOut` if the receiver went on although the condition of the line does not hold. That
+    /// happens only in a run without the rule.
     fn by_rule(self, holds: bool) -> Sign {
         if self == Sign::Holds && !holds { Sign::LeftOut } else { self }
     }

@@ -77,24 +77,34 @@ impl Arrival<'_> {
             },
         };
         let mut checked = Checked::new(from.clone(), to.clone());
-        lines.into_iter().for_each(|(check, sign)| checked.add(Check::Request(check), sign));
+        for (check, sign) in lines {
+            checked.add(Check::Request(check), sign);
+        }
         Some(checked)
     }
 
     /// `None` if a leader refuses, as it does while it hands over.
     fn write(&self, node: &Node<Switchable>) -> Option<Lines> {
-        let (role, term) = (node.role(), node.current_term());
-        let entry =
-            self.fact(|fact| if let Fact::Proposed { first, .. } = fact { Some(*first) } else { None });
-        (entry.is_some() || role != RoleName::Leader)
-            .then(|| vec![(RequestCheck::LeadsForWrite { role, term, entry }, Sign::of(entry.is_some()))])
+        let role = node.role();
+        let term = node.current_term();
+        let entry = self.facts().find_map(|fact| match fact {
+            Fact::Proposed { first, .. } => Some(*first),
+            _ => None,
+        });
+        if entry.is_none() && role == RoleName::Leader {
+            return None;
+        }
+        Some(vec![(RequestCheck::LeadsForWrite { role, term, entry }, Sign::of(entry.is_some()))])
     }
 
     fn read(&self, node: &Node<Switchable>) -> Lines {
-        let (role, term) = (node.role(), node.current_term());
-        let asked =
-            self.fact(|it| if let Fact::ReadIndexAsked { leader } = it { Some(*leader) } else { None });
-        let is_refused = self.has(|fact| matches!(fact, Fact::ReadRefused { .. }));
+        let role = node.role();
+        let term = node.current_term();
+        let asked = self.facts().find_map(|fact| match fact {
+            Fact::ReadIndexAsked { leader } => Some(*leader),
+            _ => None,
+        });
+        let is_refused = self.facts().any(|fact| matches!(fact, Fact::ReadRefused { .. }));
         let mut lines = vec![(RequestCheck::KnowsLeader { role, term, asked }, Sign::of(!is_refused))];
         if asked.is_none() {
             lines.extend(self.as_leader(node));
@@ -103,8 +113,9 @@ impl Arrival<'_> {
     }
 
     fn read_index(&self, node: &Node<Switchable>, theirs: Term) -> Lines {
-        let (role, ours) = (node.role(), node.current_term());
-        let is_ignored = self.has(|fact| matches!(fact, Fact::StaleTermIgnored { .. }))
+        let role = node.role();
+        let ours = node.current_term();
+        let is_ignored = self.facts().any(|fact| matches!(fact, Fact::StaleTermIgnored { .. }))
             && node.rules().keeps(Rule::StaleTermRejected);
         let first = [
             (RequestCheck::LeadsForFollower { role, term: ours }, Sign::of(role == RoleName::Leader)),
@@ -116,7 +127,7 @@ impl Arrival<'_> {
     /// Returns what a leader checks before it answers a read.
     fn as_leader(&self, node: &Node<Switchable>) -> Lines {
         let is_own = node.log().term_at(node.commit_index()) == Some(node.current_term());
-        let waits = self.has(|fact| matches!(fact, Fact::ReadWaitsForCommit { .. }));
+        let waits = self.facts().any(|fact| matches!(fact, Fact::ReadWaitsForCommit { .. }));
         let answers = self.sent().any(|(_, payload)| match payload {
             NetworkPayload::Peer(message) => matches!(message.body, Body::ReadIndexReply(_)),
             _ => true,
@@ -130,7 +141,7 @@ impl Arrival<'_> {
     }
 
     fn read_index_reply(&self, node: &Node<Switchable>, index: Option<Index>) -> Lines {
-        let waits = self.has(|fact| matches!(fact, Fact::ReadWaitsForApply { .. }));
+        let waits = self.facts().any(|fact| matches!(fact, Fact::ReadWaitsForApply { .. }));
         let answers = self.sent().any(|(_, payload)| match payload {
             NetworkPayload::Reply { answer, .. } => {
                 index.is_none() || matches!(answer, ClientAnswer::Done { .. })
@@ -145,24 +156,26 @@ impl Arrival<'_> {
         ]
     }
 
-    fn answer(&self, client: &ClientId, request: u64, answer: &ClientAnswer) -> Lines {
-        let open = self.before.clients().find(|it| it.id() == client).and_then(|it| it.operation());
-        let end =
-            self.events.iter().find(|it| matches!(it.kind, EventKind::Return { .. })).cloned().map(Box::new);
-        let (next, is_done) =
-            (self.sent().next().map(|it| it.0.clone()), matches!(answer, ClientAnswer::Done { .. }));
+    /// Returns what a client checks when an answer arrives.
+    fn answer(&self, id: &ClientId, request: u64, answer: &ClientAnswer) -> Lines {
+        let client = self.before.clients().find(|client| client.id() == id);
+        let is_open =
+            client.and_then(|client| client.operation()).is_some_and(|open| open.request == request);
+        let end = self.events.iter().find(|event| matches!(event.kind, EventKind::Return { .. }));
+        let end = end.cloned().map(Box::new);
+        let next = self.sent().next().map(|(to, _)| to.clone());
+        let is_done = matches!(answer, ClientAnswer::Done { .. });
         vec![
-            (RequestCheck::IsOpen(request), Sign::of(open.is_some_and(|it| it.request == request))),
+            (RequestCheck::IsOpen(request), Sign::of(is_open)),
             (RequestCheck::IsDone { answer: answer.clone(), end, next }, Sign::of(is_done)),
         ]
     }
 
-    fn fact<T>(&self, pick: impl Fn(&Fact) -> Option<T>) -> Option<T> {
-        self.events.iter().find_map(|it| if let EventKind::Fact(fact) = &it.kind { pick(fact) } else { None })
-    }
-
-    fn has(&self, is_such: impl Fn(&Fact) -> bool) -> bool {
-        self.fact(|fact| is_such(fact).then_some(())).is_some()
+    fn facts(&self) -> impl Iterator<Item = &Fact> {
+        self.events.iter().filter_map(|event| match &event.kind {
+            EventKind::Fact(fact) => Some(fact),
+            _ => None,
+        })
     }
 
     fn sent(&self) -> impl Iterator<Item = (&Endpoint, &NetworkPayload)> {

@@ -42,38 +42,44 @@ pub enum Ballot {
 impl Checked {
     pub(super) fn vote_request(&mut self, delivery: &Delivery, theirs: EntryId) {
         let Delivery { message, before, facts, .. } = delivery;
-        let (voter, term, ours) = (message.to, message.term, before.log().last());
+        let term = message.term;
         let refusal = facts.iter().find_map(|fact| match fact {
             Fact::VoteRefused { why, .. } => Some(*why),
             _ => None,
         });
         self.term_of_request(delivery, !matches!(refusal, Some(VoteRefusal::StaleTerm { .. })));
 
-        let vote = before.voted_for().filter(|_| before.current_term() == term);
+        let vote = if before.current_term() == term { before.voted_for() } else { None };
         let goes_on = matches!(refusal, None | Some(VoteRefusal::LogNotUpToDate { .. }));
-        let sign = Sign::of(goes_on).by_rule(vote.is_none_or(|it| it == message.from));
-        self.add(Check::Vote(VoteCheck::MayVote { voter, term, vote, refusal }), sign);
+        let sign = Sign::of(goes_on).by_rule(vote.is_none_or(|candidate| candidate == message.from));
+        self.add(Check::Vote(VoteCheck::MayVote { voter: message.to, term, vote, refusal }), sign);
 
+        let ours = before.log().last();
         let sign = Sign::of(refusal.is_none()).by_rule(theirs >= ours);
         self.add(Check::Vote(VoteCheck::UpToDate { terms: Terms::of(delivery), theirs, ours }), sign);
     }
 
     pub(super) fn vote_reply(&mut self, delivery: &Delivery, reply: &VoteReply) {
         let Delivery { message, before, after, facts } = delivery;
-        let (role, term) = (before.role(), before.current_term());
+        let role = before.role();
+        let term = before.current_term();
         self.term_of_reply(delivery);
         self.add(Check::Vote(VoteCheck::IsCandidate(role)), Sign::of(role == RoleName::Candidate));
 
-        let ballot = match reply.vote_granted {
-            _ if facts.iter().any(|fact| matches!(fact, Fact::VoteCounted { .. })) => Ballot::Counted,
-            _ if reply.campaign_term != term => Ballot::Outdated(reply.campaign_term),
-            true => Ballot::Repeated,
-            false => Ballot::Refused,
+        let ballot = if facts.iter().any(|fact| matches!(fact, Fact::VoteCounted { .. })) {
+            Ballot::Counted
+        } else if reply.campaign_term != term {
+            Ballot::Outdated(reply.campaign_term)
+        } else if reply.vote_granted {
+            Ballot::Repeated
+        } else {
+            Ballot::Refused
         };
         self.add(Check::Vote(VoteCheck::IsNew(ballot)), Sign::of(ballot == Ballot::Counted));
 
-        let has_voted = |voter| voter == message.from || before.votes_granted().any(|it| it == voter);
-        let counts = counts_of(before, Some(Rule::ElectionMajority), &has_voted);
+        let counts = counts_of(before, Some(Rule::ElectionMajority), &|voter| {
+            voter == message.from || before.votes_granted().any(|granted| granted == voter)
+        });
         let sign = Sign::of(after.role() == RoleName::Leader).by_rule(counts.iter().all(Count::is_majority));
         self.add(Check::Vote(VoteCheck::Majority { term, counts }), sign);
     }
