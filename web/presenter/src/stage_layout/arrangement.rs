@@ -35,24 +35,32 @@ impl Arrangement {
     pub(super) fn seating(&self, nodes: u32) -> Vec<NodeId> {
         let mut seating: Vec<NodeId> = (0..nodes).map(NodeId).collect();
         for group in self.enclosed().iter().rev() {
-            let seats = seating.len();
-            let row = |first| (first..first + group.len()).map(move |seat| seat % seats);
-            let strangers = |first| row(first).filter(|seat| !group.contains(&seating[*seat]));
-            let first = (0..seats).min_by_key(|first| strangers(*first).count()).unwrap_or(0);
-            let away =
-                (0..seats).filter(|seat| group.contains(&seating[*seat]) && row(first).all(|it| it != *seat));
-            let swaps: Vec<_> = strangers(first).zip(away).collect();
-            swaps.into_iter().for_each(|(one, other)| seating.swap(one, other));
+            seat_together(&mut seating, group);
         }
-        match self {
-            // The swaps for one group have scattered another.
-            Arrangement::Partition(groups)
-                if self.enclosed().iter().any(|it| gaps(&seating, it).count() > 2) =>
-            {
-                groups.concat()
-            }
-            _ => seating,
+        // The swaps for one group may have scattered another. A group that sits together has two gaps, one at each end.
+        let is_scattered = self.enclosed().iter().any(|group| gaps(&seating, group).count() > 2);
+        if is_scattered && let Arrangement::Partition(groups) = self {
+            return groups.concat();
         }
+        seating
+    }
+}
+
+/// Moves a group onto consecutive seats of the ring, with as few swaps as possible.
+///
+/// For the group {A, C} in `A B C D E`, the first two seats are such a row. B and C swap, which gives `A C B D E`.
+fn seat_together(seating: &mut [NodeId], group: &[NodeId]) {
+    let seats = seating.len();
+    let row_from = |first| (first..first + group.len()).map(move |seat| seat % seats);
+    let has_member = |seat: &usize| group.contains(&seating[*seat]);
+    let first =
+        (0..seats).min_by_key(|first| row_from(*first).filter(|seat| !has_member(seat)).count()).unwrap_or(0);
+    let others_in_row = row_from(first).filter(|seat| !has_member(seat));
+    let members_outside =
+        (0..seats).filter(has_member).filter(|seat| row_from(first).all(|in_row| in_row != *seat));
+    let swaps: Vec<_> = others_in_row.zip(members_outside).collect();
+    for (one, other) in swaps {
+        seating.swap(one, other);
     }
 }
 
@@ -63,12 +71,21 @@ pub(super) fn gaps(seating: &[NodeId], group: &[NodeId]) -> impl Iterator<Item =
 }
 
 fn partition(world: &World) -> Option<Arrangement> {
-    let groups = reach::has_broken_link(world).then(|| reach::groups(world))?;
-    let group_of = |id| groups.iter().position(|group| group.contains(&id));
-    let crosses = |(from, to, _)| group_of(from) != group_of(to) && reach::works(world, from, to);
-    if groups.len() < 2 || world.network().links().any(crosses) {
+    if !reach::has_broken_link(world) {
         return None;
     }
-    let of_size = |size| groups.iter().filter(move |group| group.len() == size).cloned();
-    Some(Arrangement::Partition((1..world.machines().len()).flat_map(of_size).collect()))
+    let groups = reach::groups(world);
+    let group_of = |id| groups.iter().position(|group| group.contains(&id));
+    let has_link_across = world
+        .network()
+        .links()
+        .any(|(from, to, _)| group_of(from) != group_of(to) && reach::works(world, from, to));
+    if groups.len() < 2 || has_link_across {
+        return None;
+    }
+    let mut smallest_first = Vec::new();
+    for size in 1..world.machines().len() {
+        smallest_first.extend(groups.iter().filter(|group| group.len() == size).cloned());
+    }
+    Some(Arrangement::Partition(smallest_first))
 }

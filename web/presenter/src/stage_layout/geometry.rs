@@ -3,13 +3,14 @@
 
 mod borders;
 mod corners;
+mod lanes;
+mod ring;
 mod sites;
-
-use std::f64::consts::TAU;
 
 use mini_raft_core::raft::NodeId;
 
 pub use self::corners::{CLIENT_SIZE, Corners};
+pub(super) use self::lanes::HALFWAY;
 pub use self::sites::{SITE_NAME_SIZE, SiteArea};
 use super::arrangement::Arrangement;
 use crate::graphics::plane::{LineSegment, Point, Rectangle};
@@ -20,38 +21,64 @@ pub const NODE_RADIUS: f64 = 54.0;
 const NODE_REACH: f64 = 63.0;
 /// How far a crown reaches above the centre.
 const CROWN_REACH: f64 = 66.0;
+const CROWN_WIDTH: f64 = 34.0;
+/// Other things keep this many pixels away from a node's timer.
+const NODE_CLEARANCE: f64 = 3.0;
 /// A narrow stage cannot spare the room of the halo.
 const NARROW_NODE_REACH: f64 = 57.0;
 /// The scale at which the words in a node can be read. A node is smaller only if the stage has no room.
 const SCALE_READABLE: f64 = 0.8;
 /// On a lower stage, as on a phone, the nodes shrink, so that their links keep room for messages.
 const LOW_STAGE: f64 = 304.0;
+/// A stage counts as narrow below this width.
+const NARROW_STAGE: f64 = 560.0;
+/// The least width and height of the stage.
+const STAGE_SIZE_MIN: f64 = 160.0;
+/// The width and the height of the stage in a common window.
+const COMMON_STAGE: (f64, f64) = (1084.0, 556.0);
+/// The number of nodes in most runs. More than these crowd the ring.
+const USUAL_NODES: u32 = 5;
 /// The size of the words in a node can grow to this, in units of the drawing, while the node shrinks.
 const NODE_FONT_MAX: f64 = 26.0;
-/// The scale below which the words in a node get too small. No node shrinks further for the sake of a badge.
-const SCALE_LEGIBLE: f64 = FONT_MIN / NODE_FONT_MAX;
 /// How far below the centre of a node its badge begins, in units of the drawing.
 const BADGE_TOP: f64 = 39.0;
 /// The height of a badge with two rows, before [`Geometry::text_scale`].
 pub const BADGE_HEIGHT: f64 = 30.0;
-/// Minimum distance between the centres of two nodes, in units of the drawing. The rest is room for their link.
-const NODES_APART: f64 = 2.55 * NODE_RADIUS;
-/// Nodes shrink no further, even if they then touch.
-const SCALE_MIN: f64 = 0.1;
+/// The width of a badge in units of the drawing, and its least width in pixels.
+const BADGE_WIDTH: f64 = 124.0;
+const BADGE_WIDTH_MIN: f64 = 68.0;
+const BADGE_CORNER_RADIUS: f64 = 7.0;
+/// The radius of a power button in units of the drawing, and its least radius in pixels.
+const BUTTON_RADIUS: f64 = 13.5;
+const BUTTON_RADIUS_MIN: f64 = 12.0;
+/// How far beside the centre of its node a power button begins, in units of the drawing: when it is at the node's top,
+/// and when it is just above the badge.
+const HIGH_BUTTON_OFFSET: f64 = 28.0;
+const LOW_BUTTON_OFFSET: f64 = 44.0;
+/// How far a high button is above the centre of its node in units of the drawing, and how far at least in pixels.
+const HIGH_BUTTON_RISE: f64 = 40.0;
+const HIGH_BUTTON_RISE_MIN: f64 = 27.0;
+/// The pixels between a low button and the badge.
+const LOW_BUTTON_GAP: f64 = 1.0;
+/// A node this near to the middle of the stage is neither on its left nor on its right.
+const MIDDLE_TOLERANCE: f64 = 1.0;
 /// The smallest font that can be read, in pixels, with a margin for rounding.
 const FONT_MIN: f64 = 11.2;
 /// The size of small words, before a node's scale or [`Geometry::text_scale`].
 pub const TEXT_SIZE: f64 = 12.5;
+/// The height of a stage on which [`Geometry::text_scale`] is 1.
+const TEXT_STAGE_HEIGHT: f64 = 430.0;
+/// For the size of words, the height of a stage counts only up to this share of its width.
+const TEXT_HEIGHT_PER_WIDTH: f64 = 0.9;
+const TEXT_SCALE_MAX: f64 = 2.0;
 /// The distance of words from the edge of the stage.
 const EDGE: f64 = 7.0;
-/// The usual ratio between the width and the height of the ring.
-const RING_RATIO: f64 = 1.44;
-/// On a low stage, the ring is flatter: it keeps this horizontal radius, so that labels fit on its links.
-const RING_RADIUS_X_MIN: f64 = 250.0;
-/// Equal angles crowd the nodes at both ends of a flat ring. They move away from there by up to this angle, in radians.
-const FLAT_RING_SPREAD: f64 = 0.15;
-/// The lower two of five nodes have this share of their distance, which leaves room for the badges above them.
-const PENTAGON_BASE: f64 = 0.85;
+/// What [`Geometry::pushed_in`] leaves free along each edge, on a wide stage and on a narrow one.
+const INSET: f64 = EDGE / 2.0;
+const NARROW_INSET: f64 = 0.5;
+/// What it leaves free on the left and the right together, in addition. The width of words is only an estimate.
+const SIDE_MARGINS: f64 = 3.0 * EDGE;
+const NARROW_SIDE_MARGINS: f64 = EDGE;
 
 /// An end of a message's way.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -93,29 +120,25 @@ impl Geometry {
         Geometry::arranged((width, height), nodes, Arrangement::Ring)
     }
 
-    /// Places so many nodes on a stage of this size. The nodes are as large as their number allows.
+    /// Places the nodes on a stage of this size. They are as large as their number allows.
     pub fn arranged(size: (f64, f64), nodes: u32, arrangement: Arrangement) -> Geometry {
-        let (width, height) = (size.0.max(160.0), size.1.max(160.0));
-        let share = if nodes <= 3 { 0.14 } else { 0.12 };
-        let least = SCALE_READABLE * (height / LOW_STAGE).min(1.0);
-        let scale = (share * height.min(0.88 * width) / NODE_RADIUS).max(least);
-        let (borders, outlines, sites, corners, corner_width, centres) = Default::default();
+        let width = size.0.max(STAGE_SIZE_MIN);
+        let height = size.1.max(STAGE_SIZE_MIN);
         let mut geometry = Geometry {
             width,
             height,
             nodes,
-            scale,
+            scale: ring::preferred_scale(width, height, nodes),
             arrangement,
-            borders,
-            outlines,
-            sites,
-            corners,
-            corner_width,
-            centres,
+            borders: Vec::new(),
+            outlines: Vec::new(),
+            sites: Vec::new(),
+            corners: Corners::default(),
+            corner_width: 0.0,
+            centres: Vec::new(),
         };
-        while !geometry.place_seats() && geometry.scale > SCALE_MIN {
-            geometry.scale *= 0.98;
-        }
+        geometry.fit_ring();
+        // So far, the centres are in the order of the seats. Put them in the order of the nodes.
         let seating = geometry.arrangement.seating(nodes);
         for (node, seat) in seating.iter().zip(geometry.centres.clone()) {
             geometry.centres[node.0 as usize] = seat;
@@ -125,7 +148,7 @@ impl Geometry {
         geometry
     }
 
-    /// Returns this geometry while its nodes have come only this part of the way from another.
+    /// Returns a frame of the animation from `start` to this geometry. `part` goes from 0 to 1.
     pub fn coming_from(&self, start: &Geometry, part: f64) -> Geometry {
         let centres = (0..self.nodes).map(|node| start.node(node).towards(self.node(node), part)).collect();
         Geometry { centres, borders: Vec::new(), outlines: Vec::new(), sites: Vec::new(), ..self.clone() }
@@ -139,16 +162,17 @@ impl Geometry {
     /// Moves an area so that it is wholly on the stage.
     pub fn pushed_in(&self, area: Rectangle) -> Rectangle {
         let centre = Point { x: self.width / 2.0, y: self.height / 2.0 };
-        // The width of words is only an estimate, so the sides have a wider margin where there is room.
-        let (margins, edge) = if self.is_narrow() { (EDGE, 0.5) } else { (3.0 * EDGE, EDGE / 2.0) };
-        let centres =
+        let margins = if self.is_narrow() { NARROW_SIDE_MARGINS } else { SIDE_MARGINS };
+        let inset = if self.is_narrow() { NARROW_INSET } else { INSET };
+        let allowed_centres =
             Rectangle { centre, width: self.width - area.width - margins, height: self.height - area.height };
-        Rectangle { centre: centres.grown(-edge).nearest(area.centre), ..area }
+        Rectangle { centre: allowed_centres.grown(-inset).nearest(area.centre), ..area }
     }
 
     /// The scale of clients and badges. They shrink less than nodes, so that they can be read.
     pub fn text_scale(&self) -> f64 {
-        (self.height.min(0.9 * self.width) / 430.0).clamp(FONT_MIN / TEXT_SIZE, 2.0)
+        let height = self.height.min(TEXT_HEIGHT_PER_WIDTH * self.width);
+        (height / TEXT_STAGE_HEIGHT).clamp(FONT_MIN / TEXT_SIZE, TEXT_SCALE_MAX)
     }
 
     /// The size of the small words in a node, in the units of its drawing. They shrink only when they fill the node.
@@ -167,20 +191,30 @@ impl Geometry {
 
     /// The area of a node's power button. Where a link or a badge would be near, it is outside the ring.
     pub fn power_button(&self, node: u32) -> Rectangle {
-        let (seat, radius) = (self.node(node), (13.5 * self.scale).max(12.0));
+        let seat = self.node(node);
+        let radius = (BUTTON_RADIUS * self.scale).max(BUTTON_RADIUS_MIN);
         let is_low = seat.y > self.height / 2.0;
-        let is_crowded = self.nodes > 5 || (is_low && !self.has_large_nodes());
-        let (x, y) = match is_crowded && is_low {
-            true => (44.0 * self.scale + radius, BADGE_TOP * self.scale - radius - 1.0),
-            false => (28.0 * self.scale + radius, (-40.0 * self.scale).min(-27.0)),
+        let is_left = seat.x < self.width / 2.0 - MIDDLE_TOLERANCE;
+        let is_crowded = self.nodes > USUAL_NODES || (is_low && !self.has_large_nodes());
+        let mut offset = if is_crowded && is_low {
+            Point {
+                x: LOW_BUTTON_OFFSET * self.scale + radius,
+                y: BADGE_TOP * self.scale - radius - LOW_BUTTON_GAP,
+            }
+        } else {
+            let rise = (HIGH_BUTTON_RISE * self.scale).max(HIGH_BUTTON_RISE_MIN);
+            Point { x: HIGH_BUTTON_OFFSET * self.scale + radius, y: -rise }
         };
-        let x = if is_crowded && seat.x < self.width / 2.0 - 1.0 { -x } else { x };
-        Rectangle { centre: seat.moved(Point { x, y }, 1.0), ..Rectangle::default() }.grown(radius)
+        if is_crowded && is_left {
+            offset.x = -offset.x;
+        }
+        Rectangle { centre: seat.moved(offset, 1.0), ..Rectangle::default() }.grown(radius)
     }
 
     /// The area on a node's lower edge that is kept free for its badge.
     pub fn badge(&self, node: u32) -> Rectangle {
-        let (width, height) = ((124.0 * self.scale).max(68.0), BADGE_HEIGHT * self.text_scale());
+        let width = (BADGE_WIDTH * self.scale).max(BADGE_WIDTH_MIN);
+        let height = BADGE_HEIGHT * self.text_scale();
         let seat = self.node(node);
         Rectangle {
             centre: Point { y: seat.y + BADGE_TOP * self.scale + height / 2.0, ..seat },
@@ -191,15 +225,19 @@ impl Geometry {
 
     /// Returns the distance from the largest badge that a node can have, whose corners are round.
     fn distance_from_badge(&self, node: u32, to: Point) -> f64 {
-        self.badge(node).grown(-7.0).distance(to) - 7.0
+        self.badge(node).grown(-BADGE_CORNER_RADIUS).distance(to) - BADGE_CORNER_RADIUS
     }
 
     /// Whether an area touches a node, its crown, its power button or its badge.
     fn touches(&self, node: u32, area: &Rectangle) -> bool {
-        let (seat, button) = (self.node(node), self.power_button(node));
-        let crown =
-            Rectangle { centre: seat, width: 34.0 * self.scale, height: 2.0 * CROWN_REACH * self.scale };
-        area.distance(seat) < NODE_RADIUS * self.scale + 3.0
+        let seat = self.node(node);
+        let button = self.power_button(node);
+        let crown = Rectangle {
+            centre: seat,
+            width: CROWN_WIDTH * self.scale,
+            height: 2.0 * CROWN_REACH * self.scale,
+        };
+        area.distance(seat) < self.node_radius() + NODE_CLEARANCE
             || area.distance(button.centre) < button.width / 2.0
             || area.overlaps(&crown)
             || area.overlaps(&self.badge(node))
@@ -207,7 +245,7 @@ impl Geometry {
 
     /// Whether the ring leaves little room beside it, as on a phone.
     pub fn is_narrow(&self) -> bool {
-        self.width < 560.0
+        self.width < NARROW_STAGE
     }
 
     /// Whether a node or a client is drawn in full, with its links and messages.
@@ -220,41 +258,6 @@ impl Geometry {
     pub fn are_apart(&self, one: u32, other: u32) -> bool {
         let Arrangement::Partition(groups) = &self.arrangement else { return false };
         groups.iter().any(|group| group.contains(&NodeId(one)) != group.contains(&NodeId(other)))
-    }
-
-    /// Returns the way of messages from one end to another. Of a way that bends, this is the longest piece.
-    pub fn lane(&self, from: RouteEnd, to: RouteEnd) -> LineSegment {
-        let (RouteEnd::Node(one), RouteEnd::Node(other)) = (from, to) else {
-            let pieces = self.client_way(from, to).into_iter();
-            return pieces.max_by(|a, b| a.length().total_cmp(&b.length())).unwrap_or_default();
-        };
-        let (start, end) = (self.node(one), self.node(other));
-        let part = (self.node_radius() / start.distance(end).max(1.0)).min(0.45);
-        LineSegment { from: start.towards(end, part), to: end.towards(start, part) }
-    }
-
-    /// Returns where a cut ends this lane: at the first border of a partition, or else halfway, but at no badge or button.
-    pub fn cut(&self, ends: (RouteEnd, RouteEnd), lane: &LineSegment) -> Point {
-        let (RouteEnd::Node(one), RouteEnd::Node(other)) = ends else { return self.on_lane(ends, lane, 0.5) };
-        let borders = if self.are_apart(one, other) { &self.borders[..] } else { &[] };
-        let is_free = |part: &f64| {
-            [one, other].iter().all(|end| {
-                self.distance_from_badge(*end, lane.at(*part)) > 1.0
-                    && self.power_button(*end).distance(lane.at(*part)) > 6.0
-            })
-        };
-        let at_border = borders.iter().filter_map(|piece| lane.crossing(piece)).reduce(f64::min);
-        lane.at(at_border.or_else(|| [0.5, 0.6, 0.4, 0.7, 0.3].into_iter().find(is_free)).unwrap_or(0.5))
-    }
-
-    /// Returns the position of a message at this part of its flight. A cut link loses it at half-time, so the first half
-    /// ends at the [cut](Geometry::cut).
-    pub fn on_lane(&self, ends: (RouteEnd, RouteEnd), lane: &LineSegment, part: f64) -> Point {
-        if !matches!(ends, (RouteEnd::Node(_), RouteEnd::Node(_))) {
-            return corners::along(&self.client_way(ends.0, ends.1), part);
-        }
-        let cut = self.cut(ends, lane);
-        if part <= 0.5 { lane.from.towards(cut, 2.0 * part) } else { cut.towards(lane.to, 2.0 * part - 1.0) }
     }
 
     /// The radius of the space that a node needs with its power button and its halo.
@@ -274,72 +277,22 @@ impl Geometry {
             height: self.height,
         }
     }
-
-    /// Places the seats at the present scale. Returns whether the nodes have enough room.
-    fn place_seats(&mut self) -> bool {
-        // The ring gets narrower until it leaves room for the clients and the power buttons.
-        for step in 0..=12 {
-            self.centres = self.ring(1.0 - 0.025 * f64::from(step));
-            if self.are_corners_free(0.0)
-                && (0..self.nodes).all(|node| self.power_button(node).right() <= self.width)
-            {
-                break;
-            }
-        }
-        let are_apart = |a, b| {
-            self.node(a).distance(self.node(b)) >= NODES_APART * self.scale
-                && (0.98 * self.scale < SCALE_LEGIBLE || !self.touches(a, &self.badge(b)))
-        };
-        (0..self.nodes).all(|a| (0..self.nodes).all(|b| a == b || are_apart(a, b)))
-    }
-
-    /// Returns the seats of a ring that has this share of its usual width.
-    fn ring(&self, share: f64) -> Vec<Point> {
-        let Geometry { width, nodes, .. } = *self;
-        let margin = (CROWN_REACH * self.scale + 2.0).max(39.0);
-        // A badge reaches further down than a crown reaches up.
-        let height = self.height + margin - (BADGE_TOP * self.scale + BADGE_HEIGHT * self.text_scale() + 2.0);
-        // A pentagon extends further up than down from its centre, so the middle of its height is put in the middle of
-        // the stage.
-        let spread =
-            if nodes > 5 { FLAT_RING_SPREAD * (2.0 * (width / height - 1.0)).clamp(0.0, 1.0) } else { 0.0 };
-        let directions = || (0..nodes).map(|node| direction(node, nodes, spread));
-        let (top, bottom) =
-            directions().fold((0.0f64, 0.0f64), |(low, high), to| (low.min(to.y), high.max(to.y)));
-        let radius_y = (height - 2.0 * margin) / (bottom - top).max(1.5);
-        let widest = directions().map(|to| to.x).fold(0.9, f64::max);
-        let radius_x = (radius_y * RING_RATIO).max(RING_RADIUS_X_MIN).min((width / 2.0 - margin) / widest);
-        // On a narrow stage, the ring is round instead of tall. That leaves room for clients.
-        let radius_y = radius_y.min(radius_x * if nodes <= 6 { 0.9 } else { 1.0 });
-        let middle = height / 2.0 - radius_y * (top + bottom) / 2.0;
-        directions()
-            .map(|to| Point { x: width / 2.0 + share * radius_x * to.x, y: middle + radius_y * to.y })
-            .collect()
-    }
 }
 
 impl Default for Geometry {
     /// Five nodes on a stage of the common size, until the real one is known.
     fn default() -> Geometry {
-        Geometry::new(1084.0, 556.0, 5)
+        Geometry::new(COMMON_STAGE.0, COMMON_STAGE.1, USUAL_NODES)
     }
-}
-
-/// Returns the direction of a node from the ring's centre. The first node is at the top, and the others follow
-/// clockwise. A single node stands in the centre, and two stand side by side.
-fn direction(node: u32, nodes: u32, spread: f64) -> Point {
-    if nodes <= 2 {
-        return Point { x: 0.8 * (2.0 * f64::from(node) + 1.0 - f64::from(nodes)), y: 0.0 };
-    }
-    let angle = TAU * f64::from(node) / f64::from(nodes);
-    let (sine, cosine) = (angle - spread * (2.0 * angle).sin()).sin_cos();
-    Point { x: if nodes == 5 && cosine < 0.0 { PENTAGON_BASE * sine } else { sine }, y: -cosine }
 }
 
 #[cfg(test)]
 mod tests {
+    use std::f64::consts::TAU;
+
     use mini_raft_course::sites::Site;
 
+    use super::ring::direction;
     use super::*;
     use crate::graphics::plane::line;
 

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use mini_raft_core::raft::{AppendOutcome, Body, Index, Message};
 use mini_raft_core::sim::{DropReason, Endpoint, Machine, NetworkPayload, World};
 
-use super::geometry::{Geometry, RouteEnd};
+use super::geometry::{Geometry, HALFWAY, RouteEnd};
 use crate::graphics::plane::{LineSegment, Point};
 use crate::graphics::term_colour::{hue, hue_of};
 use crate::text::labels::{paper_words, plain_words};
@@ -120,7 +120,8 @@ pub fn place_flights(world: &World, geometry: &Geometry, placed: &mut Vec<Placed
     let now = world.now();
     // Hundreds of messages share a few lanes, so each lane is computed only once.
     let mut lanes: Vec<((RouteEnd, RouteEnd), LineSegment)> = Vec::new();
-    // A duplicate shares the payload of its original. These are the latest copy's place on its lane, and its distance from it.
+    // A duplicate shares the payload of its original. For each payload, this has the place of the latest copy on
+    // its lane, and how far that copy was moved aside.
     let mut copies: BTreeMap<*const NetworkPayload, (Point, f64)> = BTreeMap::new();
     for flight in world.flights().take(PLACED_MAX) {
         let Some(ends) = ends(world, geometry, &flight.from, &flight.to) else {
@@ -136,10 +137,12 @@ pub fn place_flights(world: &World, geometry: &Geometry, placed: &mut Vec<Placed
         };
         let motion = if flight.held() { Motion::Held } else { Motion::Flying };
         let cut = matches!(flight.lost, Some((_, DropReason::Cut))).then(|| geometry.cut(ends, &lane));
-        // A delayed message is lost later than at half-time.
-        let at =
-            geometry.on_lane(ends, &lane, flight.progress(now).min(if cut.is_some() { 0.5 } else { 1.0 }));
-        let (heading, payload) = (lane.heading(), Arc::as_ptr(&flight.payload));
+        // A delayed message is lost later than at half-time, and waits at the cut until then.
+        let progress_max = if cut.is_some() { HALFWAY } else { 1.0 };
+        let at = geometry.on_lane(ends, &lane, flight.progress(now).min(progress_max));
+        let heading = lane.heading();
+        let payload = Arc::as_ptr(&flight.payload);
+        // A duplicate moves aside just enough to keep the gap to the previous copy, by Pythagoras.
         let aside = copies.get(&payload).map_or(0.0, |(other, aside)| {
             let gap = DUPLICATE_GAP * geometry.text_scale();
             aside + (gap.powi(2) - at.distance(*other).powi(2)).max(0.0).sqrt()
@@ -170,14 +173,19 @@ pub(crate) fn ends(
     from: &Endpoint,
     to: &Endpoint,
 ) -> Option<(RouteEnd, RouteEnd)> {
-    let end = |endpoint: &Endpoint| match endpoint {
+    let from = route_end(world, from)?;
+    let to = route_end(world, to)?;
+    (geometry.shows(from) && geometry.shows(to)).then_some((from, to))
+}
+
+fn route_end(world: &World, endpoint: &Endpoint) -> Option<RouteEnd> {
+    match endpoint {
         Endpoint::Node(id) => Some(RouteEnd::Node(id.0)),
         Endpoint::Client(id) => {
             let position = world.clients().position(|client| client.id() == id)?;
             Some(RouteEnd::Client(position as u32))
         }
-    };
-    Some((end(from)?, end(to)?)).filter(|(from, to)| geometry.shows(*from) && geometry.shows(*to))
+    }
 }
 
 /// Returns the appearance of a message.

@@ -15,7 +15,8 @@ pub fn small_side(world: &World) -> Vec<u32> {
     if count < 2 || is_split(world) {
         return Vec::new();
     }
-    let (leader, size) = (world.leader().map_or(0, |leader| leader.0), ((count - 1) / 2).max(1));
+    let leader = world.leader().map_or(0, |leader| leader.0);
+    let size = ((count - 1) / 2).max(1);
     // Neighbours on the ring keep their seats. Those on its left or its right half have a client's corner on their side.
     let first = if leader > count / 2 { count - size } else { leader.min(1) };
     let mut side: Vec<u32> = (0..count).map(|step| (first + step) % count).collect();

@@ -4,12 +4,18 @@ use mini_raft_core::raft::NodeId;
 use mini_raft_course::sites::Site;
 
 use super::Geometry;
+use super::corners::{LEFT, RIGHT};
 use crate::graphics::plane::{Point, Rectangle};
 
 /// The width and the height of a site's name, before [`Geometry::site_scale`].
 pub const SITE_NAME_SIZE: (f64, f64) = (42.0, 14.0);
 /// The places that are tried for a name, across and down the stage.
 const GRID: (u32, u32) = (72, 44);
+/// How much larger than other words a name is, unless the stage is narrow.
+const NAME_ENLARGEMENT: f64 = 1.4;
+/// The distance of a name from the edges of a wide stage, and of a narrow one. It keeps half of that from other things.
+const NAME_MARGIN: f64 = 10.0;
+const NARROW_NAME_MARGIN: f64 = 4.0;
 
 /// The area of a site's servers that sit side by side. A partition may seat them apart, and then the site has several.
 #[derive(Clone, Debug, PartialEq)]
@@ -27,52 +33,76 @@ impl Geometry {
     pub fn draw_sites(&mut self, sites: &[Site]) {
         let site_of = |id: &NodeId| sites.iter().position(|site| site.servers.contains(id));
         let mut seating = self.arrangement.seating(self.nodes);
-        let first = seating.windows(2).position(|pair| site_of(&pair[0]) != site_of(&pair[1]));
-        seating.rotate_left(first.map_or(0, |seat| seat + 1));
-        let rows = Vec::from_iter(seating.chunk_by(|a, b| site_of(a) == site_of(b)).map(<[NodeId]>::to_vec));
-        let area = |row: &Vec<NodeId>| {
-            let (site, outline) = (site_of(&row[0])?, self.outline(&seating, row, &rows)?);
-            Some(SiteArea { site, outline, name_places: self.name_places(row, &rows) })
-        };
-        self.sites = rows.iter().filter_map(area).collect();
+        // Begin where the site changes, so that no row of neighbours wraps around the end of the list.
+        if let Some(seat) = seating.windows(2).position(|pair| site_of(&pair[0]) != site_of(&pair[1])) {
+            seating.rotate_left(seat + 1);
+        }
+        let rows: Vec<_> =
+            seating.chunk_by(|a, b| site_of(a) == site_of(b)).map(<[NodeId]>::to_vec).collect();
+        self.sites.clear();
+        for row in &rows {
+            let Some(site) = site_of(&row[0]) else { continue };
+            let Some(outline) = self.outline(&seating, row, &rows) else { continue };
+            let name_places = self.name_places(row, &rows);
+            self.sites.push(SiteArea { site, outline, name_places });
+        }
     }
 
     /// The scale of a site's name.
     pub fn site_scale(&self) -> f64 {
-        self.text_scale() * if self.is_narrow() { 1.0 } else { 1.4 }
+        self.text_scale() * if self.is_narrow() { 1.0 } else { NAME_ENLARGEMENT }
     }
 
-    /// Returns the free places in the area of a row that are nearest to a corner. The upper corners belong to clients.
+    /// Returns the free place in the area of a row that is nearest to a corner, and a second one if a client may
+    /// cover it.
     fn name_places(&self, row: &[NodeId], rows: &[Vec<NodeId>]) -> Vec<Rectangle> {
-        let (width, height) = (SITE_NAME_SIZE.0 * self.site_scale(), SITE_NAME_SIZE.1 * self.site_scale());
-        let margin = if self.is_narrow() { 4.0 } else { 10.0 };
+        let margin = if self.is_narrow() { NARROW_NAME_MARGIN } else { NAME_MARGIN };
+        let places = self.name_grid(margin).into_iter();
+        let mut free = places.filter(|place| self.is_free_for_name(&place.grown(margin / 2.0), row, rows));
+        let Some(best) = free.next() else { return Vec::new() };
+        let third_client = self.corner(None, 0.0);
+        if best.overlaps(&third_client)
+            && let Some(fallback) = free.find(|place| !place.overlaps(&third_client))
+        {
+            return vec![best, fallback];
+        }
+        vec![best]
+    }
+
+    /// Returns all places that are tried for a name, those nearest to a corner of the stage first.
+    fn name_grid(&self, margin: f64) -> Vec<Rectangle> {
+        let width = SITE_NAME_SIZE.0 * self.site_scale();
+        let height = SITE_NAME_SIZE.1 * self.site_scale();
         let room = Rectangle { width: self.width - width, height: self.height - height, ..self.area() };
         let room = room.grown(-margin);
-        let place = |column, line| {
-            let x = room.left() + room.width * f64::from(column) / f64::from(GRID.0);
-            let y = room.top() + room.height * f64::from(line) / f64::from(GRID.1);
-            Rectangle { centre: Point { x, y }, width, height }
-        };
-        let from_corner = |it: &Rectangle| {
-            let Point { x, y } = it.centre;
-            (x - room.left()).min(room.right() - x).hypot((y - room.top()).min(room.bottom() - y))
-        };
-        let clients = [0, 1].map(|side| self.corner(Some(side), self.corner_width));
-        let is_free = |it: &&Rectangle| {
-            let area = it.grown(margin / 2.0);
-            let corners =
-                [area.left(), area.right()].map(|x| [area.top(), area.bottom()].map(|y| Point { x, y }));
-            !clients.iter().any(|client| client.overlaps(&area))
-                && corners.as_flattened().iter().all(|at| self.belongs_to(row, rows, *at))
-                && !(0..self.nodes).any(|node| self.touches(node, &area))
-                && !self.borders.iter().any(|piece| area.is_crossed_by(piece))
-        };
-        let mut places =
-            Vec::from_iter((0..=GRID.0).flat_map(|column| (0..=GRID.1).map(move |line| place(column, line))));
-        places.sort_by_cached_key(|it| from_corner(it).to_bits());
-        let (mut free, third_client) = (places.iter().filter(is_free).copied(), self.corner(None, 0.0));
-        let best = free.next();
-        let other = best.filter(|it| it.overlaps(&third_client));
-        best.into_iter().chain(other.and_then(|_| free.find(|it| !it.overlaps(&third_client)))).collect()
+        let (columns, lines) = GRID;
+        let mut places = Vec::new();
+        for column in 0..=columns {
+            for line in 0..=lines {
+                let x = room.left() + room.width * f64::from(column) / f64::from(columns);
+                let y = room.top() + room.height * f64::from(line) / f64::from(lines);
+                places.push(Rectangle { centre: Point { x, y }, width, height });
+            }
+        }
+        // The bits of positive floats have the same order as their values.
+        places.sort_by_cached_key(|place| distance_from_corner(&room, place.centre).to_bits());
+        places
     }
+
+    /// Whether an area lies within that of a row, and touches no client in an upper corner, no node and no border.
+    fn is_free_for_name(&self, area: &Rectangle, row: &[NodeId], rows: &[Vec<NodeId>]) -> bool {
+        let clients = [LEFT, RIGHT].map(|side| self.corner(Some(side), self.corner_width));
+        let corners =
+            [area.left(), area.right()].map(|x| [area.top(), area.bottom()].map(|y| Point { x, y }));
+        !clients.iter().any(|client| client.overlaps(area))
+            && corners.as_flattened().iter().all(|at| self.belongs_to(row, rows, *at))
+            && !(0..self.nodes).any(|node| self.touches(node, area))
+            && !self.borders.iter().any(|piece| area.is_crossed_by(piece))
+    }
+}
+
+fn distance_from_corner(room: &Rectangle, at: Point) -> f64 {
+    let across = (at.x - room.left()).min(room.right() - at.x);
+    let down = (at.y - room.top()).min(room.bottom() - at.y);
+    across.hypot(down)
 }

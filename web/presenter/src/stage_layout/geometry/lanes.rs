@@ -1,0 +1,137 @@
+//! The ways along which messages fly, between two nodes or between a client and a node.
+
+use super::{Geometry, RouteEnd};
+use crate::graphics::plane::{LineSegment, Point, Rectangle};
+
+/// The middle of a lane or of a flight, as a part of the whole.
+pub(crate) const HALFWAY: f64 = 0.5;
+/// A node covers at most this part of the line to another, so that a lane is left even if they touch.
+const COVERED_PART_MAX: f64 = 0.45;
+/// The parts of a lane that are tried for a cut, the best first.
+const CUT_PLACES: [f64; 5] = [HALFWAY, 0.6, 0.4, 0.7, 0.3];
+/// How far a cut stays from a badge, and from a power button.
+const CUT_BADGE_GAP: f64 = 1.0;
+const CUT_BUTTON_GAP: f64 = 6.0;
+/// How far the way of a client stays from the nodes that it passes.
+const WAY_NODE_GAP: f64 = 2.0;
+
+impl Geometry {
+    /// Returns the way of messages from one end to another. Of a way that bends, this is the longest piece.
+    pub fn lane(&self, from: RouteEnd, to: RouteEnd) -> LineSegment {
+        let (RouteEnd::Node(one), RouteEnd::Node(other)) = (from, to) else {
+            let pieces = self.client_way(from, to).into_iter();
+            return pieces.max_by(|a, b| a.length().total_cmp(&b.length())).unwrap_or_default();
+        };
+        let start = self.node(one);
+        let end = self.node(other);
+        let covered = (self.node_radius() / start.distance(end).max(1.0)).min(COVERED_PART_MAX);
+        LineSegment { from: start.towards(end, covered), to: end.towards(start, covered) }
+    }
+
+    /// Returns where a cut ends this lane: at the first border of a partition, or else halfway, but at no badge or
+    /// button.
+    pub fn cut(&self, ends: (RouteEnd, RouteEnd), lane: &LineSegment) -> Point {
+        let (RouteEnd::Node(one), RouteEnd::Node(other)) = ends else {
+            return self.on_lane(ends, lane, HALFWAY);
+        };
+        if self.are_apart(one, other)
+            && let Some(part) = self.borders.iter().filter_map(|piece| lane.crossing(piece)).reduce(f64::min)
+        {
+            return lane.at(part);
+        }
+        for part in CUT_PLACES {
+            let at = lane.at(part);
+            if self.leaves_room_for_cut(one, at) && self.leaves_room_for_cut(other, at) {
+                return at;
+            }
+        }
+        lane.at(HALFWAY)
+    }
+
+    /// Returns the position of a message at this part of its flight. A cut link loses it at half-time, so the first
+    /// half ends at the [cut](Geometry::cut).
+    pub fn on_lane(&self, ends: (RouteEnd, RouteEnd), lane: &LineSegment, part: f64) -> Point {
+        if !matches!(ends, (RouteEnd::Node(_), RouteEnd::Node(_))) {
+            return along(&self.client_way(ends.0, ends.1), part);
+        }
+        let cut = self.cut(ends, lane);
+        if part <= HALFWAY {
+            lane.from.towards(cut, 2.0 * part)
+        } else {
+            cut.towards(lane.to, 2.0 * part - 1.0)
+        }
+    }
+
+    /// Returns the way between a client and a node. If another node stands in it, it leads through the ring.
+    pub fn client_way(&self, from: RouteEnd, to: RouteEnd) -> Vec<LineSegment> {
+        match (from, to) {
+            (RouteEnd::Client(position), RouteEnd::Node(node)) => {
+                self.shortest_way(self.client_area(position), self.node(node))
+            }
+            (RouteEnd::Node(_), RouteEnd::Client(_)) => {
+                let way_to_node = self.client_way(to, from);
+                way_to_node.iter().rev().map(|piece| LineSegment { from: piece.to, to: piece.from }).collect()
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    fn leaves_room_for_cut(&self, node: u32, at: Point) -> bool {
+        self.distance_from_badge(node, at) > CUT_BADGE_GAP
+            && self.power_button(node).distance(at) > CUT_BUTTON_GAP
+    }
+
+    /// Returns a short way from a client to the node on this seat that avoids the other nodes, or else the straight
+    /// one.
+    ///
+    /// A detour aims at the gap between two nodes. It may first go sideways until it is in line with the gap, and
+    /// may go on through the middle of the stage.
+    fn shortest_way(&self, client: Rectangle, seat: Point) -> Vec<LineSegment> {
+        let straight = self.way_through(client, &[], seat);
+        if self.avoids_other_nodes(&straight, seat) {
+            return straight;
+        }
+        let middle = self.area().centre;
+        let gaps = (0..self.nodes).flat_map(|a| (0..a).map(move |b| self.node(a).middle(self.node(b))));
+        let detours = gaps.flat_map(|gap| {
+            [
+                self.way_through(client, &[gap], seat),
+                self.way_through(client, &[Point { x: gap.x, y: client.top() }], seat),
+                self.way_through(client, &[gap, middle], seat),
+                self.way_through(client, &[Point { x: gap.x, ..client.centre }, gap, middle], seat),
+            ]
+        });
+        let clear = detours.filter(|way| self.avoids_other_nodes(way, seat));
+        clear.min_by(|a, b| length(a).total_cmp(&length(b))).unwrap_or(straight)
+    }
+
+    /// Returns the way from the edge of a client, through these bends, to the edge of the node on this seat.
+    fn way_through(&self, client: Rectangle, bends: &[Point], seat: Point) -> Vec<LineSegment> {
+        let start = client.nearest(*bends.first().unwrap_or(&seat));
+        let back = LineSegment { from: seat, to: *bends.last().unwrap_or(&start) };
+        let end = seat.moved(back.heading(), self.node_radius());
+        let points = [&[start], bends, &[end]].concat();
+        points.windows(2).map(|ends| LineSegment { from: ends[0], to: ends[1] }).collect()
+    }
+
+    fn avoids_other_nodes(&self, way: &[LineSegment], seat: Point) -> bool {
+        let mut others = self.centres.iter().filter(|other| **other != seat);
+        others.all(|other| way.iter().all(|piece| piece.distance(*other) > self.node_radius() + WAY_NODE_GAP))
+    }
+}
+
+/// Returns the point at this part of a way.
+fn along(way: &[LineSegment], part: f64) -> Point {
+    let mut left = part * length(way);
+    for piece in way {
+        if left < piece.length() {
+            return piece.at(left / piece.length());
+        }
+        left -= piece.length();
+    }
+    way.last().map(|piece| piece.to).unwrap_or_default()
+}
+
+fn length(way: &[LineSegment]) -> f64 {
+    way.iter().map(LineSegment::length).sum()
+}
