@@ -18,7 +18,8 @@ pub const GOES_ON: Phrase = phrase!("The scenario goes on here.");
 
 /// Says how many steps the scenario still has, and describes the first of them.
 pub fn steps_follow(count: usize, (at, first): &(Micros, Command)) -> String {
-    let (moment, step) = (moment(*at), command(first));
+    let moment = moment(*at);
+    let step = command(first);
     // Translators: {step} is a clause such as "node-1 crashes".
     trn!(
         "It has 1 more step, the next at {moment}: {step}.",
@@ -64,20 +65,25 @@ pub fn name(branch: &Branch) -> String {
     if let Some(name) = &branch.name {
         return name.clone();
     }
-    let done = |commands: &[Command]| match commands {
+    match &branch.origin {
+        Origin::Opened => tr!("first run"),
+        Origin::Did { deed, .. } => summary(&deed.commands),
+        // Translators: the name of a branch of the run. {action} is a clause such as "node-1 crashes".
+        Origin::Undid { deed, .. } => tr!("without: {action}", action = summary(&deed.commands)),
+    }
+}
+
+/// Describes the first of these commands, and counts the others.
+fn summary(commands: &[Command]) -> String {
+    match commands {
         [] => String::new(),
         [one] => command(one),
         [first, rest @ ..] => {
-            let (action, count) = (command(first), rest.len());
+            let action = command(first);
+            let count = rest.len();
             // Translators: the name of a branch of the run. {action} is a clause such as "node-1 crashes".
             trn!("{action} and 1 more", "{action} and {count} more", count)
         }
-    };
-    match &branch.origin {
-        Origin::Opened => tr!("first run"),
-        Origin::Did { deed, .. } => done(&deed.commands),
-        // Translators: the name of a branch of the run. {action} is a clause such as "node-1 crashes".
-        Origin::Undid { deed, .. } => tr!("without: {action}", action = done(&deed.commands)),
     }
 }
 

@@ -17,9 +17,11 @@ pub const WHEN: [(BreakCondition, &str); 9] = [
 
 /// Describes the condition of a break-point, for use after "when".
 pub fn label(point: &Breakpoint) -> String {
+    if point.when == BreakCondition::Broken {
+        return "any check fails".to_owned();
+    }
     let words = WHEN.iter().find(|(when, _)| *when == point.when).map_or("", |(_, words)| words);
     match point.node {
-        _ if point.when == BreakCondition::Broken => "any check fails".to_owned(),
         Some(node) => format!("node-{node} {words}"),
         None => format!("any node {words}"),
     }

@@ -26,15 +26,17 @@ pub(crate) const REPLACED: Phrase = phrase!("This move replaces the later ones. 
 pub(crate) const TOO_LATE: Phrase =
     phrase!("this lecture is too long for a link to replay; go back to an earlier moment first");
 
-/// `is_shorter` says whether moves are gone.
+/// Says that a rule holds again or is left out. `is_shorter` says whether that has removed moves from the lecture.
 pub(crate) fn rule_switched(rule: Rule, is_back: bool, is_shorter: bool) -> String {
-    let switched = match is_back {
-        true => tr!("This rule holds again: {rule}", rule = translate(rule.about())),
-        false => left_out(rule),
+    let switched = if is_back {
+        tr!("This rule holds again: {rule}", rule = translate(rule.about()))
+    } else {
+        left_out(rule)
     };
-    match is_shorter {
-        true => sentences([switched, tr!("The lecture now ends before the first move that this changes.")]),
-        false => switched,
+    if is_shorter {
+        sentences([switched, tr!("The lecture now ends before the first move that this changes.")])
+    } else {
+        switched
     }
 }
 

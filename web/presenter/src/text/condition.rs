@@ -10,7 +10,6 @@ use crate::{t, tr, trn};
 
 /// Describes a condition as a clause: `node-3 leads`.
 pub fn clause(check: &Check) -> String {
-    let clauses = |list: &[Check]| Vec::from_iter(list.iter().map(clause));
     match check {
         Check::Leader(LeaderIs::Someone) => tr!("a server leads"),
         Check::Leader(LeaderIs::NoOne) => tr!("nobody leads"),
@@ -71,6 +70,10 @@ pub fn clause(check: &Check) -> String {
     }
 }
 
+fn clauses(checks: &[Check]) -> Vec<String> {
+    checks.iter().map(clause).collect()
+}
+
 /// Says that a condition is not true: `node-3 does not lead`.
 pub fn opposite(check: &Check) -> String {
     match check {
@@ -84,65 +87,76 @@ pub fn opposite(check: &Check) -> String {
     }
 }
 
-/// Says how things stand in the matter of a condition, if one moment can tell.
+/// Describes the part of the present state that a condition is about. `None` if one moment cannot tell.
 pub fn present(check: &Check, world: &World) -> Option<String> {
-    let those = |is_one: &dyn Fn(&Machine) -> bool| -> Vec<NodeId> {
-        world.machines().iter().filter(|machine| is_one(machine)).map(Machine::id).collect()
-    };
-    let runs = |machine: &Machine| machine.status() == Status::Running;
-    Some(match check {
-        Check::Running(_) => {
-            let with = |status| Some(those(&|it| it.status() == status)).filter(|nodes| !nodes.is_empty());
-            let down = with(Status::Crashed).map(|nodes| server::are_down(&nodes));
-            match [down, with(Status::Paused).map(|nodes| server::are_paused(&nodes))] {
-                [None, None] => tr!("All servers are running."),
-                absent => sentences(absent.into_iter().flatten()),
-            }
-        }
-        Check::Leader(_) | Check::Leaders(_) => {
-            match &those(&|it| runs(it) && it.node().is_some_and(|node| node.role() == RoleName::Leader))[..]
-            {
-                [] => tr!("Nobody leads now."),
-                leaders => trn!(
-                    "{servers} leads now.",
-                    "{servers} lead now.",
-                    leaders.len(),
-                    servers = names(leaders)
-                ),
-            }
-        }
-        Check::Entry(wanted) => {
-            let is_in =
-                |on: &u64| Check::Entry(EntryIs { on: *on, ..wanted.clone() }).judge(world, &[]).is_ok();
-            let count = (0..=world.machines().len() as u64).find(is_in)?;
-            match (count, wanted.times) {
-                (0, 1) => tr!("No log has it now."),
-                (_, 1) => trn!("1 log has it now.", "{count} logs have it now.", count),
-                (0, times) => tr!("No log has {times} such entries now."),
-                (_, times) => {
-                    trn!(
-                        "1 log has {times} such entries now.",
-                        "{count} logs have {times} such entries now.",
-                        count
-                    )
-                }
-            }
-        }
+    match check {
+        Check::Running(_) => Some(absent_servers(world)),
+        Check::Leader(_) | Check::Leaders(_) => Some(present_leaders(world)),
+        Check::Entry(wanted) => present_copies(wanted, world),
         // Other messages are sent again and again.
-        Check::Event(event)
-            if event.ev() == "deliver"
-                && event.fields().get("kind").is_some_and(|kind| kind == "install-snapshot") =>
-        {
-            let is_snapshot = |flight: &&Flight| matches!(&*flight.payload, NetworkPayload::Peer(it) if matches!(it.body, Body::InstallSnapshot(_)));
-            match world.flights().find(is_snapshot) {
-                Some(_) => tr!("A snapshot is on its way."),
-                None => tr!("No snapshot is on its way."),
-            }
+        Check::Event(event) if is_snapshot_delivery(event) => Some(present_snapshot(world)),
+        Check::Not(check) => present(check, world),
+        Check::Any(list) => present(list.first()?, world),
+        _ => None,
+    }
+}
+
+fn absent_servers(world: &World) -> String {
+    let down: Vec<NodeId> = with_status(world, Status::Crashed).map(Machine::id).collect();
+    let paused: Vec<NodeId> = with_status(world, Status::Paused).map(Machine::id).collect();
+    let mut all = Vec::new();
+    if !down.is_empty() {
+        all.push(server::are_down(&down));
+    }
+    if !paused.is_empty() {
+        all.push(server::are_paused(&paused));
+    }
+    if all.is_empty() { tr!("All servers are running.") } else { sentences(all) }
+}
+
+fn present_leaders(world: &World) -> String {
+    let running = with_status(world, Status::Running).filter_map(Machine::node);
+    let leaders: Vec<NodeId> =
+        running.filter(|node| node.role() == RoleName::Leader).map(|node| node.id()).collect();
+    if leaders.is_empty() {
+        return tr!("Nobody leads now.");
+    }
+    trn!("{servers} leads now.", "{servers} lead now.", leaders.len(), servers = names(&leaders))
+}
+
+fn with_status(world: &World, status: Status) -> impl Iterator<Item = &Machine> {
+    world.machines().iter().filter(move |machine| machine.status() == status)
+}
+
+fn present_copies(wanted: &EntryIs, world: &World) -> Option<String> {
+    // A check only tells whether exactly `on` logs have the entry, so try each number.
+    let count = (0..=world.machines().len() as u64)
+        .find(|&on| Check::Entry(EntryIs { on, ..wanted.clone() }).judge(world, &[]).is_ok())?;
+    Some(match (count, wanted.times) {
+        (0, 1) => tr!("No log has it now."),
+        (_, 1) => trn!("1 log has it now.", "{count} logs have it now.", count),
+        (0, times) => tr!("No log has {times} such entries now."),
+        (_, times) => {
+            trn!("1 log has {times} such entries now.", "{count} logs have {times} such entries now.", count)
         }
-        Check::Not(check) => return present(check, world),
-        Check::Any(list) => return present(list.first()?, world),
-        _ => return None,
     })
+}
+
+fn is_snapshot_delivery(event: &EventLike) -> bool {
+    event.ev() == "deliver" && event.fields().get("kind").is_some_and(|kind| kind == "install-snapshot")
+}
+
+fn present_snapshot(world: &World) -> String {
+    if world.flights().any(is_snapshot) {
+        tr!("A snapshot is on its way.")
+    } else {
+        tr!("No snapshot is on its way.")
+    }
+}
+
+fn is_snapshot(flight: &Flight) -> bool {
+    let NetworkPayload::Peer(message) = &*flight.payload else { return false };
+    matches!(message.body, Body::InstallSnapshot(_))
 }
 
 /// Names the entry that a condition asks for.
@@ -165,66 +179,54 @@ fn entry(wanted: &EntryIs) -> String {
     }
 }
 
-/// The fields for which the clause has no place follow in brackets, so that it hides no demand.
-fn event(event: &EventLike) -> String {
-    let mut used = vec!["ev"];
-    let mut field = |name: &'static str, absent: &str| {
-        used.push(name);
-        let word = match name {
-            "op" | "do" => action,
-            "role" => role_name,
-            _ => str::to_owned,
-        };
-        event.fields().get(name).map_or(absent.to_owned(), |wanted| value(wanted, word))
-    };
-    let has = |name| event.fields().contains_key(name);
-    let mut words = match event.ev() {
-        ev @ ("invoke" | "return") => {
-            let (op, key) = (field("op", ""), field("key", t!("any key")));
-            let subject = if has("value") { format!("{key} = {}", field("value", "")) } else { key };
-            let request = if has("op") { format!("{op} {subject}") } else { tr!("a request for {subject}") };
-            match (ev == "return").then(|| field("ok", "")).as_deref() {
-                None => tr!("a client sends {request}"),
-                Some("true") => tr!("a client succeeds with {request}"),
-                Some("false") => tr!("a client fails with {request}"),
-                Some(_) => tr!("a client stops waiting for {request}"),
-            }
+/// The fields of an awaited event, and which of them a clause has mentioned so far.
+struct Fields<'a> {
+    event: &'a EventLike,
+    used: Vec<&'static str>,
+}
+
+impl Fields<'_> {
+    fn has(&self, name: &str) -> bool {
+        self.event.fields().contains_key(name)
+    }
+
+    /// Returns the words for the value of a field, or else `absent`, and marks the field as mentioned.
+    fn take(&mut self, name: &'static str, absent: &str) -> String {
+        self.used.push(name);
+        let Some(wanted) = self.event.fields().get(name) else { return absent.to_owned() };
+        match name {
+            "op" | "do" => value(wanted, action),
+            "role" => value(wanted, role_name),
+            _ => value(wanted, str::to_owned),
         }
+    }
+}
+
+/// Describes an awaited event. The fields for which the clause has no place follow in brackets, so that it hides no
+/// demand.
+fn event(event: &EventLike) -> String {
+    let mut fields = Fields { event, used: vec!["ev"] };
+    let mut words = match event.ev() {
+        "invoke" | "return" => client_event(&mut fields),
         "send" => {
-            tr!("condition" => "{sender} sends {message}", sender = field("from", t!("somebody")), message = field("kind", t!("a message")))
+            let sender = fields.take("from", t!("somebody"));
+            let message = fields.take("kind", t!("a message"));
+            tr!("condition" => "{sender} sends {message}")
         }
         "deliver" => {
-            tr!("condition" => "{receiver} gets {message}", receiver = field("to", t!("somebody")), message = field("kind", t!("a message")))
+            let receiver = fields.take("to", t!("somebody"));
+            let message = fields.take("kind", t!("a message"));
+            tr!("condition" => "{receiver} gets {message}")
         }
-        "drop" => tr!("{message} gets lost", message = field("kind", t!("a message"))),
-        "violation" => tr!("the run breaks {promise}", promise = field("property", t!("a promise"))),
-        "fault" => tr!("you use {action}", action = field("do", t!("an action"))),
-        ev => {
-            let node = field("node", t!("a server"));
-            match ev {
-                "role" if has("role") => tr!("{node} becomes {role}", role = field("role", "")),
-                "role" => tr!("{node} changes its role or its term"),
-                "vote" => tr!("{node} votes for {candidate}", candidate = field("for", t!("a candidate"))),
-                "append" => tr!("{node} appends an entry"),
-                "truncate" => tr!("{node} removes entries"),
-                "sync" => tr!("{node} writes to its disk"),
-                "commit" => tr!("{node} commits an entry"),
-                "apply" => tr!("{node} applies an entry"),
-                "snapshot" => tr!("{node} has a new snapshot"),
-                "config" => tr!("{node} hears of new members"),
-                "crash" => tr!("{node} crashes"),
-                "wipe" => tr!("{node} loses its disk"),
-                "restart" => tr!("{node} restarts"),
-                "pause" => tr!("{node} pauses"),
-                "resume" => tr!("{node} resumes"),
-                other => tr!("{node} has the event “{other}”"),
-            }
-        }
+        "drop" => tr!("{message} gets lost", message = fields.take("kind", t!("a message"))),
+        "violation" => tr!("the run breaks {promise}", promise = fields.take("property", t!("a promise"))),
+        "fault" => tr!("you use {action}", action = fields.take("do", t!("an action"))),
+        _ => server_event(&mut fields),
     };
-    if has("term") {
-        words = tr!("{event} in term {term}", event = words, term = field("term", ""));
+    if fields.has("term") {
+        words = tr!("{event} in term {term}", event = words, term = fields.take("term", ""));
     }
-    let others = event.fields().iter().filter(|(name, _)| !used.contains(&name.as_str()));
+    let others = event.fields().iter().filter(|(name, _)| !fields.used.contains(&name.as_str()));
     let others: Vec<String> = others.map(named_value).collect();
     if others.is_empty() {
         words
@@ -233,18 +235,58 @@ fn event(event: &EventLike) -> String {
     }
 }
 
+/// Describes the beginning or the end of a request.
+fn client_event(fields: &mut Fields) -> String {
+    let op = fields.take("op", "");
+    let key = fields.take("key", t!("any key"));
+    let subject = if fields.has("value") { format!("{key} = {}", fields.take("value", "")) } else { key };
+    let request = if fields.has("op") { format!("{op} {subject}") } else { tr!("a request for {subject}") };
+    if fields.event.ev() == "invoke" {
+        return tr!("a client sends {request}");
+    }
+    match fields.take("ok", "").as_str() {
+        "true" => tr!("a client succeeds with {request}"),
+        "false" => tr!("a client fails with {request}"),
+        _ => tr!("a client stops waiting for {request}"),
+    }
+}
+
+fn server_event(fields: &mut Fields) -> String {
+    let node = fields.take("node", t!("a server"));
+    match fields.event.ev() {
+        "role" if fields.has("role") => tr!("{node} becomes {role}", role = fields.take("role", "")),
+        "role" => tr!("{node} changes its role or its term"),
+        "vote" => tr!("{node} votes for {candidate}", candidate = fields.take("for", t!("a candidate"))),
+        "append" => tr!("{node} appends an entry"),
+        "truncate" => tr!("{node} removes entries"),
+        "sync" => tr!("{node} writes to its disk"),
+        "commit" => tr!("{node} commits an entry"),
+        "apply" => tr!("{node} applies an entry"),
+        "snapshot" => tr!("{node} has a new snapshot"),
+        "config" => tr!("{node} hears of new members"),
+        "crash" => tr!("{node} crashes"),
+        "wipe" => tr!("{node} loses its disk"),
+        "restart" => tr!("{node} restarts"),
+        "pause" => tr!("{node} pauses"),
+        "resume" => tr!("{node} resumes"),
+        other => tr!("{node} has the event “{other}”"),
+    }
+}
+
 fn named_value((name, wanted): (&String, &Value)) -> String {
     let words = value(wanted, str::to_owned);
     if wanted.is_object() { words } else { tr!("{name}: {words}") }
 }
 
+/// Describes what a field must be. An array lists alternatives, and `word` gives the words for a string.
 fn value(wanted: &Value, word: fn(&str) -> String) -> String {
     match wanted {
         Value::String(text) => word(text),
         Value::Array(any) => {
-            joined(any.iter().map(|it| value(it, word)).collect(), |first, second| tr!("{first} or {second}"))
+            let alternatives = any.iter().map(|alternative| value(alternative, word)).collect();
+            joined(alternatives, |first, second| tr!("{first} or {second}"))
         }
-        Value::Object(fields) => enumerated(&Vec::from_iter(fields.iter().map(named_value))),
+        Value::Object(fields) => enumerated(&fields.iter().map(named_value).collect::<Vec<_>>()),
         other => other.to_string(),
     }
 }
@@ -255,7 +297,10 @@ fn joined(items: Vec<String>, join: fn(String, String) -> String) -> String {
 
 fn role_name(name: &str) -> String {
     let all = [RoleName::Follower, RoleName::PreCandidate, RoleName::Candidate, RoleName::Leader];
-    all.into_iter().find(|it| it.as_str() == name).map_or_else(|| name.to_owned(), |it| role(it).to_owned())
+    match all.into_iter().find(|known| known.as_str() == name) {
+        Some(known) => role(known).to_owned(),
+        None => name.to_owned(),
+    }
 }
 
 /// Names an action, which is given as `do` of a step names it. An action with a button has the button's name.

@@ -1,6 +1,6 @@
 //! Texts of *Be the server*: a case, its answers, the clause of Figure 2 that decides it, and what a mistake causes.
 
-use mini_raft_core::raft::{Entry, EntryId, Index, Payload};
+use mini_raft_core::raft::{Entry, EntryId, Index, NodeId, Payload};
 use mini_raft_course::decision::{Case, Consequence, Content, Decision, Harm};
 
 use super::labels::{NOOP_WORDS, entry_words};
@@ -25,7 +25,8 @@ pub fn you(case: &Case) -> String {
         (Content::Stored { .. }, _) => tr!("Your commit index is {index}.", index = server.commit_index),
         (Content::Entries { .. }, _) => String::new(),
     };
-    let (role, term) = (role(server.role), server.term);
+    let role = role(server.role);
+    let term = server.term;
     sentences([tr!("**You are {server}**, {role} in term {term}.", server = server.id), more])
 }
 
@@ -77,6 +78,7 @@ pub fn answer(decision: &Decision) -> String {
         Decision::AcceptEntries { removed } => {
             let removed = match removed[..] {
                 [] => return tr!("accept and remove nothing"),
+                // The indexes have a gap, so they cannot be named as a range.
                 [first, .., last] if first.plus(removed.len() as u64) != last.next() => {
                     let indexes =
                         removed.iter().map(Index::to_string).reduce(|most, last| tr!("{most} and {last}"));
@@ -100,7 +102,7 @@ pub fn clause(case: &Case) -> String {
 
 /// Returns the clause of a line and its words, if the line explains the decision.
 fn of_line(case: &Case, check: &Check, sign: Sign) -> Option<(&'static str, String)> {
-    let Case { from, term, server, .. } = case;
+    let Case { from, term, .. } = case;
     Some(match (check, sign) {
         (Check::Commit(CommitCheck::OwnTerm { copies, .. }), _) => {
             (LEADERS.get(), commit(case, copies.as_ref()))
@@ -110,36 +112,17 @@ fn of_line(case: &Case, check: &Check, sign: Sign) -> Option<(&'static str, Stri
             if matches!(case.content, Content::Vote { .. }) { "RequestVote 1" } else { "AppendEntries 1" },
             tr!("Refuse a message of an old term. Its term is {term}, and yours is already {own}."),
         ),
-        (&Check::Vote(VoteCheck::MayVote { vote, refusal, .. }), _) => {
-            let words = match (vote, sign) {
-                (Some(voted_for), Sign::Fails) if voted_for == server.id => {
-                    tr!("You have one vote in each term. In term {term}, you voted for yourself.")
-                }
-                (Some(voted_for), Sign::Fails) => {
-                    tr!("You have one vote in each term. In term {term}, you voted for {voted_for}.")
-                }
-                _ if refusal.is_some() => return None,
-                _ if *term > server.term => tr!("Term {term} is new to you, so you can still vote."),
-                (Some(_), _) => tr!("You voted for {from} in term {term}, and may say yes again."),
-                (None, _) => tr!("You have not voted in term {term}."),
-            };
-            ("RequestVote 2", words)
+        (&Check::Vote(VoteCheck::MayVote { vote: Some(voted_for), .. }), Sign::Fails) => {
+            ("RequestVote 2", vote_is_spent(case, voted_for))
+        }
+        (&Check::Vote(VoteCheck::MayVote { vote, refusal: None, .. }), _) => {
+            ("RequestVote 2", vote_is_free(case, vote))
         }
         (&Check::Vote(VoteCheck::UpToDate { ours, theirs, .. }), _) => {
             ("RequestVote 2", rule_for_you(*from, ours, theirs))
         }
         (&Check::Append(AppendCheck::Previous { theirs, ours, .. }), Sign::Fails) => {
-            let (previous, last) = (log_end(theirs), server.last().index);
-            let yours = match ours {
-                Some(EntryId { index, term }) => {
-                    tr!("That is {previous}, but your entry {index} has term {term}.")
-                }
-                None => tr!("That is {previous}, but your log ends at index {last}."),
-            };
-            (
-                "AppendEntries 2",
-                sentences([tr!("Accept entries only if you have the one before them."), yours]),
-            )
+            ("AppendEntries 2", previous_is_missing(case, ours, theirs))
         }
         (Check::Append(AppendCheck::Keeps(LogChange { conflict: Some((ours, theirs)), .. })), _) => (
             "AppendEntries 3",
@@ -151,38 +134,72 @@ fn of_line(case: &Case, check: &Check, sign: Sign) -> Option<(&'static str, Stri
                 theirs = theirs.term
             ),
         ),
-        (Check::Append(AppendCheck::Keeps(change)), _) => {
-            let fits = match case.content {
-                Content::Entries { previous, .. } if previous.index > Index::ZERO => {
-                    tr!("You have {entry}, so you accept.", entry = log_end(previous))
-                }
-                _ => tr!("No entry comes before, so you accept."),
-            };
-            let rest = match (change.added, change.kept) {
-                (Some((first, last)), _) => tr!("You add {entries}.", entries = entries(first, last)),
-                (_, Some((first, last))) => tr!("So you keep {entries}.", entries = entries(first, last)),
-                _ => tr!("Nothing is new."),
-            };
-            (
-                "AppendEntries 2–4",
-                sentences([fits, tr!("Only a conflict removes entries, and there is none."), rest]),
-            )
-        }
+        (Check::Append(AppendCheck::Keeps(change)), _) => ("AppendEntries 2–4", no_conflict(case, change)),
         _ => return None,
     })
 }
 
+fn vote_is_spent(case: &Case, voted_for: NodeId) -> String {
+    let term = case.term;
+    if voted_for == case.server.id {
+        tr!("You have one vote in each term. In term {term}, you voted for yourself.")
+    } else {
+        tr!("You have one vote in each term. In term {term}, you voted for {voted_for}.")
+    }
+}
+
+fn vote_is_free(case: &Case, vote: Option<NodeId>) -> String {
+    let Case { from, term, server, .. } = case;
+    if *term > server.term {
+        tr!("Term {term} is new to you, so you can still vote.")
+    } else if vote.is_some() {
+        tr!("You voted for {from} in term {term}, and may say yes again.")
+    } else {
+        tr!("You have not voted in term {term}.")
+    }
+}
+
+/// Explains why a follower refuses entries: it has `ours` where the leader has `theirs`, just before them.
+fn previous_is_missing(case: &Case, ours: Option<EntryId>, theirs: EntryId) -> String {
+    let previous = log_end(theirs);
+    let last = case.server.last().index;
+    let yours = match ours {
+        Some(EntryId { index, term }) => tr!("That is {previous}, but your entry {index} has term {term}."),
+        None => tr!("That is {previous}, but your log ends at index {last}."),
+    };
+    sentences([tr!("Accept entries only if you have the one before them."), yours])
+}
+
+/// Explains why a follower accepts entries and removes none.
+fn no_conflict(case: &Case, change: &LogChange) -> String {
+    let fits = match case.content {
+        Content::Entries { previous, .. } if previous.index > Index::ZERO => {
+            tr!("You have {entry}, so you accept.", entry = log_end(previous))
+        }
+        _ => tr!("No entry comes before, so you accept."),
+    };
+    let rest = match (change.added, change.kept) {
+        (Some((first, last)), _) => tr!("You add {entries}.", entries = entries(first, last)),
+        (_, Some((first, last))) => tr!("So you keep {entries}.", entries = entries(first, last)),
+        _ => tr!("Nothing is new."),
+    };
+    sentences([fits, tr!("Only a conflict removes entries, and there is none."), rest])
+}
+
 /// Explains a leader's commit index by the copies of the entry on which it depends.
 fn commit(case: &Case, copies: Option<&KnownCopies>) -> String {
-    let (before, current_term) = (case.server.commit_index, case.server.term);
-    let (rule, stays) =
-        (tr!("Commit only what is on a majority."), tr!("Your commit index stays {index}.", index = before));
+    let before = case.server.commit_index;
+    let current_term = case.server.term;
+    let rule = tr!("Commit only what is on a majority.");
+    let stays = tr!("Your commit index stays {index}.", index = before);
     let Some(copies) = copies else {
         return sentences([rule, tr!("All your entries are committed already."), stays]);
     };
-    let (EntryId { index, term }, count) = (copies.entry, total(&copies.counts));
-    if let Some(too_few) = copies.counts.iter().find(|it| !it.is_enough()) {
-        let (next, majority) = (index, too_few.needed);
+    let EntryId { index, term } = copies.entry;
+    let count = total(&copies.counts);
+    if let Some(too_few) = copies.counts.iter().find(|count| !count.is_enough()) {
+        let next = index;
+        let majority = too_few.needed;
         let why = trn!(
             "You know only of your own copy of entry {next}, but a majority is {majority}.",
             "You know of {count} copies of entry {next}, but a majority is {majority}.",
@@ -212,11 +229,8 @@ fn commit(case: &Case, copies: Option<&KnownCopies>) -> String {
 
 /// Says what has happened in a run in which all servers decide as the student did.
 pub fn consequence(case: &Case, consequence: &Consequence) -> String {
-    let content = |entry: &Entry| match entry.payload {
-        Payload::Noop => tr!("a no-op"),
-        _ => entry_words(&entry.payload),
-    };
-    let (has_crash, crashed) = (!consequence.crashed.is_empty(), names(&consequence.crashed));
+    let has_crash = !consequence.crashed.is_empty();
+    let crashed = names(&consequence.crashed);
     let after_crash = |harm| if has_crash { tr!("{harm} after a crash of {crashed}") } else { harm };
     let harm = match &consequence.harm {
         None => {
@@ -237,7 +251,9 @@ pub fn consequence(case: &Case, consequence: &Consequence) -> String {
             after_crash(tr!("{servers} both win term {term}", servers = names(leaders)))
         }
         Some(Harm::Differs { ours, other, theirs }) => {
-            let (index, yours, theirs) = (ours.index, content(ours), content(theirs));
+            let index = ours.index;
+            let yours = content(ours);
+            let theirs = content(theirs);
             after_crash(tr!("you apply {yours} at index {index}, but {other} applies {theirs}"))
         }
         Some(Harm::NotElected) => {
@@ -245,6 +261,13 @@ pub fn consequence(case: &Case, consequence: &Consequence) -> String {
         }
     };
     tr!("**If all servers decide like you,** this can follow: {harm}.")
+}
+
+fn content(entry: &Entry) -> String {
+    match entry.payload {
+        Payload::Noop => tr!("a no-op"),
+        _ => entry_words(&entry.payload),
+    }
 }
 
 #[cfg(test)]

@@ -20,13 +20,17 @@ pub fn state(picture: &EntryView, committed: &str) -> String {
         Mark::Committed => tr!("known as {committed}"),
         _ => tr!("not yet known as {committed}"),
     };
-    let marks = [
-        Some(&*known),
-        picture.is_unsynced.then_some(t!("not on disk yet")),
-        picture.is_safe.map(|is_safe| if is_safe { t!("safe") } else { t!("could be lost") }),
-        picture.is_skipped.then_some(t!("skipped as a repeat")),
-    ];
-    clauses(marks.into_iter().flatten())
+    let mut marks = vec![known.as_str()];
+    if picture.is_unsynced {
+        marks.push(t!("not on disk yet"));
+    }
+    if let Some(is_safe) = picture.is_safe {
+        marks.push(if is_safe { t!("safe") } else { t!("could be lost") });
+    }
+    if picture.is_skipped {
+        marks.push(t!("skipped as a repeat"));
+    }
+    clauses(marks)
 }
 
 /// Tells the news of a server's log in a sentence. `name` names an entry.
@@ -55,11 +59,14 @@ pub fn news(node: NodeId, news: &LogNews, name: &dyn Fn(EntryId) -> String) -> S
                 term = entry.term
             )
         }
-        LogNews::Rival { entry, back } => match (name(entry), back) {
-            (entry, None) => tr!("{node} could still replace {entry}."),
-            (entry, Some(Back::Itself)) => tr!("{node} could still replace {entry} once it is back."),
-            (entry, Some(Back::All)) => tr!("{node} could still replace {entry} once all are back."),
-        },
+        LogNews::Rival { entry, back } => {
+            let entry = name(entry);
+            match back {
+                None => tr!("{node} could still replace {entry}."),
+                Some(Back::Itself) => tr!("{node} could still replace {entry} once it is back."),
+                Some(Back::All) => tr!("{node} could still replace {entry} once all are back."),
+            }
+        }
         LogNews::LostDisk => server::lost_disks(&[node]),
         LogNews::Lacks { by: Some(by), .. } => tr!("{node} lacks the entry that {by} committed."),
         LogNews::Lacks { by: None, .. } => tr!("{node} lacks the entry that a leader committed."),
@@ -99,17 +106,20 @@ pub fn fate(fate: &Fate, holders: &[Count]) -> String {
     let EntryId { index, term } = fate.entry;
     // Translators: {voters} is a count such as "2 of 5 voters".
     let place = tr!("Entry {index} of term {term} is on {voters}.", voters = super::tally::share(holders));
-    let future = match &fate.risk {
-        Risk::Rival(rival) => threat(rival.node, fate.back),
-        _ if fate.is_committed => tr!("It is committed."),
-        _ => tr!("No leader of this run has committed it."),
+    let future = if let Risk::Rival(rival) = &fate.risk {
+        threat(rival.node, fate.back)
+    } else if fate.is_committed {
+        tr!("It is committed.")
+    } else {
+        tr!("No leader of this run has committed it.")
     };
     sentences([place, future])
 }
 
 /// Says that a leader commits an entry.
 pub fn counted(leader: &str, known: &KnownCopies) -> String {
-    let (index, copies) = (known.entry.index, total(&known.counts));
+    let index = known.entry.index;
+    let copies = total(&known.counts);
     trn!(
         "{leader} knows of 1 copy of entry {index}, and commits it.",
         "{leader} knows of {copies} copies of entry {index}, and commits it.",
@@ -119,7 +129,8 @@ pub fn counted(leader: &str, known: &KnownCopies) -> String {
 
 /// Says that a leader does not commit an entry of an old term, although it knows of these copies.
 pub fn not_counted(leader: &str, known: &KnownCopies) -> String {
-    let (EntryId { index, term }, copies) = (known.entry, total(&known.counts));
+    let EntryId { index, term } = known.entry;
+    let copies = total(&known.counts);
     trn!(
         "{leader} knows of 1 copy of entry {index}, but does not commit it: it is from the old term {term}.",
         "{leader} knows of {copies} copies of entry {index}, but does not commit it: it is from the old term {term}.",

@@ -62,13 +62,13 @@ fn sentence(event: &Event) -> Sentence {
             index = entry.index,
             content = payload_label(&entry.payload)
         )),
-        EventKind::Apply { entry, outcome: Some(came_to), .. } => detailed(
+        EventKind::Apply { entry, outcome: Some(returned), .. } => detailed(
             tr!(
                 "{node} applies entry {index} ({content})",
                 index = entry.index,
                 content = payload_label(&entry.payload)
             ),
-            outcome(came_to),
+            outcome(returned),
         ),
         EventKind::Snapshot { last_included, origin } => match origin {
             SnapshotOrigin::Taken => {
@@ -95,26 +95,31 @@ fn sentence(event: &Event) -> Sentence {
             },
             message_name(payload),
         ),
-        EventKind::Drop { from, to, payload, why, .. } => detailed(
-            match (is_user(from), drop_reason(*why)) {
-                (true, why) => tr!("Your message does not reach {to} ({why})", to = endpoint(to)),
-                (false, why) => tr!("A message from {from} does not reach {to} ({why})", to = endpoint(to)),
-            },
-            message_name(payload),
-        ),
+        EventKind::Drop { from, to, payload, why, .. } => {
+            let to = endpoint(to);
+            let why = drop_reason(*why);
+            let brief = if is_user(from) {
+                tr!("Your message does not reach {to} ({why})")
+            } else {
+                tr!("A message from {from} does not reach {to} ({why})")
+            };
+            detailed(brief, message_name(payload))
+        }
         EventKind::Crash { lost: None } => plain(tr!("{node} crashes; all of its log was on disk")),
         EventKind::Crash { lost: Some(first) } => {
             detailed(tr!("{node} crashes, and loses what was not on disk"), tr!("its log from {first} on"))
         }
-        EventKind::Restart { hard_state, last, snapshot_index } => detailed(
-            tr!("{node} restarts with what its disk holds"),
-            match (hard_state.current_term, *snapshot_index, last.index) {
-                (term, Index::ZERO, last) => tr!("term {term}, a log up to {last}"),
-                (term, snapshot, last) => {
-                    tr!("term {term}, a snapshot up to {snapshot}, a log up to {last}")
-                }
-            },
-        ),
+        EventKind::Restart { hard_state, last, snapshot_index: snapshot } => {
+            let brief = tr!("{node} restarts with what its disk holds");
+            let term = hard_state.current_term;
+            let last = last.index;
+            let details = if *snapshot == Index::ZERO {
+                tr!("term {term}, a log up to {last}")
+            } else {
+                tr!("term {term}, a snapshot up to {snapshot}, a log up to {last}")
+            };
+            detailed(brief, details)
+        }
         EventKind::Sight { node: seen, .. } => detailed(
             tr!(
                 "{node} is {role} in term {term}, with a log up to {index}",
@@ -131,10 +136,14 @@ fn sentence(event: &Event) -> Sentence {
             detailed(tr!("The network is split"), sides(groups))
         }
         EventKind::Fault(done) => plain(capital(command(done))),
-        EventKind::Invoke { client, op: asked, .. } => plain(match is_you(client) {
-            true => tr!("You ask to {operation}", operation = op(asked)),
-            false => tr!("{client} asks to {operation}", operation = op(asked)),
-        }),
+        EventKind::Invoke { client, op: asked, .. } => {
+            let operation = op(asked);
+            plain(if is_you(client) {
+                tr!("You ask to {operation}")
+            } else {
+                tr!("{client} asks to {operation}")
+            })
+        }
         EventKind::Return { client, op: asked, result, served_by, .. } => {
             let brief = match (result, served_by, is_you(client)) {
                 (Ok(_), Some((by, index)), _) => {
@@ -151,7 +160,7 @@ fn sentence(event: &Event) -> Sentence {
                 (Err(ClientError::Unknown), _, false) => tr!("{client} gives up"),
             };
             let details = match result {
-                Ok(came_to) => clauses([op(asked), outcome(came_to)]),
+                Ok(returned) => clauses([op(asked), outcome(returned)]),
                 Err(ClientError::Rejected) => tr!("{operation}. It was not done", operation = op(asked)),
                 Err(ClientError::Unknown) => {
                     tr!("{operation}. It may or may not have been done", operation = op(asked))
@@ -183,10 +192,14 @@ pub fn command(done: &Command) -> String {
             tr!("the link from {from} to {to} is cut", from = target(*from), to = target(*to))
         }
         Command::Heal { link: None } => tr!("all links work again"),
-        Command::Heal { link: Some(link) } => match (target(link.from), target(link.to), link.both) {
-            (one, other, true) => tr!("the link between {one} and {other} works again"),
-            (from, to, false) => tr!("the link from {from} to {to} works again"),
-        },
+        Command::Heal { link: Some(link) } if link.both => tr!(
+            "the link between {one} and {other} works again",
+            one = target(link.from),
+            other = target(link.to)
+        ),
+        Command::Heal { link: Some(link) } => {
+            tr!("the link from {from} to {to} works again", from = target(link.from), to = target(link.to))
+        }
         Command::Partition { groups } => tr!("the network is split: {sides}", sides = sides(groups)),
         Command::Network { from, to, change } => {
             let mut changes = Vec::new();
@@ -230,7 +243,8 @@ pub fn command(done: &Command) -> String {
         Command::Timers { how: TimerMove::Align } => tr!("the election timers are set to one moment"),
         Command::Chance { seed } => tr!("random choices continue with seed {seed}"),
         Command::Request { client, op: asked, to, once } => {
-            let (to, asked) = (target(*to), op(asked));
+            let to = target(*to);
+            let asked = op(asked);
             match (is_you(client), once) {
                 (true, true) => tr!("You ask only {to} to {asked}"),
                 (true, false) => tr!("You ask {to} to {asked}"),
@@ -301,7 +315,8 @@ fn sides(groups: &[Vec<Target>]) -> String {
 }
 
 fn targets(nodes: &[Target]) -> String {
-    enumerated(&Vec::from_iter(nodes.iter().copied().map(target)))
+    let names: Vec<String> = nodes.iter().copied().map(target).collect();
+    enumerated(&names)
 }
 
 fn is_user(sender: &Endpoint) -> bool {
@@ -309,8 +324,8 @@ fn is_user(sender: &Endpoint) -> bool {
 }
 
 /// Describes the outcome of an operation as a clause.
-pub fn outcome(came_to: &Outcome) -> String {
-    match came_to {
+pub fn outcome(returned: &Outcome) -> String {
+    match returned {
         Outcome::Done => tr!("outcome" => "done"),
         Outcome::Value(Some(value)) => tr!("the value is “{value}”"),
         Outcome::Value(None) => tr!("there is no such key"),

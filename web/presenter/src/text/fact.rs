@@ -87,7 +87,8 @@ pub(super) fn fact(node: NodeId, fact: &Fact) -> Sentence {
             tr!("the logs match at {entry}, and are the same up to {verified}", entry = log_end(*prev_log)),
         ),
         Fact::AppendRefused { leader, prev_log, our_term, conflict_index } => {
-            let (previous, index) = (log_end(*prev_log), prev_log.index);
+            let previous = log_end(*prev_log);
+            let index = prev_log.index;
             let why = match our_term {
                 Some(term) => tr!(
                     "the entry before them is {previous}, but its own entry {index} has term {term}. {leader} \
@@ -216,13 +217,14 @@ pub(super) fn fact(node: NodeId, fact: &Fact) -> Sentence {
 }
 
 fn tally(pre_vote: bool, votes: u32, needed: u32) -> String {
-    match pre_vote {
-        true => tr!("{votes} would vote for it, and a majority is {needed}"),
-        false => trn!(
+    if pre_vote {
+        tr!("{votes} would vote for it, and a majority is {needed}")
+    } else {
+        trn!(
             "it has 1 vote, and a majority is {needed}",
             "it has {votes} votes, and a majority is {needed}",
             votes
-        ),
+        )
     }
 }
 

@@ -22,14 +22,19 @@ pub fn meaning(term: &Definition) -> &'static str {
 
 /// Returns each use of a term in a text, in order. English spellings count too, because a text may have stayed English.
 pub fn mentions(text: &str) -> Vec<Mention> {
-    let of_term = |term| translated_spellings(term).map(move |spelling| (spelling, term));
-    mentions_with(text, &Vec::from_iter(GLOSSARY.iter().flat_map(of_term)))
+    let mut translated = Vec::new();
+    for term in GLOSSARY.iter() {
+        translated.extend(translated_spellings(term).map(|spelling| (spelling, term)));
+    }
+    mentions_with(text, &translated)
 }
 
 fn translated_spellings(term: &Definition) -> impl Iterator<Item = &'static str> + use<> {
-    let list = i18n::is_translated()
-        .then(|| i18n::translation_in("spellings", &term.spellings.join(", ")))
-        .flatten();
+    let list = if i18n::is_translated() {
+        i18n::translation_in("spellings", &term.spellings.join(", "))
+    } else {
+        None
+    };
     // A translator may well write the commas of the language.
     list.unwrap_or_default().split([',', '，', '、']).map(str::trim).filter(|spelling| !spelling.is_empty())
 }

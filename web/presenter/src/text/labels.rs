@@ -110,11 +110,11 @@ fn entries_words(world: &World, names: &Names, entries: &[Entry]) -> String {
         return trn!("1 entry", "{count} entries", entries.len(), count = entries.len());
     }
     let mut changes = entries.iter().filter(|entry| entry.payload != Payload::Noop);
-    let first =
-        changes.next().map_or(NOOP_WORDS.to_string(), |entry| match has_only_term(world, entry.id()) {
-            true => tr!("entry {index}", index = entry.index),
-            false => shorten(names.entry_words()(&entry.payload)),
-        });
+    let first = match changes.next() {
+        None => NOOP_WORDS.to_string(),
+        Some(entry) if has_only_term(world, entry.id()) => tr!("entry {index}", index = entry.index),
+        Some(entry) => shorten(names.entry_words()(&entry.payload)),
+    };
     match changes.count() {
         0 => first,
         count => trn!("{change}, 1 more", "{change}, {count} more", count, change = first),

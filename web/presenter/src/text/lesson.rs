@@ -24,7 +24,7 @@ pub fn words(unit: Unit, text: &str) -> &str {
 
 /// Like [`words`], for a choice. Its context is the title, because the word for "Yes." may depend on the question.
 pub fn choice<'t>(unit: Unit, lesson: &Lesson, text: &'t str) -> &'t str {
-    translation_in(&lesson.title, text).filter(|_| unit != Unit::Own).unwrap_or(text)
+    if unit == Unit::Own { text } else { translation_in(&lesson.title, text).unwrap_or(text) }
 }
 
 /// Joins the parts of an answer.

@@ -19,8 +19,14 @@ pub fn literals(sentence: &str) -> Vec<Range<usize>> {
         let length = quotation_length(rest)
             .or_else(|| assignment_length(rest))
             .or(is_code(word).then_some(word.len()));
-        found.extend(length.map(|length| start..start + length));
-        start += length.unwrap_or(word.len().max(first.len_utf8()));
+        match length {
+            Some(length) => {
+                found.push(start..start + length);
+                start += length;
+            }
+            // Skip the word, or one character if no word begins here.
+            None => start += word.len().max(first.len_utf8()),
+        }
     }
     found
 }
@@ -29,7 +35,7 @@ pub fn literals(sentence: &str) -> Vec<Range<usize>> {
 /// script changes, because Chinese may have no space around a name.
 fn first_word(text: &str) -> &str {
     let goes_on = if text.starts_with(is_east_asian) { is_east_asian } else { is_part_of_word };
-    let end = text.find(|sign| !goes_on(sign));
+    let end = text.find(|character| !goes_on(character));
     &text[..end.unwrap_or(text.len())]
 }
 
@@ -39,12 +45,15 @@ fn is_code(word: &str) -> bool {
 }
 
 fn quotation_length(text: &str) -> Option<usize> {
-    text.starts_with('“').then(|| text.find('”')).flatten().map(|end| end + '”'.len_utf8())
+    if !text.starts_with('“') {
+        return None;
+    }
+    Some(text.find('”')? + '”'.len_utf8())
 }
 
 fn assignment_length(text: &str) -> Option<usize> {
     let key = first_word(text);
-    let rest = [" = ", "=", "+="].iter().find_map(|sign| text[key.len()..].strip_prefix(sign))?;
+    let rest = [" = ", "=", "+="].iter().find_map(|operator| text[key.len()..].strip_prefix(operator))?;
     let value = first_word(rest);
     (!key.is_empty() && !value.is_empty()).then_some(text.len() - rest.len() + value.len())
 }

@@ -43,10 +43,10 @@ pub fn message(payload: &NetworkPayload) -> String {
         NetworkPayload::Reply { client, answer, .. } => {
             let client = labels::client(&client.0);
             match answer {
-                ClientAnswer::Done { outcome: came_to, index } => {
+                ClientAnswer::Done { outcome: returned, index } => {
                     tr!(
                         "Tells {client} that it is done at index {index}: {outcome}.",
-                        outcome = outcome(came_to)
+                        outcome = outcome(returned)
                     )
                 }
                 ClientAnswer::NotLeader { leader: Some(leader) } => {

@@ -42,23 +42,18 @@ pub fn line(log: &MessageLog, line: u64) -> String {
     let Some(event) = log.event(line) else {
         return "The log begins with the names of its servers.".to_owned();
     };
-    let (names, messages) = (&log.history.names, &log.history.messages);
-    let parts = |message: usize| {
-        let sent = &messages[message];
-        let ghost = if sent.ghost { " (crashed)" } else { "" };
-        (format!("{}{ghost}", names[sent.src]), &names[sent.dest], content(sent))
-    };
+    let names = &log.history.names;
     match event.kind {
         EventKind::Send(message) => {
-            let (from, to, content) = parts(message);
+            let (from, to, content) = parts(log, message);
             format!("{from} sends to {to}: {content}.")
         }
         EventKind::Deliver(message) => {
-            let (from, to, content) = parts(message);
+            let (from, to, content) = parts(log, message);
             format!("{to} receives from {from}: {content}.")
         }
         EventKind::Drop(message) => {
-            let (from, to, content) = parts(message);
+            let (from, to, content) = parts(log, message);
             format!("A message from {from} to {to} is lost: {content}.")
         }
         EventKind::Crash(node) => format!("{} crashes.", names[node]),
@@ -80,14 +75,23 @@ pub fn sent_in(log: &MessageLog, line: u64) -> Option<String> {
     Some(format!("Line {line} {verb} the message of line {}:", log.history.messages[message].line))
 }
 
+/// Returns the words for the sender, the receiver and the content of a message.
+fn parts(log: &MessageLog, message: usize) -> (String, &str, String) {
+    let names = &log.history.names;
+    let sent = &log.history.messages[message];
+    let remark = if sent.ghost { " (crashed)" } else { "" };
+    (format!("{}{remark}", names[sent.src]), &names[sent.dest], content(sent))
+}
+
 /// Describes a message in the words of the paper.
 fn content(sent: &Sent) -> String {
-    let granted = |granted| if granted { "granted" } else { "refused" };
     match sent.message {
         Message::RequestVote(request) => format!("RequestVote for term {}", request.term),
         Message::PreVote(request) => format!("PreVote for term {}", request.term),
-        Message::RequestVoteReply { granted: is_granted, .. } => format!("vote {}", granted(is_granted)),
-        Message::PreVoteReply { granted: is_granted, .. } => format!("pre-vote {}", granted(is_granted)),
+        Message::RequestVoteReply { granted: true, .. } => "vote granted".to_owned(),
+        Message::RequestVoteReply { granted: false, .. } => "vote refused".to_owned(),
+        Message::PreVoteReply { granted: true, .. } => "pre-vote granted".to_owned(),
+        Message::PreVoteReply { granted: false, .. } => "pre-vote refused".to_owned(),
         Message::AppendEntries(append) => {
             let entries = plural(append.entries().unsigned_abs(), "entry", "entries");
             format!("AppendEntries with {entries} after {}", append.prev_log)

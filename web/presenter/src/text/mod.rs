@@ -128,8 +128,8 @@ pub fn sentences(all: impl IntoIterator<Item = impl AsRef<str>>) -> String {
 
 /// Joins the parts of a description, each of which could stand alone: `leader, term 3, paused`.
 pub fn clauses(all: impl IntoIterator<Item = impl ToString>) -> String {
-    let all = all.into_iter().map(|clause| clause.to_string());
-    Vec::from_iter(all).join(t!("between the parts of a description" => ", "))
+    let all: Vec<String> = all.into_iter().map(|clause| clause.to_string()).collect();
+    all.join(t!("between the parts of a description" => ", "))
 }
 
 /// Formats a number with its noun, for a panel that is not translated: `1 vote`, `3 votes`.
@@ -149,14 +149,15 @@ pub fn scenario_name(name: &str) -> String {
 
 /// Lists nodes in a sentence: `node-0`, `node-0 and node-2`, `node-0, node-1 and node-2`, or `nobody`.
 pub fn names(nodes: &[NodeId]) -> String {
-    match nodes {
-        [] => tr!("nobody"),
-        _ if nodes.len() > NAMES_MAX => {
-            let (first, count) = (nodes[0], nodes.len() - 1);
-            trn!("{first} and 1 other", "{first} and {count} others", count)
-        }
-        _ => listed(nodes.iter().map(NodeId::to_string).collect()),
+    if nodes.is_empty() {
+        return tr!("nobody");
     }
+    if nodes.len() > NAMES_MAX {
+        let first = nodes[0];
+        let count = nodes.len() - 1;
+        return trn!("{first} and 1 other", "{first} and {count} others", count);
+    }
+    listed(nodes.iter().map(NodeId::to_string).collect())
 }
 
 /// Lists items without a conjunction: `a, b, c`.
@@ -222,9 +223,11 @@ pub fn property(name: &str) -> String {
 pub fn capital(sentence: String) -> String {
     let begins_with_name =
         || sentence.contains(is_wide) || literals(&sentence).first().is_some_and(|first| first.start == 0);
-    let stays = sentence.starts_with("node-") || (is_translated() && begins_with_name());
+    if sentence.starts_with("node-") || (is_translated() && begins_with_name()) {
+        return sentence;
+    }
     let mut letters = sentence.chars();
-    match letters.next().filter(|_| !stays) {
+    match letters.next() {
         Some(first) => first.to_uppercase().chain(letters).collect(),
         None => sentence,
     }

@@ -36,9 +36,12 @@ pub fn typed(text: &str) -> Option<Micros> {
     };
     let (whole, fraction) = number.split_once(['.', ',']).unwrap_or((number, ""));
     let digits = [whole, fraction].concat();
-    let is_number = !digits.is_empty() && digits.bytes().all(|sign| sign.is_ascii_digit());
+    if digits.is_empty() || !digits.bytes().all(|byte| byte.is_ascii_digit()) {
+        return None;
+    }
+    // Pad or cut the fraction to that many places, and leave out the point: 1.5 ms becomes 1500.
     let us = format!("{whole}{fraction:0<decimals$.decimals$}").parse().ok()?;
-    (is_number && us <= limits::SPAN.0).then_some(Micros(us))
+    (us <= limits::SPAN.0).then_some(Micros(us))
 }
 
 #[cfg(test)]

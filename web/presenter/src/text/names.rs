@@ -95,8 +95,11 @@ impl Names {
 
 /// Keeps a name in a right-to-left script from reordering the arrows, numbers and names beside it.
 fn isolated(name: String) -> String {
-    let is_right_to_left = |letter| matches!(letter, '\u{590}'..='\u{8ff}' | '\u{fb1d}'..='\u{fefc}');
     if name.contains(is_right_to_left) { format!("\u{2068}{name}\u{2069}") } else { name }
+}
+
+fn is_right_to_left(letter: char) -> bool {
+    matches!(letter, '\u{590}'..='\u{8ff}' | '\u{fb1d}'..='\u{fefc}')
 }
 
 #[cfg(test)]

@@ -19,7 +19,8 @@ pub(super) fn of_change(refusal: Refusal) -> String {
         Refusal::BadChange => tr!("it changes nothing, names a server twice, or leaves no voter"),
         Refusal::CatchUpTooSlow => tr!("the new servers did not catch up in time"),
         Refusal::MajorityMissing { missing } => {
-            let servers = enumerated(&Vec::from_iter(missing.as_slice().iter().map(ToString::to_string)));
+            let names: Vec<String> = missing.as_slice().iter().map(ToString::to_string).collect();
+            let servers = enumerated(&names);
             tr!("there would be no majority: {servers} did not answer, or lost the disk")
         }
     }
@@ -43,6 +44,7 @@ pub fn of_command(english: &str) -> String {
         .replace(": only a crashed node loses its disk", ", so it cannot lose its disk")
         .replace("leads, but is not running", "leads, but is paused")
         .replace("is not running", "is down or paused");
+    // A reason names at most one server or message, as in `node-2` or `17`.
     let subject = english.split(' ').find(|word| word.ends_with(char::is_numeric)).unwrap_or_default();
     let reasons = || command_reasons(subject, subject);
     let found = in_english(reasons).into_iter().zip(reasons()).find(|(original, _)| *original == english);

@@ -21,7 +21,7 @@ pub fn progress(of: &UserRequest) -> String {
         (Progress::Waits | Progress::AsksAgain | Progress::WaitsInVain, None) => {
             tr!("waits for an answer")
         }
-        (Progress::Ended(Ok(came_to)), _) => answered(op, came_to, of),
+        (Progress::Ended(Ok(returned)), _) => answered(op, returned, of),
         (Progress::Ended(Err(ClientError::Rejected)), Some(server)) => {
             tr!("refused by {server} after {took}: it was not done")
         }
@@ -43,12 +43,13 @@ pub fn progress(of: &UserRequest) -> String {
     }
 }
 
-fn answered(op: &Op, came_to: &Outcome, of: &UserRequest) -> String {
-    let (key, took) = (op.key(), span(of.took));
+fn answered(op: &Op, returned: &Outcome, of: &UserRequest) -> String {
+    let key = op.key();
+    let took = span(of.took);
     let Some((server, index)) = of.request.server.zip(of.index) else {
-        return tr!("{outcome}; answered in {took}", outcome = outcome(came_to));
+        return tr!("{outcome}; answered in {took}", outcome = outcome(returned));
     };
-    match came_to {
+    match returned {
         Outcome::Done => tr!("done by {server} at index {index} in {took}"),
         Outcome::Value(Some(value)) => {
             tr!("{key} is “{value}”, read by {server} at index {index} in {took}")
@@ -61,7 +62,7 @@ fn answered(op: &Op, came_to: &Outcome, of: &UserRequest) -> String {
 /// Gives the answer to a request without times and indexes, as a clause.
 pub fn answer(request: &Request) -> String {
     let clause = match (request.progress, request.server) {
-        (Progress::Ended(Ok(came_to)), Some(server)) => match came_to {
+        (Progress::Ended(Ok(returned)), Some(server)) => match returned {
             Outcome::Value(Some(value)) => tr!("{server} answers “{value}”"),
             Outcome::Value(None) => tr!("{server} answers that there is no such key"),
             Outcome::Swapped(false) => {
@@ -70,7 +71,7 @@ pub fn answer(request: &Request) -> String {
             Outcome::Done | Outcome::Swapped(true) => tr!("{server} answers that it is done"),
             other => outcome(other),
         },
-        (Progress::Ended(Ok(came_to)), None) => outcome(came_to),
+        (Progress::Ended(Ok(returned)), None) => outcome(returned),
         (Progress::Ended(Err(ClientError::Rejected)), _) => tr!("refused, so it was not done"),
         (Progress::Ended(Err(ClientError::Unknown)), _) => {
             tr!("no answer came, so it may or may not have been done")

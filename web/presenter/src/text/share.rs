@@ -30,11 +30,12 @@ pub const PARTS_MISSING: Phrase = phrase!(
 /// Says that the page was saved as one file.
 /// The sandbox of a frame may forbid downloads, and the browser does not report that.
 pub fn saved_as(name: &str, is_in_frame: bool) -> String {
-    match is_in_frame {
-        true => tr!(
+    if is_in_frame {
+        tr!(
             "Look for {name} in your downloads. If it is not there, open the full page and save it from there."
-        ),
-        false => tr!("Look for {name} in your downloads."),
+        )
+    } else {
+        tr!("Look for {name} in your downloads.")
     }
 }
 

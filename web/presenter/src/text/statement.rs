@@ -57,17 +57,21 @@ pub fn state(state: &State, world: &World) -> String {
                 "{lost} of {voters} servers have lost their disks.",
                 lost
             );
-            let advice = is_sound.then(|| tr!("The rest are not a majority: go back in time."));
-            sentences([fact].into_iter().chain(advice))
+            if is_sound {
+                sentences([fact, tr!("The rest are not a majority: go back in time.")])
+            } else {
+                fact
+            }
         }
         State::Disconnected => tr!("No server can get the votes of a majority: heal a link."),
         State::TooSlow(_) => {
             tr!("Messages are too slow for an election: lower the latency, or make the timers longer.")
         }
         State::Candidate { node, votes, quorum: Some(Quorum { needed, .. }), has_timed_out } => {
-            match has_timed_out {
-                true => tr!("{node} times out and asks for votes: it has {votes} and needs {needed}."),
-                false => tr!("{node} asks for votes: it has {votes} and needs {needed}."),
+            if has_timed_out {
+                tr!("{node} times out and asks for votes: it has {votes} and needs {needed}.")
+            } else {
+                tr!("{node} asks for votes: it has {votes} and needs {needed}.")
             }
         }
         State::Candidate { node, .. } => {
@@ -144,6 +148,7 @@ pub fn bare_news(news: &News) -> String {
     worded(news, false)
 }
 
+/// `is_sound` says that Raft keeps its promises in this run, so that a sentence may cite a rule.
 fn worded(news: &News, is_sound: bool) -> String {
     match *news {
         News::Violation => tr!("Something went wrong: a promise of Raft is broken."),
@@ -213,30 +218,26 @@ fn worded(news: &News, is_sound: bool) -> String {
             ),
         },
         News::Retired { node } => tr!("The leader, {node}, is removed from the voters, and steps down."),
-        News::Won { node, term, votes } => match is_sound {
-            true => trn!(
-                "{node} becomes the leader of term {term} with 1 vote, a majority.",
-                "{node} becomes the leader of term {term} with {votes} votes, a majority.",
-                votes
-            ),
-            false => tally::won(node, term, votes as usize),
-        },
+        News::Won { node, term, votes } if is_sound => trn!(
+            "{node} becomes the leader of term {term} with 1 vote, a majority.",
+            "{node} becomes the leader of term {term} with {votes} votes, a majority.",
+            votes
+        ),
+        News::Won { node, term, votes } => tally::won(node, term, votes as usize),
         News::Deposed { node, by, term } => {
             tr!("The leader, {node}, hears of term {term} from {by}, and steps down.")
         }
         News::Resigned { node } => tr!("The leader, {node}, gets too few answers, and steps down."),
-        News::Replaced { node, count } => match is_sound {
-            true => trn!(
-                "{node} removes 1 entry to match the leader: nothing committed is lost.",
-                "{node} removes {count} entries to match the leader: nothing committed is lost.",
-                count
-            ),
-            false => trn!(
-                "{node} removes 1 entry to match the leader.",
-                "{node} removes {count} entries to match the leader.",
-                count
-            ),
-        },
+        News::Replaced { node, count } if is_sound => trn!(
+            "{node} removes 1 entry to match the leader: nothing committed is lost.",
+            "{node} removes {count} entries to match the leader: nothing committed is lost.",
+            count
+        ),
+        News::Replaced { node, count } => trn!(
+            "{node} removes 1 entry to match the leader.",
+            "{node} removes {count} entries to match the leader.",
+            count
+        ),
         News::SnapshotInstalled { node } => {
             tr!("{node} catches up with a snapshot: a copy of all the data.")
         }
@@ -265,7 +266,7 @@ fn change(op: &Op) -> String {
 }
 
 fn short(word: &str) -> String {
-    let mut signs = word.chars().map(|sign| if sign == '”' { '"' } else { sign });
-    let start: String = signs.by_ref().take(WORD_MAX).collect();
-    if signs.next().is_some() { start + "…" } else { start }
+    let mut characters = word.chars().map(|character| if character == '”' { '"' } else { character });
+    let start: String = characters.by_ref().take(WORD_MAX).collect();
+    if characters.next().is_some() { start + "…" } else { start }
 }

@@ -34,23 +34,31 @@ pub fn power(power: Power) -> &'static str {
 pub fn spoken(count: &Count) -> String {
     // Translators: A screen reader says this after a count such as "2 of 5 voters".
     let needed = tr!("{needed} needed", needed = count.needed);
-    let named =
-        |answer| Some(count.those(answer)).filter(|those| !those.is_empty()).map(|those| names(&those));
-    let refused = named(Answer::No).map(|voters| tr!("refused by {voters}"));
-    let uncounted = named(Answer::Uncounted).map(|voters| tr!("not counting {voters}"));
-    clauses(
-        [Some(share(std::slice::from_ref(count))), Some(needed), refused, uncounted].into_iter().flatten(),
-    )
+    let mut all = vec![share_of(count), needed];
+    let refused = count.those(Answer::No);
+    if !refused.is_empty() {
+        all.push(tr!("refused by {voters}", voters = names(&refused)));
+    }
+    let uncounted = count.those(Answer::Uncounted);
+    if !uncounted.is_empty() {
+        all.push(tr!("not counting {voters}", voters = names(&uncounted)));
+    }
+    clauses(all)
 }
 
 /// Says how many of the voters are counted.
 pub fn share(counts: &[Count]) -> String {
-    let share = |count: &Count| match (count.of, count.yes(), count.answers.len()) {
-        (Voters::All, yes, all) => trn!("{yes} of 1 voter", "{yes} of {all} voters", all),
-        (Voters::Old, yes, all) => trn!("{yes} of 1 old voter", "{yes} of {all} old voters", all),
-        (Voters::New, yes, all) => trn!("{yes} of 1 new voter", "{yes} of {all} new voters", all),
-    };
-    super::listed(counts.iter().map(share).collect())
+    super::listed(counts.iter().map(share_of).collect())
+}
+
+fn share_of(count: &Count) -> String {
+    let yes = count.yes();
+    let all = count.answers.len();
+    match count.of {
+        Voters::All => trn!("{yes} of 1 voter", "{yes} of {all} voters", all),
+        Voters::Old => trn!("{yes} of 1 old voter", "{yes} of {all} old voters", all),
+        Voters::New => trn!("{yes} of 1 new voter", "{yes} of {all} new voters", all),
+    }
 }
 
 /// Says why a count is not enough yet.
@@ -67,10 +75,7 @@ pub fn enough(Quorum { needed, voters }: Quorum) -> String {
 }
 
 fn needs(needed: usize, is_majority: bool) -> String {
-    match is_majority {
-        true => tr!("A majority is {needed}."),
-        false => tr!("This run needs only {needed}."),
-    }
+    if is_majority { tr!("A majority is {needed}.") } else { tr!("This run needs only {needed}.") }
 }
 
 /// Says how many votes a candidate has, and how many it needs.
@@ -93,13 +98,18 @@ pub fn won(node: impl Display, term: Term, votes: usize) -> String {
 
 /// Says which votes a candidate has, and why it lacks the others.
 pub fn votes(votes: &Votes) -> String {
-    let (count, voters) = (votes.counted().len(), names(&votes.counted()));
-    let has = match votes.pre_vote {
-        false => trn!("It has 1 vote ({voters}).", "It has {count} votes ({voters}).", count),
-        true => trn!("It has 1 pre-vote ({voters}).", "It has {count} pre-votes ({voters}).", count),
+    let counted = votes.counted();
+    let count = counted.len();
+    let voters = names(&counted);
+    let has = if votes.pre_vote {
+        trn!("It has 1 pre-vote ({voters}).", "It has {count} pre-votes ({voters}).", count)
+    } else {
+        trn!("It has 1 vote ({voters}).", "It has {count} votes ({voters}).", count)
     };
     let mut all = vec![has, enough(votes.quorum)];
-    all.extend(votes.is_joint.then(|| TWO_MAJORITIES.to_string()));
+    if votes.is_joint {
+        all.push(TWO_MAJORITIES.to_string());
+    }
     if votes.votes.contains(&(votes.node, Vote::NotOnDisk)) {
         all.push(tr!("Its own vote is not on its disk yet."));
     }
@@ -108,14 +118,16 @@ pub fn votes(votes: &Votes) -> String {
 
 /// Says with which votes a leader has won.
 pub fn elected(Elected { voters, needed, is_majority }: &Elected) -> String {
-    let (count, voters) = (voters.len(), names(voters));
+    let count = voters.len();
+    let voters = names(voters);
     let won = trn!("It won with 1 vote ({voters}).", "It won with {count} votes ({voters}).", count);
     sentences([won, needs(*needed, *is_majority)])
 }
 
 /// Says how many votes a server would get if it asked now, and why it would lack the others.
 pub fn ballot(ballot: &Ballot) -> String {
-    let (node, count, needed) = (ballot.node, ballot.granted().len(), ballot.needed);
+    let Ballot { node, needed, .. } = *ballot;
+    let count = ballot.granted().len();
     let gets = trn!(
         "{node} would get 1 vote and needs {needed}.",
         "{node} would get {count} votes and needs {needed}.",

@@ -59,45 +59,45 @@ pub fn briefly(why: NoVote, count: usize) -> Option<String> {
 
 /// Says why a candidate lacks votes, in one sentence for each reason.
 pub fn missing(missing: &Missing) -> Vec<String> {
-    let sentence = |(why, voters): (&NoVote, &Vec<NodeId>)| {
-        let (count, servers) = (voters.len(), names(voters));
-        match why {
-            NoVote::MoreUpToDate => trn!(
-                "{servers} refuses: its log is more up-to-date.",
-                "{servers} refuse: their logs are more up-to-date.",
-                count
-            ),
-            NoVote::AlreadyVoted => trn!(
-                "{servers} refuses: it has already voted.",
-                "{servers} refuse: they have already voted.",
-                count
-            ),
-            NoVote::LaterTerm => trn!(
-                "{servers} refuses: it is in a later term.",
-                "{servers} refuse: they are in a later term.",
-                count
-            ),
-            NoVote::HasLeader => {
-                trn!("{servers} refuses: it has a leader.", "{servers} refuse: they have a leader.", count)
-            }
-            NoVote::KeepsLease => trn!(
-                "{servers} refuses: it keeps a leader's lease.",
-                "{servers} refuse: they keep a leader's lease.",
-                count
-            ),
-            NoVote::LostDisk => trn!(
-                "{servers} refuses: it lost its disk.",
-                "{servers} refuse: they lost their disks.",
-                count
-            ),
-            NoVote::Refused => tr!("Refused by {servers}."),
-            NoVote::Awaited => tr!("No answer yet from {servers}."),
-            NoVote::Down => server::are_down(voters),
-            NoVote::Paused => server::are_paused(voters),
-            NoVote::CutOff => trn!("{servers} is cut off from it.", "{servers} are cut off from it.", count),
+    missing.iter().map(|(why, voters)| missing_because(*why, voters)).collect()
+}
+
+fn missing_because(why: NoVote, voters: &[NodeId]) -> String {
+    let count = voters.len();
+    let servers = names(voters);
+    match why {
+        NoVote::MoreUpToDate => trn!(
+            "{servers} refuses: its log is more up-to-date.",
+            "{servers} refuse: their logs are more up-to-date.",
+            count
+        ),
+        NoVote::AlreadyVoted => trn!(
+            "{servers} refuses: it has already voted.",
+            "{servers} refuse: they have already voted.",
+            count
+        ),
+        NoVote::LaterTerm => trn!(
+            "{servers} refuses: it is in a later term.",
+            "{servers} refuse: they are in a later term.",
+            count
+        ),
+        NoVote::HasLeader => {
+            trn!("{servers} refuses: it has a leader.", "{servers} refuse: they have a leader.", count)
         }
-    };
-    missing.iter().map(sentence).collect()
+        NoVote::KeepsLease => trn!(
+            "{servers} refuses: it keeps a leader's lease.",
+            "{servers} refuse: they keep a leader's lease.",
+            count
+        ),
+        NoVote::LostDisk => {
+            trn!("{servers} refuses: it lost its disk.", "{servers} refuse: they lost their disks.", count)
+        }
+        NoVote::Refused => tr!("Refused by {servers}."),
+        NoVote::Awaited => tr!("No answer yet from {servers}."),
+        NoVote::Down => server::are_down(voters),
+        NoVote::Paused => server::are_paused(voters),
+        NoVote::CutOff => trn!("{servers} is cut off from it.", "{servers} are cut off from it.", count),
+    }
 }
 
 /// Like [`missing`], for a card that has room for counts but not for names. It gives only the reasons that last.
@@ -170,7 +170,8 @@ pub fn too_many_refused(examples: &str) -> String {
 pub(super) fn reason(why: &VoteRefusal) -> String {
     match why {
         VoteRefusal::LogNotUpToDate { ours, theirs } => {
-            let (ours, theirs) = (log_end(*ours), log_end(*theirs));
+            let ours = log_end(*ours);
+            let theirs = log_end(*theirs);
             tr!("its log is more up-to-date (it ends with {ours}, the candidate's with {theirs})")
         }
         VoteRefusal::AlreadyVoted { voted_for } => {
@@ -207,24 +208,27 @@ pub fn log_ends(ours: EntryId, theirs: EntryId) -> String {
 
 /// Tells a student who is the voter the rule about logs, with the ends of the two logs.
 pub(super) fn rule_for_you(candidate: NodeId, ours: EntryId, theirs: EntryId) -> String {
-    let comparison = match (ours, theirs) {
+    let comparison = if ours == EntryId::ZERO {
         // Translators: These follow "Vote only for a log that is at least as up-to-date as yours."
-        (EntryId::ZERO, _) => tr!("Your log is empty, so any log will pass."),
-        (_, EntryId::ZERO) => tr!("The log of {candidate} is empty, and yours is not."),
-        _ if ours.term == theirs.term => {
-            let (term, length, own) = (ours.term, theirs.index.0, ours.index);
-            trn!(
-                "Both end in term {term}, so the length decides: {candidate} has 1 entry, and you have {own}.",
-                "Both end in term {term}, so the length decides: {candidate} has {length} entries, and you have {own}.",
-                length
-            )
-        }
-        _ => tr!(
+        tr!("Your log is empty, so any log will pass.")
+    } else if theirs == EntryId::ZERO {
+        tr!("The log of {candidate} is empty, and yours is not.")
+    } else if ours.term == theirs.term {
+        let term = ours.term;
+        let length = theirs.index.0;
+        let own = ours.index;
+        trn!(
+            "Both end in term {term}, so the length decides: {candidate} has 1 entry, and you have {own}.",
+            "Both end in term {term}, so the length decides: {candidate} has {length} entries, and you have {own}.",
+            length
+        )
+    } else {
+        tr!(
             "The last term decides, not the length: {candidate} ends in term {other_term}, and you end in term \
              {own_term}.",
             other_term = theirs.term,
             own_term = ours.term
-        ),
+        )
     };
     sentences([tr!("Vote only for a log that is at least as up-to-date as yours."), comparison])
 }

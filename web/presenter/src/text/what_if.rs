@@ -34,14 +34,18 @@ pub fn ballot(ballot: &Ballot) -> String {
         (_, true) => t!("Yes, if it asked now and the voters ignored any current leader."),
         (_, false) => t!("could it win?" => "No."),
     };
-    let (count, needed, voters) = (granted.len(), ballot.needed, names(&granted));
+    let count = granted.len();
+    let needed = ballot.needed;
+    let voters = names(&granted);
     let votes = trn!(
         "It would get 1 vote ({voters}) and needs {needed}.",
         "It would get {count} votes ({voters}) and needs {needed}.",
         count
     );
     let mut all = vec![answer.to_owned(), votes];
-    all.extend((!ballot.could_win && count >= needed).then(|| TWO_MAJORITIES.to_string()));
+    if !ballot.could_win && count >= needed {
+        all.push(TWO_MAJORITIES.to_string());
+    }
     all.extend(ballot.refused().map(|(voter, why)| vote::would_refuse(voter, &why)));
     if let Some((term, refused)) = &ballot.first_try {
         all.push(tr!("But its first try, in term {term}, would fail."));

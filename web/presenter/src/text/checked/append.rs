@@ -12,20 +12,21 @@ pub(super) fn words(check: AppendCheck, sign: Sign, ends @ (leader, follower): E
     match check {
         AppendCheck::Previous { theirs, ours, is_ignored } => {
             let EntryId { index, term } = theirs;
-            let values = match ours {
-                _ if index == Index::ZERO => tr!("no entry comes before"),
-                Some(ours) if ours == theirs => tr!("both have entry {index} of t{term}"),
-                Some(ours) => differs(ours, theirs),
-                None => tr!("it has no entry {index}"),
+            let values = if index == Index::ZERO {
+                tr!("no entry comes before")
+            } else {
+                match ours {
+                    Some(ours) if ours == theirs => tr!("both have entry {index} of t{term}"),
+                    Some(ours) => differs(ours, theirs),
+                    None => tr!("it has no entry {index}"),
+                }
             };
-            let outcome = match sign {
-                Sign::Fails => {
-                    tr!("{follower} refuses {leader}: it does not have {entry}.", entry = log_end(theirs))
-                }
-                _ if is_ignored => {
-                    tr!("{follower} ignores {leader}: a correct leader never sends this message.")
-                }
-                _ => tr!("{follower} accepts the heartbeat of {leader}."),
+            let outcome = if sign == Sign::Fails {
+                tr!("{follower} refuses {leader}: it does not have {entry}.", entry = log_end(theirs))
+            } else if is_ignored {
+                tr!("{follower} ignores {leader}: a correct leader never sends this message.")
+            } else {
+                tr!("{follower} accepts the heartbeat of {leader}.")
             };
             (t!("Same entry before?"), values, outcome)
         }
@@ -55,19 +56,24 @@ pub(super) fn words(check: AppendCheck, sign: Sign, ends @ (leader, follower): E
 }
 
 fn changed(change: LogChange, (leader, follower): Ends) -> String {
-    match [change.removed, change.added, change.kept].map(|it| it.map(range)) {
-        [Some(removed), Some(new), _] => {
-            tr!("{follower} removes its {removed}, and takes {new} of {leader}.")
+    let added = change.added.map(range);
+    if let Some(removed) = change.removed.map(range) {
+        match added {
+            Some(new) => tr!("{follower} removes its {removed}, and takes {new} of {leader}."),
+            None => full_stop(&tr!("{node} removes {entries}", node = follower, entries = removed)),
         }
-        [Some(entries), ..] => full_stop(&tr!("{node} removes {entries}", node = follower)),
-        [_, Some(new), _] => tr!("{follower} accepts {new} from {leader}."),
-        [.., Some(entries)] => tr!("{follower} finds nothing new and no conflict, so it keeps {entries}."),
-        _ => tr!("{follower} finds nothing new in the message of {leader}, and accepts it."),
+    } else if let Some(new) = added {
+        tr!("{follower} accepts {new} from {leader}.")
+    } else if let Some(entries) = change.kept.map(range) {
+        tr!("{follower} finds nothing new and no conflict, so it keeps {entries}.")
+    } else {
+        tr!("{follower} finds nothing new in the message of {leader}, and accepts it.")
     }
 }
 
 fn differs(ours: EntryId, theirs: EntryId) -> String {
-    let (index, own_term, other_term) = (ours.index, ours.term, theirs.term);
+    let EntryId { index, term: own_term } = ours;
+    let other_term = theirs.term;
     tr!("its entry {index} is t{own_term}, not t{other_term}")
 }
 

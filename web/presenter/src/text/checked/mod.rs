@@ -50,25 +50,11 @@ impl Sign {
 }
 
 pub fn checklist(checked: Checked) -> Checklist {
-    let (sender, receiver) = (labels::endpoint(&checked.sender), labels::endpoint(&checked.receiver));
+    let sender = labels::endpoint(&checked.sender);
+    let receiver = labels::endpoint(&checked.receiver);
     let ends = (&*sender, &*receiver);
-    let line = |&(ref check, sign): &(Check, Sign)| {
-        let (rule, values, outcome) = match check {
-            Check::TermOfRequest(terms) => term_of_request(*terms, ends),
-            Check::TermOfReply(terms) => term_of_reply(*terms, ends),
-            Check::Vote(check) => vote::words(check, sign, ends),
-            Check::Append(check) => append::words(*check, sign, ends),
-            Check::Commit(check) => commit::words(check, sign, ends),
-            Check::Request(check) => requests::words(check, sign, ends),
-        };
-        let values = match sign {
-            Sign::NotReached => String::new(),
-            Sign::LeftOut => tr!("{values} (rule left out)"),
-            Sign::Holds | Sign::Fails => values,
-        };
-        (Line { rule, values, sign }, outcome)
-    };
-    let (lines, mut outcomes): (Vec<Line>, Vec<String>) = checked.lines.iter().map(line).unzip();
+    let (lines, mut outcomes): (Vec<Line>, Vec<String>) =
+        checked.lines.iter().map(|(check, sign)| line(check, *sign, ends)).unzip();
     let deciding = checked.deciding();
     Checklist {
         title: tr!("What {receiver} checked"),
@@ -76,6 +62,24 @@ pub fn checklist(checked: Checked) -> Checklist {
         deciding,
         outcome: outcomes.swap_remove(deciding),
     }
+}
+
+/// Returns the line for a check, and the outcome if this line decides.
+fn line(check: &Check, sign: Sign, ends: Ends) -> (Line, String) {
+    let (rule, values, outcome) = match check {
+        Check::TermOfRequest(terms) => term_of_request(*terms, ends),
+        Check::TermOfReply(terms) => term_of_reply(*terms, ends),
+        Check::Vote(check) => vote::words(check, sign, ends),
+        Check::Append(check) => append::words(*check, sign, ends),
+        Check::Commit(check) => commit::words(check, sign, ends),
+        Check::Request(check) => requests::words(check, sign, ends),
+    };
+    let values = match sign {
+        Sign::NotReached => String::new(),
+        Sign::LeftOut => tr!("{values} (rule left out)"),
+        Sign::Holds | Sign::Fails => values,
+    };
+    (Line { rule, values, sign }, outcome)
 }
 
 /// Returns the sign that stands between two values.
@@ -101,15 +105,19 @@ fn term_of_request(Terms { theirs, ours, is_adopted, lost_role }: Terms, (sender
 }
 
 fn term_of_reply(Terms { theirs, ours, is_adopted, lost_role }: Terms, (sender, receiver): Ends) -> Words {
-    let values = match theirs > ours && is_adopted {
-        true => tr!("{theirs} > {ours}, so it is a follower in that term"),
-        false => format!("{theirs} {} {ours}", relation(theirs, ours)),
+    let values = if theirs > ours && is_adopted {
+        tr!("{theirs} > {ours}, so it is a follower in that term")
+    } else {
+        format!("{theirs} {} {ours}", relation(theirs, ours))
     };
-    let outcome = match lost_role {
-        _ if theirs < ours => tr!("{receiver} ignores this message of term {theirs}: it is in term {ours}."),
-        _ if !is_adopted => tr!("{receiver} ignores the later term {theirs}: a rule is left out."),
-        Some(RoleName::Leader) => tr!("{receiver} hears of term {theirs} from {sender}, and steps down."),
-        _ => tr!("{receiver} hears of term {theirs} from {sender}, and is now a follower."),
+    let outcome = if theirs < ours {
+        tr!("{receiver} ignores this message of term {theirs}: it is in term {ours}.")
+    } else if !is_adopted {
+        tr!("{receiver} ignores the later term {theirs}: a rule is left out.")
+    } else if lost_role == Some(RoleName::Leader) {
+        tr!("{receiver} hears of term {theirs} from {sender}, and steps down.")
+    } else {
+        tr!("{receiver} hears of term {theirs} from {sender}, and is now a follower.")
     };
     (t!("Is it the same term?"), values, outcome)
 }

@@ -1,5 +1,6 @@
 //! The lines of the messages that serve clients.
 
+use mini_raft_core::raft::{RoleName, Term};
 use mini_raft_core::sim::event::ClientAnswer;
 
 use super::{Ends, Words, relation};
@@ -8,8 +9,10 @@ use crate::text::labels::full_stop;
 use crate::{t, text, tr};
 
 pub(super) fn words(check: &RequestCheck, sign: Sign, (from, to): Ends) -> Words {
-    let (server, client, fails) = (to, to, sign == Sign::Fails);
-    let state = |role, term| tr!("it is {role} in term {term}", role = text::role(role));
+    // The sentences name the receiver by what it is: a server for a request, and a client for an answer.
+    let server = to;
+    let client = to;
+    let fails = sign == Sign::Fails;
     match *check {
         RequestCheck::LeadsForWrite { role, term, entry } => {
             let outcome = match entry {
@@ -46,9 +49,10 @@ pub(super) fn words(check: &RequestCheck, sign: Sign, (from, to): Ends) -> Words
             tr!("{server} lets the read wait until it has committed an entry of its term."),
         ),
         RequestCheck::Confirmed(ref counts) => {
-            let outcome = match fails {
-                true => tr!("{server} holds the read back until a majority confirms that it still leads."),
-                false => tr!("{node} answers the read at once.", node = server),
+            let outcome = if fails {
+                tr!("{server} holds the read back until a majority confirms that it still leads.")
+            } else {
+                tr!("{node} answers the read at once.", node = server)
             };
             (t!("Has a majority confirmed that it leads?"), text::tally::share(counts), outcome)
         }
@@ -62,9 +66,10 @@ pub(super) fn words(check: &RequestCheck, sign: Sign, (from, to): Ends) -> Words
             tr!("{from} does not lead, so {to} gives up the read."),
         ),
         RequestCheck::HasApplied { index, applied } => {
-            let outcome = match fails {
-                true => tr!("{to} lets the read wait until it has applied entry {index}."),
-                false => tr!("{to} has applied entry {index}, and answers the read itself."),
+            let outcome = if fails {
+                tr!("{to} lets the read wait until it has applied entry {index}.")
+            } else {
+                tr!("{to} has applied entry {index}, and answers the read itself.")
             };
             (
                 t!("Has it applied that entry?"),
@@ -93,4 +98,8 @@ pub(super) fn words(check: &RequestCheck, sign: Sign, (from, to): Ends) -> Words
             (t!("Is the request carried out?"), values, outcome)
         }
     }
+}
+
+fn state(role: RoleName, term: Term) -> String {
+    tr!("it is {role} in term {term}", role = text::role(role))
 }

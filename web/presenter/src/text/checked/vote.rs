@@ -14,11 +14,14 @@ pub(super) fn words(check: &VoteCheck, sign: Sign, (sender, receiver): Ends) -> 
     let (candidate, voter) = if is_request { (sender, receiver) } else { (receiver, sender) };
     match *check {
         VoteCheck::MayVote { voter, term, vote, refusal } => {
-            let values = match vote {
-                _ if refusal == Some(VoteRefusal::LostDisk) => tr!("it lost its disk, and cannot know"),
-                Some(vote) if vote == voter => tr!("it voted for itself"),
-                Some(vote) => tr!("it voted for {vote}"),
-                None => tr!("no vote in term {term} yet"),
+            let values = if refusal == Some(VoteRefusal::LostDisk) {
+                tr!("it lost its disk, and cannot know")
+            } else {
+                match vote {
+                    Some(vote) if vote == voter => tr!("it voted for itself"),
+                    Some(vote) => tr!("it voted for {vote}"),
+                    None => tr!("no vote in term {term} yet"),
+                }
             };
             let outcome = refusal.map(|why| match why {
                 VoteRefusal::AlreadyVoted { voted_for } if voted_for == voter => {
@@ -41,13 +44,10 @@ pub(super) fn words(check: &VoteCheck, sign: Sign, (sender, receiver): Ends) -> 
                 _ => full_stop(&vote::answer(voter, candidate, term, true, false)),
             };
             let sign = relation(theirs, ours);
-            let values = match theirs.term == ours.term {
-                true => tr!(
-                    "same last term, length {theirs} {sign} {ours}",
-                    theirs = theirs.index,
-                    ours = ours.index
-                ),
-                false => tr!("last term {theirs} {sign} {ours}", theirs = theirs.term, ours = ours.term),
+            let values = if theirs.term == ours.term {
+                tr!("same last term, length {theirs} {sign} {ours}", theirs = theirs.index, ours = ours.index)
+            } else {
+                tr!("last term {theirs} {sign} {ours}", theirs = theirs.term, ours = ours.term)
             };
             (t!("Is the log up-to-date enough?"), values, outcome)
         }
