@@ -63,8 +63,8 @@ pub(crate) fn aim(counterexample: &Scenario) -> Aim {
 
 /// Whether the time that follows this part of a description is a moment, and no duration.
 pub(crate) fn introduces_moment(before: &str) -> bool {
-    let last_word =
-        before.strip_suffix(' ').and_then(|it| it.rsplit(|sign: char| !sign.is_alphabetic()).next());
+    let Some(before) = before.strip_suffix(' ') else { return false };
+    let last_word = before.rsplit(|character: char| !character.is_alphabetic()).next();
     last_word == Some(AT)
 }
 
@@ -77,10 +77,10 @@ pub(crate) fn finding(detail: &str) -> String {
             text += if text.is_empty() { "Your " } else { "your " };
             continue;
         }
-        let digits = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
+        // Punctuation may follow the entry, as in `3@2,`.
         let end = word.trim_end_matches(|end: char| !end.is_ascii_digit()).len();
         match word[..end].split_once('@') {
-            Some((index, term)) if digits(index) && digits(term) => {
+            Some((index, term)) if is_number(index) && is_number(term) => {
                 let noun = if text.to_ascii_lowercase().ends_with(ENTRY) { "" } else { ENTRY };
                 text += &format!("{noun}{index} of term {term}{}", &word[end..]);
             }
@@ -88,6 +88,10 @@ pub(crate) fn finding(detail: &str) -> String {
         }
     }
     text
+}
+
+fn is_number(text: &str) -> bool {
+    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
 }
 
 #[cfg(test)]

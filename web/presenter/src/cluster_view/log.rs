@@ -168,12 +168,14 @@ impl LogIndexes {
 /// Returns the logs of a world, with the entries in this range of indexes. `label` words their content.
 pub fn log_rows(world: &World, range: Range<u64>, label: fn(&Payload) -> String) -> Vec<LogRow> {
     let mut labels = BTreeMap::new();
-    let row = |machine| {
+    let mut rows = Vec::with_capacity(world.machines().len());
+    for machine in world.machines() {
+        let node = machine.node();
         let log = log_of(machine);
-        let (last, node) = (log.last().index.0, machine.node());
+        let last = log.last().index.0;
         let cells = cells(log, range.clone(), label, &mut labels);
         let given = cells.iter().take_while(|cell| has_only_term(world, EntryId::new(cell.term, cell.index)));
-        LogRow {
+        rows.push(LogRow {
             node: machine.id().0,
             up: node.is_some(),
             member: member(world, machine.id()),
@@ -189,9 +191,9 @@ pub fn log_rows(world: &World, range: Range<u64>, label: fn(&Payload) -> String)
             progress: None,
             cells,
             proofs: Vec::new(),
-        }
-    };
-    world.machines().iter().map(row).collect()
+        });
+    }
+    rows
 }
 
 /// Returns the entries of a log in this range. `labels` has the last label of each column: most logs have the same

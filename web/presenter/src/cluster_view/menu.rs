@@ -38,6 +38,18 @@ pub struct MenuItem {
 }
 
 impl MenuItem {
+    /// Creates an item that is enabled if it applies and nothing forbids it.
+    fn new(name: &'static str, key: char, msg: ClusterMsg, applies: bool, why_not: &str) -> MenuItem {
+        MenuItem {
+            name,
+            key,
+            msg,
+            applies,
+            enabled: applies && why_not.is_empty(),
+            why_not: why_not.to_owned(),
+        }
+    }
+
     /// The part of the page that this action belongs to.
     pub fn part(&self) -> Part {
         match self.msg {
@@ -115,25 +127,12 @@ fn items(stage: &StageView, view: &NodeView) -> Vec<MenuItem> {
     let any_cut = own.clone().any(|lane| lane.cut);
     let any_whole = own.any(|lane| !lane.cut);
     let item = |name, key, msg, applies| {
-        let why_not = stage.source.forbids(&msg).to_owned();
-        MenuItem { name, key, msg, applies, enabled: applies && why_not.is_empty(), why_not }
+        let why_not = stage.source.forbids(&msg);
+        MenuItem::new(name, key, msg, applies, why_not)
     };
     let has_leader = leads || another_leads;
-    let member = |name, key, change| item(name, key, ClusterMsg::Member { node, change }, has_leader);
-    let (joins, learns) = match view.member {
-        MemberKind::Voter | MemberKind::Forgetful => (
-            member(t!("action on a server" => "Remove"), 'A', MemberChange::Remove),
-            member(t!("Make a learner"), 'J', MemberChange::Learn),
-        ),
-        MemberKind::Learner => (
-            member(t!("Make a voter"), 'A', MemberChange::Add),
-            member(t!("action on a server" => "Remove"), 'J', MemberChange::Remove),
-        ),
-        MemberKind::Outside => (
-            member(t!("Add as a voter"), 'A', MemberChange::Add),
-            member(t!("Add as a learner"), 'J', MemberChange::Learn),
-        ),
-    };
+    let [first_change, second_change] = member_changes(view.member)
+        .map(|(name, key, change)| item(name, key, ClusterMsg::Member { node, change }, has_leader));
     let rate = if view.has_wrong_clock { 1.0 } else { FAST_CLOCK };
     let sync_ms = (!view.is_slow).then_some(SLOW_SYNC_MS);
     vec![
@@ -159,21 +158,38 @@ fn items(stage: &StageView, view: &NodeView) -> Vec<MenuItem> {
             ClusterMsg::Disk { node, sync_ms },
             true,
         ),
-        joins,
-        learns,
+        first_change,
+        second_change,
     ]
+}
+
+/// Returns the two ways in which this membership can change, each with its name and its key.
+fn member_changes(member: MemberKind) -> [(&'static str, char, MemberChange); 2] {
+    match member {
+        MemberKind::Voter | MemberKind::Forgetful => [
+            (t!("action on a server" => "Remove"), 'A', MemberChange::Remove),
+            (t!("Make a learner"), 'J', MemberChange::Learn),
+        ],
+        MemberKind::Learner => [
+            (t!("Make a voter"), 'A', MemberChange::Add),
+            (t!("action on a server" => "Remove"), 'J', MemberChange::Remove),
+        ],
+        MemberKind::Outside => [
+            (t!("Add as a voter"), 'A', MemberChange::Add),
+            (t!("Add as a learner"), 'J', MemberChange::Learn),
+        ],
+    }
 }
 
 /// Returns the menu items of a message. A message that waits at a paused node has already arrived: only the release of
 /// a message that was held back is still possible.
 pub fn message_items(world: &World, flight: &Flight, delay_ms: u32) -> Vec<MenuItem> {
-    let (id, held, under_way) = (flight.id, flight.held(), !flight.waiting);
+    let id = flight.id;
+    let held = flight.held();
+    let under_way = !flight.waiting;
     let hold = if held { ClusterMsg::Release(id) } else { ClusterMsg::Hold(id) };
     let why_not = if world.record().is_some() { text::live::NO_MESSAGES.get() } else { "" };
-    let item = |name, key, msg, applies| {
-        let enabled = applies && why_not.is_empty();
-        MenuItem { name, key, msg, applies, enabled, why_not: why_not.to_owned() }
-    };
+    let item = |name, key, msg, applies| MenuItem::new(name, key, msg, applies, why_not);
     vec![
         item(t!("action on a message" => "Drop"), 'D', ClusterMsg::Drop(id), under_way),
         item(

@@ -31,19 +31,7 @@ impl MessageLog {
 
     /// Returns the logs, with the entries in this range of indexes.
     pub fn rows(&self, at: Micros, indexes: Range<u64>) -> Vec<LogRow> {
-        let row = |node: u32| {
-            let state = self.server(node, at);
-            let entries = self.entries(node, at, &indexes);
-            LogRow {
-                node,
-                up: state.running,
-                last: state.last_index.map_or(0, unsigned),
-                cells: entries.iter().map(cell).collect(),
-                proofs: entries.iter().map(proof).collect(),
-                ..LogRow::default()
-            }
-        };
-        (0..self.history.servers as u32).map(row).collect()
+        (0..self.history.servers as u32).map(|node| self.row(node, at, &indexes)).collect()
     }
 
     /// Returns the first line that sends the entry that a server has at this index.
@@ -51,9 +39,23 @@ impl MessageLog {
         self.entries(node, at, &(index..index + 1)).first()?.line
     }
 
+    fn row(&self, node: u32, at: Micros, indexes: &Range<u64>) -> LogRow {
+        let state = self.server(node, at);
+        let entries = self.entries(node, at, indexes);
+        LogRow {
+            node,
+            up: state.running,
+            last: state.last_index.map_or(0, unsigned),
+            cells: entries.iter().map(cell).collect(),
+            proofs: entries.iter().map(proof).collect(),
+            ..LogRow::default()
+        }
+    }
+
     fn entries(&self, node: u32, at: Micros, indexes: &Range<u64>) -> Vec<LogEntry> {
-        let signed = |index: u64| i64::try_from(index).unwrap_or(i64::MAX);
-        self.history.log(node as usize, self.line_at(at), signed(indexes.start)..signed(indexes.end))
+        let start = i64::try_from(indexes.start).unwrap_or(i64::MAX);
+        let end = i64::try_from(indexes.end).unwrap_or(i64::MAX);
+        self.history.log(node as usize, self.line_at(at), start..end)
     }
 
     fn server(&self, node: u32, at: Micros) -> ServerState {
@@ -67,7 +69,7 @@ fn cell(entry: &LogEntry) -> LogCell {
 }
 
 /// Returns a command in JSON as a label. Of an object, only the values are left, because a cell is narrow. The key and
-/// the value of a store come first.
+/// the value of a store come first: `{"op":"put","key":"x","value":1}` becomes `x 1 put`.
 fn label(command: &str) -> String {
     let Some(fields) = command.strip_prefix("{\"") else { return command.trim_matches('"').to_owned() };
     let fields = fields.split(",\"").filter_map(|field| field.rsplit_once("\":"));

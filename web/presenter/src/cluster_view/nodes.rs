@@ -136,7 +136,8 @@ fn lanes(world: &World, selection: Selection) -> Vec<LaneView> {
 /// nodes.
 pub(crate) fn node_view(world: &World, machine: &Machine, is_record: bool) -> NodeView {
     let number = machine.id().0;
-    let (member, names) = (member(world, machine.id()), Names::for_scripts(world));
+    let member = member(world, machine.id());
+    let names = Names::for_scripts(world);
     let Some(node) = machine.node() else {
         let disk = machine.disk();
         return NodeView {
@@ -149,13 +150,12 @@ pub(crate) fn node_view(world: &World, machine: &Machine, is_record: bool) -> No
             ..NodeView::default()
         };
     };
-    let paused = machine.status() == Status::Paused;
     NodeView {
         node: number,
-        state: match paused {
-            true if is_record => NodeState::Silent,
-            true => NodeState::Paused,
-            false => node.role().into(),
+        state: match machine.status() {
+            Status::Paused if is_record => NodeState::Silent,
+            Status::Paused => NodeState::Paused,
+            _ => node.role().into(),
         },
         term: node.current_term().0,
         commit_index: node.commit_index().0,

@@ -2,6 +2,9 @@
 
 use std::fmt;
 
+/// A line counts as longer by this part at each end, so that rounding lets no other slip between two that share an end.
+const CROSSING_TOLERANCE: f64 = 1e-6;
+
 /// A position on the stage.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Point {
@@ -29,8 +32,17 @@ impl Point {
 
     /// Returns the distance to another point.
     pub fn distance(self, other: Point) -> f64 {
-        let (x, y) = (other.x - self.x, other.y - self.y);
+        let Point { x, y } = self.vector_to(other);
         (x * x + y * y).sqrt()
+    }
+
+    fn vector_to(self, other: Point) -> Point {
+        Point { x: other.x - self.x, y: other.y - self.y }
+    }
+
+    /// The cross product of two vectors.
+    fn cross(self, other: Point) -> f64 {
+        self.x * other.y - self.y * other.x
     }
 }
 
@@ -90,11 +102,15 @@ impl Rectangle {
         Point { x: to.x.max(self.left()).min(self.right()), y: to.y.max(self.top()).min(self.bottom()) }
     }
 
+    /// A test for a separating axis: a line misses the rectangle if its bounding box does, or if the rectangle lies
+    /// wholly on one side of it.
     pub(crate) fn is_crossed_by(&self, line: &LineSegment) -> bool {
-        let (way, centre) = (line.to.moved(line.from, -1.0), line.at(0.5));
-        let aside = way.x * (self.centre.y - centre.y) - way.y * (self.centre.x - centre.x);
-        self.overlaps(&Rectangle { centre, width: way.x.abs(), height: way.y.abs() })
-            && 2.0 * aside.abs() < way.x.abs() * self.height + way.y.abs() * self.width
+        let way = line.from.vector_to(line.to);
+        let bounds = Rectangle { centre: line.at(0.5), width: way.x.abs(), height: way.y.abs() };
+        // Both are measured across the line, and multiplied by its length.
+        let distance = way.cross(bounds.centre.vector_to(self.centre)).abs();
+        let thickness = way.x.abs() * self.height + way.y.abs() * self.width;
+        self.overlaps(&bounds) && 2.0 * distance < thickness
     }
 
     /// Returns the distance to a point; 0 if the point is inside.
@@ -123,18 +139,21 @@ impl LineSegment {
 
     /// Returns the part of this line at which another one crosses it.
     pub(crate) fn crossing(&self, other: &LineSegment) -> Option<f64> {
-        let cross = |a: Point, b: Point| a.x * b.y - a.y * b.x;
-        let (own, its) = (self.to.moved(self.from, -1.0), other.to.moved(other.from, -1.0));
-        let parts = [its, own].map(|way| cross(other.from.moved(self.from, -1.0), way) / cross(own, its));
-        // Rounding must not let a line slip between two others that share an end.
-        parts.iter().all(|part| (-1e-6..=1.0 + 1e-6).contains(part)).then_some(parts[0])
+        let own_way = self.from.vector_to(self.to);
+        let other_way = other.from.vector_to(other.to);
+        let between = self.from.vector_to(other.from);
+        let own_part = between.cross(other_way) / own_way.cross(other_way);
+        let other_part = between.cross(own_way) / own_way.cross(other_way);
+        let on_line = -CROSSING_TOLERANCE..=1.0 + CROSSING_TOLERANCE;
+        (on_line.contains(&own_part) && on_line.contains(&other_part)).then_some(own_part)
     }
 
     pub(crate) fn distance(&self, to: Point) -> f64 {
-        let (heading, way) = (self.heading(), to.moved(self.from, -1.0));
-        self.from
-            .moved(heading, (heading.x * way.x + heading.y * way.y).max(0.0).min(self.length()))
-            .distance(to)
+        let heading = self.heading();
+        let way = self.from.vector_to(to);
+        let along = heading.x * way.x + heading.y * way.y;
+        let nearest = self.from.moved(heading, along.max(0.0).min(self.length()));
+        nearest.distance(to)
     }
 
     /// Returns a step of one pixel to its left. That is outwards for a line that goes clockwise along the ring.

@@ -3,6 +3,13 @@
 
 use unicode_width::UnicodeWidthChar;
 
+/// The width of a regular letter, as a share of a bold one.
+const REGULAR_SHARE: f64 = 0.82;
+const ELLIPSIS_WIDTH: f64 = 1.0;
+/// How shortened words share their room before and after the ellipsis.
+const HEAD_SHARE: f64 = 0.6;
+const TAIL_SHARE: f64 = 0.4;
+
 /// Estimates the width of a line in any script.
 pub fn text_width(words: &str) -> f64 {
     words.chars().map(letter_width).sum()
@@ -10,18 +17,23 @@ pub fn text_width(words: &str) -> f64 {
 
 /// Estimates the width of a line that is not bold. It has no margin, and a wide letter fills its square in any weight.
 pub fn regular_width(words: &str) -> f64 {
-    words.chars().map(|letter| if is_wide(letter) { 1.0 } else { 0.82 * letter_width(letter) }).sum()
+    words.chars().map(|letter| if is_wide(letter) { 1.0 } else { REGULAR_SHARE * letter_width(letter) }).sum()
 }
 
 /// Returns words as one line, or as two of about equal length if they are wider than `width`.
 pub fn wrapped(words: &str, width: f64) -> Vec<&str> {
-    // Chinese and Japanese have no spaces. A line may begin with any of their letters, but not with punctuation.
-    let is_break = |letter: char| letter == ' ' || (is_wide(letter) && letter.is_alphabetic());
-    let breaks = words.rmatch_indices(is_break).map(|(at, _)| at).filter(|at| *at > 0);
-    match breaks.min_by_key(|at| at.abs_diff(words.len() / 2)).filter(|_| text_width(words) > width) {
-        Some(at) => vec![words[..at].trim_end(), words[at..].trim_start()],
-        None => vec![words],
+    let breaks = words.rmatch_indices(may_break_before).map(|(at, _)| at).filter(|at| *at > 0);
+    if text_width(words) > width
+        && let Some(at) = breaks.min_by_key(|at| at.abs_diff(words.len() / 2))
+    {
+        return vec![words[..at].trim_end(), words[at..].trim_start()];
     }
+    vec![words]
+}
+
+/// Chinese and Japanese have no spaces. A line may begin with any of their letters, but not with punctuation.
+fn may_break_before(letter: char) -> bool {
+    letter == ' ' || (is_wide(letter) && letter.is_alphabetic())
 }
 
 /// Shortens words to this width. Their end stays, because appending changes it.
@@ -30,9 +42,10 @@ pub fn fitted(words: &str, width: f64) -> String {
         return words.to_owned();
     }
     let cuts = || words.char_indices().map(|(at, _)| at);
-    let head = cuts().map(|at| &words[..at]).take_while(|head| text_width(head) <= 0.6 * (width - 1.0));
-    let tail = cuts().rev().map(|at| &words[at..]).take_while(|tail| text_width(tail) <= 0.4 * (width - 1.0));
-    format!("{}…{}", head.last().unwrap_or_default(), tail.last().unwrap_or_default())
+    let room = width - ELLIPSIS_WIDTH;
+    let heads = cuts().map(|at| &words[..at]).take_while(|head| text_width(head) <= HEAD_SHARE * room);
+    let tails = cuts().rev().map(|at| &words[at..]).take_while(|tail| text_width(tail) <= TAIL_SHARE * room);
+    format!("{}…{}", heads.last().unwrap_or_default(), tails.last().unwrap_or_default())
 }
 
 fn letter_width(letter: char) -> f64 {

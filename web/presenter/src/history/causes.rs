@@ -10,7 +10,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use mini_raft_core::raft::{Body, Fact, Message, NodeId, RoleName, RoleReason};
+use mini_raft_core::raft::{Body, Fact, Index, Message, NodeId, RoleName, RoleReason};
 use mini_raft_core::sim::{Command, DropReason, Endpoint, Event, EventKind, NetworkPayload, Target};
 
 use super::past_events::Past;
@@ -97,23 +97,14 @@ pub fn chain<'a>(past: Past<'a>, event: &'a Event) -> Chain<'a> {
 pub fn causes_view(past: Past, seq: u64) -> CausesView {
     let Some(event) = past.event(seq) else { return CausesView::default() };
     let mut view = CausesView { event: Some(seq), ..CausesView::default() };
-    let mut found = vec![event];
-    let mut looked_at = 0;
-    while let Some(event) = found.get(looked_at).copied() {
-        looked_at += 1;
-        for cause in contributing_events(past, event) {
-            if found.len() < EVENTS_MAX && !found.iter().any(|other| other.seq == cause.seq) {
-                found.push(cause);
-            }
-        }
-    }
-    for event in found {
+    for event in with_all_causes(past, event) {
         if event.seq != seq {
             view.events.insert(event.seq);
         }
         if let Some(node) = event.node {
             let (first, last) = view.spans.entry(node.0).or_insert((event.at.0, event.at.0));
-            (*first, *last) = (event.at.0.min(*first), event.at.0.max(*last));
+            *first = event.at.0.min(*first);
+            *last = event.at.0.max(*last);
         }
         if let Some(entries) = entries_of(event) {
             view.entries.insert(entries);
@@ -129,6 +120,21 @@ pub fn causes_view(past: Past, seq: u64) -> CausesView {
         }
     }
     view
+}
+
+/// Returns an event, its direct causes, their causes, and so on, breadth first.
+fn with_all_causes<'a>(past: Past<'a>, event: &'a Event) -> Vec<&'a Event> {
+    let mut found = vec![event];
+    let mut looked_at = 0;
+    while let Some(event) = found.get(looked_at).copied() {
+        looked_at += 1;
+        for cause in contributing_events(past, event) {
+            if found.len() < EVENTS_MAX && !found.iter().any(|other| other.seq == cause.seq) {
+                found.push(cause);
+            }
+        }
+    }
+    found
 }
 
 /// Returns the log entries that an event concerns, if there are any: the node that has the log, the first and the last
@@ -153,7 +159,7 @@ pub fn cause_of<'a>(past: Past<'a>, event: &Event) -> Option<&'a Event> {
     let fact = match (&event.kind, event.node) {
         // This event means that the vote is on disk. The node decided on the vote earlier.
         (EventKind::Vote { candidate, term }, Some(node)) => {
-            let voted = |fact: &Fact| match fact {
+            past.last_fact(node, event.seq, |fact| match fact {
                 Fact::VoteGranted { candidate: for_whom, campaign_term, pre_vote: false, .. } => {
                     (for_whom, campaign_term) == (candidate, term)
                 }
@@ -161,8 +167,7 @@ pub fn cause_of<'a>(past: Past<'a>, event: &Event) -> Option<&'a Event> {
                     node == *candidate && of == term
                 }
                 _ => false,
-            };
-            past.last_fact(node, event.seq, voted)
+            })
         }
         // A heartbeat may have brought the commit index, but the cause is that its sender committed.
         (EventKind::Fact(Fact::CommitLearnt { to, .. }), _) => sender(past, event).and_then(|leader| {
@@ -181,26 +186,14 @@ pub fn cause_of<'a>(past: Past<'a>, event: &Event) -> Option<&'a Event> {
 /// that stopped a message.
 pub fn contributing_events<'a>(past: Past<'a>, event: &Event) -> Vec<&'a Event> {
     let mut contributors: Vec<&Event> = cause_of(past, event).into_iter().collect();
-    let before = |cause: &&Event| cause.seq < event.seq;
     let further: Vec<&Event> = match (&event.kind, event.node) {
         (EventKind::Fact(Fact::RoleChanged { why, .. }), Some(node)) => match why {
             RoleReason::PreVoteWon { .. } => votes(past, node, event.seq, true),
             RoleReason::ElectionWon { .. } => votes(past, node, event.seq, false),
             _ => Vec::new(),
         },
-        (EventKind::Fact(Fact::Committed { to, holders, .. }), Some(node)) => {
-            let holds = |holder: &NodeId| {
-                if *holder == node {
-                    let is_synced =
-                        |event: &&Event| matches!(event.kind, EventKind::Sync { last } if last.index >= *to);
-                    return past.on_node(node).filter(before).find(is_synced);
-                }
-                past.last_fact(node, event.seq, |fact| {
-                    matches!(fact, Fact::MatchAdvanced { follower, from, to: now }
-                        if follower == holder && from < to && now >= to)
-                })
-            };
-            holders.iter().filter_map(holds).collect()
+        (EventKind::Fact(Fact::Committed { to, holders, .. }), _) => {
+            holders.iter().filter_map(|holder| confirmation(past, event, *holder, *to)).collect()
         }
         (EventKind::Fact(Fact::CommitLearnt { .. }), _) => {
             event.cause.and_then(|brought_by| past.event(brought_by)).into_iter().collect()
@@ -216,31 +209,45 @@ pub fn contributing_events<'a>(past: Past<'a>, event: &Event) -> Vec<&'a Event> 
     contributors
 }
 
+/// Returns the event by which a leader learnt, before this commit, that a holder has the entry at this index: its own
+/// sync, or the acknowledgement of a follower.
+fn confirmation<'a>(past: Past<'a>, commit: &Event, holder: NodeId, index: Index) -> Option<&'a Event> {
+    let leader = commit.node?;
+    if holder == leader {
+        let mut earlier = past.on_node(leader).filter(|event| event.seq < commit.seq);
+        return earlier.find(|event| matches!(event.kind, EventKind::Sync { last } if last.index >= index));
+    }
+    past.last_fact(leader, commit.seq, |fact| match *fact {
+        Fact::MatchAdvanced { follower, from, to } => follower == holder && from < index && index <= to,
+        _ => false,
+    })
+}
+
 /// Returns the first events that this one led to, at most `most`.
 pub fn effects<'a>(past: Past<'a>, event: &Event, most: usize) -> Vec<&'a Event> {
-    let is_fault = is_user_action(&event.kind);
     let later = past.events.iter().skip(past.events.partition_point(|other| other.seq <= event.seq));
-    let came_of_it = |later: &&Event| {
-        let led = cause_of(past, later);
-        let led = match led {
-            // The main cause of a lost message is that it was sent. For a fault, what matters is whether it is to blame
-            // for the loss.
-            Some(led) if is_fault && matches!(later.kind, EventKind::Drop { .. }) && led.seq != event.seq => {
-                cause_of_loss(past, later)
-            }
-            led => led,
-        };
-        let is_brought = later.cause == Some(event.seq)
-            && matches!(later.kind, EventKind::Fact(Fact::CommitLearnt { .. }));
-        // This event may be one of several votes or replies that were counted.
-        let is_counted = || {
-            let counts =
-                matches!(later.kind, EventKind::Fact(Fact::RoleChanged { .. } | Fact::Committed { .. }));
-            counts && contributing_events(past, later).iter().any(|cause| cause.seq == event.seq)
-        };
-        is_brought || led.is_some_and(|led| led.seq == event.seq) || is_counted()
-    };
-    later.filter(came_of_it).take(most).collect()
+    later.filter(|later| is_effect_of(past, later, event)).take(most).collect()
+}
+
+fn is_effect_of(past: Past, later: &Event, event: &Event) -> bool {
+    let main_cause = cause_of(past, later);
+    if main_cause.is_some_and(|cause| cause.seq == event.seq) {
+        return true;
+    }
+    match later.kind {
+        // The main cause of a lost message is that it was sent. For a fault, what matters is whether it is to blame for
+        // the loss.
+        EventKind::Drop { .. } if main_cause.is_some() && is_user_action(&event.kind) => {
+            cause_of_loss(past, later).is_some_and(|cause| cause.seq == event.seq)
+        }
+        // The event may be the delivery that brought the commit index.
+        EventKind::Fact(Fact::CommitLearnt { .. }) => later.cause == Some(event.seq),
+        // It may be one of several votes or replies that were counted.
+        EventKind::Fact(Fact::RoleChanged { .. } | Fact::Committed { .. }) => {
+            contributing_events(past, later).iter().any(|cause| cause.seq == event.seq)
+        }
+        _ => false,
+    }
 }
 
 /// Returns the node whose message led to this event.
@@ -308,10 +315,11 @@ fn votes(past: Past<'_>, node: NodeId, seq: u64, pre: bool) -> Vec<&Event> {
 
 /// Returns the earlier events of the same step, the latest first.
 fn step_before<'a>(past: Past<'a>, event: &Event) -> impl Iterator<Item = &'a Event> {
-    let (cause, node) = (event.cause, event.node);
+    let Event { cause, node, .. } = *event;
     // A step directly follows its cause, at the same time.
     let (at, first) = match cause.map(|cause| past.event(cause)) {
         Some(Some(cause)) => (cause.at, cause.seq + 1),
+        // The cause is forgotten, so no event can be told to be of its step.
         Some(None) => (event.at, event.seq),
         None => (event.at, 0),
     };
@@ -326,7 +334,6 @@ fn step_before<'a>(past: Past<'a>, event: &Event) -> impl Iterator<Item = &'a Ev
 /// Returns whether `why` is the rule behind `what`, if both happen in the same step.
 fn explains(why: &EventKind, what: &EventKind) -> bool {
     let EventKind::Fact(why) = why else { return false };
-    let leads = |fact: &Fact| matches!(fact, Fact::RoleChanged { to: RoleName::Leader, .. });
     match what {
         EventKind::Send { payload, .. } => match &**payload {
             NetworkPayload::Peer(Message { body, to, .. }) => match body {
@@ -342,7 +349,7 @@ fn explains(why: &EventKind, what: &EventKind) -> bool {
                         follower == to
                     }
                     Fact::Proposed { .. } => true,
-                    why => leads(why),
+                    why => matches!(why, Fact::RoleChanged { to: RoleName::Leader, .. }),
                 },
                 Body::AppendEntriesReply(_) => matches!(
                     why,
@@ -368,7 +375,12 @@ fn explains(why: &EventKind, what: &EventKind) -> bool {
             NetworkPayload::Request { .. } => false,
         },
         EventKind::Append { .. } => {
-            matches!(why, Fact::Proposed { .. } | Fact::AppendAccepted { .. }) || leads(why)
+            matches!(
+                why,
+                Fact::Proposed { .. }
+                    | Fact::AppendAccepted { .. }
+                    | Fact::RoleChanged { to: RoleName::Leader, .. }
+            )
         }
         EventKind::Truncate { .. } => matches!(why, Fact::ConflictRemoved { .. }),
         EventKind::Commit { .. } => matches!(why, Fact::Committed { .. } | Fact::CommitLearnt { .. }),

@@ -59,11 +59,11 @@ pub struct Broken {
 impl Calls {
     /// Returns the number of a client, which stays the same.
     pub fn client(&mut self, id: &ClientId) -> u32 {
-        let known = self.clients.iter().position(|other| other == id);
-        known.unwrap_or_else(|| {
-            self.clients.push(id.clone());
-            self.clients.len() - 1
-        }) as u32
+        if let Some(position) = self.clients.iter().position(|other| other == id) {
+            return position as u32;
+        }
+        self.clients.push(id.clone());
+        self.clients.len() as u32 - 1
     }
 
     /// The clients by their numbers.
@@ -82,8 +82,9 @@ impl Calls {
             }
             EventKind::Return { client, request, result, served_by, .. } => {
                 let client = self.client(client);
-                let is_it = |call: &&mut Call| (call.client, call.request) == (client, *request);
-                if let Some(call) = self.calls.iter_mut().rev().find(is_it) {
+                if let Some(call) =
+                    self.calls.iter_mut().rfind(|call| call.client == client && call.request == *request)
+                {
                     let served_by = served_by.map(|(node, _)| node);
                     call.end = Some(CallEnd { at, result: result.clone(), served_by, broken: None });
                 }
@@ -131,10 +132,11 @@ impl Call {
     /// Returns whether this event is the start or the end of the operation, or reports that its result is not
     /// linearizable.
     pub fn is_of(&self, event: u64) -> bool {
-        let is_of_end = |end: &CallEnd| {
-            end.at.event == event || end.broken.as_ref().is_some_and(|broken| broken.event == event)
-        };
-        self.began.event == event || self.end.as_ref().is_some_and(is_of_end)
+        if self.began.event == event {
+            return true;
+        }
+        let Some(end) = &self.end else { return false };
+        end.at.event == event || end.broken.as_ref().is_some_and(|broken| broken.event == event)
     }
 
     pub fn look(&self) -> CallLook {

@@ -138,7 +138,8 @@ impl DiagramData {
         while self.marks.pop_back_if(|mark| mark.at.event >= event).is_some() {}
         for message in &mut self.messages {
             if message.end.is_some_and(|end| end.event >= event) {
-                (message.end, message.lost) = (None, false);
+                message.end = None;
+                message.lost = false;
             }
         }
     }
@@ -195,17 +196,20 @@ impl DiagramData {
     fn end(&mut self, event: &Event, id: u64, lost: bool) {
         let Some(position) = self.position_of(id) else { return };
         let message = &mut self.messages[position];
-        (message.end, message.lost) = (Some(EventTime::of(event)), lost);
+        message.end = Some(EventTime::of(event));
+        message.lost = lost;
         self.longest = self.longest.max(Micros(event.at.0 - message.sent.at_us));
     }
 
     /// Finds a message. Ids rarely have gaps, so the distance from the last one usually saves a search.
     fn position_of(&self, id: u64) -> Option<usize> {
         let behind = usize::try_from(self.messages.back()?.id.checked_sub(id)?).ok()?;
-        let guess = (self.messages.len() - 1)
-            .checked_sub(behind)
-            .filter(|position| self.messages[*position].id == id);
-        guess.or_else(|| self.messages.binary_search_by_key(&id, |message| message.id).ok())
+        if let Some(guess) = (self.messages.len() - 1).checked_sub(behind)
+            && self.messages[guess].id == id
+        {
+            return Some(guess);
+        }
+        self.messages.binary_search_by_key(&id, |message| message.id).ok()
     }
 
     fn note_state(&mut self, event: &Event, node: NodeId, kind: &EventKind) {
@@ -223,8 +227,8 @@ impl DiagramData {
     }
 
     fn state_before_pause(&self, node: NodeId) -> NodeState {
-        let of_it = self.state_changes.iter().rev().filter(|change| change.node == node.0);
-        let running = of_it.map(|change| change.state).find(|state| *state != NodeState::Paused);
+        let of_node = self.state_changes.iter().rev().filter(|change| change.node == node.0);
+        let running = of_node.map(|change| change.state).find(|state| *state != NodeState::Paused);
         running.unwrap_or(NodeState::Follower)
     }
 

@@ -68,17 +68,15 @@ impl ImportantEvents {
     /// disk changes neither, nor does a pause that has ended.
     pub fn last_of(&self, node: NodeId) -> Option<&Event> {
         let mut has_resumed = false;
-        self.state_changes.iter().rev().filter(|event| event.node == Some(node)).find(|event| {
+        for event in self.state_changes.iter().rev().filter(|event| event.node == Some(node)) {
             match event.kind {
-                EventKind::Resume => {
-                    has_resumed = true;
-                    false
-                }
-                EventKind::Pause => !has_resumed,
-                EventKind::Wipe => false,
-                _ => true,
+                EventKind::Resume => has_resumed = true,
+                EventKind::Pause if has_resumed => {}
+                EventKind::Wipe => {}
+                _ => return Some(event),
             }
-        })
+        }
+        None
     }
 
     /// Returns the changes of a node: first those of its log, its commit index and its knowledge of other nodes, then

@@ -46,20 +46,31 @@ impl<'a> Past<'a> {
         older.filter(move |event| event.seq < first).chain(self.events)
     }
 
-    /// Returns the last event on this node for which `is_it` returns true. This may be an older, important event.
-    pub fn last_on(self, node: NodeId, is_it: impl Fn(&EventKind) -> bool) -> Option<&'a Event> {
-        self.last_before(node, u64::MAX, is_it)
+    /// Returns the last event on this node for which `is_wanted` returns true. This may be an older, important event.
+    pub fn last_on(self, node: NodeId, is_wanted: impl Fn(&EventKind) -> bool) -> Option<&'a Event> {
+        self.last_before(node, u64::MAX, is_wanted)
     }
 
-    /// Returns the last fact of this node for which `is_it` returns true, among the events with numbers below `before`.
-    pub fn last_fact(self, node: NodeId, before: u64, is_it: impl Fn(&Fact) -> bool) -> Option<&'a Event> {
-        self.last_before(node, before, |kind| matches!(kind, EventKind::Fact(fact) if is_it(fact)))
+    /// Returns the last fact of this node for which `is_wanted` returns true, among the events with numbers below
+    /// `before`.
+    pub fn last_fact(
+        self,
+        node: NodeId,
+        before: u64,
+        is_wanted: impl Fn(&Fact) -> bool,
+    ) -> Option<&'a Event> {
+        self.last_before(node, before, |kind| matches!(kind, EventKind::Fact(fact) if is_wanted(fact)))
     }
 
-    fn last_before(self, node: NodeId, before: u64, is_it: impl Fn(&EventKind) -> bool) -> Option<&'a Event> {
+    fn last_before(
+        self,
+        node: NodeId,
+        before: u64,
+        is_wanted: impl Fn(&EventKind) -> bool,
+    ) -> Option<&'a Event> {
         let first = self.events.front().map_or(before, |event| event.seq.min(before));
         let latest = self.on_node(node).rev().skip_while(|event| event.seq >= before);
         let older = self.important.changes(node).filter(|event| event.seq < first);
-        latest.chain(older).find(|event| is_it(&event.kind))
+        latest.chain(older).find(|event| is_wanted(&event.kind))
     }
 }

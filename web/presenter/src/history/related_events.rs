@@ -55,20 +55,19 @@ pub fn related<'a>(world: &World, past: Past<'a>, selection: Selection) -> Vec<R
         Selection::Nothing | Selection::Node(_) => Vec::new(),
         Selection::Message(id) => {
             let Some(sent) = sending(world, past, id) else { return Vec::new() };
-            cause_of(past, sent)
-                .map(|event| (Relation::Cause, event))
-                .into_iter()
-                .chain([(Relation::Sent, sent)])
-                .collect()
+            match cause_of(past, sent) {
+                Some(cause) => vec![(Relation::Cause, cause), (Relation::Sent, sent)],
+                None => vec![(Relation::Sent, sent)],
+            }
         }
         Selection::Link { from, to } => {
-            let (from, to) = (NodeId(from), NodeId(to));
-            let is_cut = world.network().is_cut(from, to);
-            cut_of(past, from, to)
-                .filter(|_| is_cut)
-                .map(|event| (Relation::Cut, event))
-                .into_iter()
-                .collect()
+            if world.network().is_cut(NodeId(from), NodeId(to))
+                && let Some(cut) = cut_of(past, NodeId(from), NodeId(to))
+            {
+                vec![(Relation::Cut, cut)]
+            } else {
+                Vec::new()
+            }
         }
         Selection::Event(seq) => {
             let Some(event) = past.event(seq) else { return Vec::new() };
@@ -79,58 +78,68 @@ pub fn related<'a>(world: &World, past: Past<'a>, selection: Selection) -> Vec<R
         }
         Selection::Entry { node, index } => {
             let log = world.machine(NodeId(node)).map(log_of);
-            let entry = log.and_then(|log| log.get(Index(index)));
-            entry.map_or_else(Vec::new, |entry| {
-                entry_events(past, entry.id(), is_committed(world, entry.id()))
-            })
+            let Some(entry) = log.and_then(|log| log.get(Index(index))) else { return Vec::new() };
+            entry_events(past, entry.id(), is_committed(world, entry.id()))
         }
     }
 }
 
 /// Returns the event that sent a message. The message is in flight, or was until recently.
 pub fn sending<'a>(world: &World, past: Past<'a>, id: u64) -> Option<&'a Event> {
-    let sent_by = world.flight(id).map_or_else(|| past.end_of(id)?.cause, |flight| Some(flight.sent_by));
-    past.event(sent_by?).filter(|event| matches!(event.kind, EventKind::Send { .. }))
+    let sent_by = match world.flight(id) {
+        Some(flight) => flight.sent_by,
+        None => past.end_of(id)?.cause?,
+    };
+    past.event(sent_by).filter(|event| matches!(event.kind, EventKind::Send { .. }))
 }
 
 /// Returns the events about a log entry: how it was created, committed and removed.
 fn entry_events(past: Past<'_>, id: EntryId, is_committed: bool) -> Vec<Related<'_>> {
-    let is_in = |first: Index, last: Index| (first..=last).contains(&id.index);
-    let how = |event: &Event| match &event.kind {
+    let related =
+        past.entry_events().filter_map(|event| Some((relation_to_entry(event, id, is_committed)?, event)));
+    related.take(ENTRY_EVENTS_MAX).collect()
+}
+
+fn relation_to_entry(event: &Event, id: EntryId, is_committed: bool) -> Option<Relation> {
+    match &event.kind {
         EventKind::Append { entries } => {
             entries.iter().any(|entry| entry.id() == id).then_some(Relation::Appended)
         }
         EventKind::Fact(Fact::Proposed { first, count }) if event.term == id.term => {
-            is_in(*first, Index(first.0 + count.saturating_sub(1))).then_some(Relation::Proposed)
+            let last = Index(first.0 + count.saturating_sub(1));
+            (*first..=last).contains(&id.index).then_some(Relation::Proposed)
         }
         // A commit in an earlier term than the entry's own concerns another entry at this index. If this entry is not
         // committed, every commit does.
         EventKind::Fact(Fact::Committed { from, to, .. }) if is_committed && event.term >= id.term => {
-            is_in(from.next(), *to).then_some(Relation::Committed)
+            (from.next()..=*to).contains(&id.index).then_some(Relation::Committed)
         }
         EventKind::Fact(Fact::ConflictRemoved { ours, last, .. }) if ours.term <= id.term => {
-            is_in(ours.index, *last).then_some(Relation::Removed)
+            (ours.index..=*last).contains(&id.index).then_some(Relation::Removed)
         }
         _ => None,
-    };
-    past.entry_events().filter_map(|event| Some((how(event)?, event))).take(ENTRY_EVENTS_MAX).collect()
+    }
 }
 
 /// Returns the event that explains the state of a node, if it is remembered. If the node is a leader that waits for an
 /// entry to be committed, this is the event that appended the entry.
 pub fn reason<'a>(world: &World, past: Past<'a>, machine: &Machine) -> Option<&'a Event> {
-    let (id, node) = (machine.id(), machine.node());
+    let node = machine.node();
     if let Some(open) = node.and_then(|node| first_open(world, node)) {
-        let brings = |kind: &EventKind| matches!(kind, EventKind::Append { entries } if entries.iter().any(|entry| entry.id() == open));
-        return past.last_on(id, brings);
+        return past.last_on(machine.id(), |kind| match kind {
+            EventKind::Append { entries } => entries.iter().any(|entry| entry.id() == open),
+            _ => false,
+        });
     }
-    past.important.last_of(id).filter(|_| node.is_none_or(|node| node.forgets().is_none()))
+    let has_lost_disk = node.is_some_and(|node| node.forgets().is_some());
+    if has_lost_disk { None } else { past.important.last_of(machine.id()) }
 }
 
 /// Returns the first entry that a leader has yet to commit. If another node already knows that an entry is committed,
 /// its commit needs no explanation. Such an entry is returned only if there is no other.
 pub fn first_open(world: &World, node: &Node<Switchable>) -> Option<EntryId> {
-    let (log, committed) = (node.log(), node.commit_index());
+    let log = node.log();
+    let committed = node.commit_index();
     if node.role() != RoleName::Leader || committed >= log.last().index {
         return None;
     }

@@ -112,13 +112,15 @@ impl TimelineSummary {
     pub fn cut(&mut self, at: Micros) -> u64 {
         let position = (at.0 / self.bin.0) as usize;
         let Some(bin) = self.bins.get(position) else { return self.next };
-        let (first, begin) = (bin.first, Micros(position as u64 * self.bin.0));
+        let first = bin.first;
+        let begin = Micros(position as u64 * self.bin.0);
         self.bins.truncate(position);
         self.marks.retain(|mark| mark.at < begin);
         self.leaderships.retain(|leadership| leadership.from < begin);
         for leadership in &mut self.leaderships {
             if leadership.to.is_some_and(|to| to >= begin) {
-                (leadership.to, leadership.paused) = (None, false);
+                leadership.to = None;
+                leadership.paused = false;
             }
         }
         self.next = first;
@@ -196,16 +198,17 @@ impl TimelineSummary {
     /// Updates the leaderships when a recording has the complete state of a node. The node may have become the leader, or
     /// lost this role, unnoticed.
     fn observe_state(&mut self, node: u32, seen: &Sight, at: Micros) {
+        if seen.role != RoleName::Leader {
+            self.end_leadership(Some(node), at, false);
+            return;
+        }
         let term = seen.hard_state.current_term.0;
         let last = self.leaderships.last().filter(|last| last.to.is_none());
         let is_known = last.is_some_and(|last| (last.node, last.term) == (node, term));
-        match seen.role == RoleName::Leader {
-            true if is_known || last.is_some_and(|last| last.term > term) => {}
-            true => {
-                self.end_leadership(None, at, false);
-                self.begin_leadership(node, term, at);
-            }
-            false => self.end_leadership(Some(node), at, false),
+        let is_outdated = last.is_some_and(|last| last.term > term);
+        if !is_known && !is_outdated {
+            self.end_leadership(None, at, false);
+            self.begin_leadership(node, term, at);
         }
     }
 
@@ -216,13 +219,15 @@ impl TimelineSummary {
         self.leaderships.push(Leadership { node, term, from, to: None, paused: false });
     }
 
+    /// Ends the latest leadership, unless `of` names another node than its leader.
     fn end_leadership(&mut self, of: Option<u32>, at: Micros, paused: bool) {
         let Some(last) = self.leaderships.last_mut() else { return };
         if of.is_some_and(|node| node != last.node) {
             return;
         }
         if last.to.is_none() {
-            (last.to, last.paused) = (Some(at), paused);
+            last.to = Some(at);
+            last.paused = paused;
         } else {
             // The leader crashed or lost its role while it was paused, so it does not lead when it resumes.
             last.paused &= paused;

@@ -44,7 +44,9 @@ pub fn set_english_parts(is_in_one: fn() -> bool) {
 }
 
 fn catalogue() -> Option<&'static Catalogue> {
-    CATALOGUE.get().filter(|_| !IS_IN_ENGLISH_PART.get()())
+    let catalogue = CATALOGUE.get()?;
+    let is_in_english_part = IS_IN_ENGLISH_PART.get();
+    if is_in_english_part() { None } else { Some(catalogue) }
 }
 
 /// Tells the present language from every other, for words that are expensive to make and therefore kept.
@@ -108,32 +110,56 @@ pub fn format_plural(key: &str, many: &str, number: u64, values: &[&dyn Display]
     fill(translation.unwrap_or(if number == 1 { english(key) } else { many }), &[english(key), many], values)
 }
 
-/// Puts values into a sentence. They are in the order in which its originals first name them.
+/// Puts values into a sentence. They are in the order in which its English originals first name them.
+///
+/// For the original `{a} asks {b}` and the values 1 and 2, the sentence `{b}, {a}, {c}` becomes `2, 1, {c}`.
 fn fill(sentence: &str, originals: &[&str], values: &[&dyn Display]) -> String {
-    let mut names = Vec::new();
-    for rest in originals.iter().flat_map(|original| original.split('{').skip(1)) {
-        names.extend(rest.split('}').next().filter(|name| !names.contains(name)));
-    }
+    let names = placeholder_names(originals);
     let mut pieces = sentence.split('{');
     let mut text = pieces.next().unwrap_or_default().to_owned();
     for piece in pieces {
-        let value = piece.split_once('}').and_then(|(name, rest)| {
-            Some((values.get(names.iter().position(|other| *other == name)?)?, rest))
-        });
-        let (value, rest) = value.map_or(("{".to_owned(), piece), |(value, rest)| (value.to_string(), rest));
-        append(&mut text, &value);
-        append(&mut text, rest);
+        if let Some((name, rest)) = piece.split_once('}')
+            && let Some(position) = names.iter().position(|other| *other == name)
+            && let Some(value) = values.get(position)
+        {
+            append(&mut text, &value.to_string());
+            append(&mut text, rest);
+        } else {
+            append(&mut text, "{");
+            append(&mut text, piece);
+        }
     }
     text
 }
 
+/// Returns the names between braces, each once.
+fn placeholder_names<'a>(originals: &[&'a str]) -> Vec<&'a str> {
+    let mut names = Vec::new();
+    for rest in originals.iter().flat_map(|original| original.split('{').skip(1)) {
+        if let Some(name) = rest.split('}').next()
+            && !names.contains(&name)
+        {
+            names.push(name);
+        }
+    }
+    names
+}
+
 /// Chinese sets a name or a number off with spaces. These go if the value is in Chinese too.
 fn append(text: &mut String, mut words: &str) {
-    let has_no_spaces = |sign| matches!(sign, '\u{3000}'..='\u{9fff}' | '\u{ff01}'..='\u{ff60}');
-    let (before, after) = (text.trim_end_matches(' '), words.trim_start_matches(' '));
-    if before.ends_with(has_no_spaces) && after.starts_with(has_no_spaces) && is_translated() {
+    let before = text.trim_end_matches(' ');
+    let after = words.trim_start_matches(' ');
+    if before.ends_with(is_chinese_or_japanese)
+        && after.starts_with(is_chinese_or_japanese)
+        && is_translated()
+    {
         text.truncate(before.len());
         words = after;
     }
     text.push_str(words);
+}
+
+/// Includes their punctuation.
+fn is_chinese_or_japanese(character: char) -> bool {
+    matches!(character, '\u{3000}'..='\u{9fff}' | '\u{ff01}'..='\u{ff60}')
 }

@@ -55,7 +55,6 @@ const LETTERS: &str = "CRPUTLSWIHDKOAJ";
 /// The session decides what a letter does when it processes the `Msg`, because that depends on the selection. A digit
 /// that was pressed just before may not have changed the selection yet.
 pub fn action_of_key(key: &str, nodes: u32, focused: Option<u32>) -> Option<KeyAction> {
-    let send = |msg| Some(KeyAction::Send(msg));
     match key {
         // A presenter's remote sends `.` to blank the screen, and Page Down and Page Up to change the slide.
         " " | "." => send(Msg::Playback(PlaybackMsg::TogglePlay)),
@@ -80,16 +79,20 @@ pub fn action_of_key(key: &str, nodes: u32, focused: Option<u32>) -> Option<KeyA
         _ => match key.parse::<u32>() {
             Ok(node) if node < nodes => send(Msg::Selection(SelectionMsg::Select(Selection::Node(node)))),
             Ok(_) => None,
-            Err(_) => {
-                let key = key.parse::<char>().ok()?.to_ascii_uppercase();
-                match Overlay::ALL.into_iter().find(|overlay| overlay.letter() == key) {
-                    Some(overlay) => Some(KeyAction::Toggle(overlay)),
-                    None if LETTERS.contains(key) => send(Msg::MenuKey { key, focused }),
-                    None => None,
-                }
-            }
+            Err(_) => action_of_letter(key.parse::<char>().ok()?.to_ascii_uppercase(), focused),
         },
     }
+}
+
+fn action_of_letter(key: char, focused: Option<u32>) -> Option<KeyAction> {
+    if let Some(overlay) = Overlay::ALL.into_iter().find(|overlay| overlay.letter() == key) {
+        return Some(KeyAction::Toggle(overlay));
+    }
+    if LETTERS.contains(key) { send(Msg::MenuKey { key, focused }) } else { None }
+}
+
+fn send(msg: Msg) -> Option<KeyAction> {
+    Some(KeyAction::Send(msg))
 }
 
 /// Returns the action of a key of a presenter's remote in the layout for projectors. `None` for all other keys, which

@@ -11,7 +11,7 @@ pub fn latin(key: String, code: &str) -> String {
         (";" | "/", "KeyQ") => "q".to_owned(),
         ("'", "KeyW") => "w".to_owned(),
         ("؟", _) => "?".to_owned(),
-        _ if key.starts_with(|sign| sign < OTHER_SCRIPTS) => key,
+        _ if key.starts_with(|character| character < OTHER_SCRIPTS) => key,
         _ => match code.strip_prefix("Key").or_else(|| code.strip_prefix("Digit")) {
             Some(position) => position.to_ascii_lowercase(),
             None => key,

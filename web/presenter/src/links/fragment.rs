@@ -18,6 +18,7 @@ use crate::msg::{PageView, Unit};
 
 /// The panels that `embed` may name; the stage is always shown.
 pub const PANELS: [&str; 4] = ["stage", "logs", "side", "top"];
+const SOFT_HYPHEN: char = '\u{ad}';
 
 /// The parts of a link to a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -55,18 +56,23 @@ pub struct Fragment<'f> {
 impl Fragment<'_> {
     /// The view in which the link opens. `None` if it leaves the choice to the user.
     pub fn opens_in(&self) -> Option<PageView> {
-        self.view.or(match &self.panels {
-            _ if self.faq.is_some() => Some(PageView::Learn),
+        if self.view.is_some() {
+            return self.view;
+        }
+        if self.faq.is_some() {
+            return Some(PageView::Learn);
+        }
+        match &self.panels {
             // Only the laboratory has these panels.
             Some(panels) if panels.contains(&"side") || panels.contains(&"top") => Some(PageView::Laboratory),
             Some(_) => Some(PageView::Play),
             None if self.scenario.or(self.broken).or(self.logs).is_some() => Some(PageView::Laboratory),
             None => self.projector.then_some(PageView::Play),
-        })
+        }
     }
 }
 
-/// The first so many requests of the client of Play's scenario.
+/// How many requests the client of Play's scenario has sent. The page knows its script, so a link needs only the count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ScriptedRequests {
     /// `demo` in a link: they change a city.
@@ -94,17 +100,19 @@ pub struct LessonLink {
     pub step: Option<usize>,
 }
 
-/// Returns the fragment that its sender meant. Chat and mail programs escape the signs of a link, put invisible
+/// Returns the fragment that its sender meant. Chat and mail programs escape the punctuation of a link, put invisible
 /// characters into a long one, and take the punctuation or the words after it for a part of it.
 pub fn as_meant(fragment: &str) -> String {
     // A link that has passed a redirect may be escaped twice.
     let text = percent_decoded(&percent_decoded(fragment)).replace("&amp;", "&");
-    let is_added = |letter| steers(letter) || matches!(letter, '\\' | '\u{ad}');
-    let text = text.strip_prefix('#').unwrap_or(&text).replace(is_added, "");
-    let signs = if text.contains("logs=") { "-_.,=&/" } else { "-_.,=&" };
-    let is_foreign = |letter: char| !letter.is_ascii_alphanumeric() && !signs.contains(letter);
+    let text = text.strip_prefix('#').unwrap_or(&text);
+    let text = text.replace(|character| steers(character) || matches!(character, '\\' | SOFT_HYPHEN), "");
+    // The link ends at the first character that no link has.
+    let punctuation = if text.contains("logs=") { "-_.,=&/" } else { "-_.,=&" };
+    let end =
+        text.find(|character: char| !character.is_ascii_alphanumeric() && !punctuation.contains(character));
     // A packed scenario may end with `-` or `_`.
-    let link = text.split(is_foreign).next().unwrap_or_default().trim_end_matches(['.', ',', '&']);
+    let link = text[..end.unwrap_or(text.len())].trim_end_matches(['.', ',', '&']);
     if link.is_empty() { String::new() } else { format!("#{link}") }
 }
 
@@ -113,14 +121,15 @@ pub fn as_meant(fragment: &str) -> String {
 pub fn split_language(fragment: &str) -> (String, Option<String>) {
     let parts = || fragment.trim_start_matches('#').split('&');
     let tag = parts().find_map(|part| part.strip_prefix("lang=")).map(str::to_owned);
-    let rest = Vec::from_iter(parts().filter(|part| !part.starts_with("lang="))).join("&");
+    let rest = parts().filter(|part| !part.starts_with("lang=")).collect::<Vec<_>>().join("&");
     (if rest.is_empty() { rest } else { format!("#{rest}") }, tag)
 }
 
-/// Adds that part to a link, which may lack a fragment.
+/// Adds the part `lang=…` to a link, which may lack a fragment.
 pub fn with_language(link: &str, tag: Option<&str>) -> String {
-    let sign = if link.contains('#') { '&' } else { '#' };
-    tag.map_or_else(|| link.to_owned(), |tag| format!("{link}{sign}lang={tag}"))
+    let Some(tag) = tag else { return link.to_owned() };
+    let separator = if link.contains('#') { '&' } else { '#' };
+    format!("{link}{separator}lang={tag}")
 }
 
 /// Replaces each `%XX` by its byte. Any other `%` stays.
@@ -128,10 +137,14 @@ fn percent_decoded(text: &str) -> String {
     let mut pieces = text.split('%');
     let mut bytes = pieces.next().unwrap_or_default().as_bytes().to_vec();
     for piece in pieces {
-        let escape = piece.split_at_checked(2);
-        match escape.and_then(|(digits, rest)| Some((u8::from_str_radix(digits, 16).ok()?, rest))) {
-            Some((byte, rest)) => bytes.extend([byte].into_iter().chain(rest.bytes())),
-            None => bytes.extend([b'%'].into_iter().chain(piece.bytes())),
+        if let Some((digits, rest)) = piece.split_at_checked(2)
+            && let Ok(byte) = u8::from_str_radix(digits, 16)
+        {
+            bytes.push(byte);
+            bytes.extend_from_slice(rest.as_bytes());
+        } else {
+            bytes.push(b'%');
+            bytes.extend_from_slice(piece.as_bytes());
         }
     }
     String::from_utf8_lossy(&bytes).into_owned()
@@ -141,17 +154,16 @@ fn percent_decoded(text: &str) -> String {
 /// link is invalid.
 pub fn parse(fragment: &str) -> Option<Result<Fragment<'_>, String>> {
     let text = fragment.strip_prefix('#').unwrap_or(fragment);
-    // A mistyped link, such as `leson=3` or `lesson3`, is meant for this page too, and gets an error.
-    let is_ours = |part: &str| {
-        part.contains('=')
-            || ["embed", "projector", "lesson", "faq"].iter().any(|name| part.starts_with(name))
-    };
-    text.split('&').any(is_ours).then(|| parts(text))
+    text.split('&').any(is_meant_for_page).then(|| parts(text))
+}
+
+/// A mistyped link, such as `leson=3` or `lesson3`, is meant for this page too, and gets an error.
+fn is_meant_for_page(part: &str) -> bool {
+    part.contains('=') || ["embed", "projector", "lesson", "faq"].iter().any(|name| part.starts_with(name))
 }
 
 fn parts(text: &str) -> Result<Fragment<'_>, String> {
     let mut fragment = Fragment::default();
-    let position = |number: &str| number.parse::<usize>().ok()?.checked_sub(1);
     for part in text.split('&') {
         let (name, value) = part.split_once('=').unwrap_or((part, ""));
         match name {
@@ -177,18 +189,9 @@ fn parts(text: &str) -> Result<Fragment<'_>, String> {
                 fragment.moment = Some(Micros(moment.ok_or_else(fault)?));
             }
             "lesson" | "questions" => {
-                let (first, second) = value.split_once('.').unwrap_or((value, "1"));
-                // Lessons are numbered from 0, and sheets from 1.
-                let first = if name == "lesson" { first.parse().ok() } else { position(first) };
-                let both = first.zip(position(second));
-                let (first, second) =
-                    both.ok_or_else(|| format!("{name}: expected a number, as in 3 or 3.2"))?;
-                fragment.lesson = Some(match name {
-                    "lesson" => {
-                        LessonLink { unit: Unit::Lesson(first), step: value.contains('.').then_some(second) }
-                    }
-                    _ => LessonLink { unit: Unit::Question { sheet: first, question: second }, step: None },
-                });
+                let link = if name == "lesson" { parse_lesson(value) } else { parse_question(value) };
+                fragment.lesson =
+                    Some(link.ok_or_else(|| format!("{name}: expected a number, as in 3 or 3.2"))?);
             }
             "practice" | "decide" => {
                 let number = value.parse().map_err(|_| format!("{name}: expected a number, as in 17"))?;
@@ -225,6 +228,27 @@ fn parts(text: &str) -> Result<Fragment<'_>, String> {
     Ok(fragment)
 }
 
+/// Reads `3` or `3.2`. Lessons are numbered from 0, and their steps from 1.
+fn parse_lesson(value: &str) -> Option<LessonLink> {
+    let (lesson, step) = match value.split_once('.') {
+        Some((lesson, step)) => (lesson, Some(position(step)?)),
+        None => (value, None),
+    };
+    Some(LessonLink { unit: Unit::Lesson(lesson.parse().ok()?), step })
+}
+
+/// Reads `1.3`, or `1` for the first question of that sheet.
+fn parse_question(value: &str) -> Option<LessonLink> {
+    let (sheet, question) = value.split_once('.').unwrap_or((value, "1"));
+    let unit = Unit::Question { sheet: position(sheet)?, question: position(question)? };
+    Some(LessonLink { unit, step: None })
+}
+
+/// Turns a number that counts from 1 into a position that counts from 0.
+fn position(number: &str) -> Option<usize> {
+    number.parse::<usize>().ok()?.checked_sub(1)
+}
+
 /// Returns the link to this moment of an encoded scenario.
 pub fn link(scenario: &str, moment: Micros) -> String {
     format!("#s={scenario}&t={}", moment.0)
@@ -237,10 +261,11 @@ pub fn faq_link(id: &str) -> String {
 
 /// Returns the link that shows what this fragment of an embedded page does, as a whole page in this view.
 pub fn without_embedding(fragment: &str, view: PageView) -> String {
-    let is_kept = |part: &&str| !matches!(part.split('=').next(), Some("" | "embed" | "view"));
+    let parts = fragment.trim_start_matches('#').split('&');
+    let mut parts: Vec<&str> =
+        parts.filter(|part| !matches!(part.split('=').next(), Some("" | "embed" | "view"))).collect();
     let view = format!("view={}", view.name());
-    let parts: Vec<&str> =
-        fragment.trim_start_matches('#').split('&').filter(is_kept).chain([&*view]).collect();
+    parts.push(&view);
     format!("#{}", parts.join("&"))
 }
 

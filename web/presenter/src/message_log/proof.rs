@@ -42,6 +42,8 @@ impl Proof {
 }
 
 impl MessageLog {
+    /// Collects what the panels highlight for a finding: a step for each line of its evidence, their messages and
+    /// clients, and the accused server.
     pub fn proof(&self, finding: &Finding) -> Proof {
         let mut proof = Proof::default();
         let mut messages = BTreeSet::new();
@@ -49,11 +51,17 @@ impl MessageLog {
             let Some((event, at)) = self.event(evidence.line).zip(self.event_time(evidence.line)) else {
                 continue;
             };
-            let message = message_of(event);
-            messages.extend(message);
-            messages.extend(message.and_then(|message| self.history.messages[message].reply_to));
-            let on = self.actor(event).or_else(|| Some(self.history.messages[message?].dest));
-            proof.steps.extend(on.map(|on| ProofStep { number, on: self.lifeline(on), at }));
+            let mut actor = self.actor(event);
+            if let Some(message) = message_of(event) {
+                let sent = &self.history.messages[message];
+                messages.insert(message);
+                messages.extend(sent.reply_to);
+                // A loss happens on no server, and is shown at the receiver.
+                actor = actor.or(Some(sent.dest));
+            }
+            if let Some(actor) = actor {
+                proof.steps.push(ProofStep { number, on: self.lifeline(actor), at });
+            }
         }
         proof.messages = messages.iter().map(|message| self.arrow(*message)).collect();
 
@@ -68,18 +76,21 @@ impl MessageLog {
         let accused = self.report.nodes.iter().position(|name| Some(name) == finding.node.as_ref());
         if let Some((node, span)) = accused.zip(proof.span_us()) {
             proof.causes.spans.insert(node as u32, span);
-            let index = finding.index.and_then(|index| u64::try_from(index).ok());
-            proof.causes.entries.extend(index.map(|index| (node as u32, index, index)));
+            if let Some(index) = finding.index.and_then(|index| u64::try_from(index).ok()) {
+                proof.causes.entries.insert((node as u32, index, index));
+            }
         }
         proof
     }
 
     /// Returns a message with its whole way, also the part after the present moment.
     fn arrow(&self, message: usize) -> SentMessage {
-        let (sent, route) = (&self.history.messages[message], self.routes[message]);
+        let sent = &self.history.messages[message];
+        let route = self.routes[message];
         let request = sent.reply_to.map(|request| &self.history.messages[request].message);
         let term = sent.message.term().or_else(|| request?.term());
         SentMessage {
+            // A message that the stage does not show gets an id that no flight has.
             id: route.flight.unwrap_or((self.flights.len() + message) as u64),
             from: self.lifeline(sent.src),
             to: self.lifeline(sent.dest),

@@ -44,7 +44,9 @@ impl Conversion {
             under_way: BTreeMap::new(),
             entries: BTreeMap::new(),
         };
-        (0..servers).for_each(|node| builder.add_state(node));
+        for node in 0..servers {
+            builder.add_state(node);
+        }
         let routes = routes(&history);
         let log =
             MessageLog { file, report, history, line_starts, times: Vec::new(), routes, flights: Vec::new() };
@@ -89,7 +91,7 @@ struct Builder {
 impl Builder {
     fn add_line(&mut self, log: &mut MessageLog, position: usize) {
         let event = &log.history.events[position];
-        let (line, kind) = (event.line, event.kind);
+        let audit::Event { line, kind, .. } = *event;
         let server = log.actor(event).filter(|actor| *actor < log.history.servers);
         if let Some(node) = server {
             self.follow_state(log, node, line, kind);
@@ -102,14 +104,21 @@ impl Builder {
             audit::EventKind::Crash(_) => self.add(server, EventKind::Crash { lost: None }),
             audit::EventKind::Restart(node) => {
                 self.states[node].0 = RoleName::Follower;
-                let (hard_state, last) = (self.hard_state(node), EntryId::ZERO);
-                self.add(server, EventKind::Restart { hard_state, last, snapshot_index: Index::ZERO });
+                let hard_state = self.hard_state(node);
+                self.add(
+                    server,
+                    EventKind::Restart { hard_state, last: EntryId::ZERO, snapshot_index: Index::ZERO },
+                );
             }
             audit::EventKind::Wipe(_) => self.add(server, EventKind::Wipe),
             audit::EventKind::Pause(_) => self.add(server, EventKind::Pause),
             audit::EventKind::Resume(_) => self.add(server, EventKind::Resume),
             audit::EventKind::Drop(_) | audit::EventKind::Apply { .. } => {}
         }
+        self.add_findings(log, line);
+    }
+
+    fn add_findings(&mut self, log: &MessageLog, line: u64) {
         for finding in log.report.findings.iter().filter(|finding| finding.line == line) {
             let accused = log.report.nodes.iter().position(|name| Some(name) == finding.node.as_ref());
             let nodes = accused.map(|node| NodeId(node as u32)).into_iter().collect();
@@ -130,10 +139,11 @@ impl Builder {
         let now = (role, state.term.map_or(self.states[node].1, |(term, _)| Term(unsigned(term))));
         // The events of a restart and of a resume have the state themselves.
         let is_running = state.running && !state.paused && !matches!(kind, audit::EventKind::Resume(_));
-        if is_running
-            && std::mem::replace(&mut self.states[node], now) != now
-            && !matches!(kind, audit::EventKind::Restart(_))
-        {
+        if !is_running || self.states[node] == now {
+            return;
+        }
+        self.states[node] = now;
+        if !matches!(kind, audit::EventKind::Restart(_)) {
             self.add_state(node);
         }
     }
@@ -159,10 +169,13 @@ impl Builder {
         HardState { current_term: self.states[node].1, ..HardState::default() }
     }
 
+    /// Starts a flight for each delivery of a message, or a single one if it never arrives.
     fn send(&mut self, log: &mut MessageLog, message: usize) {
         let Some(peer) = self.message(&log.history, message) else { return };
-        let (from, to, payload) = (peer.from, peer.to, Arc::new(NetworkPayload::Peer(peer)));
-        let (first, route) = (log.flights.len() as u64, &mut log.routes[message]);
+        let Message { from, to, .. } = peer;
+        let payload = Arc::new(NetworkPayload::Peer(peer));
+        let first = log.flights.len() as u64;
+        let route = &mut log.routes[message];
         route.flight = Some(first);
         for flight in first..first + route.deliveries.max(1) {
             log.flights.push(message);
@@ -189,12 +202,12 @@ impl Builder {
             self.under_way.insert(message, (flight + 1, payload.clone()));
         }
         let sent = &log.history.messages[message];
-        let (from, to) = (NodeId(sent.src as u32).into(), NodeId(sent.dest as u32).into());
-        match log.routes[message].deliveries {
-            0 => {
-                self.add(None, EventKind::Drop { message: flight, from, to, payload, why: DropReason::Lost })
-            }
-            _ => self.add(Some(sent.dest), EventKind::Deliver { message: flight, from, to, payload }),
+        let from = NodeId(sent.src as u32).into();
+        let to = NodeId(sent.dest as u32).into();
+        if log.routes[message].deliveries == 0 {
+            self.add(None, EventKind::Drop { message: flight, from, to, payload, why: DropReason::Lost });
+        } else {
+            self.add(Some(sent.dest), EventKind::Deliver { message: flight, from, to, payload });
         }
     }
 
@@ -211,20 +224,23 @@ impl Builder {
             return None;
         }
         let request = sent.reply_to.map(|request| history.messages[request].message);
-        let asked = request.and_then(|request| request.term());
-        let term = sent.message.term().or(asked).map_or(self.states[sent.src].1, |term| Term(unsigned(term)));
-        let ask = |request: audit::VoteRequest| RequestVote {
-            campaign_term: term,
-            last_log: entry_id(request.last_log),
-            leadership_transfer: false,
-        };
-        let campaign_term = asked.map_or(term, |term| Term(unsigned(term)));
-        let vote = |vote_granted| VoteReply { campaign_term, vote_granted };
+        let term_of_request = request.and_then(|request| request.term());
+        // A reply without a term has that of its request, or else that of its sender.
+        let term = sent
+            .message
+            .term()
+            .or(term_of_request)
+            .map_or(self.states[sent.src].1, |term| Term(unsigned(term)));
+        let campaign_term = term_of_request.map_or(term, |term| Term(unsigned(term)));
         let body = match sent.message {
-            audit::Message::RequestVote(request) => Body::RequestVote(ask(request)),
-            audit::Message::PreVote(request) => Body::PreVote(ask(request)),
-            audit::Message::RequestVoteReply { granted, .. } => Body::RequestVoteReply(vote(granted)),
-            audit::Message::PreVoteReply { granted, .. } => Body::PreVoteReply(vote(granted)),
+            audit::Message::RequestVote(request) => Body::RequestVote(vote_request(request, term)),
+            audit::Message::PreVote(request) => Body::PreVote(vote_request(request, term)),
+            audit::Message::RequestVoteReply { granted, .. } => {
+                Body::RequestVoteReply(VoteReply { campaign_term, vote_granted: granted })
+            }
+            audit::Message::PreVoteReply { granted, .. } => {
+                Body::PreVoteReply(VoteReply { campaign_term, vote_granted: granted })
+            }
             audit::Message::AppendEntries(append) => Body::AppendEntries(AppendEntries {
                 prev_log: entry_id(append.prev_log),
                 entries: self
@@ -261,20 +277,26 @@ impl Builder {
     }
 }
 
+fn vote_request(request: audit::VoteRequest, campaign_term: Term) -> RequestVote {
+    RequestVote { campaign_term, last_log: entry_id(request.last_log), leadership_transfer: false }
+}
+
 /// Returns placeholders for the entries of a request. The stage shows their number, in the colour of the request.
 fn entries(append: audit::Append) -> Arc<[Entry]> {
     let term = Term(unsigned(append.term));
-    let entry = |index| Entry { term, index: Index(unsigned(index)), payload: Payload::Noop };
-    (append.prev_log.index + 1..=append.last.index).map(entry).collect()
+    let indexes = append.prev_log.index + 1..=append.last.index;
+    indexes.map(|index| Entry { term, index: Index(unsigned(index)), payload: Payload::Noop }).collect()
 }
 
 fn append_outcome(request: Option<audit::Message>, success: bool) -> AppendOutcome {
-    match request {
-        _ if !success => AppendOutcome::Failure {
+    if !success {
+        return AppendOutcome::Failure {
             prev_log_index: Index::ZERO,
             conflict_term: None,
             conflict_index: Index::ZERO,
-        },
+        };
+    }
+    match request {
         Some(audit::Message::AppendEntries(append)) if append.entries() > 0 => {
             AppendOutcome::Success { match_index: Index(unsigned(append.last.index)) }
         }
