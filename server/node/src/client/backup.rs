@@ -4,9 +4,10 @@ use std::io::{self, Write};
 use std::pin::pin;
 use std::time::Duration;
 
+use bytes::Bytes;
 use http_body_util::{BodyExt, Limited};
-use hyper::StatusCode;
 use hyper::body::Incoming;
+use hyper::{Response, StatusCode};
 use tokio::time::{Instant, sleep, timeout};
 
 use super::http::{Reply, innermost};
@@ -49,13 +50,15 @@ impl ClusterClient {
     ) -> Result<BackupHead, BackupFailure> {
         let (node, mut body) = self.begin_backup().await?;
         let broken = |why: String| CallFailure::Unavailable(format!("the backup from {node} failed: {why}"));
-        let silent = |_| broken(format!("nothing came for {} ms", self.timeout.as_millis()));
         let mut decoder = Decoder::default();
         let awaited = || format!("waiting for the rest of the backup from {node}");
         loop {
             let next = pin!(timeout(self.timeout, body.frame()));
             let next = Wait::begin(self.report_wait).during(next, awaited).await;
-            let Some(frame) = next.map_err(silent)? else { break };
+            let Ok(next) = next else {
+                return Err(broken(format!("nothing came for {} ms", self.timeout.as_millis())).into());
+            };
+            let Some(frame) = next else { break };
             let frame =
                 frame.map_err(|error| broken(format!("the connection broke: {}", innermost(&error))))?;
             let Ok(bytes) = frame.into_data() else { continue };
@@ -70,8 +73,10 @@ impl ClusterClient {
 
     /// Asks until a node begins to send a backup.
     async fn begin_backup(&mut self) -> Result<(NodeUrl, Incoming), BackupFailure> {
-        let (began, request) = (Instant::now(), ApiRequest::get("/v1/backup".to_owned()).forwarded());
-        let (mut wait, mut why) = (Wait::begin(self.report_wait), "it has not answered yet".to_owned());
+        let began = Instant::now();
+        let request = ApiRequest::get("/v1/backup".to_owned()).forwarded();
+        let mut wait = Wait::begin(self.report_wait);
+        let mut why = "it has not answered yet".to_owned();
         loop {
             // An ordinary read finds the leader, or says why there is none.
             self.list("", 1, None).await?;
@@ -84,13 +89,11 @@ impl ClusterClient {
                 Ok(Err(silence)) => silence.why().to_owned(),
                 Ok(Ok(answer)) if answer.status() == StatusCode::OK => return Ok((node, answer.into_body())),
                 Ok(Ok(answer)) => {
-                    let (head, body) = answer.into_parts();
-                    let body = timeout(self.timeout, Limited::new(body, PROBLEM_BYTES_MAX).collect()).await;
-                    let body = body.ok().and_then(Result::ok).map(|it| it.to_bytes()).unwrap_or_default();
-                    let reply = Reply { status: head.status, headers: head.headers, body };
-                    let problem = ReportedProblem::of(&reply).at_address(&node);
+                    let problem = read_problem(answer, self.timeout).await.at_address(&node);
                     match problem.status {
+                        // Only a node's errors have a code, so this is a node that does not know the path.
                         404 if !problem.code.is_empty() => return Err(BackupFailure::OldLeader(node)),
+                        // A redirect, too many requests, or a server error: a retry may succeed.
                         307 | 429 | 500.. => problem.text(),
                         _ => return Err(CallFailure::Refused(Box::new(problem)).into()),
                     }
@@ -102,4 +105,14 @@ impl ClusterClient {
             sleep(PAUSE).await;
         }
     }
+}
+
+/// Reads an answer with an error status. A body that is late, too long or broken counts as empty.
+async fn read_problem(answer: Response<Incoming>, within: Duration) -> ReportedProblem {
+    let (head, body) = answer.into_parts();
+    let body = match timeout(within, Limited::new(body, PROBLEM_BYTES_MAX).collect()).await {
+        Ok(Ok(collected)) => collected.to_bytes(),
+        _ => Bytes::new(),
+    };
+    ReportedProblem::of(&Reply { status: head.status, headers: head.headers, body })
 }

@@ -145,17 +145,20 @@ impl Http {
         request: &ApiRequest,
         within: Duration,
     ) -> Result<Reply, NoResponse> {
-        let answer = tokio::time::timeout(within, self.exchange_unbounded(node, request)).await;
-        let late =
-            || NoResponse::MaybeSent(format!("{node} did not answer within {} ms", within.as_millis()));
-        answer.unwrap_or_else(|_| Err(late()))
+        match tokio::time::timeout(within, self.exchange_unbounded(node, request)).await {
+            Ok(answer) => answer,
+            Err(_) => {
+                Err(NoResponse::MaybeSent(format!("{node} did not answer within {} ms", within.as_millis())))
+            }
+        }
     }
 
     async fn exchange_unbounded(&self, node: &NodeUrl, request: &ApiRequest) -> Result<Reply, NoResponse> {
         let (head, body) = self.send(node, request).await?.into_parts();
-        let broken = |error| NoResponse::MaybeSent(format!("the answer of {node} broke off: {error}"));
-        let body = Limited::new(body, BODY_BYTES_MAX).collect().await.map_err(broken)?.to_bytes();
-        Ok(Reply { status: head.status, headers: head.headers, body })
+        match Limited::new(body, BODY_BYTES_MAX).collect().await {
+            Ok(body) => Ok(Reply { status: head.status, headers: head.headers, body: body.to_bytes() }),
+            Err(error) => Err(NoResponse::MaybeSent(format!("the answer of {node} broke off: {error}"))),
+        }
     }
 
     /// Sends the request with this client's token, and waits for the head of the answer. All
@@ -182,7 +185,7 @@ impl Http {
         if let Some(token) = &self.token {
             token.add_header(message.headers_mut());
         }
-        let response = self.inner.request(message).await.map_err(|error| silence(node, &error))?;
+        let response = self.inner.request(message).await.map_err(|error| no_response(node, &error))?;
         if self.is_proxy(node) && response.headers().get(NODE_URL).is_some_and(|own| own == node.as_str()) {
             self.tls_nodes().insert(node.clone());
         }
@@ -191,19 +194,15 @@ impl Http {
 
     /// Advice for the user when a node rejects this client as unauthorized.
     pub(super) fn unauthorized(&self, node: &NodeUrl) -> &'static str {
-        match self.token {
-            _ if self.is_proxy(node) => {
-                "the proxy or the nodes behind it require authentication: with --client-token-file, name a file with \
-                 the token of the nodes, or with --proxy-login-file, one with the name and password for the proxy"
-            }
-            None => {
-                "it answers only clients that show its token: name the file of the token with --client-token-file, or in \
-                 MINI_RAFT_CLIENT_TOKEN_FILE"
-            }
-            Some(_) => {
-                "it does not accept the token that was shown: --client-token-file must name a file with the same token as \
-                 that of the nodes"
-            }
+        if self.is_proxy(node) {
+            "the proxy or the nodes behind it require authentication: with --client-token-file, name a file with \
+             the token of the nodes, or with --proxy-login-file, one with the name and password for the proxy"
+        } else if self.token.is_none() {
+            "it answers only clients that show its token: name the file of the token with --client-token-file, or in \
+             MINI_RAFT_CLIENT_TOKEN_FILE"
+        } else {
+            "it does not accept the token that was shown: --client-token-file must name a file with the same token as \
+             that of the nodes"
         }
     }
 }
@@ -214,7 +213,8 @@ impl Default for Http {
     }
 }
 
-fn silence(node: &NodeUrl, error: &legacy::Error) -> NoResponse {
+/// Decides from the error whether the request can have reached the node.
+fn no_response(node: &NodeUrl, error: &legacy::Error) -> NoResponse {
     let cause = innermost(error);
     if error.is_connect() {
         let why = format!("cannot connect to {node}: {cause}");

@@ -1,5 +1,7 @@
 //! The operations on keys.
 
+use std::str::FromStr;
+
 use bytes::Bytes;
 use data_encoding::BASE64;
 use hyper::Method;
@@ -131,7 +133,8 @@ impl ClusterClient {
             Err(CallFailure::Refused(problem)) if problem.code == NOT_FOUND => return Ok(None),
             Err(failure) => return Err(failure),
         };
-        let (etag, served) = (etag(&reply.headers).unwrap_or_default(), Served::of(&reply));
+        let etag = etag(&reply.headers).unwrap_or_default();
+        let served = Served::of(&reply);
         Ok(Some(FetchedValue { value: reply.body, etag, served }))
     }
 
@@ -247,12 +250,10 @@ impl WriteReceipt {
 
 impl Served {
     fn of(reply: &Reply) -> Served {
-        let text = |name: &str| reply.headers.get(name).and_then(|value| value.to_str().ok());
-        let number = |name: &str| text(name).and_then(|text| text.parse().ok());
         Served {
-            by: text("served-by").map(str::to_owned),
-            index: number("raft-index"),
-            term: number("raft-term"),
+            by: parse_header(&reply.headers, "served-by"),
+            index: parse_header(&reply.headers, "raft-index"),
+            term: parse_header(&reply.headers, "raft-term"),
         }
     }
 }
@@ -263,15 +264,18 @@ impl Reply {
     /// # Errors
     /// When the body is not the expected JSON: then it probably does not come from a node.
     pub(super) fn json<T: serde::de::DeserializeOwned>(&self) -> Result<T, CallFailure> {
-        let unclear = |error| {
+        serde_json::from_slice(&self.body).map_err(|error| {
             CallFailure::Unknown(format!("this is not the answer of a node, is the address right? ({error})"))
-        };
-        serde_json::from_slice(&self.body).map_err(unclear)
+        })
     }
 }
 
 pub fn path_of(key: &str) -> String {
     format!("/v1/kv/{}", percent_encoded(key))
+}
+
+fn parse_header<T: FromStr>(headers: &HeaderMap, name: &str) -> Option<T> {
+    headers.get(name)?.to_str().ok()?.parse().ok()
 }
 
 fn etag(headers: &HeaderMap) -> Option<String> {

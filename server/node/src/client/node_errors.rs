@@ -27,7 +27,7 @@ impl NodeErrors {
 
     /// Whether the last failure of this node was an answer.
     pub(super) fn has_answered(&self, node: &NodeUrl) -> bool {
-        self.0.iter().any(|(other, trouble)| other == node && trouble.said().is_some())
+        self.0.iter().any(|(other, error)| other == node && error.said().is_some())
     }
 
     /// Whether no node has failed.
@@ -35,12 +35,12 @@ impl NodeErrors {
         self.0.is_empty()
     }
 
-    fn put(&mut self, node: &NodeUrl, trouble: NodeError) {
+    fn put(&mut self, node: &NodeUrl, error: NodeError) {
         self.0.retain(|(other, _)| other != node);
-        self.0.push((node.clone(), trouble));
+        self.0.push((node.clone(), error));
     }
 
-    /// Describes the wait of a client that asks this node now, and knows so many nodes.
+    /// Describes the wait of a client that asks `node` now. `nodes` is the number of nodes that it knows.
     pub(super) fn awaited(&self, node: &NodeUrl, nodes: usize) -> String {
         let errors = self.in_words(nodes);
         if self.is_empty() {
@@ -55,21 +55,30 @@ impl NodeErrors {
     /// Describes all failures in one line. `nodes` is the number of nodes that the client knows. If no majority of them
     /// answers, the text begins with that, because it explains the rest.
     pub(super) fn in_words(&self, nodes: usize) -> String {
-        let silent: Vec<&String> = self.0.iter().filter_map(|(_, trouble)| trouble.silence()).collect();
-        let said = self.0.iter().rev().find_map(|(_, trouble)| trouble.said());
+        let silent: Vec<&String> = self.0.iter().filter_map(|(_, error)| error.silence()).collect();
+        let said = self.0.iter().rev().find_map(|(_, error)| error.said());
         let answering = nodes.saturating_sub(silent.len());
-        if let (0, 2.., Some(last)) = (answering, nodes, silent.last()) {
+        if nodes > 1
+            && answering == 0
+            && let Some(last) = silent.last()
+        {
             return format!(
                 "none of the {nodes} nodes answers: do they run? To start nodes on this machine, use `mini-raft start` \
                  with the --dir of their cluster; {last}"
             );
         }
-        let no_majority = (nodes > 1 && answering * 2 <= nodes).then(|| match self.0.len() < nodes {
-            true => format!("of {nodes} nodes {} cannot be reached, and a majority is needed", silent.len()),
-            false => format!("of {nodes} nodes {answering} can be reached, and a majority is needed"),
-        });
-        let parts = no_majority.iter().chain(said).chain(silent);
-        parts.map(String::as_str).collect::<Vec<_>>().join("; ")
+        let mut parts = Vec::new();
+        if nodes > 1 && answering * 2 <= nodes {
+            let were_all_asked = self.0.len() >= nodes;
+            parts.push(if were_all_asked {
+                format!("of {nodes} nodes {answering} can be reached, and a majority is needed")
+            } else {
+                format!("of {nodes} nodes {} cannot be reached, and a majority is needed", silent.len())
+            });
+        }
+        parts.extend(said.cloned());
+        parts.extend(silent.into_iter().cloned());
+        parts.join("; ")
     }
 }
 

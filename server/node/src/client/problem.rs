@@ -53,9 +53,10 @@ impl ReportedProblem {
     /// Reads an answer with an error status. An answer without a problem document comes from a proxy, or from a
     /// program that is not a node.
     pub(super) fn of(reply: &Reply) -> ReportedProblem {
-        let document =
-            serde_json::from_slice(&reply.body).ok().filter(|it: &ReportedProblem| !it.code.is_empty());
-        let mut problem = document.unwrap_or_else(|| ReportedProblem::from_foreign_response(reply.status));
+        let mut problem = match serde_json::from_slice::<ReportedProblem>(&reply.body) {
+            Ok(document) if !document.code.is_empty() => document,
+            _ => ReportedProblem::from_foreign_response(reply.status),
+        };
         problem.status = reply.status.as_u16();
         problem
     }

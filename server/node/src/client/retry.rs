@@ -100,7 +100,8 @@ struct Attempts {
     /// Redirects since the last node that was asked in the order of the nodes.
     redirects: u32,
     pauses: u32,
-    /// The nodes that were asked in this round; `None` until a node has kept the client waiting.
+    /// The nodes that were asked in this round, in which each node gets one turn. `None` until a node has hung: until
+    /// then, the client simply asks the nodes in their order.
     round: Option<Vec<NodeUrl>>,
 }
 
@@ -110,47 +111,31 @@ impl ClusterClient {
     /// # Errors
     /// [`CallFailure`] says whether the request was refused, had no effect, or may have taken effect.
     pub async fn call(&mut self, request: &ApiRequest) -> Result<Reply, CallFailure> {
-        let (began, mut attempts) = (Instant::now(), Attempts::beginning(BootInstant::now()));
+        let began = Instant::now();
+        let mut attempts = Attempts::beginning(BootInstant::now());
         // The last node that was asked in the order of the nodes. Redirects do not change it, so the client asks every
         // node it knows, even if some name a wrong leader for ever.
         let mut turn = self.at;
         let mut wait = Wait::begin(self.report_wait);
         loop {
             attempts.began = BootInstant::now();
-            let left = attempts.time_left(self.timeout.saturating_sub(began.elapsed()), attempts.began);
+            let left = attempts.time_left(self.timeout_left(began), attempts.began);
             if attempts.are_over(left) {
                 return Err(attempts.give_up(began.elapsed().min(self.timeout), &self.nodes));
             }
-            let (node, attempt_began) = (self.nodes[self.at].clone(), Instant::now());
+            let node = self.nodes[self.at].clone();
+            let attempt_began = Instant::now();
             let awaited = || attempts.node_errors.awaited(&node, self.nodes.len());
             let answer = wait.during(pin!(self.attempt(&node, request, left)), awaited).await;
             let has_answered = answer.is_ok();
-            if answer.is_err() && attempt_began.elapsed() >= PAUSE_MAX {
-                attempts.round.get_or_insert_default();
+            let has_hung = !has_answered && attempt_began.elapsed() >= PAUSE_MAX;
+            if has_hung && attempts.round.is_none() {
+                attempts.round = Some(Vec::new());
             }
-            attempts.round.iter_mut().for_each(|asked| asked.push(node.clone()));
-            let next = match answer {
-                Ok(reply) if reply.status == StatusCode::UNAUTHORIZED => {
-                    let detail = format!("{node} does not let you in: {}", self.http.unauthorized(&node));
-                    AfterAttempt::Fail(attempts.refused(ReportedProblem {
-                        detail,
-                        node: None,
-                        ..ReportedProblem::of(&reply)
-                    }))
-                }
-                Ok(reply) if request.is_about_keys() && !reply.is_about_keys() => {
-                    attempts.after_foreign_response(&node, reply.status, request.repeat, self.nodes.len())
-                }
-                Ok(reply) => attempts.after_reply(&self.http, &node, reply, request.repeat),
-                Err(NoResponse::Mistrusted(why)) if self.nodes.len() == 1 => {
-                    AfterAttempt::Fail(attempts.unavailable(why))
-                }
-                Err(silence) => {
-                    let was_short = left < self.timeout / PROBE_TIMEOUT_DIVISOR;
-                    attempts.after_no_response(&node, &silence, request.repeat, was_short)
-                }
-            };
-            let pause = match next {
+            if let Some(asked) = &mut attempts.round {
+                asked.push(node.clone());
+            }
+            let pause = match self.after_attempt(&mut attempts, &node, request, answer, left) {
                 AfterAttempt::Done(reply) => return Ok(reply),
                 AfterAttempt::Fail(failure) => return Err(failure),
                 AfterAttempt::Ask(leader)
@@ -161,46 +146,87 @@ impl ClusterClient {
                     continue;
                 }
                 AfterAttempt::Wait(pause) => pause,
-                go_on => {
+                go_on @ (AfterAttempt::Ask(_) | AfterAttempt::GoOn(_)) => {
                     if has_answered {
-                        self.learn_nodes_from(&node, self.timeout.saturating_sub(began.elapsed())).await;
+                        self.learn_nodes_from(&node, self.timeout_left(began)).await;
                     }
-                    let left = self.timeout.saturating_sub(began.elapsed());
-                    let responsive = self.first_to_respond(&mut attempts, left).await;
+                    let responsive = self.first_to_respond(&mut attempts, self.timeout_left(began)).await;
                     turn = responsive.unwrap_or((turn + 1) % self.nodes.len());
-                    (self.at, attempts.redirects) = (turn, 0);
+                    self.at = turn;
+                    attempts.redirects = 0;
                     if let AfterAttempt::GoOn(pause) = go_on { pause } else { None }
                 }
             };
             let pause = pause.unwrap_or_else(|| attempts.next_pause()).min(PAUSE_MAX);
-            tokio::time::sleep(pause.min(self.timeout.saturating_sub(began.elapsed()))).await;
+            tokio::time::sleep(pause.min(self.timeout_left(began))).await;
+        }
+    }
+
+    fn timeout_left(&self, call_began: Instant) -> Duration {
+        self.timeout.saturating_sub(call_began.elapsed())
+    }
+
+    /// Decides what follows an attempt at `node`, which had `time_limit` to answer.
+    fn after_attempt(
+        &self,
+        attempts: &mut Attempts,
+        node: &NodeUrl,
+        request: &ApiRequest,
+        answer: Result<Reply, NoResponse>,
+        time_limit: Duration,
+    ) -> AfterAttempt {
+        match answer {
+            Ok(reply) if reply.status == StatusCode::UNAUTHORIZED => {
+                let detail = format!("{node} does not let you in: {}", self.http.unauthorized(node));
+                let problem = ReportedProblem { detail, node: None, ..ReportedProblem::of(&reply) };
+                AfterAttempt::Fail(attempts.refused(problem))
+            }
+            Ok(reply) if request.is_about_keys() && !reply.is_about_keys() => {
+                attempts.after_foreign_response(node, reply.status, request.repeat, self.nodes.len())
+            }
+            Ok(reply) => attempts.after_reply(&self.http, node, reply, request.repeat),
+            Err(NoResponse::Mistrusted(why)) if self.nodes.len() == 1 => {
+                AfterAttempt::Fail(attempts.unavailable(why))
+            }
+            Err(silence) => {
+                let was_short = time_limit < self.timeout / PROBE_TIMEOUT_DIVISOR;
+                attempts.after_no_response(node, &silence, request.repeat, was_short)
+            }
         }
     }
 
     /// Once a node has hung, others may too. So this asks all nodes at once for a sign of life, and returns the index of
     /// the first that gives one. Each node has one turn in a round, so a fast one without a leader hides no other.
     async fn first_to_respond(&self, attempts: &mut Attempts, within: Duration) -> Option<usize> {
-        let asked = attempts.round.as_mut().filter(|_| self.nodes.len() > 1)?;
-        let (sign, deadline) = (&ApiRequest::get("/version".to_owned()), Instant::now() + within);
+        if self.nodes.len() == 1 {
+            return None;
+        }
+        let asked = attempts.round.as_mut()?;
+        let probe = &ApiRequest::get("/version".to_owned());
+        let deadline = Instant::now() + within;
         loop {
             let within = deadline.saturating_duration_since(Instant::now());
             if within < PROBE_TIMEOUT.min(self.timeout / PROBE_TIMEOUT_DIVISOR) {
                 return None;
             }
             let within = within.min(PROBE_TIMEOUT);
-            let mut signs: FuturesUnordered<_> = (self.nodes.iter().enumerate())
-                .filter(|(_, node)| !asked.contains(node))
-                .map(|(at, node)| async move { (at, self.http.exchange(node, sign, within).await) })
-                .collect();
-            while let Some((at, answer)) = signs.next().await {
+            let mut probes = FuturesUnordered::new();
+            for (at, node) in self.nodes.iter().enumerate() {
+                if !asked.contains(node) {
+                    probes.push(async move { (at, self.http.exchange(node, probe, within).await) });
+                }
+            }
+            while let Some((at, answer)) = probes.next().await {
                 match answer {
                     Ok(_) => return Some(at),
                     Err(silence) => attempts.node_errors.silent(&self.nodes[at], silence.why().to_owned()),
                 }
             }
-            if std::mem::take(asked).is_empty() {
+            if asked.is_empty() {
                 return None;
             }
+            // None of the remaining nodes responds, so a new round begins with all of them.
+            asked.clear();
         }
     }
 
@@ -210,23 +236,27 @@ impl ClusterClient {
         if self.nodes.len() > 1 || self.http.is_proxy(node) {
             return;
         }
-        if let Ok(status) = status_of(&self.http, node, within.min(PROBE_TIMEOUT)).await {
+        let within = within.min(PROBE_TIMEOUT);
+        let Ok(status) = status_of(&self.http, node, within).await else { return };
+        let members = status.members();
+        let mut urls = Vec::new();
+        for peer in &status.peers {
             // Another cluster may have the address of a removed node by now.
-            let members = status.members();
-            let peers =
-                status.peers.iter().filter(|it| members.is_empty() || members.contains(it.id.as_str()));
-            let urls = peers.map(|it| it.url.clone()).filter(|url| url != node && !self.taken.contains(url));
-            let (http, branch) = (&self.http, &status.branch);
-            // A copy may still name nodes of its original.
-            let unless_foreign = |url| async move {
-                if branch.is_none() {
-                    return Some(url);
-                }
-                let found = status_of(http, &url, within.min(PROBE_TIMEOUT)).await.ok()?;
-                (found.branch == *branch).then_some(url)
-            };
-            let urls = join_all(urls.map(unless_foreign)).await;
-            self.nodes.extend(urls.into_iter().flatten());
+            let is_removed = !members.is_empty() && !members.contains(peer.id.as_str());
+            if !is_removed && peer.url != *node && !self.taken.contains(&peer.url) {
+                urls.push(peer.url.clone());
+            }
+        }
+        if status.branch.is_none() {
+            self.nodes.extend(urls);
+            return;
+        }
+        // A cluster that was started from copied directories may still name nodes of its original.
+        let answers = join_all(urls.iter().map(|url| status_of(&self.http, url, within))).await;
+        for (url, answer) in urls.into_iter().zip(answers) {
+            if answer.is_ok_and(|other| other.branch == status.branch) {
+                self.nodes.push(url);
+            }
         }
     }
 
@@ -240,23 +270,25 @@ impl ClusterClient {
     ) -> Result<Reply, NoResponse> {
         let began = Instant::now();
         if request.repeat == Repeat::IfNotApplied {
-            let sign = ApiRequest::get("/version".to_owned());
-            let sign = self.http.exchange(node, &sign, within.min(PROBE_TIMEOUT)).await;
-            sign.map_err(|silence| match silence {
-                NoResponse::MaybeSent(why) => NoResponse::NotSent(why),
-                other => other,
-            })?;
+            let probe = ApiRequest::get("/version".to_owned());
+            match self.http.exchange(node, &probe, within.min(PROBE_TIMEOUT)).await {
+                Ok(_) => {}
+                // Only the probe may have arrived, not the request.
+                Err(NoResponse::MaybeSent(why)) => return Err(NoResponse::NotSent(why)),
+                Err(other) => return Err(other),
+            }
         }
         let within = within.saturating_sub(began.elapsed());
         let may_be_sent_again = request.repeat != Repeat::IfNotApplied;
-        let request = match request.clone() {
+        let mut request = request.clone();
+        if self.http.is_proxy(node) {
             // The leader's own address may be unreachable from here.
-            request if self.http.is_proxy(node) => request.forwarded(),
+            request = request.forwarded();
+        } else if request.is_about_keys() || !request.body.is_empty() {
             // After a redirect, this client sends its next requests to the leader directly. An answer that a follower
             // has forwarded does not say who leads.
-            request if request.is_about_keys() || !request.body.is_empty() => request.not_forwarded(),
-            request => request,
-        };
+            request = request.not_forwarded();
+        }
         let loading = OnceLock::new();
         let answer = tokio::select! {
             biased;
@@ -278,11 +310,11 @@ impl ClusterClient {
     /// blocked as a whole or in part, so this asks for the status, which needs all parts of the node. If the node is
     /// still loading its data, this notes its progress in `loading`.
     async fn until_unresponsive(&self, node: &NodeUrl, loading: &OnceLock<String>) {
-        let sign = ApiRequest::get("/v1/status".to_owned());
+        let probe = ApiRequest::get("/v1/status".to_owned());
         let timeout = if self.nodes.len() > 1 { self.timeout.min(PROBED_TIMEOUT_MAX) } else { self.timeout };
         loop {
             tokio::time::sleep(timeout / PROBE_AFTER_DIVISOR).await;
-            let Ok(reply) = self.http.exchange(node, &sign, timeout / PROBE_TIMEOUT_DIVISOR).await else {
+            let Ok(reply) = self.http.exchange(node, &probe, timeout / PROBE_TIMEOUT_DIVISOR).await else {
                 return;
             };
             if let Some(found) = reply.json::<NodeStatus>().ok().and_then(|status| status.loading) {
@@ -312,9 +344,9 @@ impl Attempts {
     /// How much of `time_limit` is left for further attempts. After an attempt that may have taken effect, retries must
     /// end before the cluster forgets the idempotency key.
     fn time_left(&self, time_limit: Duration, now: BootInstant) -> Duration {
-        self.doubt_since.map_or(time_limit, |since| {
-            time_limit.min(REPEAT_SPAN.saturating_sub(now.0.saturating_sub(since.0)))
-        })
+        let Some(since) = self.doubt_since else { return time_limit };
+        let in_doubt_for = now.0.saturating_sub(since.0);
+        time_limit.min(REPEAT_SPAN.saturating_sub(in_doubt_for))
     }
 
     /// Whether to give up when this much time is left.
@@ -341,16 +373,16 @@ impl Attempts {
         let pause = problem.retry_after_ms.map(Duration::from_millis);
         let is_under_way = problem.code == "request_under_way";
         // Another membership change is in progress, and will end.
-        let is_in_the_way = problem.code == "change_under_way";
+        let is_other_change_under_way = problem.code == "change_under_way";
         // Retries do not help against a full disk. But if an earlier attempt may still wait there for room, a
         // retry learns its outcome. A leader at its quota has looked for an earlier attempt already.
         let is_full = reply.status == StatusCode::INSUFFICIENT_STORAGE
             && (self.doubt_since.is_none() || problem.code == "quota_exceeded");
         // No node answers with this status, so another program does, and a retry would not help.
         let is_no_node = reply.status == StatusCode::NOT_IMPLEMENTED;
-        let is_passing = reply.status.is_server_error() && !is_full && !is_no_node
+        let is_temporary = reply.status.is_server_error() && !is_full && !is_no_node
             || reply.status == StatusCode::TOO_MANY_REQUESTS;
-        if !is_passing && !is_under_way && !is_in_the_way {
+        if !is_temporary && !is_under_way && !is_other_change_under_way {
             return AfterAttempt::Fail(self.refused(problem));
         }
         self.node_errors.said(node, problem.text());
@@ -360,10 +392,12 @@ impl Attempts {
             }
             self.mark_outcome_unknown(repeat);
         }
-        match problem.leader_url.filter(|_| !http.is_proxy(node)) {
+        // Behind a proxy, the leader's own address may be unreachable.
+        let leader_url = if http.is_proxy(node) { None } else { problem.leader_url };
+        match leader_url {
             Some(leader) if leader == *node => AfterAttempt::Wait(pause),
             Some(leader) => AfterAttempt::Ask(leader),
-            None if is_under_way || is_in_the_way => AfterAttempt::Wait(pause),
+            None if is_under_way || is_other_change_under_way => AfterAttempt::Wait(pause),
             None => AfterAttempt::GoOn(pause),
         }
     }
@@ -451,8 +485,9 @@ impl Attempts {
         repeat: Repeat,
         was_short: bool,
     ) -> AfterAttempt {
-        if !(was_short && matches!(silence, NoResponse::MaybeSent(_)) && self.node_errors.has_answered(node))
-        {
+        let had_no_time = was_short && matches!(silence, NoResponse::MaybeSent(_));
+        let keeps_earlier_answer = had_no_time && self.node_errors.has_answered(node);
+        if !keeps_earlier_answer {
             self.node_errors.silent(node, silence.why().to_owned());
         }
         if let NoResponse::MaybeSent(why) = silence {
@@ -465,14 +500,17 @@ impl Attempts {
     }
 
     fn give_up(self, after: Duration, nodes: &[NodeUrl]) -> CallFailure {
-        let (after, node_errors) = (after.as_millis(), self.node_errors.in_words(nodes.len()));
+        let after = after.as_millis();
+        let node_errors = self.node_errors.in_words(nodes.len());
         let what = if self.doubt_since.is_some() { "no answer" } else { "not done" };
         self.unavailable(format!("{what} within {after} ms: {node_errors}"))
     }
 
     fn next_pause(&mut self) -> Duration {
+        const DOUBLINGS_MAX: u32 = 5;
+        let doublings = self.pauses.min(DOUBLINGS_MAX);
         self.pauses += 1;
-        PAUSE_MIN * 2_u32.pow(self.pauses.min(6) - 1)
+        PAUSE_MIN * 2_u32.pow(doublings)
     }
 }
 

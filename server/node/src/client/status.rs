@@ -183,6 +183,16 @@ impl NodeStatus {
         [&self.voters, &self.outgoing, &self.learners].into_iter().flatten().map(String::as_str).collect()
     }
 
+    /// Whether the node runs a version that reports neither its tokens, nor its certificates' dates, nor its links.
+    pub(super) fn is_of_older_version(&self) -> bool {
+        self.client_tokens.is_none()
+    }
+
+    /// The URL that the node has for itself.
+    pub(super) fn own_url(&self) -> Option<&NodeUrl> {
+        self.peers.iter().find(|peer| peer.id == self.id).map(|peer| &peer.url)
+    }
+
     /// Whether the node considers itself the leader.
     pub fn is_leader(&self) -> bool {
         self.role == "leader"

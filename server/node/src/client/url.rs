@@ -73,26 +73,29 @@ impl NodeUrl {
     /// # Errors
     /// When it is not the URL of a node.
     pub fn of_location(location: &str) -> Result<NodeUrl, NotAUrl> {
-        let not = |why| NotAUrl { text: location.to_owned(), why };
-        let uri: Uri = location.parse().map_err(|_| not("it is not well formed"))?;
+        NodeUrl::parse_origin(location).map_err(|why| NotAUrl { text: location.to_owned(), why })
+    }
+
+    fn parse_origin(location: &str) -> Result<NodeUrl, &'static str> {
+        let uri: Uri = location.parse().map_err(|_| "it is not well formed")?;
         let scheme = match uri.scheme_str() {
             Some(scheme @ ("http" | "https")) => scheme,
-            Some(_) => return Err(not("only http and https are spoken")),
-            None => return Err(not("it does not begin with http:// or https://")),
+            Some(_) => return Err("only http and https are spoken"),
+            None => return Err("it does not begin with http:// or https://"),
         };
-        match uri.authority() {
-            Some(authority) if authority.as_str().contains('@') => Err(not("it contains a user name")),
-            Some(authority) if authority.host().is_empty() => Err(not("it names no host")),
-            // An `https://` URL may leave out the port, which is then 443.
-            Some(authority)
-                if authority.port_u16().is_none()
-                    && (scheme == "http" || authority.as_str() != authority.host()) =>
-            {
-                Err(not("it names no port"))
-            }
-            Some(authority) => Ok(NodeUrl(format!("{scheme}://{authority}"))),
-            None => Err(not("it names no host")),
+        let authority = uri.authority().ok_or("it names no host")?;
+        if authority.as_str().contains('@') {
+            return Err("it contains a user name");
         }
+        if authority.host().is_empty() {
+            return Err("it names no host");
+        }
+        // An `https://` URL may leave out the port, which is then 443.
+        let has_default_port = scheme == "https" && authority.as_str() == authority.host();
+        if authority.port_u16().is_none() && !has_default_port {
+            return Err("it names no port");
+        }
+        Ok(NodeUrl(format!("{scheme}://{authority}")))
     }
 }
 

@@ -129,25 +129,21 @@ impl ClusterView {
     /// Also asks the members that the caller did not name, because they have joined later.
     #[must_use]
     pub async fn with_other_members(mut self, http: &Http, within: Duration) -> ClusterView {
-        let source = self.best_informed();
-        let is_missing = |peer: &&ReportedPeer| {
-            let is_member =
-                matches!(self.membership(&peer.id), Some(Membership::Voter | Membership::Learner));
-            is_member && self.node(&peer.id).is_none()
-        };
-        let mut others: Vec<ReportedPeer> =
-            source.iter().flat_map(|it| &it.peers).filter(is_missing).cloned().collect();
         // The address of a node may not be reachable from behind a proxy.
-        others.retain(|_| !self.nodes.iter().any(|it| it.status.is_ok() && http.is_proxy(&it.node.url)));
-        self.add(http, &others, within).await;
+        if self.nodes.iter().any(|answer| answer.status.is_ok() && http.is_proxy(&answer.node.url)) {
+            return self;
+        }
+        let Some(source) = self.best_informed() else { return self };
+        let mut missing = source.peers.clone();
+        missing.retain(|peer| self.receives_log(&peer.id) && self.node(&peer.id).is_none());
+        self.add(http, &missing, within).await;
         self
     }
 
     /// A node that joins has an empty disk too, but has lost nothing. Until it is accepted, it is no member, and knows
     /// no voters.
     pub fn has_lost_its_disk(&self, status: &NodeStatus) -> bool {
-        let is_member = matches!(self.membership(&status.id), Some(Membership::Voter | Membership::Learner));
-        status.forgetful && !status.joining && (is_member || !status.voters.is_empty())
+        status.forgetful && !status.joining && (self.receives_log(&status.id) || !status.voters.is_empty())
     }
 
     /// The leader. If several nodes consider themselves the leader, it is the one with the highest term. The others
@@ -158,14 +154,15 @@ impl ClusterView {
 
     /// The leader, or else the node with the longest log. One that is new, or has lost its disk, knows no members yet.
     pub fn best_informed(&self) -> Option<&NodeStatus> {
-        self.leader().or_else(|| self.undisputed().max_by_key(|it| (!it.voters.is_empty(), it.last_index)))
+        self.leader()
+            .or_else(|| self.undisputed().max_by_key(|status| (!status.voters.is_empty(), status.last_index)))
     }
 
     /// The answers without a conflict, or all if there are no such answers. The term and the members of a stray node
     /// are those of another cluster.
     fn undisputed(&self) -> impl Iterator<Item = &NodeStatus> {
-        let are_all_disputed = self.answers().all(|it| it.conflict.is_some());
-        self.answers().filter(move |it| are_all_disputed || it.conflict.is_none())
+        let are_all_disputed = self.answers().all(|status| status.conflict.is_some());
+        self.answers().filter(move |status| are_all_disputed || status.conflict.is_none())
     }
 
     /// The highest term that any node knows; `None` if no node answers.
@@ -176,18 +173,24 @@ impl ClusterView {
     /// The membership of this node, as the leader sees it. Without a leader, the node with the longest log decides;
     /// `None` if no answering node knows the members.
     pub fn membership(&self, id: &str) -> Option<Membership> {
-        let source = self.best_informed().filter(|it| it.is_leader() || !it.voters.is_empty())?;
-        let is_in = |set: &[String]| set.iter().any(|member| member == id);
-        Some(if is_in(&source.voters) || is_in(&source.outgoing) {
+        let source = self.best_informed().filter(|status| status.is_leader() || !status.voters.is_empty())?;
+        Some(if contains(&source.voters, id) || contains(&source.outgoing, id) {
             Membership::Voter
-        } else if is_in(&source.learners) {
+        } else if contains(&source.learners, id) {
             Membership::Learner
-        } else if self.answers().any(|it| it.id == id && it.last_index == 0 && it.loading.is_none()) {
+        } else if self
+            .answers()
+            .any(|status| status.id == id && status.last_index == 0 && status.loading.is_none())
+        {
             // Its log is empty, so no leader has ever sent it an entry.
             Membership::NotAdded
         } else {
             Membership::Removed
         })
+    }
+
+    fn receives_log(&self, id: &str) -> bool {
+        matches!(self.membership(id), Some(Membership::Voter | Membership::Learner))
     }
 
     fn is_removed(&self, id: &str) -> bool {
@@ -202,23 +205,27 @@ impl ClusterView {
     /// Whether the answers prove that no leader can be elected: a node with data names the voters, and half of them say
     /// that they have lost their disks. Such nodes do not vote until a leader has admitted them anew.
     pub fn has_lost_its_majority(&self) -> bool {
-        let survivors = self.answers().filter(|it| !it.forgetful && it.last_index > 0);
-        let Some(NodeStatus { voters, .. }) = survivors.max_by_key(|it| it.last_index) else { return false };
-        let lost = self.answers().filter(|it| it.forgetful && !it.joining && voters.contains(&it.id)).count();
-        self.answers().all(|it| it.leader.is_none()) && lost > 0 && lost * 2 >= voters.len()
+        let survivors = self.answers().filter(|status| !status.forgetful && status.last_index > 0);
+        let Some(NodeStatus { voters, .. }) = survivors.max_by_key(|status| status.last_index) else {
+            return false;
+        };
+        let lost = self
+            .answers()
+            .filter(|status| status.forgetful && !status.joining && voters.contains(&status.id))
+            .count();
+        self.answers().all(|status| status.leader.is_none()) && lost > 0 && lost * 2 >= voters.len()
     }
 
     /// Whether there is a leader that is ready, and every member answers and follows it.
     pub fn all_follow(&self) -> bool {
-        let members = self.nodes.iter().filter(|node| self.is_member(&node.node.id));
-        self.has_ready_leader() && { members }
-            .all(|node| node.status.as_ref().is_ok_and(|status| self.follows(status)))
+        let mut members = self.nodes.iter().filter(|node| self.is_member(&node.node.id));
+        self.has_ready_leader()
+            && members.all(|node| node.status.as_ref().is_ok_and(|status| self.follows(status)))
     }
 
     /// Whether this node is a voter or a learner, as the leader sees it.
     pub fn is_member(&self, id: &str) -> bool {
-        let is_in = |set: &[String]| set.iter().any(|member| member == id);
-        self.leader().is_some_and(|leader| is_in(&leader.voters) || is_in(&leader.learners))
+        self.leader().is_some_and(|leader| contains(&leader.voters, id) || contains(&leader.learners, id))
     }
 
     /// Whether this node follows the leader, or is the leader.
@@ -245,6 +252,10 @@ impl ClusterView {
     pub fn answers(&self) -> impl Iterator<Item = &NodeStatus> {
         self.nodes.iter().filter_map(|node| node.status.as_ref().ok())
     }
+}
+
+fn contains(ids: &[String], id: &str) -> bool {
+    ids.iter().any(|other| other == id)
 }
 
 /// Asks one node for its status.
@@ -300,16 +311,19 @@ async fn ask<T: DeserializeOwned>(
 /// Says for each URL why it did not name them.
 pub async fn nodes_at(http: &Http, urls: &[NodeUrl], within: Duration) -> Result<Vec<ReportedPeer>, String> {
     let answers = join_all(urls.iter().map(|url| status_of(http, url, within))).await;
-    let found = urls.iter().zip(&answers).filter_map(|(url, it)| Some((url, it.as_ref().ok()?)));
+    let found = urls.iter().zip(&answers).filter_map(|(url, answer)| Some((url, answer.as_ref().ok()?)));
     let Some((url, status)) = representative(found) else {
         return Err(answers.into_iter().filter_map(Result::err).collect::<Vec<_>>().join("; "));
     };
     let mut nodes = status.peers.clone();
     if http.is_proxy(url) {
-        nodes.iter_mut().for_each(|node| node.url = url.behind_proxy(&node.id));
+        for node in &mut nodes {
+            node.url = url.behind_proxy(&node.id);
+        }
     } else if !nodes.iter().any(|node| node.id == status.id) {
         nodes.push(ReportedPeer { id: status.id.clone(), url: url.clone() });
     }
+    // Shorter names come first, so that their numbers are in order.
     nodes.sort_by(|a, b| (a.id.len(), &a.id).cmp(&(b.id.len(), &b.id)));
     Ok(nodes)
 }

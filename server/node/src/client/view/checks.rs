@@ -54,37 +54,54 @@ impl ClusterView {
         self
     }
 
+    /// Asks a node to connect to its peers, and describes each failure.
     async fn broken_links_of(&self, http: &Http, answer: &NodeAnswer) -> Vec<String> {
-        // Any other node is a fault already, or does not matter.
-        let takes_part = |id: &str| {
-            let runs = self.answers().any(|it| it.id == id && it.loading.is_none());
-            runs && (self.leader().is_none() || self.is_member(id))
-        };
         let ReportedPeer { id: from, url } = &answer.node;
-        let is_older_version = answer.status.as_ref().is_ok_and(|it| it.client_tokens.is_none());
-        if !takes_part(from) || is_older_version {
+        if !self.is_running_member(from) || answer.status.as_ref().is_ok_and(NodeStatus::is_of_older_version)
+        {
             return Vec::new();
         }
-        match ask(http, url, "/v1/status?links=true", LINKS_TIMEOUT).await {
-            Ok(Links { links }) => {
-                let links = links.into_iter().filter(|link| takes_part(&link.id));
-                links.filter_map(|it| Some(format!("{from} cannot reach {}: {}", it.id, it.error?))).collect()
+        let links = match ask(http, url, "/v1/status?links=true", LINKS_TIMEOUT).await {
+            Ok(Links { links }) => links,
+            Err(why) => return vec![format!("{from} does not say whom it reaches: {why}")],
+        };
+        let mut broken = Vec::new();
+        for Link { id: to, error } in links {
+            if let Some(error) = error
+                && self.is_running_member(&to)
+            {
+                broken.push(format!("{from} cannot reach {to}: {error}"));
             }
-            Err(why) => vec![format!("{from} does not say whom it reaches: {why}")],
         }
+        broken
     }
 
-    /// Without another voter, writes would wait for one that is behind. Each is behind for a moment after a write.
+    /// Only links between such nodes are checked: any other node is reported as a fault already, or does not matter.
+    /// Without a leader, every node counts as a member.
+    fn is_running_member(&self, id: &str) -> bool {
+        let runs = self.answers().any(|status| status.id == id && status.loading.is_none());
+        runs && (self.leader().is_none() || self.is_member(id))
+    }
+
+    /// Describes the voters that do not catch up with the leader: if another voter failed, writes would wait for them.
+    /// Every follower is behind for a moment after a write, so this asks again until [`CATCH_UP_TIMEOUT`].
     async fn lagging_voters(&self, http: &Http, within: Duration) -> Vec<String> {
-        let Some(leader) = self.leader().filter(|it| it.ready) else { return Vec::new() };
-        let is_sound = |it: &&NodeStatus| leader.voters.contains(&it.id) && self.fault_of(it).is_none();
-        let mut lagging: Vec<&str> = self.answers().filter(is_sound).map(|it| it.id.as_str()).collect();
-        lagging.retain(|id| *id != leader.id && !self.has_stored(id, leader.commit_index));
+        let Some(leader) = self.leader().filter(|leader| leader.ready) else { return Vec::new() };
+        let mut lagging = Vec::new();
+        for status in self.answers() {
+            let is_other_voter = status.id != leader.id && leader.voters.contains(&status.id);
+            if is_other_voter
+                && self.fault_of(status).is_none()
+                && !self.has_stored(&status.id, leader.commit_index)
+            {
+                lagging.push(status.id.as_str());
+            }
+        }
         let deadline = Instant::now() + CATCH_UP_TIMEOUT;
         while !lagging.is_empty() && Instant::now() < deadline {
             sleep(CATCH_UP_INTERVAL).await;
-            let is_needed = |it: &ReportedPeer| it.id == leader.id || lagging.contains(&it.id.as_str());
-            let nodes: Vec<_> = self.nodes.iter().map(|it| it.node.clone()).filter(is_needed).collect();
+            let mut nodes: Vec<_> = self.nodes.iter().map(|answer| answer.node.clone()).collect();
+            nodes.retain(|node| node.id == leader.id || lagging.contains(&node.id.as_str()));
             let later = ClusterView::of(http, &nodes, within).await;
             lagging.retain(|id| !later.has_stored(id, leader.commit_index));
         }
@@ -93,16 +110,16 @@ impl ClusterView {
 
     /// Whether this follower is ready, knows the voters, and has acknowledged the log up to `index`.
     fn has_stored(&self, id: &str, index: u64) -> bool {
-        self.leader().is_some_and(|leader| {
-            self.answers().any(|it| it.id == id && it.ready && it.voters == leader.voters)
-                && leader.progress.iter().any(|it| it.id == id && it.match_index >= index)
-        })
+        let Some(leader) = self.leader() else { return false };
+        let is_ready =
+            self.answers().any(|status| status.id == id && status.ready && status.voters == leader.voters);
+        is_ready && leader.progress.iter().any(|progress| progress.id == id && progress.match_index >= index)
     }
 
     /// Finds out which nodes of older versions ask for a token: their status does not say.
     async fn try_without_token(&mut self, http: &Http, within: Duration) {
         for NodeAnswer { node, status } in &self.nodes {
-            if !status.as_ref().is_ok_and(|it| it.client_tokens.is_none()) || http.is_proxy(&node.url) {
+            if !status.as_ref().is_ok_and(NodeStatus::is_of_older_version) || http.is_proxy(&node.url) {
                 continue;
             }
             match ask::<NodeStatus>(&http.without_token(), &node.url, "/v1/status", within).await {

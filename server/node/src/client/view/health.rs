@@ -34,23 +34,28 @@ impl ClusterView {
         if self.has_ready_leader() {
             return if self.faults().is_empty() { ClusterHealth::Healthy } else { ClusterHealth::Degraded };
         }
-        let may_lead = |id: &String| {
-            self.answers().next().is_none() || self.answers().any(|it| it.leader.as_ref() == Some(id))
-        };
-        let is_hidden = self.without_access.iter().any(may_lead) || self.unseen_leader().is_some();
-        if is_hidden { ClusterHealth::Unknown } else { ClusterHealth::Down }
+        let is_leader_hidden =
+            self.without_access.iter().any(|id| self.may_be_leader(id)) || self.unseen_leader().is_some();
+        if is_leader_hidden { ClusterHealth::Unknown } else { ClusterHealth::Down }
+    }
+
+    /// Whether some node names this one as its leader, or there is no answer to say otherwise.
+    fn may_be_leader(&self, id: &str) -> bool {
+        self.answers().next().is_none() || self.answers().any(|status| status.leader.as_deref() == Some(id))
     }
 
     /// A leader that a node follows in the latest term, but that gives this client no status.
     fn unseen_leader(&self) -> Option<&str> {
-        let latest = self.undisputed().filter(|it| Some(it.term) == self.term());
-        latest.filter_map(|it| it.leader.as_deref()).find(|leader| self.answers().all(|it| it.id != *leader))
+        self.undisputed()
+            .filter(|status| Some(status.term) == self.term())
+            .filter_map(|status| status.leader.as_deref())
+            .find(|leader| self.answers().all(|status| status.id != *leader))
     }
 
     /// What the answers show, if none of them is a leader's.
     pub fn instead_of_leader(&self) -> String {
-        let voters = self.best_informed().map_or(&[][..], |it| &it.voters);
-        let answering = self.answers().filter(|it| voters.contains(&it.id)).count();
+        let voters = self.best_informed().map(|status| status.voters.as_slice()).unwrap_or_default();
+        let answering = self.answers().filter(|status| voters.contains(&status.id)).count();
         match self.unseen_leader() {
             Some(leader) => format!("no status of the leader {leader}"),
             None if answering > 0 && answering * 2 >= voters.len() => "nobody leads".to_owned(),
@@ -65,11 +70,13 @@ impl ClusterView {
 
     /// What keeps the cluster from being healthy, besides a missing leader.
     pub fn faults(&self) -> Vec<String> {
-        let mut faults: Vec<String> = self.answers().filter_map(|it| self.fault_of(it)).collect();
+        let mut faults: Vec<String> = self.answers().filter_map(|status| self.fault_of(status)).collect();
         if let Some(leader) = self.leader() {
-            let is_silent = |id: &&str| self.node(id).is_none_or(|node| node.status.is_err());
-            let silent = list(leader.members().into_iter().filter(is_silent));
-            faults.extend(silent.map(|ids| format!("there is no status of {ids}")));
+            let mut silent = leader.members();
+            silent.retain(|id| self.node(id).is_none_or(|node| node.status.is_err()));
+            if let Some(ids) = list(silent.into_iter()) {
+                faults.push(format!("there is no status of {ids}"));
+            }
             if !leader.outgoing.is_empty() {
                 faults.push("a change of the members is in progress".to_owned());
             }
@@ -89,16 +96,24 @@ impl ClusterView {
         for status in self.answers() {
             warnings.extend(status.expiring.iter().map(|what| format!("{}: {what}", status.id)));
         }
-        warnings.extend(self.nodes_that(|it| it.client_tokens == Some(2)).map(|ids| {
-            format!("two client tokens are valid at {ids}: remove the old one when all nodes and clients have the new")
-        }));
-        warnings.extend(self.nodes_that(|it| it.client_tokens.is_none()).map(|ids| {
-            format!("not checked, because of an older version: whom {ids} can reach, and the dates of certificates")
-        }));
-        let closed = list(self.without_access.iter().map(String::as_str));
-        warnings.extend(closed.map(|ids| format!("not checked, because this client has no access: {ids}")));
-        let silent = self.others.iter().filter_map(|other| other.status.as_ref().err());
-        warnings.extend(silent.map(|why| format!("not checked for another cluster: {why}")));
+        if let Some(ids) = self.nodes_that(|status| status.client_tokens == Some(2)) {
+            warnings.push(format!(
+                "two client tokens are valid at {ids}: remove the old one when all nodes and clients have the new"
+            ));
+        }
+        if let Some(ids) = self.nodes_that(NodeStatus::is_of_older_version) {
+            warnings.push(format!(
+                "not checked, because of an older version: whom {ids} can reach, and the dates of certificates"
+            ));
+        }
+        if let Some(ids) = list(self.without_access.iter().map(String::as_str)) {
+            warnings.push(format!("not checked, because this client has no access: {ids}"));
+        }
+        for other in &self.others {
+            if let Err(why) = &other.status {
+                warnings.push(format!("not checked for another cluster: {why}"));
+            }
+        }
         warnings
     }
 
@@ -111,41 +126,50 @@ impl ClusterView {
         if self.leader().is_some() && !self.is_member(id) && !status.forgetful {
             return None;
         }
-        Some(match status {
-            NodeStatus { expired: Some(what), .. } => format!("{id}: {what}"),
-            NodeStatus { disk_full: true, .. } => {
-                format!("the disk of {id} is full: the node stores no new entries until there is room")
-            }
-            NodeStatus { loading: Some(loading), .. } => format!("{id} is {}", loading.in_words()),
-            NodeStatus { stopping: true, .. } => format!("{id} is about to end"),
-            NodeStatus { forgetful: true, .. } => {
-                format!("{id} does not count until a leader has admitted it")
-            }
-            _ if self.leader().is_some() && !self.follows(status) => {
-                format!("{id} does not follow the leader")
-            }
-            _ => return None,
-        })
+        if let Some(what) = &status.expired {
+            Some(format!("{id}: {what}"))
+        } else if status.disk_full {
+            Some(format!("the disk of {id} is full: the node stores no new entries until there is room"))
+        } else if let Some(loading) = &status.loading {
+            Some(format!("{id} is {}", loading.in_words()))
+        } else if status.stopping {
+            Some(format!("{id} is about to end"))
+        } else if status.forgetful {
+            Some(format!("{id} does not count until a leader has admitted it"))
+        } else if self.leader().is_some() && !self.follows(status) {
+            Some(format!("{id} does not follow the leader"))
+        } else {
+            None
+        }
     }
 
+    /// The fault of a cluster in which some nodes require a token, and others do not.
     fn unguarded_nodes(&self) -> Option<String> {
-        let asks = |it: &NodeStatus| {
-            it.client_tokens.map(|count| count > 0).or(self.asks_for_token.get(&it.id).copied())
-        };
         let refuses_us = self.asks_for_token.iter().any(|(id, asks)| *asks && !self.is_removed(id));
-        if !refuses_us && self.answers().all(|it| asks(it) != Some(true)) {
+        let is_any_guarded =
+            refuses_us || self.answers().any(|status| self.requires_token(status) == Some(true));
+        if !is_any_guarded {
             return None;
         }
-        let ids = self.nodes_that(|it| asks(it) == Some(false))?;
+        let ids = self.nodes_that(|status| self.requires_token(status) == Some(false))?;
         Some(format!("anybody has access through {ids} without a token: give every node --client-token-file"))
     }
 
+    /// `None` for a node of an older version that has not been tried without a token.
+    fn requires_token(&self, status: &NodeStatus) -> Option<bool> {
+        match status.client_tokens {
+            Some(count) => Some(count > 0),
+            None => self.asks_for_token.get(&status.id).copied(),
+        }
+    }
+
     fn nodes_that(&self, is_meant: impl Fn(&NodeStatus) -> bool) -> Option<String> {
-        list(self.answers().filter(|it| is_meant(it)).map(|it| it.id.as_str()))
+        list(self.answers().filter(|status| is_meant(status)).map(|status| status.id.as_str()))
     }
 }
 
 /// `None` if there are no ids.
 fn list<'a>(ids: impl Iterator<Item = &'a str>) -> Option<String> {
-    Some(ids.collect::<Vec<_>>().join(", ")).filter(|ids| !ids.is_empty())
+    let list = ids.collect::<Vec<_>>().join(", ");
+    if list.is_empty() { None } else { Some(list) }
 }

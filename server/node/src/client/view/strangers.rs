@@ -35,34 +35,48 @@ impl ClusterView {
         self.keep_to_cluster_of(&own);
 
         // Without an identity, only a second leader shows a second cluster.
-        let direct = self
-            .answers_by_url()
-            .filter(|(url, it)| !http.is_proxy(url) && !are_of_different_clusters(it, &own));
-        let known = self.leader().and_then(|it| it.leader_url.as_ref());
-        let leaders = direct.filter_map(|(_, it)| it.leader_url.clone());
-        let leaders: Vec<NodeUrl> = leaders.filter(|url| known.is_some_and(|known| known != url)).collect();
+        let leaders = self.other_leader_urls(http, &own);
         self.ask_others(http, &leaders, within).await;
         self
     }
 
+    /// The URLs at which nodes of the cluster of `own` see a leader, apart from that of the known leader.
+    fn other_leader_urls(&self, http: &Http, own: &NodeStatus) -> Vec<NodeUrl> {
+        let Some(known) = self.leader().and_then(|leader| leader.leader_url.as_ref()) else {
+            return Vec::new();
+        };
+        self.answers_by_url()
+            .filter(|(url, status)| !http.is_proxy(url) && !are_of_different_clusters(status, own))
+            .filter_map(|(_, status)| status.leader_url.clone())
+            .filter(|url| url != known)
+            .collect()
+    }
+
     /// The answers that come from another cluster.
     pub fn strangers(&self) -> impl Iterator<Item = &NodeAnswer> {
-        let is_stranger = |other: &NodeStatus| self.answers().any(|it| are_of_different_clusters(it, other));
-        self.others.iter().filter(move |other| other.status.as_ref().is_ok_and(is_stranger))
+        self.others.iter().filter(|other| other.status.as_ref().is_ok_and(|status| self.is_stranger(status)))
+    }
+
+    fn is_stranger(&self, other: &NodeStatus) -> bool {
+        self.answers().any(|status| are_of_different_clusters(status, other))
     }
 
     /// Whether a process that is no part of this cluster runs at this URL.
     pub fn has_stranger_at(&self, url: &NodeUrl) -> bool {
-        self.taken.contains(url) || self.strangers().any(|it| it.node.url == *url)
+        self.taken.contains(url) || self.strangers().any(|stranger| stranger.node.url == *url)
     }
 
     /// Whether a stranger or another member runs at the URL of a node that has not answered.
     pub fn has_another_at(&self, url: &NodeUrl) -> bool {
-        self.taken.contains(url) || self.others.iter().any(|it| it.node.url == *url && it.status.is_ok())
+        self.taken.contains(url)
+            || self.others.iter().any(|other| other.node.url == *url && other.status.is_ok())
     }
 
     fn answers_by_url(&self) -> impl Iterator<Item = (&NodeUrl, &NodeStatus)> {
-        self.nodes.iter().chain(&self.others).filter_map(|it| Some((&it.node.url, it.status.as_ref().ok()?)))
+        self.nodes
+            .iter()
+            .chain(&self.others)
+            .filter_map(|answer| Some((&answer.node.url, answer.status.as_ref().ok()?)))
     }
 
     /// Sets the answers of strangers aside. A node without an answer at its address gets the one from a given URL.
@@ -72,28 +86,35 @@ impl ClusterView {
             if let Ok(status) = &answer.status
                 && are_of_different_clusters(status, own)
             {
-                let conflict = status.conflict.as_ref().map(|it| format!(": {it}")).unwrap_or_default();
+                let conflict = status.conflict.as_ref().map(|why| format!(": {why}")).unwrap_or_default();
                 self.others.push(answer.clone());
                 answer.status = Err(format!("a node of another cluster answers at {url}{conflict}"));
             }
-            let is_meant = |it: &NodeStatus| it.id == id && !are_of_different_clusters(it, own);
-            let mut given = self.others.iter().filter(|it| self.given.contains(&it.node.url));
-            if let Err(why) = &answer.status
-                && let Some(found) = given.find(|it| it.status.as_ref().is_ok_and(is_meant))
-            {
+            let Err(why) = &answer.status else { continue };
+            let at_given_url = self.others.iter().find(|other| {
+                let Ok(status) = &other.status else { return false };
+                self.given.contains(&other.node.url)
+                    && status.id == id
+                    && !are_of_different_clusters(status, own)
+            });
+            if let Some(found) = at_given_url {
                 self.misplaced.push(format!(
                     "{id} answers at {}, but not at its advertised URL: {why}",
                     found.node.url
                 ));
-                (answer.node.url, answer.status) = (found.node.url.clone(), found.status.clone());
+                answer.node.url = found.node.url.clone();
+                answer.status = found.status.clone();
             }
         }
     }
 
+    /// Asks at those of the URLs that were not asked yet, and adds the answers to `others`.
     async fn ask_others(&mut self, http: &Http, urls: &[NodeUrl], within: Duration) {
         let mut new: Vec<&NodeUrl> = Vec::new();
         for url in urls {
-            if !new.contains(&url) && self.nodes.iter().chain(&self.others).all(|it| it.node.url != *url) {
+            if !new.contains(&url)
+                && self.nodes.iter().chain(&self.others).all(|answer| answer.node.url != *url)
+            {
                 new.push(url);
             }
         }
@@ -106,26 +127,31 @@ impl ClusterView {
                 continue;
             }
             let status = answer.map_err(|why| why.to_string());
-            let id = status.as_ref().map(|it| it.id.clone()).unwrap_or_default();
+            let id = status.as_ref().map(|status| status.id.clone()).unwrap_or_default();
             self.others.push(NodeAnswer { node: ReportedPeer { id, url: url.clone() }, status });
         }
     }
 
+    /// The fault of nodes that belong to several clusters. It lists the nodes of each, under the first thing that tells
+    /// the clusters apart: their names, their identities, or their leaders.
     pub(super) fn different_clusters(&self) -> Option<String> {
-        // The machine of a removed node is free for other uses, unless clients are still sent there.
-        let is_free = |url: &NodeUrl| {
-            !self.given.contains(url)
-                && self.nodes.iter().any(|it| it.node.url == *url && self.is_removed(&it.node.id))
-        };
-        let others = self
-            .strangers()
-            .filter(|it| !is_free(&it.node.url))
-            .filter_map(|it| Some((it.node.url.as_str(), it.status.as_ref().ok()?)));
-        let all: Vec<_> = self.answers().map(|it| (it.id.as_str(), it)).chain(others).collect();
-        all.iter().find(|(_, one)| all.iter().any(|(_, other)| are_of_different_clusters(one, other)))?;
-        let has_one_name = all.iter().all(|(_, it)| it.cluster == all[0].1.cluster);
-        let has_one_identity = all.iter().all(|(_, it)| it.identity == all[0].1.identity);
-        let has_one_branch = all.iter().all(|(_, it)| it.branch == all[0].1.branch);
+        let mut all: Vec<_> = self.answers().map(|status| (status.id.as_str(), status)).collect();
+        for NodeAnswer { node, status } in self.strangers() {
+            if let Ok(status) = status
+                && !self.is_free_for_other_uses(&node.url)
+            {
+                all.push((node.url.as_str(), status));
+            }
+        }
+        let are_several =
+            all.iter().any(|(_, one)| all.iter().any(|(_, other)| are_of_different_clusters(one, other)));
+        if !are_several {
+            return None;
+        }
+        let (_, first) = all[0];
+        let has_one_name = all.iter().all(|(_, status)| status.cluster == first.cluster);
+        let has_one_identity = all.iter().all(|(_, status)| status.identity == first.identity);
+        let has_one_branch = all.iter().all(|(_, status)| status.branch == first.branch);
         let mut clusters = BTreeMap::<_, Vec<_>>::new();
         for (node, status) in all {
             let name = match (&status.identity, &status.leader_url) {
@@ -137,11 +163,8 @@ impl ClusterView {
         }
         let each: Vec<_> =
             clusters.iter().map(|(name, nodes)| format!("{name}: {}", nodes.join(", "))).collect();
-        let has_own_address = |it: &NodeAnswer| {
-            self.nodes.iter().all(|own| own.node.url != it.node.url || self.is_removed(&own.node.id))
-        };
-        let is_only_given = self.strangers().any(|it| self.given.contains(&it.node.url))
-            && self.strangers().all(has_own_address);
+        let is_only_given = self.strangers().any(|stranger| self.given.contains(&stranger.node.url))
+            && !self.strangers().any(|stranger| self.is_url_of_current_node(&stranger.node.url));
         let mend = if is_only_given {
             "name only one of them in --url"
         } else if has_one_name && !has_one_branch {
@@ -155,13 +178,23 @@ impl ClusterView {
             each.join("; ")
         ))
     }
+
+    /// The machine of a removed node is free for other uses, unless clients are still sent there.
+    fn is_free_for_other_uses(&self, url: &NodeUrl) -> bool {
+        !self.given.contains(url)
+            && self.nodes.iter().any(|own| own.node.url == *url && self.is_removed(&own.node.id))
+    }
+
+    fn is_url_of_current_node(&self, url: &NodeUrl) -> bool {
+        self.nodes.iter().any(|own| own.node.url == *url && !self.is_removed(&own.node.id))
+    }
 }
 
 /// The answer that stands for the cluster. Of several clusters, it is the one with the most answers, or else the first.
 pub(super) fn representative<'a>(
     answers: impl Iterator<Item = (&'a NodeUrl, &'a NodeStatus)>,
 ) -> Option<(&'a NodeUrl, &'a NodeStatus)> {
-    let answers = Vec::from_iter(answers);
+    let answers: Vec<_> = answers.collect();
     answers.iter().copied().min_by_key(|(_, one)| {
         let fellows = answers.iter().filter(|(_, other)| !are_of_different_clusters(one, other)).count();
         (one.conflict.is_some(), Reverse(fellows), one.identity.is_none())
@@ -179,16 +212,20 @@ fn are_of_different_clusters(one: &NodeStatus, other: &NodeStatus) -> bool {
     if let (Some(first), Some(second)) = (&one.identity, &other.identity) {
         // A copy of a directory has the identity of its original. But no cluster has a node twice, or two leaders in a
         // term.
-        let own_url = |it: &NodeStatus| Some(it.peers.iter().find(|peer| peer.id == it.id)?.url.clone());
-        let runs_twice =
-            one.id == other.id && own_url(one).zip(own_url(other)).is_some_and(|(here, there)| here != there);
+        let have_two_urls =
+            matches!((one.own_url(), other.own_url()), (Some(here), Some(there)) if here != there);
+        let runs_twice = one.id == other.id && have_two_urls;
         return first != second
             || runs_twice
             || are_two_leaders && (one.id == other.id || one.term == other.term);
     }
-    // Older versions have no identity. A deposed leader is still known to its successor, and has a lower term.
-    let knows = |one: &NodeStatus, other: &NodeStatus| {
-        one.term > other.term && one.members().contains(other.id.as_str()) && one.id != other.id
-    };
-    are_two_leaders && !knows(one, other) && !knows(other, one)
+    // Older versions have no identity.
+    are_two_leaders && !may_have_deposed(one, other) && !may_have_deposed(other, one)
+}
+
+/// A deposed leader is still known to its successor, and has a lower term.
+fn may_have_deposed(successor: &NodeStatus, deposed: &NodeStatus) -> bool {
+    successor.term > deposed.term
+        && successor.members().contains(deposed.id.as_str())
+        && successor.id != deposed.id
 }
