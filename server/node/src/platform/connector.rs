@@ -47,7 +47,8 @@ impl Connector {
                 Ok(OutgoingSocket { socket: Socket::Simulated(pipe), _permit: None })
             });
         }
-        let (permit, connecting) = (outgoing::permit(self.connect_max), self.system.call(url));
+        let permit = outgoing::permit(self.connect_max);
+        let connecting = self.system.call(url);
         Box::pin(async move {
             let _permit = permit.await?;
             Ok(OutgoingSocket { socket: Socket::Tcp(connecting.await?.into_inner()), _permit })
@@ -65,8 +66,10 @@ impl Service<Uri> for Connector {
     }
 
     fn call(&mut self, url: Uri) -> Self::Future {
-        let tls = url.authority().filter(|_| url.scheme_str() == Some("https"));
-        let tls = tls.map(|authority| (authority.clone(), self.authorities.clone()));
+        let tls = match (url.scheme_str(), url.authority()) {
+            (Some("https"), Some(authority)) => Some((authority.clone(), self.authorities.clone())),
+            _ => None,
+        };
         let connecting = self.connect(url);
         Box::pin(async move {
             let OutgoingSocket { mut socket, _permit } = connecting.await?;

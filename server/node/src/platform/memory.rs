@@ -43,9 +43,8 @@ pub fn tune_allocator() {
 /// The least of the limits of this process, in bytes: those of its control groups, `ulimit -d` and `ulimit -v`, and
 /// half of the machine's memory, which it shares with others.
 pub(crate) fn allowance() -> u64 {
-    let read = |path: &Path| std::fs::read_to_string(path).ok();
     let limits = [
-        of_control_groups(read),
+        of_control_groups(|path| std::fs::read_to_string(path).ok()),
         os::data_limit(),
         os::address_limit().map(|bytes| bytes.saturating_sub(ADDRESSES_WITHOUT_DATA)),
         os::physical_memory().map(|bytes| bytes / 2),
@@ -58,13 +57,14 @@ pub(crate) fn allowance() -> u64 {
 fn of_control_groups(read: impl Fn(&Path) -> Option<String>) -> Option<u64> {
     let mut limits = Vec::new();
     for line in read(Path::new("/proc/self/cgroup"))?.lines() {
+        // A line reads `0::/system.slice/raft.service` in v2, and `4:memory:/docker/abc` in v1.
         let [_, controllers, group] = line.splitn(3, ':').collect::<Vec<_>>()[..] else { continue };
-        let (root, files): (_, &[_]) = match controllers {
-            "" => ("/sys/fs/cgroup", &["memory.max", "memory.high"]),
-            _ if controllers.split(',').any(|name| name == "memory") => {
-                ("/sys/fs/cgroup/memory", &["memory.limit_in_bytes"])
-            }
-            _ => continue,
+        let (root, files): (_, &[_]) = if controllers.is_empty() {
+            ("/sys/fs/cgroup", &["memory.max", "memory.high"])
+        } else if controllers.split(',').any(|name| name == "memory") {
+            ("/sys/fs/cgroup/memory", &["memory.limit_in_bytes"])
+        } else {
+            continue;
         };
         for group in Path::new(group.trim_start_matches('/')).ancestors() {
             let texts = files.iter().filter_map(|file| read(&Path::new(root).join(group).join(file)));

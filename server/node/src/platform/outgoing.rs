@@ -25,8 +25,10 @@ pub(crate) fn limit_outgoing_connections(connections_max: usize) {
 /// Waits for at most this time until another connection may be opened. Returns `None` if there is no limit.
 pub(super) async fn permit(within: Duration) -> io::Result<Option<SemaphorePermit<'static>>> {
     let Some(free) = FREE.get() else { return Ok(None) };
-    let full = |_| io::Error::other("this node has no file left for another connection");
-    Ok(tokio::time::timeout(within, free.acquire()).await.map_err(full)?.ok())
+    match tokio::time::timeout(within, free.acquire()).await {
+        Ok(permit) => Ok(permit.ok()),
+        Err(_) => Err(io::Error::other("this node has no file left for another connection")),
+    }
 }
 
 /// A connection of a pool. It counts until it is dropped.

@@ -69,7 +69,8 @@ impl Queue {
         report: impl Fn(u64) -> Vec<u8> + Send + 'static,
     ) -> io::Result<Arc<Queue>> {
         let queue = Arc::<Queue>::default();
-        let (shared, output) = (queue.clone(), LineOutput { output, is_mid_line: false });
+        let shared = queue.clone();
+        let output = LineOutput { output, is_mid_line: false };
         std::thread::Builder::new().name("log".to_owned()).spawn(move || shared.drain(output, report))?;
         Ok(queue)
     }
@@ -85,8 +86,7 @@ impl Queue {
     }
 
     fn flush(&self, timeout: Duration) {
-        let is_busy = |state: &mut State| state.is_writing || !state.lines.is_empty();
-        drop(self.changed.wait_timeout_while(self.lock(), timeout, is_busy));
+        drop(self.changed.wait_timeout_while(self.lock(), timeout, |state| state.is_busy()));
     }
 
     /// Writes lines until the process ends. Each report stands where the dropped lines are missing.
@@ -98,7 +98,9 @@ impl Queue {
             if dropped > 0 && output.write_line(&report(dropped)).is_ok() {
                 dropped = 0;
             }
-            if line.is_some_and(|line| output.write_line(&line).is_err()) {
+            if let Some(line) = line
+                && output.write_line(&line).is_err()
+            {
                 dropped += 1;
             }
         }
@@ -122,8 +124,14 @@ impl Queue {
 }
 
 impl State {
+    fn is_busy(&self) -> bool {
+        self.is_writing || !self.lines.is_empty()
+    }
+
     fn pop(&mut self) -> Option<Vec<u8>> {
-        self.lines.pop_front().inspect(|line| self.bytes -= line.len())
+        let line = self.lines.pop_front()?;
+        self.bytes -= line.len();
+        Some(line)
     }
 }
 

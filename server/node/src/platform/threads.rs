@@ -151,7 +151,8 @@ impl<J> JobQueue<J> {
 /// Lets the thread of a [`Worker`] rest for this time.
 pub async fn pause_thread(duration: Duration) {
     if machine().is_some() {
-        return sleep(duration).await;
+        sleep(duration).await;
+        return;
     }
     #[expect(clippy::disallowed_methods, reason = "the caller has nothing to wait for but the time")]
     std::thread::sleep(duration);

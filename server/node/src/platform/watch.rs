@@ -77,8 +77,8 @@ impl<T> Receiver<T> {
     }
 
     /// Waits until the value meets a condition. Fails if it does not, and all senders are gone.
-    pub(crate) async fn wait_for(&mut self, so: impl Fn(&T) -> bool) -> Result<(), RecvError> {
-        while !so(&self.borrow_and_update()) {
+    pub(crate) async fn wait_for(&mut self, condition: impl Fn(&T) -> bool) -> Result<(), RecvError> {
+        while !condition(&self.borrow_and_update()) {
             self.changed().await?;
         }
         Ok(())

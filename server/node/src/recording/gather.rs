@@ -30,13 +30,39 @@ pub(super) struct NodeLines {
     pub(super) trouble: Option<String>,
 }
 
+impl NodeLines {
+    fn new(node: ReportedPeer) -> NodeLines {
+        NodeLines { node, heard: Vec::new(), is_gone: false, trouble: None }
+    }
+
+    /// Records a line or a failure of the feed. Returns whether the recording may go on.
+    fn record(&mut self, news: News, count: &Count) -> bool {
+        match news {
+            News::Line(line) => {
+                if self.heard.is_empty() {
+                    count.nodes.fetch_add(1, Ordering::Relaxed);
+                }
+                self.is_gone = false;
+                self.heard.push(line);
+                let lines_before = count.lines.fetch_add(1, Ordering::Relaxed);
+                lines_before < LINES_MAX
+            }
+            News::Trouble { why, is_gone } => {
+                self.trouble = Some(why);
+                self.is_gone = is_gone;
+                true
+            }
+        }
+    }
+}
+
 /// A line, and when it arrived, in microseconds after the recording began.
 #[derive(Clone, Debug)]
 pub(super) struct TimedLine {
     pub(super) at_us: u64,
     /// The id of the line, after which a feed can continue: the run of the process, and the line's number in it.
     pub(super) id: String,
-    pub(super) brief: LineHeader,
+    pub(super) header: LineHeader,
     pub(super) line: String,
 }
 
@@ -59,7 +85,8 @@ pub(super) struct LineHeader {
 impl LineHeader {
     /// Identifies a message among all messages: by its sender, its receiver and its id.
     pub(super) fn message(&self) -> Option<(String, String, String)> {
-        let (from, to) = (self.from.as_str()?, self.to.as_str()?);
+        let from = self.from.as_str()?;
+        let to = self.to.as_str()?;
         Some((from.to_owned(), to.to_owned(), self.id.clone()?))
     }
 }
@@ -113,37 +140,21 @@ pub async fn gather(
 ) -> Gathering {
     let began = Instant::now();
     let mut following = Following::begin(http, nodes.iter().map(|node| (node.clone(), None)), began);
-    let feed = |node| NodeLines { node, heard: Vec::new(), is_gone: false, trouble: None };
-    let mut feeds: Vec<NodeLines> = nodes.into_iter().map(feed).collect();
-    let mut take = |(node_index, news): (usize, News)| {
-        let feed = &mut feeds[node_index];
-        match news {
-            News::Line(heard) => {
-                if feed.heard.is_empty() {
-                    count.nodes.fetch_add(1, Ordering::Relaxed);
-                }
-                feed.is_gone = false;
-                feed.heard.push(heard);
-                count.lines.fetch_add(1, Ordering::Relaxed) < LINES_MAX
-            }
-            News::Trouble { why, is_gone } => {
-                (feed.trouble, feed.is_gone) = (Some(why), is_gone);
-                true
-            }
-        }
-    };
+    let mut feeds: Vec<NodeLines> = nodes.into_iter().map(NodeLines::new).collect();
     loop {
         let news = tokio::select! {
             biased;
             _ = stop.wait_for(|stop| *stop) => None,
             news = following.next() => news,
         };
-        if !news.is_some_and(&mut take) {
+        let Some((node_index, news)) = news else { break };
+        let has_room = feeds[node_index].record(news, &count);
+        if !has_room {
             break;
         }
     }
-    while let Some(news) = following.ready() {
-        take(news);
+    while let Some((node_index, news)) = following.ready() {
+        feeds[node_index].record(news, &count);
     }
     Gathering { feeds, span_us: began.elapsed().as_micros() as u64 }
 }
@@ -161,11 +172,18 @@ impl Following {
         nodes: impl Iterator<Item = (ReportedPeer, Option<String>)>,
         began: Instant,
     ) -> Following {
-        let (tell, news) = mpsc::channel(WAITING_MAX);
+        let (sender, news) = mpsc::channel(WAITING_MAX);
         let mut tasks = JoinSet::new();
         for (node_index, (node, last_id)) in nodes.enumerate() {
-            let (http, tell) = (http.clone(), tell.clone());
-            tasks.spawn(FeedCollector { http, node_index, node, began, last_id, tell }.run());
+            let collector = FeedCollector {
+                http: http.clone(),
+                node_index,
+                node,
+                began,
+                last_id,
+                sender: sender.clone(),
+            };
+            tasks.spawn(collector.run());
         }
         Following { news, _tasks: tasks }
     }
@@ -188,7 +206,7 @@ struct FeedCollector {
     node: ReportedPeer,
     began: Instant,
     last_id: Option<String>,
-    tell: mpsc::Sender<(usize, News)>,
+    sender: mpsc::Sender<(usize, News)>,
 }
 
 impl FeedCollector {
@@ -204,7 +222,7 @@ impl FeedCollector {
                     Err(NoFeed::NobodyThere(why)) => (why, true),
                     Err(NoFeed::Failed(why)) => (why, false),
                 };
-            if self.tell.send((self.node_index, News::Trouble { why, is_gone })).await.is_err() {
+            if self.sender.send((self.node_index, News::Trouble { why, is_gone })).await.is_err() {
                 return;
             }
             sleep(PAUSE).await;
@@ -219,13 +237,13 @@ impl FeedCollector {
                     let at_us = self.began.elapsed().as_micros() as u64;
                     self.last_id = Some(id.clone());
                     let news = match serde_json::from_str(&line) {
-                        Ok(brief) => News::Line(TimedLine { at_us, id, brief, line }),
+                        Ok(header) => News::Line(TimedLine { at_us, id, header, line }),
                         Err(error) => News::Trouble {
                             why: format!("a line that is not understood: {error}"),
                             is_gone: false,
                         },
                     };
-                    self.tell.send((self.node_index, news)).await.ok()?;
+                    self.sender.send((self.node_index, news)).await.ok()?;
                 }
                 // A view follows, which has the state of the node after the missing lines.
                 Ok(FeedItem::Lagged) => {}

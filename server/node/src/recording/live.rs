@@ -45,11 +45,11 @@ pub fn live(
     nodes: Vec<(ReportedPeer, Option<String>)>,
 ) -> std::io::Result<mpsc::Receiver<LineBatch>> {
     let http = http.with_new_connections();
-    let (give, parts) = mpsc::channel(WAITING_MAX);
+    let (sender, parts) = mpsc::channel(WAITING_MAX);
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     std::thread::Builder::new()
         .name("live".to_owned())
-        .spawn(move || runtime.block_on(async { LiveMerger::new(&http, nodes).run(give).await }))?;
+        .spawn(move || runtime.block_on(async { LiveMerger::new(&http, nodes).run(sender).await }))?;
     Ok(parts)
 }
 
@@ -59,8 +59,9 @@ struct LiveMerger {
     ids: Vec<String>,
     /// The id of each node's last line that was passed on.
     last: Vec<Option<String>>,
+    /// The moment from which the times in the lines count.
     zero: Instant,
-    first: String,
+    start_line: String,
 }
 
 impl LiveMerger {
@@ -74,7 +75,7 @@ impl LiveMerger {
         let began_ms = wall.saturating_sub(now - zero).as_millis() as u64;
         let named: Vec<serde_json::Value> =
             nodes.iter().map(|(node, _)| json!({ "id": node.id, "url": node.url })).collect();
-        let first = start(&json!({ "nodes": named, "began_ms": began_ms, "unknown": UNKNOWN }));
+        let start_line = start(&json!({ "nodes": named, "began_ms": began_ms, "unknown": UNKNOWN }));
         let last: Vec<Option<String>> = nodes.iter().map(|(_, last)| last.clone()).collect();
         let mut merger = Merger::new(ids.len());
         merger.resume((now - zero).as_micros() as u64, &last);
@@ -84,46 +85,40 @@ impl LiveMerger {
             ids,
             last,
             zero,
-            first,
+            start_line,
         }
     }
 
-    async fn run(mut self, give: mpsc::Sender<LineBatch>) {
-        let mut lines = std::mem::take(&mut self.first);
+    async fn run(mut self, sender: mpsc::Sender<LineBatch>) {
+        let mut lines = std::mem::take(&mut self.start_line);
         loop {
             sleep(FLUSH_INTERVAL).await;
             while let Some((node, news)) = self.following.ready() {
                 match news {
                     News::Line(heard) => self.merger.push_line(node, heard),
-                    News::Trouble { is_gone: true, .. } => self.merger.is_gone(node),
+                    News::Trouble { is_gone: true, .. } => self.merger.mark_gone(node),
                     News::Trouble { .. } => {}
                 }
             }
             let until_us = self.zero.elapsed().saturating_sub(HOLD).as_micros() as u64;
-            self.add(until_us, &mut lines);
+            self.append_events(until_us, &mut lines);
             let part = LineBatch { id: self.cursor(), lines: std::mem::take(&mut lines) };
-            if give.send_timeout(part, READER_TIMEOUT).await.is_err() {
+            if sender.send_timeout(part, READER_TIMEOUT).await.is_err() {
                 return;
             }
         }
     }
 
     /// Adds the events up to this time, and a line that says that there are no more.
-    fn add(&mut self, until_us: u64, lines: &mut String) {
-        let mut add = |line: &str| {
-            if !lines.is_empty() {
-                lines.push('\n');
-            }
-            lines.push_str(line);
-        };
+    fn append_events(&mut self, until_us: u64, lines: &mut String) {
         while let Some(event) = self.merger.next(until_us) {
             let node = event.node;
             if let super::merge::MergedKind::Line { heard, .. } = &event.what {
                 self.last[node] = Some(heard.id.clone());
             }
-            add(&text_of(&self.ids[node], event));
+            append_line(lines, &text_of(&self.ids[node], event));
         }
-        add(&format!(r#"{{"t_us":{until_us},"ev":"now"}}"#));
+        append_line(lines, &format!(r#"{{"t_us":{until_us},"ev":"now"}}"#));
     }
 
     fn cursor(&self) -> String {
@@ -131,4 +126,11 @@ impl LiveMerger {
         let last_ids = named.filter_map(|(node, last)| Some(format!("{node}={}", last.as_ref()?)));
         last_ids.collect::<Vec<_>>().join(",")
     }
+}
+
+fn append_line(lines: &mut String, line: &str) {
+    if !lines.is_empty() {
+        lines.push('\n');
+    }
+    lines.push_str(line);
 }

@@ -16,6 +16,8 @@ const SEND_WAIT_US: u64 = 1_000_000;
 const SILENCE_US: u64 = 1_500_000;
 /// Maximum number of sendings that are remembered. After that the oldest are forgotten: their messages are lost.
 const SENDINGS_MAX: usize = 200_000;
+/// Stands for the number of a message until its sending is merged. Real numbers begin at 1.
+const NOT_MERGED: u64 = 0;
 
 #[derive(Clone, Debug)]
 pub(super) struct MergedEvent {
@@ -44,7 +46,7 @@ type MessageName = (String, String, String);
 #[derive(Debug)]
 pub(super) struct Merger {
     queues: Vec<LineQueue>,
-    /// The number of each message whose sending was recorded; 0 until the sending is merged.
+    /// The number of each message whose sending was recorded, or [`NOT_MERGED`].
     sendings: BTreeMap<MessageName, u64>,
     last_number: u64,
     now_us: u64,
@@ -84,57 +86,65 @@ impl Merger {
         self.began_us = now_us;
         for (queue, id) in self.queues.iter_mut().zip(last_ids) {
             if let Some((boot, _)) = id.as_deref().and_then(|id| id.split_once('.')) {
-                (queue.boot, queue.clocks) = (boot.to_owned(), vec![i128::MAX]);
+                queue.boot = boot.to_owned();
+                queue.clocks = vec![i128::MAX];
             }
         }
     }
 
     pub(super) fn push_line(&mut self, node: usize, heard: TimedLine) {
-        if heard.brief.ev == "send"
-            && let Some(message) = heard.brief.message()
+        if heard.header.ev == "send"
+            && let Some(message) = heard.header.message()
         {
-            self.sendings.insert(message, 0);
+            self.sendings.insert(message, NOT_MERGED);
         }
         self.queues[node].push_line(heard);
     }
 
     /// Notes that nothing listens at the node's address any more.
-    pub(super) fn is_gone(&mut self, node: usize) {
+    pub(super) fn mark_gone(&mut self, node: usize) {
         self.queues[node].end();
     }
 
     /// Returns the next event, if it happened before `until_us`. Lines that arrive later can no longer come before it.
     pub(super) fn next(&mut self, until_us: u64) -> Option<MergedEvent> {
-        let heads = || {
-            let heads = self.queues.iter().enumerate();
-            heads.filter_map(|(node, queue)| Some((queue.head_at()?, node)))
-        };
-        // At the end of a recording no more lines come, so arrivals can wait for ever.
-        let is_patient = |at_us| until_us == u64::MAX || at_us + SEND_WAIT_US > until_us;
-        let waits = |(at_us, node): &(u64, usize)| self.waits(*node) && is_patient(*at_us);
-        let (at_us, node) = match heads().filter(|head| !waits(head)).min() {
+        let is_end_of_recording = until_us == u64::MAX;
+        let ready = self.heads().filter(|&(at_us, node)| {
+            // At the end of a recording no more lines come, so arrivals can wait for ever.
+            let must_wait =
+                self.waits_for_sending(node) && (is_end_of_recording || at_us + SEND_WAIT_US > until_us);
+            !must_wait
+        });
+        let (at_us, node) = match ready.min() {
             Some(head) => head,
             // All nodes wait only if one of them says that a message arrived before it was sent.
-            None if until_us == u64::MAX => heads().min()?,
-            None => return self.silence(until_us),
+            None if is_end_of_recording => self.heads().min()?,
+            None => return self.next_pause(until_us),
         };
         if at_us > until_us {
-            return self.silence(until_us);
+            return self.next_pause(until_us);
         }
         Some(self.pop_event(node, at_us))
     }
 
+    /// The time of each node's next event, with the index of the node.
+    fn heads(&self) -> impl Iterator<Item = (u64, usize)> {
+        self.queues.iter().enumerate().filter_map(|(node, queue)| Some((queue.head_at()?, node)))
+    }
+
     /// Returns the pause of a node that has sent no lines for long.
-    fn silence(&mut self, until_us: u64) -> Option<MergedEvent> {
+    fn next_pause(&mut self, until_us: u64) -> Option<MergedEvent> {
         // A single node sends no heartbeats, so an idle one cannot be told from a stopped one.
         if self.queues.len() == 1 {
             return None;
         }
-        let is_silent = |queue: &LineQueue| {
-            let says_something = !queue.waiting.is_empty() || queue.is_over || queue.clocks.is_empty();
-            !says_something && !queue.is_paused && queue.last_us.max(self.began_us) + SILENCE_US <= until_us
-        };
-        let node = self.queues.iter().position(is_silent)?;
+        let node = self.queues.iter().position(|queue| {
+            let silent_since_us = queue.last_us.max(self.began_us);
+            queue.is_running()
+                && queue.waiting.is_empty()
+                && !queue.is_paused
+                && silent_since_us + SILENCE_US <= until_us
+        })?;
         self.queues[node].is_paused = true;
         self.now_us = self.now_us.max(self.queues[node].last_us + SILENCE_US);
         Some(MergedEvent {
@@ -145,10 +155,10 @@ impl Merger {
     }
 
     /// Whether a node's next line is the arrival of a message whose sending is recorded, but not merged yet.
-    fn waits(&self, node: usize) -> bool {
+    fn waits_for_sending(&self, node: usize) -> bool {
         let Some(QueuedLine::Line { heard, .. }) = self.queues[node].waiting.front() else { return false };
-        heard.brief.ev == "deliver"
-            && heard.brief.message().is_some_and(|message| self.sendings.get(&message) == Some(&0))
+        heard.header.ev == "deliver"
+            && heard.header.message().is_some_and(|message| self.sendings.get(&message) == Some(&NOT_MERGED))
     }
 
     fn pop_event(&mut self, node: usize, at_us: u64) -> MergedEvent {
@@ -156,16 +166,18 @@ impl Merger {
         let queue = &mut self.queues[node];
         let t_us = self.now_us;
         queue.last_us = at_us;
-        if std::mem::take(&mut queue.is_paused) {
+        if queue.is_paused {
+            // The line stays in the queue, and becomes the node's next event.
+            queue.is_paused = false;
             return MergedEvent { t_us, node, what: MergedKind::Resume { term: queue.term } };
         }
         let what = match queue.waiting.pop_front() {
             None | Some(QueuedLine::End) => MergedKind::Crash { term: queue.term },
             Some(QueuedLine::Line { heard, .. }) => {
-                queue.term = heard.brief.term;
-                let message = match heard.brief.ev.as_str() {
-                    "send" => heard.brief.message().map(|message| self.number(message, true)),
-                    "deliver" => heard.brief.message().map(|message| self.number(message, false)),
+                queue.term = heard.header.term;
+                let message = match heard.header.ev.as_str() {
+                    "send" => heard.header.message().map(|message| (self.number_sending(message), true)),
+                    "deliver" => heard.header.message().map(|message| self.number_arrival(&message)),
                     _ => None,
                 };
                 MergedKind::Line { heard, message }
@@ -174,20 +186,26 @@ impl Merger {
         MergedEvent { t_us, node, what }
     }
 
-    /// The message's number, and whether its sending was recorded.
-    fn number(&mut self, message: MessageName, is_sending: bool) -> (u64, bool) {
-        if !is_sending && let Some(number) = self.sendings.remove(&message).filter(|number| *number > 0) {
+    /// Gives a message the next number, and remembers that for its arrival.
+    fn number_sending(&mut self, message: MessageName) -> u64 {
+        self.last_number += 1;
+        self.sendings.insert(message, self.last_number);
+        if self.sendings.len() > SENDINGS_MAX {
+            let oldest = self.last_number.saturating_sub(SENDINGS_MAX as u64 / 2);
+            self.sendings.retain(|_, number| *number == NOT_MERGED || *number > oldest);
+        }
+        self.last_number
+    }
+
+    /// Returns the number of a message that arrives, and whether its sending was recorded. If not, the number is new.
+    fn number_arrival(&mut self, message: &MessageName) -> (u64, bool) {
+        if let Some(number) = self.sendings.remove(message)
+            && number != NOT_MERGED
+        {
             return (number, true);
         }
         self.last_number += 1;
-        if is_sending {
-            self.sendings.insert(message, self.last_number);
-            if self.sendings.len() > SENDINGS_MAX {
-                let oldest = self.last_number.saturating_sub(SENDINGS_MAX as u64 / 2);
-                self.sendings.retain(|_, number| *number == 0 || *number > oldest);
-            }
-        }
-        (self.last_number, is_sending)
+        (self.last_number, false)
     }
 }
 
@@ -202,16 +220,22 @@ impl LineQueue {
         self.is_over = false;
         let run = self.clocks.len() - 1;
         // Whatever the clocks say, a line arrives after its event.
-        let ahead = i128::from(heard.at_us) - i128::from(heard.brief.t_us);
+        let ahead = i128::from(heard.at_us) - i128::from(heard.header.t_us);
         self.clocks[run] = self.clocks[run].min(ahead);
         self.waiting.push_back(QueuedLine::Line { run, heard });
     }
 
     /// Notes that the process has ended, if there was one.
     fn end(&mut self) {
-        if !self.clocks.is_empty() && !std::mem::replace(&mut self.is_over, true) {
+        if self.is_running() {
+            self.is_over = true;
             self.waiting.push_back(QueuedLine::End);
         }
+    }
+
+    /// Whether a process of the node has been seen, and has not ended since.
+    fn is_running(&self) -> bool {
+        !self.clocks.is_empty() && !self.is_over
     }
 
     /// When the next event happened.
@@ -219,7 +243,7 @@ impl LineQueue {
         Some(match self.waiting.front()? {
             QueuedLine::End => self.last_us,
             QueuedLine::Line { run, heard } => {
-                let at_us = i128::from(heard.brief.t_us) + self.clocks[*run];
+                let at_us = i128::from(heard.header.t_us) + self.clocks[*run];
                 self.last_us.max(u64::try_from(at_us).unwrap_or_default())
             }
         })
@@ -236,8 +260,8 @@ mod tests {
         let mut heard = |(at_us, t_us, rest): &(u64, u64, &str)| {
             run += u64::from(rest.contains("restart"));
             let line = format!(r#"{{"t_us":{t_us},"seq":1,"term":1,{rest}}}"#);
-            let brief = serde_json::from_str(&line).expect("a line");
-            TimedLine { at_us: *at_us, id: format!("{run}.1"), brief, line }
+            let header = serde_json::from_str(&line).expect("a line");
+            TimedLine { at_us: *at_us, id: format!("{run}.1"), header, line }
         };
         lines.iter().map(&mut heard).collect()
     }
@@ -258,8 +282,8 @@ mod tests {
                 MergedKind::Pause { .. } => "pause".to_owned(),
                 MergedKind::Resume { .. } => "resume".to_owned(),
                 MergedKind::Line { heard, message } => match message {
-                    Some((number, is_heard)) => format!("{} {number} {is_heard}", heard.brief.ev),
-                    None => heard.brief.ev,
+                    Some((number, is_heard)) => format!("{} {number} {is_heard}", heard.header.ev),
+                    None => heard.header.ev,
                 },
             };
             (event.t_us, format!("{} {what}", event.node))
@@ -298,8 +322,8 @@ mod tests {
             (901, 6, r#""ev":"view""#),
         ];
         let mut twice = merger(&[&lines]);
-        twice.is_gone(0);
-        twice.is_gone(0);
+        twice.mark_gone(0);
+        twice.mark_gone(0);
         let merged = merged(&mut twice, u64::MAX);
         let expected = ["0 view", "0 commit", "0 crash", "0 restart", "0 view", "0 crash"];
         assert_eq!(names(&merged), expected);
@@ -323,8 +347,8 @@ mod tests {
         timed_lines(&[(1_000_200, 50, r#""ev":"restart""#)])
             .into_iter()
             .for_each(|heard| merger.push_line(1, heard));
-        merger.is_gone(2);
-        merger.is_gone(3);
+        merger.mark_gone(2);
+        merger.mark_gone(3);
         assert_eq!(names(&merged(&mut merger, 1_100_000)), ["1 crash", "2 crash", "0 commit", "1 restart"]);
     }
 
@@ -342,7 +366,7 @@ mod tests {
         assert_eq!(merged(&mut merger, 3_000_000), []);
         merger.push_line(0, timed_lines(&[(3_500_000, 3_500_000, COMMIT)]).remove(0));
         assert_eq!(names(&merged(&mut merger, 4_000_000)), ["0 resume", "0 commit"]);
-        merger.is_gone(0);
+        merger.mark_gone(0);
         assert_eq!(names(&merged(&mut merger, 9_000_000)), ["0 crash"]);
     }
 }

@@ -7,7 +7,7 @@ use mini_raft_sim::hash::Fnv1a;
 use mini_raft_sim::text::escaped_json;
 use serde_json::{Value, json};
 
-use super::gather::{Gathering, LINES_MAX, NodeLines};
+use super::gather::{Gathering, LINES_MAX, NodeLines, TimedLine};
 use super::merge::{MergedEvent, MergedKind, Merger};
 use crate::settings::peers::PEERS_MAX;
 
@@ -40,24 +40,18 @@ pub struct RecordingSummary {
 /// When it cannot be written.
 pub fn write(gathering: Gathering, out: impl Write) -> io::Result<RecordingSummary> {
     let Gathering { feeds, span_us } = gathering;
-    let heard = |feed: &&NodeLines| !feed.heard.is_empty();
-    let lines: usize = feeds.iter().map(|feed| feed.heard.len()).sum();
-    let mut summary =
-        RecordingSummary { events: 0, nodes: feeds.iter().filter(heard).count() as u64, ends: 0, unseen: 0 };
-    let nodes: Vec<Value> = feeds
-        .iter()
-        .map(|feed| json!({ "id": feed.node.id, "url": feed.node.url, "lines": feed.heard.len() }))
-        .chain(unrecorded(&feeds).map(|id| json!({ "id": id, "url": "", "lines": 0 })))
-        .collect();
-    let recorded = json!({ "nodes": nodes, "span_us": span_us, "cut_short": lines as u64 > LINES_MAX, "unknown": UNKNOWN });
+    let nodes_with_lines = feeds.iter().filter(|feed| !feed.heard.is_empty()).count();
+    let mut summary = RecordingSummary { events: 0, nodes: nodes_with_lines as u64, ends: 0, unseen: 0 };
     let mut file = Lines { out, hash: Fnv1a::default(), lines: 0 };
-    file.line(&start(&recorded))?;
-    let (ids, mut merger): (Vec<String>, _) =
-        (feeds.iter().map(|feed| feed.node.id.clone()).collect(), Merger::new(feeds.len()));
+    file.line(&start(&description(&feeds, span_us)))?;
+    let ids: Vec<String> = feeds.iter().map(|feed| feed.node.id.clone()).collect();
+    let mut merger = Merger::new(feeds.len());
     for (node, feed) in feeds.into_iter().enumerate() {
-        feed.heard.into_iter().for_each(|heard| merger.push_line(node, heard));
+        for line in feed.heard {
+            merger.push_line(node, line);
+        }
         if feed.is_gone {
-            merger.is_gone(node);
+            merger.mark_gone(node);
         }
     }
     let mut last_us = 0;
@@ -71,10 +65,22 @@ pub fn write(gathering: Gathering, out: impl Write) -> io::Result<RecordingSumma
         file.line(&text_of(&ids[event.node], event))?;
     }
     summary.events = file.lines;
-    let end = json!({ "t_us": span_us.max(last_us), "ev": "end", "events": file.lines, "hash": format!("{:016x}", file.hash.finish()) });
+    let hash = format!("{:016x}", file.hash.finish());
+    let end = json!({ "t_us": span_us.max(last_us), "ev": "end", "events": file.lines, "hash": hash });
     file.line(&end.to_string())?;
     file.out.flush()?;
     Ok(summary)
+}
+
+/// What the first line of a trace says about the recording.
+fn description(feeds: &[NodeLines], span_us: u64) -> Value {
+    let nodes: Vec<Value> = feeds
+        .iter()
+        .map(|feed| json!({ "id": feed.node.id, "url": feed.node.url, "lines": feed.heard.len() }))
+        .chain(unrecorded(feeds).map(|id| json!({ "id": id, "url": "", "lines": 0 })))
+        .collect();
+    let lines: usize = feeds.iter().map(|feed| feed.heard.len()).sum();
+    json!({ "nodes": nodes, "span_us": span_us, "cut_short": lines as u64 > LINES_MAX, "unknown": UNKNOWN })
 }
 
 /// The nodes that the lines name, but that were not followed, for example because they joined later. Readers refuse a
@@ -82,11 +88,14 @@ pub fn write(gathering: Gathering, out: impl Write) -> io::Result<RecordingSumma
 fn unrecorded(feeds: &[NodeLines]) -> impl Iterator<Item = String> {
     let last = feeds.iter().filter_map(|feed| feed.node.id.parse().ok()).max();
     let later = (0..PEERS_MAX as u32).map(NodeId).filter(move |id| Some(*id) > last);
-    later.map(|id| id.to_string()).filter(|id| {
-        let quoted = format!("\"{id}\"");
-        let mut lines = feeds.iter().flat_map(|feed| &feed.heard).filter(|it| it.line.contains(&quoted));
-        lines.any(|it| serde_json::from_str(&it.line).is_ok_and(|line| names(&line, id)))
-    })
+    later.map(|id| id.to_string()).filter(|id| any_line_names(feeds, id))
+}
+
+fn any_line_names(feeds: &[NodeLines], id: &str) -> bool {
+    let quoted = format!("\"{id}\"");
+    let mut lines = feeds.iter().flat_map(|feed| &feed.heard).map(|timed| &timed.line);
+    // The search in the text avoids parsing nearly all lines.
+    lines.any(|line| line.contains(&quoted) && serde_json::from_str(line).is_ok_and(|json| names(&json, id)))
 }
 
 /// Whether this part of a line names the node, outside the fields that clients have written.
@@ -95,7 +104,7 @@ fn names(part: &Value, id: &str) -> bool {
     match part {
         Value::Array(items) => items.iter().any(|item| names(item, id)),
         Value::Object(fields) => {
-            fields.iter().any(|(name, it)| !OF_CLIENTS.contains(&name.as_str()) && names(it, id))
+            fields.iter().any(|(name, field)| !OF_CLIENTS.contains(&name.as_str()) && names(field, id))
         }
         other => other == id,
     }
@@ -110,25 +119,25 @@ pub(super) fn start(recorded: &Value) -> String {
 /// end.
 pub(super) fn text_of(node: &str, event: MergedEvent) -> String {
     let MergedEvent { t_us, what, .. } = event;
-    let of_its_life = |ev, term| format!(r#"{{"t_us":{t_us},"ev":"{ev}","node":"{node}","term":{term}}}"#);
+    let process_event = |ev, term| format!(r#"{{"t_us":{t_us},"ev":"{ev}","node":"{node}","term":{term}}}"#);
     let (heard, message) = match what {
-        MergedKind::Crash { term } => return of_its_life("crash", term),
-        MergedKind::Pause { term } => return of_its_life("pause", term),
-        MergedKind::Resume { term } => return of_its_life("resume", term),
+        MergedKind::Crash { term } => return process_event("crash", term),
+        MergedKind::Pause { term } => return process_event("pause", term),
+        MergedKind::Resume { term } => return process_event("resume", term),
         MergedKind::Line { heard, message } => (heard, message),
     };
-    let (brief, line) = (&heard.brief, &heard.line);
+    let TimedLine { header, line, .. } = &heard;
     // Every line of a feed begins with its time and its number.
-    let own = format!(r#"{{"t_us":{},"seq":{},"#, brief.t_us, brief.seq);
+    let own = format!(r#"{{"t_us":{},"seq":{},"#, header.t_us, header.seq);
     let rest = line.strip_prefix(&own).and_then(|rest| rest.strip_suffix('}')).unwrap_or_default();
-    let rest = match (&brief.id, message) {
+    let rest = match (&header.id, message) {
         (Some(id), Some((number, _))) => {
             rest.replacen(&format!(r#""id":"{id}""#), &format!(r#""id":{number}"#), 1)
         }
         _ => rest.to_owned(),
     };
     let unseen = if matches!(message, Some((_, false))) { r#","unseen":true"# } else { "" };
-    format!(r#"{{"t_us":{t_us},{rest}{unseen},"node_us":{},"seq":{}}}"#, brief.t_us, brief.seq)
+    format!(r#"{{"t_us":{t_us},{rest}{unseen},"node_us":{},"seq":{}}}"#, header.t_us, header.seq)
 }
 
 /// A file of lines with the hash of what was written.
@@ -158,8 +167,8 @@ mod tests {
     #[test]
     fn a_node_that_joins_during_a_recording_is_listed() {
         let line = r#"{"t_us":1,"seq":1,"ev":"send","term":1,"from":"node-0","to":"node-3"}"#;
-        let brief = serde_json::from_str(line).expect("a line");
-        let heard = vec![TimedLine { at_us: 1, id: "1.1".to_owned(), brief, line: line.to_owned() }];
+        let header = serde_json::from_str(line).expect("a line");
+        let heard = vec![TimedLine { at_us: 1, id: "1.1".to_owned(), header, line: line.to_owned() }];
         let node = ReportedPeer { id: "node-0".to_owned(), url: NodeUrl::local(8000) };
         let feeds = [NodeLines { node, heard, is_gone: false, trouble: None }];
         assert_eq!(unrecorded(&feeds).collect::<Vec<_>>(), ["node-3"]);

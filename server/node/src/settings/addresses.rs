@@ -42,11 +42,17 @@ pub(super) fn missing(dir: Option<&str>, is_used: bool) -> BadValue {
 /// The nodes that a data directory knows, as the node `own` sees them. `None` if there is no data directory yet.
 pub(super) fn remembered(data: &dyn Files, own: NodeId, is_tls: bool) -> Option<Vec<Peer>> {
     // The node reports what is wrong with a directory that cannot be read.
-    let Ok(Remembered { cluster, addresses, .. }) = Remembered::read(data) else {
+    let Ok(stored) = Remembered::read(data) else {
         return Some(Vec::new());
     };
-    let peer = |(id, authority)| Some(Peer { id, url: url_of(authority, is_tls)? });
-    cluster.map(|_| addresses.all(own).into_iter().filter_map(peer).collect())
+    let Remembered { cluster: Some(_), addresses, .. } = stored else { return None };
+    let mut peers = Vec::new();
+    for (id, authority) in addresses.all(own) {
+        if let Some(url) = url_of(authority, is_tls) {
+            peers.push(Peer { id, url });
+        }
+    }
+    Some(peers)
 }
 
 /// The mistake of naming a directory that `mini-raft recover` has not finished.
@@ -59,14 +65,18 @@ pub(super) fn unfinished_recovery(data: &dyn Files) -> Option<BadValue> {
 
 /// Whether `mini-raft recover` has made this data directory.
 pub(super) fn is_recovered(data: &dyn Files) -> Option<bool> {
-    Some(recovered_name::digits_in(&Remembered::read(data).ok()?.cluster?).is_some())
+    let name = Remembered::read(data).ok()?.cluster?;
+    Some(recovered_name::digits_in(&name).is_some())
 }
 
 /// The URL to which a node has moved, if `--peers` still lists it as before.
 pub(super) fn after_move(data: &dyn Files, listed: &Peer) -> Option<PeerUrl> {
     let known = Remembered::read(data).ok()?.addresses;
     let is_outdated = known.book.exists() && known.listed.get(&listed.id) == Some(&listed.url.authority());
-    url_of(known.all(listed.id).get(&listed.id).filter(|_| is_outdated)?, listed.url.is_tls())
+    if !is_outdated {
+        return None;
+    }
+    url_of(known.all(listed.id).get(&listed.id)?, listed.url.is_tls())
 }
 
 fn url_of(authority: &str, is_tls: bool) -> Option<PeerUrl> {

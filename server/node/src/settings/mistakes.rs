@@ -28,8 +28,13 @@ impl fmt::Display for SettingOrigin {
             SettingOrigin::Variable(key) => f.write_str(&variable(key)),
             SettingOrigin::File { path, line, key } => {
                 write!(f, "{}", path.display())?;
-                line.map_or(Ok(()), |line| write!(f, ":{line}"))?;
-                if key.is_empty() { Ok(()) } else { write!(f, ": {key}") }
+                if let Some(line) = line {
+                    write!(f, ":{line}")?;
+                }
+                if !key.is_empty() {
+                    write!(f, ": {key}")?;
+                }
+                Ok(())
             }
             SettingOrigin::Missing(key) => write!(f, "{}, {} or {key} in the file", flag(key), variable(key)),
         }

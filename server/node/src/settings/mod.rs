@@ -159,8 +159,6 @@ impl NodeSettings {
     /// The configuration of the Raft core. Each start of the node needs another seed.
     pub fn raft_config(&self, seed: u64) -> Config {
         let configuration = Configuration::new(self.first_voters());
-        let micros =
-            |span: Duration| Micros(u64::try_from(span.as_micros()).expect("settings are below an hour"));
         Config {
             election_timeout_min: micros(self.election_timeout_min),
             election_timeout_max: micros(self.election_timeout_max),
@@ -176,6 +174,10 @@ impl NodeSettings {
             ..Config::new(self.id, configuration)
         }
     }
+}
+
+fn micros(span: Duration) -> Micros {
+    Micros(u64::try_from(span.as_micros()).expect("settings are below an hour"))
 }
 
 #[cfg(all(test, unix))]

@@ -14,6 +14,8 @@ use crate::wire::ClusterId;
 
 /// Maximum number of nodes in a cluster. More nodes make every write slower, and few clusters safer.
 pub const PEERS_MAX: usize = 9;
+/// Maximum length of a name in the DNS, in bytes.
+const HOST_BYTES_MAX: usize = 253;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Peer {
@@ -44,23 +46,29 @@ impl FromStr for PeerUrl {
     type Err = BadPeerUrl;
 
     fn from_str(text: &str) -> Result<PeerUrl, BadPeerUrl> {
-        let bad = |why| move || BadPeerUrl { text: text.to_owned(), why };
-        let is_tls = text.starts_with("https://");
-        let authority = text.strip_prefix(if is_tls { "https://" } else { "http://" });
-        let authority = authority.ok_or_else(bad("it does not begin with http:// or https://"))?;
-        let authority = authority.strip_suffix('/').unwrap_or(authority);
-        if authority.contains('/') {
-            return Err(bad("it goes on after the host and the port")());
-        }
-        let (host, port) = authority.rsplit_once(':').ok_or_else(bad("it names no port"))?;
-        let digits = !port.is_empty() && port.bytes().all(|byte| byte.is_ascii_digit());
-        let port = port.parse().ok().filter(|port| digits && *port > 0);
-        let port = port.ok_or_else(bad("its port is no number from 1 to 65535"))?;
-        if !is_host(host) {
-            return Err(bad("its host is no name and no IP address")());
-        }
-        Ok(PeerUrl { host: host.to_ascii_lowercase(), port, is_tls })
+        parse_url(text).map_err(|why| BadPeerUrl { text: text.to_owned(), why })
     }
+}
+
+fn parse_url(text: &str) -> Result<PeerUrl, &'static str> {
+    let is_tls = text.starts_with("https://");
+    let scheme = if is_tls { "https://" } else { "http://" };
+    let rest = text.strip_prefix(scheme).ok_or("it does not begin with http:// or https://")?;
+    let authority = rest.strip_suffix('/').unwrap_or(rest);
+    if authority.contains('/') {
+        return Err("it goes on after the host and the port");
+    }
+    let (host, port) = authority.rsplit_once(':').ok_or("it names no port")?;
+    // `parse` alone would accept a plus sign.
+    let has_only_digits = port.bytes().all(|byte| byte.is_ascii_digit());
+    let port = match port.parse::<u16>() {
+        Ok(port) if has_only_digits && port > 0 => port,
+        _ => return Err("its port is no number from 1 to 65535"),
+    };
+    if !is_host(host) {
+        return Err("its host is no name and no IP address");
+    }
+    Ok(PeerUrl { host: host.to_ascii_lowercase(), port, is_tls })
 }
 
 /// Whether this is a valid host of a URL: a name or an IP address, with IPv6 addresses in brackets.
@@ -68,8 +76,9 @@ pub(super) fn is_host(host: &str) -> bool {
     if let Some(inner) = host.strip_prefix('[').and_then(|rest| rest.strip_suffix(']')) {
         return inner.parse::<std::net::Ipv6Addr>().is_ok();
     }
-    let known = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte);
-    !host.is_empty() && host.len() <= 253 && host.bytes().all(known)
+    let has_valid_characters =
+        host.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte));
+    !host.is_empty() && host.len() <= HOST_BYTES_MAX && has_valid_characters
 }
 
 impl PeerUrl {
@@ -118,19 +127,20 @@ impl fmt::Display for PeerUrl {
 
 /// Parses the list of all nodes, in any order: `node-0=http://127.0.0.1:8000,node-1=…`. Returns all mistakes in it.
 pub(super) fn list(text: &str) -> Result<Vec<Peer>, Vec<BadValue>> {
-    let (mut peers, mut wrong) = (Vec::<Peer>::new(), Vec::new());
+    let mut peers = Vec::new();
+    let mut wrong = Vec::new();
     for part in text.split(',').map(str::trim) {
-        match one(part) {
+        match parse_peer(part) {
             Ok(peer) => peers.push(peer),
             Err(why) => wrong.extend(why),
         }
     }
     peers.sort_by_key(|peer| peer.id);
-    about_all(&peers, &mut wrong);
+    check_list(&peers, &mut wrong);
     if wrong.is_empty() { Ok(peers) } else { Err(wrong) }
 }
 
-fn one(part: &str) -> Result<Peer, Vec<BadValue>> {
+fn parse_peer(part: &str) -> Result<Peer, Vec<BadValue>> {
     let mend = "write each node as in node-0=http://127.0.0.1:8000";
     let Some((id, url)) = part.split_once('=') else {
         return Err(vec![BadValue::new(format!("{part:?} is no node"), mend)]);
@@ -144,7 +154,7 @@ fn one(part: &str) -> Result<Peer, Vec<BadValue>> {
 }
 
 /// Finds mistakes in the list as a whole, in the order of the ids.
-fn about_all(peers: &[Peer], wrong: &mut Vec<BadValue>) {
+fn check_list(peers: &[Peer], wrong: &mut Vec<BadValue>) {
     if peers.len() > PEERS_MAX {
         let what = format!("there are {} nodes", peers.len());
         wrong.push(BadValue::new(what, format!("a cluster has 1 to {PEERS_MAX}")));

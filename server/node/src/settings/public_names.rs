@@ -31,14 +31,13 @@ impl PublicNames {
         self.origins.iter().any(|own| own.eq_ignore_ascii_case(origin))
     }
 
-    fn add(&mut self, text: &str) -> Result<(), BadValue> {
-        let mend = "give host names, as in kv, and origins, as in https://raft.example.com";
-        let wrong = |why: &str| BadValue::new(format!("{text:?} is no public name: {why}"), mend);
+    /// Adds a host name or an origin. The error says why the text is neither.
+    fn add(&mut self, text: &str) -> Result<(), &'static str> {
         let lower = text.to_ascii_lowercase();
         let Some((scheme, rest)) = lower.split_once("://") else {
             let host = bare_or_in_brackets(lower.strip_suffix('.').unwrap_or(&lower));
             if !is_host(&host) {
-                return Err(wrong("it is neither a host without a port nor an origin"));
+                return Err("it is neither a host without a port nor an origin");
             }
             self.hosts.push(host);
             return Ok(());
@@ -46,22 +45,22 @@ impl PublicNames {
         let usual_port = match scheme {
             "http" => 80,
             "https" => 443,
-            _ => return Err(wrong("an origin begins with http:// or https://")),
+            _ => return Err("an origin begins with http:// or https://"),
         };
         let authority = rest.strip_suffix('/').unwrap_or(rest);
         if authority.contains('/') {
-            return Err(wrong("an origin has no path"));
+            return Err("an origin has no path");
         }
         let (host, port) = match authority.rsplit_once(':') {
             // Otherwise the colon is part of an IPv6 address in brackets.
             Some((host, port)) if !port.ends_with(']') => {
                 let port = port.parse::<u16>().ok().filter(|port| *port > 0);
-                (host, port.ok_or_else(|| wrong("its port is no number from 1 to 65535"))?)
+                (host, port.ok_or("its port is no number from 1 to 65535")?)
             }
             _ => (authority, usual_port),
         };
         if !is_host(host) {
-            return Err(wrong("its host is no name and no IP address"));
+            return Err("its host is no name and no IP address");
         }
         let port = if port == usual_port { String::new() } else { format!(":{port}") };
         self.origins.push(format!("{scheme}://{host}{port}"));
@@ -77,8 +76,13 @@ fn bare_or_in_brackets(host: &str) -> String {
 /// Parses a comma-separated list; returns all mistakes in it.
 pub(super) fn list(text: &str) -> Result<PublicNames, Vec<BadValue>> {
     let mut names = PublicNames::default();
-    let parts = text.split(',').map(str::trim).filter(|part| !part.is_empty());
-    let wrong: Vec<BadValue> = parts.filter_map(|part| names.add(part).err()).collect();
+    let mut wrong = Vec::new();
+    for part in text.split(',').map(str::trim).filter(|part| !part.is_empty()) {
+        if let Err(why) = names.add(part) {
+            let mend = "give host names, as in kv, and origins, as in https://raft.example.com";
+            wrong.push(BadValue::new(format!("{part:?} is no public name: {why}"), mend));
+        }
+    }
     if wrong.is_empty() { Ok(names) } else { Err(wrong) }
 }
 

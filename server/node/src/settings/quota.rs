@@ -17,9 +17,13 @@ const MEMORY_PER_BYTE: u64 = 7;
 /// The least default, for a process that has hardly more memory than it needs without a store.
 const DEFAULT_MIN: u64 = 4 * MIB;
 
+/// The largest size that a setting may give: a pebibyte.
+const SIZE_MAX: u64 = 1 << 50;
+
 /// The default quota of a process that may use this much memory. Both are in bytes.
 fn default_for(memory: u64) -> u64 {
-    (memory.saturating_sub(MEMORY_BESIDE_STORE) / MEMORY_PER_BYTE / MIB * MIB).max(DEFAULT_MIN)
+    let whole_mib = memory.saturating_sub(MEMORY_BESIDE_STORE) / MEMORY_PER_BYTE / MIB;
+    (whole_mib * MIB).max(DEFAULT_MIN)
 }
 
 /// The default quota for each of this many nodes that share the memory of this process, in bytes.
@@ -30,7 +34,8 @@ pub fn quota_for_one_of(nodes: usize) -> u64 {
 /// A size above zero: `512MiB`, `2 GB`, or a number of bytes.
 pub(super) fn size(text: &str) -> Result<u64, BadValue> {
     let digits = text.trim().trim_end_matches(char::is_alphabetic);
-    let factor: Option<u64> = match text.trim()[digits.len()..].to_ascii_lowercase().as_str() {
+    let unit = &text.trim()[digits.len()..];
+    let factor: Option<u64> = match unit.to_ascii_lowercase().as_str() {
         "" | "b" => Some(1),
         "kb" => Some(1_000),
         "mb" => Some(1_000_000),
@@ -42,7 +47,7 @@ pub(super) fn size(text: &str) -> Result<u64, BadValue> {
     };
     let number = digits.trim().replace('_', "").parse::<u64>().ok();
     let bytes = number.zip(factor).and_then(|(number, factor)| number.checked_mul(factor));
-    bytes.filter(|bytes| (1..=1 << 50).contains(bytes)).ok_or_else(|| {
+    bytes.filter(|bytes| (1..=SIZE_MAX).contains(bytes)).ok_or_else(|| {
         BadValue::new(
             format!("{text:?} is no size"),
             "give a whole number above 0 with a unit, as in 512MiB or 2GiB",

@@ -64,7 +64,6 @@ pub(super) fn client_token(
 
 /// Returns `None` only if it has noted a mistake. Checks every value first, so that all mistakes are reported at once.
 fn settings(values: &mut Values, environment: Environment<'_>) -> Option<NodeSettings> {
-    let node_id = |text: &str| parsed("write it as in node-0")(text).and_then(peers::within_range);
     let id = values.required("id", "say which node this is, as in --id node-0", node_id);
     let peers = values.peers();
     let advertise_url = values.optional("advertise_url", addresses::advertised);
@@ -73,7 +72,7 @@ fn settings(values: &mut Values, environment: Environment<'_>) -> Option<NodeSet
     let own = values.own_peer(id, known.as_deref());
     let listen = values.listen(own.as_ref());
     let data = values.required("data", "name the node's data directory, as in --data data/node-0", path);
-    let named = values.optional("cluster", parsed("as in --cluster my-cluster"));
+    let cluster = values.optional("cluster", parsed("as in --cluster my-cluster"));
     let (min, max) = values
         .optional("election_timeout_ms", range_ms)
         .unwrap_or((defaults::ELECTION_TIMEOUT_MIN_MS, defaults::ELECTION_TIMEOUT_MAX_MS));
@@ -101,16 +100,16 @@ fn settings(values: &mut Values, environment: Environment<'_>) -> Option<NodeSet
     values.schemes_fit("advertise_url", advertise_url.iter().map(|url| ("it".to_owned(), url)));
     values.schemes_fit("join", join_urls.iter().map(|url| ("a member".to_owned(), url)));
     let secret = values.secret(listen, known.as_deref(), environment);
-    let (id, listen, peers, data, secret) = (id?, listen?, peers?, data?, secret?);
+    // A node that joins always advertises its URL: the address book may name the node that had this id before.
+    let url_for_joining = if join_urls.is_empty() { None } else { own.map(|own| own.url) };
     Some(NodeSettings {
-        id,
-        listen,
-        // The address book may name the node that had this id before.
-        advertise_url: advertise_url.or(own.filter(|_| !join_urls.is_empty()).map(|own| own.url)),
-        cluster: named,
-        peers,
-        data,
-        secret,
+        id: id?,
+        listen: listen?,
+        advertise_url: advertise_url.or(url_for_joining),
+        cluster,
+        peers: peers?,
+        data: data?,
+        secret: secret?,
         client_token,
         tls,
         public_names,
@@ -132,6 +131,12 @@ fn settings(values: &mut Values, environment: Environment<'_>) -> Option<NodeSet
     })
 }
 
+fn node_id(text: &str) -> Result<NodeId, BadValue> {
+    let id = parsed("write it as in node-0")(text)?;
+    peers::within_range(id)
+}
+
+/// The given values, and what was found wrong with them so far.
 struct Values {
     given: BTreeMap<&'static str, Given>,
     mistakes: Vec<SettingsMistake>,
@@ -151,6 +156,23 @@ impl Values {
         self.mistakes.push(wrong.at(origin));
     }
 
+    fn note_all(&mut self, origin: &SettingOrigin, all: Vec<BadValue>) {
+        for wrong in all {
+            self.note(origin.clone(), wrong);
+        }
+    }
+
+    /// Returns the value, or notes the mistake and returns `None`.
+    fn ok_or_note<T>(&mut self, origin: SettingOrigin, result: Result<T, BadValue>) -> Option<T> {
+        match result {
+            Ok(value) => Some(value),
+            Err(wrong) => {
+                self.note(origin, wrong);
+                None
+            }
+        }
+    }
+
     /// Where the value of the setting comes from.
     fn origin(&self, key: &'static str) -> SettingOrigin {
         self.given.get(key).map_or(SettingOrigin::Missing(key), |given| given.origin.clone())
@@ -158,7 +180,7 @@ impl Values {
 
     fn optional<T>(&mut self, key: &'static str, parse: impl Fn(&str) -> Result<T, BadValue>) -> Option<T> {
         let Given { text, origin } = self.given.get(key)?.clone();
-        parse(&text).map_err(|wrong| self.note(origin, wrong)).ok()
+        self.ok_or_note(origin, parse(&text))
     }
 
     fn required<T>(
@@ -178,7 +200,7 @@ impl Values {
         match peers::list(&text) {
             Ok(peers) => Some(peers),
             Err(all) => {
-                all.into_iter().for_each(|wrong| self.note(origin.clone(), wrong));
+                self.note_all(&origin, all);
                 None
             }
         }
@@ -194,27 +216,7 @@ impl Values {
     ) -> Option<Vec<Peer>> {
         let mut known = listed?.to_vec();
         if known.is_empty() {
-            if let Some(unfinished) = self.read_data(addresses::unfinished_recovery) {
-                self.note(self.origin("data"), unfinished);
-                return None;
-            }
-            let is_tls = self.asks_for_tls();
-            let remembered = id.and_then(|id| self.read_data(|data| addresses::remembered(data, id, is_tls)));
-            let has_own_url = self.given.contains_key("advertise_url")
-                || remembered.iter().flatten().any(|peer| Some(peer.id) == id);
-            let is_recovered = self.read_data(addresses::is_recovered) == Some(true);
-            if join_urls.is_empty() && !is_recovered && (remembered.is_none() || !has_own_url) {
-                let dir = self.given.get("data").filter(|_| id.is_some()).map(|data| data.text.as_str());
-                self.note(SettingOrigin::Missing("peers"), addresses::missing(dir, remembered.is_some()));
-                return None;
-            }
-            if !has_own_url {
-                let mend =
-                    "say where the other nodes reach this one, as in --advertise-url http://10.0.0.4:8000";
-                self.note(SettingOrigin::Missing("advertise_url"), BadValue::new("not given", mend));
-                return None;
-            }
-            known = remembered.unwrap_or_default();
+            known = self.remembered_nodes(id, join_urls)?;
         } else {
             let Some(own) = known.iter_mut().find(|peer| Some(peer.id) == id) else { return Some(known) };
             if let Some(url) = self.read_data(|data| addresses::after_move(data, own)) {
@@ -228,6 +230,33 @@ impl Values {
         Some(known)
     }
 
+    /// The nodes that the data directory knows, for a start without `--peers`. A node that joins, or whose directory
+    /// was recovered, needs to know only its own URL. Returns `None` if it has noted a mistake.
+    fn remembered_nodes(&mut self, id: Option<NodeId>, join_urls: &[PeerUrl]) -> Option<Vec<Peer>> {
+        if let Some(unfinished) = self.read_data(addresses::unfinished_recovery) {
+            self.note(self.origin("data"), unfinished);
+            return None;
+        }
+        let is_tls = self.asks_for_tls();
+        let remembered = id.and_then(|id| self.read_data(|data| addresses::remembered(data, id, is_tls)));
+        let has_own_url = self.given.contains_key("advertise_url")
+            || remembered.iter().flatten().any(|peer| Some(peer.id) == id);
+        let is_recovered = self.read_data(addresses::is_recovered) == Some(true);
+        let needs_addresses = join_urls.is_empty() && !is_recovered;
+        if needs_addresses && (remembered.is_none() || !has_own_url) {
+            // Without an id, the directory's addresses were not read, so the message must not say that it has none.
+            let dir = if id.is_some() { self.given.get("data").map(|data| data.text.as_str()) } else { None };
+            self.note(SettingOrigin::Missing("peers"), addresses::missing(dir, remembered.is_some()));
+            return None;
+        }
+        if !has_own_url {
+            let mend = "say where the other nodes reach this one, as in --advertise-url http://10.0.0.4:8000";
+            self.note(SettingOrigin::Missing("advertise_url"), BadValue::new("not given", mend));
+            return None;
+        }
+        Some(remembered.unwrap_or_default())
+    }
+
     /// Reads something from the data directory, if one is named.
     fn read_data<T>(&self, read: impl FnOnce(&dyn Files) -> Option<T>) -> Option<T> {
         let data = self.given.get("data")?;
@@ -239,7 +268,8 @@ impl Values {
 
     /// Returns this node's entry in the list of all nodes.
     fn own_peer(&mut self, id: Option<NodeId>, peers: Option<&[Peer]>) -> Option<Peer> {
-        let (id, peers) = (id?, peers?);
+        let id = id?;
+        let peers = peers?;
         let own = peers.iter().find(|peer| peer.id == id).cloned();
         if own.is_none() {
             let listed: Vec<String> = peers.iter().map(|peer| peer.id.to_string()).collect();
@@ -285,7 +315,7 @@ impl Values {
             return PublicNames::default();
         };
         public_names::list(&text).unwrap_or_else(|all| {
-            all.into_iter().for_each(|wrong| self.note(origin.clone(), wrong));
+            self.note_all(&origin, all);
             PublicNames::default()
         })
     }
@@ -293,16 +323,9 @@ impl Values {
     /// Returns `None` without a token file, or if it has noted a mistake.
     fn client_token(&mut self) -> Option<ClientToken> {
         let file = self.optional("client_token_file", path)?;
-        match ClientToken::read(&file) {
-            Ok((token, warning)) => {
-                self.warnings.extend(warning);
-                Some(token)
-            }
-            Err(wrong) => {
-                self.note(self.origin("client_token_file"), wrong);
-                None
-            }
-        }
+        let (token, warning) = self.ok_or_note(self.origin("client_token_file"), ClientToken::read(&file))?;
+        self.warnings.extend(warning);
+        Some(token)
     }
 
     /// Whether one of the three settings of TLS is given.
@@ -318,12 +341,18 @@ impl Values {
         let mend = format!("TLS needs all of {}, {} and {}", flag(CERT), flag(KEY), flag(CA));
         let [cert, key, ca] = [CERT, KEY, CA].map(|key| self.required(key, &mend, path));
         let files = TlsFiles { cert: cert?, key: key?, ca: ca?, own_url: own.map(|own| own.url.clone()) };
-        let read = NodeTls::read(files);
-        let (tls, warnings) = read
-            .map_err(|all| all.into_iter().for_each(|(key, wrong)| self.note(self.origin(key), wrong)))
-            .ok()?;
-        self.warnings.extend(warnings);
-        Some(tls)
+        match NodeTls::read(files) {
+            Ok((tls, warnings)) => {
+                self.warnings.extend(warnings);
+                Some(tls)
+            }
+            Err(mistakes) => {
+                for (key, wrong) in mistakes {
+                    self.note(self.origin(key), wrong);
+                }
+                None
+            }
+        }
     }
 
     /// Makes sure that the URLs of the nodes begin with `https://` if and only if this node speaks TLS.
@@ -339,6 +368,8 @@ impl Values {
         self.note(self.origin(key), BadValue::new(format!("{id} is at {url}, but this node {why}"), mend));
     }
 
+    /// The secret that the peers share. Only a cluster on the loopback address may do without `--peer-secret-file`: it
+    /// gets the secret of this user.
     fn secret(
         &mut self,
         listen: Option<SocketAddr>,
@@ -350,9 +381,8 @@ impl Values {
                 return Some(files.secret.clone());
             }
             let file = self.optional("peer_secret_file", path)?;
-            let read = secret_file::read(&file);
             let (read, warning) =
-                read.map_err(|wrong| self.note(self.origin("peer_secret_file"), wrong)).ok()?;
+                self.ok_or_note(self.origin("peer_secret_file"), secret_file::read(&file))?;
             self.warnings.extend(warning);
             return Some(read.secret);
         }
@@ -375,6 +405,6 @@ impl Values {
         if !self.mistakes.is_empty() {
             return None;
         }
-        secret_file::of_this_user(environment).map_err(|wrong| self.note(origin, wrong)).ok()
+        self.ok_or_note(origin, secret_file::of_this_user(environment))
     }
 }

@@ -24,6 +24,11 @@ use crate::wire::secret::TooShort;
 /// Maximum size of a file with a secret, in bytes.
 const SECRET_FILE_MAX: u64 = 64 << 10;
 
+// Masks of permission bits. "Others" includes the file's group.
+const WRITABLE_BY_OTHERS: u32 = 0o022;
+const ACCESSIBLE_BY_OTHERS: u32 = 0o077;
+const READABLE_BY_ALL: u32 = 0o004;
+
 pub(super) struct SecretFile {
     /// The secret, for the traffic between peers.
     pub(super) secret: Secret,
@@ -58,7 +63,7 @@ pub(super) fn read(path: &Path) -> Result<(SecretFile, Option<String>), BadValue
 /// Refuses a file with a secret that others may write. Returns a warning if they perhaps may, or if all may read it.
 pub(super) fn check_mode(path: &Path, mode: u32) -> Result<Option<String>, BadValue> {
     let restrict = format!("chmod 600 {}", shell_word(path));
-    if mode & 0o022 != 0 {
+    if mode & WRITABLE_BY_OTHERS != 0 {
         let what = format!("others may write {}", path.display());
         // Docker Desktop mounts secrets read-only, but with all permission bits set. That looks the same from here as a
         // file that systemd makes read-only for this service alone.
@@ -72,9 +77,11 @@ pub(super) fn check_mode(path: &Path, mode: u32) -> Result<Option<String>, BadVa
         }
         return Err(BadValue::new(what, restrict));
     }
+    if mode & READABLE_BY_ALL == 0 {
+        return Ok(None);
+    }
     // This is not an error, because containers mount secrets that all their users may read.
-    Ok((mode & 0o004 != 0)
-        .then(|| format!("every user of this machine may read the secret in {}: {restrict}", path.display())))
+    Ok(Some(format!("every user of this machine may read the secret in {}: {restrict}", path.display())))
 }
 
 /// How to replace a file without a usable secret.
@@ -94,24 +101,29 @@ pub(super) fn of_this_user(environment: Environment<'_>) -> Result<Secret, BadVa
         BadValue::new(format!("no secret of this user can be kept in {}: {error}", path.display()), mend)
     };
     os::private_dir().recursive(true).create(&directory).map_err(|error| failed(&error))?;
-    owned_by_this_user(&directory, 0o022, mend)?;
+    owned_by_this_user(&directory, WRITABLE_BY_OTHERS, mend)?;
     match create(&path) {
         Ok(()) => {}
         // Another node has created it: both use it.
         Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
         Err(error) => return Err(failed(&error)),
     }
-    owned_by_this_user(&path, 0o077, mend)?;
+    owned_by_this_user(&path, ACCESSIBLE_BY_OTHERS, mend)?;
     open(&path, mend).map(|read| read.secret)
 }
 
 fn directory_of_this_user(environment: Environment<'_>) -> PathBuf {
-    let absolute = |name| environment(name).map(PathBuf::from).filter(|path| path.is_absolute());
-    let config = absolute("XDG_CONFIG_HOME").or_else(|| absolute("HOME").map(|home| home.join(".config")));
-    match config {
-        Some(config) => config.join("mini-raft"),
-        None => std::env::temp_dir().join(format!("mini-raft-{}", os::user_id())),
+    if let Some(config) = absolute_path_in(environment, "XDG_CONFIG_HOME") {
+        config.join("mini-raft")
+    } else if let Some(home) = absolute_path_in(environment, "HOME") {
+        home.join(".config").join("mini-raft")
+    } else {
+        std::env::temp_dir().join(format!("mini-raft-{}", os::user_id()))
     }
+}
+
+fn absolute_path_in(environment: Environment<'_>, variable: &str) -> Option<PathBuf> {
+    environment(variable).map(PathBuf::from).filter(|path| path.is_absolute())
 }
 
 /// Checks that no other user can read or replace the secret.
@@ -132,14 +144,14 @@ fn owned_by_this_user(path: &Path, forbidden_mode: u32, mend: &str) -> Result<()
 }
 
 fn open(path: &Path, mend: &str) -> Result<SecretFile, BadValue> {
-    let cannot =
+    let unreadable =
         |error: io::Error| BadValue::new(format!("{} cannot be read: {error}", path.display()), mend);
-    let metadata = fs::metadata(path).map_err(cannot)?;
+    let metadata = fs::metadata(path).map_err(unreadable)?;
     if !metadata.is_file() || metadata.len() > SECRET_FILE_MAX {
         let what = format!("{} is no file of at most {SECRET_FILE_MAX} bytes", path.display());
         return Err(BadValue::new(what, mend));
     }
-    let file = fs::read(path).map_err(cannot)?;
+    let file = fs::read(path).map_err(unreadable)?;
     let SecretText { bytes, as_released } = SecretText::of(&file);
     let too_short =
         |error: TooShort| BadValue::new(format!("{}: {error}", path.display()), how_to_make(path));

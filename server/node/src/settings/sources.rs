@@ -81,30 +81,18 @@ fn from_toml(
     keys: &[&'static str],
     mistakes: &mut Vec<SettingsMistake>,
 ) -> BTreeMap<&'static str, Given> {
-    let origin = |at: Option<usize>, key: &str| SettingOrigin::File {
-        path: path.to_owned(),
-        line: at.map(|at| line_of(text, at)),
-        key: key.to_owned(),
-    };
     let (table, errors) = DeTable::parse_recoverable(text);
     if !errors.is_empty() {
-        mistakes.extend(errors.iter().map(|error| {
-            let what = format!("not TOML: {}", error.message());
-            // The span of something that is missing is empty, and stands before the wrong character.
-            let near =
-                error.span().and_then(|span| text.get(span.start..text.ceil_char_boundary(span.end + 1)));
-            let mend = near.and_then(first_false_space);
-            let mend = mend.unwrap_or_else(|| "see toml.io for the form".to_owned());
-            BadValue::new(what, mend).at(origin(error.span().map(|span| span.start), ""))
-        }));
+        mistakes.extend(errors.iter().map(|error| syntax_mistake(error, text, path)));
         return BTreeMap::new();
     }
     let mut given = BTreeMap::new();
     let mut lines: Vec<_> = table.get_ref().iter().collect();
     lines.sort_by_key(|(name, _)| name.span().start);
     for (name, value) in lines {
-        let (name, at) = (name.get_ref().as_ref(), Some(name.span().start));
-        let origin = origin(at, name);
+        let line = Some(line_of(text, name.span().start));
+        let name: &str = name.get_ref();
+        let origin = SettingOrigin::File { path: path.to_owned(), line, key: name.to_owned() };
         match (keys.iter().find(|key| **key == name), as_text(value.get_ref())) {
             (None, _) => {
                 let known: Vec<&str> = keys.iter().copied().filter(|key| !HIDDEN.contains(key)).collect();
@@ -124,6 +112,16 @@ fn from_toml(
         }
     }
     given
+}
+
+/// Describes a syntax error. If a character that only looks like a space has caused it, the advice names that.
+fn syntax_mistake(error: &toml::de::Error, text: &str, path: &Path) -> SettingsMistake {
+    let what = format!("not TOML: {}", error.message());
+    // The span of something that is missing is empty, and stands before the wrong character.
+    let near = error.span().and_then(|span| text.get(span.start..text.ceil_char_boundary(span.end + 1)));
+    let mend = near.and_then(first_false_space).unwrap_or_else(|| "see toml.io for the form".to_owned());
+    let line = error.span().map(|span| line_of(text, span.start));
+    BadValue::new(what, mend).at(SettingOrigin::File { path: path.to_owned(), line, key: String::new() })
 }
 
 /// Returns the setting whose name was misspelled, perhaps because it was written like a flag.

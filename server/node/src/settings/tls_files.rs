@@ -57,7 +57,8 @@ impl NodeTls {
     /// Reads the files, and checks the certificate as a peer will. Returns warnings too.
     pub(super) fn read(files: TlsFiles) -> Result<(NodeTls, Vec<String>), Mistakes> {
         let (server, roots, warnings) = files.read()?;
-        let (server, authorities) = (watch::Sender::new(server), Authorities::of(roots, Truster::Node));
+        let server = watch::Sender::new(server);
+        let authorities = Authorities::of(roots, Truster::Node);
         Ok((NodeTls { files: Arc::new(files), server, authorities }, warnings))
     }
 
@@ -106,7 +107,7 @@ pub fn authorities_in(file: &Path) -> anyhow::Result<Authorities> {
 
 impl TlsFiles {
     fn read(&self) -> Result<(Served, RootCertStore, Vec<String>), Mistakes> {
-        let (chain, (key, of_key), (roots, authorities)) =
+        let (chain, (key, key_warning), (roots, authorities)) =
             match (certificates_in(&self.cert), key_in(&self.key), roots_in(&self.ca)) {
                 (Ok(chain), Ok(key), Ok(roots)) => (chain, key, roots),
                 (chain, key, roots) => {
@@ -117,11 +118,8 @@ impl TlsFiles {
         self.check(&chain, &authorities).map_err(|wrong| vec![(CERT, wrong)])?;
         let expiry = Expiry::of(&chain, &authorities);
         let server = self.server(chain, key).map_err(|wrong| vec![(KEY, wrong)])?;
-        Ok((
-            Served { config: Arc::new(server), expiry },
-            roots,
-            of_key.into_iter().chain(expiry.warnings()).collect(),
-        ))
+        let warnings = key_warning.into_iter().chain(expiry.warnings()).collect();
+        Ok((Served { config: Arc::new(server), expiry }, roots, warnings))
     }
 
     /// Checks the certificate as a peer will.
@@ -130,20 +128,22 @@ impl TlsFiles {
         chain: &[CertificateDer<'_>],
         authorities: &[CertificateDer<'_>],
     ) -> Result<(), BadValue> {
-        let subject = format!("the certificate in {}", self.cert.display());
-        let bad = |error: rustls::Error| {
-            let (what, mend) = explain(&error, &subject, Truster::Node);
-            BadValue::new(what, mend)
-        };
-        let own = ParsedCertificate::try_from(&chain[0]).map_err(bad)?;
-        verify_chain(chain, authorities, UnixTime::now().as_secs()).map_err(bad)?;
+        let own = ParsedCertificate::try_from(&chain[0]).map_err(|error| self.bad_certificate(&error))?;
+        verify_chain(chain, authorities, UnixTime::now().as_secs())
+            .map_err(|error| self.bad_certificate(&error))?;
         if let Some(url) = &self.own_url {
             let name = Authorities::name_in(url.host());
             let name =
                 name.map_err(|error| BadValue::new(error.to_string(), "give this node another address"))?;
-            verify_server_name(&own, &name).map_err(bad)?;
+            verify_server_name(&own, &name).map_err(|error| self.bad_certificate(&error))?;
         }
         Ok(())
+    }
+
+    fn bad_certificate(&self, error: &rustls::Error) -> BadValue {
+        let subject = format!("the certificate in {}", self.cert.display());
+        let (what, mend) = explain(error, &subject, Truster::Node);
+        BadValue::new(what, mend)
     }
 
     fn server(
@@ -154,7 +154,8 @@ impl TlsFiles {
         let builder =
             ServerConfig::builder_with_provider(server_provider()).with_safe_default_protocol_versions();
         let builder = builder.expect("ring knows the usual versions").with_no_client_auth();
-        let (key_file, cert_file) = (self.key.display(), self.cert.display());
+        let key_file = self.key.display();
+        let cert_file = self.cert.display();
         let mut config = builder.with_single_cert(chain, key).map_err(|error| match error {
             rustls::Error::InconsistentKeys(_) => BadValue::new(
                 format!("the key in {key_file} does not belong to the certificate in {cert_file}"),
@@ -168,7 +169,8 @@ impl TlsFiles {
 }
 
 fn roots_in(file: &Path) -> Result<(RootCertStore, Vec<CertificateDer<'static>>), BadValue> {
-    let (mut roots, certificates) = (RootCertStore::empty(), certificates_in(file)?);
+    let certificates = certificates_in(file)?;
+    let mut roots = RootCertStore::empty();
     for certificate in &certificates {
         roots.add(certificate.clone()).map_err(|_| {
             BadValue::new(format!("{} holds a damaged certificate", file.display()), "copy the file again")
@@ -217,15 +219,15 @@ fn instead(text: &str) -> String {
 /// Returns the text of a file, and its permissions.
 fn text_in(file: &Path) -> Result<(String, u32), BadValue> {
     let mend = "name a PEM file that this user may read";
-    let cannot = |error| BadValue::new(format!("{} cannot be read: {error}", file.display()), mend);
-    let metadata = fs::metadata(file).map_err(cannot)?;
+    let unreadable = |error| BadValue::new(format!("{} cannot be read: {error}", file.display()), mend);
+    let metadata = fs::metadata(file).map_err(unreadable)?;
     if metadata.is_dir() || metadata.len() > FILE_MAX {
         return Err(BadValue::new(
             format!("{} is no file of at most {FILE_MAX} bytes", file.display()),
             mend,
         ));
     }
-    let bytes = fs::read(file).map_err(cannot)?;
+    let bytes = fs::read(file).map_err(unreadable)?;
     // Only the certificates must be ASCII. The comments between them may have any encoding.
     let text = decode(&bytes).unwrap_or_else(|_| String::from_utf8_lossy(&bytes));
     Ok((text.into_owned(), os::mode(&metadata)))

@@ -45,7 +45,8 @@ pub(super) fn range_ms(text: &str) -> Result<(u64, u64), BadValue> {
     let (min, max) = text.split_once(',').ok_or_else(|| {
         BadValue::new(format!("{text:?} is not two numbers with a comma between them"), mend)
     })?;
-    let (min, max) = (number(SPAN_MS)(min)?, number(SPAN_MS)(max)?);
+    let min = number(SPAN_MS)(min)?;
+    let max = number(SPAN_MS)(max)?;
     if min >= max {
         // All servers would time out together, and split the vote again and again (§5.2).
         return Err(BadValue::new(format!("{min} is not below {max}"), mend));

@@ -23,27 +23,52 @@ pub fn mistyped_variables() -> Vec<String> {
 
 fn warning_about(name: &str) -> Option<String> {
     let key = key_in(name)?;
-    let known = [&NodeArgs::default().flags().map(|(key, _)| key)[..], &OTHER_KEYS].concat();
-    let is_close = |other: &&str| {
-        strsim::osa_distance(&key.replace('_', ""), &other.replace('_', "")) <= 1
-            || other.ends_with(&format!("_{key}"))
-            || key.ends_with(&format!("_{other}"))
-    };
-    let has = |word| key.split('_').any(|it| it.starts_with(word) || it.ends_with(word));
-    let by_topic = || TOPICS.iter().find(|(word, _)| has(*word)).map(|(_, meant)| *meant);
-    let meant =
-        variable(meant_by(&key, &known).or_else(|| known.iter().copied().find(is_close)).or_else(by_topic)?);
-    (meant != name)
-        .then(|| format!("the variable {} has no effect: did you mean {meant}?", name.escape_debug()))
+    let mut known = NodeArgs::default().flags().map(|(key, _)| key).to_vec();
+    known.extend(OTHER_KEYS);
+    let meant_key = meant_by(&key, &known)
+        .or_else(|| known.iter().copied().find(|other| are_similar(&key, other)))
+        .or_else(|| setting_on_topic_of(&key))?;
+    let meant = variable(meant_key);
+    if meant == name {
+        return None;
+    }
+    Some(format!("the variable {} has no effect: did you mean {meant}?", name.escape_debug()))
 }
 
-/// What follows the program's name in the name of a variable. That may have any case and separators, and one typo.
+/// Whether two keys differ only by one typo, or by further words at the beginning of one.
+fn are_similar(key: &str, other: &str) -> bool {
+    typos_between(key, other) <= 1
+        || other.ends_with(&format!("_{key}"))
+        || key.ends_with(&format!("_{other}"))
+}
+
+fn setting_on_topic_of(key: &str) -> Option<&'static str> {
+    for (topic, setting) in TOPICS {
+        if key.split('_').any(|word| word.starts_with(topic) || word.ends_with(topic)) {
+            return Some(setting);
+        }
+    }
+    None
+}
+
+/// Returns what follows the program's name in the name of a variable. The program's name may have any case and
+/// separators, and one typo: `MINI_RAFT_DATA`, `miniraft.data` and `MINI_RFAT_DATA` all give `data`.
 fn key_in(name: &str) -> Option<String> {
     let name = name.to_lowercase().replace(['-', '.', ' '], "_");
-    let typos = |end: usize| strsim::osa_distance(&name[..end].replace('_', ""), "miniraft");
-    let ends = name.char_indices().map(|(end, _)| end).filter(|end| typos(*end) <= 1);
-    let end = ends.min_by_key(|end| (typos(*end), !name[*end..].starts_with('_')))?;
-    Some(name[end..].trim_matches('_').to_owned())
+    // Of all places to split the name, take the one with the fewest typos before it, and prefer the end of a word.
+    let (typos, key) = name
+        .char_indices()
+        .map(|(at, _)| (typos_between(&name[..at], "miniraft"), &name[at..]))
+        .min_by_key(|(typos, key)| (*typos, !key.starts_with('_')))?;
+    if typos > 1 {
+        return None;
+    }
+    Some(key.trim_matches('_').to_owned())
+}
+
+/// Underscores do not count.
+fn typos_between(one: &str, other: &str) -> usize {
+    strsim::osa_distance(&one.replace('_', ""), &other.replace('_', ""))
 }
 
 #[cfg(test)]

@@ -1,5 +1,6 @@
 //! When the certificate of a node and its authority expire. Open connections outlast both, so nothing else tells.
 
+use std::slice;
 use std::time::Duration;
 
 use rustls::client::verify_server_cert_signed_by_trust_anchor;
@@ -28,6 +29,8 @@ pub(crate) struct Expiry {
 impl Expiry {
     /// The dates of a chain that is valid now. Certificates that it does not need do not count.
     pub(crate) fn of(chain: &[CertificateDer<'_>], authorities: &[CertificateDer<'_>]) -> Expiry {
+        // The library reveals a date only in an error. So this verifies the chain in the far future, and goes back to
+        // each date at which a certificate has expired, until the chain is valid.
         let mut certificate = NEVER;
         while let Err(rustls::Error::InvalidCertificate(CertificateError::ExpiredContext {
             not_after, ..
@@ -35,9 +38,11 @@ impl Expiry {
         {
             certificate = not_after.as_secs();
         }
-        let has_signed =
-            |one: &&[CertificateDer<'_>]| verify_chain(chain, one, UnixTime::now().as_secs()).is_ok();
-        let ends = authorities.chunks(1).filter(has_signed).filter_map(|one| not_after(&one[0]));
+        let now = UnixTime::now().as_secs();
+        let signers = authorities
+            .iter()
+            .filter(|authority| verify_chain(chain, slice::from_ref(authority), now).is_ok());
+        let ends = signers.filter_map(|authority| not_after(authority));
         Expiry { certificate, authority: ends.max().unwrap_or(NEVER) }
     }
 
@@ -83,20 +88,32 @@ pub(crate) fn verify_chain(
 ) -> Result<(), rustls::Error> {
     let mut roots = RootCertStore::empty();
     roots.add_parsable_certificates(authorities.iter().cloned());
-    let (own, time) =
-        (ParsedCertificate::try_from(&chain[0])?, UnixTime::since_unix_epoch(Duration::from_secs(second)));
+    let own = ParsedCertificate::try_from(&chain[0])?;
+    let time = UnixTime::since_unix_epoch(Duration::from_secs(second));
     let algorithms = provider().signature_verification_algorithms.all;
     verify_server_cert_signed_by_trust_anchor(&own, &roots, &chain[1..], time, algorithms)
 }
 
 /// Reads the end of a certificate's validity (RFC 5280, 4.1). The TLS library drops that of an authority.
+///
+/// ```text
+/// certificate = [signed part, algorithm, signature]
+/// signed part = [version (optional), serial number, algorithm, issuer, validity, …]
+/// validity    = [not before, not after]
+/// ```
 fn not_after(certificate: &[u8]) -> Option<u64> {
-    let fields = |der: &[u8]| yasna::parse_ber(der, |it| it.collect_sequence_of(|it| it.read_der())).ok();
-    let signed = fields(fields(certificate)?.first()?)?;
-    let has_version =
-        yasna::parse_ber(signed.first()?, |it| it.read_tagged_der()).ok()?.tag() == Tag::context(0);
-    let validity = fields(signed.get(3 + usize::from(has_version))?)?;
-    Some(yasna::parse_ber(validity.get(1)?, read_time).ok()?.try_into().unwrap_or(0))
+    let signed_part = fields_of(fields_of(certificate)?.first()?)?;
+    let first_field = yasna::parse_ber(signed_part.first()?, |reader| reader.read_tagged_der()).ok()?;
+    let has_version = first_field.tag() == Tag::context(0);
+    let validity_index = if has_version { 4 } else { 3 };
+    let validity = fields_of(signed_part.get(validity_index)?)?;
+    let seconds = yasna::parse_ber(validity.get(1)?, read_time).ok()?;
+    Some(seconds.try_into().unwrap_or(0))
+}
+
+/// Splits an ASN.1 sequence into its fields, which stay encoded.
+fn fields_of(sequence: &[u8]) -> Option<Vec<Vec<u8>>> {
+    yasna::parse_ber(sequence, |reader| reader.collect_sequence_of(|field| field.read_der())).ok()
 }
 
 fn read_time(reader: BERReader<'_, '_>) -> ASN1Result<i64> {

@@ -95,13 +95,12 @@ fn explain_certificate(error: &CertificateError, truster: Truster) -> (String, S
         CertificateError::NotValidForNameContext { expected, presented } => {
             let host = expected.to_str();
             let kind = if host.parse::<std::net::IpAddr>().is_ok() { "IP" } else { "DNS" };
-            (
-                match presented.iter().any(|name| bare_name(name) == host) {
-                    true => format!("has {host} as a DNS name, and not as an IP address"),
-                    false => format!("is not for {host}, but for {}", names_in_words(presented)),
-                },
-                format!("use a name that it holds in the URL, or make one with subjectAltName={kind}:{host}"),
-            )
+            let what = if presented.iter().any(|name| bare_name(name) == host) {
+                format!("has {host} as a DNS name, and not as an IP address")
+            } else {
+                format!("is not for {host}, but for {}", names_in_words(presented))
+            };
+            (what, format!("use a name that it holds in the URL, or make one with subjectAltName={kind}:{host}"))
         }
         CertificateError::InvalidPurpose | CertificateError::InvalidPurposeContext { .. } => {
             ("is not meant for servers".to_owned(), "make one with extendedKeyUsage=serverAuth".to_owned())
@@ -140,8 +139,8 @@ fn bare_name(presented: &str) -> &str {
 fn names_in_words(presented: &[String]) -> String {
     const NAMES_MAX: usize = 10;
     // Anybody can have written them, and they go to a log or a terminal.
-    let escaped = |name: &String| bare_name(name).escape_debug().to_string();
-    let names: Vec<String> = presented.iter().take(NAMES_MAX).map(escaped).collect();
+    let names: Vec<String> =
+        presented.iter().take(NAMES_MAX).map(|name| bare_name(name).escape_debug().to_string()).collect();
     match presented.len() {
         0 => "no name at all (its CN does not count)".to_owned(),
         1..=NAMES_MAX => names.join(", "),
