@@ -38,7 +38,7 @@ pub struct RecordedOperation {
 /// Records what all clients of a run do.
 #[derive(Debug, Default)]
 pub struct HistoryRecorder {
-    happenings: Mutex<Vec<HistoryEvent>>,
+    events: Mutex<Vec<HistoryEvent>>,
     clients: AtomicU32,
 }
 
@@ -54,29 +54,29 @@ impl HistoryRecorder {
 
     /// Records that an operation begins now.
     pub fn begin(&self, client: u32, op: Op) -> Begun {
-        let mut happenings = self.happenings.lock().unwrap_or_else(PoisonError::into_inner);
-        happenings.push(HistoryEvent::Begins { client, op });
-        Begun(happenings.len() - 1)
+        let mut events = self.events.lock().unwrap_or_else(PoisonError::into_inner);
+        events.push(HistoryEvent::Begins { client, op });
+        Begun(events.len() - 1)
     }
 
     /// Records that the operation ends now.
     pub fn end(&self, Begun(begun): Begun, result: Result<Outcome, ClientError>) {
-        let mut happenings = self.happenings.lock().unwrap_or_else(PoisonError::into_inner);
-        happenings.push(HistoryEvent::Ends { begun, result });
+        let mut events = self.events.lock().unwrap_or_else(PoisonError::into_inner);
+        events.push(HistoryEvent::Ends { begun, result });
     }
 
     /// All operations so far, by key, each key's in the order in which they began.
     pub fn by_key(&self) -> BTreeMap<Arc<str>, Vec<RecordedOperation>> {
-        let happenings = self.happenings.lock().unwrap_or_else(PoisonError::into_inner);
+        let events = self.events.lock().unwrap_or_else(PoisonError::into_inner);
         let mut results = BTreeMap::new();
-        for (position, happening) in happenings.iter().enumerate() {
-            if let HistoryEvent::Ends { begun, result } = happening {
+        for (position, event) in events.iter().enumerate() {
+            if let HistoryEvent::Ends { begun, result } = event {
                 results.insert(*begun, (position, result.clone()));
             }
         }
         let mut keys: BTreeMap<Arc<str>, Vec<RecordedOperation>> = BTreeMap::new();
-        for (begins, happening) in happenings.iter().enumerate() {
-            if let HistoryEvent::Begins { client, op } = happening {
+        for (begins, event) in events.iter().enumerate() {
+            if let HistoryEvent::Begins { client, op } = event {
                 let ends = results.remove(&begins);
                 let operation = RecordedOperation { client: *client, op: op.clone(), begins, ends };
                 keys.entry(op.key().clone()).or_default().push(operation);

@@ -31,7 +31,7 @@ pub(super) struct Observations {
 impl Watch {
     pub(super) fn start(http: Http, nodes: Vec<ReportedPeer>) -> Watch {
         let seen = Arc::new(Mutex::new(Observations::default()));
-        let task = tokio::spawn(look(http, nodes, seen.clone()));
+        let task = tokio::spawn(poll_leaders(http, nodes, seen.clone()));
         Watch { seen, task }
     }
 
@@ -46,7 +46,7 @@ impl Drop for Watch {
     }
 }
 
-async fn look(http: Http, nodes: Vec<ReportedPeer>, seen: Arc<Mutex<Observations>>) {
+async fn poll_leaders(http: Http, nodes: Vec<ReportedPeer>, seen: Arc<Mutex<Observations>>) {
     loop {
         let view = ClusterView::of(&http, &nodes, ANSWER_TIMEOUT).await;
         {

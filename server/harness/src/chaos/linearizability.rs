@@ -27,13 +27,13 @@ pub fn judge(operations: &[RecordedOperation]) -> HistoryVerdict {
     for event in events(operations) {
         checks.observe(&event);
     }
-    match checks.status(Property::Linearizability).holds() {
-        true if checks.undecided() > 0 => HistoryVerdict::Undecided,
-        true => HistoryVerdict::Linearizable,
-        false => {
-            let first = checks.violations().first();
-            HistoryVerdict::Broken(first.map_or_else(String::new, |(_, violation)| violation.detail.clone()))
-        }
+    if !checks.status(Property::Linearizability).holds() {
+        let detail = checks.violations().first().map(|(_, violation)| violation.detail.clone());
+        HistoryVerdict::Broken(detail.unwrap_or_default())
+    } else if checks.undecided() > 0 {
+        HistoryVerdict::Undecided
+    } else {
+        HistoryVerdict::Linearizable
     }
 }
 
@@ -41,17 +41,21 @@ pub fn judge(operations: &[RecordedOperation]) -> HistoryVerdict {
 fn events(operations: &[RecordedOperation]) -> Vec<Event> {
     let mut kinds = Vec::with_capacity(2 * operations.len());
     for RecordedOperation { client, op, begins, ends } in operations {
-        let (client, request) = (ClientId::new(&format!("c{client}")), *begins as u64);
+        let client = ClientId::new(&format!("c{client}"));
+        let request = *begins as u64;
         kinds.push((*begins, EventKind::Invoke { client: client.clone(), request, op: op.clone() }));
         if let Some((position, result)) = ends {
-            let (op, result) = (op.clone(), result.clone());
+            let op = op.clone();
+            let result = result.clone();
             kinds.push((*position, EventKind::Return { client, request, op, result, served_by: None }));
         }
     }
     kinds.sort_by_key(|(position, _)| *position);
-    let event =
-        |(seq, (_, kind))| Event { seq, at: Micros(seq), cause: None, node: None, term: Term::ZERO, kind };
-    (0..).zip(kinds).map(event).collect()
+    let mut events = Vec::with_capacity(kinds.len());
+    for (seq, (_, kind)) in (0..).zip(kinds) {
+        events.push(Event { seq, at: Micros(seq), cause: None, node: None, term: Term::ZERO, kind });
+    }
+    events
 }
 
 #[cfg(test)]

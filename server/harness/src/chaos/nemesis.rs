@@ -58,6 +58,12 @@ struct Cut {
     direction: &'static str,
 }
 
+impl Cut {
+    fn new(node: &str, peers: &[String], direction: &'static str) -> Cut {
+        Cut { node: node.to_owned(), peers: peers.to_vec(), direction }
+    }
+}
+
 /// How links can be cut. The victim is the leader most of the time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PartitionShape {
@@ -251,35 +257,46 @@ async fn ask(
     }
 }
 
+/// The cuts that give the nodes this shape. The first node in `order` is the victim.
 fn cuts(shape: PartitionShape, order: &[String]) -> Vec<Cut> {
     let minority = ((order.len() - 1) / 2).max(1);
-    let cut = |node: &String, peers: Vec<String>, direction| Cut { node: node.clone(), peers, direction };
-    let others = |node: &String| order.iter().filter(|other| *other != node).cloned().collect::<Vec<_>>();
     match shape {
         PartitionShape::Halves => {
             let (few, many) = order.split_at(minority);
-            few.iter().map(|node| cut(node, many.to_vec(), "both")).collect()
+            few.iter().map(|node| Cut::new(node, many, "both")).collect()
         }
-        PartitionShape::Deaf => vec![cut(&order[0], others(&order[0]), "in")],
-        PartitionShape::Mute => vec![cut(&order[0], others(&order[0]), "out")],
-        PartitionShape::Ring => {
-            let size = order.len();
-            let far = |position: usize| {
-                let apart = |other: usize| (other + size - position) % size;
-                let far = (0..size).filter(|&other| (2..size - 1).contains(&apart(other)));
-                far.map(|other| order[other].clone()).collect::<Vec<_>>()
-            };
-            let all = order.iter().enumerate().map(|(position, node)| cut(node, far(position), "both"));
-            all.filter(|cut| !cut.peers.is_empty()).collect()
-        }
+        PartitionShape::Deaf => vec![Cut::new(&order[0], &order[1..], "in")],
+        PartitionShape::Mute => vec![Cut::new(&order[0], &order[1..], "out")],
+        PartitionShape::Ring => ring_cuts(order),
         PartitionShape::Bridge => {
-            let (one, other) = (&order[..minority], &order[(minority + 1).min(order.len())..]);
-            one.iter()
-                .map(|node| cut(node, other.to_vec(), "both"))
-                .filter(|cut| !cut.peers.is_empty())
-                .collect()
+            // The node at `minority` is the bridge between the two sides.
+            let one_side = &order[..minority];
+            let other_side = order.get(minority + 1..).unwrap_or_default();
+            if other_side.is_empty() {
+                return Vec::new();
+            }
+            one_side.iter().map(|node| Cut::new(node, other_side, "both")).collect()
         }
     }
+}
+
+/// Cuts each node off from all but its two neighbours. The first and the last node are neighbours too.
+fn ring_cuts(order: &[String]) -> Vec<Cut> {
+    let mut cuts = Vec::new();
+    for (position, node) in order.iter().enumerate() {
+        let mut far = Vec::new();
+        for (other_position, other) in order.iter().enumerate() {
+            let one_way = position.abs_diff(other_position);
+            let distance = one_way.min(order.len() - one_way);
+            if distance > 1 {
+                far.push(other.clone());
+            }
+        }
+        if !far.is_empty() {
+            cuts.push(Cut::new(node, &far, "both"));
+        }
+    }
+    cuts
 }
 
 /// Puts the nodes in a random order. The leader comes first most of the time, and always with `at_leader`: only a fault
@@ -307,11 +324,11 @@ fn how_many(nodes: usize, rng: &mut Rng) -> usize {
 }
 
 fn named(targets: &[String], leader: Option<&str>) -> String {
-    let name = |id: &String| match leader == Some(id.as_str()) {
-        true => format!("{id} (the leader)"),
-        false => id.clone(),
-    };
-    targets.iter().map(name).collect::<Vec<_>>().join(", ")
+    let names: Vec<String> = targets
+        .iter()
+        .map(|id| if leader == Some(id.as_str()) { format!("{id} (the leader)") } else { id.clone() })
+        .collect();
+    names.join(", ")
 }
 
 #[cfg(test)]

@@ -9,6 +9,8 @@ use super::nemesis::{ChaosFault, ChaosFaultKind};
 
 /// A run with fewer acknowledged writes than this has shown nothing.
 const WRITES_MIN: u64 = 100;
+/// How many histories that are not linearizable are listed among the problems.
+const BROKEN_SHOWN_MAX: usize = 3;
 
 /// What a run did, and what was wrong.
 #[derive(Clone, Debug, Default, Serialize)]
@@ -103,22 +105,23 @@ impl InjectedFault {
 impl ChaosReport {
     /// Adds what the numbers say is wrong, and decides whether the run was good.
     pub(super) fn close(mut self) -> ChaosReport {
-        let mut wrong = |what: String| self.problems.push(what);
         if !self.read_back.lost.is_empty() {
-            wrong(format!("acknowledged writes are lost: {}", some_of(&self.read_back.lost)));
+            self.problems.push(format!("acknowledged writes are lost: {}", some_of(&self.read_back.lost)));
         }
         if !self.read_back.invented.is_empty() {
-            wrong(format!("there are keys that nobody wrote: {}", some_of(&self.read_back.invented)));
+            self.problems
+                .push(format!("there are keys that nobody wrote: {}", some_of(&self.read_back.invented)));
         }
-        for (key, what) in self.linearizability.broken.iter().take(3) {
-            wrong(format!("the history of {key} is not linearizable: {what}"));
+        for (key, what) in self.linearizability.broken.iter().take(BROKEN_SHOWN_MAX) {
+            self.problems.push(format!("the history of {key} is not linearizable: {what}"));
         }
         if !self.linearizability.undecided.is_empty() {
             let keys = some_of(&self.linearizability.undecided);
-            wrong(format!("the judge could not decide whether these keys are linearizable: {keys}"));
+            self.problems
+                .push(format!("the judge could not decide whether these keys are linearizable: {keys}"));
         }
         if self.nodes_equal == Some(false) {
-            wrong("the nodes do not hold the same in the end".to_owned());
+            self.problems.push("the nodes do not hold the same in the end".to_owned());
         }
         // A run that has found something wrong has shown something in any case.
         if self.problems.is_empty() {
@@ -128,7 +131,7 @@ impl ChaosReport {
         self
     }
 
-    /// Why the run shows nothing, if it does not.
+    /// The reasons why the run proves nothing; empty if it has tested enough.
     fn what_it_lacks(&self) -> Vec<String> {
         let mut lacks = Vec::new();
         if self.faults.is_empty() {

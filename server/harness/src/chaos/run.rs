@@ -28,6 +28,8 @@ const POLL_INTERVAL: Duration = Duration::from_millis(20);
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(2);
 /// Number of keys that are removed at the same time, after a run.
 const SWEEPERS: usize = 16;
+/// Number of keys on one page of a list.
+const PAGE_KEYS: u64 = 1000;
 /// Number of lines that are shown from the log of a node that ended by itself.
 const LOG_LINES: usize = 20;
 
@@ -86,7 +88,7 @@ pub async fn run(
         began: Instant::now(),
         report: ChaosReport { seed: plan.seed, ..ChaosReport::default() },
     };
-    let suffered = run.inject_faults(cluster, plan, progress).await;
+    let injected = run.inject_faults(cluster, plan, progress).await;
     run.report.duration_ms = run.began.elapsed().as_millis() as u64;
     load.stop().await;
     let seen = run.watch.seen();
@@ -101,11 +103,11 @@ pub async fn run(
         refused: load.tally.refused(),
         unknown: load.tally.unknown(),
     };
-    run.tell(progress, "judging the histories");
+    run.report_progress(progress, "judging the histories");
     let keys = load.recorder.by_key();
     run.report.linearizability =
         tokio::task::spawn_blocking(|| judged(keys)).await.context("the judge failed")?;
-    let examined = match suffered {
+    let examined = match injected {
         Ok(()) => run.examine(cluster, plan, &load, progress).await,
         broken_off => broken_off,
     };
@@ -134,7 +136,7 @@ impl ChaosRun {
         let ids: Vec<String> = cluster.nodes().into_iter().map(|node| node.id).collect();
         let mut rng = Rng::stream(plan.seed, u64::MAX);
         let mut to_come = Vec::new();
-        self.served(cluster, "no client was served at the start").await?;
+        self.until_served(cluster, "no client was served at the start").await?;
         while self.began.elapsed() < plan.span || self.report.kills < plan.kills {
             let seen = self.watch.seen();
             // Even a short run has to show what happens when the leader is lost.
@@ -145,7 +147,7 @@ impl ChaosRun {
             }
             let fault = ChaosFault::draw(&to_come, &ids, seen.leader.as_deref(), at_leader, &mut rng);
             to_come.retain(|kind| *kind != fault.kind);
-            self.tell(progress, &fault.what);
+            self.report_progress(progress, &fault.what);
             let mut struck = InjectedFault::new(self.began.elapsed(), &fault);
             let ended_before = self.tally.ended();
             let result = fault.strike(cluster, self.client.http()).await;
@@ -156,7 +158,7 @@ impl ChaosRun {
             let undone = fault.undo(cluster, self.client.http()).await;
             result.and(undone).with_context(|| fault.what.clone())?;
             let over = Instant::now();
-            self.served(cluster, &format!("no client was served after {}", fault.what)).await?;
+            self.until_served(cluster, &format!("no client was served after {}", fault.what)).await?;
             struck.served_after_ms = over.elapsed().as_millis() as u64;
             if fault.kind == ChaosFaultKind::Kill {
                 self.report.kills += fault.targets.len() as u64;
@@ -175,9 +177,9 @@ impl ChaosRun {
         load: &Workload,
         progress: &mut dyn FnMut(&ChaosProgress<'_>),
     ) -> anyhow::Result<()> {
-        self.tell(progress, "waiting until all nodes hold the same");
+        self.report_progress(progress, "waiting until all nodes hold the same");
         self.report.nodes_equal = Some(equal_in_the_end(self.client.http(), &cluster.nodes()).await);
-        self.tell(progress, "reading back what was written");
+        self.report_progress(progress, "reading back what was written");
         let account = load.ledger.compare(&read_back(self.client.clone(), &plan.prefix).await?);
         self.report.read_back =
             ReadBack { acknowledged: account.acknowledged, lost: account.lost, invented: account.invented };
@@ -185,9 +187,10 @@ impl ChaosRun {
     }
 
     /// Waits until a few more writes are acknowledged.
-    async fn served(&self, cluster: &mut LocalCluster, else_what: &str) -> anyhow::Result<()> {
+    async fn until_served(&self, cluster: &mut LocalCluster, failure: &str) -> anyhow::Result<()> {
         const ENOUGH: u64 = 5;
-        let (before, deadline) = (self.tally.writes(), Instant::now() + RECOVERY_MAX);
+        let before = self.tally.writes();
+        let deadline = Instant::now() + RECOVERY_MAX;
         while self.tally.writes() < before + ENOUGH {
             for node in cluster.nodes() {
                 if !cluster.runs(&node.id) {
@@ -196,15 +199,16 @@ impl ChaosRun {
                 }
             }
             if Instant::now() > deadline {
-                bail!("{else_what} within {} s", RECOVERY_MAX.as_secs());
+                bail!("{failure} within {} s", RECOVERY_MAX.as_secs());
             }
             sleep(POLL_INTERVAL).await;
         }
         Ok(())
     }
 
-    fn tell(&self, progress: &mut dyn FnMut(&ChaosProgress<'_>), what: &str) {
-        let (writes, faults) = (self.tally.writes(), self.report.faults.len());
+    fn report_progress(&self, progress: &mut dyn FnMut(&ChaosProgress<'_>), what: &str) {
+        let writes = self.tally.writes();
+        let faults = self.report.faults.len();
         progress(&ChaosProgress { since_start: self.began.elapsed(), writes, faults, what });
     }
 }
@@ -235,7 +239,7 @@ pub async fn read_back(mut client: ClusterClient, prefix: &str) -> anyhow::Resul
     for prefix in Workload::prefixes_of_unique_keys(prefix) {
         let mut cursor: Option<String> = None;
         loop {
-            let page = client.list(&prefix, 1000, cursor.as_deref()).await?;
+            let page = client.list(&prefix, PAGE_KEYS, cursor.as_deref()).await?;
             for item in &page.items {
                 found.insert(item.key.clone(), item.bytes().context("the answer has a key without a value")?);
             }
@@ -255,7 +259,9 @@ pub fn judged(keys: BTreeMap<Arc<str>, Vec<RecordedOperation>>) -> Judged {
         judged.operations += operations.len() as u64;
         match judge(&operations) {
             HistoryVerdict::Linearizable => {}
-            HistoryVerdict::Broken(what) => drop(judged.broken.insert(key.to_string(), what)),
+            HistoryVerdict::Broken(what) => {
+                judged.broken.insert(key.to_string(), what);
+            }
             HistoryVerdict::Undecided => judged.undecided.push(key.to_string()),
         }
     }
@@ -269,7 +275,7 @@ pub fn judged(keys: BTreeMap<Arc<str>, Vec<RecordedOperation>>) -> Judged {
 pub async fn sweep(cluster: &LocalCluster, prefix: &str) -> anyhow::Result<()> {
     let client = cluster.client(RECOVERY_MAX)?;
     loop {
-        let page = client.clone().list(prefix, 1000, None).await?;
+        let page = client.clone().list(prefix, PAGE_KEYS, None).await?;
         if page.items.is_empty() {
             return Ok(());
         }
@@ -278,6 +284,8 @@ pub async fn sweep(cluster: &LocalCluster, prefix: &str) -> anyhow::Result<()> {
             async move { client.delete(&item.key, &WriteCondition::Always).await }
         });
         let results: Vec<_> = futures_util::stream::iter(removals).buffer_unordered(SWEEPERS).collect().await;
-        results.into_iter().collect::<Result<Vec<_>, _>>()?;
+        for result in results {
+            result?;
+        }
     }
 }

@@ -178,33 +178,33 @@ impl Workload {
 struct ClientGroup {
     role: ClientRole,
     name: String,
-    turn: Mutex<GroupKey>,
+    current: Mutex<GroupKey>,
 }
 
 #[derive(Debug, Default)]
 struct GroupKey {
     key: u64,
     operations: u64,
-    doubts: u64,
+    unknown_outcomes: u64,
 }
 
 impl ClientGroup {
     fn new(role: ClientRole, name: String) -> ClientGroup {
-        ClientGroup { role, name, turn: Mutex::default() }
+        ClientGroup { role, name, current: Mutex::default() }
     }
 
     /// Returns the key for the next operation.
     fn key(&self) -> Arc<str> {
-        let mut turn = self.turn.lock().unwrap_or_else(PoisonError::into_inner);
-        turn.operations += 1;
-        if turn.operations > OPERATIONS_PER_KEY || turn.doubts >= UNKNOWN_PER_KEY_MAX {
-            *turn = GroupKey { key: turn.key + 1, operations: 1, doubts: 0 };
+        let mut current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
+        current.operations += 1;
+        if current.operations > OPERATIONS_PER_KEY || current.unknown_outcomes >= UNKNOWN_PER_KEY_MAX {
+            *current = GroupKey { key: current.key + 1, operations: 1, unknown_outcomes: 0 };
         }
-        format!("{}-{}", self.name, turn.key).into()
+        format!("{}-{}", self.name, current.key).into()
     }
 
-    fn doubt(&self) {
-        self.turn.lock().unwrap_or_else(PoisonError::into_inner).doubts += 1;
+    fn count_unknown_outcome(&self) {
+        self.current.lock().unwrap_or_else(PoisonError::into_inner).unknown_outcomes += 1;
     }
 }
 
@@ -230,8 +230,8 @@ impl WorkloadClient {
                 ClientRole::Chain => self.prolong_chain().await,
                 ClientRole::Unique => self.write_unique().await,
             }
-            tokio::time::sleep(Duration::from_millis(self.rng.between(self.pause_ms.0, self.pause_ms.1)))
-                .await;
+            let (least_ms, most_ms) = self.pause_ms;
+            tokio::time::sleep(Duration::from_millis(self.rng.between(least_ms, most_ms))).await;
         }
     }
 
@@ -244,14 +244,14 @@ impl WorkloadClient {
                 let begun = self.recorder.begin(self.id, Op::Set { key: key.clone(), value: value.clone() });
                 let result = self.write(&key, &value, &WriteCondition::Always).await.map(|_| Outcome::Done);
                 self.recorder.end(begun, result.clone());
-                self.after(&result);
+                self.count_write(&result);
             }
             _ => {
                 let begun = self.recorder.begin(self.id, Op::Delete { key: key.clone() });
                 let deleted = self.client.delete(&key, &WriteCondition::Always).await;
-                let result = deleted.map(|_| Outcome::Done).map_err(ending);
+                let result = deleted.map(|_| Outcome::Done).map_err(client_error);
                 self.recorder.end(begun, result.clone());
-                self.after(&result);
+                self.count_write(&result);
             }
         }
     }
@@ -268,7 +268,7 @@ impl WorkloadClient {
         let begun = self.recorder.begin(self.id, op);
         let result = self.write(&key, &value, &condition).await.map(Outcome::Swapped);
         self.recorder.end(begun, result.clone());
-        self.after(&result);
+        self.count_write(&result);
     }
 
     async fn write_unique(&mut self) {
@@ -281,7 +281,7 @@ impl WorkloadClient {
             Err(ClientError::Unknown) => ClientResult::Unknown,
         };
         self.ledger.note(key, value.to_string(), client_result);
-        self.after(&result);
+        self.count_write(&result);
     }
 
     /// Reads the value and its ETag from a node that is drawn at random.
@@ -316,12 +316,8 @@ impl WorkloadClient {
     ) -> Result<bool, ClientError> {
         let value = Bytes::copy_from_slice(value.as_bytes());
         if self.keyed {
-            return self
-                .client
-                .set(key, value, condition)
-                .await
-                .map(|written| written.is_some())
-                .map_err(ending);
+            let receipt = self.client.set(key, value, condition).await.map_err(client_error)?;
+            return Ok(receipt.is_some());
         }
         let request = condition.on(ApiRequest::write_once(Method::PUT, path_of(key), value));
         match self.client.call(&request).await {
@@ -331,7 +327,7 @@ impl WorkloadClient {
             {
                 Ok(false)
             }
-            Err(failure) => Err(ending(failure)),
+            Err(failure) => Err(client_error(failure)),
         }
     }
 
@@ -341,14 +337,14 @@ impl WorkloadClient {
     }
 
     /// Counts a write. If its outcome is unknown, it may still be done later, so the client goes on under a new name.
-    fn after(&mut self, result: &Result<Outcome, ClientError>) {
+    fn count_write(&mut self, result: &Result<Outcome, ClientError>) {
         match result {
             Ok(Outcome::Swapped(false)) => self.tally.count(&self.tally.unmet),
             Ok(_) => self.tally.count(&self.tally.writes),
             Err(ClientError::Rejected) => self.tally.count(&self.tally.refused),
             Err(ClientError::Unknown) => {
                 self.tally.count(&self.tally.unknown);
-                self.group.doubt();
+                self.group.count_unknown_outcome();
                 self.id = self.recorder.new_client();
             }
         }
@@ -356,7 +352,7 @@ impl WorkloadClient {
 }
 
 /// Only a refusal by a node, or a request that never left this machine, certainly had no effect.
-fn ending(failure: CallFailure) -> ClientError {
+fn client_error(failure: CallFailure) -> ClientError {
     match failure {
         CallFailure::Refused(problem) if problem.outcome == ReportedEffect::NotApplied => {
             ClientError::Rejected

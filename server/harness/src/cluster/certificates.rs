@@ -27,7 +27,8 @@ pub fn ca_file(dir: &Path) -> PathBuf {
 
 /// Makes the authority of this cluster, unless it has one.
 pub(super) fn make_authority(dir: &Path, cluster: &str) -> anyhow::Result<()> {
-    let (file, key_file) = (ca_file(dir), ca_file(dir).with_extension("key"));
+    let file = ca_file(dir);
+    let key_file = file.with_extension("key");
     if file.exists() && key_file.exists() {
         return Ok(());
     }
@@ -44,8 +45,7 @@ pub(super) fn make_authority(dir: &Path, cluster: &str) -> anyhow::Result<()> {
 /// Makes a new key and certificate for this node. Returns the flags with which the node uses them.
 pub(super) fn issue(dir: &Path, cluster: &str, id: &str) -> anyhow::Result<[String; 3]> {
     let ca_key_file = ca_file(dir).with_extension("key");
-    let read = || anyhow::Ok(KeyPair::from_pem(&fs::read_to_string(&ca_key_file)?)?);
-    let ca_key = read().with_context(|| {
+    let ca_key = read_key(&ca_key_file).with_context(|| {
         format!(
             "cannot use {}: stop the cluster, remove that file, and start it with --tls",
             ca_key_file.display()
@@ -58,11 +58,16 @@ pub(super) fn issue(dir: &Path, cluster: &str, id: &str) -> anyhow::Result<[Stri
     params.use_authority_key_identifier_extension = true;
     let key = new_key()?;
     let certificate = params.signed_by(&key, &Issuer::new(authority(cluster)?, ca_key))?;
-    let [file, key_file] = ["pem", "key"].map(|kind| dir.join("tls").join(format!("{id}.{kind}")));
+    let file = dir.join("tls").join(format!("{id}.pem"));
+    let key_file = file.with_extension("key");
     write(&key_file, &key.serialize_pem())?;
     write(&file, &certificate.pem())?;
     let flags = [("cert", file), ("key", key_file), ("ca", ca_file(dir))];
     Ok(flags.map(|(kind, file)| format!("--tls-{kind}-file={}", file.display())))
+}
+
+fn read_key(file: &Path) -> anyhow::Result<KeyPair> {
+    Ok(KeyPair::from_pem(&fs::read_to_string(file)?)?)
 }
 
 /// Not the library's default, P-384, with which a handshake takes several times as long.
@@ -88,17 +93,20 @@ fn valid_for(days: u32, name: &str, hosts: &[&str]) -> anyhow::Result<Certificat
     let mut params = CertificateParams::new(hosts.iter().map(|&host| host.to_owned()).collect::<Vec<_>>())?;
     params.distinguished_name.push(DnType::CommonName, name);
     let now = date_time_ymd(1970, 1, 1) + SystemTime::now().duration_since(UNIX_EPOCH)?;
-    (params.not_before, params.not_after) = (now - DAY, now + DAY * days);
+    params.not_before = now - DAY;
+    params.not_after = now + DAY * days;
     Ok(params)
 }
 
 /// Replaces a file with one that only this user may read. A reader finds the whole old or the whole new file.
 fn write(file: &Path, text: &str) -> anyhow::Result<()> {
-    let write = || {
-        let mut draft = tempfile::NamedTempFile::new_in(file.parent().context("it is in no folder")?)?;
-        draft.write_all(text.as_bytes())?;
-        draft.as_file().sync_all()?;
-        anyhow::Ok(draft.persist(file).map(drop)?)
-    };
-    write().with_context(|| format!("cannot write {}", file.display()))
+    write_and_rename(file, text).with_context(|| format!("cannot write {}", file.display()))
+}
+
+fn write_and_rename(file: &Path, text: &str) -> anyhow::Result<()> {
+    let mut draft = tempfile::NamedTempFile::new_in(file.parent().context("it is in no folder")?)?;
+    draft.write_all(text.as_bytes())?;
+    draft.as_file().sync_all()?;
+    draft.persist(file)?;
+    Ok(())
 }

@@ -1,6 +1,7 @@
 //! Additional flags for the nodes of a cluster. Flags that no node would accept are reported once, before any node is
 //! started and before the cluster stores them.
 
+use std::ffi::OsString;
 use std::path::{Path, absolute};
 
 use anyhow::{Context, anyhow, bail};
@@ -36,12 +37,14 @@ pub fn must_be_right(flags: &[String]) -> anyhow::Result<()> {
     make_secret(&secret)?;
     // The flags that each node of a cluster gets anyway, with valid values.
     let usual = ["--id=node-0", "--peers=node-0=http://127.0.0.1:8000", "--cluster=c", "--data=d"];
-    let usual =
-        usual.map(str::to_owned).into_iter().chain([format!("--peer-secret-file={}", secret.display())]);
-    Ok(NodeSettings::load(&parsed(usual.chain(flags.iter().cloned()))?).map(drop)?)
+    let mut all = usual.map(str::to_owned).to_vec();
+    all.push(format!("--peer-secret-file={}", secret.display()));
+    all.extend_from_slice(flags);
+    NodeSettings::load(&parsed(&all)?)?;
+    Ok(())
 }
 
-fn parsed(flags: impl Iterator<Item = String>) -> anyhow::Result<NodeArgs> {
+fn parsed(flags: &[String]) -> anyhow::Result<NodeArgs> {
     let command = NodeArgs::augment_args(Command::new("node").no_binary_name(true).disable_help_flag(true));
     let args = command.try_get_matches_from(flags).and_then(|matches| NodeArgs::from_arg_matches(&matches));
     args.map_err(|error| {
@@ -60,16 +63,21 @@ pub(super) fn is_for_one_start(flag: &str) -> bool {
 /// `--flag=FILE`.
 pub(super) fn for_any_directory(flags: &[String]) -> Vec<String> {
     let mut flags = flags.iter();
-    let mut whole = Vec::new();
+    let mut rewritten = Vec::new();
     while let Some(flag) = flags.next() {
-        let (name, file) = match flag.split_once('=') {
-            Some((name, file)) if OF_FILES.contains(&name) => (name, Some(file)),
-            None if OF_FILES.contains(&flag.as_str()) => (flag.as_str(), flags.next().map(String::as_str)),
-            _ => ("", None),
-        };
-        whole.push(file.map_or(flag.clone(), |file| with_file(name, Path::new(file))));
+        if let Some((name, file)) = flag.split_once('=')
+            && OF_FILES.contains(&name)
+        {
+            rewritten.push(with_file(name, Path::new(file)));
+        } else if OF_FILES.contains(&flag.as_str())
+            && let Some(file) = flags.next()
+        {
+            rewritten.push(with_file(flag, Path::new(file)));
+        } else {
+            rewritten.push(flag.clone());
+        }
     }
-    whole
+    rewritten
 }
 
 /// Returns the token that nodes with these flags require of clients; `None` if they require none. The nodes'
@@ -78,10 +86,13 @@ pub(super) fn for_any_directory(flags: &[String]) -> Vec<String> {
 /// # Errors
 /// If the token cannot be read.
 pub(super) fn token_of_nodes(flags: &[String]) -> anyhow::Result<Option<Token>> {
-    // Nodes are started without this variable, so it is ignored here as well.
-    let environment = |name: &str| std::env::var_os(name).filter(|_| name != TOKEN_VARIABLE);
-    let token = NodeSettings::client_token_of(&parsed(flags.iter().cloned())?, &environment)?;
+    let token = NodeSettings::client_token_of(&parsed(flags)?, &variable_of_nodes)?;
     token.map(|token| as_clients_show_it(&token)).transpose()
+}
+
+/// Looks up an environment variable as the nodes see it. They are started without [`TOKEN_VARIABLE`].
+fn variable_of_nodes(name: &str) -> Option<OsString> {
+    if name == TOKEN_VARIABLE { None } else { std::env::var_os(name) }
 }
 
 /// Reads the token in this file.

@@ -71,14 +71,18 @@ impl ManifestNode {
     }
 
     fn is_port_open(&self) -> bool {
-        // The queue of a paused listener may be full.
-        let connected =
-            TcpStream::connect_timeout(&(Ipv4Addr::LOCALHOST, self.port).into(), Duration::from_secs(1));
-        connected.err().is_none_or(|error| error.kind() == ErrorKind::TimedOut)
+        match TcpStream::connect_timeout(&(Ipv4Addr::LOCALHOST, self.port).into(), Duration::from_secs(1)) {
+            Ok(_) => true,
+            // The queue of a paused listener may be full.
+            Err(error) => error.kind() == ErrorKind::TimedOut,
+        }
     }
 
-    /// Finds the process that holds the node's data directory. The recorded one counts without that only while it starts
-    /// or ends, with a closed port: a copy of a manifest names the processes of its original.
+    /// Replaces the recorded process with the one that has locked the node's data directory.
+    ///
+    /// The record alone cannot be trusted: in a copied directory, it names a process of the original. If nobody holds
+    /// the lock, a recorded process that runs is kept only if it may be just starting or ending: its port is closed,
+    /// and the lock file does not name it.
     fn find_process(&mut self, dir: &Path) {
         let mut has_had_lock = false;
         let holder = holder_of(&dir.join(&self.id), |pid| {
@@ -99,9 +103,16 @@ impl ManifestNode {
 impl Manifest {
     /// Describes a new cluster with one node for each of these ports.
     pub(super) fn new(cluster: String, ports: &[u16]) -> Manifest {
-        let member =
-            |(number, &port)| ManifestNode { id: format!("node-{number}"), port, tls: false, process: None };
-        let nodes = ports.iter().enumerate().map(member).collect();
+        let nodes = ports
+            .iter()
+            .enumerate()
+            .map(|(number, &port)| ManifestNode {
+                id: format!("node-{number}"),
+                port,
+                tls: false,
+                process: None,
+            })
+            .collect();
         Manifest { version: VERSION, cluster, formed: false, flags: Vec::new(), nodes }
     }
 
@@ -149,7 +160,9 @@ impl Manifest {
         }
         // An earlier version stored such flags.
         manifest.flags.retain(|flag| !flags::is_for_one_start(flag));
-        manifest.nodes.iter_mut().for_each(|node| node.find_process(dir));
+        for node in &mut manifest.nodes {
+            node.find_process(dir);
+        }
         Ok(manifest)
     }
 
@@ -243,8 +256,9 @@ impl Manifest {
 
     /// The nodes in the form that `mini-raft node --peers` takes.
     pub(super) fn peers_argument(&self) -> String {
-        let peer = |member: &ManifestNode| format!("{}={}", member.id, member.url());
-        self.nodes.iter().map(peer).collect::<Vec<_>>().join(",")
+        let peers: Vec<String> =
+            self.nodes.iter().map(|node| format!("{}={}", node.id, node.url())).collect();
+        peers.join(",")
     }
 }
 

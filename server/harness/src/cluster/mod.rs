@@ -122,10 +122,16 @@ impl LocalCluster {
     }
 
     fn with(manifest: Manifest, dir: &Path, program: &Path, lock: File) -> LocalCluster {
-        let (dir, program) = (dir.to_owned(), program.to_owned());
-        let (children, log_begins) = (Vec::new(), BTreeMap::new());
-        let (flags, is_first_start) = (Vec::new(), false);
-        LocalCluster { dir, manifest, program, children, log_begins, flags, is_first_start, lock }
+        LocalCluster {
+            dir: dir.to_owned(),
+            manifest,
+            program: program.to_owned(),
+            children: Vec::new(),
+            log_begins: BTreeMap::new(),
+            flags: Vec::new(),
+            is_first_start: false,
+            lock,
+        }
     }
 
     /// Makes nodes require the token in this file of clients, from their next start on, whichever command starts them.
@@ -168,7 +174,9 @@ impl LocalCluster {
         if tls {
             certificates::make_authority(&self.dir, &self.manifest.cluster)?;
         }
-        self.manifest.nodes.iter_mut().for_each(|node| node.tls = tls);
+        for node in &mut self.manifest.nodes {
+            node.tls = tls;
+        }
         self.manifest.save(&self.dir)
     }
 
@@ -208,8 +216,10 @@ impl LocalCluster {
     /// # Errors
     /// If the token or the authority cannot be read.
     pub fn http(&self) -> anyhow::Result<Http> {
-        let authorities =
-            self.ca_file().map_or_else(|| Ok(Authorities::none()), |file| authorities_in(&file))?;
+        let authorities = match self.ca_file() {
+            Some(file) => authorities_in(&file)?,
+            None => Authorities::none(),
+        };
         Ok(Http::with(self.manifest.client_token()?, authorities))
     }
 
@@ -224,14 +234,14 @@ impl LocalCluster {
     /// # Errors
     /// If there is no such node, it does not run, or the system refuses.
     pub fn signal(&mut self, id: &str, signal: Signal) -> anyhow::Result<()> {
-        if !self.reach(id, signal)? {
+        if !self.signal_if_running(id, signal)? {
             bail!("{id} does not run");
         }
         Ok(())
     }
 
     /// Sends a signal to the node's process if it runs, and returns whether it does.
-    fn reach(&mut self, id: &str, signal: Signal) -> anyhow::Result<bool> {
+    fn signal_if_running(&mut self, id: &str, signal: Signal) -> anyhow::Result<bool> {
         self.reap();
         match &self.member(id)?.process {
             Some(process) => process.signal(signal).with_context(|| format!("cannot signal {id}")),
@@ -253,7 +263,9 @@ impl LocalCluster {
     /// # Errors
     /// If one of the nodes does not exist, or does not end.
     pub async fn kill_together(&mut self, ids: &[String]) -> anyhow::Result<()> {
-        ids.iter().try_for_each(|id| self.signal(id, Signal::Kill))?;
+        for id in ids {
+            self.signal(id, Signal::Kill)?;
+        }
         for id in ids {
             self.ended(id).await?;
         }
@@ -280,37 +292,13 @@ impl LocalCluster {
             bail!("{id} runs already");
         }
         must_be_free(&member)?;
-        let data = self.data_of(&member.id);
-        let tls =
-            member.tls.then(|| certificates::issue(&self.dir, &self.manifest.cluster, id)).transpose()?;
+        let mut command = self.command_for(&member)?;
         let log = private::options()
             .append(true)
             .open(self.log_file(&member.id))
             .with_context(|| format!("cannot write the log of {id}"))?;
         let log_begins = log.metadata().map_or(0, |log| log.len());
-        let mut command = Command::new(&self.program);
-        // Ctrl-C at the terminal ends this command, but not the cluster.
-        os::detach(&mut command);
-        // The nodes share this machine's memory. A flag overrides this variable, but a file of settings does not.
-        let flags = || self.manifest.flags.iter().chain(&self.flags);
-        if std::env::var_os(QUOTA_VARIABLE).is_none() && !flags().any(|flag| flag.starts_with("--config")) {
-            command.env(QUOTA_VARIABLE, quota_for_one_of(self.manifest.nodes.len()).to_string());
-        }
         let child = command
-            .arg("node")
-            .args(["--id", &member.id])
-            .args(["--listen", member.url().authority()])
-            .args(["--peers", &self.manifest.peers_argument()])
-            .args(["--cluster", &self.manifest.cluster])
-            .arg("--data")
-            .arg(data)
-            .arg("--peer-secret-file")
-            .arg(self.dir.join("secret"))
-            .args(if self.is_first_start { &["--new-cluster"][..] } else { &[] })
-            .args(tls.iter().flatten())
-            .args(flags())
-            // The cluster's flags name the token of its nodes. This variable may name the token of another cluster.
-            .env_remove(TOKEN_VARIABLE)
             .stdin(Stdio::null())
             .stdout(log.try_clone().context("cannot write the log")?)
             .stderr(log)
@@ -322,6 +310,40 @@ impl LocalCluster {
         self.log_begins.insert(id.to_owned(), log_begins);
         self.manifest.member_mut(id).expect("it was there").process = Some(process);
         self.manifest.save(&self.dir)
+    }
+
+    /// The command that runs this node. With TLS, this also issues a new certificate for the node.
+    fn command_for(&self, member: &ManifestNode) -> anyhow::Result<Command> {
+        let mut command = Command::new(&self.program);
+        // Ctrl-C at the terminal ends this program, but not the cluster.
+        os::detach(&mut command);
+        command
+            .arg("node")
+            .args(["--id", &member.id])
+            .args(["--listen", member.url().authority()])
+            .args(["--peers", &self.manifest.peers_argument()])
+            .args(["--cluster", &self.manifest.cluster])
+            .arg("--data")
+            .arg(self.data_of(&member.id))
+            .arg("--peer-secret-file")
+            .arg(self.dir.join("secret"));
+        if self.is_first_start {
+            command.arg("--new-cluster");
+        }
+        if member.tls {
+            command.args(certificates::issue(&self.dir, &self.manifest.cluster, &member.id)?);
+        }
+        command.args(&self.manifest.flags).args(&self.flags);
+
+        // The nodes share this machine's memory. A flag overrides this variable, but a file of settings does not.
+        let has_config =
+            self.manifest.flags.iter().chain(&self.flags).any(|flag| flag.starts_with("--config"));
+        if std::env::var_os(QUOTA_VARIABLE).is_none() && !has_config {
+            command.env(QUOTA_VARIABLE, quota_for_one_of(self.manifest.nodes.len()).to_string());
+        }
+        // The cluster's flags name the token of its nodes. This variable may name the token of another cluster.
+        command.env_remove(TOKEN_VARIABLE);
+        Ok(command)
     }
 
     /// Returns the last lines of the node's log, at most `lines_max`.
@@ -404,20 +426,18 @@ fn must_be_free(member: &ManifestNode) -> anyhow::Result<()> {
 fn port_must_be_free(id: &str, port: u16, mend: &str) -> anyhow::Result<()> {
     // A node whose directory was removed may still hold the port, but ends within this time.
     const WAIT_MAX: Duration = Duration::from_millis(1500);
-    let (began, mut bound) = (Instant::now(), TcpListener::bind((Ipv4Addr::LOCALHOST, port)));
-    while bound.as_ref().is_err_and(|error| error.kind() == io::ErrorKind::AddrInUse)
-        && began.elapsed() < WAIT_MAX
-    {
-        thread::sleep(Duration::from_millis(50));
-        bound = TcpListener::bind((Ipv4Addr::LOCALHOST, port));
-    }
-    match bound {
-        Ok(_) => Ok(()),
-        Err(error) if error.kind() == io::ErrorKind::AddrInUse => {
-            bail!("port {port} of {id} is in use by another program: {mend}")
+    const POLL_INTERVAL: Duration = Duration::from_millis(50);
+    let began = Instant::now();
+    while let Err(error) = TcpListener::bind((Ipv4Addr::LOCALHOST, port)) {
+        if error.kind() != io::ErrorKind::AddrInUse {
+            return Err(error).context(format!("port {port} of {id} cannot be listened on"));
         }
-        Err(error) => Err(error).context(format!("port {port} of {id} cannot be listened on")),
+        if began.elapsed() >= WAIT_MAX {
+            bail!("port {port} of {id} is in use by another program: {mend}");
+        }
+        thread::sleep(POLL_INTERVAL);
     }
+    Ok(())
 }
 
 fn end_of_file(path: &Path, from: u64, lines_max: usize) -> io::Result<String> {

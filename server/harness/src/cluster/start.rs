@@ -8,13 +8,15 @@ use anyhow::{Context, bail};
 use hyper::StatusCode;
 use mini_raft_cli::process::Signal;
 use mini_raft_node::client::view::{ClusterView, LOST_MAJORITY, NodeAnswer};
-use mini_raft_node::client::{ApiRequest, NodeStatus, ReportedLoading, ReportedPeer};
+use mini_raft_node::client::{ApiRequest, Http, NodeStatus, ReportedLoading, ReportedPeer};
 use serde::Serialize;
 use tokio::time::{Instant, sleep};
 
 use super::manifest::Manifest;
 use super::{LocalCluster, must_be_free, port_must_be_free, stop_command};
 
+const DEFAULT_NODES: u16 = 5;
+const DEFAULT_BASE_PORT: u16 = 8000;
 /// Delay between two checks whether the nodes serve requests.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 const ANSWER_TIMEOUT: Duration = Duration::from_millis(500);
@@ -87,7 +89,8 @@ impl StartDeadline {
     fn ends(&mut self, view: &ClusterView, now: Instant) -> bool {
         let loaded: Vec<_> = view.loading().map(|(id, how_far)| (id.to_owned(), how_far.clone())).collect();
         if loaded != self.loaded {
-            (self.deadline, self.loaded) = (now + self.within, loaded);
+            self.deadline = now + self.within;
+            self.loaded = loaded;
         }
         now >= self.deadline
     }
@@ -99,7 +102,13 @@ struct Attempt {
     started: Vec<String>,
     failed: Vec<Failed>,
     /// Whether the nodes with their data are no majority. Then they keep running, and serve stale reads.
-    is_for_rescue: bool,
+    has_lost_majority: bool,
+}
+
+impl Attempt {
+    fn has_failed(&self, id: &str) -> bool {
+        self.failed.iter().any(|failed| failed.id == id)
+    }
 }
 
 impl LocalCluster {
@@ -118,7 +127,8 @@ impl LocalCluster {
         within: Duration,
         progress: &mut dyn FnMut(&str),
     ) -> anyhow::Result<Started> {
-        let (began, mut attempt) = (Instant::now(), Attempt::default());
+        let began = Instant::now();
+        let mut attempt = Attempt::default();
         for member in self.manifest.nodes.iter().filter(|member| !member.is_running()) {
             match must_be_free(member) {
                 // The first start of a cluster needs all its nodes.
@@ -130,9 +140,10 @@ impl LocalCluster {
             }
         }
         self.running_nodes_must_let_us_in().await?;
+        self.is_first_start = !self.manifest.formed;
         // Saved before any process runs: a node may take part in the cluster, and vote, even if this program is killed
         // meanwhile.
-        self.is_first_start = !std::mem::replace(&mut self.manifest.formed, true);
+        self.manifest.formed = true;
         self.manifest.save(&self.dir)?;
         let reached = self.until_most_follow(&mut attempt, within, progress).await;
         self.is_first_start = false;
@@ -142,7 +153,7 @@ impl LocalCluster {
                 let Attempt { started, failed, .. } = attempt;
                 Ok(Started { started, failed, view, took })
             }
-            Err(error) if attempt.is_for_rescue => Err(error),
+            Err(error) if attempt.has_lost_majority => Err(error),
             Err(error) => {
                 for id in &attempt.started {
                     // A node that has ended by itself cannot be signalled, which does not matter here.
@@ -157,7 +168,8 @@ impl LocalCluster {
     /// Fails if a running node refuses the cluster's token. The token's file may have changed since the node was
     /// started.
     async fn running_nodes_must_let_us_in(&self) -> anyhow::Result<()> {
-        let (http, status) = (self.http()?, ApiRequest::get("/v1/status".to_owned()));
+        let http = self.http()?;
+        let status = ApiRequest::get("/v1/status".to_owned());
         for member in self.manifest.nodes.iter().filter(|member| member.is_running()) {
             let reply = http.ask(&member.url(), &status, ANSWER_TIMEOUT).await;
             if reply.is_ok_and(|reply| reply.status == StatusCode::UNAUTHORIZED) {
@@ -172,6 +184,8 @@ impl LocalCluster {
         Ok(())
     }
 
+    /// Starts the nodes, and waits until all follow a leader. When the time is over, a ready leader is enough, and the
+    /// nodes that are late count as failed.
     async fn until_most_follow(
         &mut self,
         attempt: &mut Attempt,
@@ -185,27 +199,23 @@ impl LocalCluster {
         loop {
             self.start_what_does_not_run(attempt)?;
             self.others_must_be_a_majority(attempt)?;
-            // If a node's port is in use, another program would answer. So this node is not asked.
-            let is_left_out = |node: &ReportedPeer| attempt.failed.iter().any(|failed| failed.id == node.id);
-            let (left_out, nodes): (Vec<ReportedPeer>, Vec<ReportedPeer>) =
-                self.nodes().into_iter().partition(is_left_out);
-            let mut view = ClusterView::of(&http, &nodes, ANSWER_TIMEOUT).await;
-            let silent = |node| NodeAnswer { node, status: Err("it is left out".to_owned()) };
-            view.nodes.extend(left_out.into_iter().map(silent));
-            let view = view.with_other_members(&http, ANSWER_TIMEOUT).await;
+            let view = self.view_during(attempt, &http).await;
             let is_down = !view.has_ready_leader();
             let late = late(&view, &attempt.failed);
             if !is_down && late.is_empty() {
                 return Ok(view);
             }
             // At first, it is no news that a node does not answer.
-            progress(&match late.first().filter(|_| began.elapsed() >= ANSWER_TIMEOUT) {
-                Some(Failed { id, why }) => format!("{}; waiting for {id}: {why}", describe_progress(&view)),
-                None => describe_progress(&view),
-            });
+            if let Some(Failed { id, why }) = late.first()
+                && began.elapsed() >= ANSWER_TIMEOUT
+            {
+                progress(&format!("{}; waiting for {id}: {why}", describe_progress(&view)));
+            } else {
+                progress(&describe_progress(&view));
+            }
             if deadline.ends(&view, Instant::now()) {
                 if is_down {
-                    attempt.is_for_rescue = view.has_lost_its_majority();
+                    attempt.has_lost_majority = view.has_lost_its_majority();
                     let failed = in_words(&attempt.failed);
                     bail!("the cluster did not get ready in time: {}\n{failed}", what_is_missing(&view));
                 }
@@ -214,6 +224,17 @@ impl LocalCluster {
             }
             sleep(POLL_INTERVAL).await;
         }
+    }
+
+    /// Asks for the status of all nodes but those that have failed, at whose ports another program may answer.
+    async fn view_during(&self, attempt: &Attempt, http: &Http) -> ClusterView {
+        let (left_out, nodes): (Vec<ReportedPeer>, Vec<ReportedPeer>) =
+            self.nodes().into_iter().partition(|node| attempt.has_failed(&node.id));
+        let mut view = ClusterView::of(http, &nodes, ANSWER_TIMEOUT).await;
+        for node in left_out {
+            view.nodes.push(NodeAnswer { node, status: Err("it is left out".to_owned()) });
+        }
+        view.with_other_members(http, ANSWER_TIMEOUT).await
     }
 
     fn others_must_be_a_majority(&self, attempt: &Attempt) -> anyhow::Result<()> {
@@ -228,7 +249,7 @@ impl LocalCluster {
         self.reap();
         let missing = self.manifest.nodes.iter().filter(|member| !member.is_running());
         for id in missing.map(|member| member.id.clone()).collect::<Vec<_>>() {
-            if attempt.failed.iter().any(|failed| failed.id == id) {
+            if attempt.has_failed(&id) {
                 continue;
             }
             if attempt.started.contains(&id) {
@@ -243,7 +264,8 @@ impl LocalCluster {
     }
 
     fn how_it_ended(&self, id: &str) -> String {
-        let (log, file) = (self.end_of_last_log(id, LOG_LINES), self.log_file(id));
+        let log = self.end_of_last_log(id, LOG_LINES);
+        let file = self.log_file(id);
         format!("it has ended; the end of its log, {}:\n{log}", file.display())
     }
 
@@ -256,7 +278,8 @@ impl LocalCluster {
         deadline: Instant,
         progress: &mut dyn FnMut(&str),
     ) -> anyhow::Result<ClusterView> {
-        let (http, nodes) = (self.http()?, self.nodes());
+        let http = self.http()?;
+        let nodes = self.nodes();
         loop {
             let view = ClusterView::of(&http, &nodes, ANSWER_TIMEOUT).await;
             if view.all_follow() && view.answers().count() == nodes.len() {
@@ -295,8 +318,8 @@ impl ClusterShape {
     }
 
     fn ports(&self) -> anyhow::Result<Vec<u16>> {
-        let count = self.nodes.unwrap_or(5);
-        match self.base_port.unwrap_or(8000) {
+        let count = self.nodes.unwrap_or(DEFAULT_NODES);
+        match self.base_port.unwrap_or(DEFAULT_BASE_PORT) {
             0 => free_ports(count),
             base => {
                 let last = base.checked_add(count - 1).with_context(|| {
@@ -310,7 +333,8 @@ impl ClusterShape {
     /// Fails if the existing cluster has another shape. A cluster keeps its shape, so a user who asks for another one
     /// probably means another cluster.
     pub(super) fn must_fit(&self, manifest: &Manifest, dir: &Path) -> anyhow::Result<()> {
-        let (count, base) = (manifest.nodes.len(), manifest.nodes[0].port);
+        let count = manifest.nodes.len();
+        let base = manifest.nodes[0].port;
         let fits = self.nodes.is_none_or(|wanted| usize::from(wanted) == count)
             && self.base_port.is_none_or(|wanted| wanted == base);
         if !fits {
@@ -332,13 +356,15 @@ fn free_ports(count: u16) -> anyhow::Result<Vec<u16>> {
     for _ in 0..TRIES {
         if listeners.len() == usize::from(count) {
             // All listeners are open at the same time, so their ports differ.
-            let port = |listener: &TcpListener| listener.local_addr().map(|address| address.port());
-            return listeners.iter().map(port).collect::<Result<_, _>>().context("there are no free ports");
+            let ports = listeners.iter().map(|listener| listener.local_addr().map(|address| address.port()));
+            return ports.collect::<Result<_, _>>().context("there are no free ports");
         }
         let mut random = [0; 2];
         getrandom::fill(&mut random).context("the system gives no random bytes")?;
         let port = FREE_PORT_MIN + u16::from_le_bytes(random) % (FREE_PORT_MAX - FREE_PORT_MIN);
-        listeners.extend(TcpListener::bind((Ipv4Addr::LOCALHOST, port)));
+        if let Ok(listener) = TcpListener::bind((Ipv4Addr::LOCALHOST, port)) {
+            listeners.push(listener);
+        }
     }
     bail!("there are no {count} free ports from {FREE_PORT_MIN} to {FREE_PORT_MAX}")
 }
@@ -350,7 +376,18 @@ fn in_words(failed: &[Failed]) -> String {
 /// Returns the nodes that do not answer, are about to end, are still loading, or do not follow the leader although they
 /// should. Skips those in `left_out`.
 fn late(view: &ClusterView, left_out: &[Failed]) -> Vec<Failed> {
-    let why = |node: &NodeAnswer| match &node.status {
+    let mut late = Vec::new();
+    for answer in &view.nodes {
+        let is_left_out = left_out.iter().any(|failed| failed.id == answer.node.id);
+        if !is_left_out && let Some(why) = why_late(view, answer) {
+            late.push(Failed { id: answer.node.id.clone(), why });
+        }
+    }
+    late
+}
+
+fn why_late(view: &ClusterView, answer: &NodeAnswer) -> Option<String> {
+    match &answer.status {
         Err(why) => Some(why.clone()),
         Ok(status) if status.stopping => Some("it is about to end".to_owned()),
         Ok(NodeStatus { contradiction: Some(why), .. }) => Some(why.clone()),
@@ -359,13 +396,12 @@ fn late(view: &ClusterView, left_out: &[Failed]) -> Vec<Failed> {
             Some(format!("it does not follow the leader: it is a {} in term {}", status.role, status.term))
         }
         Ok(_) => None,
-    };
-    let nodes = view.nodes.iter().filter(|node| left_out.iter().all(|it| it.id != node.node.id));
-    nodes.filter_map(|node| Some(Failed { id: node.node.id.clone(), why: why(node)? })).collect()
+    }
 }
 
 fn describe_progress(view: &ClusterView) -> String {
-    let full: Vec<&str> = view.answers().filter(|it| it.disk_full).map(|it| it.id.as_str()).collect();
+    let full: Vec<&str> =
+        view.answers().filter(|status| status.disk_full).map(|status| status.id.as_str()).collect();
     if !full.is_empty() {
         return format!("there is no room on the disk of {}", full.join(", "));
     }
@@ -378,7 +414,8 @@ fn describe_progress(view: &ClusterView) -> String {
             return format!("{} nodes are loading their data, the slowest has {least} %", several.len());
         }
     }
-    let (answering, all) = (view.answers().count(), view.nodes.len());
+    let answering = view.answers().count();
+    let all = view.nodes.len();
     match view.leader() {
         Some(leader) => {
             format!("{answering} of {all} nodes answer, {} leads in term {}", leader.id, leader.term)

@@ -33,9 +33,9 @@ impl LocalCluster {
         let mut stopped = Stopped::default();
         let ids: Vec<String> = self.manifest.nodes.iter().map(|member| member.id.clone()).collect();
         for id in ids {
-            if self.reach(&id, Signal::Terminate)? {
+            if self.signal_if_running(&id, Signal::Terminate)? {
                 // A paused process receives the signal only when it goes on.
-                self.reach(&id, Signal::Continue)?;
+                self.signal_if_running(&id, Signal::Continue)?;
                 stopped.stopped.push(id);
             } else {
                 stopped.not_running.push(id);
@@ -46,7 +46,7 @@ impl LocalCluster {
             sleep(POLL_INTERVAL).await;
         }
         for id in stopped.stopped.clone() {
-            if self.reach(&id, Signal::Kill)? {
+            if self.signal_if_running(&id, Signal::Kill)? {
                 self.ended(&id).await?;
                 stopped.stopped.retain(|other| *other != id);
                 stopped.killed.push(id);

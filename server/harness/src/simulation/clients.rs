@@ -10,7 +10,7 @@ use tokio::sync::watch::Receiver;
 use tokio::task::{JoinHandle, JoinSet};
 use tokio::time::{Instant, sleep, timeout};
 
-use super::addresses::url_of;
+use super::addresses::node_url;
 use super::cluster::Console;
 use super::fault::SimulatedFault;
 use super::feed_reader::read_feed;
@@ -18,6 +18,7 @@ use super::operator::{COMMAND_MAX, Operator, admit_all, operate};
 use super::plain::PlainClient;
 use super::plan::{SimulationPlan, pick};
 use super::reference::SharedReference;
+use super::streams;
 use super::watchers::{SharedPosition, Watcher};
 use crate::chaos::history::HistoryRecorder;
 use crate::chaos::run::{equal_in_the_end, read_back};
@@ -25,12 +26,14 @@ use crate::chaos::workload::{Workload, WorkloadPace};
 
 /// How long the cluster may take to serve clients after the last fault has ended.
 const RECOVERY_MAX: Duration = Duration::from_secs(60);
+/// How many writes must be acknowledged after the last fault until the cluster counts as serving again.
+const WRITES_AFTER_FAULTS: u64 = 5;
 /// Clients in a group. They are few: the search is for rare orders of events, and not for a high load.
 const CLIENTS_MAX: u64 = 2;
 /// The slice of time when the load has ended. Slices in which nothing happens would take most of the processor.
 const QUIET_SLICE_MS: u64 = 8;
 const PREFIX: &str = "sim/";
-/// How many clients are not ours.
+/// How many clients speak plain HTTP, without the project's client.
 const PLAIN_CLIENTS: u64 = 3;
 /// How many clients watch for changes.
 const WATCHERS: u64 = 3;
@@ -52,9 +55,9 @@ pub(super) struct Seen {
 
 /// The names and addresses of the nodes with which the cluster begins.
 pub(super) fn peers_of(plan: &SimulationPlan) -> Vec<ReportedPeer> {
-    let peer =
-        |number| ReportedPeer { id: format!("node-{number}"), url: url_of(number).parse().expect("a URL") };
-    (0..plan.nodes).map(peer).collect()
+    (0..plan.nodes)
+        .map(|number| ReportedPeer { id: format!("node-{number}"), url: node_url(number) })
+        .collect()
 }
 
 /// Uses the cluster until `healed` says that the last fault has ended, and then checks what it holds.
@@ -66,28 +69,31 @@ pub(super) async fn use_cluster(
     result: Arc<Mutex<Seen>>,
 ) {
     let mut clients = Clients::start(&plan, reference);
-    let operator = plan.is_operated.then(|| {
-        let (http, urls) = (clients.client.http().with_new_connections(), clients.client.nodes().to_vec());
-        let client = ClusterClient::over(http, urls, COMMAND_MAX);
-        tokio::spawn(operate(client, clients.peers.clone(), Rng::stream(plan.seed, 200)))
-    });
-    let jobs = {
-        let reference = clients.reference.clone();
-        let operator = Operator::new(plan, console.clone(), reference.clone(), healed.clone());
-        // A failure ends the run at once: the operator may have left the cluster without a majority.
-        let report = move |why| reference.lock().problems.push(format!("{why:#}"));
-        tokio::spawn(async move { operator.work().await.map_err(report).ok() })
-    };
-    // This ends only with the run.
+    let routine = if plan.is_operated { Some(clients.start_routine_operator(plan.seed)) } else { None };
+    let operator = Operator::new(plan, console.clone(), clients.reference.clone(), healed.clone());
+    let jobs = tokio::spawn(do_jobs(operator, clients.reference.clone()));
+    // The wait cannot fail: the sender lives as long as the run.
     drop(healed.wait_for(|healed| *healed).await);
-    if let Some(operator) = operator {
-        operator.abort();
+    if let Some(routine) = routine {
+        routine.abort();
     }
     let mut seen = Seen { recorder: clients.load.recorder.clone(), ..Seen::default() };
     seen.problem = clients.check(&mut seen, &console, jobs).await.err().map(|why| format!("{why:#}"));
     let tally = &clients.load.tally;
     seen.answered = tally.writes() + tally.unmet() + tally.reads();
     *result.lock().unwrap_or_else(PoisonError::into_inner) = seen;
+}
+
+/// Lets the operator work. A failure is reported at once, which ends the run: the operator may have left the cluster
+/// without a majority.
+async fn do_jobs(operator: Operator, reference: SharedReference) -> Option<Operator> {
+    match operator.work().await {
+        Ok(operator) => Some(operator),
+        Err(why) => {
+            reference.lock().problems.push(format!("{why:#}"));
+            None
+        }
+    }
 }
 
 struct Clients {
@@ -106,35 +112,47 @@ struct Clients {
 
 impl Clients {
     fn start(plan: &SimulationPlan, reference: SharedReference) -> Clients {
-        let (seed, peers) = (plan.seed, peers_of(plan));
-        let urls: Vec<NodeUrl> =
-            (0..plan.machines).map(|machine| url_of(machine).parse().expect("a URL")).collect();
+        let seed = plan.seed;
+        let peers = peers_of(plan);
+        let urls: Vec<NodeUrl> = (0..plan.machines).map(node_url).collect();
         let client = ClusterClient::new(urls.clone(), RECOVERY_MAX);
         let pace = WorkloadPace { clients_max: CLIENTS_MAX, pause_ms: plan.pause_ms };
         let load = Workload::start(&client, PREFIX, seed, pace);
         let mut watching = JoinSet::new();
-        let watch = |number| {
-            let (position, rng) = (SharedPosition::default(), Rng::stream(seed, 100 + number));
-            let (plan, reference) = (plan.clone(), reference.clone());
-            watching.spawn(Watcher { plan, reference, position: position.clone(), rng }.run());
-            position
-        };
-        let watchers = (0..WATCHERS).map(watch).collect();
-        let mut plain = PlainClient::new(plan.clone(), reference.clone(), Rng::stream(seed, 300));
+        let mut watchers = Vec::new();
+        for number in 0..WATCHERS {
+            let watcher = Watcher {
+                plan: plan.clone(),
+                reference: reference.clone(),
+                position: SharedPosition::default(),
+                rng: Rng::stream(seed, streams::FIRST_WATCHER + number),
+            };
+            watchers.push(watcher.position.clone());
+            watching.spawn(watcher.run());
+        }
+        let mut plain =
+            PlainClient::new(plan.clone(), reference.clone(), Rng::stream(seed, streams::PLAIN_CLIENTS));
         let mut others = JoinSet::new();
         for _ in 0..PLAIN_CLIENTS {
             others.spawn(plain.another().run());
         }
         others.spawn(plain.another().send_crowds());
-        for stall in plan.strikes.iter().filter(|it| matches!(it.fault, SimulatedFault::Stall { .. })) {
+        for stall in plan.strikes.iter().filter(|strike| matches!(strike.fault, SimulatedFault::Stall { .. }))
+        {
             others.spawn(plain.another().send_patient_writes(stall.at_ms));
         }
         if plan.is_recorded {
-            let mut rng = Rng::stream(seed, 400);
+            let mut rng = Rng::stream(seed, streams::FEED_READER);
             let node = pick(&mut rng, &urls).clone();
             others.spawn(read_feed(client.http().with_new_connections(), node, reference.clone(), rng));
         }
         Clients { peers, reference, client, plain, load, others, watchers, watching }
+    }
+
+    fn start_routine_operator(&self, seed: u64) -> JoinHandle<()> {
+        let http = self.client.http().with_new_connections();
+        let client = ClusterClient::over(http, self.client.nodes().to_vec(), COMMAND_MAX);
+        tokio::spawn(operate(client, self.peers.clone(), Rng::stream(seed, streams::OPERATOR)))
     }
 
     /// Checks a cluster whose faults have ended, when its operator has done the `jobs`.
@@ -144,13 +162,15 @@ impl Clients {
         console: &Console,
         jobs: JoinHandle<Option<Operator>>,
     ) -> anyhow::Result<()> {
-        let (began, writes) = (Instant::now(), self.load.tally.writes());
-        let served = until(|| self.load.tally.writes() >= writes + 5);
+        let began = Instant::now();
+        let writes_before = self.load.tally.writes();
+        let served = until(|| self.load.tally.writes() >= writes_before + WRITES_AFTER_FAULTS);
         in_time(served, "no client is served").await?;
         seen.served_after_ms = began.elapsed().as_millis() as u64;
         self.others.shutdown().await;
         self.load.stop().await;
         console.order(|cluster| cluster.slice_ms = QUIET_SLICE_MS);
+
         let operator = jobs.await?.context("the operator has given up")?;
         self.peers = operator.peers();
         let urls = self.peers.iter().map(|peer| peer.url.clone()).collect();
@@ -158,11 +178,13 @@ impl Clients {
         admit_all(self.client.clone(), &self.peers, RECOVERY_MAX).await.map_err(|why| anyhow!(why))?;
         let are_equal = equal_in_the_end(self.client.http(), &self.peers).await;
         ensure!(are_equal, "the nodes do not hold the same data in the end");
+
         let found = read_back(self.client.clone(), PREFIX).await.context("the data cannot be read back")?;
         let account = self.load.ledger.compare(&found);
         seen.acknowledged = account.acknowledged;
         ensure!(account.lost.is_empty(), "acknowledged writes are lost: {}", account.lost.join(", "));
         ensure!(account.invented.is_empty(), "refused writes are there: {}", account.invented.join(", "));
+
         in_time(self.plain.list_all(), "the keys cannot be listed").await?;
         for watcher in &self.watchers {
             let has_seen_all = until(|| watcher.is_at_end(&self.reference.lock()));
@@ -181,6 +203,7 @@ async fn until(holds: impl Fn() -> bool) {
 }
 
 async fn in_time(work: impl Future<Output = ()>, otherwise: &str) -> anyhow::Result<()> {
-    let late = |_| anyhow!("{otherwise} within {} s, although all faults have ended", RECOVERY_MAX.as_secs());
-    timeout(RECOVERY_MAX, work).await.map_err(late)
+    let is_done = timeout(RECOVERY_MAX, work).await.is_ok();
+    ensure!(is_done, "{otherwise} within {} s, although all faults have ended", RECOVERY_MAX.as_secs());
+    Ok(())
 }

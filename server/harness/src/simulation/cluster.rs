@@ -33,15 +33,17 @@ use super::network::{Disturbance, Listening, MachineId, MemoryNetwork, RECORDER}
 use super::plan::SimulationPlan;
 use super::reference::SharedReference;
 
-/// Parts of the last words of a node whose disk the others refuse: an old copy, or an empty disk that took itself for
-/// the node's first.
+/// Parts of the error with which a node ends when the others refuse its disk: an old copy, or an empty disk that took
+/// itself for the node's first.
 pub(super) const OLD_COPY: &str = "its data directory is an old copy";
 const NOT_THE_FIRST: &str = "knows another disk of this node";
-/// A part of all last words.
+/// Every error contains the empty text, so this allows any.
 pub(super) const ANY_CAUSE: &[&str] = &[""];
 
 /// How long a leader takes at most to tell its followers of a write that its disk has completed.
 const DISK_REPORT_MS: u64 = 500;
+/// The rate of a clock that keeps true time, in thousandths.
+const TRUE_CLOCK_RATE: u64 = 1000;
 
 type NodeProcess = SimulatedProcess<anyhow::Result<ExitCode>>;
 
@@ -60,9 +62,9 @@ pub(super) struct SimulatedCluster {
     orders: mpsc::UnboundedReceiver<Order>,
     /// One for each machine.
     nodes: Vec<SimulatedNode>,
-    /// What happens later: by time, in the order in which it was decided.
+    /// What happens later: by time, and then in the order in which it was scheduled.
     agenda: BTreeMap<(u64, u64), Later>,
-    decided: u64,
+    scheduled_count: u64,
     /// How often each kind of fault has struck.
     pub(super) struck: BTreeMap<&'static str, u64>,
     /// What must not happen, but did.
@@ -86,11 +88,12 @@ struct SimulatedNode {
     is_paused: bool,
     /// Whether its disk is full, which a restart does not change.
     is_full: bool,
-    /// The rate of its clock in thousandths, and what is left over of the last slice.
-    rate: u64,
-    rest: u64,
-    /// What ends the process soon.
-    fate: Option<ScheduledAction>,
+    /// The rate of its clock in thousandths, that is, in microseconds for each true millisecond.
+    clock_rate: u64,
+    /// Its clock advances in whole milliseconds. This is the remainder, which counts towards the next slice.
+    clock_rest_us: u64,
+    /// A fault that ends the process when its disk reaches a certain operation.
+    pending_fault: Option<PendingFault>,
     /// How long the process stays away when it has ended.
     away_ms: u64,
     /// The reasons for which the others may refuse its disk, if it has lost one. Any other refusal is a fault.
@@ -116,9 +119,9 @@ impl SimulatedNode {
             starts: 0,
             is_paused: false,
             is_full: false,
-            rate: 1000,
-            rest: 0,
-            fate: None,
+            clock_rate: TRUE_CLOCK_RATE,
+            clock_rest_us: 0,
+            pending_fault: None,
             away_ms: 0,
             refusals: &[],
             copy: None,
@@ -132,16 +135,25 @@ impl SimulatedNode {
 
     /// Whether an operation of its disk has failed since the process started.
     fn has_had_disk_error(&self) -> bool {
-        matches!(self.fate, Some(ScheduledAction::DiskError(at)) if self.disk.operations() > at)
+        matches!(self.pending_fault, Some(PendingFault::DiskError(at)) if self.disk.operations() > at)
     }
 
     fn lose_disk(&mut self) {
-        (self.disk, self.refusals) = (new_disk(), &[NOT_THE_FIRST]);
+        self.disk = new_disk();
+        self.refusals = &[NOT_THE_FIRST];
+    }
+
+    /// Asks the process to stop, as SIGTERM does.
+    fn request_stop(&mut self) {
+        if let Some(stop) = self.stop.take() {
+            // This fails only if the process has just ended.
+            let _ = stop.send(());
+        }
     }
 }
 
 #[derive(Clone, Debug)]
-enum ScheduledAction {
+enum PendingFault {
     /// The power of these nodes fails.
     Power { nodes: Vec<usize>, loss: Loss, breaks_disk: bool, for_ms: u64 },
     /// The process dies, and the power fails at this moment of the next one.
@@ -154,7 +166,7 @@ enum ScheduledAction {
 enum Later {
     ScheduledFault(usize),
     /// A power failure or a crash strikes, although its moment has not come.
-    EndWaiting(usize),
+    TriggerPendingFault(usize),
     Start(usize),
     Resume(usize),
     Mend(Vec<(usize, usize)>, Disturbance),
@@ -171,19 +183,23 @@ enum Later {
     },
     /// Like `Restore`, but a leader first gets the time to tell its followers that it has more than the copy.
     PrepareRestore(usize, u64),
-    /// Gives a node the copy of its disk, and starts it after so many milliseconds.
+    /// Gives a node the copy of its disk. The second number is the time until it starts, in milliseconds.
     Restore(usize, u64),
 }
 
 impl SimulatedCluster {
     pub(super) fn start(plan: SimulationPlan, event_log: EventLog) -> SimulatedCluster {
         let network = MemoryNetwork::new(plan.seed, plan.travel_ms, event_log.clone());
-        let (reference, (console, orders)) = (SharedReference::new(&plan), mpsc::unbounded_channel());
-        let node = |machine| SimulatedNode {
-            flags: (machine < plan.nodes).then(|| Flags::of_founder(&plan, machine)),
-            ..SimulatedNode::off(&plan, reference.clone())
-        };
-        let nodes = (0..plan.machines).map(node).collect();
+        let reference = SharedReference::new(&plan);
+        let (console, orders) = mpsc::unbounded_channel();
+        let mut nodes = Vec::new();
+        for machine in 0..plan.machines {
+            let mut node = SimulatedNode::off(&plan, reference.clone());
+            if machine < plan.nodes {
+                node.flags = Some(Flags::of_founder(&plan, machine));
+            }
+            nodes.push(node);
+        }
         let mut cluster = SimulatedCluster {
             now_ms: 0,
             slice_ms: 1,
@@ -194,17 +210,17 @@ impl SimulatedCluster {
             orders,
             nodes,
             agenda: BTreeMap::new(),
-            decided: 0,
+            scheduled_count: 0,
             struck: BTreeMap::new(),
             problems: Vec::new(),
             plan,
         };
         for number in 0..cluster.plan.strikes.len() {
-            cluster.decide(cluster.plan.strikes[number].at_ms, Later::ScheduledFault(number));
+            cluster.schedule(cluster.plan.strikes[number].at_ms, Later::ScheduledFault(number));
         }
         for node in 0..cluster.nodes.len() {
             match cluster.plan.late_start {
-                Some((late, at_ms)) if late == node => cluster.decide(at_ms, Later::Start(node)),
+                Some((late, at_ms)) if late == node => cluster.schedule(at_ms, Later::Start(node)),
                 _ => cluster.start_node(node),
             }
         }
@@ -213,19 +229,19 @@ impl SimulatedCluster {
         cluster
     }
 
-    fn decide(&mut self, at_ms: u64, later: Later) {
-        self.decided += 1;
-        self.agenda.insert((at_ms, self.decided), later);
+    fn schedule(&mut self, at_ms: u64, later: Later) {
+        self.scheduled_count += 1;
+        self.agenda.insert((at_ms, self.scheduled_count), later);
     }
 
-    fn decide_in(&mut self, span_ms: u64, later: Later) {
-        self.decide(self.now_ms + span_ms, later);
+    fn schedule_in(&mut self, span_ms: u64, later: Later) {
+        self.schedule(self.now_ms + span_ms, later);
     }
 
-    /// Decides this in place of the same for an earlier fault, which would cut the new one short.
-    fn decide_instead_in(&mut self, span_ms: u64, later: Later) {
+    /// Schedules the end of a fault, and cancels the same end of an earlier fault, which would cut the new one short.
+    fn reschedule_in(&mut self, span_ms: u64, later: Later) {
         self.agenda.retain(|_, earlier| *earlier != later);
-        self.decide_in(span_ms, later);
+        self.schedule_in(span_ms, later);
     }
 
     /// Lets a slice of time pass.
@@ -242,14 +258,16 @@ impl SimulatedCluster {
         for number in 0..self.nodes.len() {
             let node = &mut self.nodes[number];
             let Some(process) = &mut node.process else { continue };
-            let due = node.rest + node.rate * self.slice_ms;
-            node.rest = due % 1000;
-            match node.is_paused {
-                true => process.pause_for(due / 1000),
-                false => process.run_for(due / 1000),
+            let span_us = node.clock_rest_us + node.clock_rate * self.slice_ms;
+            let span_ms = span_us / 1000;
+            node.clock_rest_us = span_us % 1000;
+            if node.is_paused {
+                process.pause_for(span_ms);
+            } else {
+                process.run_for(span_ms);
             }
             if let Some(end) = process.ended() {
-                self.after(number, end);
+                self.handle_exit(number, end);
             } else {
                 self.check_book(number);
             }
@@ -261,7 +279,7 @@ impl SimulatedCluster {
     fn carry_out(&mut self, later: Later) {
         match later {
             Later::ScheduledFault(number) => self.strike(self.plan.strikes[number].fault.clone()),
-            Later::EndWaiting(node) => self.end_waiting(node),
+            Later::TriggerPendingFault(node) => self.trigger_pending_fault(node),
             Later::Start(node) => self.start_node(node),
             Later::Resume(node) => self.nodes[node].is_paused = false,
             Later::Mend(links, fault) => {
@@ -272,33 +290,36 @@ impl SimulatedCluster {
             Later::MakeRoom(node) => self.nodes[node].set_full(false),
             Later::SpeedUp(node) => self.set_disk_speed(node, self.plan.disk_speed),
             Later::Relieve(node) => self.set_processor(node, self.plan.processor),
-            Later::SetClock(node) => self.nodes[node].rate = 1000,
+            Later::SetClock(node) => self.nodes[node].clock_rate = TRUE_CLOCK_RATE,
             Later::Reset { node, is_half, pause_ms, until_ms } => {
-                match is_half {
-                    true => self.network.close_half(node as MachineId),
-                    false => self.network.reset(node as MachineId),
+                if is_half {
+                    self.network.close_half(node as MachineId);
+                } else {
+                    self.network.reset(node as MachineId);
                 }
                 if self.now_ms + pause_ms < until_ms {
-                    self.decide_in(pause_ms, Later::Reset { node, is_half, pause_ms, until_ms });
+                    self.schedule_in(pause_ms, Later::Reset { node, is_half, pause_ms, until_ms });
                 }
             }
             Later::PrepareRestore(node, for_ms) => {
                 // Nobody notices a copy that lacks only the writes of a leader's last moment (docs/operations.md).
                 if self.term_led_by(node).is_some() && self.is_ahead_of_its_copy(node) {
                     let wait_ms = self.slowest_write_ms(node) + DISK_REPORT_MS;
-                    self.decide_in(wait_ms, Later::Restore(node, for_ms));
+                    self.schedule_in(wait_ms, Later::Restore(node, for_ms));
                 } else {
                     self.carry_out(Later::Restore(node, for_ms));
                 }
             }
             Later::Restore(node, for_ms) => {
-                if let Some(copy) = self.nodes[node].copy.take().filter(|_| self.is_up(node)) {
+                if let Some(copy) = self.nodes[node].copy.take()
+                    && self.is_up(node)
+                {
                     self.end_process(node);
                     self.nodes[node].disk = copy.after_kill();
                     // A copy from before the first start is an empty disk.
                     self.nodes[node].refusals = &[OLD_COPY, NOT_THE_FIRST];
                     *self.struck.entry(OLD_DISK).or_default() += 1;
-                    self.decide_in(for_ms, Later::Start(node));
+                    self.schedule_in(for_ms, Later::Start(node));
                 }
             }
         }
@@ -306,29 +327,34 @@ impl SimulatedCluster {
 
     /// Whether the process runs, and nothing is about to end it.
     fn is_up(&self, node: usize) -> bool {
-        self.nodes[node].process.is_some() && self.nodes[node].fate.is_none()
+        self.nodes[node].process.is_some() && self.nodes[node].pending_fault.is_none()
     }
 
     /// The term of the node, if it has voted for itself: it is, or may be, the leader of that term.
     fn term_led_by(&self, node: usize) -> Option<u64> {
         let state = self.nodes[node].disk.files().read("state.json").ok()??;
         let state: serde_json::Value = serde_json::from_slice(&state).ok()?;
-        (state["voted_for"] == state["node"])
-            .then(|| state["current_term"].as_u64().expect("a state has a term"))
+        if state["voted_for"] != state["node"] {
+            return None;
+        }
+        Some(state["current_term"].as_u64().expect("a state has a term"))
     }
 
     /// Whether the log on the node's disk has grown since the copy was made.
     fn is_ahead_of_its_copy(&self, node: usize) -> bool {
+        let SimulatedNode { disk, copy, .. } = &self.nodes[node];
+        self.last_entry_on(disk, node) > copy.as_ref().and_then(|copy| self.last_entry_on(copy, node))
+    }
+
+    /// The last entry in the log or the snapshot on a disk of this node.
+    fn last_entry_on(&self, disk: &MemoryDisk, node: usize) -> Option<EntryId> {
         let cluster = Flags::of_founder(&self.plan, node).cluster.expect("runs with old copies name it");
         let owner = DirectoryOwner { cluster, node: NodeId(node as u32) };
         let options =
             StorageOptions { segment_bytes: self.plan.limits.segment_bytes, ..StorageOptions::default() };
-        let log_end = |disk: &MemoryDisk| -> Option<EntryId> {
-            let (_, found) = Storage::open_in(disk.after_kill().files(), &owner, options.clone()).ok()?;
-            let covered = found.persistent.snapshot.map(|snapshot| snapshot.last_included);
-            found.persistent.entries.last().map(|entry| entry.id()).or(covered)
-        };
-        log_end(&self.nodes[node].disk) > self.nodes[node].copy.as_ref().and_then(log_end)
+        let (_, found) = Storage::open_in(disk.after_kill().files(), &owner, options).ok()?;
+        let covered = found.persistent.snapshot.map(|snapshot| snapshot.last_included);
+        found.persistent.entries.last().map(|entry| entry.id()).or(covered)
     }
 
     /// The longest time that a write of this node takes in this run.
@@ -354,9 +380,13 @@ impl SimulatedCluster {
         }
     }
 
+    /// Starts a process on this machine, unless the machine is switched off or has one.
     fn start_node(&mut self, number: usize) {
         let node = &mut self.nodes[number];
-        let (Some(flags), None) = (&mut node.flags, &node.process) else { return };
+        if node.process.is_some() {
+            return;
+        }
+        let Some(flags) = &mut node.flags else { return };
         node.starts += 1;
         node.saved_book = SavedBook::on(&node.disk);
         // A node that is meant for another cluster may join the first one by mistake.
@@ -371,7 +401,10 @@ impl SimulatedCluster {
             &node.disk,
             node.starts,
         );
-        flags.new_cluster &= self.plan.keeps_new_cluster;
+        if !self.plan.keeps_new_cluster {
+            flags.new_cluster = false;
+        }
+
         let machine = number as MachineId;
         let (to, arriving) = mpsc::unbounded_channel();
         let muted = Arc::default();
@@ -389,6 +422,8 @@ impl SimulatedCluster {
                 }
             },
         };
+        // Each start on each machine has its own random stream.
+        let stream = ((machine + 1) << 32) | node.starts;
         let parts = Hardware {
             machine,
             network: self.network.clone(),
@@ -396,11 +431,11 @@ impl SimulatedCluster {
             disk: node.disk.clone(),
             disk_speed: node.disk_speed,
             processor: node.processor,
-            seed: Rng::stream(self.plan.seed, (machine + 1) << 32 | node.starts).next_u64(),
+            seed: Rng::stream(self.plan.seed, stream).next_u64(),
             event_log: self.event_log.clone(),
             reference: node.reference.clone(),
         };
-        self.event_log.tell(
+        self.event_log.record(
             self.now_ms,
             machine,
             "start",
@@ -418,16 +453,16 @@ impl SimulatedCluster {
             match later {
                 Later::ScheduledFault(_) | Later::Mend(..) | Later::Reset { .. } => {}
                 Later::PrepareRestore(..) | Later::Restore(..) => {}
-                later => self.decide_in(0, later),
+                later => self.schedule_in(0, later),
             }
         }
         self.network.heal();
         // An error that has happened may still end its process.
         for number in 0..self.nodes.len() {
             let node = &self.nodes[number];
-            if matches!(node.fate, Some(ScheduledAction::DiskError(_))) && !node.has_had_disk_error() {
+            if matches!(node.pending_fault, Some(PendingFault::DiskError(_))) && !node.has_had_disk_error() {
                 node.disk.make_room();
-                self.end_fate(number);
+                self.cancel_pending_fault(number);
             }
         }
     }

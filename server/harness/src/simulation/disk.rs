@@ -136,10 +136,12 @@ impl MemoryDisk {
     /// Lets the process die at this moment.
     pub fn die_at(&self, moment: DiskMoment) {
         let mut state = self.state();
-        (state.failure, state.directory_syncs_left) = match moment {
-            DiskMoment::Operations(count) => (Some((state.operations + count, Failure::Death)), None),
-            DiskMoment::DirectorySync(count) => (None, Some(count)),
-        };
+        state.failure = None;
+        state.directory_syncs_left = None;
+        match moment {
+            DiskMoment::Operations(count) => state.failure = Some((state.operations + count, Failure::Death)),
+            DiskMoment::DirectorySync(count) => state.directory_syncs_left = Some(count),
+        }
     }
 
     /// Lets all further operations fail: the process that uses the disk has ended.
@@ -165,7 +167,8 @@ impl MemoryDisk {
     /// Frees space on a full disk.
     pub fn make_room(&self) {
         let mut state = self.state();
-        (state.full, state.failure) = (false, None);
+        state.full = false;
+        state.failure = None;
     }
 
     /// How many operations it has done.
@@ -187,11 +190,15 @@ impl MemoryDisk {
     pub fn after_kill(&self) -> MemoryDisk {
         let disk = self.copy();
         let mut state = disk.state();
-        (state.dead, state.full, state.failure, state.directory_syncs_left) = (false, false, None, None);
+        state.dead = false;
+        state.full = false;
+        state.failure = None;
+        state.directory_syncs_left = None;
         drop(state);
         disk
     }
 
+    /// Returns the disk after a power failure: all that was synced, and what `loss` leaves of the rest.
     pub fn after_power_failure(&self, loss: Loss) -> MemoryDisk {
         let disk = self.after_kill();
         let mut rng = Rng::new(if let Loss::Some(seed) = loss { seed } else { 0 });
@@ -284,10 +291,12 @@ impl MemoryDisk {
 
 impl DiskState {
     fn find(&self, path: &str) -> Option<usize> {
-        path.split('/').filter(|part| !part.is_empty()).try_fold(ROOT, |id, part| match &self.nodes[id] {
-            Inode::Dir { now, .. } => now.get(part).copied(),
-            Inode::File { .. } => None,
-        })
+        let mut id = ROOT;
+        for name in path.split('/').filter(|name| !name.is_empty()) {
+            let Inode::Dir { now, .. } = &self.nodes[id] else { return None };
+            id = *now.get(name)?;
+        }
+        Some(id)
     }
 
     /// Begins an operation. Returns its error, or the failure that the caller has to simulate.
@@ -317,7 +326,9 @@ impl DiskState {
     }
 
     fn count_directory_sync(&mut self) {
-        self.dead |= self.directory_syncs_left == Some(0);
+        if self.directory_syncs_left == Some(0) {
+            self.dead = true;
+        }
         self.directory_syncs_left = self.directory_syncs_left.and_then(|left| left.checked_sub(1));
     }
 

@@ -23,7 +23,7 @@ impl EventLog {
     }
 
     /// Adds an event on a machine. `what` and `numbers` go into the hash, and `words` are for readers.
-    pub fn tell(&self, at_ms: u64, machine: u64, what: &str, numbers: [u64; 3], words: Arguments<'_>) {
+    pub fn record(&self, at_ms: u64, machine: u64, what: &str, numbers: [u64; 3], words: Arguments<'_>) {
         let mut state = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         state.events += 1;
         state.hasher.write(what.as_bytes());

@@ -226,8 +226,8 @@ impl fmt::Display for SimulatedFault {
                 write!(f, "the connections of node-{node} {what} every {pause_ms} ms, for {for_ms} ms")
             }
             SimulatedFault::Cut { links, for_ms } => {
-                let link = |(from, to): &(usize, usize)| format!("{} > {}", name_of(*from), name_of(*to));
-                let links: Vec<String> = links.iter().map(link).collect();
+                let links: Vec<String> =
+                    links.iter().map(|(from, to)| format!("{} > {}", name_of(*from), name_of(*to))).collect();
                 write!(f, "these links are cut for {for_ms} ms: {}", links.join(", "))
             }
             SimulatedFault::Delay { node, delay_ms, for_ms } => {
@@ -253,7 +253,10 @@ impl fmt::Display for SimulatedFault {
                     StallCause::SlowStore => "its store",
                 };
                 write!(f, "the leader is held up by {cause} for {for_ms} ms")?;
-                stop_after_ms.iter().try_for_each(|ms| write!(f, ", and told to stop after {ms} ms"))
+                if let Some(ms) = stop_after_ms {
+                    write!(f, ", and told to stop after {ms} ms")?;
+                }
+                Ok(())
             }
             SimulatedFault::Clock { node, rate, for_ms } => {
                 write!(f, "the clock of node-{node} runs at {} % for {for_ms} ms", rate / 10)

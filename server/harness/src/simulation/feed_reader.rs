@@ -40,7 +40,8 @@ pub(super) async fn read_feed(http: Http, node: NodeUrl, reference: SharedRefere
 
 /// Judges a line that follows the one with the id `last_id`. Without one, the reader needs a view of the node.
 fn judge(reference: &Reference, last_id: Option<&str>, id: &str, line: &str) -> anyhow::Result<()> {
-    let (line, (boot, number)): (Value, _) = (serde_json::from_str(line)?, parts_of(id)?);
+    let line: Value = serde_json::from_str(line)?;
+    let (boot, number) = parts_of(id)?;
     match last_id.map(parts_of).transpose()? {
         None => ensure!(line["ev"] == "view", "a view must come first"),
         Some((last_boot, last)) if last_boot == boot => {
@@ -51,7 +52,7 @@ fn judge(reference: &Reference, last_id: Option<&str>, id: &str, line: &str) -> 
     if line["ev"] == "apply" {
         let committed = line["index"].as_u64().and_then(|index| reference.committed(index));
         ensure!(
-            committed.is_some_and(|it| line["entry_term"] == it.entry.term.0),
+            committed.is_some_and(|committed| line["entry_term"] == committed.entry.term.0),
             "no such entry is committed"
         );
     }

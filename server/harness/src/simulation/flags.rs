@@ -83,9 +83,11 @@ impl Flags {
         disk: &MemoryDisk,
         start: u64,
     ) -> Result<NodeSettings, SettingsMistakes> {
-        let snapshot_every = match start == 1 || !plan.changes_flags {
-            true => plan.snapshot_every,
-            false => Some(plan.snapshot_every.unwrap_or(0).saturating_mul(start) % 1000 + 10),
+        let snapshot_every = if plan.changes_flags && start > 1 {
+            // Any number from 10 to 1009 will do.
+            Some(plan.snapshot_every.unwrap_or(0).saturating_mul(start) % 1000 + 10)
+        } else {
+            plan.snapshot_every
         };
         let Tuning { election_timeout_ms, heartbeat_ms, has_leases, quota_bytes } = tuning;
         let args = NodeArgs {
@@ -128,7 +130,9 @@ impl fmt::Display for Flags {
         let values =
             [("peers", peers), ("advertise-url", advertise_url), ("join", join), ("cluster", cluster)];
         for (name, value) in values {
-            value.iter().try_for_each(|value| write!(f, " --{name} {value}"))?;
+            if let Some(value) = value {
+                write!(f, " --{name} {value}")?;
+            }
         }
         f.write_str(if self.new_cluster { " --new-cluster" } else { "" })
     }

@@ -61,8 +61,13 @@ pub(super) struct OpenAnswer {
 impl HttpRequest {
     /// A request without a body.
     pub(super) fn new(method: Method, target: impl Into<String>) -> HttpRequest {
-        let (target, delivery) = (target.into(), Delivery::Whole);
-        HttpRequest { method, target, headers: Vec::new(), body: Bytes::new(), delivery }
+        HttpRequest {
+            method,
+            target: target.into(),
+            headers: Vec::new(),
+            body: Bytes::new(),
+            delivery: Delivery::Whole,
+        }
     }
 
     pub(super) fn with_header(mut self, name: &'static str, value: impl Into<String>) -> HttpRequest {
@@ -87,8 +92,10 @@ impl HttpRequest {
             handshake(TokioIo::new(stream)).await.map_err(|_| NoAnswer::NotSent)?;
         let mut task = JoinSet::new();
         task.spawn(connection);
-        let head = Request::builder().method(&self.method).uri(&self.target).header("host", authority);
-        let head = self.headers.iter().fold(head, |head, (name, value)| head.header(*name, value));
+        let mut head = Request::builder().method(&self.method).uri(&self.target).header("host", authority);
+        for (name, value) in &self.headers {
+            head = head.header(*name, value);
+        }
         let request = head.body(self.body()).expect("clients draw only what HTTP can carry");
         let response = sender.send_request(request).await.map_err(|_| NoAnswer::MaybeSent)?;
         Ok(OpenAnswer { response, _connection: task })
@@ -112,18 +119,19 @@ impl HttpRequest {
             Delivery::Pieces { count, pause_ms } => (count, pause_ms),
             Delivery::BrokenOff | Delivery::Stalled => (1, 5),
         };
-        let pause = move || sleep(Duration::from_millis(pause_ms));
-        let pieces = self.body.chunks(self.body.len().div_ceil(count).max(1));
-        let pieces: Vec<Bytes> = pieces.map(|piece| self.body.slice_ref(piece)).collect();
+        let pause = Duration::from_millis(pause_ms);
+        let piece_bytes = self.body.len().div_ceil(count).max(1);
+        let pieces: Vec<Bytes> =
+            self.body.chunks(piece_bytes).map(|piece| self.body.slice_ref(piece)).collect();
         let frames = stream::iter(pieces).then(move |piece| async move {
-            pause().await;
+            sleep(pause).await;
             Ok(Frame::data(piece))
         });
         let end = match self.delivery {
             Delivery::Whole | Delivery::Pieces { .. } => stream::empty().boxed(),
             Delivery::Stalled => stream::pending().boxed(),
             Delivery::BrokenOff => stream::once(async move {
-                pause().await;
+                sleep(pause).await;
                 Err(io::Error::other("the client goes away"))
             })
             .boxed(),
@@ -151,9 +159,13 @@ pub(super) fn json_of(answer: &Response<Bytes>) -> Value {
 
 /// Encodes all bytes but letters and digits.
 pub(super) fn percent_encoded(text: &str) -> String {
-    let encoded = |byte: u8| match byte.is_ascii_alphanumeric() {
-        true => char::from(byte).to_string(),
-        false => format!("%{byte:02X}"),
-    };
-    text.bytes().map(encoded).collect()
+    let mut encoded = String::new();
+    for byte in text.bytes() {
+        if byte.is_ascii_alphanumeric() {
+            encoded.push(char::from(byte));
+        } else {
+            encoded.push_str(&format!("%{byte:02X}"));
+        }
+    }
+    encoded
 }

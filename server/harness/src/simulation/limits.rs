@@ -67,7 +67,11 @@ impl Draw<'_> {
     /// Perhaps sets a limit to a number in this range, more often to a low one. Returns whether it did.
     fn small<T: TryFrom<u64>>(&mut self, limit: &mut T, least: u64, most: u64) -> bool {
         let most = self.rng.between(least, most);
-        let drawn = T::try_from(self.rng.between(least, most)).ok().filter(|_| self.rng.chance(self.chance));
-        drawn.map(|drawn| *limit = drawn).is_some()
+        let Ok(drawn) = T::try_from(self.rng.between(least, most)) else { return false };
+        let is_small = self.rng.chance(self.chance);
+        if is_small {
+            *limit = drawn;
+        }
+        is_small
     }
 }

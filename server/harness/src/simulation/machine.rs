@@ -99,9 +99,9 @@ impl SimulatedMachine for Host {
     }
 
     fn connect(&self, authority: &str, silence_max: Duration) -> Connecting {
-        let (from, to, silence_max_ms) =
-            (self.machine, (self.find)(authority), silence_max.as_millis() as u64);
-        Box::pin(self.network.clone().connect(from, to, silence_max_ms, self.muted.clone()))
+        let to = (self.find)(authority);
+        let silence_max_ms = silence_max.as_millis() as u64;
+        Box::pin(self.network.clone().connect(self.machine, to, silence_max_ms, self.muted.clone()))
     }
 
     fn uptime(&self) -> Duration {
@@ -115,7 +115,7 @@ impl SimulatedMachine for Host {
     fn interruption(&self) -> Option<Duration> {
         let Processor { interruption, piece_max_ms, .. } = self.processor.get();
         let is_interrupted = self.rng.borrow_mut().chance(interruption);
-        is_interrupted.then(|| self.draw_ms(piece_max_ms.min(1), piece_max_ms))
+        if is_interrupted { Some(self.draw_ms(piece_max_ms.min(1), piece_max_ms)) } else { None }
     }
 
     fn disk_span(&self) -> Duration {
@@ -133,7 +133,7 @@ impl SimulatedMachine for Host {
         // A power failure shows as an operation of the disk that fails.
         let why = if self.disk.is_dead() { "its power has failed" } else { why };
         self.disk.freeze();
-        self.event_log.tell(
+        self.event_log.record(
             self.network.now_ms(),
             self.machine,
             "abort",
@@ -214,7 +214,8 @@ impl<T: Send + 'static> SimulatedProcess<T> {
         if span_ms == 0 {
             return;
         }
-        let (Some(runtime), behind_ms) = (&self.runtime, std::mem::take(&mut self.behind_ms)) else { return };
+        let behind_ms = std::mem::take(&mut self.behind_ms);
+        let Some(runtime) = &self.runtime else { return };
         platform::on(self.host.clone(), || {
             runtime.block_on(async move {
                 if behind_ms > 0 {

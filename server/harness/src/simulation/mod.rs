@@ -13,6 +13,7 @@
 //! | `network` | connections between machines |
 //! | [`disk`] | a disk that forgets, fails and fills |
 //! | `limits` | draws small queues, batches and histories |
+//! | `streams` | the numbers of the random streams |
 //! | `reference` | the committed log, and a model of the store that applies it |
 //! | `clients` | starts all clients, and checks the cluster in the end |
 //! | `plain` | clients that send every kind of request, and judge each answer by the reference |
@@ -51,4 +52,5 @@ mod network;
 mod operator;
 mod plain;
 mod reference;
+mod streams;
 mod watchers;

@@ -28,14 +28,14 @@ use super::fault::name_of;
 /// A machine, by its number.
 pub(super) type MachineId = u64;
 
-/// The machine that records a run. It is a guest: the run is the same without it.
+/// The machine that records a run. It only observes: the run is the same without it.
 pub(super) const RECORDER: MachineId = 1001;
 
 /// Maximum number of bytes that are on their way, or wait to be read, in one direction of a connection.
 const WINDOW: usize = 128 << 10;
 /// Delays before something is sent again, in milliseconds.
-const AGAIN_MIN_MS: u64 = 50;
-const AGAIN_MAX_MS: u64 = 1000;
+const RETRANSMIT_MIN_MS: u64 = 50;
+const RETRANSMIT_MAX_MS: u64 = 1000;
 
 /// A network. Clones are the same one.
 #[derive(Clone, Debug)]
@@ -50,6 +50,7 @@ struct NetworkState {
     links: BTreeMap<(MachineId, MachineId), Vec<Disturbance>>,
     without_power: BTreeSet<MachineId>,
     listeners: BTreeMap<MachineId, Listening>,
+    /// End 0 has asked for the connection, and end 1 accepts it. So `1 - end` is the other end.
     connections: BTreeMap<u64, [ConnectionEnd; 2]>,
     /// How many connections each machine has asked for.
     asked: BTreeMap<MachineId, u64>,
@@ -72,7 +73,7 @@ pub(super) struct Listening {
 pub(super) enum Disturbance {
     /// Nothing gets through.
     Cut,
-    /// Bytes travel for up to so many milliseconds longer.
+    /// Bytes travel longer, by up to this number of milliseconds.
     Delay(u64),
 }
 
@@ -86,8 +87,8 @@ struct ConnectionEnd {
     is_connected: bool,
     silence_max_ms: u64,
     /// What is on its way to the other end, in order.
-    flying: VecDeque<TcpSegment>,
-    flying_bytes: usize,
+    in_flight: VecDeque<TcpSegment>,
+    in_flight_bytes: usize,
     sent: u64,
     /// Whether the process has said that it sends nothing more.
     has_ended: bool,
@@ -144,7 +145,8 @@ impl MemoryNetwork {
     pub(super) fn go_on_until(&self, now_ms: u64) {
         let mut state = self.state();
         state.now_ms = now_ms;
-        while let Some((due_ms, id, from)) = state.agenda.first().copied().filter(|(due, ..)| *due <= now_ms)
+        while let Some(&(due_ms, id, from)) = state.agenda.first()
+            && due_ms <= now_ms
         {
             state.agenda.remove(&(due_ms, id, from));
             state.arrive(self, id, from);
@@ -196,8 +198,8 @@ impl MemoryNetwork {
         let struck = state.connections.values_mut().filter(|ends| ends[0].machine != RECORDER);
         for end in struck.flatten().filter(|end| end.machine == machine) {
             end.is_open = false;
-            end.flying.clear();
-            end.flying_bytes = 0;
+            end.in_flight.clear();
+            end.in_flight_bytes = 0;
             end.has_ended = true;
             end.arrived.clear();
         }
@@ -207,7 +209,9 @@ impl MemoryNetwork {
     pub(super) fn reset(&self, machine: MachineId) {
         let mut state = self.state();
         for id in state.connections_of(machine) {
-            (0..2).for_each(|end| state.end(id, end).break_with(ErrorKind::ConnectionReset));
+            for end in 0..2 {
+                state.end(id, end).break_with(ErrorKind::ConnectionReset);
+            }
             state.forget_if_closed(id);
         }
     }
@@ -233,24 +237,12 @@ impl MemoryNetwork {
         muted: Arc<AtomicBool>,
     ) -> io::Result<Box<dyn Pipe>> {
         let to = to.ok_or(ErrorKind::NotFound)?;
-        let end = {
-            let mut state = self.state();
-            let asked = state.asked.entry(from).or_default();
-            *asked += 1;
-            let id = from << 32 | *asked;
-            let end = |machine, is_open| ConnectionEnd {
-                machine,
-                is_open,
-                silence_max_ms,
-                ..ConnectionEnd::default()
-            };
-            state.connections.insert(id, [end(from, true), end(to, false)]);
-            state.send(id, 0, SegmentKind::Open);
-            MemorySocket { network: self.clone(), id, end: 0, muted }
-        };
+        let id = self.state().request_connection(from, to, silence_max_ms);
+        // If this future is dropped while it waits, the socket closes the connection.
+        let socket = MemorySocket { network: self.clone(), id, end: 0, muted };
         std::future::poll_fn(|context| {
             let mut state = self.state();
-            let own = state.end(end.id, 0);
+            let own = state.end(id, 0);
             if let Some(broken) = own.broken {
                 return Poll::Ready(Err(io::Error::from(broken)));
             }
@@ -261,7 +253,7 @@ impl MemoryNetwork {
             Poll::Pending
         })
         .await?;
-        Ok(Box::new(end))
+        Ok(Box::new(socket))
     }
 }
 
@@ -270,12 +262,30 @@ impl NetworkState {
         &mut self.connections.get_mut(&id).expect("a connection stays until both ends are closed")[end]
     }
 
+    /// Adds a connection, sends the request for it, and returns its id.
+    fn request_connection(&mut self, from: MachineId, to: MachineId, silence_max_ms: u64) -> u64 {
+        let asked = self.asked.entry(from).or_default();
+        *asked += 1;
+        let id = (from << 32) | *asked;
+        let client =
+            ConnectionEnd { machine: from, is_open: true, silence_max_ms, ..ConnectionEnd::default() };
+        let server =
+            ConnectionEnd { machine: to, is_open: false, silence_max_ms, ..ConnectionEnd::default() };
+        self.connections.insert(id, [client, server]);
+        self.send(id, 0, SegmentKind::Open);
+        id
+    }
+
     /// The connections of this machine that a fault can strike.
     fn connections_of(&self, machine: MachineId) -> Vec<u64> {
-        let is_struck = |ends: &[ConnectionEnd; 2]| {
-            ends.iter().any(|end| end.machine == machine) && ends.iter().all(|end| end.machine != RECORDER)
-        };
-        self.connections.iter().filter(|(_, ends)| is_struck(ends)).map(|(id, _)| *id).collect()
+        let mut ids = Vec::new();
+        for (id, [client, server]) in &self.connections {
+            let machines = [client.machine, server.machine];
+            if machines.contains(&machine) && !machines.contains(&RECORDER) {
+                ids.push(*id);
+            }
+        }
+        ids
     }
 
     fn faults_of(&self, from: MachineId, to: MachineId) -> &[Disturbance] {
@@ -285,20 +295,25 @@ impl NetworkState {
     /// Puts this on its way to the other end.
     fn send(&mut self, id: u64, from: usize, what: SegmentKind) {
         let ends = &self.connections[&id];
-        let delay_of = |fault: &Disturbance| if let Disturbance::Delay(ms) = fault { *ms } else { 0 };
-        let delay_ms = self.faults_of(ends[from].machine, ends[1 - from].machine).iter().map(delay_of).sum();
+        let mut delay_ms = 0;
+        for fault in self.faults_of(ends[from].machine, ends[1 - from].machine) {
+            if let Disturbance::Delay(ms) = fault {
+                delay_ms += ms;
+            }
+        }
+        // Each segment in each direction has its own random stream.
         let mut rng = Rng::stream(self.seed ^ id, 2 * ends[from].sent + from as u64);
         let travels_ms = rng.between(self.travel_ms.0, self.travel_ms.1) + rng.between(0, delay_ms);
         let due_ms = self.now_ms + 1 + travels_ms;
         let own = self.end(id, from);
         own.sent += 1;
         if let SegmentKind::Data(bytes) = &what {
-            own.flying_bytes += bytes.len();
+            own.in_flight_bytes += bytes.len();
         }
         // Nothing overtakes what was sent before.
-        let due_ms = own.flying.back().map_or(due_ms, |last| due_ms.max(last.due_ms));
-        own.flying.push_back(TcpSegment { due_ms, stuck_since_ms: None, what });
-        if own.flying.len() == 1 {
+        let due_ms = own.in_flight.back().map_or(due_ms, |last| due_ms.max(last.due_ms));
+        own.in_flight.push_back(TcpSegment { due_ms, stuck_since_ms: None, what });
+        if own.in_flight.len() == 1 {
             self.agenda.insert((due_ms, id, from));
         }
     }
@@ -306,12 +321,13 @@ impl NetworkState {
     /// Handles the first segment that this end has sent, if it is due.
     fn arrive(&mut self, network: &MemoryNetwork, id: u64, from: usize) {
         let Some(ends) = self.connections.get(&id) else { return };
-        let (sender, receiver) = (ends[from].machine, ends[1 - from].machine);
+        let sender = ends[from].machine;
+        let receiver = ends[1 - from].machine;
         let is_cut = self.faults_of(sender, receiver).contains(&Disturbance::Cut);
         let gets_through = sender == RECORDER || !(is_cut || self.without_power.contains(&receiver));
         let now_ms = self.now_ms;
         let own = self.end(id, from);
-        let Some(first) = own.flying.front_mut() else { return };
+        let Some(first) = own.in_flight.front_mut() else { return };
         if first.due_ms > now_ms {
             let due_ms = first.due_ms;
             self.agenda.insert((due_ms, id, from));
@@ -321,60 +337,68 @@ impl NetworkState {
             let since_ms = *first.stuck_since_ms.get_or_insert(now_ms);
             if now_ms - since_ms >= own.silence_max_ms {
                 own.break_with(ErrorKind::TimedOut);
-                return self.forget_if_closed(id);
+                self.forget_if_closed(id);
+                return;
             }
-            first.due_ms = now_ms + (now_ms - since_ms).clamp(AGAIN_MIN_MS, AGAIN_MAX_MS);
+            // The delay is as long as the wait so far, so it doubles with each retransmission.
+            first.due_ms = now_ms + (now_ms - since_ms).clamp(RETRANSMIT_MIN_MS, RETRANSMIT_MAX_MS);
             let due_ms = first.due_ms;
             self.agenda.insert((due_ms, id, from));
             return;
         }
-        let segment = own.flying.pop_front().expect("it is there");
+        let segment = own.in_flight.pop_front().expect("it is there");
         if let SegmentKind::Data(bytes) = &segment.what {
-            own.flying_bytes -= bytes.len();
+            own.in_flight_bytes -= bytes.len();
         }
-        if let Some(next) = own.flying.front() {
+        if let Some(next) = own.in_flight.front() {
             let due_ms = next.due_ms.max(now_ms);
             self.agenda.insert((due_ms, id, from));
         }
-        self.hear(network, id, 1 - from, segment.what);
+        self.receive(network, id, 1 - from, segment.what);
         self.forget_if_closed(id);
     }
 
-    /// Handles what has arrived at this end.
-    fn hear(&mut self, network: &MemoryNetwork, id: u64, at: usize, what: SegmentKind) {
-        let (name, bytes) = match &what {
+    /// Adds a segment that has arrived at this end to the events, unless it belongs to the recorder's connections.
+    fn log_arrival(&self, id: u64, at: usize, what: &SegmentKind) {
+        let ends = &self.connections[&id];
+        if ends[0].machine == RECORDER {
+            return;
+        }
+        let (name, bytes) = match what {
             SegmentKind::Open => ("open", 0),
             SegmentKind::Accept => ("accept", 0),
             SegmentKind::Data(bytes) => ("data", bytes.len() as u64),
             SegmentKind::End => ("end", 0),
             SegmentKind::Reset(_) => ("reset", 0),
         };
-        let [first, second] = [0, 1].map(|end| self.end(id, end).machine);
-        let machine = [first, second][at];
-        if first != RECORDER {
-            let [to, from] = [machine, [second, first][at]].map(|machine| name_of(machine as usize));
-            let words = format_args!("{from} > {to}, connection {}: {name}, {bytes} bytes", id as u32);
-            self.event_log.tell(self.now_ms, machine, name, [id, at as u64, bytes], words);
-        }
-        match what {
-            SegmentKind::Open => {
-                // A process that is stopping has closed its listener.
-                let listening =
-                    self.listeners.get(&machine).filter(|process| !process.to.is_closed()).cloned();
-                let accepted = listening.is_some_and(|Listening { to, muted }| {
-                    to.send(Box::new(MemorySocket { network: network.clone(), id, end: at, muted })).is_ok()
-                });
-                self.end(id, at).is_open = accepted;
-                self.send(
-                    id,
-                    at,
-                    if accepted {
-                        SegmentKind::Accept
-                    } else {
-                        SegmentKind::Reset(ErrorKind::ConnectionRefused)
-                    },
-                );
+        let from = name_of(ends[1 - at].machine as usize);
+        let to = name_of(ends[at].machine as usize);
+        let words = format_args!("{from} > {to}, connection {}: {name}, {bytes} bytes", id as u32);
+        self.event_log.record(self.now_ms, ends[at].machine, name, [id, at as u64, bytes], words);
+    }
+
+    /// Hands a new connection to the process that listens at this end, or refuses it.
+    fn accept_or_refuse(&mut self, network: &MemoryNetwork, id: u64, at: usize) {
+        let machine = self.end(id, at).machine;
+        let is_accepted = match self.listeners.get(&machine) {
+            // A process that is stopping has closed its listener.
+            Some(Listening { to, muted }) if !to.is_closed() => {
+                let socket = MemorySocket { network: network.clone(), id, end: at, muted: muted.clone() };
+                to.send(Box::new(socket)).is_ok()
             }
+            _ => false,
+        };
+        self.end(id, at).is_open = is_accepted;
+        let answer =
+            if is_accepted { SegmentKind::Accept } else { SegmentKind::Reset(ErrorKind::ConnectionRefused) };
+        self.send(id, at, answer);
+    }
+
+    /// Handles what has arrived at this end.
+    fn receive(&mut self, network: &MemoryNetwork, id: u64, at: usize, what: SegmentKind) {
+        self.log_arrival(id, at, &what);
+        match what {
+            SegmentKind::Open => self.accept_or_refuse(network, id, at),
             SegmentKind::Accept => {
                 let own = self.end(id, at);
                 own.is_connected = true;
@@ -402,8 +426,8 @@ impl NetworkState {
 
     /// Removes a connection that no process has any more, and on which nothing is on its way.
     fn forget_if_closed(&mut self, id: u64) {
-        let is_closed = |end: &ConnectionEnd| !end.is_open && end.flying.is_empty();
-        if self.connections.get(&id).is_some_and(|ends| ends.iter().all(is_closed)) {
+        let Some(ends) = self.connections.get(&id) else { return };
+        if ends.iter().all(|end| !end.is_open && end.in_flight.is_empty()) {
             self.connections.remove(&id);
         }
     }
@@ -418,8 +442,8 @@ impl ConnectionEnd {
 
     fn break_with(&mut self, kind: ErrorKind) {
         self.broken.get_or_insert(kind);
-        self.flying.clear();
-        self.flying_bytes = 0;
+        self.in_flight.clear();
+        self.in_flight_bytes = 0;
         self.wake();
     }
 

@@ -4,7 +4,7 @@
 //! |---|---|
 //! | `members` | adds, removes, replaces and moves nodes |
 //! | `rolling` | rolls out other settings and lists |
-//! | `slips` | draws wrong commands from right ones |
+//! | `wrong_commands` | draws wrong commands from right ones |
 //! | `mistakes` | runs them, and judges what the node does |
 //! | `health` | kills a node whenever `status` says healthy |
 //! | `agreement` | waits until all members agree with the operator's list |
@@ -24,28 +24,29 @@ mod recovery;
 mod rivals;
 mod rolling;
 mod routine;
-mod slips;
+mod wrong_commands;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
-use mini_raft_node::client::{ClusterClient, Http, NodeUrl, ReportedPeer};
+use mini_raft_node::client::{ClusterClient, Http, ReportedPeer};
 use mini_raft_protocol::NodeId;
 use mini_raft_protocol::rng::Rng;
 use tokio::sync::watch::Receiver;
 use tokio::time::{Instant, sleep};
 
 use self::agreement::Agreed;
-use self::backups::{Archivist, Source};
+use self::backups::{BackupTaker, Source};
 pub(super) use self::routine::{admit_all, operate};
-use self::slips::History;
-use super::addresses::url_of;
+use self::wrong_commands::History;
+use super::addresses::node_url;
 use super::cluster::{Console, Shutdown};
 use super::disk::MemoryDisk;
 use super::flags::Flags;
 use super::plan::{SimulationPlan, draw_loss, pick};
 use super::reference::SharedReference;
+use super::streams;
 
 /// How long an operator waits for the result of a command.
 pub(super) const COMMAND_MAX: Duration = Duration::from_secs(5);
@@ -93,7 +94,7 @@ impl Operator {
             reference,
             healed,
             http: Http::new(),
-            rng: Rng::stream(plan.seed, 200),
+            rng: Rng::stream(plan.seed, streams::OPERATOR),
             agreed: Agreed::after(0, (0..plan.nodes as u32).map(NodeId)),
             history: History { commands: members.values().cloned().collect(), machines: plan.machines },
             members,
@@ -113,8 +114,8 @@ impl Operator {
         if !self.plan.has_jobs {
             return Ok(self);
         }
-        let archivist = Archivist::beside(&mut self);
-        let (sources, ()) = tokio::try_join!(biased; archivist.work(), self.do_jobs())?;
+        let backup_taker = BackupTaker::beside(&mut self);
+        let (sources, ()) = tokio::try_join!(biased; backup_taker.work(), self.do_jobs())?;
         Ok(Operator { sources, ..self })
     }
 
@@ -140,9 +141,10 @@ impl Operator {
 
     /// The names and addresses of the members.
     pub(super) fn peers(&self) -> Vec<ReportedPeer> {
-        let peer =
-            |(id, machine): (NodeId, usize)| ReportedPeer { id: id.to_string(), url: node_url(machine) };
-        self.addresses().into_iter().map(peer).collect()
+        self.members
+            .iter()
+            .map(|(machine, flags)| ReportedPeer { id: flags.id.to_string(), url: node_url(*machine) })
+            .collect()
     }
 
     async fn do_jobs(&mut self) -> Result<()> {
@@ -150,7 +152,8 @@ impl Operator {
         let mut jobs = 0;
         while !*self.healed.borrow() || jobs < self.plan.jobs_min {
             self.deadline = None;
-            let (voters, has_room) = (self.members.len(), self.members.len() < self.plan.machines);
+            let voters = self.members.len();
+            let has_room = voters < self.plan.machines;
             // Two voters would lose their majority with one machine or disk.
             let (job, done) = match self.rng.below(21) {
                 0..3 if has_room => ("add a node", self.grow().await),
@@ -188,7 +191,7 @@ impl Operator {
         self.console.order(move |cluster| cluster.note_job(name));
     }
 
-    /// Waits a moment, because this is still so. Fails if the job has taken too long.
+    /// Pauses between two checks of a condition. If the job has taken too long, it fails with `because` as the reason.
     async fn wait(&mut self, because: &str) -> Result<()> {
         if *self.healed.borrow() {
             let deadline = *self.deadline.get_or_insert_with(|| Instant::now() + JOB_MAX);
@@ -241,6 +244,10 @@ impl Operator {
         self.console.ask(move |cluster| drop(cluster.swap_disk(machine, None))).await;
     }
 
+    async fn insert_disk(&self, machine: usize, disk: MemoryDisk) {
+        self.console.ask(move |cluster| drop(cluster.swap_disk(machine, Some(disk)))).await;
+    }
+
     /// The id and the machine of each member.
     fn addresses(&self) -> Vec<(NodeId, usize)> {
         self.members.iter().map(|(machine, flags)| (flags.id, *machine)).collect()
@@ -254,11 +261,20 @@ impl Operator {
 
     /// Draws the machine of a member, but not this one.
     fn draw_member(&mut self, except: Option<usize>) -> usize {
-        let machines: Vec<usize> = self.members.keys().copied().filter(|it| Some(*it) != except).collect();
+        let machines = self.members_except(except);
         *pick(&mut self.rng, &machines)
     }
-}
 
-fn node_url(machine: usize) -> NodeUrl {
-    url_of(machine).parse().expect("a URL")
+    /// Draws a machine without a member, but not this one.
+    fn draw_spare_machine(&mut self, except: Option<usize>) -> usize {
+        let spare: Vec<usize> = (0..self.plan.machines)
+            .filter(|machine| !self.members.contains_key(machine) && Some(*machine) != except)
+            .collect();
+        *pick(&mut self.rng, &spare)
+    }
+
+    /// The machines of the members, without this one.
+    fn members_except(&self, except: Option<usize>) -> Vec<usize> {
+        self.members.keys().copied().filter(|machine| Some(*machine) != except).collect()
+    }
 }

@@ -9,6 +9,8 @@ mod request;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use bytes::Bytes;
+use hyper::Response;
 use mini_raft_node::platform::connect;
 use mini_raft_node::store::command::VALUE_MAX;
 use mini_raft_protocol::rng::Rng;
@@ -18,12 +20,12 @@ use tokio::time::sleep;
 pub(super) use self::draw::PREFIXES;
 use self::judge::{Exchange, Meaning};
 use self::mistakes::Mistake;
-use self::request::{Conditions, ListRequest, Request, WriteRequest};
+use self::request::{ListRequest, Request, WriteRequest};
 use super::addresses::authority_of;
 use super::http::{Delivery, HttpRequest, NoAnswer, SILENCE_MAX, json_of};
 use super::network::MachineId;
 use super::plan::{SimulationPlan, pick};
-use super::reference::{ANNOUNCED_PREFIX, SharedReference, cost, excerpt};
+use super::reference::{ANNOUNCED_PREFIX, SharedReference, Write, cost, excerpt};
 
 /// How often a request is tried at most while faults strike.
 const TRIES_MAX: u64 = 6;
@@ -83,10 +85,11 @@ impl PlainClient {
             self.pause((1000, 6000)).await;
             for _ in 0..self.rng.between(4, 24) {
                 let mut client = self.another();
-                match self.rng.chance(0.1) {
-                    true => crowd.spawn(async move { client.dawdle().await }),
-                    false => crowd.spawn(async move { client.send_one().await }),
-                };
+                if self.rng.chance(0.1) {
+                    crowd.spawn(async move { client.occupy_connection().await });
+                } else {
+                    crowd.spawn(async move { client.send_one().await });
+                }
             }
         }
     }
@@ -97,8 +100,9 @@ impl PlainClient {
         sleep(Duration::from_millis(at_ms)).await;
         let mut crowd = JoinSet::new();
         for _ in 0..PATIENT_WRITES {
-            let (client, node, request) =
-                (self.another(), self.draw_node(), Request::Write(self.draw_write()));
+            let client = self.another();
+            let node = self.draw_node();
+            let request = Request::Write(self.draw_write());
             let sent = request.to_http().with_option("forward", Some(true));
             crowd.spawn(async move { client.attempt(node, &request, &sent, STALL).await });
         }
@@ -119,26 +123,17 @@ impl PlainClient {
     /// until the cluster answers. No other client may write meanwhile.
     pub(super) async fn fill_quota(&mut self) {
         let key = format!("{ANNOUNCED_PREFIX}rest");
-        let put = |byte, length| {
-            Request::Write(WriteRequest {
-                key: key.clone(),
-                value: Some(vec![byte; length].into()),
-                conditions: Conditions::default(),
-                idempotency_key: None,
-                first_sent_after: 0,
-            })
-        };
         let Some(room) = self.room_for(&key) else { return };
         // This write is one byte too long, so the reference objects if it is done.
-        self.try_once(&put(b'.', room + 1)).await;
+        self.try_once(&Request::put(&key, vec![b'.'; room + 1])).await;
         let length = loop {
             let Some(room) = self.room_for(&key) else { return };
-            if self.try_once(&put(b'.', room)).await {
+            if self.try_once(&Request::put(&key, vec![b'.'; room])).await {
                 break room;
             }
             self.pause((200, 1000)).await;
         };
-        while !self.try_once(&put(b',', length)).await {
+        while !self.try_once(&Request::put(&key, vec![b','; length])).await {
             self.pause((200, 1000)).await;
         }
     }
@@ -163,7 +158,7 @@ impl PlainClient {
     }
 
     /// Takes a connection slot, and sends no request, or one that never ends.
-    async fn dawdle(&mut self) {
+    async fn occupy_connection(&mut self) {
         let node = self.draw_node();
         if self.rng.chance(0.5) {
             let _connection = connect(&authority_of(node), SILENCE_MAX).await;
@@ -182,7 +177,8 @@ impl PlainClient {
                 .with_option("forward", *pick(&mut self.rng, &[None, Some(true), Some(true), Some(false)]));
         }
         if matches!(request, Request::Write(WriteRequest { value: Some(_), .. })) && self.rng.chance(0.5) {
-            let (count, pause_ms) = (self.rng.between(1, 3) as usize, self.rng.between(0, 20));
+            let count = self.rng.between(1, 3) as usize;
+            let pause_ms = self.rng.between(0, 20);
             sent.delivery = Delivery::Pieces { count, pause_ms };
         }
         // A node that forwards a request waits for the leader for up to 5 s.
@@ -214,7 +210,9 @@ impl PlainClient {
     ) -> Meaning {
         let Shared { plan, reference, .. } = &*self.shared;
         let write = if let Request::Write(request) = request { Some(request.write()) } else { None };
-        write.iter().for_each(|write| reference.lock().begin_attempt(write));
+        if let Some(write) = &write {
+            reference.lock().begin_attempt(write);
+        }
         let sent_after = reference.lock().last_index();
         let answer = sent.exchange(node, within).await;
         let mut reference = reference.lock();
@@ -222,31 +220,23 @@ impl PlainClient {
             Err(NoAnswer::NotSent) => Meaning::Refused,
             Err(NoAnswer::MaybeSent) => Meaning::Unknown,
             Ok(answer) => {
-                let judged =
-                    Exchange { plan, reference: &reference, request, sent, sent_after, answer }.judge();
-                judged.unwrap_or_else(|why| {
-                    let asked = match &write {
-                        Some(write) => write.to_string(),
-                        None => format!(
-                            "{} {:.120} {:.120}",
-                            sent.method,
-                            sent.target,
-                            format!("{:?}", sent.headers)
-                        ),
-                    };
-                    let code = json_of(answer)["code"].as_str().map(str::to_owned);
-                    let (status, said) =
-                        (answer.status().as_u16(), code.unwrap_or_else(|| excerpt(answer.body())));
-                    reference
-                        .problems
-                        .push(format!("node-{node} answers {asked} with {status} {said}: {why}"));
-                    Meaning::Unknown
-                })
+                let exchange = Exchange { plan, reference: &reference, request, sent, sent_after, answer };
+                match exchange.judge() {
+                    Ok(meaning) => meaning,
+                    Err(why) => {
+                        let asked = describe_request(sent, write.as_ref());
+                        let said = describe_answer(answer);
+                        reference.problems.push(format!("node-{node} answers {asked} with {said}: {why}"));
+                        Meaning::Unknown
+                    }
+                }
             }
         };
         match meaning {
             Meaning::Redirected(_) | Meaning::Refused => {
-                write.iter().for_each(|it| reference.end_attempt(it))
+                if let Some(write) = &write {
+                    reference.end_attempt(write);
+                }
             }
             Meaning::Answered | Meaning::MoreKeys(_) => reference.judged += 1,
             Meaning::Unknown => {}
@@ -260,5 +250,22 @@ impl PlainClient {
 
     async fn pause(&mut self, (least_ms, most_ms): (u64, u64)) {
         sleep(Duration::from_millis(self.rng.between(least_ms, most_ms))).await;
+    }
+}
+
+fn describe_request(sent: &HttpRequest, write: Option<&Write>) -> String {
+    if let Some(write) = write {
+        return write.to_string();
+    }
+    let headers = format!("{:?}", sent.headers);
+    format!("{} {:.120} {headers:.120}", sent.method, sent.target)
+}
+
+/// The status, and the error code or else the beginning of the body.
+fn describe_answer(answer: &Response<Bytes>) -> String {
+    let status = answer.status().as_u16();
+    match json_of(answer)["code"].as_str() {
+        Some(code) => format!("{status} {code}"),
+        None => format!("{status} {}", excerpt(answer.body())),
     }
 }

@@ -8,8 +8,8 @@ use mini_raft_protocol::rng::Rng;
 
 pub(super) use self::faults::draw_loss;
 use super::fault::SimulatedFault;
-use super::limits;
 use super::machine::{DiskSpeed, Processor};
+use super::{limits, streams};
 
 #[derive(Clone, Debug)]
 pub struct SimulationPlan {
@@ -72,10 +72,13 @@ pub struct ScheduledFault {
 
 impl SimulationPlan {
     pub fn draw(seed: u64) -> SimulationPlan {
-        let mut rng = Rng::stream(seed, 1);
-        let mut jobs = Rng::stream(seed, 4);
-        let (size, has_jobs) = (if rng.chance(0.7) { 3 } else { 5 }, jobs.chance(0.25));
-        let (nodes, machines) = if has_jobs { (3, 5) } else { (size, size) };
+        let mut rng = Rng::stream(seed, streams::PLAN);
+        let mut jobs = Rng::stream(seed, streams::JOBS);
+        let size = if rng.chance(0.7) { 3 } else { 5 };
+        let has_jobs = jobs.chance(0.25);
+        // An operator with jobs needs spare machines.
+        let nodes = if has_jobs { 3 } else { size };
+        let machines = if has_jobs { 5 } else { size };
         let disk_speed = *pick(&mut rng, &[(0, 0), (0, 2), (2, 12)]);
         let faulty_ms = rng.between(8_000, 20_000);
         let value_bytes = match rng.below(100) {
@@ -91,7 +94,7 @@ impl SimulationPlan {
             travel_ms: (0, *pick(&mut rng, &[0, 1, 5, 20])),
             disk_speed,
             processor: *pick(&mut rng, &[Processor::IDLE, Processor::BUSY]),
-            limits: limits::draw(machines, value_bytes, &mut Rng::stream(seed, 3)),
+            limits: limits::draw(machines, value_bytes, &mut Rng::stream(seed, streams::LIMITS)),
             quota_bytes: if rng.chance(0.3) {
                 rng.between(4000, 30_000) + value_bytes as u64
             } else {
@@ -108,8 +111,8 @@ impl SimulationPlan {
             is_operated: false,
             has_jobs,
             jobs_min: 6,
-            runs_a_copy: has_jobs && Rng::stream(seed, 7).chance(0.6),
-            botches_recovery: Rng::stream(seed, 6).chance(0.35),
+            runs_a_copy: has_jobs && Rng::stream(seed, streams::COPY).chance(0.6),
+            botches_recovery: Rng::stream(seed, streams::RECOVERY).chance(0.35),
             has_leases: false,
             is_recorded: rng.chance(0.1),
             faulty_ms,
@@ -122,25 +125,7 @@ impl SimulationPlan {
             // A recovery applies a log with the limits of real nodes.
             plan.limits.requests = Limits::DEFAULT.requests;
         }
-        let draw_faults = match rng.below(100) {
-            0..70 => faults::draw_mixed,
-            70..88 => faults::draw_disk_storm,
-            _ => {
-                // The crashes should meet every kind of work on files, so none may be rare.
-                (plan.limits.segment_bytes, plan.snapshot_every) = (1024 << rng.below(3), Some(10));
-                faults::draw_crash_storm
-            }
-        };
-        plan.strikes = draw_faults(faulty_ms, machines, &mut Rng::stream(seed, 2));
-        let mut stalls = Rng::stream(seed, 5);
-        // An old copy is refused for certain only while all nodes hear each other.
-        if stalls.chance(0.35) && !plan.has_fault(|fault| matches!(fault, SimulatedFault::Restore { .. })) {
-            plan.strikes.push(faults::draw_stall(faulty_ms, &mut stalls));
-        }
-        plan.strikes.retain(|strike| strike.at_ms < faulty_ms);
-        // The operator takes disks away, too, and a cluster bears only one such loss at a time.
-        plan.strikes.retain(|strike| !(has_jobs && strike.fault.loses_a_disk()));
-        plan.strikes.sort_by_key(|strike| strike.at_ms);
+        plan.draw_strikes(&mut rng);
         // While a node is removed, no other one may lose its disk: two of three could not be replaced.
         plan.is_operated = !plan.has_fault(SimulatedFault::loses_a_disk) && rng.chance(0.4) && !has_jobs;
         // A lease is safe only while all clocks keep time.
@@ -150,6 +135,33 @@ impl SimulationPlan {
             plan.late_start = Some((rng.below(nodes as u64) as usize, rng.between(100, 5000)));
         }
         plan
+    }
+
+    /// Draws the faults: a mix of a few kinds, or a storm of one kind. Some runs also get a stalled leader.
+    fn draw_strikes(&mut self, rng: &mut Rng) {
+        let mut fault_rng = Rng::stream(self.seed, streams::FAULTS);
+        self.strikes = match rng.below(100) {
+            0..70 => faults::draw_mixed(self.faulty_ms, self.machines, &mut fault_rng),
+            70..88 => faults::draw_disk_storm(self.faulty_ms, self.machines, &mut fault_rng),
+            _ => {
+                // The crashes should meet every kind of work on files, so none may be rare.
+                self.limits.segment_bytes = 1024 << rng.below(3);
+                self.snapshot_every = Some(10);
+                faults::draw_crash_storm(self.faulty_ms, self.machines, &mut fault_rng)
+            }
+        };
+        let mut stall_rng = Rng::stream(self.seed, streams::STALL);
+        // An old copy is refused for certain only while all nodes hear each other.
+        if stall_rng.chance(0.35) && !self.has_fault(|fault| matches!(fault, SimulatedFault::Restore { .. }))
+        {
+            self.strikes.push(faults::draw_stall(self.faulty_ms, &mut stall_rng));
+        }
+        self.strikes.retain(|strike| strike.at_ms < self.faulty_ms);
+        if self.has_jobs {
+            // The operator takes disks away, too, and a cluster bears only one such loss at a time.
+            self.strikes.retain(|strike| !strike.fault.loses_a_disk());
+        }
+        self.strikes.sort_by_key(|strike| strike.at_ms);
     }
 
     /// Whether such a fault may strike.

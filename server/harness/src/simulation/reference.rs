@@ -145,7 +145,8 @@ impl Reference {
         };
         let problem = match (step, self.log.get(&index)) {
             (StoreStep::Applied(entry), None) if index == self.last_index() + 1 => {
-                return self.commit(entry, digest, now_ms);
+                self.commit(entry, digest, now_ms);
+                return;
             }
             (StoreStep::Restored(_), None) if index == 0 => return,
             (_, None) => "although no node has applied all entries up to it",
@@ -161,7 +162,8 @@ impl Reference {
     fn commit(&mut self, entry: &Entry, digest: u64, now_ms: u64) {
         let index = entry.index.0;
         if let Payload::Command(command) = &entry.payload
-            && let Some(book) = AddressBook::decode(command).filter(|it| it.version > self.book().version)
+            && let Some(book) = AddressBook::decode(command)
+            && book.version > self.book().version
         {
             for (id, address) in &book.nodes {
                 if !self.places.contains(&(*id, address.authority.clone())) {
@@ -173,16 +175,18 @@ impl Reference {
             }
             self.books.insert(book.version, book);
         }
-        let write = write_in(entry).map(|(write, at_ms)| {
+        let mut committed = Committed { entry: entry.clone(), digest, write: None };
+        if let Some((write, at_ms)) = write_in(entry) {
             if self.clocks_keep_time && at_ms > now_ms {
                 self.problems.push(format!("the cluster's clock shows {at_ms} ms after only {now_ms} ms"));
             }
             let verdict = self.apply(index, at_ms, &write);
-            (write, verdict)
-        });
-        self.log.insert(index, Committed { entry: entry.clone(), digest, write });
+            committed.write = Some((write, verdict));
+        }
+        self.log.insert(index, committed);
     }
 
+    /// Applies a write to the model, and checks that it is not done twice and keeps to the quota.
     fn apply(&mut self, index: u64, at_ms: u64, write: &Write) -> Verdict {
         let size_before = self.store.size();
         let verdict = self.store.apply(index, at_ms, write);
@@ -192,12 +196,7 @@ impl Reference {
         }
         if write.key.starts_with(ANNOUNCED_PREFIX) {
             self.end_attempt(write);
-        } else if let [earlier @ .., last] = self.store.versions(&write.key)
-            && last.index == index
-            && last.value.is_some()
-            && !is_too_late
-            && earlier.iter().any(|version| version.value == last.value)
-        {
+        } else if !is_too_late && self.repeats_a_value(&write.key, index) {
             self.problems.push(format!("{write} is done again at index {index}"));
         }
         let size = self.store.size();
@@ -206,6 +205,14 @@ impl Reference {
         }
         self.size_max = self.size_max.max(size);
         verdict
+    }
+
+    /// Whether the entry with this index has just given the key a value that it had before.
+    fn repeats_a_value(&self, key: &str, index: u64) -> bool {
+        let [earlier @ .., last] = self.store.versions(key) else { return false };
+        last.index == index
+            && last.value.is_some()
+            && earlier.iter().any(|version| version.value == last.value)
     }
 
     /// Allows the refusals of a node with these settings.
@@ -230,9 +237,11 @@ impl Reference {
 
     /// Whether clients have sent another write with the idempotency key of this one.
     pub(super) fn is_key_reused(&self, write: &Write) -> bool {
-        let has_its_key = |other: &Write| other.idempotency_key == write.idempotency_key;
         write.idempotency_key.is_some()
-            && self.attempts.keys().any(|other| other != write && has_its_key(other))
+            && self
+                .attempts
+                .keys()
+                .any(|other| other != write && other.idempotency_key == write.idempotency_key)
     }
 
     /// Whether a leader may believe that this write grows the store beyond its quota. Its store may be behind, and it
@@ -251,11 +260,17 @@ impl Reference {
 
     /// Whether this node may lack changes after this index: a snapshot has replaced them, or its history is too small.
     pub(super) fn may_lack_changes_after(&self, node: MachineId, index: u64) -> bool {
+        if self.restored.get(&node).is_some_and(|restored| index < *restored) {
+            return true;
+        }
         let changes = self.store.changes_after(index);
-        let bytes = |change: &Change| change.key.len() + change.value.as_ref().map_or(0, Bytes::len);
-        self.restored.get(&node).is_some_and(|restored| index < *restored)
-            || changes.len() > self.limits.history_changes
-            || changes.len() > 1 && changes.iter().map(bytes).sum::<usize>() > self.limits.history_bytes
+        if changes.len() > self.limits.history_changes {
+            return true;
+        }
+        let bytes: usize =
+            changes.iter().map(|change| change.key.len() + change.value.as_ref().map_or(0, Bytes::len)).sum();
+        // A history keeps its last change, however large that is.
+        changes.len() > 1 && bytes > self.limits.history_bytes
     }
 }
 

@@ -39,7 +39,7 @@ pub struct RunReport {
 }
 
 pub fn play(plan: &SimulationPlan, event_log: &EventLog) -> RunReport {
-    play_before(plan, event_log, &mut plan.is_recorded.then(RecorderProcess::default))
+    play_with_recorder(plan, event_log, &mut plan.is_recorded.then(RecorderProcess::default))
 }
 
 /// Plays a run, and records what its nodes report.
@@ -47,9 +47,9 @@ pub fn play(plan: &SimulationPlan, event_log: &EventLog) -> RunReport {
 /// # Errors
 /// When the recorder fails.
 pub fn record(plan: &SimulationPlan) -> anyhow::Result<(RunReport, Gathering)> {
-    let mut witness = Some(RecorderProcess::default());
-    let report = play_before(plan, &EventLog::default(), &mut witness);
-    Ok((report, witness.and_then(RecorderProcess::end).context("the recorder failed")?))
+    let mut recorder = Some(RecorderProcess::default());
+    let report = play_with_recorder(plan, &EventLog::default(), &mut recorder);
+    Ok((report, recorder.and_then(RecorderProcess::end).context("the recorder failed")?))
 }
 
 /// The process that records a run.
@@ -83,10 +83,10 @@ impl RecorderProcess {
     }
 }
 
-fn play_before(
+fn play_with_recorder(
     plan: &SimulationPlan,
     event_log: &EventLog,
-    witness: &mut Option<RecorderProcess>,
+    recorder: &mut Option<RecorderProcess>,
 ) -> RunReport {
     let mut cluster = SimulatedCluster::start(plan.clone(), event_log.clone());
     let seen = Arc::new(Mutex::new(Seen::default()));
@@ -94,8 +94,8 @@ fn play_before(
     let script =
         use_cluster(plan.clone(), cluster.reference.clone(), cluster.console.clone(), healed, seen.clone());
     let mut clients = SimulatedProcess::start(cluster.client_machine(), Arc::default(), script);
-    if let Some(witness) = witness {
-        witness.begin(&cluster, peers_of(plan));
+    if let Some(recorder) = recorder {
+        recorder.begin(&cluster, peers_of(plan));
     }
     let mut ended = false;
     let deadline_ms = plan.faulty_ms + END_MAX_MS;
@@ -108,8 +108,8 @@ fn play_before(
         }
         cluster.advance();
         clients.run_for(cluster.slice_ms);
-        if let Some(witness) = witness {
-            witness.advance(cluster.slice_ms);
+        if let Some(recorder) = recorder {
+            recorder.advance(cluster.slice_ms);
         }
         match clients.ended() {
             None => {}
@@ -127,10 +127,21 @@ fn play_before(
     }
     drop(clients);
     let seen = std::mem::take(&mut *seen.lock().unwrap_or_else(PoisonError::into_inner));
+    report_on(&mut cluster, seen, ended, event_log)
+}
+
+/// Collects the results of a run. The histories are checked for linearizability only if the clients have finished.
+fn report_on(
+    cluster: &mut SimulatedCluster,
+    seen: Seen,
+    clients_finished: bool,
+    event_log: &EventLog,
+) -> RunReport {
     let mut problems = std::mem::take(&mut cluster.problems);
     problems.extend(seen.problem);
-    let (reference, mut undecided) = (cluster.reference.lock(), 0);
-    if ended {
+    let reference = cluster.reference.lock();
+    let mut undecided = 0;
+    if clients_finished {
         // Small limits let the cluster forget a request that its client still repeats. The reference has judged those.
         let mut histories = seen.recorder.by_key();
         histories.retain(|key, _| !reference.repeated_too_late.contains(&**key));

@@ -105,7 +105,10 @@ impl Watcher {
         let mut request = HttpRequest::new(Method::GET, "/v1/watch").with_option("prefix", Some(prefix));
         let mut is_foreign = after.is_some_and(|index| index > self.reference.lock().last_index());
         match (after, self.rng.below(4)) {
-            (None, 0) => (request, is_foreign) = (request.with_header("last-event-id", "x"), true),
+            (None, 0) => {
+                request = request.with_header("last-event-id", "x");
+                is_foreign = true;
+            }
             (None, _) => {}
             // A browser that connects again keeps the query of its first request.
             (Some(index), 0) => {
@@ -128,8 +131,9 @@ impl Watcher {
             (429, "overloaded") if self.plan.limits.watchers < Limits::DEFAULT.watchers => {}
             // An `EventSource`, which sends one of these headers, would give up.
             (410, "compacted") if request.headers.is_empty() => {
-                let may_lack = |index| self.reference.lock().may_lack_changes_after(node, index);
-                ensure!(after.is_some_and(may_lack), "the node answers 410, but must have the changes");
+                let may_lack =
+                    after.is_some_and(|index| self.reference.lock().may_lack_changes_after(node, index));
+                ensure!(may_lack, "the node answers 410, but must have the changes");
                 self.position.lock().after = None;
             }
             (status, code) => bail!("the node answers {status} {code}"),
@@ -137,10 +141,13 @@ impl Watcher {
         Ok(())
     }
 
+    /// Judges the events of a stream as they come. Some watchers read slowly, and some leave when the node says that it
+    /// lacks changes.
     async fn read(&mut self, stream: Stream, mut answer: OpenAnswer) -> anyhow::Result<()> {
         let is_slow = self.rng.chance(0.2);
         let mut waiting = Vec::new();
         while let Some(Ok(frame)) = answer.response.body_mut().frame().await {
+            // An event ends with two line breaks, of which the first may have come with the previous frame.
             let mut searched = waiting.len().saturating_sub(1);
             waiting.extend_from_slice(frame.data_ref().map_or(&[], |data| data));
             while let Some(found) = waiting[searched..].windows(2).position(|pair| pair == b"\n\n") {
@@ -167,15 +174,14 @@ impl Position {
 
     /// Judges the next event of a stream, and goes on after it.
     fn advance(&mut self, reference: &Reference, stream: Stream, event: &str) -> anyhow::Result<()> {
-        let field = |name| event.lines().find_map(|line| Some(line.strip_prefix(name)?.trim_start()));
-        let id: u64 = match (field("id:"), field("data:")) {
+        let id: u64 = match (field(event, "id:"), field(event, "data:")) {
             // A comment keeps the connection alive.
             (None, None) => return Ok(()),
             (id, _) => id.and_then(|id| id.parse().ok()).context("an event has no index as its id")?,
         };
         let next = self.next_change(reference);
-        let data: Value = serde_json::from_str(field("data:").unwrap_or("null"))?;
-        match (field("event:"), self.after) {
+        let data: Value = serde_json::from_str(field(event, "data:").unwrap_or("null"))?;
+        match (field(event, "event:"), self.after) {
             (Some("lagged"), _) if stream.is_foreign => {}
             (Some("lagged"), Some(after)) => {
                 ensure!(reference.may_lack_changes_after(stream.node, after), "it lags without a reason");
@@ -190,6 +196,7 @@ impl Position {
                     "it shows {change} with the id {id}, and not {next}"
                 );
             }
+            // An event without a name only moves the position, and must not skip a change.
             (None, Some(after)) => {
                 ensure!(
                     (after..=after.max(reference.last_index())).contains(&id),
@@ -207,9 +214,15 @@ impl Position {
             }
             (name, _) => bail!("it sends the event {:?} with the id {id}", name.unwrap_or_default()),
         }
-        (self.after, self.oldest) = (Some(id), data["oldest"].as_u64());
+        self.after = Some(id);
+        self.oldest = data["oldest"].as_u64();
         Ok(())
     }
+}
+
+/// The value of a field of a server-sent event. `name` includes the colon.
+fn field<'a>(event: &'a str, name: &str) -> Option<&'a str> {
+    event.lines().find_map(|line| line.strip_prefix(name)).map(str::trim_start)
 }
 
 #[cfg(test)]

@@ -16,7 +16,7 @@ pub(super) struct SavedBook {
 
 impl SavedBook {
     pub(super) fn on(disk: &MemoryDisk) -> SavedBook {
-        let version = Remembered::read(disk).map_or(0, |it| it.addresses.book.version);
+        let version = Remembered::read(disk).map_or(0, |stored| stored.addresses.book.version);
         SavedBook { version, ..SavedBook::default() }
     }
 }
@@ -25,20 +25,31 @@ impl SimulatedCluster {
     /// A node's book must be a committed one, and never go back. Its peers would soon repair that, and hide the fault.
     pub(super) fn check_book(&mut self, number: usize) {
         let node = &mut self.nodes[number];
-        let (saved, operations) = (&mut node.saved_book, node.disk.operations());
-        if std::mem::replace(&mut saved.operations, operations) == operations {
+        let saved = &mut node.saved_book;
+        let operations = node.disk.operations();
+        // The file cannot have changed if the disk has done nothing since the last check.
+        if operations == saved.operations {
             return;
         }
+        saved.operations = operations;
         let file = node.disk.read("addresses.json").ok().flatten();
         if file == saved.file {
             return;
         }
         let Ok(Remembered { addresses, .. }) = Remembered::read(&node.disk) else { return };
-        let (before, version) = (saved.version, addresses.book.version);
-        (saved.file, saved.version) = (file, version);
+        let before = saved.version;
+        let version = addresses.book.version;
+        saved.file = file;
+        saved.version = version;
         if version < before {
             self.problems.push(format!("node-{number} replaces address book {before} with book {version}"));
-        } else if node.reference.lock().books.get(&version).is_some_and(|it| *it != addresses.book) {
+        } else if node
+            .reference
+            .lock()
+            .books
+            .get(&version)
+            .is_some_and(|committed| *committed != addresses.book)
+        {
             self.problems
                 .push(format!("node-{number} saves another address book {version} than the log has"));
         }

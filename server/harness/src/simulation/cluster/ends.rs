@@ -5,7 +5,7 @@ use std::process::ExitCode;
 
 use mini_raft_protocol::rng::Rng;
 
-use super::{Later, ScheduledAction, SimulatedCluster};
+use super::{Later, PendingFault, SimulatedCluster};
 use crate::simulation::disk::Loss;
 use crate::simulation::fault::{CRASH, DISK_ERROR, POWER, SimulatedFault};
 use crate::simulation::machine::ProcessEnd;
@@ -13,24 +13,28 @@ use crate::simulation::network::MachineId;
 
 /// How long an operator takes to start a node again that could not run.
 const RETRY_MS: u64 = 100;
+/// After a power failure, each further machine starts up to this much later than the first.
+const START_SPREAD_MS: u64 = 400;
 
 impl SimulatedCluster {
     /// Ends a process at once. Its machine goes on, and closes its connections.
     pub(super) fn end_process(&mut self, number: usize) {
-        self.end_fate(number);
+        self.cancel_pending_fault(number);
         let node = &mut self.nodes[number];
         node.disk.freeze();
-        (node.process, node.stop, node.is_paused) = (None, None, false);
+        node.process = None;
+        node.stop = None;
+        node.is_paused = false;
         self.network.stop_listening(number as MachineId);
     }
 
     /// Forgets what was to end the process of this node. A fault that has not struck by now does not count.
-    pub(super) fn end_fate(&mut self, number: usize) {
+    pub(super) fn cancel_pending_fault(&mut self, number: usize) {
         let has_struck = self.nodes[number].has_had_disk_error();
-        let name = match self.nodes[number].fate.take() {
-            Some(ScheduledAction::Power { .. }) => POWER,
-            Some(ScheduledAction::Crash { .. }) => CRASH,
-            Some(ScheduledAction::DiskError(_)) if !has_struck => DISK_ERROR,
+        let name = match self.nodes[number].pending_fault.take() {
+            Some(PendingFault::Power { .. }) => POWER,
+            Some(PendingFault::Crash { .. }) => CRASH,
+            Some(PendingFault::DiskError(_)) if !has_struck => DISK_ERROR,
             _ => return,
         };
         self.struck.entry(name).and_modify(|count| *count -= 1);
@@ -38,16 +42,16 @@ impl SimulatedCluster {
     }
 
     /// Carries out the power failure or the crash that waits for a moment of this node's disk, if there is one.
-    pub(super) fn end_waiting(&mut self, node: usize) {
-        match self.nodes[node].fate.take() {
-            Some(ScheduledAction::Power { nodes, loss, breaks_disk, for_ms }) => {
+    pub(super) fn trigger_pending_fault(&mut self, node: usize) {
+        match self.nodes[node].pending_fault.take() {
+            Some(PendingFault::Power { nodes, loss, breaks_disk, for_ms }) => {
                 self.cut_power(nodes, loss, breaks_disk, for_ms);
             }
-            Some(ScheduledAction::Crash { power_moment: moment, loss, for_ms }) => {
+            Some(PendingFault::Crash { power_moment: moment, loss, for_ms }) => {
                 self.event_log.remark(self.now_ms, format_args!("node-{node} dies"));
                 self.end_process(node);
                 self.nodes[node].disk = self.nodes[node].disk.after_kill();
-                self.decide_in(for_ms, Later::Start(node));
+                self.schedule_in(for_ms, Later::Start(node));
                 if self.now_ms < self.plan.faulty_ms {
                     self.strike(SimulatedFault::Power {
                         nodes: vec![node],
@@ -58,12 +62,13 @@ impl SimulatedCluster {
                     });
                 }
             }
-            other => self.nodes[node].fate = other,
+            other => self.nodes[node].pending_fault = other,
         }
     }
 
     fn cut_power(&mut self, nodes: Vec<usize>, loss: Loss, breaks_disk: bool, for_ms: u64) {
-        for (number, node) in (0..).zip(nodes) {
+        for (position, node) in nodes.into_iter().enumerate() {
+            let is_first = position == 0;
             self.event_log.remark(self.now_ms, format_args!("node-{node} loses its power"));
             if self.nodes[node].process.is_none() {
                 // It has ended by itself, and starts when its time has come. Its disk loses what was not synced now.
@@ -73,28 +78,32 @@ impl SimulatedCluster {
             self.network.cut_power(node as MachineId);
             self.end_process(node);
             self.nodes[node].disk = self.nodes[node].disk.after_power_failure(loss);
-            if breaks_disk && number == 0 {
+            if breaks_disk && is_first {
                 self.nodes[node].lose_disk();
             }
-            // Machines do not start at the same moment.
-            let later_ms = Rng::stream(self.plan.seed ^ self.now_ms, node as u64).below(400) * number.min(1);
-            self.decide_in(for_ms + later_ms, Later::Start(node));
+            let mut rng = Rng::stream(self.plan.seed ^ self.now_ms, node as u64);
+            let later_ms = if is_first { 0 } else { rng.below(START_SPREAD_MS) };
+            self.schedule_in(for_ms + later_ms, Later::Start(node));
         }
     }
 
-    pub(super) fn after(&mut self, number: usize, end: ProcessEnd<anyhow::Result<ExitCode>>) {
+    /// Handles a process that has ended, and schedules its next start. An end that no fault and no wrong flag explains
+    /// is a problem of the run.
+    pub(super) fn handle_exit(&mut self, number: usize, end: ProcessEnd<anyhow::Result<ExitCode>>) {
         let node = &mut self.nodes[number];
         let is_waiting =
-            matches!(node.fate, Some(ScheduledAction::Power { .. } | ScheduledAction::Crash { .. }));
+            matches!(node.pending_fault, Some(PendingFault::Power { .. } | PendingFault::Crash { .. }));
         if is_waiting && node.disk.is_dead() {
-            return self.end_waiting(number);
+            self.trigger_pending_fault(number);
+            return;
         }
         let is_stop_requested = node.stop.is_none();
         let mut away_ms = std::mem::take(&mut node.away_ms);
         match end {
             ProcessEnd::Panicked(message) => {
                 self.problems.push(format!("node-{number} panicked: {message}"));
-                return self.end_process(number);
+                self.end_process(number);
+                return;
             }
             ProcessEnd::Aborted(_) | ProcessEnd::Returned(Err(_)) if node.has_had_disk_error() => {}
             ProcessEnd::Returned(Ok(_)) if is_stop_requested => {}
@@ -114,7 +123,7 @@ impl SimulatedCluster {
                 if node.refusals.iter().any(|reason| why.to_string().contains(reason)) =>
             {
                 // An operator reads the message, and follows it.
-                self.event_log.tell(
+                self.event_log.record(
                     self.now_ms,
                     number as MachineId,
                     "disk refused",
@@ -123,7 +132,8 @@ impl SimulatedCluster {
                 );
                 self.end_process(number);
                 self.nodes[number].lose_disk();
-                return self.decide_in(away_ms + RETRY_MS, Later::Start(number));
+                self.schedule_in(away_ms + RETRY_MS, Later::Start(number));
+                return;
             }
             ProcessEnd::Aborted(why) => self.problems.push(format!("node-{number} gave up: {why}")),
             ProcessEnd::Returned(Err(why)) => self.problems.push(format!("node-{number} ended: {why:#}")),
@@ -131,6 +141,6 @@ impl SimulatedCluster {
         }
         self.end_process(number);
         self.nodes[number].disk = self.nodes[number].disk.after_kill();
-        self.decide_in(away_ms, Later::Start(number));
+        self.schedule_in(away_ms, Later::Start(number));
     }
 }

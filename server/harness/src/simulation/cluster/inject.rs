@@ -2,7 +2,7 @@
 
 use std::io::ErrorKind;
 
-use super::{Later, ScheduledAction, SimulatedCluster};
+use super::{Later, PendingFault, SimulatedCluster};
 use crate::simulation::disk::Failure;
 use crate::simulation::fault::{CLIENTS, SimulatedFault, StallCause};
 use crate::simulation::machine::Processor;
@@ -11,21 +11,39 @@ use crate::simulation::plan::ScheduledFault;
 
 /// How long a power failure or a crash waits for the moment at which it should strike.
 const MOMENT_LATEST_MS: u64 = 2000;
+/// A process that does this many disk operations after a failed one has survived the error.
+const OPERATIONS_AFTER_HARMLESS_ERROR: usize = 20;
 
 impl SimulatedCluster {
     /// Begins a fault and schedules its end, unless the state of its node rules it out.
     pub(in crate::simulation) fn strike(&mut self, fault: SimulatedFault) {
+        self.forget_survived_disk_errors();
+        if !self.can_strike(&fault) {
+            return;
+        }
+        // An old copy counts when the node gets it.
+        if !matches!(fault, SimulatedFault::Restore { .. }) {
+            *self.struck.entry(fault.name()).or_default() += 1;
+        }
+        self.event_log.record(self.now_ms, 0, fault.name(), [0; 3], format_args!("fault: {fault}"));
+        self.begin_fault(fault);
+    }
+
+    /// Some operations may fail without ending the process, such as the removal of a file that nobody reads.
+    fn forget_survived_disk_errors(&mut self) {
         for node in &mut self.nodes {
-            // A few operations do not matter, such as the removal of a file that nobody reads.
-            if let Some(ScheduledAction::DiskError(at)) = node.fate
-                && node.disk.operations() > at + 20
+            if let Some(PendingFault::DiskError(at)) = node.pending_fault
+                && node.disk.operations() > at + OPERATIONS_AFTER_HARMLESS_ERROR
             {
-                node.fate = None;
+                node.pending_fault = None;
             }
         }
-        let is_possible = match &fault {
+    }
+
+    fn can_strike(&self, fault: &SimulatedFault) -> bool {
+        match fault {
             // A node that is down loses its power while it starts.
-            SimulatedFault::Power { nodes, .. } => self.nodes[nodes[0]].fate.is_none(),
+            SimulatedFault::Power { nodes, .. } => self.nodes[nodes[0]].pending_fault.is_none(),
             SimulatedFault::Cut { .. }
             | SimulatedFault::Delay { .. }
             | SimulatedFault::Reset { .. }
@@ -42,43 +60,35 @@ impl SimulatedCluster {
             | SimulatedFault::ClockJump { node, .. }
             | SimulatedFault::Wipe { node, .. }
             | SimulatedFault::Restore { node, .. } => self.is_up(*node) && !self.nodes[*node].is_paused,
-        };
-        if !is_possible {
-            return;
         }
-        // An old copy counts when the node gets it.
-        if !matches!(fault, SimulatedFault::Restore { .. }) {
-            *self.struck.entry(fault.name()).or_default() += 1;
-        }
-        self.event_log.tell(self.now_ms, 0, fault.name(), [0; 3], format_args!("fault: {fault}"));
+    }
+
+    fn begin_fault(&mut self, fault: SimulatedFault) {
         match fault {
             SimulatedFault::Power { nodes, moment, loss, breaks_disk, for_ms } => {
                 let first = nodes[0];
                 let node = &mut self.nodes[first];
                 node.disk.die_at(moment);
-                node.fate = Some(ScheduledAction::Power { nodes, loss, breaks_disk, for_ms });
-                self.decide_instead_in(MOMENT_LATEST_MS, Later::EndWaiting(first));
+                node.pending_fault = Some(PendingFault::Power { nodes, loss, breaks_disk, for_ms });
+                self.reschedule_in(MOMENT_LATEST_MS, Later::TriggerPendingFault(first));
             }
             SimulatedFault::Crash { node, moment, power_moment, loss, for_ms } => {
                 self.nodes[node].disk.die_at(moment);
-                self.nodes[node].fate = Some(ScheduledAction::Crash { power_moment, loss, for_ms });
-                self.decide_instead_in(MOMENT_LATEST_MS, Later::EndWaiting(node));
+                self.nodes[node].pending_fault = Some(PendingFault::Crash { power_moment, loss, for_ms });
+                self.reschedule_in(MOMENT_LATEST_MS, Later::TriggerPendingFault(node));
             }
             SimulatedFault::Kill { node, for_ms } => {
                 self.end_process(node);
                 self.nodes[node].disk = self.nodes[node].disk.after_kill();
-                self.decide_in(for_ms, Later::Start(node));
+                self.schedule_in(for_ms, Later::Start(node));
             }
             SimulatedFault::Restart { node, for_ms } => {
                 self.nodes[node].away_ms = for_ms;
-                if let Some(stop) = self.nodes[node].stop.take() {
-                    // A process that has just ended needs no telling.
-                    let _ = stop.send(());
-                }
+                self.nodes[node].request_stop();
             }
             SimulatedFault::Pause { node, for_ms } => {
                 self.nodes[node].is_paused = true;
-                self.decide_in(for_ms, Later::Resume(node));
+                self.schedule_in(for_ms, Later::Resume(node));
             }
             SimulatedFault::Cut { links, for_ms } => self.disturb(links, Disturbance::Cut, for_ms),
             SimulatedFault::Delay { node, delay_ms, for_ms } => {
@@ -90,27 +100,27 @@ impl SimulatedCluster {
                 let struck = &mut self.nodes[node];
                 let at = struck.disk.operations() + operations;
                 struck.disk.fail_at(at, Failure::Error(ErrorKind::Other));
-                struck.fate = Some(ScheduledAction::DiskError(at));
+                struck.pending_fault = Some(PendingFault::DiskError(at));
                 struck.away_ms = for_ms;
             }
             SimulatedFault::FullDisk { node, for_ms } => {
                 self.nodes[node].set_full(true);
-                self.decide_instead_in(for_ms, Later::MakeRoom(node));
+                self.reschedule_in(for_ms, Later::MakeRoom(node));
             }
             SimulatedFault::SlowDisk { node, speed, for_ms } => {
                 self.set_disk_speed(node, speed);
-                self.decide_instead_in(for_ms, Later::SpeedUp(node));
+                self.reschedule_in(for_ms, Later::SpeedUp(node));
             }
             SimulatedFault::Overload { node, entry_ms, for_ms } => {
                 self.set_processor(node, Processor::overloaded(entry_ms));
-                self.decide_instead_in(for_ms, Later::Relieve(node));
+                self.reschedule_in(for_ms, Later::Relieve(node));
             }
             SimulatedFault::Stall { cause, stop_after_ms, for_ms } => {
                 self.stall(cause, stop_after_ms, for_ms)
             }
             SimulatedFault::Clock { node, rate, for_ms } => {
-                self.nodes[node].rate = rate;
-                self.decide_instead_in(for_ms, Later::SetClock(node));
+                self.nodes[node].clock_rate = rate;
+                self.reschedule_in(for_ms, Later::SetClock(node));
             }
             SimulatedFault::ClockJump { node, by_ms } => {
                 if let Some(process) = &mut self.nodes[node].process {
@@ -120,11 +130,11 @@ impl SimulatedCluster {
             SimulatedFault::Wipe { node, for_ms } => {
                 self.end_process(node);
                 self.nodes[node].lose_disk();
-                self.decide_in(for_ms, Later::Start(node));
+                self.schedule_in(for_ms, Later::Start(node));
             }
             SimulatedFault::Restore { node, age_ms, for_ms } => {
                 self.nodes[node].copy = Some(self.nodes[node].disk.copy());
-                self.decide_in(age_ms, Later::PrepareRestore(node, for_ms));
+                self.schedule_in(age_ms, Later::PrepareRestore(node, for_ms));
             }
             SimulatedFault::Reset { node, is_half, pause_ms, for_ms } => {
                 self.carry_out(Later::Reset { node, is_half, pause_ms, until_ms: self.now_ms + for_ms });
@@ -132,6 +142,7 @@ impl SimulatedCluster {
         }
     }
 
+    /// Holds up the writes of the node that has most recently led, or tried to.
     fn stall(&mut self, cause: StallCause, stop_after_ms: Option<u64>, for_ms: u64) {
         let machines = 0..self.nodes.len();
         let node = machines.clone().max_by_key(|node| self.term_led_by(*node)).expect("there are machines");
@@ -140,9 +151,9 @@ impl SimulatedCluster {
         match cause {
             StallCause::LostAnswers => self.strike(SimulatedFault::Cut { links, for_ms }),
             StallCause::SlowFollowers => {
-                others.for_each(|node| {
-                    self.strike(SimulatedFault::SlowDisk { node, speed: (for_ms, for_ms), for_ms })
-                });
+                for follower in others {
+                    self.strike(SimulatedFault::SlowDisk { node: follower, speed: (for_ms, for_ms), for_ms });
+                }
             }
             StallCause::SlowStore => {
                 self.strike(SimulatedFault::Overload { node, entry_ms: 400, for_ms });
@@ -155,7 +166,7 @@ impl SimulatedCluster {
     }
 
     fn strike_in(&mut self, span_ms: u64, fault: SimulatedFault) {
-        self.decide_in(span_ms, Later::ScheduledFault(self.plan.strikes.len()));
+        self.schedule_in(span_ms, Later::ScheduledFault(self.plan.strikes.len()));
         self.plan.strikes.push(ScheduledFault { at_ms: self.now_ms + span_ms, fault });
     }
 
@@ -163,6 +174,6 @@ impl SimulatedCluster {
         for (from, to) in &links {
             self.network.disturb(*from as MachineId, *to as MachineId, fault);
         }
-        self.decide_in(for_ms, Later::Mend(links, fault));
+        self.schedule_in(for_ms, Later::Mend(links, fault));
     }
 }

@@ -56,7 +56,8 @@ impl Files for MemoryDisk {
         let mut state = self.state();
         state.begin(format_args!("rename {from} {to}"), false)?;
         let id = state.find(from).ok_or(ErrorKind::NotFound)?;
-        let ((dir, from), (to_dir, to)) = (split(from), split(to));
+        let (dir, from) = split(from);
+        let (to_dir, to) = split(to);
         assert_eq!(dir, to_dir, "a file moves to another directory");
         state.change_name(dir, NameChange::Rename(from.to_owned(), to.to_owned(), id))
     }
@@ -77,7 +78,9 @@ impl Files for MemoryDisk {
         let Inode::Dir { durable, pending, .. } = &mut state.nodes[id] else {
             return Err(ErrorKind::NotADirectory.into());
         };
-        pending.drain(..).for_each(|change| change.apply(durable));
+        for change in pending.drain(..) {
+            change.apply(durable);
+        }
         Ok(())
     }
 }
@@ -95,20 +98,20 @@ impl FileHandle for Handle {
 
     fn write_at(&mut self, bytes: &[u8], offset: u64) -> io::Result<usize> {
         let mut state = self.disk.state();
-        let (at, offset) = (offset, offset as usize);
+        let offset = offset as usize;
+        let end = offset + bytes.len();
         let Inode::File { now, pending, .. } = &state.nodes[self.id] else {
             unreachable!("a handle is of a file")
         };
-        // Bytes that wait to be written have their space already.
-        let waits =
-            |(at, waiting): &(usize, Vec<u8>)| *at <= offset && offset + bytes.len() <= at + waiting.len();
-        let needs_room = match state.writes_elsewhere {
-            true => !pending.iter().any(waits),
-            false => offset + bytes.len() > now.len(),
+        let has_room = if state.writes_elsewhere {
+            // Bytes that wait to be written have their space already.
+            pending.iter().any(|(at, waiting)| *at <= offset && end <= at + waiting.len())
+        } else {
+            end <= now.len()
         };
-        let count = match state
-            .begin(format_args!("write {} bytes at {at} of {}", bytes.len(), self.name), needs_room)?
-        {
+        let failure = state
+            .begin(format_args!("write {} bytes at {offset} of {}", bytes.len(), self.name), !has_room)?;
+        let count = match failure {
             Some(Failure::Short | Failure::HalfThenFull) => bytes.len().div_ceil(2),
             _ => bytes.len(),
         };
@@ -126,7 +129,9 @@ impl FileHandle for Handle {
         let Inode::File { durable, pending, .. } = &mut state.nodes[self.id] else {
             unreachable!("a handle is of a file")
         };
-        pending.drain(..).for_each(|(offset, bytes)| put(durable, offset, &bytes));
+        for (offset, bytes) in pending.drain(..) {
+            put(durable, offset, &bytes);
+        }
         Ok(())
     }
 }

@@ -14,10 +14,12 @@ pub(super) fn put(file: &mut Vec<u8>, offset: usize, bytes: &[u8]) {
     file[offset..offset + bytes.len()].copy_from_slice(bytes);
 }
 
+/// Splits a write at the borders of sectors, and tosses a coin for each piece: it is stored or lost.
 pub(super) fn put_some_sectors(file: &mut Vec<u8>, offset: usize, bytes: &[u8], rng: &mut Rng) {
     let mut at = 0;
     while at < bytes.len() {
-        let end = bytes.len().min(at + SECTOR - (offset + at) % SECTOR);
+        let left_in_sector = SECTOR - (offset + at) % SECTOR;
+        let end = bytes.len().min(at + left_in_sector);
         if coin(rng) {
             put(file, offset + at, &bytes[at..end]);
         }

@@ -75,7 +75,7 @@ impl AsyncWrite for MemorySocket {
         if own.broken.is_some() || own.has_ended || self.muted.load(Ordering::Relaxed) {
             return Poll::Ready(Err(ErrorKind::BrokenPipe.into()));
         }
-        let count = bytes.len().min(WINDOW.saturating_sub(own.flying_bytes + waiting));
+        let count = bytes.len().min(WINDOW.saturating_sub(own.in_flight_bytes + waiting));
         if bytes.is_empty() {
             return Poll::Ready(Ok(0));
         }
@@ -107,14 +107,18 @@ impl Drop for MemorySocket {
         let mut state = self.network.state();
         let Some(ends) = state.connections.get_mut(&self.id) else { return };
         let own = &mut ends[self.end];
-        if !std::mem::replace(&mut own.is_open, false) {
+        if !own.is_open {
             return;
         }
-        (own.reader, own.writer) = (None, None);
-        let (has_ended, has_unread) = (own.has_ended, !own.arrived.is_empty());
+        own.is_open = false;
+        own.reader = None;
+        own.writer = None;
+        let has_ended = own.has_ended;
+        let has_unread = !own.arrived.is_empty();
         own.arrived.clear();
         own.has_ended = true;
         if own.broken.is_none() {
+            // As in TCP, closing a socket with unread bytes resets the connection.
             if has_unread {
                 state.send(self.id, self.end, SegmentKind::Reset(ErrorKind::ConnectionReset));
             } else if !has_ended {

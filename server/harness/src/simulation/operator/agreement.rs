@@ -34,7 +34,8 @@ impl Agreed {
 impl Operator {
     /// Reads the entries that were committed meanwhile. Fails if a node has become a member by itself.
     pub(super) fn read_log(&mut self) -> Result<&Agreed> {
-        let (reference, agreed) = (self.reference.lock(), &mut self.agreed);
+        let reference = self.reference.lock();
+        let agreed = &mut self.agreed;
         while let Some(committed) = reference.committed(agreed.index + 1) {
             agreed.index += 1;
             if let Payload::Configuration(next) = &committed.entry.payload {
@@ -70,10 +71,17 @@ impl Operator {
         status.map_err(|why| anyhow::anyhow!("gets no status: {why}"))
     }
 
+    /// The machine of the leader that this status names, if that is a member.
+    pub(super) fn machine_of_leader(&self, status: &NodeStatus) -> Option<usize> {
+        let leader = status.leader.as_ref()?;
+        self.members.iter().find(|(_, flags)| flags.id.to_string() == *leader).map(|(machine, _)| *machine)
+    }
+
     fn voters(&self) -> BTreeSet<NodeId> {
         self.members.values().map(|flags| flags.id).collect()
     }
 
+    /// Says how the committed members and addresses differ from those that the operator wants.
     fn judge_log(&self) -> Result<()> {
         let Agreed { configuration, book, index, .. } = &self.agreed;
         ensure!(*index > 0, "no entry is committed");
@@ -86,6 +94,7 @@ impl Operator {
         for (id, machine) in self.addresses() {
             let is_right = match book.nodes.get(&id) {
                 Some(address) => address.authority == authority_of(machine as MachineId) && !address.joining,
+                // Until the first book, each node is on the machine with its number.
                 None => !book.exists() && id.0 as usize == machine,
             };
             ensure!(is_right || self.members.len() == 1, "the log has {:?} for {id}", book.nodes.get(&id));
@@ -107,8 +116,7 @@ impl Operator {
         if status.is_leader() {
             return Ok(());
         }
-        let leader = self.addresses().into_iter().find(|(id, _)| status.leader == Some(id.to_string()));
-        let Some((_, leader)) = leader else { bail!("follows no member") };
+        let Some(leader) = self.machine_of_leader(&status) else { bail!("follows no member") };
         let progress = self.status_of(leader).await?.progress;
         ensure!(
             progress.iter().any(|follower| follower.id == status.id && follower.match_index >= index),

@@ -42,7 +42,7 @@ pub(super) struct RecoveredDirectory {
 }
 
 /// Collects the sources. It also moves leadership and takes snapshots, which other jobs must bear at any moment.
-pub(super) struct Archivist {
+pub(super) struct BackupTaker {
     console: Console,
     reference: SharedReference,
     healed: Receiver<bool>,
@@ -51,10 +51,10 @@ pub(super) struct Archivist {
     rng: Rng,
 }
 
-impl Archivist {
-    pub(super) fn beside(operator: &mut Operator) -> Archivist {
+impl BackupTaker {
+    pub(super) fn beside(operator: &mut Operator) -> BackupTaker {
         let urls = (0..operator.plan.machines).map(node_url).collect();
-        Archivist {
+        BackupTaker {
             console: operator.console.clone(),
             reference: operator.reference.clone(),
             healed: operator.healed.clone(),
@@ -79,9 +79,10 @@ impl Archivist {
                 2 => sources.extend(self.back_up().await?),
                 3 => sources.extend(self.download_backup(machine).await),
                 _ => {
-                    let disk = self.console.ask(move |cluster| cluster.copy_disk(machine)).await;
-                    let loss = self.rng.chance(0.6).then(|| draw_loss(&mut self.rng));
-                    let disk = loss.map_or_else(|| disk.clone(), |loss| disk.after_power_failure(loss));
+                    let mut disk = self.console.ask(move |cluster| cluster.copy_disk(machine)).await;
+                    if self.rng.chance(0.6) {
+                        disk = disk.after_power_failure(draw_loss(&mut self.rng));
+                    }
                     sources.push(Source::Directory { disk, machine });
                 }
             }
@@ -100,11 +101,16 @@ impl Archivist {
 
     /// Asks for a backup, and sometimes breaks its connection.
     async fn back_up(&mut self) -> Result<Option<Source>> {
-        let (mut bytes, asked_after) = (Vec::new(), self.reference.lock().last_index());
-        let mut breaker = self.rng.chance(0.3).then(|| self.console.clone());
-        let progress =
-            |_, _| breaker.take().into_iter().for_each(|it| it.order(|cluster| cluster.reset_clients()));
-        let answer = self.client.backup(&mut bytes, progress).await;
+        let mut bytes = Vec::new();
+        let asked_after = self.reference.lock().last_index();
+        let mut breaks_connection = self.rng.chance(0.3);
+        let on_progress = |_done, _total| {
+            if breaks_connection {
+                breaks_connection = false;
+                self.console.order(|cluster| cluster.reset_clients());
+            }
+        };
+        let answer = self.client.backup(&mut bytes, on_progress).await;
         match answer {
             Ok(_) => {}
             // The connection may have broken after the checksum.
@@ -147,11 +153,16 @@ impl Source {
                 found
             }
         };
-        let (disk, index, from) = (MemoryDisk::new(), recovery.index(), recovery.source.index);
+
+        let disk = MemoryDisk::new();
+        let index = recovery.index();
+        let from = recovery.source.index;
         recovery.write(disk.files(), id)?;
         let disk = disk.after_power_failure(Loss::All);
         let snapshot = read(&disk)?.and_then(|found| found.snapshot).context("a recovery is not durable")?;
-        let (store, keys) = (Store::restore(&snapshot.data)?, model.keys());
+
+        let store = Store::restore(&snapshot.data)?;
+        let keys = model.keys();
         ensure!(
             store.len() == keys.len(),
             "a recovery of index {from} has {} of {} keys",
@@ -197,7 +208,8 @@ fn repeat_requests(mut store: Store, source: ReferenceStore, reference: &Referen
 
 /// Reads a survivor, and checks the report. Returns the recovery, and the store that it must have.
 fn of_directory(disk: &MemoryDisk, reference: &Reference) -> Result<Option<(Recovery, ReferenceStore)>> {
-    let (operations, result) = (disk.operations(), Recovery::of_directory(disk));
+    let operations = disk.operations();
+    let result = Recovery::of_directory(disk);
     ensure!(disk.operations() == operations, "it changes its source");
     let log = read(disk)?.filter(|found| found.snapshot.is_some() || !found.entries.is_empty());
     let Some(Persistent { snapshot, entries, .. }) = log else {
@@ -208,10 +220,12 @@ fn of_directory(disk: &MemoryDisk, reference: &Reference) -> Result<Option<(Reco
         return Ok(None);
     };
     let (recovery, survivor) = result?;
-    let (covered, certain) = (snapshot.map_or(0, |it| it.last_included.index.0), survivor.certain_index);
+    let covered = snapshot.map_or(0, |snapshot| snapshot.last_included.index.0);
+    let certain = survivor.certain_index;
     ensure!(certain >= covered, "it doubts entries of the snapshot");
     for entry in entries.iter().filter(|entry| entry.index.0 <= certain) {
-        let is_committed = reference.committed(entry.index.0).is_some_and(|it| it.entry == *entry);
+        let is_committed =
+            reference.committed(entry.index.0).is_some_and(|committed| committed.entry == *entry);
         ensure!(is_committed, "it calls entry {} certain, which was never committed", entry.index);
     }
     let model = reference.store_after(covered, &entries);

@@ -6,14 +6,13 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
 use bytes::Bytes;
-use futures_util::future::join_all;
 use mini_raft_node::client::ClusterClient;
 use mini_raft_node::client::kv::WriteCondition;
 use mini_raft_node::settings::peers::PEERS_MAX;
 use mini_raft_protocol::NodeId;
 use tokio::time::sleep;
 
-use super::health::acknowledges_a_write;
+use super::health::{acknowledges_a_write, any_acknowledges_a_write};
 use super::{COMMAND_MAX, Operator, node_url};
 use crate::simulation::cluster::{ANY_CAUSE, SimulatedCluster};
 use crate::simulation::disk::MemoryDisk;
@@ -49,20 +48,28 @@ impl Operator {
         self.until_all_agree().await
     }
 
-    async fn start_copies(&mut self) -> Result<Copies> {
-        let (members, any) = (self.addresses(), self.draw_member(None));
-        let cluster = Some(self.cluster_name(any).await?);
-        let mut copied = members.clone();
-        copied.retain(|(_, machine)| *machine == any || self.rng.chance(0.7));
+    /// Copies the disks of most members, and always that of the machine `always`.
+    async fn copy_some_disks(&mut self, always: usize) -> Result<BTreeMap<NodeId, MemoryDisk>> {
+        let mut copied = self.addresses();
+        copied.retain(|(_, machine)| *machine == always || self.rng.chance(0.7));
         for &(_, machine) in &copied {
             // The manual forbids a copy without `addresses.json`.
             self.until_addresses_are_saved(machine).await?;
         }
         // All at one moment, or the later copies would refuse the earlier ones as old.
-        let copy = |cluster: &mut SimulatedCluster| {
+        let disks = self.console.ask(|cluster| {
             copied.into_iter().map(|(id, machine)| (id, cluster.copy_disk(machine))).collect()
-        };
-        let disks: BTreeMap<NodeId, MemoryDisk> = self.console.ask(copy).await;
+        });
+        Ok(disks.await)
+    }
+
+    /// Starts copies of some members on new machines. A complete `--peers` gives every member a new address. An
+    /// incomplete one leaves out those that were not copied, or still names their originals.
+    async fn start_copies(&mut self) -> Result<Copies> {
+        let members = self.addresses();
+        let any = self.draw_member(None);
+        let cluster = Some(self.cluster_name(any).await?);
+        let disks = self.copy_some_disks(any).await?;
         if self.rng.chance(0.3) {
             // The copies then know addresses that the original has left, or lack some.
             self.change_the_original().await?;
@@ -82,15 +89,20 @@ impl Operator {
                 peers.push((id, original));
             }
         }
-        let (mut copies, advertises) = (Copies::new(), self.rng.chance(0.7));
+        let mut copies = Copies::new();
+        let advertises = self.rng.chance(0.7);
         for &(id, machine) in peers.iter().filter(|(id, _)| disks.contains_key(id)) {
-            let (peers, cluster, advertise_url) =
-                (peers.clone(), cluster.clone(), advertises.then_some(machine));
-            self.start_copy(&mut copies, machine, Flags { peers, cluster, advertise_url, ..Flags::only(id) })
-                .await;
+            let flags = Flags {
+                peers: peers.clone(),
+                cluster: cluster.clone(),
+                advertise_url: advertises.then_some(machine),
+                ..Flags::only(id)
+            };
+            self.start_copy(&mut copies, machine, flags).await;
         }
         if copies.len() * 2 > members.len() {
-            while !join_all(copies.keys().map(|it| acknowledges_a_write(*it))).await.contains(&true) {
+            let machines: Vec<usize> = copies.keys().copied().collect();
+            while !any_acknowledges_a_write(&machines).await {
                 self.wait("a majority of copies acknowledges no write").await?;
             }
         }
@@ -112,10 +124,12 @@ impl Operator {
     /// Lets a new node join the copy and lead it: it knows only the addresses of the book.
     async fn join_the_copy(&mut self, copies: &mut Copies) {
         self.note("job: join a copy");
-        let is_free =
-            |id: &NodeId| copies.values().all(|it| it.id != *id) && !self.agreed.allowed.contains(id);
-        let Some(id) = (0..PEERS_MAX as u32).map(NodeId).find(is_free) else { return };
-        let (member, machine) = (self.draw_copy(copies), self.add_machine(None).await);
+        let free_id = (0..PEERS_MAX as u32)
+            .map(NodeId)
+            .find(|id| copies.values().all(|flags| flags.id != *id) && !self.agreed.allowed.contains(id));
+        let Some(id) = free_id else { return };
+        let member = self.draw_copy(copies);
+        let machine = self.add_machine(None).await;
         let flags = Flags { advertise_url: Some(machine), join: Some(member), ..Flags::only(id) };
         self.start_copy(copies, machine, flags).await;
         sleep(CONTACT_TIME).await;
@@ -129,7 +143,8 @@ impl Operator {
         self.stop(from).await?;
         let disk =
             self.console.ask(move |cluster: &mut SimulatedCluster| cluster.swap_disk(from, None)).await;
-        let (flags, to) = (copies.remove(&from).expect("it was drawn"), self.add_machine(Some(disk)).await);
+        let flags = copies.remove(&from).expect("it was drawn");
+        let to = self.add_machine(Some(disk)).await;
         self.start_copy(copies, to, Flags { advertise_url: Some(to), ..flags }).await;
         Ok(())
     }
@@ -144,7 +159,8 @@ impl Operator {
         self.until_all_agree().await
     }
 
-    /// The reference sees to it that the nodes of the original keep one log, and the cluster that none of them ends.
+    /// Checks that each node of the original still serves, and that a write to the copy does not reach it. The
+    /// reference checks anyway that these nodes keep one log, and the simulated cluster that none of them ends.
     async fn check_the_original(&mut self, copies: &Copies) -> Result<()> {
         let value = Bytes::from(self.rng.next_u64().to_string());
         drop(self.client_of(copies).set(KEY_OF_COPY, value, &WriteCondition::Always).await);
@@ -163,7 +179,8 @@ impl Operator {
     }
 
     fn draw_copy(&mut self, copies: &Copies) -> usize {
-        *pick(&mut self.rng, &Vec::from_iter(copies.keys().copied()))
+        let machines: Vec<usize> = copies.keys().copied().collect();
+        *pick(&mut self.rng, &machines)
     }
 
     fn client_of(&self, copies: &Copies) -> ClusterClient {

@@ -22,7 +22,8 @@ impl Operator {
         while self.voters_if_healthy(&asked).await.is_none() {
             self.wait("status does not call a whole cluster healthy").await?;
         }
-        let (node, for_ms) = (self.draw_member(None), FOR_EVER_MS);
+        let for_ms = FOR_EVER_MS;
+        let node = self.draw_member(None);
         let other = self.draw_member(Some(node));
         let defect = match self.rng.below(6) {
             0 => SimulatedFault::Kill { node, for_ms },
@@ -47,13 +48,14 @@ impl Operator {
         }
         self.note("kill because healthy");
         let machines: Vec<usize> = self.members.keys().copied().collect();
-        let sound: Vec<usize> = machines.iter().copied().filter(|it| !suspects.contains(it)).collect();
+        let sound: Vec<usize> =
+            machines.iter().copied().filter(|machine| !suspects.contains(machine)).collect();
         let victim = *pick(&mut self.rng, &sound);
         self.switch_off(victim, Shutdown::Kill).await?;
-        while !join_all(machines.iter().map(|it| acknowledges_a_write(*it))).await.contains(&true) {
+        while !any_acknowledges_a_write(&machines).await {
             // A node with wrong flags may be refused only now, which is a second loss.
-            let others = machines.clone().into_iter().filter(move |it| *it != victim);
-            if self.console.ask(move |cluster| { others }.any(|it| cluster.is_off(it))).await {
+            let others = self.members_except(Some(victim));
+            if self.console.ask(move |cluster| others.iter().any(|other| cluster.is_off(*other))).await {
                 break;
             }
             self.wait(&format!("status says healthy, but no write is done without node-{victim}")).await?;
@@ -67,8 +69,16 @@ impl Operator {
         let urls: Vec<_> = machines.iter().copied().map(node_url).collect();
         let view =
             ClusterView::at_urls(&self.http.with_new_connections(), &urls, ANSWER_TIMEOUT).await.ok()?;
-        view.leader().filter(|_| view.health() == ClusterHealth::Healthy).map(|leader| leader.voters.len())
+        if view.health() != ClusterHealth::Healthy {
+            return None;
+        }
+        view.leader().map(|leader| leader.voters.len())
     }
+}
+
+/// Sends a write to all these machines at once, and waits for all answers.
+pub(super) async fn any_acknowledges_a_write(machines: &[usize]) -> bool {
+    join_all(machines.iter().copied().map(acknowledges_a_write)).await.contains(&true)
 }
 
 /// Whether the node on this machine acknowledges a write. It is one that changes nothing, and fits any quota.

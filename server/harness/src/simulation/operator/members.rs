@@ -8,7 +8,7 @@ use mini_raft_node::storage::Remembered;
 use mini_raft_protocol::NodeId;
 
 use super::Operator;
-use super::slips::Slip;
+use super::wrong_commands::Mistake;
 use crate::simulation::addresses::authority_of;
 use crate::simulation::cluster::{OLD_COPY, Shutdown, SimulatedCluster};
 use crate::simulation::disk::{Loss, MemoryDisk};
@@ -16,7 +16,7 @@ use crate::simulation::flags::Flags;
 use crate::simulation::network::MachineId;
 use crate::simulation::plan::{draw_loss, pick};
 
-/// Parts of the last words of a node whose id another one has taken.
+/// Parts of the errors with which a node ends when another one has taken its id.
 const REPLACED: &[&str] = &["has taken the place of", "another node has replaced this one", OLD_COPY];
 /// The same for a removed node. If it has not heard that its join is over, it may still ask a node with wrong flags.
 const REMOVED: &[&str] = &["has taken the place of", "has another peer secret", "belongs to another cluster"];
@@ -46,16 +46,13 @@ impl Operator {
     /// Removes a node that runs, often the leader.
     pub(super) async fn shrink(&mut self) -> Result<()> {
         let mut machine = self.draw_member(None);
-        let leader = self.status_of(machine).await.ok().and_then(|status| status.leader);
-        let leader = self.addresses().into_iter().find(|(id, _)| leader == Some(id.to_string()));
-        if let Some((_, leader)) = leader.filter(|_| self.rng.chance(0.4)) {
+        let leader = self.status_of(machine).await.ok().and_then(|status| self.machine_of_leader(&status));
+        if let Some(leader) = leader
+            && self.rng.chance(0.4)
+        {
             machine = leader;
         }
-        self.note(if leader.is_some_and(|it| it.1 == machine) {
-            "job: remove the leader"
-        } else {
-            "job: remove"
-        });
+        self.note(if leader == Some(machine) { "job: remove the leader" } else { "job: remove" });
         let id = self.members[&machine].id;
         self.remove(machine).await?;
         self.leave_behind(machine, id).await
@@ -66,7 +63,8 @@ impl Operator {
         self.note("job: replace a machine");
         let dead = self.draw_member(None);
         let old = self.members[&dead].clone();
-        let (id, loss) = (old.id, draw_loss(&mut self.rng));
+        let id = old.id;
+        let loss = draw_loss(&mut self.rng);
         self.switch_off(dead, Shutdown::Power(loss)).await?;
         self.remove(dead).await?;
         if self.doubtful_ids.contains(&id) {
@@ -114,7 +112,7 @@ impl Operator {
         if old.join.is_none() && self.rng.chance(0.5) {
             // Its service starts before the operator has changed the flags.
             self.members.remove(&machine);
-            self.start_wrongly(Slip::OldFlag, machine, old.clone()).await?;
+            self.start_wrongly(Mistake::OldFlag, machine, old.clone()).await?;
             self.empty_disk(machine).await;
         }
         let flags = self.flags_to_join(old.id, machine);
@@ -128,7 +126,8 @@ impl Operator {
     /// Moves a node and its directory to another machine. Its other flags stay.
     pub(super) async fn relocate(&mut self) -> Result<()> {
         self.note("job: move");
-        let (from, to) = (self.draw_member(None), self.clear_machine(None).await?);
+        let from = self.draw_member(None);
+        let to = self.clear_machine(None).await?;
         self.until_addresses_are_saved(from).await?;
         self.stop(from).await?;
         let carry = move |cluster: &mut SimulatedCluster| {
@@ -149,17 +148,28 @@ impl Operator {
         for &machine in &free {
             self.stop(machine).await?;
         }
-        let (mut moves, goes_back) = (Vec::new(), self.rng.chance(0.5));
+        let mut moves = Vec::new();
+        let goes_back = self.rng.chance(0.5);
         for (from, Flags { id, .. }) in std::mem::take(&mut self.members) {
-            let first = free.iter().position(|it| goes_back && *it == id.0 as usize);
-            let to = free.remove(first.unwrap_or_else(|| self.rng.below(free.len() as u64) as usize));
-            moves.push((id, to, self.console.ask(move |cluster| cluster.swap_disk(from, None)).await));
+            let first_machine = id.0 as usize;
+            let position = match free.iter().position(|machine| *machine == first_machine) {
+                Some(position) if goes_back => position,
+                _ => self.rng.below(free.len() as u64) as usize,
+            };
+            let to = free.remove(position);
+            let disk = self.console.ask(move |cluster| cluster.swap_disk(from, None)).await;
+            moves.push((id, to, disk));
         }
         let peers: Vec<_> = moves.iter().map(|(id, to, _)| (*id, *to)).collect();
         for (id, to, disk) in moves {
-            self.console.ask(move |cluster| drop(cluster.swap_disk(to, Some(disk)))).await;
-            let (peers, cluster) = (peers.clone(), cluster.clone());
-            self.start_member(to, Flags { peers, cluster, advertise_url: Some(to), ..Flags::only(id) }).await;
+            self.insert_disk(to, disk).await;
+            let flags = Flags {
+                peers: peers.clone(),
+                cluster: cluster.clone(),
+                advertise_url: Some(to),
+                ..Flags::only(id)
+            };
+            self.start_member(to, flags).await;
         }
         Ok(())
     }
@@ -196,7 +206,8 @@ impl Operator {
 
     /// Asks for the removal of the node on this machine until that is committed.
     async fn remove(&mut self, machine: usize) -> Result<()> {
-        let (id, mut client) = (self.members[&machine].id, self.client());
+        let id = self.members[&machine].id;
+        let mut client = self.client();
         let change = MembersChange { remove: vec![id.to_string()], ..MembersChange::default() };
         if self.rng.chance(0.5) {
             self.remove_wrongly(id).await?;
@@ -228,9 +239,7 @@ impl Operator {
 
     /// Draws a machine without a member, but not this one. Stops what runs there, and empties its disk.
     pub(super) async fn clear_machine(&mut self, except: Option<usize>) -> Result<usize> {
-        let is_free = |machine: &usize| !self.members.contains_key(machine) && Some(*machine) != except;
-        let free: Vec<usize> = (0..self.plan.machines).filter(is_free).collect();
-        let machine = *pick(&mut self.rng, &free);
+        let machine = self.draw_spare_machine(except);
         self.stop(machine).await?;
         self.empty_disk(machine).await;
         Ok(machine)
@@ -238,31 +247,37 @@ impl Operator {
 
     /// Draws one of the lowest ids that no member has, so that those of removed nodes are often used again.
     fn draw_free_id(&mut self) -> Option<NodeId> {
-        let is_free = |id: &NodeId| !self.agreed.allowed.contains(id) && !self.doubtful_ids.contains(id);
-        let free: Vec<NodeId> = (0..PEERS_MAX as u32).map(NodeId).filter(is_free).take(2).collect();
-        (!free.is_empty()).then(|| *pick(&mut self.rng, &free))
+        let free: Vec<NodeId> = (0..PEERS_MAX as u32)
+            .map(NodeId)
+            .filter(|id| !self.agreed.allowed.contains(id) && !self.doubtful_ids.contains(id))
+            .take(2)
+            .collect();
+        if free.is_empty() { None } else { Some(*pick(&mut self.rng, &free)) }
     }
 
     /// Waits until the directory of this member has all addresses, with or without a power failure. A slow or full disk
     /// delays that, and the node would then need `--peers` again.
     pub(super) async fn until_addresses_are_saved(&mut self, machine: usize) -> Result<()> {
-        let (own, members) = (self.members[&machine].id, self.addresses());
+        let own = self.members[&machine].id;
         let version = self.read_log()?.book.version;
-        let has_all = |disk: &MemoryDisk| {
-            Remembered::read(disk).is_ok_and(|remembered| {
-                let saved = remembered.addresses.all(own);
-                remembered.addresses.book.version >= version
-                    && members
-                        .iter()
-                        .all(|(id, at)| saved.get(id).is_some_and(|it| *it == authority_of(*at as MachineId)))
-            })
-        };
         loop {
             let disk = self.disk_of(machine).await;
-            if has_all(&disk) && has_all(&disk.after_power_failure(Loss::All)) {
+            if self.has_all_addresses(&disk, own, version)
+                && self.has_all_addresses(&disk.after_power_failure(Loss::All), own, version)
+            {
                 return Ok(());
             }
             self.wait(&format!("{own} does not save the addresses")).await?;
         }
+    }
+
+    /// Whether the disk of the node `own` has at least this version of the book, and the address of every member.
+    fn has_all_addresses(&self, disk: &MemoryDisk, own: NodeId, version: u64) -> bool {
+        let Ok(Remembered { addresses, .. }) = Remembered::read(disk) else { return false };
+        let saved = addresses.all(own);
+        let knows_all = self.members.iter().all(|(machine, flags)| {
+            saved.get(&flags.id).is_some_and(|address| *address == authority_of(*machine as MachineId))
+        });
+        addresses.book.version >= version && knows_all
     }
 }

@@ -11,7 +11,7 @@ use mini_raft_protocol::NodeId;
 use tokio::time::{sleep, timeout};
 
 use super::backups::owner_of;
-use super::slips::{OTHER_CLUSTER, Slip};
+use super::wrong_commands::{Mistake, OTHER_CLUSTER};
 use super::{COMMAND_MAX, JOB_MAX, Operator, node_url};
 use crate::simulation::cluster::ANY_CAUSE;
 use crate::simulation::disk::MemoryDisk;
@@ -19,7 +19,7 @@ use crate::simulation::flags::{Flags, SECRET_FILE, Tuning};
 
 /// What a start must lead to.
 enum Outcome {
-    /// The node ends, and its last words contain one of these.
+    /// The node ends with an error that contains one of these.
     Refused(Vec<&'static str>),
     Runs,
     RunsOrIsRefused,
@@ -31,16 +31,17 @@ impl Operator {
         self.note("job: restart");
         let machine = self.draw_member(None);
         self.stop(machine).await?;
-        let right = self.slip(machine, self.members[&machine].clone()).await?;
+        let right = self.make_mistake(machine, self.members[&machine].clone()).await?;
         self.start_carelessly(machine, right).await
     }
 
     /// Runs the command of a member a second time, on a spare machine.
     pub(super) async fn start_stray(&mut self) -> Result<()> {
-        let (machine, member) = (self.clear_machine(None).await?, self.draw_member(None));
-        let flags = self.history.garble(&self.members[&member], Slip::draw(&mut self.rng), &mut self.rng);
+        let machine = self.clear_machine(None).await?;
+        let member = self.draw_member(None);
+        let flags = self.history.garble(&self.members[&member], Mistake::draw(&mut self.rng), &mut self.rng);
         if !self.makes_a_node(machine, &flags) {
-            self.start_wrongly(Slip::Twice, machine, flags).await?;
+            self.start_wrongly(Mistake::Twice, machine, flags).await?;
         }
         Ok(())
     }
@@ -48,7 +49,7 @@ impl Operator {
     /// Starts a node that is a member or becomes one, often after some mistakes.
     pub(super) async fn start_carelessly(&mut self, machine: usize, mut right: Flags) -> Result<()> {
         while self.rng.chance(0.5) {
-            right = self.slip(machine, right).await?;
+            right = self.make_mistake(machine, right).await?;
         }
         self.start_member(machine, right).await;
         Ok(())
@@ -56,22 +57,26 @@ impl Operator {
 
     /// Makes one mistake with `mini-raft members --remove`. The node may be removed all the same.
     pub(super) async fn remove_wrongly(&mut self, id: NodeId) -> Result<()> {
-        let (slip, mut client, mut within) = (Slip::draw(&mut self.rng), self.client(), JOB_MAX);
+        let mistake = Mistake::draw(&mut self.rng);
+        let mut client = self.client();
+        let mut within = JOB_MAX;
         let mut change = MembersChange { remove: vec![id.to_string()], ..MembersChange::default() };
-        self.note(slip.name());
-        match slip {
-            Slip::WrongMachine | Slip::OldFlag => {
+        self.note(mistake.name());
+        match mistake {
+            Mistake::WrongMachine | Mistake::OldFlag => {
                 let url = node_url(self.rng.below(self.plan.machines as u64) as usize);
                 client = ClusterClient::over(self.http.clone(), vec![url], COMMAND_MAX);
             }
-            Slip::MistypedFlag => change.remove = vec![format!("node-1{}", id.0)],
-            Slip::MissingFlag => change.remove.clear(),
-            Slip::Interrupted => within = Duration::from_millis(self.rng.below(1000)),
-            Slip::Twice => {}
+            Mistake::MistypedFlag => change.remove = vec![format!("node-1{}", id.0)],
+            Mistake::MissingFlag => change.remove.clear(),
+            Mistake::Interrupted => within = Duration::from_millis(self.rng.below(1000)),
+            Mistake::Twice => {}
         }
         match timeout(within, client.change_members(&change)).await {
             Ok(Ok(_)) => {}
-            Ok(Err(CallFailure::Unknown(_))) | Err(_) => drop(self.doubtful_ids.insert(id)),
+            Ok(Err(CallFailure::Unknown(_))) | Err(_) => {
+                self.doubtful_ids.insert(id);
+            }
             Ok(Err(why)) => ensure!(
                 self.read_log()?.configuration.members().contains(&id),
                 "{id} is removed, although the answer is: {why}"
@@ -81,16 +86,17 @@ impl Operator {
     }
 
     /// Makes one mistake with the `right` command of a machine that is off. Returns the command that mends it.
-    async fn slip(&mut self, machine: usize, mut right: Flags) -> Result<Flags> {
+    async fn make_mistake(&mut self, machine: usize, mut right: Flags) -> Result<Flags> {
         self.agreed.allowed.insert(right.id);
         self.members.insert(machine, right.clone());
-        let (slip, other) = (Slip::draw(&mut self.rng), self.draw_member(Some(machine)));
-        if slip == Slip::MistypedFlag && self.rng.chance(0.15) {
-            // The flag is `--data`.
+        let mistake = Mistake::draw(&mut self.rng);
+        let other = self.draw_member(Some(machine));
+        if mistake == Mistake::MistypedFlag && self.rng.chance(0.15) {
+            // The mistyped flag is `--data`, so the node starts on the directory of another one.
             let foreign = self.disk_of(other).await;
             let own = self.console.ask(move |cluster| cluster.swap_disk(machine, Some(foreign))).await;
-            self.start_wrongly(slip, machine, right.clone()).await?;
-            self.console.ask(move |cluster| drop(cluster.swap_disk(machine, Some(own)))).await;
+            self.start_wrongly(mistake, machine, right.clone()).await?;
+            self.insert_disk(machine, own).await;
             return Ok(right);
         }
         // The operator may also have the wrong section of the manual open.
@@ -99,13 +105,15 @@ impl Operator {
             2 => self.flags_to_join(right.id, machine),
             _ => right.clone(),
         };
-        let wrong = self.history.garble(&meant, slip, &mut self.rng);
+        let wrong = self.history.garble(&meant, mistake, &mut self.rng);
         let is_empty = owner_of(&self.disk_of(machine).await)?.is_none();
         let is_right_join = wrong.id == right.id && wrong.join.is_some();
         if is_empty && !is_right_join && self.makes_a_node(machine, &wrong) {
             return Ok(right);
         }
-        self.start_wrongly(slip, machine, wrong.clone()).await?;
+        self.start_wrongly(mistake, machine, wrong.clone()).await?;
+
+        // Undo what the wrong start has left in the directory.
         let has_book = self.read_log()?.book.exists();
         let keeps_list = right.join.is_none() || (has_book && !is_empty);
         if is_empty && !is_right_join {
@@ -113,10 +121,13 @@ impl Operator {
             self.empty_disk(machine).await;
         } else if !wrong.peers.is_empty() && wrong.peers != right.peers && keeps_list {
             // The node keeps the addresses of a wrong list until a right one replaces them.
-            (right.peers, right.cluster) = (self.addresses(), Some(self.cluster_name(other).await?));
+            right.peers = self.addresses();
+            right.cluster = Some(self.cluster_name(other).await?);
             if !has_book {
                 // Only the list says where the others still look for a node that moves.
-                right.peers.iter_mut().for_each(|(id, at)| *at = id.0 as usize);
+                for (id, listed_machine) in &mut right.peers {
+                    *listed_machine = id.0 as usize;
+                }
             }
         }
         Ok(right)
@@ -132,8 +143,13 @@ impl Operator {
     }
 
     /// Runs a node on a machine that is off, until it is refused or the operator notices the mistake.
-    pub(super) async fn start_wrongly(&mut self, slip: Slip, machine: usize, flags: Flags) -> Result<()> {
-        self.note(slip.name());
+    pub(super) async fn start_wrongly(
+        &mut self,
+        mistake: Mistake,
+        machine: usize,
+        flags: Flags,
+    ) -> Result<()> {
+        self.note(mistake.name());
         let command = format!("node-{machine} has the flags {flags}");
         let causes = match self.outcome_of(machine, &flags, &self.disk_of(machine).await)? {
             Outcome::Refused(causes) => {
@@ -144,7 +160,7 @@ impl Operator {
             Outcome::RunsOrIsRefused => ANY_CAUSE,
         };
         self.switch_on(machine, flags, causes).await;
-        if slip == Slip::Interrupted {
+        if mistake == Mistake::Interrupted {
             let longest_ms = 1 << self.rng.between(3, 10);
             sleep(Duration::from_millis(self.rng.below(longest_ms))).await;
         } else {
@@ -160,58 +176,99 @@ impl Operator {
         if owner.is_none() && flags.peers.is_empty() && flags.join.is_none() {
             return Ok(Outcome::Refused(vec!["list all nodes, as in --peers"]));
         }
-        let right =
-            self.members.get(&machine).filter(|it| owner.as_ref().is_none_or(|owner| owner.node == it.id));
+        // The right flags for this machine, unless it has the directory of another node.
+        let right = self
+            .members
+            .get(&machine)
+            .filter(|right| owner.as_ref().is_none_or(|owner| owner.node == right.id));
         if right == Some(flags) {
             return Ok(Outcome::Runs);
         }
         if flags.settings(&self.plan, Tuning::usual(&self.plan), None, disk, 1).is_err() {
             return Ok(Outcome::Refused(ANY_CAUSE.to_vec()));
         }
-        let other_at =
-            |url: Option<usize>| url.filter(|it| *it != machine).and_then(|it| self.members.get(&it));
-        let has_foreign_url = other_at(flags.own_url()).is_some_and(|other| other.id != flags.id);
-        let has_secret = flags.secret_file == SECRET_FILE;
-        let rules = match &owner {
-            Some(DirectoryOwner { node, cluster }) => {
-                let is_foreign = *node != flags.id || flags.cluster.as_ref().is_some_and(|it| it != cluster);
-                let only_moves = flags.peers.is_empty() && flags.join.is_none() && has_secret;
-                let is_voter =
-                    self.agreed.configuration.is_voter(flags.id) && right.is_some_and(|it| it.join.is_none());
-                vec![
-                    (is_foreign, "the directory of node-"),
-                    (only_moves && is_voter && has_foreign_url, "check --advertise-url"),
-                ]
-            }
-            None if other_at(flags.join).is_some() && flags.join != flags.own_url() => {
-                let is_elsewhere =
-                    |(id, at): &(_, usize)| *id == flags.id && *at != machine && flags.own_url() != Some(*at);
-                let is_refused = flags.cluster.as_deref() == Some(OTHER_CLUSTER)
-                    || !has_secret
-                    || has_foreign_url
-                    || self.addresses().iter().any(is_elsewhere);
-                vec![
-                    (is_refused && flags.cluster.is_some(), "belongs to another cluster"),
-                    (!has_secret, "has another peer secret"),
-                    (has_foreign_url, "is the address of"),
-                    (is_refused && self.agreed.allowed.contains(&flags.id), "is in use at"),
-                ]
-            }
-            None => Vec::new(),
+        let causes = match &owner {
+            Some(owner) => self.refusals_with_directory(machine, flags, owner, right),
+            None => self.refusals_of_join(machine, flags),
         };
-        let causes: Vec<_> =
-            rules.into_iter().filter_map(|(applies, cause)| applies.then_some(cause)).collect();
+        if !causes.is_empty() {
+            return Ok(Outcome::Refused(causes));
+        }
         // A flag that only an empty node needs must not end a member.
-        let has_needless_flags = owner.is_some()
-            && other_at(flags.join).is_some()
-            && right.is_some_and(|it| {
-                *flags == Flags { join: flags.join, new_cluster: flags.new_cluster, ..it.clone() }
-            });
-        Ok(match causes.is_empty() {
-            false => Outcome::Refused(causes),
-            true if has_needless_flags => Outcome::Runs,
-            true => Outcome::RunsOrIsRefused,
-        })
+        let is_otherwise_right = right.is_some_and(|right| {
+            *flags == Flags { join: flags.join, new_cluster: flags.new_cluster, ..right.clone() }
+        });
+        if owner.is_some() && self.other_member_at(flags.join, machine).is_some() && is_otherwise_right {
+            return Ok(Outcome::Runs);
+        }
+        Ok(Outcome::RunsOrIsRefused)
+    }
+
+    /// The errors of which one must end a node that starts on the directory of `owner`. Empty if it may run.
+    fn refusals_with_directory(
+        &self,
+        machine: usize,
+        flags: &Flags,
+        owner: &DirectoryOwner,
+        right: Option<&Flags>,
+    ) -> Vec<&'static str> {
+        let mut causes = Vec::new();
+        if owner.node != flags.id || flags.cluster.as_ref().is_some_and(|name| *name != owner.cluster) {
+            causes.push("the directory of node-");
+        }
+        let only_moves = flags.peers.is_empty() && flags.join.is_none() && flags.secret_file == SECRET_FILE;
+        let is_voter =
+            self.agreed.configuration.is_voter(flags.id) && right.is_some_and(|right| right.join.is_none());
+        if only_moves && is_voter && self.claims_foreign_url(machine, flags) {
+            causes.push("check --advertise-url");
+        }
+        causes
+    }
+
+    /// The errors of which one must end an empty node that asks a member to add it. Empty if it may run.
+    fn refusals_of_join(&self, machine: usize, flags: &Flags) -> Vec<&'static str> {
+        let asks_a_member =
+            self.other_member_at(flags.join, machine).is_some() && flags.join != flags.own_url();
+        if !asks_a_member {
+            return Vec::new();
+        }
+        let names_other_cluster = flags.cluster.as_deref() == Some(OTHER_CLUSTER);
+        let has_wrong_secret = flags.secret_file != SECRET_FILE;
+        let has_foreign_url = self.claims_foreign_url(machine, flags);
+        let is_id_used_elsewhere = self
+            .members
+            .iter()
+            .any(|(&at, member)| member.id == flags.id && at != machine && flags.own_url() != Some(at));
+        let is_refused = names_other_cluster || has_wrong_secret || has_foreign_url || is_id_used_elsewhere;
+        if !is_refused {
+            return Vec::new();
+        }
+        // With several mistakes, the node may report any of them.
+        let mut causes = Vec::new();
+        if flags.cluster.is_some() {
+            causes.push("belongs to another cluster");
+        }
+        if has_wrong_secret {
+            causes.push("has another peer secret");
+        }
+        if has_foreign_url {
+            causes.push("is the address of");
+        }
+        if self.agreed.allowed.contains(&flags.id) {
+            causes.push("is in use at");
+        }
+        causes
+    }
+
+    /// Whether the flags give the node on this machine the URL of a member with another id.
+    fn claims_foreign_url(&self, machine: usize, flags: &Flags) -> bool {
+        self.other_member_at(flags.own_url(), machine).is_some_and(|other| other.id != flags.id)
+    }
+
+    /// The flags of the member to which a URL leads, unless it leads to `own_machine`.
+    fn other_member_at(&self, url: Option<usize>, own_machine: usize) -> Option<&Flags> {
+        let machine = url?;
+        if machine == own_machine { None } else { self.members.get(&machine) }
     }
 
     /// The name of the cluster, as `mini-raft inspect` shows it on the machine of a member.

@@ -18,12 +18,11 @@ use crate::simulation::cluster::{Shutdown, SimulatedCluster};
 use crate::simulation::flags::Flags;
 use crate::simulation::http::HttpRequest;
 use crate::simulation::network::MachineId;
-use crate::simulation::plan::pick;
 use crate::simulation::reference::{ANNOUNCED_PREFIX, SharedReference};
 
 /// The cursor that a cluster which was never recovered gives after the key `sim`.
 const OLD_CURSOR: &str = "c2lt";
-/// A part of the last words of an old node that meets the recovered cluster.
+/// A part of the error with which an old node ends when it meets the recovered cluster.
 const CANNOT_JOIN: &[&str] = &["belongs to another cluster"];
 
 impl Operator {
@@ -38,8 +37,8 @@ impl Operator {
         if !self.plan.has_jobs {
             return Ok(());
         }
-        let (old_reference, index) = (self.reference.clone(), directory.index);
-        self.reference = SharedReference::recovered(&self.plan, index, directory.digest);
+        let old_reference = self.reference.clone();
+        self.reference = SharedReference::recovered(&self.plan, directory.index, directory.digest);
         let checked = self.run_beside_old_nodes(first, directory, &old_reference).await;
         old_reference.lock().problems.append(&mut self.reference.lock().problems);
         checked.context("in the recovered cluster")
@@ -47,7 +46,8 @@ impl Operator {
 
     /// Takes a backup, and adds it to the sources.
     async fn last_backup(&mut self) -> Result<Vec<u8>> {
-        let (mut bytes, asked_after) = (Vec::new(), self.reference.lock().last_index());
+        let mut bytes = Vec::new();
+        let asked_after = self.reference.lock().last_index();
         while let Err(why) = self.client().backup(&mut bytes, |_, _| {}).await {
             bytes.clear();
             self.wait(&format!("there is no backup: {why}")).await?;
@@ -64,14 +64,17 @@ impl Operator {
                 Source::Backup { .. } => "job: recover from a backup",
                 Source::Directory { .. } => "job: recover from a directory",
             };
-            directories
-                .extend(source.recover(&self.reference.lock(), id)?.map(|directory| (name, directory)));
+            if let Some(directory) = source.recover(&self.reference.lock(), id)? {
+                directories.push((name, directory));
+            }
         }
         let (name, directory) = directories.swap_remove(self.rng.below(directories.len() as u64) as usize);
         self.note(name);
         Ok(directory)
     }
 
+    /// Starts the recovered directory on the machine `first`, lets the old nodes come back, and adds one or two nodes.
+    /// The new cluster must then have exactly the recovered keys.
     async fn run_beside_old_nodes(
         &mut self,
         first: usize,
@@ -86,7 +89,7 @@ impl Operator {
             self.stop(machine).await?;
         }
         self.take_over(first).await?;
-        self.console.ask(move |cluster| drop(cluster.swap_disk(first, Some(disk)))).await;
+        self.insert_disk(first, disk).await;
         self.start_member(first, Flags { advertise_url: Some(first), ..Flags::only(id) }).await;
         self.until_all_agree().await?;
         // Old nodes yield only to a successor that has served. `rivals` judges the runs in which they come sooner.
@@ -105,9 +108,8 @@ impl Operator {
         }
 
         for _ in 0..self.rng.between(1, 2) {
-            let is_free = |machine: &usize| *machine != stubborn && !self.members.contains_key(machine);
-            let free: Vec<usize> = (0..self.plan.machines).filter(is_free).collect();
-            let machine = *pick(&mut self.rng, &free);
+            let machine = self.draw_spare_machine(Some(stubborn));
+            // The new node takes the id of the machine's old one if that is free, or else the lowest free id.
             let old_id = old.remove(&machine).map(|flags| flags.id);
             let id = old_id.into_iter().chain((0..).map(NodeId)).find(|id| !self.agreed.allowed.contains(id));
             self.take_over(machine).await?;
@@ -143,12 +145,16 @@ impl Operator {
         old_reference: &SharedReference,
     ) -> Result<()> {
         let from = self.rng.between(1, old_reference.lock().last_index() + 1);
-        let (watch, machine) = (HttpRequest::new(Method::GET, "/v1/watch"), self.draw_member(None));
+        let watch = HttpRequest::new(Method::GET, "/v1/watch");
+        let machine = self.draw_member(None);
         let answer = watch.with_option("from", Some(from)).exchange(machine as MachineId, COMMAND_MAX).await;
         let status = answer.map(|answer| answer.status().as_u16());
         ensure!(status == Ok(410), "{} answers a watch from index {from} with {status:?}", node_url(machine));
         let listed = client.list("", 1, Some(OLD_CURSOR)).await;
-        ensure!(matches!(&listed, Err(CallFailure::Refused(it)) if it.status == 410), "an old cursor fits");
+        ensure!(
+            matches!(&listed, Err(CallFailure::Refused(problem)) if problem.status == 410),
+            "an old cursor fits"
+        );
 
         let Some(key) = keys.keys().find(|key| !key.starts_with(ANNOUNCED_PREFIX)).cloned() else {
             return Ok(());
@@ -163,7 +169,8 @@ impl Operator {
 }
 
 async fn list(client: &mut ClusterClient) -> Result<BTreeMap<String, Bytes>> {
-    let (mut keys, mut cursor) = (BTreeMap::new(), None);
+    let mut keys = BTreeMap::new();
+    let mut cursor = None;
     loop {
         let page = client.list("", 1000, cursor.as_deref()).await?;
         for item in page.items {

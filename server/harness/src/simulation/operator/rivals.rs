@@ -7,13 +7,13 @@ use std::time::Duration;
 use anyhow::{Result, bail, ensure};
 use futures_util::future::join_all;
 use mini_raft_node::backup::Recovery;
-use mini_raft_node::client::NodeStatus;
+use mini_raft_node::client::{NodeStatus, NodeUrl};
 use mini_raft_protocol::NodeId;
 use tokio::time::sleep;
 
 use super::backups::read;
 use super::health::acknowledges_a_write;
-use super::slips::Slip;
+use super::wrong_commands::Mistake;
 use super::{Operator, node_url};
 use crate::simulation::cluster::ANY_CAUSE;
 use crate::simulation::disk::{DiskMoment, MemoryDisk};
@@ -35,6 +35,13 @@ enum Directory {
     Recovered,
 }
 
+/// How the operator starts a node during the recovery.
+struct Habit {
+    directory: Directory,
+    /// Whether the node gets the flags that it had in the old cluster.
+    keeps_flags: bool,
+}
+
 /// The machines that the operator has touched, and what runs there.
 type Started = BTreeMap<usize, (Directory, Flags)>;
 
@@ -52,7 +59,8 @@ impl Operator {
         let old = self.status_in_the_end(first).await?;
         // Which cluster a new node enters is open, so nobody reads what they report.
         self.reference = SharedReference::new(&self.plan);
-        let (stops_all, mut started) = (self.rng.chance(0.5), Started::new());
+        let stops_all = self.rng.chance(0.5);
+        let mut started = Started::new();
         let mut machines: Vec<usize> = (0..self.plan.machines).collect();
         for &machine in &machines {
             self.console.order(move |cluster| cluster.allow_refusal(machine, ANY_CAUSE));
@@ -67,11 +75,12 @@ impl Operator {
             if self.rng.chance(0.4) {
                 habit = self.draw_habit();
             }
-            let directory = if machine == first { Directory::Recovered } else { habit.0 };
-            if directory == Directory::Old && !(stops_all && self.members.contains_key(&machine)) {
+            let directory = if machine == first { Directory::Recovered } else { habit.directory };
+            let is_stopped_member = stops_all && self.members.contains_key(&machine);
+            if directory == Directory::Old && !is_stopped_member {
                 continue;
             }
-            let flags = self.draw_flags(machine, first, habit.1);
+            let flags = self.draw_flags(machine, first, habit.keeps_flags);
             self.prepare(machine, directory, flags.id, backup).await?;
             self.switch_on(machine, flags.clone(), ANY_CAUSE).await;
             started.insert(machine, (directory, flags));
@@ -88,12 +97,11 @@ impl Operator {
         Ok(())
     }
 
-    /// Draws the directory of a node, and whether it keeps its old flags.
-    fn draw_habit(&mut self) -> (Directory, bool) {
-        (
-            *pick(&mut self.rng, &[Directory::Old, Directory::Empty, Directory::Recovered]),
-            self.rng.chance(0.4),
-        )
+    fn draw_habit(&mut self) -> Habit {
+        Habit {
+            directory: *pick(&mut self.rng, &[Directory::Old, Directory::Empty, Directory::Recovered]),
+            keeps_flags: self.rng.chance(0.4),
+        }
     }
 
     fn draw_flags(&mut self, machine: usize, first: usize, keeps_flags: bool) -> Flags {
@@ -105,10 +113,10 @@ impl Operator {
         if self.rng.chance(0.7) {
             return flags;
         }
-        let slip = Slip::draw(&mut self.rng);
-        self.note(slip.name());
+        let mistake = Mistake::draw(&mut self.rng);
+        self.note(mistake.name());
         // Nodes with different secrets cannot believe each other.
-        Flags { secret_file: SECRET_FILE, ..self.history.garble(&flags, slip, &mut self.rng) }
+        Flags { secret_file: SECRET_FILE, ..self.history.garble(&flags, mistake, &mut self.rng) }
     }
 
     /// Gives a machine this directory. `recover` may be interrupted: no node may start from half of its work.
@@ -123,9 +131,10 @@ impl Operator {
             self.take_over(machine).await?;
         }
         if directory == Directory::Recovered {
-            let (disk, recovery) = (MemoryDisk::new(), Recovery::of_backup(backup)?);
+            let disk = MemoryDisk::new();
+            let recovery = Recovery::of_backup(backup)?;
             if self.rng.chance(0.15) {
-                self.note(Slip::Interrupted.name());
+                self.note(Mistake::Interrupted.name());
                 disk.die_at(DiskMoment::Operations(self.rng.below(24) as usize));
             }
             let written = recovery.write(disk.files(), id);
@@ -134,7 +143,7 @@ impl Operator {
             if let Ok(Some(found)) = read(&disk) {
                 ensure!(found.snapshot.is_some(), "a node can start without keys from half of a recovery");
             }
-            self.console.ask(move |cluster| drop(cluster.swap_disk(machine, Some(disk)))).await;
+            self.insert_disk(machine, disk).await;
         }
         Ok(())
     }
@@ -163,11 +172,16 @@ impl Operator {
 
     /// Sends a write to each machine.
     async fn serving(&self) -> Vec<Serving> {
-        let ask = async |machine| match acknowledges_a_write(machine).await {
-            true => Some(Serving { machine, status: self.status_of(machine).await.ok()? }),
-            false => None,
-        };
-        join_all((0..self.plan.machines).map(ask)).await.into_iter().flatten().collect()
+        let answers = join_all((0..self.plan.machines).map(|machine| self.serving_on(machine))).await;
+        answers.into_iter().flatten().collect()
+    }
+
+    async fn serving_on(&self, machine: usize) -> Option<Serving> {
+        if !acknowledges_a_write(machine).await {
+            return None;
+        }
+        let status = self.status_of(machine).await.ok()?;
+        Some(Serving { machine, status })
     }
 
     async fn status_in_the_end(&mut self, machine: usize) -> Result<NodeStatus> {
@@ -180,12 +194,13 @@ impl Operator {
     }
 }
 
-/// A node needs no contact to know that it is not meant to be alone.
+/// Checks that no recovered node serves alone although its flags name other nodes. It can see that mistake without any
+/// contact to them.
 fn judge_flags(serving: &[Serving], started: &Started) -> Result<()> {
     for Serving { machine, status } in serving {
         let Some((Directory::Recovered, flags)) = started.get(machine) else { continue };
         let names_others = flags.peers.len() > 1
-            || flags.join.is_some_and(|it| it != *machine && Some(it) != flags.own_url());
+            || flags.join.is_some_and(|target| target != *machine && Some(target) != flags.own_url());
         let is_alone = status.voters.len() + status.learners.len() == 1;
         let is_joined =
             started.values().any(|(_, other)| other.join == Some(*machine)) && flags.join.is_none();
@@ -199,24 +214,34 @@ fn judge_flags(serving: &[Serving], started: &Started) -> Result<()> {
 
 /// Two machines of different clusters, of which the first has a member at the address of the second.
 fn rivals_in_contact(serving: &[Serving], old: &NodeStatus) -> Option<(usize, usize)> {
-    let voters_of = |status: &NodeStatus| {
-        let voters = status.peers.iter().filter(|peer| status.voters.contains(&peer.id));
-        voters.map(|peer| peer.url.clone()).collect::<Vec<_>>()
-    };
-    let pairs = serving.iter().flat_map(|one| serving.iter().map(move |other| (one, other)));
-    let mut rivals = pairs.filter(|(one, other)| !is_same_cluster(&one.status, &other.status));
-    let found = rivals.find(|(one, other)| {
-        let claimed = voters_of(&one.status);
-        // The old cluster must yield to all of its successor, and not only at the address that they share.
-        let is_replaced =
-            is_same_cluster(&one.status, old) && other.status.commit_index > RECOVERED_INDEX_MIN;
-        claimed.len() > 1
-            && (claimed.contains(&node_url(other.machine))
-                || is_replaced
-                    && other.status.voters.len() > 1
-                    && voters_of(&other.status).iter().any(|it| claimed.contains(it)))
-    });
-    found.map(|(one, other)| (one.machine, other.machine))
+    for one in serving {
+        for other in serving {
+            if !is_same_cluster(&one.status, &other.status) && can_know_of(one, other, old) {
+                return Some((one.machine, other.machine));
+            }
+        }
+    }
+    None
+}
+
+/// Whether the cluster of `one` meets that of `other` when it connects to its own voters.
+fn can_know_of(one: &Serving, other: &Serving, old: &NodeStatus) -> bool {
+    let claimed = voter_urls(&one.status);
+    if claimed.len() <= 1 {
+        return false;
+    }
+    if claimed.contains(&node_url(other.machine)) {
+        return true;
+    }
+    // The old cluster must yield to all of its successor, and not only at the address that they share.
+    let is_replaced = is_same_cluster(&one.status, old) && other.status.commit_index > RECOVERED_INDEX_MIN;
+    let share_an_address = voter_urls(&other.status).iter().any(|url| claimed.contains(url));
+    is_replaced && other.status.voters.len() > 1 && share_an_address
+}
+
+fn voter_urls(status: &NodeStatus) -> Vec<NodeUrl> {
+    let voters = status.peers.iter().filter(|peer| status.voters.contains(&peer.id));
+    voters.map(|peer| peer.url.clone()).collect()
 }
 
 fn is_same_cluster(one: &NodeStatus, other: &NodeStatus) -> bool {

@@ -10,11 +10,11 @@ use mini_raft_protocol::NodeId;
 use tokio::time::{Instant, sleep};
 
 use super::health::acknowledges_a_write;
-use super::slips::NOWHERE;
+use super::wrong_commands::NOWHERE;
 use super::{ANSWER_TIMEOUT, Operator, POLL_INTERVAL};
 use crate::simulation::addresses::authority_of;
 use crate::simulation::cluster::{ANY_CAUSE, Shutdown};
-use crate::simulation::disk::{Loss, MemoryDisk};
+use crate::simulation::disk::Loss;
 use crate::simulation::fault::SimulatedFault;
 use crate::simulation::flags::{Flags, Tuning};
 use crate::simulation::http::{HttpRequest, header};
@@ -29,8 +29,9 @@ impl Operator {
     /// the long timeout leads, and is cut off before or after the others restart.
     pub(super) async fn roll_out_settings(&mut self) -> Result<()> {
         self.note("job: roll out settings");
-        let (usual, leader) = (Tuning::usual(&self.plan), self.draw_member(None));
-        let others: Vec<usize> = self.members.keys().copied().filter(|it| *it != leader).collect();
+        let usual = Tuning::usual(&self.plan);
+        let leader = self.draw_member(None);
+        let others = self.members_except(Some(leader));
         self.tune_all(Tuning { election_timeout_ms: LONG_TIMEOUT_MS, heartbeat_ms: 200, ..usual }).await?;
         let next = Tuning {
             election_timeout_ms: *pick(&mut self.rng, &[300, 500]),
@@ -79,11 +80,11 @@ impl Operator {
     async fn check_reads(&self, leader: usize, others: &[usize]) -> Result<()> {
         let end = Instant::now() + Duration::from_millis(LONG_TIMEOUT_MS);
         while Instant::now() < end {
-            join_all(others.iter().map(|it| acknowledges_a_write(*it))).await;
+            join_all(others.iter().map(|other| acknowledges_a_write(*other))).await;
             let applied = self.reference.lock().last_index();
             let read = HttpRequest::new(Method::GET, "/v1/kv/absent");
             let answer = read.exchange(leader as MachineId, ANSWER_TIMEOUT).await.ok();
-            if let Some(index) = answer.as_ref().and_then(|it| header(it, "raft-index")) {
+            if let Some(index) = answer.as_ref().and_then(|answer| header(answer, "raft-index")) {
                 ensure!(
                     index.parse::<u64>()? >= applied,
                     "node-{leader} reads at index {index}, after {applied}"
@@ -145,7 +146,8 @@ impl Operator {
     }
 
     async fn flags_with_list(&self, machine: usize, list: &[(NodeId, usize)]) -> Result<Flags> {
-        let (id, cluster) = (self.members[&machine].id, Some(self.cluster_name(machine).await?));
+        let id = self.members[&machine].id;
+        let cluster = Some(self.cluster_name(machine).await?);
         Ok(Flags { peers: list.to_vec(), cluster, advertise_url: Some(machine), ..Flags::only(id) })
     }
 
@@ -155,11 +157,12 @@ impl Operator {
         self.stop(machine).await?;
         self.start_member(machine, flags).await;
         let listed = list.iter().map(|(id, at)| (*id, authority_of(*at as MachineId))).collect();
-        let has_list =
-            |disk: MemoryDisk| Remembered::read(&disk).is_ok_and(|it| it.addresses.listed == listed);
-        while !has_list(self.disk_of(machine).await.after_power_failure(Loss::All)) {
+        loop {
+            let disk = self.disk_of(machine).await.after_power_failure(Loss::All);
+            if Remembered::read(&disk).is_ok_and(|stored| stored.addresses.listed == listed) {
+                return Ok(());
+            }
             self.wait(&format!("node-{machine} does not save its list")).await?;
         }
-        Ok(())
     }
 }

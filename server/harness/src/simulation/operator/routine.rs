@@ -48,11 +48,11 @@ pub(in crate::simulation) async fn admit_all(
     loop {
         let view = ClusterView::of(client.http(), nodes, ANSWER_TIMEOUT).await;
         let voters = view.leader().map(|leader| leader.voters.clone()).unwrap_or_default();
-        let is_missing = |id: &String| {
-            !voters.contains(id) || view.answers().any(|status| status.id == *id && status.forgetful)
-        };
-        let missing: Vec<String> = nodes.iter().map(|node| node.id.clone()).filter(is_missing).collect();
-        let problem = if let Some(first) = missing.first() {
+        let missing = nodes.iter().map(|node| &node.id).find(|&id| {
+            let has_lost_its_disk = view.answers().any(|status| status.id == *id && status.forgetful);
+            !voters.contains(id) || has_lost_its_disk
+        });
+        let problem = if let Some(first) = missing {
             let change = MembersChange { add: vec![first.clone()], ..MembersChange::default() };
             format!("{first} does not become a voter: {:?}", client.change_members(&change).await)
         } else if view.answers().filter(|status| status.ready).count() < nodes.len() {

@@ -33,17 +33,22 @@ impl PlainClient {
 
     pub(super) fn draw_write(&mut self) -> WriteRequest {
         let key = self.draw_key();
-        let idempotency_key = self.rng.chance(0.6).then(|| {
-            let width = if self.rng.chance(0.05) { REQUEST_KEY_MAX } else { 0 };
-            format!("{:-<width$}", format!("plain {:x}", self.rng.next_u64()))
-        });
-        let (value, conditions) = (self.draw_value(), self.draw_conditions_of_write(&key));
+        let idempotency_key = if self.rng.chance(0.6) { Some(self.draw_idempotency_key()) } else { None };
+        let value = self.draw_value();
+        let conditions = self.draw_conditions_of_write(&key);
         let first_sent_after = self.shared.reference.lock().last_index();
         let request = WriteRequest { key, value, conditions, idempotency_key, first_sent_after };
         if request.idempotency_key.is_some() {
             self.shared.keyed_writes().push(request.clone());
         }
         request
+    }
+
+    /// A new key. Some are filled up with dashes to the greatest length.
+    fn draw_idempotency_key(&mut self) -> String {
+        let width = if self.rng.chance(0.05) { REQUEST_KEY_MAX } else { 0 };
+        let key = format!("plain {:x}", self.rng.next_u64());
+        format!("{key:-<width$}")
     }
 
     /// A write of any client with an idempotency key, whatever became of it. It may be under way, or long ago.
@@ -67,8 +72,8 @@ impl PlainClient {
 
     fn draw_read(&mut self) -> ReadRequest {
         let key = self.draw_key();
-        let if_match = self.rng.chance(0.3).then(|| self.draw_tags(&key));
-        let if_none_match = self.rng.chance(0.3).then(|| self.draw_tags(&key));
+        let if_match = if self.rng.chance(0.3) { Some(self.draw_tags(&key)) } else { None };
+        let if_none_match = if self.rng.chance(0.3) { Some(self.draw_tags(&key)) } else { None };
         let method = if self.rng.chance(0.1) { Method::HEAD } else { Method::GET };
         let conditions = Conditions { if_match, if_none_match };
         ReadRequest { key, conditions, consistency: self.draw_consistency(), method }
@@ -82,12 +87,11 @@ impl PlainClient {
         {
             return next_page;
         }
-        ListRequest {
-            prefix: self.rng.chance(0.9).then(|| *pick(&mut self.rng, &PREFIXES)),
-            limit: *pick(&mut self.rng, &[Some(1), Some(1), Some(2), Some(3), Some(5), Some(1000), None]),
-            cursor: next_page.and_then(|page| page.cursor).filter(|_| self.rng.chance(0.5)),
-            consistency: self.draw_consistency(),
-        }
+        let prefix = if self.rng.chance(0.9) { Some(*pick(&mut self.rng, &PREFIXES)) } else { None };
+        let limit = *pick(&mut self.rng, &[Some(1), Some(1), Some(2), Some(3), Some(5), Some(1000), None]);
+        let last_cursor = next_page.and_then(|page| page.cursor);
+        let cursor = if last_cursor.is_some() && self.rng.chance(0.5) { last_cursor } else { None };
+        ListRequest { prefix, limit, cursor, consistency: self.draw_consistency() }
     }
 
     fn draw_consistency(&mut self) -> Option<&'static str> {
@@ -95,21 +99,22 @@ impl PlainClient {
     }
 
     fn draw_key(&mut self) -> String {
-        match self.rng.chance(0.02) {
-            true => format!("{ANNOUNCED_PREFIX:z<KEY_MAX$}"),
-            false => format!("{ANNOUNCED_PREFIX}{}", pick(&mut self.rng, &NAMES)),
+        if self.rng.chance(0.02) {
+            // The longest key that is allowed, filled up with `z`.
+            format!("{ANNOUNCED_PREFIX:z<KEY_MAX$}")
+        } else {
+            format!("{ANNOUNCED_PREFIX}{}", pick(&mut self.rng, &NAMES))
         }
     }
 
     /// A value, or `None` for a deletion.
     fn draw_value(&mut self) -> Option<Bytes> {
-        let (name, longest) = (format!("{:x}", self.rng.next_u64() as u32), self.shared.plan.value_bytes);
+        let name = format!("{:x}", self.rng.next_u64() as u32);
+        let longest = self.shared.plan.value_bytes;
         // Each very long value costs as much as hundreds of requests.
         let is_long = self.rng.chance(if longest > 10_000 { 0.02 } else { 0.15 });
-        let length = match self.rng.chance(0.3) {
-            true => longest,
-            false => self.rng.between(0, longest as u64) as usize,
-        };
+        let length =
+            if self.rng.chance(0.3) { longest } else { self.rng.between(0, longest as u64) as usize };
         let mut value = match self.rng.below(10) {
             0..3 => return None,
             3 => Vec::new(),
@@ -144,7 +149,8 @@ impl PlainClient {
         };
         let reference = self.shared.reference.lock();
         let mut indexes = reference.store.versions(key).iter().rev().map(|version| version.index);
-        let (current, earlier) = (indexes.next().unwrap_or(0), indexes.next().unwrap_or(1));
+        let current = indexes.next().unwrap_or(0);
+        let earlier = indexes.next().unwrap_or(1);
         let others = [Tag::Strong(earlier), Tag::Strong(current + 1), Tag::Weak(current), Tag::Foreign];
         let mut tags: Vec<Tag> = (0..count).map(|_| *pick(&mut self.rng, &others)).collect();
         if self.rng.chance(0.6) {

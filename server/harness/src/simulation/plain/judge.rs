@@ -14,7 +14,7 @@ use crate::simulation::fault::SimulatedFault;
 use crate::simulation::http::{Delivery, HttpRequest, header, json_of};
 use crate::simulation::network::MachineId;
 use crate::simulation::plan::SimulationPlan;
-use crate::simulation::reference::{Change, Reference, Verdict, excerpt};
+use crate::simulation::reference::{Change, Reference, Verdict, Write, excerpt};
 
 /// Maximum and default number of keys on a page.
 const PAGE_MAX: usize = 1000;
@@ -74,7 +74,7 @@ impl Exchange<'_> {
         ensure!(index > after, "its entry {index} is older than the request");
         let term = committed.entry.term.0.to_string();
         ensure!(header(self.answer, "raft-term") == Some(&term), "its entry {index} has the term {term}");
-        self.has(*verdict, index)?;
+        self.check_verdict(*verdict, index)?;
         Ok(Meaning::Answered)
     }
 
@@ -82,8 +82,11 @@ impl Exchange<'_> {
         self.may_read_at(index)?;
         let found = self.reference.store.get(&request.key, index);
         let status = found.map_or(404, |(tag, _)| request.conditions.status_of_read(tag));
-        self.has(Verdict { status, etag: found.map(|(tag, _)| tag) }, index)?;
-        if let Some((_, value)) = found.filter(|_| status == 200 && request.method == Method::GET) {
+        self.check_verdict(Verdict { status, etag: found.map(|(tag, _)| tag) }, index)?;
+        if let Some((_, value)) = found
+            && status == 200
+            && request.method == Method::GET
+        {
             ensure!(value == self.answer.body(), "the value at index {index} is {}", excerpt(value));
         }
         Ok(Meaning::Answered)
@@ -91,18 +94,11 @@ impl Exchange<'_> {
 
     fn list(&self, request: &ListRequest, index: u64) -> anyhow::Result<Meaning> {
         self.may_read_at(index)?;
-        self.has(Verdict { status: 200, etag: None }, index)?;
-        let is_wanted = |version: &&Change| {
-            version.key.starts_with(request.prefix.unwrap_or_default())
-                && request.cursor.as_ref().is_none_or(|cursor| version.key > cursor.after)
-        };
-        let wanted: Vec<&Change> = self.reference.store.all_at(index).filter(is_wanted).collect();
-        let mut bytes = 0;
-        let fits = |version: &&&Change| {
-            bytes += version.value.as_ref().map_or(0, Bytes::len);
-            bytes <= self.plan.limits.page_bytes
-        };
-        let count = wanted.iter().take_while(fits).count().clamp(1, request.limit.unwrap_or(PAGE_MAX));
+        self.check_verdict(Verdict { status: 200, etag: None }, index)?;
+        let wanted: Vec<&Change> =
+            self.reference.store.all_at(index).filter(|version| request.asks_for(&version.key)).collect();
+        // A page has at least one key, however large its value is.
+        let count = self.values_that_fit_on_a_page(&wanted).clamp(1, request.limit.unwrap_or(PAGE_MAX));
         let (on_page, later) = wanted.split_at(count.min(wanted.len()));
         let page = json_of(self.answer);
         let items = page["items"].as_array().context("it has no items")?;
@@ -119,6 +115,17 @@ impl Exchange<'_> {
             }
             (Some(_), ..) => bail!("it has a cursor, but no key follows"),
         }
+    }
+
+    fn values_that_fit_on_a_page(&self, versions: &[&Change]) -> usize {
+        let mut bytes = 0;
+        for (count, version) in versions.iter().enumerate() {
+            bytes += version.value.as_ref().map_or(0, Bytes::len);
+            if bytes > self.plan.limits.page_bytes {
+                return count;
+            }
+        }
+        versions.len()
     }
 
     fn status(&self) -> anyhow::Result<Meaning> {
@@ -146,7 +153,7 @@ impl Exchange<'_> {
         Ok(())
     }
 
-    fn has(&self, expected: Verdict, index: u64) -> anyhow::Result<()> {
+    fn check_verdict(&self, expected: Verdict, index: u64) -> anyhow::Result<()> {
         let etag = header(self.answer, "etag");
         ensure!(
             self.answer.status() == expected.status
@@ -168,7 +175,8 @@ impl Exchange<'_> {
     }
 
     fn refusal(&self) -> anyhow::Result<Meaning> {
-        let (status, problem) = (self.answer.status().as_u16(), json_of(self.answer));
+        let status = self.answer.status().as_u16();
+        let problem = json_of(self.answer);
         if self.sent.method == Method::HEAD {
             ensure!([409, 429, 503, 504].contains(&status), "nothing in this run can cause that");
             return Ok(Meaning::Refused);
@@ -184,19 +192,24 @@ impl Exchange<'_> {
         }
     }
 
+    /// Whether the request, or the faults and limits of this run, can explain a refusal with this status and code.
     fn has_cause(&self, status: u16, code: &str) -> bool {
-        let (limits, default) = (&self.plan.limits, &Limits::DEFAULT);
-        let write = if let Request::Write(request) = self.request { Some(request.write()) } else { None };
-        let is_half_close = |fault: &_| matches!(fault, SimulatedFault::Reset { is_half: true, .. });
+        let limits = &self.plan.limits;
+        let default = &Limits::DEFAULT;
         let has_body = !self.sent.body.is_empty() || self.sent.delivery != Delivery::Whole;
         match (self.request, status, code) {
             (Request::Mistake(mistake), ..) if mistake.refusal == (status, code) => true,
             // The network has cut the body short, or has held it up.
-            (_, 400, "bad_request") => has_body && self.plan.has_fault(is_half_close),
+            (_, 400, "bad_request") => {
+                has_body
+                    && self
+                        .plan
+                        .has_fault(|fault| matches!(fault, SimulatedFault::Reset { is_half: true, .. }))
+            }
             (_, 408, "body_too_slow") => has_body && !self.plan.strikes.is_empty(),
             // A node that waits to join looks at no request.
             (Request::Mistake(_), 503, "starting") => {
-                json_of(self.answer)["detail"].as_str().is_some_and(|it| it.contains("to join"))
+                json_of(self.answer)["detail"].as_str().is_some_and(|detail| detail.contains("to join"))
             }
             (Request::Mistake(_), ..) => false,
             (_, 503, "starting" | "stopping") | (_, 504, "timeout") => true,
@@ -206,20 +219,28 @@ impl Exchange<'_> {
             }
             (Request::Status | Request::Health(_), 429, "overloaded") => limits.questions < default.questions,
             (_, 429, "overloaded") if limits.proposals < default.proposals => true,
-            _ => write.is_some_and(|write| match (status, code) {
-                (409, "request_under_way") => self.reference.is_key_reused(&write),
-                (429, "overloaded") => {
-                    limits.uncommitted_bytes < default.uncommitted_bytes
-                        || limits.log_bytes < default.log_bytes
-                        || write.idempotency_key.is_some() && limits.requests.bytes < default.requests.bytes
-                }
-                (504, "leadership_lost") => true,
-                (507, "disk_full") => {
-                    self.plan.has_fault(|fault| matches!(fault, SimulatedFault::FullDisk { .. }))
-                }
-                (507, "quota_exceeded") => self.reference.may_exceed_quota(&write),
-                _ => false,
-            }),
+            (Request::Write(request), ..) => self.has_cause_for_write(&request.write(), status, code),
+            _ => false,
+        }
+    }
+
+    /// The same for the refusals that only a write can get.
+    fn has_cause_for_write(&self, write: &Write, status: u16, code: &str) -> bool {
+        let limits = &self.plan.limits;
+        let default = &Limits::DEFAULT;
+        match (status, code) {
+            (409, "request_under_way") => self.reference.is_key_reused(write),
+            (429, "overloaded") => {
+                limits.uncommitted_bytes < default.uncommitted_bytes
+                    || limits.log_bytes < default.log_bytes
+                    || write.idempotency_key.is_some() && limits.requests.bytes < default.requests.bytes
+            }
+            (504, "leadership_lost") => true,
+            (507, "disk_full") => {
+                self.plan.has_fault(|fault| matches!(fault, SimulatedFault::FullDisk { .. }))
+            }
+            (507, "quota_exceeded") => self.reference.may_exceed_quota(write),
+            _ => false,
         }
     }
 }

@@ -16,8 +16,6 @@ pub(super) struct Mistake {
 
 /// All mistakes that are refused at once.
 pub(super) fn all() -> Vec<Mistake> {
-    let on_key = |method, query: &str| HttpRequest::new(method, format!("/v1/kv/{ANNOUNCED_PREFIX}a{query}"));
-    let list = |query: &str| HttpRequest::new(Method::GET, format!("/v1/kv{query}"));
     let bad_requests = [
         put().with_header("if-match", "7"),
         put().with_header("if-match", "\"7\" \"8\""),
@@ -66,4 +64,13 @@ pub(super) fn stalled() -> Mistake {
 fn put() -> HttpRequest {
     let request = HttpRequest::new(Method::PUT, format!("/v1/kv/{ANNOUNCED_PREFIX}a"));
     HttpRequest { body: Bytes::from_static(b"a mistake"), ..request }
+}
+
+/// A request for a valid key, with `suffix` appended to its path.
+fn on_key(method: Method, suffix: &str) -> HttpRequest {
+    HttpRequest::new(method, format!("/v1/kv/{ANNOUNCED_PREFIX}a{suffix}"))
+}
+
+fn list(query: &str) -> HttpRequest {
+    HttpRequest::new(Method::GET, format!("/v1/kv{query}"))
 }

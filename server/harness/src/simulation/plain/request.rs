@@ -77,12 +77,25 @@ pub(super) enum Tag {
 }
 
 impl Request {
+    /// A write without conditions and without an idempotency key.
+    pub(super) fn put(key: &str, value: Vec<u8>) -> Request {
+        Request::Write(WriteRequest {
+            key: key.to_owned(),
+            value: Some(value.into()),
+            conditions: Conditions::default(),
+            idempotency_key: None,
+            first_sent_after: 0,
+        })
+    }
+
     pub(super) fn to_http(&self) -> HttpRequest {
         match self {
             Request::Write(WriteRequest { key, value, conditions, idempotency_key, .. }) => {
                 let method = if value.is_some() { Method::PUT } else { Method::DELETE };
                 let mut request = conditions.on(HttpRequest::new(method, path_of(key)));
-                request.headers.extend(idempotency_key.clone().map(|key| ("idempotency-key", key)));
+                if let Some(key) = idempotency_key {
+                    request = request.with_header("idempotency-key", key);
+                }
                 HttpRequest { body: value.clone().unwrap_or_default(), ..request }
             }
             Request::Read(ReadRequest { key, conditions, consistency, method }) => conditions
@@ -120,18 +133,30 @@ impl Request {
 impl WriteRequest {
     /// What the request means.
     pub(super) fn write(&self) -> Write {
-        let strong = |tag: &Tag| if let Tag::Strong(index) = tag { Some(*index) } else { None };
         let condition = match (&self.conditions.if_match, &self.conditions.if_none_match) {
             (None, None) => Precondition::None,
             (None, Some(_)) => Precondition::Absent,
             (Some(Tags::Any), None) => Precondition::Exists,
-            (Some(Tags::These(tags)), None) => Precondition::OneOf(tags.iter().filter_map(strong).collect()),
+            (Some(Tags::These(tags)), None) => {
+                Precondition::OneOf(tags.iter().filter_map(Tag::strong_index).collect())
+            }
             // A key cannot both exist and be absent.
             (Some(_), Some(_)) => Precondition::OneOf(Vec::new()),
         };
-        let (idempotency_key, key, value) =
-            (self.idempotency_key.clone(), self.key.clone(), self.value.clone());
-        Write { idempotency_key, key, condition, value }
+        Write {
+            idempotency_key: self.idempotency_key.clone(),
+            key: self.key.clone(),
+            condition,
+            value: self.value.clone(),
+        }
+    }
+}
+
+impl ListRequest {
+    /// Whether this key has the prefix, and comes after the cursor.
+    pub(super) fn asks_for(&self, key: &str) -> bool {
+        key.starts_with(self.prefix.unwrap_or_default())
+            && self.cursor.as_ref().is_none_or(|cursor| key > cursor.after.as_str())
     }
 }
 
@@ -161,16 +186,28 @@ impl Conditions {
 impl Tags {
     /// The lines of the header. A list may take several.
     fn lines(&self) -> Vec<String> {
-        let text = |tag: &Tag| match tag {
-            Tag::Strong(index) => format!("\"{index}\""),
-            Tag::Weak(index) => format!("W/\"{index}\""),
-            Tag::Foreign => "\"a,b\"".to_owned(),
-        };
         match self {
             Tags::Any => vec!["*".to_owned()],
             Tags::These(tags) => {
-                tags.chunks(2).map(|line| line.iter().map(text).collect::<Vec<_>>().join(", ")).collect()
+                tags.chunks(2).map(|line| line.iter().map(Tag::text).collect::<Vec<_>>().join(", ")).collect()
             }
+        }
+    }
+}
+
+impl Tag {
+    fn strong_index(&self) -> Option<u64> {
+        match self {
+            Tag::Strong(index) => Some(*index),
+            Tag::Weak(_) | Tag::Foreign => None,
+        }
+    }
+
+    fn text(&self) -> String {
+        match self {
+            Tag::Strong(index) => format!("\"{index}\""),
+            Tag::Weak(index) => format!("W/\"{index}\""),
+            Tag::Foreign => "\"a,b\"".to_owned(),
         }
     }
 }

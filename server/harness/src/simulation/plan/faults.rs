@@ -6,6 +6,9 @@ use super::{ScheduledFault, pick};
 use crate::simulation::disk::{DiskMoment, Loss};
 use crate::simulation::fault::{CLIENTS, SimulatedFault, StallCause};
 
+/// About how long a new cluster needs until it serves.
+const STARTUP_MS: u64 = 1500;
+
 /// The kinds of faults from which a run chooses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum SimulatedFaultKind {
@@ -52,15 +55,19 @@ impl SimulatedFaultKind {
     const BESIDE_RESTORE: [SimulatedFaultKind; 4] =
         [Self::FullDisk, Self::SlowDisk, Self::Clock, Self::Restore];
 
-    /// Draws a few kinds, so that some combinations become frequent in a run.
-    fn draw_some(rng: &mut Rng) -> Vec<SimulatedFaultKind> {
-        let chance = |kind: &SimulatedFaultKind| match kind {
+    /// The probability that a run has faults of this kind.
+    fn probability(self) -> f64 {
+        match self {
             Self::Restore => 0.1,
             // Only a power failure shows what is really on a disk.
             Self::Power => 0.6,
             _ => 0.3,
-        };
-        let mut kinds: Vec<_> = Self::ALL.into_iter().filter(|kind| rng.chance(chance(kind))).collect();
+        }
+    }
+
+    /// Draws a few kinds, so that some combinations become frequent in a run.
+    fn draw_some(rng: &mut Rng) -> Vec<SimulatedFaultKind> {
+        let mut kinds: Vec<_> = Self::ALL.into_iter().filter(|kind| rng.chance(kind.probability())).collect();
         if kinds.contains(&Self::Restore) {
             kinds.retain(|kind| Self::BESIDE_RESTORE.contains(kind));
         }
@@ -72,7 +79,7 @@ impl SimulatedFaultKind {
 pub(super) fn draw_mixed(faulty_ms: u64, nodes: usize, rng: &mut Rng) -> Vec<ScheduledFault> {
     let mut strikes = Vec::new();
     // A cluster needs a moment to begin. Some runs see a fault in that moment, too.
-    let mut at_ms = if rng.chance(0.2) { rng.between(0, 1500) } else { rng.between(1500, 4000) };
+    let mut at_ms = if rng.chance(0.2) { rng.between(0, STARTUP_MS) } else { rng.between(STARTUP_MS, 4000) };
     let mut may_lose_a_disk = true;
     let kinds = SimulatedFaultKind::draw_some(rng);
     let gap_max_ms = *pick(rng, &[1000, 3000]);
@@ -85,9 +92,12 @@ pub(super) fn draw_mixed(faulty_ms: u64, nodes: usize, rng: &mut Rng) -> Vec<Sch
         }
         let fault = draw_fault(kind, node, nodes, rng);
         let strike = ScheduledFault { at_ms, fault };
-        strikes.extend(draw_sequel(kind, &strike, nodes, rng));
-        // Data is safe only while a majority keeps its disks.
-        if !strike.fault.loses_a_disk() || std::mem::take(&mut may_lose_a_disk) {
+        strikes.extend(draw_follow_ups(kind, &strike, nodes, rng));
+        if !strike.fault.loses_a_disk() {
+            strikes.push(strike);
+        } else if may_lose_a_disk {
+            // Data is safe only while a majority keeps its disks, so a run loses at most one.
+            may_lose_a_disk = false;
             strikes.push(strike);
         }
         at_ms += if rng.chance(0.3) { rng.between(0, 100) } else { rng.between(200, gap_max_ms) };
@@ -98,22 +108,26 @@ pub(super) fn draw_mixed(faulty_ms: u64, nodes: usize, rng: &mut Rng) -> Vec<Sch
 /// Draws short power failures and disk errors, several a second. A missing sync shows only if one of them hits the right
 /// operation, and other runs have too few for that.
 pub(super) fn draw_disk_storm(faulty_ms: u64, nodes: usize, rng: &mut Rng) -> Vec<ScheduledFault> {
-    let (mut strikes, mut at_ms, mut node) = (Vec::new(), 1500, 0);
+    let mut strikes = Vec::new();
+    let mut at_ms = STARTUP_MS;
+    let mut node = 0;
     while at_ms < faulty_ms {
-        // The others keep the cluster writing.
+        // The faults mostly stay with one node, so that the others keep the cluster writing.
         if rng.chance(0.15) {
             node = rng.below(nodes as u64) as usize;
         }
-        let (operations, for_ms) = (rng.below(40) as usize, rng.between(1, 30));
-        let fault = match rng.chance(0.3) {
-            true => SimulatedFault::DiskError { node, operations, for_ms },
-            false => SimulatedFault::Power {
+        let operations = rng.below(40) as usize;
+        let for_ms = rng.between(1, 30);
+        let fault = if rng.chance(0.3) {
+            SimulatedFault::DiskError { node, operations, for_ms }
+        } else {
+            SimulatedFault::Power {
                 nodes: vec![node],
                 moment: draw_moment(operations, rng),
                 loss: draw_loss(rng),
                 breaks_disk: false,
                 for_ms,
-            },
+            }
         };
         strikes.push(ScheduledFault { at_ms, fault });
         at_ms += rng.between(20, 300);
@@ -124,7 +138,8 @@ pub(super) fn draw_disk_storm(faulty_ms: u64, nodes: usize, rng: &mut Rng) -> Ve
 /// Draws crashes of a node, one as soon as it has recovered from the last, each with a power failure during the next
 /// start. All strike while names of files are not durable, and the disk keeps some of the names.
 pub(super) fn draw_crash_storm(faulty_ms: u64, nodes: usize, rng: &mut Rng) -> Vec<ScheduledFault> {
-    let (mut strikes, mut at_ms) = (Vec::new(), 1500);
+    let mut strikes = Vec::new();
+    let mut at_ms = STARTUP_MS;
     while at_ms < faulty_ms {
         let fault = SimulatedFault::Crash {
             node: rng.below(nodes as u64) as usize,
@@ -142,62 +157,72 @@ pub(super) fn draw_crash_storm(faulty_ms: u64, nodes: usize, rng: &mut Rng) -> V
 /// Draws a stall of the leader. Other faults seldom keep a write waiting until one of its time limits is over.
 pub(super) fn draw_stall(faulty_ms: u64, rng: &mut Rng) -> ScheduledFault {
     let cause = *pick(rng, &[StallCause::LostAnswers, StallCause::SlowFollowers, StallCause::SlowStore]);
-    let (stop_after_ms, for_ms) = (rng.chance(0.5).then(|| rng.between(100, 1000)), rng.between(3000, 6500));
+    let stop_after_ms = if rng.chance(0.5) { Some(rng.between(100, 1000)) } else { None };
+    let for_ms = rng.between(3000, 6500);
     let fault = SimulatedFault::Stall { cause, stop_after_ms, for_ms };
-    ScheduledFault { at_ms: rng.between(1500, faulty_ms - for_ms), fault }
+    ScheduledFault { at_ms: rng.between(STARTUP_MS, faulty_ms - for_ms), fault }
 }
 
 /// Draws the faults that follow this one.
-fn draw_sequel(
+fn draw_follow_ups(
     kind: SimulatedFaultKind,
     first: &ScheduledFault,
     nodes: usize,
     rng: &mut Rng,
 ) -> Vec<ScheduledFault> {
-    let (node, later_ms) = match first.fault {
+    let mut strikes = Vec::new();
+    match first.fault {
         SimulatedFault::Restart { node, for_ms } if kind == SimulatedFaultKind::RollingRestart => {
             let step_ms = for_ms + rng.between(100, 1500);
-            let restart = |turn| ScheduledFault {
-                at_ms: first.at_ms + turn as u64 * step_ms,
-                fault: SimulatedFault::Restart { node: (node + turn) % nodes, for_ms },
-            };
-            return (1..nodes).map(restart).collect();
+            for turn in 1..nodes {
+                let fault = SimulatedFault::Restart { node: (node + turn) % nodes, for_ms };
+                strikes.push(ScheduledFault { at_ms: first.at_ms + turn as u64 * step_ms, fault });
+            }
         }
         // A store that is behind matters when its node gets a snapshot, or is elected. The pause causes one or the other.
         SimulatedFault::Overload { node, entry_ms, for_ms } if rng.chance(0.7) => {
-            let (paused, others) = match rng.chance(0.3) {
-                true => (node, 0..0),
-                false => ((node + 1) % nodes, 2..nodes),
-            };
-            let others = others.map(|distance| (node + distance) % nodes);
-            let overload = |node| ScheduledFault {
-                at_ms: first.at_ms,
-                fault: SimulatedFault::Overload { node, entry_ms, for_ms },
+            let paused = if rng.chance(0.3) {
+                node
+            } else {
+                // The next node is paused, and all others are overloaded too: whoever is elected is behind.
+                for distance in 2..nodes {
+                    let fault =
+                        SimulatedFault::Overload { node: (node + distance) % nodes, entry_ms, for_ms };
+                    strikes.push(ScheduledFault { at_ms: first.at_ms, fault });
+                }
+                (node + 1) % nodes
             };
             let fault = SimulatedFault::Pause { node: paused, for_ms: rng.between(300, 3000) };
-            let pause = ScheduledFault { at_ms: first.at_ms + rng.between(0, for_ms / 2), fault };
-            return others.map(overload).chain([pause]).collect();
+            strikes.push(ScheduledFault { at_ms: first.at_ms + rng.between(0, for_ms / 2), fault });
         }
         // What the failed operation left out shows only after a power failure.
         SimulatedFault::DiskError { node, for_ms, .. } if rng.chance(0.6) => {
-            (node, for_ms + rng.between(20, 2000))
+            let at_ms = first.at_ms + for_ms + rng.between(20, 2000);
+            strikes.push(ScheduledFault { at_ms, fault: draw_short_power_failure(node, rng) });
         }
         // A second power failure strikes while the node repairs what the first one left.
         SimulatedFault::Power { ref nodes, for_ms, .. } if rng.chance(0.4) => {
-            (nodes[0], rng.between(0, for_ms + 500))
+            let at_ms = first.at_ms + rng.between(0, for_ms + 500);
+            strikes.push(ScheduledFault { at_ms, fault: draw_short_power_failure(nodes[0], rng) });
         }
-        _ => return Vec::new(),
-    };
-    let (moment, loss) = (draw_moment(rng.below(24) as usize, rng), draw_loss(rng));
-    let fault = SimulatedFault::Power { nodes: vec![node], moment, loss, breaks_disk: false, for_ms: 200 };
-    vec![ScheduledFault { at_ms: first.at_ms + later_ms, fault }]
+        _ => {}
+    }
+    strikes
+}
+
+fn draw_short_power_failure(node: usize, rng: &mut Rng) -> SimulatedFault {
+    let operations = rng.below(24) as usize;
+    let moment = draw_moment(operations, rng);
+    let loss = draw_loss(rng);
+    SimulatedFault::Power { nodes: vec![node], moment, loss, breaks_disk: false, for_ms: 200 }
 }
 
 /// Draws a moment after this many operations of a disk, or one before a directory is synced.
 fn draw_moment(operations: usize, rng: &mut Rng) -> DiskMoment {
-    match rng.chance(0.25) {
-        true => DiskMoment::DirectorySync(operations % 4),
-        false => DiskMoment::Operations(operations),
+    if rng.chance(0.25) {
+        DiskMoment::DirectorySync(operations % 4)
+    } else {
+        DiskMoment::Operations(operations)
     }
 }
 
@@ -220,6 +245,7 @@ fn draw_fault(kind: SimulatedFaultKind, node: usize, nodes: usize, rng: &mut Rng
     match kind {
         SimulatedFaultKind::Power => {
             let mut others: Vec<usize> = (0..nodes).filter(|other| *other != node).collect();
+            // The node loses its power alone, with a majority, or with all others.
             let count = *pick(rng, &[0, 0, nodes / 2, nodes - 1, nodes - 1]);
             while others.len() > count {
                 let position = rng.below(others.len() as u64) as usize;
@@ -268,7 +294,10 @@ fn draw_fault(kind: SimulatedFaultKind, node: usize, nodes: usize, rng: &mut Rng
 /// Draws links to cut: those of one machine, those between two groups, or a single one, in both directions or in one.
 /// Half of these faults strike the clients' machine, too.
 fn draw_links(node: usize, nodes: usize, rng: &mut Rng) -> Vec<(usize, usize)> {
-    let machines: Vec<usize> = (0..nodes).chain(rng.chance(0.5).then_some(CLIENTS)).collect();
+    let mut machines: Vec<usize> = (0..nodes).collect();
+    if rng.chance(0.5) {
+        machines.push(CLIENTS);
+    }
     let group: Vec<usize> = match rng.below(3) {
         0 => vec![node],
         1 => machines.iter().copied().filter(|_| rng.chance(0.5)).collect(),
@@ -278,12 +307,17 @@ fn draw_links(node: usize, nodes: usize, rng: &mut Rng) -> Vec<(usize, usize)> {
             return vec![if rng.chance(0.5) { (node, other) } else { (other, node) }];
         }
     };
-    let (out, back) = *pick(rng, &[(true, true), (true, true), (true, false), (false, true)]);
-    let pairs = machines.iter().flat_map(|from| machines.iter().map(move |to| (*from, *to)));
-    pairs
-        .filter(|(from, to)| {
-            let (from_inside, to_inside) = (group.contains(from), group.contains(to));
-            (out && from_inside && !to_inside) || (back && !from_inside && to_inside)
-        })
-        .collect()
+    let (cuts_outgoing, cuts_incoming) =
+        *pick(rng, &[(true, true), (true, true), (true, false), (false, true)]);
+    let mut links = Vec::new();
+    for from in &machines {
+        for to in &machines {
+            let leaves_group = group.contains(from) && !group.contains(to);
+            let enters_group = !group.contains(from) && group.contains(to);
+            if (cuts_outgoing && leaves_group) || (cuts_incoming && enters_group) {
+                links.push((*from, *to));
+            }
+        }
+    }
+    links
 }

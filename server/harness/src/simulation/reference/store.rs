@@ -99,26 +99,31 @@ impl ReferenceStore {
 
     fn forget(&mut self) {
         let RequestLimits { kept_ms, remembered_ms, count, .. } = self.limits;
-        while let Some(oldest) = self.requests.first()
-            && let age_ms = self.time_ms - oldest.used_ms
-            && (age_ms >= remembered_ms || age_ms >= kept_ms && self.requests.len() > count)
-        {
+        while let Some(oldest) = self.requests.first() {
+            let age_ms = self.time_ms - oldest.used_ms;
+            let has_expired = age_ms >= remembered_ms;
+            let must_make_room = age_ms >= kept_ms && self.requests.len() > count;
+            if !has_expired && !must_make_room {
+                break;
+            }
             self.forgotten.extend(self.requests.remove(0).write.idempotency_key);
         }
     }
 
     fn execute(&mut self, index: u64, write: &Write) -> Verdict {
         let before = self.get(&write.key, index);
-        let (tag, freed) =
-            (before.map(|(tag, _)| tag), before.map_or(0, |(_, old)| cost(&write.key, old.len())));
+        let tag = before.map(|(tag, _)| tag);
+        let freed = before.map_or(0, |(_, old)| cost(&write.key, old.len()));
         let holds = match &write.condition {
             Precondition::None => true,
             Precondition::Exists => tag.is_some(),
             Precondition::Absent => tag.is_none(),
             Precondition::OneOf(tags) => tags.iter().any(|named| Some(*named) == tag),
         };
+        if !holds {
+            return Verdict { status: 412, etag: tag };
+        }
         let (status, etag) = match (&write.value, tag) {
-            _ if !holds => return Verdict { status: 412, etag: tag },
             (None, None) => return Verdict { status: 404, etag: None },
             (None, Some(_)) => (204, None),
             (Some(_), None) => (201, Some(index)),
@@ -139,7 +144,9 @@ impl ReferenceStore {
 
     /// The keys that exist, with their values.
     pub(in crate::simulation) fn keys(&self) -> BTreeMap<String, Bytes> {
-        self.all_at(u64::MAX).filter_map(|it| Some((it.key.clone(), it.value.clone()?))).collect()
+        self.all_at(u64::MAX)
+            .filter_map(|version| Some((version.key.clone(), version.value.clone()?)))
+            .collect()
     }
 
     /// Whether the store has ever forgotten a request with the idempotency key of this one.
@@ -165,7 +172,8 @@ impl ReferenceStore {
 
     /// The keys that existed after the entry with this index, in order, each as its last change.
     pub(in crate::simulation) fn all_at(&self, index: u64) -> impl Iterator<Item = &Change> {
-        let last = self.versions.values().filter_map(move |all| all.iter().rfind(|it| it.index <= index));
+        let last =
+            self.versions.values().filter_map(move |all| all.iter().rfind(|version| version.index <= index));
         last.filter(|version| version.value.is_some())
     }
 
@@ -188,7 +196,8 @@ impl Change {
             (None, None, true) => None,
             _ => return None,
         };
-        let (index, key) = (json[index_name].as_u64()?, json["key"].as_str()?.to_owned());
+        let index = json[index_name].as_u64()?;
+        let key = json["key"].as_str()?.to_owned();
         Some(Change { index, key, value: value.map(Bytes::from) })
     }
 }
@@ -196,9 +205,10 @@ impl Change {
 /// The beginning of a key or a value, for reports.
 pub(in crate::simulation) fn excerpt(bytes: &[u8]) -> String {
     const SHOWN: usize = 40;
-    match bytes.get(..SHOWN).filter(|_| bytes.len() > SHOWN) {
-        Some(shown) => format!("\"{}…\" ({} bytes)", shown.escape_ascii(), bytes.len()),
-        None => format!("\"{}\"", bytes.escape_ascii()),
+    if bytes.len() > SHOWN {
+        format!("\"{}…\" ({} bytes)", bytes[..SHOWN].escape_ascii(), bytes.len())
+    } else {
+        format!("\"{}\"", bytes.escape_ascii())
     }
 }
 
@@ -215,9 +225,10 @@ impl fmt::Display for Write {
             Precondition::Absent => f.write_str(" if it is absent")?,
             Precondition::OneOf(tags) => write!(f, " if its tag is one of {tags:?}")?,
         }
-        self.idempotency_key
-            .iter()
-            .try_for_each(|key| write!(f, " (Idempotency-Key {})", excerpt(key.as_bytes())))
+        if let Some(key) = &self.idempotency_key {
+            write!(f, " (Idempotency-Key {})", excerpt(key.as_bytes()))?;
+        }
+        Ok(())
     }
 }
 

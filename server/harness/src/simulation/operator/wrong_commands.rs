@@ -13,7 +13,7 @@ pub(super) const OTHER_CLUSTER: &str = "another-cluster";
 
 /// How a command goes wrong.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Slip {
+pub(super) enum Mistake {
     WrongMachine,
     Twice,
     /// A flag is that of an earlier command.
@@ -23,9 +23,9 @@ pub(super) enum Slip {
     Interrupted,
 }
 
-impl Slip {
-    pub(super) fn draw(rng: &mut Rng) -> Slip {
-        use Slip::*;
+impl Mistake {
+    pub(super) fn draw(rng: &mut Rng) -> Mistake {
+        use Mistake::*;
         *pick(
             rng,
             &[WrongMachine, Twice, OldFlag, OldFlag, MistypedFlag, MistypedFlag, MissingFlag, Interrupted],
@@ -35,12 +35,12 @@ impl Slip {
     /// The name under which reports count it.
     pub(super) fn name(self) -> &'static str {
         match self {
-            Slip::WrongMachine => "mistake: wrong machine",
-            Slip::Twice => "mistake: twice",
-            Slip::OldFlag => "mistake: old flag",
-            Slip::MistypedFlag => "mistake: mistyped flag",
-            Slip::MissingFlag => "mistake: missing flag",
-            Slip::Interrupted => "mistake: interrupted",
+            Mistake::WrongMachine => "mistake: wrong machine",
+            Mistake::Twice => "mistake: twice",
+            Mistake::OldFlag => "mistake: old flag",
+            Mistake::MistypedFlag => "mistake: mistyped flag",
+            Mistake::MissingFlag => "mistake: missing flag",
+            Mistake::Interrupted => "mistake: interrupted",
         }
     }
 }
@@ -52,15 +52,16 @@ pub(super) struct History {
 }
 
 impl History {
-    /// Draws what this slip makes of the `right` flags. They may stay as they are.
-    pub(super) fn garble(&self, right: &Flags, slip: Slip, rng: &mut Rng) -> Flags {
-        let source = match slip {
-            Slip::Twice | Slip::Interrupted => return right.clone(),
-            Slip::WrongMachine => return pick(rng, &self.commands).clone(),
-            Slip::OldFlag => pick(rng, &self.commands).clone(),
-            Slip::MistypedFlag => self.mistype_all(right, rng),
-            Slip::MissingFlag => Flags::only(right.id),
+    /// Draws what this mistake makes of the `right` flags. They may stay as they are.
+    pub(super) fn garble(&self, right: &Flags, mistake: Mistake, rng: &mut Rng) -> Flags {
+        let source = match mistake {
+            Mistake::Twice | Mistake::Interrupted => return right.clone(),
+            Mistake::WrongMachine => return pick(rng, &self.commands).clone(),
+            Mistake::OldFlag => pick(rng, &self.commands).clone(),
+            Mistake::MistypedFlag => self.mistype_all(right, rng),
+            Mistake::MissingFlag => Flags::only(right.id),
         };
+        // Take random flags from `source` until the command is wrong, and then perhaps some more.
         let mut wrong = right.clone();
         while wrong != source && (wrong == *right || rng.chance(0.3)) {
             match rng.below(7) {
@@ -76,10 +77,13 @@ impl History {
         wrong
     }
 
+    /// Draws a command in which every flag may be mistyped.
     fn mistype_all(&self, right: &Flags, rng: &mut Rng) -> Flags {
         let mut peers = right.peers.clone();
         if !peers.is_empty() {
-            let [one, other] = [(); 2].map(|()| rng.below(peers.len() as u64) as usize);
+            let one = rng.below(peers.len() as u64) as usize;
+            let other = rng.below(peers.len() as u64) as usize;
+            // The list lacks a node, has a wrong id, has a wrong URL, or has two URLs swapped.
             match rng.below(4) {
                 0 => drop(peers.remove(one)),
                 1 => peers[one].0 = self.draw_id(rng),
