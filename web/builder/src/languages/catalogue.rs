@@ -33,7 +33,9 @@ pub(crate) fn read_all(root: &Path) -> Result<Vec<Catalogue>> {
         if let Some(other) = all.iter().find(|other| other.tag == catalogue.tag) {
             bail!("po/{}.po and po/{name}.po are the same language: keep one", other.name);
         }
-        catalogue.warnings().for_each(|warning| eprintln!("po/{name}.po: {warning}"));
+        for warning in catalogue.warnings() {
+            eprintln!("po/{name}.po: {warning}");
+        }
         all.push(catalogue);
     }
     Ok(all)
@@ -48,11 +50,15 @@ impl Catalogue {
         let mut seen = BTreeSet::new();
         let mut mistakes = Vec::new();
         for entry in &file.entries {
-            let checked = match seen.insert(identity(entry)) {
-                true => check(entry, &plurals),
-                false => Err(anyhow!("the file has this message twice: delete one")),
+            let is_new = seen.insert(identity(entry));
+            let checked = if is_new {
+                check(entry, &plurals)
+            } else {
+                Err(anyhow!("the file has this message twice: delete one"))
             };
-            mistakes.extend(checked.err().map(|mistake| format!("msgid {:?}: {mistake}", entry.msgid)));
+            if let Err(mistake) = checked {
+                mistakes.push(format!("msgid {:?}: {mistake}", entry.msgid));
+            }
         }
         ensure!(mistakes.is_empty(), mistakes.join("\n"));
         Ok(Catalogue { name: name.to_owned(), tag, file, plurals })
@@ -62,7 +68,8 @@ impl Catalogue {
     pub(super) fn warnings(&self) -> impl Iterator<Item = String> {
         let begun = self.file.entries.iter().filter(|entry| !entry.obsolete && is_begun(entry));
         begun.filter_map(|entry| {
-            let (id, form) = (&entry.msgid, forms(entry).iter().position(String::is_empty)?);
+            let id = &entry.msgid;
+            let form = forms(entry).iter().position(String::is_empty)?;
             let numbers = self.plurals.examples(form);
             Some(format!(
                 "msgid {id:?} appears in English until you fill in msgstr[{form}], the form for {numbers}"
@@ -93,10 +100,11 @@ pub(super) fn is_begun(entry: &POEntry) -> bool {
 /// Accepts a tag of BCP 47 in its usual case, also with the underscore of gettext.
 pub(super) fn tag_of(name: &str) -> Result<String> {
     let tag = name.replace('_', "-");
+    // The shape of `zh-Hans` is `aa-Aaaa`, and that of `es-419` is `aa-000`.
     let shape = tag
-        .replace(|sign: char| sign.is_ascii_lowercase(), "a")
-        .replace(|sign: char| sign.is_ascii_uppercase(), "A")
-        .replace(|sign: char| sign.is_ascii_digit(), "0");
+        .replace(|character: char| character.is_ascii_lowercase(), "a")
+        .replace(|character: char| character.is_ascii_uppercase(), "A")
+        .replace(|character: char| character.is_ascii_digit(), "0");
     let mut parts = shape.split('-');
     let is_tag =
         matches!(parts.next(), Some("aa" | "aaa")) && parts.all(|part| matches!(part, "Aaaa" | "AA" | "000"));
@@ -108,10 +116,13 @@ pub(super) fn tag_of(name: &str) -> Result<String> {
 fn parse_po(text: &str) -> Result<POFile> {
     // Where a quotation mark is missing, the library may drop a letter instead.
     for (line, number) in text.lines().map(str::trim).zip(1..) {
-        let string = match line.starts_with("msg") {
-            true => line.split_once(char::is_whitespace).unwrap_or_default().1.trim(),
-            false if line.starts_with('"') => line,
-            false => continue,
+        let string = if line.starts_with("msg") {
+            let (_keyword, rest) = line.split_once(char::is_whitespace).unwrap_or_default();
+            rest.trim()
+        } else if line.starts_with('"') {
+            line
+        } else {
+            continue;
         };
         let is_quoted = string.strip_prefix('"').is_some_and(|rest| rest.ends_with('"'));
         ensure!(is_quoted, "line {number}: put the text between two straight quotation marks: {line}");
@@ -124,6 +135,7 @@ fn parse_po(text: &str) -> Result<POFile> {
     }
 }
 
+/// Checks that a translation has the right number of forms, the placeholders of the English, and `**` in pairs.
 fn check(entry: &POEntry, plurals: &Plurals) -> Result<()> {
     if entry.obsolete || entry.fuzzy() || !is_begun(entry) {
         return Ok(());
@@ -134,15 +146,18 @@ fn check(entry: &POEntry, plurals: &Plurals) -> Result<()> {
         found == expected,
         "it has {found} forms: give it {expected}, or mend Plural-Forms in the header"
     );
-    let (one, many) = (values(&entry.msgid), values(entry.msgid_plural.as_ref().unwrap_or(&entry.msgid)));
+    let in_singular = placeholders(&entry.msgid);
+    let in_plural = placeholders(entry.msgid_plural.as_ref().unwrap_or(&entry.msgid));
+    let allowed = &in_singular | &in_plural;
     for (index, form) in forms(entry).iter().enumerate().filter(|(_, form)| !form.is_empty()) {
         // A form for a single number may spell it out, where English does.
-        let needed = if plurals.is_for_one_number(index) { &one & &many } else { many.clone() };
-        if let Some(value) = values(form).difference(&(&one | &many)).next() {
+        let needed =
+            if plurals.is_for_one_number(index) { &in_singular & &in_plural } else { in_plural.clone() };
+        if let Some(value) = placeholders(form).difference(&allowed).next() {
             bail!("{form:?} has {{{value}, which the English lacks: copy the names in braces unchanged");
         }
-        if let Some(value) = needed.difference(&values(form)).next() {
-            ensure!(!one.contains(value), "{form:?} lacks {{{value}: put it in");
+        if let Some(value) = needed.difference(&placeholders(form)).next() {
+            ensure!(!in_singular.contains(value), "{form:?} lacks {{{value}: put it in");
             let numbers = plurals.examples(index);
             bail!("{form:?} lacks {{{value}: put it in, because your language uses this form for {numbers}");
         }
@@ -155,6 +170,6 @@ fn check(entry: &POEntry, plurals: &Plurals) -> Result<()> {
 }
 
 /// Returns what follows each opening brace, up to and including the closing one.
-fn values(text: &str) -> BTreeSet<&str> {
+fn placeholders(text: &str) -> BTreeSet<&str> {
     text.split('{').skip(1).map(|rest| rest.split_inclusive('}').next().unwrap_or_default()).collect()
 }

@@ -73,14 +73,19 @@ pub(super) fn progress(catalogue: &Catalogue, messages: &[POEntry]) -> String {
 }
 
 pub(crate) fn print_messages(root: &Path) -> Result<()> {
-    let describe = |message: &POEntry| {
-        json!({
-            "context": message.msgctxt,
-            "id": message.msgid,
-            "plural": message.msgid_plural,
-            "notes": Vec::from_iter(message.comment.iter().flat_map(|notes| notes.lines())),
-            "files": Vec::from_iter(message.occurrences.iter().map(|(file, _)| file)),
-        })
-    };
-    Ok(writeln!(io::stdout(), "{}", Value::from_iter(extract(root)?.iter().map(describe)))?)
+    let messages: Value = extract(root)?.iter().map(to_json).collect();
+    writeln!(io::stdout(), "{messages}")?;
+    Ok(())
+}
+
+fn to_json(message: &POEntry) -> Value {
+    let notes: Vec<_> = message.comment.iter().flat_map(|notes| notes.lines()).collect();
+    let files: Vec<_> = message.occurrences.iter().map(|(file, _)| file).collect();
+    json!({
+        "context": message.msgctxt,
+        "id": message.msgid,
+        "plural": message.msgid_plural,
+        "notes": notes,
+        "files": files,
+    })
 }

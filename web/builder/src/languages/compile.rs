@@ -20,22 +20,26 @@ pub(crate) fn compile_all(root: &Path, folder: &Path) -> Result<String> {
     Ok(list?.to_string().replace('<', "\\u003c"))
 }
 
+/// Writes the file of a language, and returns its entry in the list of languages.
 fn compile(catalogue: &Catalogue, folder: &Path) -> Result<Value> {
     let messages: BTreeMap<_, _> = catalogue.translated().map(|entry| (key(entry), forms(entry))).collect();
     let text = json!({ "plurals": catalogue.plurals.table, "messages": messages }).to_string();
     let file = write_named(folder, &format!("{FILE_PREFIX}{}", catalogue.tag), "json", &text)?;
-    let about = |english| {
-        catalogue.translated().find(|entry| identity(entry) == (Some(ABOUT), english))?.msgstr.as_deref()
-    };
-    let name = about(NAME).unwrap_or(&catalogue.tag);
+    let name = self_description(catalogue, NAME).unwrap_or(&catalogue.tag);
     Ok(json!({
         "tag": catalogue.tag,
         "name": name,
-        "offer": about(OFFER).unwrap_or(name),
-        "remark": about(REMARK).unwrap_or_default(),
+        "offer": self_description(catalogue, OFFER).unwrap_or(name),
+        "remark": self_description(catalogue, REMARK).unwrap_or_default(),
         "url": format!("./{file}"),
         "hash": integrity(&text),
     }))
+}
+
+/// The translation of one of the messages in which a language describes itself.
+fn self_description<'a>(catalogue: &'a Catalogue, english: &str) -> Option<&'a str> {
+    let entry = catalogue.translated().find(|entry| identity(entry) == (Some(ABOUT), english))?;
+    entry.msgstr.as_deref()
 }
 
 /// The key of a message, as in gettext's compiled files.

@@ -9,31 +9,62 @@ const SIMILARITY_MIN: f64 = 0.5;
 /// With this flag, translators' tools check the names in braces.
 const FORMAT_FLAG: &str = "python-brace-format";
 
+/// An old entry whose English resembles that of a message.
+struct Candidate {
+    similarity: f64,
+    old_index: usize,
+    message_index: usize,
+}
+
 /// Returns the messages with their translations. Translations whose English is gone follow as obsolete ones.
+///
+/// Each message first takes the old entry with the same English and context. The remaining translations then go to the
+/// most similar of the remaining messages: that of "Stop the server" goes to "Stop this server", and becomes fuzzy.
 pub(super) fn merge(messages: &[POEntry], mut old: Vec<POEntry>, plural_forms: usize) -> Vec<POEntry> {
-    let same = |message| Some(old.remove(old.iter().position(|entry| identity(entry) == identity(message))?));
-    let mut earlier = Vec::from_iter(messages.iter().map(same));
+    let mut earlier = Vec::new();
+    for message in messages {
+        let position = old.iter().position(|entry| identity(entry) == identity(message));
+        earlier.push(position.map(|position| old.remove(position)));
+    }
+
     old.retain(|entry| is_begun(entry) || entry.tcomment.is_some());
-    let mut pairs = Vec::new();
-    let old_letters = Vec::from_iter(old.iter().map(letters));
-    for to in (0..messages.len()).filter(|to| earlier[*to].is_none()) {
-        let wanted = letters(&messages[to]);
-        let similarities = old_letters.iter().map(|it| strsim::normalized_levenshtein(it, &wanted));
-        pairs.extend(similarities.enumerate().map(|(from, similarity)| (similarity, from, to)));
+    let candidates = candidates(messages, &earlier, &old);
+    let mut unused: Vec<Option<POEntry>> = old.into_iter().map(Some).collect();
+    for Candidate { old_index, message_index, .. } in candidates {
+        if earlier[message_index].is_none() {
+            earlier[message_index] = unused[old_index].take();
+        }
     }
-    // The most similar come first, so that no new message takes the translation of its neighbour.
-    pairs.retain(|(similarity, ..)| *similarity >= SIMILARITY_MIN);
-    pairs.sort_by(|one, other| other.0.total_cmp(&one.0));
-    let mut gone = Vec::from_iter(old.into_iter().map(Some));
-    for (_, from, to) in pairs {
-        earlier[to] = earlier[to].take().or_else(|| gone[from].take());
+
+    let mut merged = Vec::new();
+    for (message, earlier) in messages.iter().zip(earlier) {
+        merged.push(carry_over(message, earlier.unwrap_or_default(), plural_forms));
     }
-    let entries = messages
-        .iter()
-        .zip(earlier)
-        .map(|(message, earlier)| carry_over(message, earlier.unwrap_or_default(), plural_forms));
-    let obsolete = |entry| POEntry { obsolete: true, comment: None, occurrences: Vec::new(), ..entry };
-    entries.chain(gone.into_iter().flatten().map(obsolete)).collect()
+    for entry in unused.into_iter().flatten() {
+        merged.push(POEntry { obsolete: true, comment: None, occurrences: Vec::new(), ..entry });
+    }
+    merged
+}
+
+/// Finds similar entries in `old` for the messages that have no `earlier` one. The most similar come first, so that no
+/// new message takes the translation of its neighbour.
+fn candidates(messages: &[POEntry], earlier: &[Option<POEntry>], old: &[POEntry]) -> Vec<Candidate> {
+    let old_letters: Vec<String> = old.iter().map(letters).collect();
+    let mut candidates = Vec::new();
+    for (message_index, message) in messages.iter().enumerate() {
+        if earlier[message_index].is_some() {
+            continue;
+        }
+        let wanted = letters(message);
+        for (old_index, offered) in old_letters.iter().enumerate() {
+            let similarity = strsim::normalized_levenshtein(offered, &wanted);
+            if similarity >= SIMILARITY_MIN {
+                candidates.push(Candidate { similarity, old_index, message_index });
+            }
+        }
+    }
+    candidates.sort_by(|one, other| other.similarity.total_cmp(&one.similarity));
+    candidates
 }
 
 /// Gives a message the translator's work on an earlier one. If the English differs, that work becomes fuzzy.
@@ -44,10 +75,11 @@ fn carry_over(message: &POEntry, earlier: POEntry, plural_forms: usize) -> POEnt
     if message.msgid_plural.as_ref().unwrap_or(&message.msgid).contains('{') {
         entry.flags.push(FORMAT_FLAG.to_owned());
     }
-    let form = |index: usize| forms(&earlier).get(index).cloned().unwrap_or_default();
-    match message.msgid_plural {
-        Some(_) => entry.msgstr_plural = (0..plural_forms).map(form).collect(),
-        None => entry.msgstr = Some(form(0)),
+    if message.msgid_plural.is_some() {
+        entry.msgstr_plural = forms(&earlier).to_vec();
+        entry.msgstr_plural.resize(plural_forms, String::new());
+    } else {
+        entry.msgstr = Some(forms(&earlier).first().cloned().unwrap_or_default());
     }
     let is_changed = identity(message) != identity(&earlier)
         || message.msgid_plural != earlier.msgid_plural
@@ -63,5 +95,5 @@ fn carry_over(message: &POEntry, earlier: POEntry, plural_forms: usize) -> POEnt
 
 /// What stays of a message if only its punctuation, its case or its context changes.
 fn letters(entry: &POEntry) -> String {
-    entry.msgid.to_lowercase().replace(|sign: char| !sign.is_alphanumeric(), "")
+    entry.msgid.to_lowercase().replace(|character: char| !character.is_alphanumeric(), "")
 }

@@ -9,10 +9,11 @@ use tr::{MoTranslator, Translator};
 
 /// The most forms that a language has. Arabic has them.
 const FORMS_MAX: usize = 6;
+const TABLE_LENGTH: u64 = 200;
 
 pub(super) struct Plurals {
     pub(super) count: usize,
-    /// The form of each number below 200.
+    /// The form of each number below [`TABLE_LENGTH`].
     pub(super) table: Vec<usize>,
 }
 
@@ -33,7 +34,8 @@ impl Plurals {
 
     /// Names the first numbers that have this form.
     pub(super) fn examples(&self, form: usize) -> String {
-        match Vec::from_iter((0..self.table.len()).filter(|number| self.table[*number] == form))[..] {
+        let numbers: Vec<_> = (0..self.table.len()).filter(|number| self.table[*number] == form).collect();
+        match numbers[..] {
             [] => "fractions".to_owned(),
             [only] => only.to_string(),
             [first, second] => format!("both {first} and {second}"),
@@ -45,17 +47,27 @@ impl Plurals {
 /// The library keeps its evaluator private. So this lets it translate a message whose forms are their own indexes.
 fn evaluate(header: &str) -> Option<Plurals> {
     let header: String = header.split_whitespace().collect();
-    let field = |name| header.split(';').find_map(|field| field.strip_prefix(name));
-    let count = field("nplurals=")?.parse().ok().filter(|count| (1..=FORMS_MAX).contains(count))?;
+    let count = header.split(';').find_map(|field| field.strip_prefix("nplurals="))?;
+    let rule = header.split(';').find_map(|field| field.strip_prefix("plural="))?;
+    let count: usize = count.parse().ok()?;
+    if !(1..=FORMS_MAX).contains(&count) {
+        return None;
+    }
     let mut file = POFile::new("".into());
-    file.metadata.insert("Plural-Forms".to_owned(), format!("plural={}", field("plural=")?));
+    file.metadata.insert("Plural-Forms".to_owned(), format!("plural={rule}"));
     file.entries.push(POEntry {
         msgid_plural: Some("many".to_owned()),
         msgstr_plural: (0..FORMS_MAX).map(|form| form.to_string()).collect(),
         ..POEntry::from("one")
     });
     let translator = MoTranslator::from_vec_u8(file.as_bytes().into_owned()).ok()?;
-    let form =
-        |number| translator.ntranslate(number, "one", "many", None).parse().ok().filter(|form| *form < count);
-    Some(Plurals { count, table: (0..200).map(form).collect::<Option<_>>()? })
+    let mut table = Vec::new();
+    for number in 0..TABLE_LENGTH {
+        let form: usize = translator.ntranslate(number, "one", "many", None).parse().ok()?;
+        if form >= count {
+            return None;
+        }
+        table.push(form);
+    }
+    Some(Plurals { count, table })
 }

@@ -6,7 +6,9 @@ use rspolib::{POEntry, POFile};
 pub(super) fn to_text(file: &POFile) -> String {
     let mut header = POEntry { tcomment: file.header.clone(), ..file.metadata_as_entry() };
     header.msgstr.get_or_insert_default().push('\n');
-    Vec::from_iter([&header].into_iter().chain(&file.entries).map(entry_to_text)).join("\n")
+    let mut entries = vec![entry_to_text(&header)];
+    entries.extend(file.entries.iter().map(entry_to_text));
+    entries.join("\n")
 }
 
 fn entry_to_text(entry: &POEntry) -> String {
@@ -16,28 +18,46 @@ fn entry_to_text(entry: &POEntry) -> String {
         lines.extend(comment.map(|line| format!("{mark} {line}").trim_end().to_owned()));
     }
     lines.extend(entry.occurrences.iter().map(|(file, _)| format!("#: {file}")));
-    lines.extend((!entry.flags.is_empty()).then(|| format!("#, {}", entry.flags.join(", "))));
+    if !entry.flags.is_empty() {
+        lines.push(format!("#, {}", entry.flags.join(", ")));
+    }
     let (previous, prefix) = if entry.obsolete { ("#~| ", "#~ ") } else { ("#| ", "") };
-    lines.extend(entry.previous_msgid.iter().map(|text| field(previous, "msgid", text)));
-    lines.extend(entry.msgctxt.iter().map(|text| field(prefix, "msgctxt", text)));
+    if let Some(text) = &entry.previous_msgid {
+        lines.push(field(previous, "msgid", text));
+    }
+    if let Some(text) = &entry.msgctxt {
+        lines.push(field(prefix, "msgctxt", text));
+    }
     lines.push(field(prefix, "msgid", &entry.msgid));
-    lines.extend(entry.msgid_plural.iter().map(|text| field(prefix, "msgid_plural", text)));
-    lines.extend(entry.msgstr.iter().map(|text| field(prefix, "msgstr", text)));
-    lines.extend(
-        entry
-            .msgstr_plural
-            .iter()
-            .zip(0..)
-            .map(|(text, form)| field(prefix, &format!("msgstr[{form}]"), text)),
-    );
+    if let Some(text) = &entry.msgid_plural {
+        lines.push(field(prefix, "msgid_plural", text));
+    }
+    if let Some(text) = &entry.msgstr {
+        lines.push(field(prefix, "msgstr", text));
+    }
+    for (form, text) in entry.msgstr_plural.iter().enumerate() {
+        lines.push(field(prefix, &format!("msgstr[{form}]"), text));
+    }
     lines.join("\n") + "\n"
 }
 
+/// Writes `keyword "text"`. As in gettext, a text with line breaks begins with `""`, and each of its lines follows on a
+/// line of its own.
 fn field(prefix: &str, keyword: &str, text: &str) -> String {
-    let escapes = [('\\', "\\\\"), ('"', "\\\""), ('\n', "\\n"), ('\r', "\\r"), ('\t', "\\t")];
-    let escaped =
-        |line: &str| escapes.iter().fold(line.to_owned(), |line, (sign, escape)| line.replace(*sign, escape));
-    let first = text.contains('\n').then_some("");
-    let lines = Vec::from_iter(first.into_iter().chain(text.split_inclusive('\n')).map(escaped));
-    format!("{prefix}{keyword} \"{}\"", lines.join(&format!("\"\n{prefix}\"")))
+    if !text.contains('\n') {
+        return format!("{prefix}{keyword} \"{}\"", escaped(text));
+    }
+    let mut lines = vec![format!("{prefix}{keyword} \"\"")];
+    for line in text.split_inclusive('\n') {
+        lines.push(format!("{prefix}\"{}\"", escaped(line)));
+    }
+    lines.join("\n")
+}
+
+fn escaped(text: &str) -> String {
+    text.replace('\\', "\\\\")
+        .replace('"', "\\\"")
+        .replace('\n', "\\n")
+        .replace('\r', "\\r")
+        .replace('\t', "\\t")
 }

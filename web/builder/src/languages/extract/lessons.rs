@@ -37,24 +37,32 @@ pub(super) fn prose(source: &str) -> Result<Vec<POEntry>> {
     Ok(messages)
 }
 
-/// `title` is that of the lesson or the question to which the value belongs.
+/// Adds the prose in `value` to `messages`. The value stands under `key`, in an object that stands under `parent`.
+/// `title` is that of the lesson or the question to which it belongs.
 fn collect(value: &Value, title: &str, parent: &str, key: &str, messages: &mut Vec<POEntry>) -> Result<()> {
     match value {
         Value::Array(items) => {
-            items.iter().try_for_each(|item| collect(item, title, parent, key, messages))?
+            for item in items {
+                collect(item, title, parent, key, messages)?;
+            }
         }
         Value::Object(fields) => {
             let title = fields.get("title").and_then(Value::as_str).unwrap_or(title);
-            let mut fields = Vec::from_iter(fields.iter().filter(|(name, _)| !DATA.contains(&name.as_str())));
+            let mut fields: Vec<_> =
+                fields.iter().filter(|(name, _)| !DATA.contains(&name.as_str())).collect();
             fields.sort_by_key(|(name, _)| ORDER.iter().position(|other| other == name));
-            fields.into_iter().try_for_each(|(name, field)| collect(field, title, key, name, messages))?;
+            for (name, field) in fields {
+                collect(field, title, key, name, messages)?;
+            }
         }
         Value::String(text) if !text.is_empty() => match note(parent, key) {
             // In some languages, the word for "Yes." depends on the question.
             Some(CHOICE) => messages.push(message(Some(title), text, Some(CHOICE))),
             Some(note) => messages.push(message(None, text, Some(note))),
             // Names and ids are one word in lower case.
-            None if text.contains(|sign: char| sign.is_whitespace() || sign.is_uppercase()) => {
+            None if text
+                .contains(|character: char| character.is_whitespace() || character.is_uppercase()) =>
+            {
                 bail!("{key:?} has {text:?}: say in web/builder/{} whether that is prose or data", file!())
             }
             None => {}

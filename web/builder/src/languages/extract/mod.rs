@@ -12,6 +12,7 @@ use std::path::Path;
 
 use anyhow::{Context, Result, ensure};
 use rspolib::POEntry;
+use serde_json::Value;
 
 use super::{ABOUT, NAME, OFFER, REMARK};
 use crate::files::{files_in, read};
@@ -48,19 +49,12 @@ pub(super) fn extract(root: &Path) -> Result<Vec<POEntry>> {
         files.sort();
         for file in files.iter().filter(|file| file.extension().is_some_and(|other| other == ending)) {
             let name = file.strip_prefix(root)?.to_string_lossy().replace('\\', "/");
-            if !name
-                .trim_end_matches(".rs")
-                .split('/')
-                .any(|part| part == "tests" || part.ends_with("_tests"))
-            {
-                let messages =
-                    find(&read(file)?).with_context(|| format!("the words of {name} are unclear"))?;
-                let occurrences = vec![(name, String::new())];
-                found.extend(
-                    messages
-                        .into_iter()
-                        .map(|message| POEntry { occurrences: occurrences.clone(), ..message }),
-                );
+            if is_test_file(&name) {
+                continue;
+            }
+            let messages = find(&read(file)?).with_context(|| format!("the words of {name} are unclear"))?;
+            for message in messages {
+                found.push(POEntry { occurrences: vec![(name.clone(), String::new())], ..message });
             }
         }
     }
@@ -69,52 +63,73 @@ pub(super) fn extract(root: &Path) -> Result<Vec<POEntry>> {
     Ok(messages)
 }
 
+fn is_test_file(path: &str) -> bool {
+    path.trim_end_matches(".rs").split('/').any(|part| part == "tests" || part.ends_with("_tests"))
+}
+
 /// Of a scenario of the library, only the name and the titles of the key moments are translated.
 fn scenario_words(source: &str) -> Result<Vec<POEntry>> {
-    let scenario: serde_json::Value = serde_json::from_str(source)?;
-    let name =
-        scenario["name"].as_str().map(|name| message(None, name, Some("The name of a scenario, in a menu.")));
-    let titles = scenario["moments"].as_array().into_iter().flatten().filter_map(|it| it["title"].as_str());
-    Ok(name.into_iter().chain(titles.map(|title| message(Some("key moment"), title, None))).collect())
+    let scenario: Value = serde_json::from_str(source)?;
+    let mut messages = Vec::new();
+    add_string(&mut messages, None, &scenario["name"], Some("The name of a scenario, in a menu."));
+    for moment in items(&scenario["moments"]) {
+        add_string(&mut messages, Some("key moment"), &moment["title"], None);
+    }
+    Ok(messages)
 }
 
 /// Of the common questions, everything is translated but the lines about the library's scenarios.
 fn faq_words(source: &str) -> Result<Vec<POEntry>> {
     const WORDS: &str =
         "Not a translation: the words that your readers would type to find the question above.";
-    let file: serde_json::Value = serde_json::from_str(source)?;
+    const ANSWER: &str = "Its answer. Keep it about as short as the English.";
+    let file: Value = serde_json::from_str(source)?;
     let mut messages = Vec::new();
-    let mut add = |context, text: &serde_json::Value, note| {
-        messages.extend(text.as_str().map(|text| message(context, text, note)));
-    };
-    for heading in file["headings"].as_array().into_iter().flatten() {
-        add(None, &heading["title"], Some("A heading in a list."));
-        for entry in heading["questions"].as_array().into_iter().flatten() {
-            add(None, &entry["ask"], Some("A common question."));
-            add(None, &entry["words"], Some(WORDS));
-            add(None, &entry["answer"], Some("Its answer. Keep it about as short as the English."));
-            add(Some("key moment"), &entry["run"]["caption"], None);
+    for heading in items(&file["headings"]) {
+        add_string(&mut messages, None, &heading["title"], Some("A heading in a list."));
+        for entry in items(&heading["questions"]) {
+            add_string(&mut messages, None, &entry["ask"], Some("A common question."));
+            add_string(&mut messages, None, &entry["words"], Some(WORDS));
+            add_string(&mut messages, None, &entry["answer"], Some(ANSWER));
+            add_string(&mut messages, Some("key moment"), &entry["run"]["caption"], None);
         }
     }
     Ok(messages)
 }
 
+/// A missing array counts as empty.
+fn items(array: &Value) -> &[Value] {
+    array.as_array().map(Vec::as_slice).unwrap_or_default()
+}
+
+/// Adds a message, if the value is a string.
+fn add_string(messages: &mut Vec<POEntry>, context: Option<&str>, value: &Value, note: Option<&str>) {
+    if let Some(text) = value.as_str() {
+        messages.push(message(context, text, note));
+    }
+}
+
+/// Keeps the first of each message, and gives it the files and the notes of its repeats.
 fn without_repeats(found: Vec<POEntry>) -> Result<Vec<POEntry>> {
     let mut messages: Vec<POEntry> = Vec::new();
-    let mut indexes = BTreeMap::new();
+    let mut indexes: BTreeMap<_, usize> = BTreeMap::new();
     let mut clashes = Vec::new();
     for message in found {
-        let index =
-            *indexes.entry((message.msgctxt.clone(), message.msgid.clone())).or_insert(messages.len());
-        let Some(first) = messages.get_mut(index) else {
+        let identity = (message.msgctxt.clone(), message.msgid.clone());
+        let Some(&index) = indexes.get(&identity) else {
+            indexes.insert(identity, messages.len());
             messages.push(message);
             continue;
         };
+        let first = &mut messages[index];
         for place in message.occurrences {
-            first.occurrences.extend((!first.occurrences.contains(&place)).then_some(place));
+            if !first.occurrences.contains(&place) {
+                first.occurrences.push(place);
+            }
         }
         if first.msgid_plural != message.msgid_plural {
-            let files = Vec::from_iter(first.occurrences.iter().map(|(file, _)| file.as_str())).join(", ");
+            let files =
+                first.occurrences.iter().map(|(file, _)| file.as_str()).collect::<Vec<_>>().join(", ");
             clashes.push(format!("{:?} has different plurals in {files}: give one a context", first.msgid));
         }
         first.comment = match (first.comment.take(), message.comment) {
@@ -136,8 +151,9 @@ fn with_notes(source: &str, mut messages: Vec<POEntry>) -> Vec<POEntry> {
     let lines: Vec<&str> = source.lines().map(str::trim).collect();
     for (index, line) in lines.iter().enumerate() {
         let Some(first) = line.strip_prefix("// Translators:") else { continue };
-        let rest = lines[index + 1..].iter().map_while(|line| line.strip_prefix("// "));
-        let note = Vec::from_iter([first.trim()].into_iter().chain(rest)).join(" ");
+        let mut note_lines = vec![first.trim()];
+        note_lines.extend(lines[index + 1..].iter().map_while(|line| line.strip_prefix("// ")));
+        let note = note_lines.join(" ");
         let next = messages.iter().map(|message| message.linenum).find(|line| *line > index);
         for message in messages.iter_mut().filter(|message| Some(message.linenum) == next) {
             message.comment = Some(note.clone());

@@ -37,20 +37,39 @@ pub(super) const FIRST_SOURCES: &str = "
 
 pub(super) const STOP_NOTE: &str = "YOU MAY STOP HERE. The messages above are most of Play and of the first five lessons. A part is welcome.";
 
+/// The place of a message in a catalogue. The variants are in that order.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Rank {
+    AboutLanguage,
+    /// With the position in [`FIRST_SCREEN`].
+    FirstScreen(usize),
+    /// With the position in [`FIRST_SOURCES`].
+    FirstSource(usize),
+    CanWait,
+}
+
 pub(super) fn sort(messages: &mut [POEntry]) {
-    messages.sort_by_cached_key(|message| rank(message).unwrap_or((usize::MAX, 0)));
-    if let Some(next) = messages.iter_mut().find(|message| rank(message).is_none()) {
-        let notes = [STOP_NOTE].into_iter().chain(next.comment.as_deref());
-        next.comment = Some(Vec::from_iter(notes).join("\n"));
+    messages.sort_by_cached_key(rank);
+    if let Some(next) = messages.iter_mut().find(|message| rank(message) == Rank::CanWait) {
+        next.comment = Some(match &next.comment {
+            Some(notes) => format!("{STOP_NOTE}\n{notes}"),
+            None => STOP_NOTE.to_owned(),
+        });
     }
 }
 
-/// Returns the group of a message, and its position there. `None` if it can wait.
-fn rank(message: &POEntry) -> Option<(usize, usize)> {
+fn rank(message: &POEntry) -> Rank {
+    if message.msgctxt.as_deref() == Some(ABOUT) {
+        return Rank::AboutLanguage;
+    }
     let key = key(message);
-    let is_in = |source| message.occurrences.iter().any(|(file, _)| file.contains(source));
-    (message.msgctxt.as_deref() == Some(ABOUT))
-        .then_some((0, 0))
-        .or_else(|| Some((1, FIRST_SCREEN.lines().position(|other| other == key)?)))
-        .or_else(|| Some((2, FIRST_SOURCES.split_whitespace().position(is_in)?)))
+    if let Some(position) = FIRST_SCREEN.lines().position(|other| other == key) {
+        return Rank::FirstScreen(position);
+    }
+    for (position, source) in FIRST_SOURCES.split_whitespace().enumerate() {
+        if message.occurrences.iter().any(|(file, _)| file.contains(source)) {
+            return Rank::FirstSource(position);
+        }
+    }
+    Rank::CanWait
 }

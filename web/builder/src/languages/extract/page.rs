@@ -29,15 +29,18 @@ pub(super) fn marks(script: &str) -> Result<Vec<POEntry>> {
     let mut messages = Vec::new();
     for (line, linenum) in script.lines().zip(1..) {
         for (at, _) in line.match_indices("(\"") {
-            if matches!(line[..at].rsplit(|sign: char| !sign.is_alphanumeric()).next(), Some("t" | "phrase"))
-            {
-                let words =
-                    Deserializer::from_str(&line[at + 1..]).into_iter::<String>().next().and_then(Result::ok);
-                let words =
-                    words.with_context(|| format!("line {linenum}: write the words as a string of JSON"))?;
+            let function = line[..at].rsplit(|character: char| !character.is_alphanumeric()).next();
+            if matches!(function, Some("t" | "phrase")) {
+                let words = leading_string(&line[at + 1..])
+                    .with_context(|| format!("line {linenum}: write the words as a string of JSON"))?;
                 messages.push(POEntry { linenum, ..message(None, &words, None) });
             }
         }
     }
     Ok(with_notes(script, messages))
+}
+
+/// Reads the JSON string with which this text begins, and ignores the rest.
+fn leading_string(text: &str) -> Option<String> {
+    Deserializer::from_str(text).into_iter::<String>().next()?.ok()
 }
