@@ -25,12 +25,14 @@ impl<R: Rules> Node<R> {
         }
         // 2. Reply false if the log lacks the entry that precedes the new ones.
         if !self.matches_at(request.prev_log) {
-            return self.refuse_append(from, &request, out);
+            self.refuse_append(from, &request, out);
+            return;
         }
         let AppendEntries { prev_log, entries, leader_commit, round } = request;
         if self.conflicts_with_committed(&entries) {
             return;
         }
+        // Up to this index, this log will match the leader's. Entries after it may be left over from another leader.
         let verified = prev_log.index.plus(entries.len() as u64).max(self.log.snapshot_id().index);
         // 3. Delete a conflicting entry and all that follow it. 4. Append the entries that are new.
         let new_entries = self.merge(prev_log, &entries, out);
@@ -72,13 +74,26 @@ impl<R: Rules> Node<R> {
     }
 
     /// Adds the leader's entries to the log (Figure 2, AppendEntries 3 and 4). Returns how many of them are new.
+    ///
+    /// The log is cut only at a conflict, because a late request must not remove what a newer one has brought. For
+    /// example, with each entry written as `index@term`:
+    ///
+    /// ```text
+    /// log           request   log afterwards
+    /// 1@1 2@1 3@1   2@1       1@1 2@1 3@1
+    /// 1@1 2@1 3@1   2@2       1@1 2@2
+    /// ```
     fn merge(&mut self, prev_log: EntryId, entries: &Arc<[Entry]>, out: &mut Output) -> u64 {
-        let base = self.log.snapshot_id().index;
+        let snapshot_index = self.log.snapshot_id().index;
         if !self.rules.keeps(Rule::MatchingKept) {
             self.truncate(prev_log.index.max(self.commit_index).next(), out);
         }
-        let known = |entry: &&Entry| entry.index <= base || self.log.holds(entry.id());
-        let mut first_new = entries.iter().take_while(known).count();
+        // Skip the entries that the snapshot or the log has already.
+        let mut first_new = entries
+            .iter()
+            .take_while(|entry| entry.index <= snapshot_index || self.log.holds(entry.id()))
+            .count();
+        // If the log has an entry in the place of the first new one, their terms differ: a conflict.
         if let Some(theirs) = entries.get(first_new)
             && let Some(ours) = self.log.get(theirs.index).map(Entry::id)
         {
@@ -113,19 +128,18 @@ impl<R: Rules> Node<R> {
         leader: NodeId,
         round: u64,
         verified: Index,
-        heartbeat: bool,
+        is_heartbeat: bool,
         out: &mut Output,
     ) {
         let verified = if self.rules.keeps(Rule::MatchIsCompared) { verified } else { self.log.last().index };
-        let reply =
-            |node: &Node<R>, match_index| node.append_reply(round, AppendOutcome::Success { match_index });
         if !self.rules.keeps(Rule::AckAfterSync) {
-            self.send(leader, reply(self, verified), out);
-        } else if heartbeat && !self.durability.hard_state_is_pending() {
+            self.send(leader, self.success_reply(round, verified), out);
+        } else if is_heartbeat && !self.durability.hard_state_is_pending() {
             // A slow disk must not silence a follower, so it acknowledges at once what is durable so far.
-            self.send(leader, reply(self, verified.min(self.durable_index())), out);
+            let durable = verified.min(self.durable_index());
+            self.send(leader, self.success_reply(round, durable), out);
         } else {
-            self.send_when_durable(leader, reply(self, verified));
+            self.send_when_durable(leader, self.success_reply(round, verified));
         }
     }
 
@@ -176,8 +190,12 @@ impl<R: Rules> Node<R> {
     /// forged, comes from a run with a rule left out, or from a majority that lost data. A real node checks for it
     /// before the core does, and reports it.
     fn conflicts_with_committed(&self, entries: &[Entry]) -> bool {
-        let differs = |entry: &Entry| self.log.get(entry.index).is_some_and(|ours| ours.term != entry.term);
-        entries.iter().take_while(|entry| entry.index <= self.commit_index).any(differs)
+        let mut committed = entries.iter().take_while(|entry| entry.index <= self.commit_index);
+        committed.any(|theirs| self.log.get(theirs.index).is_some_and(|ours| ours.term != theirs.term))
+    }
+
+    fn success_reply(&self, round: u64, match_index: Index) -> Body {
+        self.append_reply(round, AppendOutcome::Success { match_index })
     }
 
     fn append_reply(&self, round: u64, outcome: AppendOutcome) -> Body {
@@ -188,10 +206,14 @@ impl<R: Rules> Node<R> {
 /// Returns whether a correct leader can have sent this request: the entries follow `prev_log` without gaps, and their
 /// terms never decrease and never exceed the leader's.
 fn is_well_formed(request: &AppendEntries, term: Term) -> bool {
-    let mut before = request.prev_log;
-    request.entries.iter().all(|entry| {
-        let follows = entry.index == before.index.next() && entry.term >= before.term && entry.term <= term;
-        before = entry.id();
-        follows
-    })
+    let mut previous = request.prev_log;
+    for entry in request.entries.iter() {
+        let follows =
+            entry.index == previous.index.next() && entry.term >= previous.term && entry.term <= term;
+        if !follows {
+            return false;
+        }
+        previous = entry.id();
+    }
+    true
 }

@@ -6,7 +6,7 @@ use super::fact::RoleReason;
 use super::ids::NodeId;
 use super::io::Output;
 use super::node::Node;
-use super::role::Role;
+use super::role::{Leader, Role};
 use super::rules::{Rule, Rules};
 use super::servers::Servers;
 use crate::time::Micros;
@@ -33,31 +33,28 @@ enum Voter {
 impl<R: Rules> Node<R> {
     /// Makes a leader step down if it has heard from no majority for an election timeout (thesis 6.2).
     pub(crate) fn check_quorum(&mut self, out: &mut Output) {
-        let (now, span) = (self.now, self.config.election_timeout_min);
+        let now = self.now;
+        let timeout = self.config.election_timeout_min;
         let Role::Leader(leader) = &mut self.role else {
             return;
         };
         if !self.config.check_quorum || now < leader.check_quorum_at {
             return;
         }
-        let heard_at = |voter: NodeId| match leader.progress.get(&voter) {
-            Some(progress) if progress.forgetful.is_none() => progress.heard_at,
-            Some(_) => Micros::ZERO,
-            // The leader has no progress only for itself.
-            None => now,
-        };
         let configuration = &self.configurations.latest().1;
-        let quorum_heard_at = configuration.reached(0, heard_at, Micros::ZERO);
-        if quorum_heard_at + span > now {
-            leader.check_quorum_at = quorum_heard_at + span;
+        let quorum_heard_at = configuration.reached(0, |voter| heard_at(leader, voter, now), Micros::ZERO);
+        if quorum_heard_at + timeout > now {
+            leader.check_quorum_at = quorum_heard_at + timeout;
             return;
         }
-        let is_heard = |voter: NodeId| heard_at(voter) + span > now;
+
+        // The leader steps down. The values below only serve to report why.
+        let is_heard = |voter: NodeId| heard_at(leader, voter, now) + timeout > now;
         let undecided = configuration.undecided(is_heard);
         let missing = undecided.iter().copied().filter(|voter| !is_heard(*voter));
-        // Voters that have lost their disks since the last check count as never heard. The time of that check then
-        // replaces theirs.
-        let since = quorum_heard_at.max(Micros(leader.check_quorum_at.0.saturating_sub(span.0)));
+        // A voter that has just lost its disk counts as never heard, which can make `quorum_heard_at` too early. The
+        // silence cannot have begun before the time that the last check found.
+        let since = quorum_heard_at.max(leader.check_quorum_at - timeout);
         let why = RoleReason::QuorumLost {
             heard: undecided.iter().filter(|voter| is_heard(**voter)).count() as u32,
             needed: (undecided.len() / 2 + 1) as u32,
@@ -78,10 +75,11 @@ impl<R: Rules> Node<R> {
             return Majority::Answers;
         }
         let voters = target.voters();
-        let count = |wanted: &[Voter]| voters.iter().filter(|id| wanted.contains(&self.voter(**id))).count();
-        if count(&[Voter::Answers]) >= target.quorum() {
+        let answering = voters.iter().filter(|id| self.voter(**id) == Voter::Answers).count();
+        let not_missing = voters.iter().filter(|id| self.voter(**id) != Voter::Missing).count();
+        if answering >= target.quorum() {
             Majority::Answers
-        } else if count(&[Voter::Answers, Voter::MayAnswer]) >= target.quorum() {
+        } else if not_missing >= target.quorum() {
             Majority::MayAnswer
         } else {
             Majority::Lacks(voters.iter().copied().filter(|id| self.voter(*id) == Voter::Missing).collect())
@@ -92,17 +90,28 @@ impl<R: Rules> Node<R> {
         if id == self.config.id {
             return Voter::Answers;
         }
-        let is_recent = |heard_at: Micros| heard_at + self.config.election_timeout_min > self.now;
-        let progress = self.progress_of(id).filter(|it| it.forgetful.is_none() && is_recent(it.heard_at));
-        // Without `Rule::ChangeAfterOwnTermCommit`, a leader may change the cluster at once, so it does not wait for
-        // replies.
-        let waits = self.rules.keeps(Rule::ChangeAfterOwnTermCommit);
-        match progress {
-            Some(progress) if progress.answered || !waits => Voter::Answers,
-            Some(_) => Voter::MayAnswer,
+        if let Some(progress) = self.progress_of(id)
+            && progress.forgetful.is_none()
+            && progress.heard_at + self.config.election_timeout_min > self.now
+        {
+            // Without this rule, a leader may change the cluster at once, so it does not wait for a first reply.
+            let needs_reply = self.rules.keeps(Rule::ChangeAfterOwnTermCommit);
+            if progress.answered || !needs_reply { Voter::Answers } else { Voter::MayAnswer }
+        } else if self.configuration().is_voter(id) {
+            Voter::Missing
+        } else {
             // A new voter has time until the leader gives up the change.
-            None if !self.configuration().is_voter(id) => Voter::MayAnswer,
-            None => Voter::Missing,
+            Voter::MayAnswer
         }
+    }
+}
+
+/// Returns when the leader last heard from a voter. One that lost its disk counts as never heard.
+fn heard_at(leader: &Leader, voter: NodeId, now: Micros) -> Micros {
+    match leader.progress.get(&voter) {
+        Some(progress) if progress.forgetful.is_none() => progress.heard_at,
+        Some(_) => Micros::ZERO,
+        // The only voter without progress is the leader itself.
+        None => now,
     }
 }

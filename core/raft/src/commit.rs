@@ -1,5 +1,6 @@
 //! Commits entries (§5.3, §5.4.2; Figure 2), and passes them to the driver.
 
+use super::entry::Entry;
 use super::fact::Fact;
 use super::ids::{EntryId, Index, NodeId};
 use super::io::{Answer, Output};
@@ -16,10 +17,11 @@ impl<R: Rules> Node<R> {
         if entry.term != current_term && self.rules.keeps(Rule::CommitOnlyCurrentTerm) {
             // §5.4.2, Figure 8: a server whose log ends with a later term can still win an election, and replace this
             // entry. The entry is committed later, together with the first one of this leader's term.
-            return self.note(out, || Fact::OldTermNotCounted { entry, current_term });
+            self.note(out, || Fact::OldTermNotCounted { entry, current_term });
+            return;
         }
         self.note(out, || self.commit_fact(entry.index));
-        self.committed_to(entry.index);
+        self.set_commit_index(entry.index);
     }
 
     /// Figure 2, AppendEntries 5: a follower commits what the leader has committed, as far as its own log is known to
@@ -27,9 +29,10 @@ impl<R: Rules> Node<R> {
     pub(crate) fn learn_commit(&mut self, leader_commit: Index, verified: Index, out: &mut Output) {
         let bounded = self.rules.keeps(Rule::FollowerCommitBounded);
         let bound = if bounded { verified } else { self.log.last().index };
-        let (from, to) = (self.commit_index, leader_commit.min(bound));
+        let from = self.commit_index;
+        let to = leader_commit.min(bound);
         if to > from {
-            self.committed_to(to);
+            self.set_commit_index(to);
             self.forget_incoming();
             self.note(out, || Fact::CommitLearnt { from, to, leader_commit, verified });
         }
@@ -48,10 +51,12 @@ impl<R: Rules> Node<R> {
             return;
         };
         let mut answered = 0;
-        while let Some((index, proposal)) = leader.proposals.get(answered).copied() {
-            let Some(entry) = self.log.get(index).filter(|_| index <= self.last_applied) else {
+        for &(index, proposal) in &leader.proposals {
+            let is_applied = index <= self.last_applied;
+            if !is_applied {
                 break;
-            };
+            }
+            let Some(entry) = self.log.get(index) else { break };
             out.answers.push(Answer::Applied { proposal, entry: entry.id() });
             answered += 1;
         }
@@ -64,7 +69,7 @@ impl<R: Rules> Node<R> {
     /// leader. `index` must be an earlier [`commit_index`](Self::commit_index) of this server, and the entries up to it
     /// must have been on stable storage.
     pub fn restore_commit_index(&mut self, index: Index, out: &mut Output) {
-        self.committed_to(index.min(self.log.last().index).max(self.commit_index));
+        self.set_commit_index(index.min(self.log.last().index).max(self.commit_index));
         self.apply_committed(out);
     }
 
@@ -74,7 +79,8 @@ impl<R: Rules> Node<R> {
         if !matches!(self.role, Role::Leader(_)) || is_all_committed {
             return None;
         }
-        let (voters, slack) = (self.quorum_configuration(), self.commit_slack());
+        let voters = self.quorum_configuration();
+        let slack = self.commit_slack();
         // Most replies commit nothing. This check notices that without sorting every `match_index`.
         if !voters.decides(slack, |voter| self.match_index_of(voter) > self.commit_index) {
             return None;
@@ -86,18 +92,21 @@ impl<R: Rules> Node<R> {
     fn match_index_of(&self, voter: NodeId) -> Index {
         if voter == self.config.id {
             self.own_match_index()
+        } else if let Some(progress) = self.progress_of(voter)
+            && progress.forgetful.is_none()
+        {
+            progress.match_index
         } else {
-            let counts = self.progress_of(voter).filter(|progress| progress.forgetful.is_none());
-            counts.map_or(Index::ZERO, |progress| progress.match_index)
+            Index::ZERO
         }
     }
 
-    fn committed_to(&mut self, to: Index) {
+    fn set_commit_index(&mut self, to: Index) {
         let from = std::mem::replace(&mut self.commit_index, to);
         let count = to.0 - from.0;
         if let Role::Leader(leader) = &mut self.role {
             let committed = self.log.iter_from(from.next()).take(count as usize);
-            let bytes = committed.map(super::entry::Entry::command_bytes).sum();
+            let bytes = committed.map(Entry::command_bytes).sum();
             leader.uncommitted_bytes = leader.uncommitted_bytes.saturating_sub(bytes);
         }
     }

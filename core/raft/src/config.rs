@@ -103,4 +103,8 @@ impl Config {
     pub(crate) fn pipelines(&self) -> bool {
         self.max_inflight > 0
     }
+
+    pub(crate) fn uses_leases(&self) -> bool {
+        self.lease_reads.is_some() && self.check_quorum
+    }
 }

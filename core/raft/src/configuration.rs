@@ -34,9 +34,8 @@ impl TryFrom<UncheckedConfiguration> for Configuration {
 
     /// Refuses a configuration that is not in its canonical form. Its writer has made a mistake, which must not be
     /// corrected silently.
-    fn try_from(
-        UncheckedConfiguration { voters, outgoing, learners, admitted }: UncheckedConfiguration,
-    ) -> Result<Configuration, &'static str> {
+    fn try_from(unchecked: UncheckedConfiguration) -> Result<Configuration, &'static str> {
+        let UncheckedConfiguration { voters, outgoing, learners, admitted } = unchecked;
         let as_written = Configuration { voters, outgoing, learners, admitted };
         let Configuration { voters, outgoing, learners, admitted } = as_written.clone();
         let configuration = Configuration::from_parts(voters, outgoing, learners).with_admitted(admitted);
@@ -140,16 +139,23 @@ impl Configuration {
     /// `short` is the number of servers by which they may miss a majority. It is 0 unless the simulator leaves out the
     /// rule.
     pub fn decides(&self, short: usize, mut holds: impl FnMut(NodeId) -> bool) -> bool {
-        let mut decide = |set: &[NodeId]| set.iter().filter(|id| holds(**id)).count() >= needed(set, short);
-        !self.voters.is_empty() && decide(&self.voters) && (!self.is_joint() || decide(&self.outgoing))
+        if !has_majority(&self.voters, short, &mut holds) {
+            return false;
+        }
+        !self.is_joint() || has_majority(&self.outgoing, short, &mut holds)
     }
 
     /// Returns the set of voters that lacks a majority for [`decides`](Self::decides): the new voters, or the old
     /// voters of a joint configuration if the new ones have a majority. Returns an empty slice if no majority is
     /// missing.
     pub fn undecided(&self, mut holds: impl FnMut(NodeId) -> bool) -> &[NodeId] {
-        let mut is_short = |set: &&[NodeId]| set.iter().filter(|id| holds(**id)).count() * 2 <= set.len();
-        [&self.voters[..], &self.outgoing].into_iter().find(|set| is_short(set)).unwrap_or_default()
+        if !has_majority(&self.voters, 0, &mut holds) {
+            &self.voters
+        } else if !has_majority(&self.outgoing, 0, &mut holds) {
+            &self.outgoing
+        } else {
+            &[]
+        }
     }
 
     /// Returns the greatest value that a majority has reached; in a joint configuration, that both majorities have
@@ -158,29 +164,29 @@ impl Configuration {
     /// With `match_index`, this is the rule of Figure 2: "a majority of `match_index[i] ≥ N`". For `short`, see
     /// [`decides`](Self::decides).
     pub fn reached<T: Ord + Copy>(&self, short: usize, mut value: impl FnMut(NodeId) -> T, none: T) -> T {
-        let mut reached_in = |set: &[NodeId]| {
-            let mut values: Vec<T> = set.iter().map(|id| value(*id)).collect();
-            values.sort_unstable_by(|a, b| b.cmp(a));
-            values.get(needed(set, short) - 1).copied().unwrap_or(none)
-        };
-        let reached = reached_in(&self.voters);
-        if self.is_joint() { reached.min(reached_in(&self.outgoing)) } else { reached }
+        let by_new_voters = reached_by_majority(&self.voters, short, &mut value).unwrap_or(none);
+        if !self.is_joint() {
+            return by_new_voters;
+        }
+        let by_old_voters = reached_by_majority(&self.outgoing, short, &mut value).unwrap_or(none);
+        by_new_voters.min(by_old_voters)
     }
 
     /// Returns this configuration after a change. Returns `None` if no voter would be left, nothing would change, or
     /// the change names a server twice.
     pub fn changed_by(&self, change: &MembershipChange) -> Option<Configuration> {
-        let MembershipChange { add, remove, learners } = change;
-        let named = [add, remove, learners].into_iter().flatten().copied();
-        if BTreeSet::from_iter(named).len() < add.len() + remove.len() + learners.len() {
+        let named = sorted(change.add.iter().chain(&change.remove).chain(&change.learners).copied());
+        let names_a_server_twice =
+            named.len() < change.add.len() + change.remove.len() + change.learners.len();
+        if names_a_server_twice {
             return None;
         }
-        let without = |set: &[NodeId], gone: &[&[NodeId]]| -> Vec<NodeId> {
-            set.iter().copied().filter(|id| !gone.iter().any(|gone| gone.contains(id))).collect()
-        };
-        let mut voters = without(&self.voters, &[&change.remove, &change.learners]);
+        // Each server that the change names gives up its old place, and takes the new one unless it is removed.
+        let mut voters = self.voters.clone();
+        voters.retain(|id| !named.contains(id));
         voters.extend(&change.add);
-        let mut learners = without(&self.learners, &[&change.remove, &change.add]);
+        let mut learners = self.learners.clone();
+        learners.retain(|id| !named.contains(id));
         learners.extend(&change.learners);
         let target =
             Configuration::from_parts(voters, Vec::new(), learners).with_admitted(self.admitted.clone());
@@ -215,8 +221,28 @@ impl Configuration {
     }
 }
 
+/// Returns the ids in order, each once.
 fn sorted(ids: impl IntoIterator<Item = NodeId>) -> Vec<NodeId> {
-    BTreeSet::from_iter(ids).into_iter().collect()
+    let unique: BTreeSet<NodeId> = ids.into_iter().collect();
+    unique.into_iter().collect()
+}
+
+/// Returns whether `holds` is true for a majority of `set`. An empty set has no majority.
+fn has_majority(set: &[NodeId], short: usize, holds: &mut impl FnMut(NodeId) -> bool) -> bool {
+    set.iter().filter(|id| holds(**id)).count() >= needed(set, short)
+}
+
+/// Returns the greatest value that a majority of `set` has reached, or `None` if the set is empty.
+///
+/// For example, if five servers have the values 9, 7, 4, 2 and 2, then three of them have reached 4.
+fn reached_by_majority<T: Ord + Copy>(
+    set: &[NodeId],
+    short: usize,
+    value: &mut impl FnMut(NodeId) -> T,
+) -> Option<T> {
+    let mut values: Vec<T> = set.iter().map(|id| value(*id)).collect();
+    values.sort_unstable_by(|a, b| b.cmp(a));
+    values.get(needed(set, short) - 1).copied()
 }
 
 fn majority(set: &[NodeId]) -> usize {

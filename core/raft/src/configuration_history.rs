@@ -36,7 +36,8 @@ impl Configurations {
     /// The configuration in use at `index`, and all later ones.
     pub(crate) fn since(&self, index: Index) -> impl Iterator<Item = &Configuration> {
         let (_, later) = self.split_after(index);
-        std::iter::once(self.at(index)).chain(later.iter().map(|(_, it)| it)).map(|it| &**it)
+        let later = later.iter().map(|(_, configuration)| configuration);
+        std::iter::once(self.at(index)).chain(later).map(Arc::as_ref)
     }
 
     /// The configurations up to `index`, and those after it.
@@ -71,7 +72,11 @@ impl Configurations {
     /// after it stay.
     pub(crate) fn installed(&mut self, index: Index, configuration: Arc<Configuration>, keep: bool) {
         self.base = (index, configuration);
-        self.entries.retain(|(at, _)| keep && *at > index);
+        if keep {
+            self.entries.retain(|(at, _)| *at > index);
+        } else {
+            self.entries.clear();
+        }
     }
 }
 

@@ -49,15 +49,18 @@ impl<R: Rules> Node<R> {
     fn flush_staged(&mut self, out: &mut Output) {
         // Without `Rule::TermBeforeEntries`, a term that comes with entries is written only with the next term or vote.
         let staged = &mut self.durability.staged;
-        staged.hard_state &= staged.entries.is_none() || self.rules.keeps(Rule::TermBeforeEntries);
-        if let Some(write) = self.durability.close(self.hard_state) {
+        if staged.entries.is_some() && !self.rules.keeps(Rule::TermBeforeEntries) {
+            staged.hard_state = false;
+        }
+        if let Some(write) = self.durability.take_write(self.hard_state) {
             out.writes.push(write);
         }
         let Durability { staged, pending, held, .. } = &mut self.durability;
-        let waits_for = pending.last().map(|write| write.id);
-        for staged in staged.held.drain(..) {
-            match (waits_for, staged) {
-                (Some(id), staged) => held.push((id, staged)),
+        // Writes complete in order, so it is enough to wait for the last one.
+        let last_write = pending.last().map(|write| write.id);
+        for waiting in staged.held.drain(..) {
+            match (last_write, waiting) {
+                (Some(id), waiting) => held.push((id, waiting)),
                 (None, Held::Message(message)) => out.messages.push(message),
                 (None, Held::OwnVote(_)) => unreachable!("a candidate's own vote is always written"),
             }
@@ -73,14 +76,17 @@ impl<R: Rules> Node<R> {
             let durable = if by_id { write.last_index } else { write.written_to.min(self.log.last().index) };
             *index = durable.max(*index);
         }
-        let index = *index;
-        // Until the end of the step, nothing is added to `held`.
+        let durable_index = *index;
+        // Taking the list loses nothing: only `flush` adds to it, at the end of the step.
         let mut held = std::mem::take(&mut self.durability.held);
-        let done = held.partition_point(|(waits_for, _)| *waits_for <= id);
-        self.release_held(held.drain(..done), out);
+        let ready = held.partition_point(|(waits_for, _)| *waits_for <= id);
+        self.release_held(held.drain(..ready), out);
         if !by_id {
-            let acknowledges = |held: &Held| held.acknowledges().is_some_and(|it| it <= index);
-            self.release_held(held.extract_if(.., |(_, held)| acknowledges(held)), out);
+            // Without the rule, an acknowledgement also leaves when an older write has reached its index.
+            let too_early = held.extract_if(.., |(_, waiting)| {
+                waiting.acknowledges().is_some_and(|index| index <= durable_index)
+            });
+            self.release_held(too_early, out);
         }
         self.durability.held = held;
         self.advance_commit(out);
@@ -235,18 +241,19 @@ impl Durability {
     }
 
     /// Returns the write of this step, or `None` if there is nothing to write.
-    fn close(&mut self, hard_state: HardState) -> Option<Write> {
+    fn take_write(&mut self, hard_state: HardState) -> Option<Write> {
         if self.staged.writes_nothing() {
             return None;
         }
-        let Staged { hard_state: changed, snapshot, truncate_from, entries, .. } = &mut self.staged;
+        let staged = &mut self.staged;
+        let hard_state_changed = std::mem::take(&mut staged.hard_state);
         self.last_id = WriteId(self.last_id.0 + 1);
         let write = Write {
             id: self.last_id,
-            hard_state: std::mem::take(changed).then_some(hard_state),
-            snapshot: snapshot.take(),
-            truncate_from: truncate_from.take(),
-            entries: entries.take().unwrap_or_default(),
+            hard_state: hard_state_changed.then_some(hard_state),
+            snapshot: staged.snapshot.take(),
+            truncate_from: staged.truncate_from.take(),
+            entries: staged.entries.take().unwrap_or_default(),
         };
         let covered = write.snapshot.as_ref().map_or(Index::ZERO, |snapshot| snapshot.last_included.index);
         let written_to = write.entries.last().map_or(covered, |entry| entry.index.max(covered));

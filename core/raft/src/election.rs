@@ -3,7 +3,7 @@
 //! The extensions of the thesis follow: PreVote (9.6), the withholding of votes (4.2.3), leadership transfer (3.10).
 
 use super::fact::{Fact, RoleReason, VoteRefusal};
-use super::ids::{EntryId, NodeId, Term};
+use super::ids::{NodeId, Term};
 use super::io::{HardState, Output};
 use super::message::{Body, RequestVote, VoteReply};
 use super::node::Node;
@@ -14,14 +14,17 @@ impl<R: Rules> Node<R> {
     /// Figure 2, Followers: tries to become leader, after an election timeout without a message from a leader.
     pub(crate) fn election_timed_out(&mut self, out: &mut Output) {
         if self.keeps_lease() {
-            // The timer was set by `Input::SetElectionDeadline`, or the promise is from before a restart.
-            return self.postpone_election(self.lease_kept_until);
+            // The timer ran out while a leader may still rely on its lease. That happens only after
+            // `Input::SetElectionDeadline`, or if the lease is from before a restart.
+            self.postpone_election(self.lease_kept_until);
+            return;
         }
         let leader = self.leader();
         self.note(out, || Fact::ElectionTimedOut { leader });
         if !self.may_campaign() {
             self.note_abstention(out);
-            return self.reset_election_timer();
+            self.reset_election_timer();
+            return;
         }
         if self.config.pre_vote {
             self.start_pre_vote(RoleReason::ElectionTimeout, out);
@@ -63,19 +66,23 @@ impl<R: Rules> Node<R> {
             return;
         }
         if self.keeps_lease() && !request.leadership_transfer {
-            return self.note_vote(from, &request, false, Some(self.lease_kept()), out);
+            self.note_vote(from, &request, false, Some(self.lease_kept()), out);
+            return;
         }
-        let refusal = self.vote_withheld(&request).or_else(|| {
+        // A server that still hears a leader refuses without adopting the candidate's term.
+        let mut refusal = self.vote_withheld(&request);
+        if refusal.is_none() {
             if term > self.hard_state.current_term {
                 self.become_follower(term, None, self.higher_term(from, term), out);
             }
-            self.vote_refusal(from, &request)
-        });
+            refusal = self.vote_refusal(from, &request);
+        }
         self.note_vote(from, &request, false, refusal, out);
         let reply =
             Body::RequestVoteReply(VoteReply { campaign_term: term, vote_granted: refusal.is_none() });
         if refusal.is_some() {
-            return self.answer(from, reply, out);
+            self.answer(from, reply, out);
+            return;
         }
         if self.hard_state.voted_for != Some(from) {
             self.hard_state.voted_for = Some(from);
@@ -89,12 +96,14 @@ impl<R: Rules> Node<R> {
     /// already at least the candidate's.
     fn vote_refusal(&self, candidate: NodeId, request: &RequestVote) -> Option<VoteRefusal> {
         let HardState { current_term, voted_for, .. } = self.hard_state;
-        let rival = voted_for.filter(|rival| *rival != candidate && self.rules.keeps(Rule::OneVotePerTerm));
         if request.campaign_term < current_term {
             Some(VoteRefusal::StaleTerm { current_term })
         } else if self.forgets().is_some() {
             Some(VoteRefusal::LostDisk)
-        } else if let Some(voted_for) = rival {
+        } else if let Some(voted_for) = voted_for
+            && voted_for != candidate
+            && self.rules.keeps(Rule::OneVotePerTerm)
+        {
             Some(VoteRefusal::AlreadyVoted { voted_for })
         } else {
             self.log_refusal(request)
@@ -104,12 +113,14 @@ impl<R: Rules> Node<R> {
     /// §5.4.1: the candidate's log must be at least as up-to-date as ours, or it might lack a committed entry. The last
     /// entries decide: `EntryId` compares first their terms, then their indexes.
     fn log_refusal(&self, request: &RequestVote) -> Option<VoteRefusal> {
-        let (ours, theirs) = (self.log.last(), request.last_log);
-        let up_to_date = |ours: EntryId, theirs: EntryId| {
-            if self.rules.keeps(Rule::LogUpToDateTerm) { theirs >= ours } else { theirs.index >= ours.index }
-        };
-        let granted = up_to_date(ours, theirs) || !self.rules.keeps(Rule::LogUpToDate);
-        (!granted).then_some(VoteRefusal::LogNotUpToDate { ours, theirs })
+        if !self.rules.keeps(Rule::LogUpToDate) {
+            return None;
+        }
+        let ours = self.log.last();
+        let theirs = request.last_log;
+        let is_up_to_date =
+            if self.rules.keeps(Rule::LogUpToDateTerm) { theirs >= ours } else { theirs.index >= ours.index };
+        if is_up_to_date { None } else { Some(VoteRefusal::LogNotUpToDate { ours, theirs }) }
     }
 
     /// Counts a vote only in the election for which it was given: a late one says nothing about this term.
@@ -141,7 +152,8 @@ impl<R: Rules> Node<R> {
         if !campaign.granted.insert(voter) {
             return;
         }
-        let (votes, needed) = (campaign.granted.len() as u32, self.votes_needed());
+        let votes = campaign.granted.len() as u32;
+        let needed = self.votes_needed();
         self.note(out, || Fact::VoteCounted { voter, pre_vote, votes, needed });
         if !self.has_majority_of_votes() {
             return;
@@ -154,8 +166,9 @@ impl<R: Rules> Node<R> {
     }
 
     fn has_majority_of_votes(&self) -> bool {
-        let has_voted = |voter| self.votes_granted().any(|granted| granted == voter);
-        self.quorum_configuration().decides(self.quorum_slack(Rule::ElectionMajority), has_voted)
+        let slack = self.quorum_slack(Rule::ElectionMajority);
+        self.quorum_configuration()
+            .decides(slack, |voter| self.votes_granted().any(|granted| granted == voter))
     }
 
     fn votes_needed(&self) -> u32 {
@@ -194,6 +207,7 @@ impl<R: Rules> Node<R> {
         self.count_vote(self.config.id, out);
     }
 
+    /// Thesis 9.6: says whether this server would vote for the sender in the next term. The answer promises nothing.
     pub(crate) fn handle_pre_vote(
         &mut self,
         from: NodeId,
@@ -205,7 +219,8 @@ impl<R: Rules> Node<R> {
             return;
         }
         if self.keeps_lease() {
-            return self.note_vote(from, &request, true, Some(self.lease_kept()), out);
+            self.note_vote(from, &request, true, Some(self.lease_kept()), out);
+            return;
         }
         let refusal = self.pre_vote_refusal(&request);
         let is_stale = matches!(refusal, Some(VoteRefusal::StaleTerm { .. }));
@@ -257,7 +272,11 @@ impl<R: Rules> Node<R> {
             && self.rules.keeps(Rule::VotesWithheld)
             && !request.leadership_transfer
             && request.campaign_term > self.hard_state.current_term;
-        self.leader_alive().filter(|_| withholds).map(|leader| VoteRefusal::LeaderAlive { leader })
+        if !withholds {
+            return None;
+        }
+        let leader = self.leader_alive()?;
+        Some(VoteRefusal::LeaderAlive { leader })
     }
 
     /// Returns the leader, if this server heard from it within the minimum election timeout, so that no election is
@@ -267,7 +286,8 @@ impl<R: Rules> Node<R> {
             Role::Leader(_) => Some(self.config.id),
             Role::Follower(follower) => {
                 let heard_at = follower.leader_heard_at?;
-                follower.leader.filter(|_| self.now < heard_at + self.config.election_timeout_min)
+                let is_recent = self.now < heard_at + self.config.election_timeout_min;
+                if is_recent { follower.leader } else { None }
             }
             Role::PreCandidate(_) | Role::Candidate(_) => None,
         }
@@ -308,7 +328,8 @@ impl<R: Rules> Node<R> {
         self.note(out, || match refusal {
             Some(why) => Fact::VoteRefused { candidate, campaign_term, pre_vote, why },
             None => {
-                let (ours, theirs) = (self.log.last(), request.last_log);
+                let ours = self.log.last();
+                let theirs = request.last_log;
                 Fact::VoteGranted { candidate, campaign_term, pre_vote, ours, theirs }
             }
         });

@@ -37,7 +37,8 @@ impl<R: Rules> Node<R> {
         let give_up_at = self.now + self.config.election_timeout_max;
         match &mut self.role {
             Role::Follower(Follower { leader: Some(leader), reads, .. }) => {
-                let (leader, asked) = (*leader, ReadId(self.last_asked.0.wrapping_add(1)));
+                let leader = *leader;
+                let asked = ReadId(self.last_asked.0.wrapping_add(1));
                 self.last_asked = asked;
                 reads.0.push(ReadHere { read, asked, read_index: None, give_up_at });
                 self.note(out, || Fact::ReadIndexAsked { leader });
@@ -56,7 +57,9 @@ impl<R: Rules> Node<R> {
     pub(crate) fn handle_read_index_reply(&mut self, reply: ReadIndexReply, out: &mut Output) {
         let last_applied = self.last_applied;
         let Role::Follower(follower) = &mut self.role else { return };
-        let Some(position) = follower.reads.0.iter().position(|it| it.asked == reply.read) else { return };
+        let Some(position) = follower.reads.0.iter().position(|read| read.asked == reply.read) else {
+            return;
+        };
         match reply.read_index {
             Some(read_index) => {
                 follower.reads.0[position].read_index = Some(read_index);
@@ -87,7 +90,8 @@ impl<R: Rules> Node<R> {
     /// Refuses reads that have waited too long: the request to the leader or the reply may be lost. The client has to
     /// ask again.
     pub(crate) fn expire_follower_reads(&mut self, out: &mut Output) {
-        let (now, leader) = (self.now, self.leader());
+        let now = self.now;
+        let leader = self.leader();
         while let Role::Follower(follower) = &mut self.role
             && follower.reads.give_up_at().is_some_and(|at| at <= now)
         {

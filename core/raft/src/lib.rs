@@ -26,6 +26,7 @@ mod configuration_history;
 mod durability;
 mod election;
 mod follower_read;
+mod lease;
 mod log;
 mod membership;
 mod node;

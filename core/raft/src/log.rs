@@ -121,7 +121,8 @@ impl Log {
 
     /// Returns the last index, at or before `limit`, of an entry with this term.
     pub(crate) fn last_index_of_term(&self, term: Term, limit: Index) -> Option<Index> {
-        let (first, end) = (self.base.index, limit.min(self.last.index).next());
+        let first = self.base.index;
+        let end = limit.min(self.last.index).next();
         let later = self.partition_point(first, end, |found| found <= term);
         let index = later.prev();
         (self.term_at(index) == Some(term)).then_some(index)
@@ -129,8 +130,12 @@ impl Log {
 
     /// Returns the first index in `first..end` for whose term `is_early` is false, or `end` if there is none. Terms
     /// never decrease along a log, so a binary search finds it.
-    fn partition_point(&self, first: Index, end: Index, mut is_early: impl FnMut(Term) -> bool) -> Index {
-        let (mut first, mut end) = (first, end);
+    fn partition_point(
+        &self,
+        mut first: Index,
+        mut end: Index,
+        mut is_early: impl FnMut(Term) -> bool,
+    ) -> Index {
         while first < end {
             let middle = Index(first.0 + (end.0 - first.0) / 2);
             if self.term_at(middle).is_some_and(&mut is_early) {
@@ -179,8 +184,9 @@ impl Log {
         let covered = snapshot.last_included;
         let is_covered = |entry: &Entry| entry.index <= covered.index;
         let full = Arc::make_mut(&mut self.full);
-        let whole = full.partition_point(|chunk| chunk.last().is_some_and(is_covered));
-        full.drain(..whole);
+        // Drop the chunks that the snapshot covers entirely, and then the covered part of the next one.
+        let covered_chunks = full.partition_point(|chunk| chunk.last().is_some_and(is_covered));
+        full.drain(..covered_chunks);
         let first = full.first_mut().unwrap_or(&mut self.newest);
         if first.first().is_some_and(is_covered) {
             Arc::make_mut(first).retain(|entry| !is_covered(entry));
@@ -203,24 +209,27 @@ impl Log {
         if self.snapshot == other.snapshot {
             self.snapshot.clone_from(&other.snapshot);
         }
-        let same = |chunk: &Chunk| {
-            let (position, _) = other.locate(chunk.first()?.index)?;
-            Some(other.chunk(position)).filter(|there| *there == chunk)
-        };
-        if let Some(same) = same(&self.newest) {
+        if let Some(same) = other.chunk_equal_to(&self.newest) {
             self.newest = same.clone();
         }
         let mut position = self.full.len();
         while position > 0 {
             position -= 1;
-            match same(&self.full[position]) {
+            match other.chunk_equal_to(&self.full[position]) {
                 // The chunks before a shared chunk were compared when it was shared. Only the first of them can have
-                // changed since, because a snapshot cuts it.
+                // changed since, because a snapshot cuts it. So the loop skips to that one.
                 Some(same) if Arc::ptr_eq(same, &self.full[position]) => position = position.min(1),
                 Some(same) => Arc::make_mut(&mut self.full)[position] = same.clone(),
                 None => {}
             }
         }
+    }
+
+    /// Returns the chunk of this log that has the same entries as a chunk of another log.
+    fn chunk_equal_to(&self, theirs: &Chunk) -> Option<&Chunk> {
+        let (position, _) = self.locate(theirs.first()?.index)?;
+        let ours = self.chunk(position);
+        (ours == theirs).then_some(ours)
     }
 
     /// Returns a chunk by its position. The last chunk follows the full ones.
@@ -233,13 +242,12 @@ impl Log {
         if index <= self.base.index || index > self.last.index {
             return None;
         }
-        let before = (index.0 - self.first_index().0) as usize;
-        let in_first_chunk = self.chunk(0).len();
-        Some(match before.checked_sub(in_first_chunk) {
-            None => (0, before),
+        let offset = (index.0 - self.first_index().0) as usize;
+        match offset.checked_sub(self.chunk(0).len()) {
+            None => Some((0, offset)),
             // All chunks between the first and the last are full.
-            Some(before) => (1 + before / CHUNK_ENTRIES, before % CHUNK_ENTRIES),
-        })
+            Some(after_first) => Some((1 + after_first / CHUNK_ENTRIES, after_first % CHUNK_ENTRIES)),
+        }
     }
 }
 

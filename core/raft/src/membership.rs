@@ -10,8 +10,8 @@ use std::sync::Arc;
 use super::check_quorum::Majority;
 use super::configuration::{Configuration, MembershipChange};
 use super::entry::{Entry, Payload};
-use super::fact::{Fact, RoleReason};
-use super::ids::{Incarnation, Index, NodeId};
+use super::fact::{Fact, RoleReason, TransferFailure};
+use super::ids::{EntryId, Incarnation, Index, NodeId};
 use super::io::{Answer, Output, ProposalId, Refusal};
 use super::node::Node;
 use super::progress::Progress;
@@ -48,7 +48,8 @@ impl<R: Rules> Node<R> {
         if rules.keeps(Rule::JointNeedsBoth) && rules.keeps(Rule::LearnersNotCounted) {
             return Cow::Borrowed(configuration);
         }
-        let (mut voters, mut outgoing) = (configuration.voters().to_vec(), configuration.outgoing().to_vec());
+        let mut voters = configuration.voters().to_vec();
+        let mut outgoing = configuration.outgoing().to_vec();
         if !rules.keeps(Rule::JointNeedsBoth) {
             outgoing.clear();
         }
@@ -65,14 +66,15 @@ impl<R: Rules> Node<R> {
     /// (thesis 4.2.2).
     #[doc(hidden)] // Only for the explanations of the page, so not promised.
     pub fn may_campaign(&self) -> bool {
-        self.configurations.since(self.commit_index).any(|it| it.is_voter(self.config.id))
-            && self.forgets().is_none()
+        let mut configurations = self.configurations.since(self.commit_index);
+        let is_voter = configurations.any(|configuration| configuration.is_voter(self.config.id));
+        is_voter && self.forgets().is_none()
     }
 
     /// Returns the incarnation of this server, if it lost its disk and may neither vote nor count yet; see
     /// [`HardState::forgetful`](super::HardState::forgetful).
     pub fn forgets(&self) -> Option<Incarnation> {
-        self.hard_state.forgetful.filter(|_| self.rules.keeps(Rule::ForgetfulNotCounted))
+        if self.rules.keeps(Rule::ForgetfulNotCounted) { self.hard_state.forgetful } else { None }
     }
 
     /// Returns all other members, by id.
@@ -91,7 +93,7 @@ impl<R: Rules> Node<R> {
         }
         if changed {
             self.configuration_changed(out);
-            self.remember_if_admitted(out);
+            self.check_admission(out);
         }
     }
 
@@ -109,22 +111,24 @@ impl<R: Rules> Node<R> {
     pub(crate) fn configuration_changed(&mut self, out: &mut Output) {
         let (index, configuration) = self.configurations.latest().clone();
         self.note(out, || Fact::ConfigurationInUse { index, configuration: configuration.clone() });
-        let (id, now, last) = (self.config.id, self.now, self.log.last().index);
+        let id = self.config.id;
+        let now = self.now;
+        let last = self.log.last().index;
         let Role::Leader(leader) = &mut self.role else { return };
         let members = configuration.members();
         leader.progress.retain(|follower, _| members.contains(follower));
-        // Replies to earlier rounds belong to an earlier membership of the same server.
-        let newcomers = members.into_iter().filter(|member| *member != id);
-        for newcomer in newcomers {
-            if let btree_map::Entry::Vacant(progress) = leader.progress.entry(newcomer) {
-                progress.insert(Progress::new(last, now, leader.reads.next_round(now)));
+        for follower in members.into_iter().filter(|member| *member != id) {
+            if let btree_map::Entry::Vacant(progress) = leader.progress.entry(follower) {
+                // The server may have been a member before. A new round tells its old replies from its new ones.
+                let round = leader.reads.next_round(now);
+                progress.insert(Progress::new(last, now, round));
             }
         }
-        let target_left = leader.transfer.filter(|transfer| !configuration.voters().contains(&transfer.to));
-        if let Some(transfer) = target_left {
+        if let Some(transfer) = leader.transfer
+            && !configuration.voters().contains(&transfer.to)
+        {
             leader.transfer = None;
-            let why = super::fact::TransferFailure::BadTarget;
-            self.note(out, || Fact::TransferAborted { to: transfer.to, why });
+            self.note(out, || Fact::TransferAborted { to: transfer.to, why: TransferFailure::BadTarget });
         }
     }
 
@@ -168,6 +172,7 @@ impl<R: Rules> Node<R> {
         leader.change.is_some() || self.configuration().is_joint() || !self.has_agreed_configuration()
     }
 
+    /// Records the change as under way, and adds its new servers as learners. `advance_membership` does the rest.
     fn begin_change(
         &mut self,
         proposal: ProposalId,
@@ -175,37 +180,40 @@ impl<R: Rules> Node<R> {
         out: &mut Output,
     ) -> Result<(), Refusal> {
         let target = self.target_of_change(change)?;
-        let (configuration, unfinished) = (self.configuration(), self.is_changing());
-        let strangers: Vec<NodeId> = target
-            .voters()
-            .iter()
-            .copied()
-            .filter(|voter| !configuration.is_voter(*voter) && !configuration.learners().contains(voter))
-            .collect();
-        let (now, asks_again) =
-            (self.now, target.voters().iter().any(|it| configuration.learners().contains(it)));
-        let with_strangers = (!strangers.is_empty()).then(|| configuration.with_learners(strangers));
-        // The earlier change is unfinished. This happens only without `Rule::OneChangeAtATime`.
-        let overtakes = unfinished.then(|| configuration.joint_with(&target));
+        let first_configuration = self.first_configuration_towards(&target);
+        let learners = self.configuration().learners();
+        let promotes_learners = target.voters().iter().any(|voter| learners.contains(voter));
+        let now = self.now;
         let time_limit = Micros(self.config.election_timeout_max.0.saturating_mul(CATCH_UP_TIMEOUTS));
-        let (give_up_at, goal) = (self.now + time_limit, self.log.last().index);
+        let give_up_at = now + time_limit;
+        let goal = self.log.last().index;
         if let Some(leader) = self.leader_mut() {
             // Learners that become voters must reply once more, so that the leader notices a loss of their disks.
-            let asked_in_round = if asks_again { leader.reads.next_round(now) } else { 0 };
+            let asked_in_round = if promotes_learners { leader.reads.next_round(now) } else { 0 };
             let target = Arc::new(target);
             leader.change =
                 Some(ChangeUnderWay { proposal, target, give_up_at, asked_in_round, goal, goal_set_at: now });
         }
-        if asks_again {
+        if promotes_learners {
             self.send_round(out);
         }
-        if let Some(next) = overtakes {
-            self.append_configuration(next, out);
-        } else if let Some(first) = with_strangers {
-            // thesis 4.2.1: a new server gets the log before its vote counts.
-            self.append_configuration(first, out);
+        if let Some(configuration) = first_configuration {
+            self.append_configuration(configuration, out);
         }
         Ok(())
+    }
+
+    /// Returns the configuration to append when a change begins, or `None` if all its voters get the log already.
+    fn first_configuration_towards(&self, target: &Configuration) -> Option<Configuration> {
+        let configuration = self.configuration();
+        if self.is_changing() {
+            // An earlier change is unfinished. This happens only without `Rule::OneChangeAtATime`.
+            return Some(configuration.joint_with(target));
+        }
+        // thesis 4.2.1: a new server gets the log before its vote counts.
+        let mut new_servers = target.voters().to_vec();
+        new_servers.retain(|id| !configuration.is_voter(*id) && !configuration.learners().contains(id));
+        if new_servers.is_empty() { None } else { Some(configuration.with_learners(new_servers)) }
     }
 
     /// Returns whether the configuration in use is committed, and no later one can be committed yet, so that a leader
@@ -213,15 +221,24 @@ impl<R: Rules> Node<R> {
     fn has_agreed_configuration(&self) -> bool {
         let Role::Leader(leader) = &self.role else { return false };
         let committed = self.configuration_index() <= self.commit_index;
-        match self.rules.keeps(Rule::ChangeAfterOwnTermCommit) {
+        if self.rules.keeps(Rule::ChangeAfterOwnTermCommit) {
             // raft-dev 2015: a leader that has committed nothing in its term may not know of a committed configuration.
-            true => committed && self.commit_index >= leader.first_of_term,
+            committed && self.commit_index >= leader.first_of_term
+        } else {
             // Without the rule, the leader assumes that each configuration from before its term is committed.
-            false => committed || self.configuration_index() < leader.first_of_term,
+            committed || self.configuration_index() < leader.first_of_term
         }
     }
 
     /// Continues the change under way as far as possible, at the end of a step.
+    ///
+    /// Each configuration must be committed before the next one is appended. For example, to replace C with D:
+    ///
+    /// ```text
+    /// voters A B C, learner D    until D has caught up
+    /// voters A B C and A B D     joint: every decision needs both majorities
+    /// voters A B D               once this is committed, the client gets its answer
+    /// ```
     pub(crate) fn advance_membership(&mut self, out: &mut Output) {
         // A step can append only once. If a rule is left out, entries may commit at once, so that there is more to
         // append.
@@ -235,22 +252,23 @@ impl<R: Rules> Node<R> {
             // §6: once the joint configuration is committed, no matter which leader began it, the new voters alone can
             // decide.
             let target = configuration.left();
-            return self.append_configuration(target, out);
+            self.append_configuration(target, out);
+            return;
         }
-        match &leader.change {
-            Some(change) if *change.target == *configuration => self.change_is_done(out),
-            Some(change) if self.now >= change.give_up_at => {
+        if let Some(change) = &leader.change {
+            if *change.target == *configuration {
+                self.change_is_done(out);
+            } else if self.now >= change.give_up_at {
                 self.abort_change(Refusal::CatchUpTooSlow, out);
-            }
-            Some(change) if let Some(next) = self.admitting_newcomers_of(&change.target) => {
+            } else if let Some(next) = self.admitting_newcomers_of(&change.target) {
                 self.append_configuration(next, out);
+            } else if caught_up {
+                match self.majority_of(&change.target) {
+                    Majority::Answers => self.enter_next_configuration(out),
+                    Majority::MayAnswer => {}
+                    Majority::Lacks(missing) => self.abort_change(Refusal::MajorityMissing { missing }, out),
+                }
             }
-            Some(change) if caught_up => match self.majority_of(&change.target) {
-                Majority::Answers => self.enter_next_configuration(out),
-                Majority::MayAnswer => {}
-                Majority::Lacks(missing) => self.abort_change(Refusal::MajorityMissing { missing }, out),
-            },
-            _ => {}
         }
         self.leave_if_removed(out);
     }
@@ -286,8 +304,11 @@ impl<R: Rules> Node<R> {
     /// committed yet.
     pub(crate) fn change_deadline(&self) -> Option<Micros> {
         let Role::Leader(leader) = &self.role else { return None };
-        let in_the_log = self.configuration_index() > self.commit_index || self.configuration().is_joint();
-        leader.change.as_ref().filter(|_| !in_the_log).map(|change| change.give_up_at)
+        let change = leader.change.as_ref()?;
+        if self.configuration_index() > self.commit_index || self.configuration().is_joint() {
+            return None;
+        }
+        Some(change.give_up_at)
     }
 
     /// Returns whether all new voters have caught up, so that the cluster will not wait long for them (thesis 4.2.1).
@@ -296,27 +317,33 @@ impl<R: Rules> Node<R> {
     /// some moment, within an election timeout from that moment. If this takes longer, it has to reach the present end
     /// of the log next.
     fn check_catch_up(&mut self) -> bool {
-        let (now, last) = (self.now, self.log.last().index);
+        let now = self.now;
+        let last = self.log.last().index;
         let Role::Leader(leader) = &self.role else { return false };
         let Some(change) = &leader.change else { return false };
-        // Only replies since the change began count. Before, the server may have lost its disk without the leader
-        // noticing.
-        let all_have = |goal: Index| {
-            self.newcomers_of(&change.target).all(|(_, progress)| {
-                progress.match_index >= goal
-                    && progress.round_answered >= change.asked_in_round
-                    && progress.forgetful.is_none()
-            })
-        };
-        if !all_have(change.goal) {
+        if !self.newcomers_have_reached(change, change.goal) {
             return false;
         }
         let in_time = now < change.goal_set_at + self.config.election_timeout_min;
-        let caught_up = in_time || all_have(last);
-        if !caught_up && let Some(change) = self.leader_mut().and_then(|leader| leader.change.as_mut()) {
-            (change.goal, change.goal_set_at) = (last, now);
+        if in_time || self.newcomers_have_reached(change, last) {
+            return true;
         }
-        caught_up
+        if let Some(change) = self.leader_mut().and_then(|leader| leader.change.as_mut()) {
+            change.goal = last;
+            change.goal_set_at = now;
+        }
+        false
+    }
+
+    /// Returns whether all new voters have the log up to `index`.
+    fn newcomers_have_reached(&self, change: &ChangeUnderWay, index: Index) -> bool {
+        // Only replies since the change began count. Before, the server may have lost its disk without the leader
+        // noticing.
+        self.newcomers_of(&change.target).all(|(_, progress)| {
+            progress.match_index >= index
+                && progress.round_answered >= change.asked_in_round
+                && progress.forgetful.is_none()
+        })
     }
 
     /// Returns the servers that are voters in `target` but not in the configuration in use, with their progress.
@@ -338,7 +365,7 @@ impl<R: Rules> Node<R> {
     }
 
     fn change_is_done(&mut self, out: &mut Output) {
-        let entry = super::ids::EntryId {
+        let entry = EntryId {
             index: self.configuration_index(),
             term: self.log.term_at(self.configuration_index()).unwrap_or(self.hard_state.current_term),
         };
@@ -378,7 +405,7 @@ impl<R: Rules> Node<R> {
     /// The leader that appended this configuration knew of the loss. It had also committed a configuration in which
     /// this server is no voter. So a log without that configuration cannot win an election with a vote that this server
     /// has forgotten. An admission from before the loss names another incarnation, and has no effect.
-    pub(crate) fn remember_if_admitted(&mut self, out: &mut Output) {
+    pub(crate) fn check_admission(&mut self, out: &mut Output) {
         let (index, configuration) = self.configurations.latest();
         let Some(incarnation) = self.hard_state.forgetful else { return };
         if configuration.admits(self.config.id, incarnation) {

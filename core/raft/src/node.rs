@@ -90,16 +90,24 @@ impl<R: Rules> Node<R> {
             return;
         }
         if term > self.highest_credible_term() {
-            return self.limit_term_jump(from, &body, out);
+            self.limit_term_jump(from, &body, out);
+            return;
         }
         match body {
             // These two handle the term themselves: a request for a vote or a pre-vote need not disturb a server that
             // hears from a leader (thesis 4.2.3, 9.6).
-            Body::PreVote(request) => return self.handle_pre_vote(from, term, request, out),
-            Body::RequestVote(request) => return self.handle_request_vote(from, term, request, out),
+            Body::PreVote(request) => {
+                self.handle_pre_vote(from, term, request, out);
+                return;
+            }
+            Body::RequestVote(request) => {
+                self.handle_request_vote(from, term, request, out);
+                return;
+            }
             // A grant of a pre-vote may come from a server whose term is behind ours.
             Body::PreVoteReply(reply) if reply.vote_granted => {
-                return self.pre_vote_granted(from, reply, out);
+                self.pre_vote_granted(from, reply, out);
+                return;
             }
             _ => {}
         }
@@ -108,7 +116,8 @@ impl<R: Rules> Node<R> {
             self.become_follower(term, None, self.higher_term(from, term), out);
         } else if term < self.hard_state.current_term && self.reject_stale(from, term, &body, out) {
             // Receiver 1: reply false if term < currentTerm.
-            return self.answer_stale(from, &body, out);
+            self.answer_stale(from, &body, out);
+            return;
         }
         match body {
             Body::RequestVoteReply(reply) => self.handle_vote_reply(from, reply, out),
@@ -147,8 +156,10 @@ impl<R: Rules> Node<R> {
 
     /// Returns the local time at which [`Input::TimerCheck`] is due next. Every step may change it.
     pub fn deadline(&self) -> Micros {
+        if self.halted {
+            return Micros::MAX;
+        }
         match &self.role {
-            _ if self.halted => Micros::MAX,
             Role::Leader(leader) => leader
                 .progress
                 .values()
@@ -248,7 +259,7 @@ impl<R: Rules> Node<R> {
         }
     }
 
-    /// Returns `true`, unless a rule is left out.
+    /// Returns whether a higher term in this message is adopted: always, unless a rule is left out.
     fn adopts_term_of(&self, body: &Body) -> bool {
         self.rules.keeps(Rule::HigherTermAdopted) || !is_reply(body)
     }

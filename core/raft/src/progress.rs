@@ -88,10 +88,11 @@ impl Progress {
         match &self.state {
             ProgressState::Probe { sent } => !sent,
             ProgressState::Replicate { inflight } => {
-                let bytes = || inflight.iter().map(|message| message.bytes).sum::<u64>();
-                let fits =
-                    || inflight.len() < config.max_inflight as usize && bytes() < config.max_inflight_bytes;
-                inflight.is_empty() || fits()
+                if inflight.is_empty() {
+                    return true;
+                }
+                inflight.len() < config.max_inflight as usize
+                    && inflight.iter().map(|message| message.bytes).sum::<u64>() < config.max_inflight_bytes
             }
             ProgressState::Snapshot { .. } => false,
         }
@@ -99,7 +100,7 @@ impl Progress {
 
     /// Records that the follower's log matches up to `match_index`. Returns whether this is new.
     pub(crate) fn advance(&mut self, match_index: Index) -> bool {
-        let news = match_index > self.match_index;
+        let is_new = match_index > self.match_index;
         self.match_index = self.match_index.max(match_index);
         self.next_index = self.next_index.max(match_index.next());
         let next_follows_match = self.next_index == match_index.next();
@@ -118,10 +119,10 @@ impl Progress {
                 }
             }
         }
-        news
+        is_new
     }
 
-    /// Does the same without pipelining. A reply that brings nothing new leaves the last probe unanswered.
+    /// Like `advance`, but without pipelining. A reply that brings nothing new leaves the last probe unanswered.
     pub(crate) fn advance_probe(&mut self, match_index: Index) -> bool {
         let was_sent = self.state == ProgressState::Probe { sent: true };
         let is_new = self.advance(match_index);

@@ -1,19 +1,16 @@
-//! Linearizable reads without a log write: ReadIndex (§8, thesis 6.4) and leases (thesis 6.4.1).
+//! Linearizable reads without a log write: ReadIndex (§8, thesis 6.4).
 //!
 //! A read takes the commit index as its `read_index`, and waits until a majority has answered a round of messages that
 //! began after the read arrived. These replies prove that this node was still the leader when the read arrived. So all
 //! entries committed before then are at or below `read_index`. During a lease, the promises of an earlier round still
-//! hold, and the leader asks nobody.
-
-use std::ops::Range;
+//! hold, and the leader asks nobody: see `lease.rs`.
 
 use super::fact::Fact;
 use super::ids::{Index, NodeId};
 use super::io::{Answer, Output, ReadId, Refusal};
 use super::message::{Body, ReadIndexReply};
 use super::node::Node;
-use super::progress::Progress;
-use super::role::Role;
+use super::role::{Leader, Role};
 use super::rules::{Rule, Rules};
 use crate::time::Micros;
 
@@ -66,14 +63,14 @@ impl Reads {
     }
 
     /// Increases the round number, so that replies to messages from now on can be told from replies to earlier ones.
-    pub(crate) fn mark(&mut self) -> u64 {
+    pub(crate) fn increment_round(&mut self) -> u64 {
         self.round += 1;
         self.round
     }
 
     /// Begins a round, with or without reads, and returns its number.
     pub(crate) fn next_round(&mut self, now: Micros) -> u64 {
-        let round = self.mark();
+        let round = self.increment_round();
         self.begun.push((round, now));
         round
     }
@@ -81,16 +78,19 @@ impl Reads {
     /// Begins a round that will confirm all reads that have arrived so far.
     pub(crate) fn start_round(&mut self, commit_index: Index, now: Micros) {
         let round = self.next_round(now);
-        let waiting = |requester| UnconfirmedRead { requester, read_index: commit_index, round };
-        self.waiting.extend(self.unstarted.drain(..).map(waiting));
+        for requester in self.unstarted.drain(..) {
+            self.waiting.push(UnconfirmedRead { requester, read_index: commit_index, round });
+        }
     }
 
     /// Returns the reads that are confirmed because a majority has answered `round`, and removes them.
     pub(crate) fn confirm(&mut self, round: u64) -> Vec<Confirmed> {
         self.forget_begun_before(round);
         let count = self.waiting.iter().take_while(|waiting| waiting.round <= round).count();
-        let confirmed = |UnconfirmedRead { requester, read_index, .. }| Confirmed { requester, read_index };
-        self.waiting.drain(..count).map(confirmed).collect()
+        self.waiting
+            .drain(..count)
+            .map(|read| Confirmed { requester: read.requester, read_index: read.read_index })
+            .collect()
     }
 
     /// Returns the start time of the newest round that a majority has answered, which is `round`.
@@ -125,14 +125,17 @@ impl<R: Rules> Node<R> {
     pub(crate) fn read(&mut self, requester: Requester, out: &mut Output) {
         let commit_index = self.commit_index;
         if !matches!(self.role, Role::Leader(_)) {
-            return self.refuse_read(requester, self.leader(), out);
+            self.refuse_read(requester, self.leader(), out);
+            return;
         }
         if !self.rules.keeps(Rule::ReadNeedsQuorum) {
-            return self.serve_read(requester, commit_index, out);
+            self.serve_read(requester, commit_index, out);
+            return;
         }
         if let Some(lease_until) = self.lease_until() {
             self.note(out, || Fact::ReadByLease { read_index: commit_index, lease_until });
-            return self.serve_read(requester, commit_index, out);
+            self.serve_read(requester, commit_index, out);
+            return;
         }
         if !self.knows_commit_index() {
             self.note(out, || Fact::ReadWaitsForCommit { commit_index });
@@ -148,8 +151,9 @@ impl<R: Rules> Node<R> {
             return;
         }
         self.confirm_reads(out);
-        let (now, commit_index, knows_commit_index) =
-            (self.now, self.commit_index, self.knows_commit_index());
+        let now = self.now;
+        let commit_index = self.commit_index;
+        let knows_commit_index = self.knows_commit_index();
         let Some(leader) = self.leader_mut() else { return };
         if leader.reads.wants_round() && knows_commit_index {
             leader.reads.start_round(commit_index, now);
@@ -181,7 +185,7 @@ impl<R: Rules> Node<R> {
     }
 
     /// §8: only after committing in its own term does a leader know which entries are committed.
-    fn knows_commit_index(&self) -> bool {
+    pub(crate) fn knows_commit_index(&self) -> bool {
         match &self.role {
             Role::Leader(leader) => {
                 self.commit_index >= leader.first_of_term || !self.rules.keeps(Rule::ReadNeedsOwnTermCommit)
@@ -190,25 +194,23 @@ impl<R: Rules> Node<R> {
         }
     }
 
+    /// Answers the reads to whose round a majority has replied.
     fn confirm_reads(&mut self, out: &mut Output) {
         if !matches!(&self.role, Role::Leader(leader) if leader.reads.any_waiting()) {
             return;
         }
         let mut round = self.round_of_quorum();
         if !self.rules.keeps(Rule::ReadNeedsLaterRound) {
+            // Without the rule, replies to the round before a read confirm it too.
             round += 1;
         }
         let Some(leader) = self.leader_mut() else { return };
         for Confirmed { requester, read_index } in leader.reads.confirm(round) {
             self.serve_read(requester, read_index, out);
             self.note(out, || {
-                let answered = |(voter, progress): (NodeId, &Progress)| {
-                    (progress.round_answered >= round).then_some(voter)
-                };
-                Fact::ReadConfirmed {
-                    read_index,
-                    confirmed_by: self.progress().filter_map(answered).collect(),
-                }
+                let answered = self.progress().filter(|(_, progress)| progress.round_answered >= round);
+                let confirmed_by = answered.map(|(follower, _)| follower).collect();
+                Fact::ReadConfirmed { read_index, confirmed_by }
             });
         }
     }
@@ -216,49 +218,18 @@ impl<R: Rules> Node<R> {
     /// Returns the newest round that a majority has answered.
     pub(crate) fn round_of_quorum(&self) -> u64 {
         let Role::Leader(leader) = &self.role else { return 0 };
-        let (id, newest) = (self.config.id, leader.reads.round);
-        let answered = |voter: NodeId| match leader.progress.get(&voter) {
-            Some(progress) => {
-                if progress.forgetful.is_some() {
-                    0
-                } else {
-                    progress.round_answered
-                }
-            }
-            None => {
-                if voter == id {
-                    newest
-                } else {
-                    0
-                }
-            }
-        };
-        self.quorum_configuration().reached(0, answered, 0)
+        self.quorum_configuration().reached(0, |voter| self.round_answered_by(voter, leader), 0)
     }
 
-    /// Promises the leader, after a message from it, to vote for nobody else for the minimum election timeout. Only
-    /// clusters with leases need this.
-    pub(crate) fn keep_lease(&mut self) {
-        if self.config.lease_reads.is_some() && self.config.check_quorum {
-            self.keep_lease_until(self.now + self.config.election_timeout_min);
+    /// Returns the newest round that a voter has answered, or 0 if its answers do not count.
+    fn round_answered_by(&self, voter: NodeId, leader: &Leader) -> u64 {
+        if let Some(progress) = leader.progress.get(&voter) {
+            if progress.forgetful.is_some() { 0 } else { progress.round_answered }
+        } else if voter == self.config.id {
+            leader.reads.round
+        } else {
+            0
         }
-    }
-
-    /// Keeps such a promise at least until this time. It may be from before a restart with other settings.
-    #[doc(hidden)] // For the server only; not promised.
-    pub fn keep_lease_until(&mut self, until: Micros) {
-        self.lease_kept_until = self.lease_kept_until.max(until);
-    }
-
-    /// Answers no read by a lease that began until `now`, because a follower that has answered may promise too little.
-    #[doc(hidden)] // For the server only; not promised.
-    pub fn suspend_lease(&mut self, now: Micros) {
-        self.lease_suspended_until = now + self.config.election_timeout_min;
-    }
-
-    /// Returns whether such a promise still holds. This server then ignores requests for votes.
-    pub(crate) fn keeps_lease(&self) -> bool {
-        self.now < self.lease_kept_until
     }
 
     #[cfg(test)]
@@ -269,33 +240,11 @@ impl<R: Rules> Node<R> {
         }
     }
 
-    /// Returns when the lease of this leader ends, if it has one that has not expired (thesis 6.4.1).
-    fn lease_until(&mut self) -> Option<Micros> {
-        self.config.lease_reads.filter(|_| self.config.check_quorum)?;
-        let round = self.round_of_quorum();
-        self.leader_mut()?.reads.forget_begun_before(round);
-        self.lease()
-            .map(|lease| lease.end)
-            .filter(|end| (self.lease_suspended_until..*end).contains(&self.now))
-    }
-
     /// Returns the round that a majority must answer for the oldest waiting read.
     #[doc(hidden)] // For the page only; not promised.
     pub fn round_of_read(&self) -> Option<u64> {
         let Role::Leader(leader) = &self.role else { return None };
         leader.reads.waiting.first().map(|read| read.round)
-    }
-
-    /// Returns the latest lease of this leader in its local time, even if it has expired.
-    #[doc(hidden)] // For the page only; not promised.
-    pub fn lease(&self) -> Option<Range<Micros>> {
-        let drift = self.config.lease_reads.filter(|_| self.config.check_quorum)?;
-        let span = self.config.election_timeout_min;
-        let lease = if self.rules.keeps(Rule::LeaseWithinDrift) { drift.shortened(span) } else { span };
-        let Role::Leader(leader) = &self.role else { return None };
-        let ended = leader.timeout_now_sent && self.rules.keeps(Rule::LeaseEndsWithTransfer);
-        let began_at = leader.reads.began_at(self.round_of_quorum())?;
-        (self.knows_commit_index() && !ended).then(|| began_at..began_at + lease)
     }
 }
 

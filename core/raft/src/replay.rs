@@ -114,13 +114,13 @@ impl<R: Rules> Node<R> {
                 }
             }
             Fact::NextIndexBacked { follower, to, .. } => {
-                if let Some(progress) = self.replayed_progress(*follower) {
+                if let Some(progress) = self.progress_mut(*follower) {
                     progress.probe_from(*to);
                 }
             }
             Fact::SnapshotSent { follower, last_included, .. } => {
                 let snapshot = self.placeholder_snapshot(*last_included);
-                if let Some(progress) = self.replayed_progress(*follower) {
+                if let Some(progress) = self.progress_mut(*follower) {
                     progress.state =
                         ProgressState::Snapshot { snapshot, offset: 0, sent_at: Micros::ZERO, next_round: 0 };
                 }
@@ -145,7 +145,9 @@ impl<R: Rules> Node<R> {
             }
             last = entry.id();
         }
-        entries.iter().for_each(|entry| self.log.append(entry.clone()));
+        for entry in entries {
+            self.log.append(entry.clone());
+        }
         true
     }
 
@@ -189,15 +191,17 @@ impl<R: Rules> Node<R> {
     /// Records that a follower's log matches up to `match_index`. A match from another term, or after the end of the
     /// log, is ignored.
     pub fn told_match(&mut self, follower: NodeId, term: Term, match_index: Index) {
-        let is_news = term == self.hard_state.current_term && match_index <= self.log.last().index;
-        if let Some(progress) = self.replayed_progress(follower).filter(|_| is_news) {
+        if term != self.hard_state.current_term || match_index > self.log.last().index {
+            return;
+        }
+        if let Some(progress) = self.progress_mut(follower) {
             progress.advance(match_index);
         }
     }
 
     /// Records that the node sent a message with entries.
     pub fn told_sent(&mut self, to: NodeId, message: InFlight) {
-        if let Some(progress) = self.replayed_progress(to)
+        if let Some(progress) = self.progress_mut(to)
             && !matches!(progress.state, ProgressState::Snapshot { .. })
         {
             progress.sent_entries(message);
@@ -242,13 +246,6 @@ impl<R: Rules> Node<R> {
                 }))
             }
         };
-    }
-
-    fn replayed_progress(&mut self, of: NodeId) -> Option<&mut Progress> {
-        match &mut self.role {
-            Role::Leader(leader) => leader.progress.get_mut(&of),
-            _ => None,
-        }
     }
 
     fn replay_transfer(&mut self, to: Option<NodeId>) {

@@ -18,25 +18,31 @@ impl<R: Rules> Node<R> {
     pub(crate) fn propose(&mut self, proposals: Vec<Proposal>, out: &mut Output) {
         if let Some(refusal) = self.proposal_refusal() {
             self.note(out, || Fact::ProposalRefused { refusal });
-            let refused = proposals
-                .into_iter()
-                .map(|proposal| Answer::ProposalRefused { proposal: proposal.id, refusal });
-            return out.answers.extend(refused);
+            for proposal in proposals {
+                out.answers.push(Answer::ProposalRefused { proposal: proposal.id, refusal });
+            }
+            return;
         }
         if proposals.is_empty() {
             return;
         }
         let Role::Leader(leader) = &mut self.role else { unreachable!("only a leader gets here") };
-        let (term, first) = (self.hard_state.current_term, self.log.last().index.next());
+        let term = self.hard_state.current_term;
+        let first = self.log.last().index.next();
+        for (index, proposal) in (first.0..).zip(&proposals) {
+            leader.proposals.push((Index(index), proposal.id));
+            leader.uncommitted_bytes += proposal.command.len() as u64;
+        }
         let entries: Arc<[Entry]> = (first.0..)
             .zip(proposals)
-            .map(|(index, proposal)| {
-                leader.proposals.push((Index(index), proposal.id));
-                leader.uncommitted_bytes += proposal.command.len() as u64;
-                Entry { term, index: Index(index), payload: Payload::Command(proposal.command) }
+            .map(|(index, proposal)| Entry {
+                term,
+                index: Index(index),
+                payload: Payload::Command(proposal.command),
             })
             .collect();
         if !self.config.pipelines() {
+            // As in Figure 2, each command is sent at once, even if the last message is unanswered.
             leader.progress.values_mut().for_each(Progress::probe_again);
         }
         self.note(out, || Fact::Proposed { first, count: entries.len() as u64 });
@@ -62,8 +68,12 @@ impl<R: Rules> Node<R> {
 
     /// Records that a follower has this log up to `match_index` on stable storage (Figure 2, Leaders).
     pub(crate) fn matched(&mut self, from: NodeId, match_index: Index, out: &mut Output) {
-        let (last, pipelines) = (self.log.last().index, self.config.pipelines());
-        let Some(progress) = self.progress_mut(from).filter(|_| match_index <= last) else {
+        // A follower cannot have more of our log than we have.
+        if match_index > self.log.last().index {
+            return;
+        }
+        let pipelines = self.config.pipelines();
+        let Some(progress) = self.progress_mut(from) else {
             return;
         };
         let before = progress.match_index;
@@ -76,6 +86,17 @@ impl<R: Rules> Node<R> {
     }
 
     /// Goes back after a refusal at `prev_log_index`, to find where the follower's log matches (§5.3).
+    ///
+    /// The follower names the term of its conflicting entry, and the index at which that term begins in its log. So the
+    /// leader can skip the whole term. For example, with the terms of the entries, after a refusal at index 5:
+    ///
+    /// ```text
+    /// index       1 2 3 4 5
+    /// leader      1 1 4 4 4
+    /// follower A  1 1 1 1 1   next_index = 3, after the leader's last entry of term 1
+    /// follower B  1 2 2 2 2   next_index = 2, where term 2 begins, which the leader lacks
+    /// follower C  1 1 4       next_index = 4, after the end of the follower's log
+    /// ```
     fn backtrack(
         &mut self,
         from: NodeId,
@@ -84,12 +105,14 @@ impl<R: Rules> Node<R> {
         conflict_index: Index,
         out: &mut Output,
     ) {
-        let ours = conflict_term.and_then(|term| self.log.last_index_of_term(term, prev_log_index));
+        let our_last_of_term =
+            conflict_term.and_then(|term| self.log.last_index_of_term(term, prev_log_index));
         let first_index = self.log.first_index();
         let Some(progress) = self.progress_mut(from) else {
             return;
         };
-        let current = match progress.state {
+        // A refusal may be late or duplicated. It counts only if the leader still waits for the reply to that request.
+        let is_awaited = match progress.state {
             ProgressState::Probe { .. } => prev_log_index == progress.next_index.prev(),
             ProgressState::Replicate { .. } => {
                 // For entries that the snapshot covers, `send_append` names the last of them instead.
@@ -97,14 +120,14 @@ impl<R: Rules> Node<R> {
             }
             ProgressState::Snapshot { .. } => false,
         };
-        if !current {
+        if !is_awaited {
             return;
         }
-        let (before, was_probing) =
-            (progress.next_index, matches!(progress.state, ProgressState::Probe { .. }));
+        let before = progress.next_index;
+        let was_probing = matches!(progress.state, ProgressState::Probe { .. });
         // If we have the follower's conflicting term too, our logs may match at our last entry of it.
-        let hinted = ours.map_or(conflict_index, Index::next);
-        progress.probe_from(hinted.min(prev_log_index).max(Index(1)));
+        let retry_from = our_last_of_term.map_or(conflict_index, Index::next);
+        progress.probe_from(retry_from.min(prev_log_index).max(Index(1)));
         if was_probing && progress.next_index == before {
             // The follower refuses an entry that it acknowledged. Without this wait for the next heartbeat, leader and
             // follower would repeat the request and the refusal as fast as messages travel.
@@ -149,6 +172,8 @@ impl<R: Rules> Node<R> {
         self.replicate_sharing(to, &mut SharedEntries::default(), out);
     }
 
+    /// Sends a follower messages until it has been sent the whole log, or must reply first. If the entries that it
+    /// needs are compacted, it gets the snapshot.
     fn replicate_sharing(&mut self, to: NodeId, shared: &mut SharedEntries, out: &mut Output) {
         while let Some(progress) = self.progress_of(to) {
             let next_index = progress.next_index;
@@ -159,7 +184,8 @@ impl<R: Rules> Node<R> {
                 if self.withholds_snapshot() {
                     return;
                 }
-                return self.send_snapshot(to, out);
+                self.send_snapshot(to, out);
+                return;
             }
             self.send_entries(to, next_index, shared, out);
         }
@@ -173,12 +199,17 @@ impl<R: Rules> Node<R> {
 
     /// Sends the heartbeats that are due. A message with entries counts as one.
     pub(crate) fn send_due_heartbeats(&mut self, out: &mut Output) {
-        let (now, leases) = (self.now, self.config.lease_reads.is_some() && self.config.check_quorum);
-        let answered = if leases { self.round_of_quorum() } else { 0 };
+        let now = self.now;
+        let uses_leases = self.config.uses_leases();
+        let answered = if uses_leases { self.round_of_quorum() } else { 0 };
         let Some(leader) = self.leader_mut() else { return };
-        let due = |(id, progress): (&NodeId, &Progress)| (progress.heartbeat_at <= now).then_some(*id);
-        let due: Vec<NodeId> = leader.progress.iter().filter_map(due).collect();
-        if leases && !due.is_empty() {
+        let due: Vec<NodeId> = leader
+            .progress
+            .iter()
+            .filter(|(_, progress)| progress.heartbeat_at <= now)
+            .map(|(follower, _)| *follower)
+            .collect();
+        if uses_leases && !due.is_empty() {
             // A lease begins with a round, so the heartbeats begin one to renew it.
             leader.reads.forget_begun_before(answered);
             leader.reads.next_round(now);
@@ -190,7 +221,8 @@ impl<R: Rules> Node<R> {
 
     /// Asks all followers for a reply at once, independently of reads.
     pub(crate) fn ask_followers(&mut self, out: &mut Output) {
-        let (now, answered) = (self.now, self.round_of_quorum());
+        let now = self.now;
+        let answered = self.round_of_quorum();
         let Some(leader) = self.leader_mut() else { return };
         leader.reads.forget_begun_before(answered);
         leader.reads.next_round(now);
@@ -205,7 +237,8 @@ impl<R: Rules> Node<R> {
             };
             // The logs certainly match at `match_index`. So a follower does not refuse this message, even if it
             // overtakes others.
-            let (prev_index, heartbeat_at) = (progress.match_index, progress.heartbeat_at);
+            let prev_index = progress.match_index;
+            let heartbeat_at = progress.heartbeat_at;
             self.send_append(to, prev_index, Arc::from([]), out);
             // This message does not reveal lost entries, so it must not replace the heartbeat, which does. Otherwise, a
             // steady stream of reads would keep a full window full forever.
@@ -215,10 +248,12 @@ impl<R: Rules> Node<R> {
         }
     }
 
+    /// Sends a follower its heartbeat, which also recovers from lost messages.
     fn send_heartbeat(&mut self, to: NodeId, out: &mut Output) {
-        let (chunk_is_lost, notices_loss) =
-            (self.chunk_is_lost(to), self.rules.keeps(Rule::LostAppendNoticed));
-        let first_index = if self.withholds_snapshot() { self.log.first_index() } else { Index::ZERO };
+        let chunk_is_lost = self.chunk_is_lost(to);
+        let notices_loss = self.rules.keeps(Rule::LostAppendNoticed);
+        // The lowest `next_index` for which `replicate_to` sends anything: 0, unless a rule is left out.
+        let first_sendable = if self.withholds_snapshot() { self.log.first_index() } else { Index::ZERO };
         let Some(progress) = self.progress_mut(to) else {
             return;
         };
@@ -227,10 +262,11 @@ impl<R: Rules> Node<R> {
             ProgressState::Probe { sent } => {
                 *sent = false;
                 let next_index = progress.next_index;
-                if (first_index..=self.log.last().index).contains(&next_index) {
-                    return self.replicate_to(to, out);
+                if (first_sendable..=self.log.last().index).contains(&next_index) {
+                    self.replicate_to(to, out);
+                } else {
+                    self.send_append(to, next_index.prev(), Arc::from([]), out);
                 }
-                self.send_append(to, next_index.prev(), Arc::from([]), out);
             }
             // The heartbeat names the last entry that was sent. If the follower refuses it, a message was lost.
             ProgressState::Replicate { .. } => {
@@ -239,7 +275,8 @@ impl<R: Rules> Node<R> {
                 // The window was full for so long that the next entries are compacted away. A refusal at a later entry
                 // would look like an outdated reply, so the follower gets the snapshot.
                 if sent_to < self.log.snapshot_id().index {
-                    return self.send_snapshot(to, out);
+                    self.send_snapshot(to, out);
+                    return;
                 }
                 self.send_append(to, prev_index, Arc::from([]), out);
             }
@@ -269,26 +306,30 @@ impl<R: Rules> Node<R> {
     }
 
     fn note_full_window(&self, to: NodeId, out: &mut Output) {
-        let Some(progress) = self.progress_of(to).filter(|progress| !progress.may_send(&self.config)) else {
-            return;
-        };
-        if let ProgressState::Replicate { inflight } = &progress.state {
-            let (messages, bytes) = (inflight.len() as u64, inflight.iter().map(|it| it.bytes).sum());
+        if let Some(progress) = self.progress_of(to)
+            && !progress.may_send(&self.config)
+            && let ProgressState::Replicate { inflight } = &progress.state
+        {
+            let messages = inflight.len() as u64;
+            let bytes = inflight.iter().map(|message| message.bytes).sum();
             self.note(out, || Fact::WindowFull { follower: to, messages, bytes });
         }
     }
 
     /// Returns the entries of one message, starting at `from`: at least one, and no more than its limits allow.
     fn next_batch(&self, from: Index) -> Arc<[Entry]> {
-        let max_entries = u64::from(self.config.max_entries_per_append.max(1));
-        let mut room = self.config.max_bytes_per_append;
-        let fits = |entry: &&Entry| {
-            let fits = entry.index == from || entry.command_bytes() <= room;
-            room = room.saturating_sub(entry.command_bytes());
-            fits
-        };
-        let count = self.log.iter_from(from).take(max_entries as usize).take_while(fits).count();
-        self.log.slice(from, count as u64)
+        let max_entries = self.config.max_entries_per_append.max(1) as usize;
+        let mut bytes_left = self.config.max_bytes_per_append;
+        let mut count = 0;
+        for entry in self.log.iter_from(from).take(max_entries) {
+            let fits = count == 0 || entry.command_bytes() <= bytes_left;
+            if !fits {
+                break;
+            }
+            bytes_left = bytes_left.saturating_sub(entry.command_bytes());
+            count += 1;
+        }
+        self.log.slice(from, count)
     }
 
     /// Sends an AppendEntries with the entry at `prev_index` as `prev_log`. If the snapshot covers that entry, the last
@@ -296,7 +337,8 @@ impl<R: Rules> Node<R> {
     fn send_append(&mut self, to: NodeId, prev_index: Index, entries: Arc<[Entry]>, out: &mut Output) {
         let prev_index = prev_index.max(self.log.snapshot_id().index);
         let prev_term = self.log.term_at(prev_index).unwrap_or(Term::ZERO);
-        let (leader_commit, heartbeat_at) = (self.commit_index, self.now + self.config.heartbeat_interval);
+        let leader_commit = self.commit_index;
+        let heartbeat_at = self.now + self.config.heartbeat_interval;
         let Role::Leader(leader) = &mut self.role else {
             return;
         };
@@ -317,23 +359,28 @@ impl<R: Rules> Node<R> {
         forgetful: Option<Incarnation>,
         out: &mut Output,
     ) -> bool {
-        let (now, last) = (self.now, self.log.last().index);
-        let admitted = self.configurations.latest().1.admitted();
-        let counts_anew = self.rules.keeps(Rule::AnswersOfThisMembership);
+        let now = self.now;
+        let last = self.log.last().index;
+        let configuration = &self.configurations.latest().1;
         let Role::Leader(leader) = &mut self.role else { return false };
         let newest_round = leader.reads.round;
-        let is_old = |progress: &Progress| {
-            // The follower has already confirmed its admission, so a reply without it is outdated.
-            let is_late = progress.forgetful.is_none()
-                && progress.match_index > Index::ZERO
-                && forgetful.is_some_and(|incarnation| admitted.contains(&(from, incarnation)));
-            is_late || (counts_anew && round < progress.joined_in_round)
-        };
-        let Some(progress) = leader.progress.get_mut(&from).filter(|progress| !is_old(progress)) else {
+        let Some(progress) = leader.progress.get_mut(&from) else {
             self.note(out, || Fact::OldAnswerIgnored { from });
             return false;
         };
-        if let Some(incarnation) = forgetful.filter(|_| progress.forgetful != forgetful) {
+        // The reply reports a lost disk, but the follower has since confirmed that it was admitted after that loss.
+        let predates_admission = progress.forgetful.is_none()
+            && progress.match_index > Index::ZERO
+            && forgetful.is_some_and(|incarnation| configuration.admits(from, incarnation));
+        let predates_joining =
+            self.rules.keeps(Rule::AnswersOfThisMembership) && round < progress.joined_in_round;
+        if predates_admission || predates_joining {
+            self.note(out, || Fact::OldAnswerIgnored { from });
+            return false;
+        }
+        if let Some(incarnation) = forgetful
+            && progress.forgetful != forgetful
+        {
             // The follower has lost all entries that it acknowledged. Its progress starts anew, and replies from before
             // the loss do not count.
             let round = leader.reads.next_round(now);
@@ -342,7 +389,8 @@ impl<R: Rules> Node<R> {
             return false;
         }
         progress.forgetful = forgetful;
-        (progress.heard_at, progress.answered) = (now, true);
+        progress.heard_at = now;
+        progress.answered = true;
         progress.round_answered = progress.round_answered.max(round.min(newest_round));
         true
     }
@@ -385,6 +433,10 @@ impl SharedEntries {
         let bytes: u64 = entries.iter().map(Entry::command_bytes).sum();
         let is_one_message = entries.len() as u64 <= u64::from(config.max_entries_per_append.max(1))
             && (bytes <= config.max_bytes_per_append || entries.len() == 1);
-        SharedEntries(entries.first().filter(|_| is_one_message).map(|entry| (entry.index, entries.clone())))
+        if is_one_message && let Some(first) = entries.first() {
+            SharedEntries(Some((first.index, entries)))
+        } else {
+            SharedEntries(None)
+        }
     }
 }

@@ -20,9 +20,16 @@ const INDEX_MAX: Index = Index(1 << 62);
 #[derive(Clone, Debug)]
 pub(crate) struct Incoming {
     /// The leader that sends the snapshot, and its term. Chunks of two leaders are never mixed.
-    from: (NodeId, Term),
+    leader: NodeId,
+    term: Term,
     last_included: EntryId,
     data: Vec<u8>,
+}
+
+/// How much of a snapshot a follower has after a chunk.
+enum Received {
+    Whole(Bytes),
+    Part { next_offset: u64 },
 }
 
 impl<R: Rules> Node<R> {
@@ -65,11 +72,13 @@ impl<R: Rules> Node<R> {
 
     /// Begins to send the newest snapshot to a follower, because the entry that it needs next is compacted.
     pub(crate) fn send_snapshot(&mut self, to: NodeId, out: &mut Output) {
-        let (Some(snapshot), Some(progress)) = (self.log.snapshot().cloned(), self.progress_of(to)) else {
-            return;
-        };
-        let (follower, next_index, last_included) = (to, progress.next_index, snapshot.last_included);
-        self.note(out, || Fact::SnapshotSent { follower, next_index, last_included });
+        let Some(snapshot) = self.log.snapshot().cloned() else { return };
+        let Some(progress) = self.progress_of(to) else { return };
+        self.note(out, || Fact::SnapshotSent {
+            follower: to,
+            next_index: progress.next_index,
+            last_included: snapshot.last_included,
+        });
         let sent_at = self.now;
         if let Some(progress) = self.progress_mut(to) {
             progress.state = ProgressState::Snapshot { snapshot, offset: 0, sent_at, next_round: 0 };
@@ -90,7 +99,8 @@ impl<R: Rules> Node<R> {
 
     /// Sends a follower the next chunk of the snapshot that it is receiving.
     fn send_chunk(&mut self, to: NodeId, out: &mut Output) {
-        let (now, heartbeat_at) = (self.now, self.now + self.config.heartbeat_interval);
+        let now = self.now;
+        let heartbeat_at = self.now + self.config.heartbeat_interval;
         let chunk_bytes = self.config.snapshot_chunk_bytes.max(1) as usize;
         let Some(leader) = self.leader_mut() else { return };
         let Some(progress) = leader.progress.get_mut(&to) else { return };
@@ -98,7 +108,9 @@ impl<R: Rules> Node<R> {
             return;
         };
         let round = leader.reads.round;
-        (*sent_at, *next_round) = (now, leader.reads.mark());
+        *sent_at = now;
+        // Later messages carry a higher round, so `chunk_is_lost` can tell that a reply belongs to one of them.
+        *next_round = leader.reads.increment_round();
         progress.heartbeat_at = heartbeat_at;
         let start = (*offset as usize).min(snapshot.data.len());
         let end = (start + chunk_bytes).min(snapshot.data.len());
@@ -125,23 +137,26 @@ impl<R: Rules> Node<R> {
         if !is_well_formed(request.last_included, self.hard_state.current_term) || !self.follow(from, out) {
             return;
         }
-        let (last_included, commit_index, round) = (request.last_included, self.commit_index, request.round);
+        let last_included = request.last_included;
+        let commit_index = self.commit_index;
+        let round = request.round;
         if last_included.index <= commit_index && self.rules.keeps(Rule::SnapshotNeverGoesBack) {
             self.incoming = None;
             self.note(out, || Fact::SnapshotIgnored { last_included, commit_index });
             let reply = self.install_reply(round, commit_index.min(self.durable_index()), 0);
-            return self.answer(from, reply, out);
+            self.answer(from, reply, out);
+            return;
         }
         let configuration = request.configuration.clone();
         match self.receive_chunk(from, request) {
-            Ok(data) => {
+            Received::Whole(data) => {
                 let snapshot = Snapshot { last_included, configuration, data };
                 let received = snapshot.data.len() as u64;
                 self.install(Arc::new(snapshot), out);
                 let reply = self.install_reply(round, last_included.index, received);
                 self.send_when_durable(from, reply);
             }
-            Err(next_offset) => {
+            Received::Part { next_offset } => {
                 self.note(out, || Fact::SnapshotPartReceived { last_included, received: next_offset });
                 let reply = self.install_reply(round, Index::ZERO, next_offset);
                 self.answer(from, reply, out);
@@ -152,41 +167,38 @@ impl<R: Rules> Node<R> {
     /// Drops the chunks received so far if the term of their leader has ended, or if the snapshot covers only committed
     /// entries.
     pub(crate) fn forget_incoming(&mut self) {
-        let (current_term, commit_index) = (self.hard_state.current_term, self.commit_index);
-        let is_of_use = |incoming: &Incoming| {
-            incoming.from.1 == current_term && incoming.last_included.index > commit_index
-        };
-        if !self.incoming.as_ref().is_some_and(is_of_use) {
+        let Some(incoming) = &self.incoming else { return };
+        let is_useful =
+            incoming.term == self.hard_state.current_term && incoming.last_included.index > self.commit_index;
+        if !is_useful {
             self.incoming = None;
         }
     }
 
-    /// Adds a chunk to those received so far. After the last one, returns the data of the whole snapshot; before,
-    /// returns the offset of the next chunk as an error.
-    fn receive_chunk(&mut self, from: NodeId, chunk: InstallSnapshot) -> Result<Bytes, u64> {
+    /// Adds a chunk to those received so far, if it is the next one. A chunk of another snapshot discards them.
+    fn receive_chunk(&mut self, leader: NodeId, chunk: InstallSnapshot) -> Received {
         let InstallSnapshot { last_included, offset, data, done, .. } = chunk;
         if offset == 0 && done {
             self.incoming = None;
-            return Ok(data);
+            return Received::Whole(data);
         }
-        let from = (from, self.hard_state.current_term);
-        let continues = self
-            .incoming
-            .as_ref()
-            .is_some_and(|begun| begun.from == from && begun.last_included == last_included);
-        if !continues {
-            self.incoming = Some(Incoming { from, last_included, data: Vec::new() });
+        let term = self.hard_state.current_term;
+        let mut received = Vec::new();
+        if let Some(begun) = self.incoming.take()
+            && (begun.leader, begun.term) == (leader, term)
+            && begun.last_included == last_included
+        {
+            received = begun.data;
         }
-        let Some(incoming) = &mut self.incoming else { return Err(0) };
-        if offset == incoming.data.len() as u64 {
-            incoming.data.extend_from_slice(&data);
+        if offset == received.len() as u64 {
+            received.extend_from_slice(&data);
             if done {
-                let whole = Arc::from(std::mem::take(&mut incoming.data));
-                self.incoming = None;
-                return Ok(whole);
+                return Received::Whole(Arc::from(received));
             }
         }
-        Err(incoming.data.len() as u64)
+        let next_offset = received.len() as u64;
+        self.incoming = Some(Incoming { leader, term, last_included, data: received });
+        Received::Part { next_offset }
     }
 
     fn install(&mut self, snapshot: Arc<Snapshot>, out: &mut Output) {
@@ -197,7 +209,7 @@ impl<R: Rules> Node<R> {
         out.restore = Some(snapshot);
         self.note(out, || Fact::SnapshotInstalled { last_included, kept });
         self.configuration_changed(out);
-        self.remember_if_admitted(out);
+        self.check_admission(out);
     }
 
     /// Replaces the log with a snapshot. If the log matches the snapshot, the entries after it stay (Figure 13, rules 6
@@ -207,7 +219,7 @@ impl<R: Rules> Node<R> {
         let matches = self.log.holds(last_included);
         let rule = if matches { Rule::SnapshotKeepsMatching } else { Rule::SnapshotDropsConflict };
         // The entries stay exactly if the log matches. With the applicable rule left out, the opposite happens.
-        let keep = matches == self.rules.keeps(rule);
+        let keep = if self.rules.keeps(rule) { matches } else { !matches };
         let valid_to = if keep { self.log.last().index } else { self.commit_index };
         self.durability.stage_snapshot(snapshot.clone(), valid_to);
         let configuration = if self.rules.keeps(Rule::SnapshotCarriesConfiguration) {
@@ -244,8 +256,10 @@ impl<R: Rules> Node<R> {
         self.matched(from, reply.match_index, out);
         let Some(progress) = self.progress_mut(from) else { return };
         if let ProgressState::Snapshot { snapshot, offset, .. } = &mut progress.state {
-            let moves = reply.next_offset != *offset && reply.next_offset < snapshot.data.len() as u64;
-            if moves {
+            // A duplicated reply must not cause a second copy of the chunk that is under way.
+            let wants_other_chunk =
+                reply.next_offset != *offset && reply.next_offset < snapshot.data.len() as u64;
+            if wants_other_chunk {
                 *offset = reply.next_offset;
                 self.resume_snapshot(from, out);
             }

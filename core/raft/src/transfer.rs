@@ -17,10 +17,12 @@ impl<R: Rules> Node<R> {
         let give_up_at = self.now + self.config.election_timeout_max;
         let id = self.config.id;
         let Some(leader) = self.leader_mut() else {
-            return self.note(out, || Fact::TransferAborted { to, why: TransferFailure::NotLeader });
+            self.note(out, || Fact::TransferAborted { to, why: TransferFailure::NotLeader });
+            return;
         };
         if to == id || !may_lead {
-            return self.note(out, || Fact::TransferAborted { to, why: TransferFailure::BadTarget });
+            self.note(out, || Fact::TransferAborted { to, why: TransferFailure::BadTarget });
+            return;
         }
         let before = leader.transfer.replace(Transfer { to, give_up_at, timeout_now_sent_at: None });
         if let Some(before) = before {
@@ -33,15 +35,17 @@ impl<R: Rules> Node<R> {
     /// Sends TimeoutNow once the target has the whole log, and repeats it because it may be lost. Gives up when the
     /// transfer takes too long.
     pub(crate) fn check_transfer(&mut self, out: &mut Output) {
-        let (now, last, heartbeat_interval) =
-            (self.now, self.log.last().index, self.config.heartbeat_interval);
+        let now = self.now;
+        let last = self.log.last().index;
+        let heartbeat_interval = self.config.heartbeat_interval;
         let Some(leader) = self.leader_mut() else { return };
         let Some(Transfer { to, give_up_at, timeout_now_sent_at }) = leader.transfer else {
             return;
         };
         if give_up_at <= now {
             leader.transfer = None;
-            return self.note(out, || Fact::TransferAborted { to, why: TransferFailure::TookTooLong });
+            self.note(out, || Fact::TransferAborted { to, why: TransferFailure::TookTooLong });
+            return;
         }
         let up_to_date = leader.progress.get(&to).is_some_and(|progress| progress.match_index == last);
         if up_to_date && timeout_now_sent_at.is_none_or(|at| at + heartbeat_interval <= now) {

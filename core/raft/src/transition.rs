@@ -27,7 +27,9 @@ impl<R: Rules> Node<R> {
         if !self.rules.keeps(Rule::MatchIsProven) {
             // This is a bug of real implementations: `match_index` starts at the leader's last entry, its new empty one
             // included.
-            progress.values_mut().for_each(|progress| progress.match_index = last.next());
+            for follower in progress.values_mut() {
+                follower.match_index = last.next();
+            }
         }
         let leader = Leader {
             progress,
@@ -69,20 +71,29 @@ impl<R: Rules> Node<R> {
             self.durability.stage_hard_state();
         }
         let was_leader = matches!(self.role, Role::Leader(_));
-        if let Role::Leader(deposed) = &mut self.role {
-            let lost = deposed.proposals.drain(..).map(|(_, proposal)| Answer::ProposalUnknown { proposal });
-            out.answers.extend(lost);
-            let change = deposed.change.take();
-            out.answers.extend(change.map(|change| Answer::ProposalUnknown { proposal: change.proposal }));
-            let requesters: Vec<Requester> = deposed.reads.drain().collect();
-            requesters.into_iter().for_each(|requester| self.refuse_read(requester, leader, out));
-        }
+        self.abandon_requests(leader, out);
         self.refuse_follower_reads(leader, out);
         let leader_heard_at = leader.map(|_| self.now);
         let follower = Follower { leader, leader_heard_at, ..Follower::default() };
         self.change_role(Role::Follower(follower), why, out);
         if was_leader {
             self.reset_election_timer();
+        }
+    }
+
+    /// Answers all clients that wait for this server as their leader, because it steps down. The outcome of a proposal
+    /// is unknown: the next leader may still commit it.
+    fn abandon_requests(&mut self, next_leader: Option<NodeId>, out: &mut Output) {
+        let Role::Leader(leader) = &mut self.role else { return };
+        for (_, proposal) in leader.proposals.drain(..) {
+            out.answers.push(Answer::ProposalUnknown { proposal });
+        }
+        if let Some(change) = leader.change.take() {
+            out.answers.push(Answer::ProposalUnknown { proposal: change.proposal });
+        }
+        let requesters: Vec<Requester> = leader.reads.drain().collect();
+        for requester in requesters {
+            self.refuse_read(requester, next_leader, out);
         }
     }
 
@@ -108,7 +119,8 @@ impl<R: Rules> Node<R> {
         self.refuse_follower_reads(None, out);
         let from = self.role();
         self.role = role;
-        let (to, term) = (self.role(), self.hard_state.current_term);
+        let to = self.role();
+        let term = self.hard_state.current_term;
         // A pre-candidate that asks again changes neither its role nor its term (thesis 9.6).
         let asks_again = from == RoleName::PreCandidate && to == from;
         if !asks_again {
