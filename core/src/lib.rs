@@ -70,7 +70,7 @@
 //!         continue;
 //!     }
 //!     let leader = servers.iter_mut().find(|server| server.node.role() == RoleName::Leader);
-//!     if let Some(leader) = leader.filter(|_| !is_proposed) {
+//!     if !is_proposed && let Some(leader) = leader {
 //!         let proposal = Proposal { id: ProposalId(1), command: b"city = Oslo"[..].into() };
 //!         leader.step(now, Input::Propose(vec![proposal]), &mut network);
 //!         is_proposed = true;

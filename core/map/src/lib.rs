@@ -139,16 +139,17 @@ impl<K: Key, V> SharedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        let begins_before = |part: &Part<K, V>| match part.prefix.cmp(&prefix) {
+        // The first part also takes the keys before it, so a small map needs no comparison here.
+        let Some((_, later)) = self.parts.split_first() else { return (0, Err(0)) };
+        let part_at = later.partition_point(|part| match part.prefix.cmp(&prefix) {
             Ordering::Less => true,
             Ordering::Equal => part.entries[0].key.borrow() <= key,
             Ordering::Greater => false,
-        };
-        // The first part also takes the keys before it, so a small map needs no comparison here.
-        let Some((_, later)) = self.parts.split_first() else { return (0, Err(0)) };
-        let part_at = later.partition_point(begins_before);
-        let order = |entry: &Entry<K, V>| entry.prefix.cmp(&prefix).then_with(|| entry.key.borrow().cmp(key));
-        (part_at, self.parts[part_at].entries.binary_search_by(order))
+        });
+        let entries = &self.parts[part_at].entries;
+        let at = entries
+            .binary_search_by(|entry| entry.prefix.cmp(&prefix).then_with(|| entry.key.borrow().cmp(key)));
+        (part_at, at)
     }
 }
 
@@ -166,10 +167,11 @@ impl<K: Key + Clone, V: Clone> SharedMap<K, V> {
     /// Sets the value of a key, and returns the value that it had before.
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
         let prefix = key.prefix();
-        let is_before = |last: &Entry<K, V>| (last.prefix, &last.key) < (prefix, &key);
         let (part_at, at) = match self.parts.last() {
             // Ids arrive in order, and need no search.
-            Some(part) if part.entries.last().is_some_and(is_before) => {
+            Some(part)
+                if part.entries.last().is_some_and(|last| (last.prefix, &last.key) < (prefix, &key)) =>
+            {
                 (self.parts.len() - 1, Err(part.entries.len()))
             }
             _ => self.search(prefix, &key),
@@ -182,12 +184,14 @@ impl<K: Key + Clone, V: Clone> SharedMap<K, V> {
             (Some(part), Err(at)) if part.entries.len() < PART_MAX => {
                 part.change(|entries| entries.insert(at, Entry { prefix, key, value }));
             }
+            // The part is full. After a split, the half to which the key belongs has room.
             (Some(part), Err(at)) if at < PART_MAX || !is_last => {
                 let upper = part.change(|entries| entries.split_off(PART_MAX / 2));
                 self.parts.insert(part_at + 1, Part::new(upper));
                 return self.insert(key, value);
             }
-            // A new part begins here instead of a split, so that keys which arrive in order fill each part.
+            // The map is empty, or the key follows a full last part. A new part begins instead of a split, so that keys
+            // which arrive in order fill each part.
             _ => self.parts.push(Part::new(vec![Entry { prefix, key, value }])),
         }
         self.len += 1;
@@ -205,7 +209,10 @@ impl<K: Key + Clone, V: Clone> SharedMap<K, V> {
 
     /// Removes the first key, and returns it with its value.
     pub fn pop_first(&mut self) -> Option<(K, V)> {
-        let first = (!self.is_empty()).then(|| self.remove_at(0, 0))?;
+        if self.is_empty() {
+            return None;
+        }
+        let first = self.remove_at(0, 0);
         Some((first.key, first.value))
     }
 
@@ -223,8 +230,8 @@ impl<K: Key + Clone, V: Clone> SharedMap<K, V> {
 
     /// Joins a part with the next one if both are small, so that small parts do not pile up.
     fn join_with_next(&mut self, at: usize) {
-        let joint = |next: &Part<K, V>| self.parts[at].entries.len() + next.entries.len();
-        if self.parts.get(at + 1).is_some_and(|next| joint(next) <= PART_MAX / 2) {
+        let Some(next) = self.parts.get(at + 1) else { return };
+        if self.parts[at].entries.len() + next.entries.len() <= PART_MAX / 2 {
             let next = self.parts.remove(at + 1);
             self.parts[at].change(|entries| entries.extend(Arc::unwrap_or_clone(next.entries)));
         }

@@ -103,7 +103,8 @@ pub(crate) fn some_millis_range<S: Serializer>(
 /// Formats a number whose last `decimals` digits are decimal places, without trailing zeros.
 pub(crate) fn fixed(number: u64, decimals: u32) -> String {
     let unit = 10_u64.pow(decimals);
-    let (whole, rest) = (number / unit, number % unit);
+    let whole = number / unit;
+    let rest = number % unit;
     if rest == 0 {
         return whole.to_string();
     }

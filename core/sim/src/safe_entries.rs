@@ -42,17 +42,19 @@ pub struct SafePrefix {
 
 /// Returns the safe entries of each node, by id. This does not depend on which entries are known to be committed.
 pub fn proven_safe(world: &World) -> Vec<SafePrefix> {
-    let (inputs, logs) = (SafetyInputs::take(world), world.machines().iter().map(log_of));
+    let inputs = SafetyInputs::take(world);
+    let logs = world.machines().iter().map(log_of);
     let anchors: Vec<(&Log, EntryId)> = logs.clone().map(|log| (log, inputs.anchor_of(log))).collect();
-    // A short log may lack the later entry that makes its own ones safe.
-    let longest = |log: &Log| {
-        let shared = |(other, anchor): &(&Log, EntryId)| SafePrefix {
+    let mut safe = Vec::new();
+    for log in logs {
+        // A short log may lack the later entry that makes its own ones safe, so the anchors of all logs count.
+        let prefixes = anchors.iter().map(|(other, anchor)| SafePrefix {
             index: anchor.index.min(common_prefix(log, other)),
             from_term: anchor.term,
-        };
-        anchors.iter().map(shared).max().unwrap_or_default()
-    };
-    logs.map(longest).collect()
+        });
+        safe.push(prefixes.max().unwrap_or_default());
+    }
+    safe
 }
 
 /// Whether a log that ends with `candidate` gets the vote of one that ends with `voter`, by the rules of this run.
@@ -83,38 +85,29 @@ struct SafetyInputs<'a> {
 
 impl<'a> SafetyInputs<'a> {
     fn take(world: &'a World) -> SafetyInputs<'a> {
-        let leads = |id: NodeId, term: Term| {
-            let node = world.machine(id).and_then(Machine::node);
-            node.is_some_and(|node| node.role() == RoleName::Leader && node.current_term() == term)
-        };
         let mut configurations: Vec<Configuration> =
             world.machines().iter().map(|machine| configuration_of(world, machine)).collect();
         configurations.retain(|configuration| !configuration.voters().is_empty());
         configurations.dedup();
         let logs: Vec<(NodeId, Vec<Log>)> = world.machines().iter().map(logs_of).collect();
-        SafetyInputs {
-            setup: world.setup(),
-            growing: running(world)
-                .filter(|node| match node.role() {
-                    RoleName::Leader => true,
-                    RoleName::Candidate => may_win(world, &logs, node),
-                    RoleName::Follower | RoleName::PreCandidate => false,
-                })
-                .map(|node| (node.current_term(), node.log()))
-                .collect(),
-            messages: world
-                .flights()
-                .filter_map(|flight| match &*flight.payload {
-                    NetworkPayload::Peer(Message { from, term, body, .. }) if !leads(*from, *term) => {
-                        Some((*term, body))
-                    }
-                    _ => None,
-                })
-                .filter(|(_, body)| matches!(body, Body::AppendEntries(_) | Body::InstallSnapshot(_)))
-                .collect(),
-            configurations,
-            logs,
+        let growing = running(world)
+            .filter(|node| match node.role() {
+                RoleName::Leader => true,
+                RoleName::Candidate => may_win(world, &logs, node),
+                RoleName::Follower | RoleName::PreCandidate => false,
+            })
+            .map(|node| (node.current_term(), node.log()))
+            .collect();
+        let mut messages = Vec::new();
+        for flight in world.flights() {
+            if let NetworkPayload::Peer(Message { from, term, body, .. }) = &*flight.payload
+                && matches!(body, Body::AppendEntries(_) | Body::InstallSnapshot(_))
+                && !leads(world, *from, *term)
+            {
+                messages.push((*term, body));
+            }
         }
+        SafetyInputs { setup: world.setup(), logs, growing, messages, configurations }
     }
 
     /// Returns the last entry of this log that can be an anchor, or zero if there is none.
@@ -132,9 +125,9 @@ impl<'a> SafetyInputs<'a> {
             }
             held.push((*server, surely));
         }
-        let without_end = |term| EntryId { term, index: Index(u64::MAX) };
         for (term, other) in &self.growing {
-            rivals.push((common_prefix(log, other), without_end(*term)));
+            // This log may grow to any length in its term.
+            rivals.push((common_prefix(log, other), EntryId { term: *term, index: Index(u64::MAX) }));
         }
         for (term, body) in &self.messages {
             if !agrees_with(log, body) {
@@ -146,16 +139,29 @@ impl<'a> SafetyInputs<'a> {
         // only the last entry of each such range needs a test.
         let positions = rivals.iter().map(|(common, _)| *common).filter(|index| *index > Index::ZERO);
         let entries = positions.filter_map(|index| Some(EntryId { term: log.term_at(index)?, index }));
-        let is_anchor = |anchor: &EntryId| {
-            let mut lack = rivals.iter().filter(|(common, _)| *common < anchor.index);
-            let holds =
-                |id: NodeId| held.iter().any(|(server, common)| *server == id && *common >= anchor.index);
-            !lack.any(|(_, last)| is_up_to_date(self.setup, *last, *anchor))
-                && !self.configurations.is_empty()
-                && self.configurations.iter().all(|it| !is_elected(self.setup, it, &|id| !holds(id)))
-        };
-        entries.filter(is_anchor).max().unwrap_or(EntryId::ZERO)
+        let anchors = entries.filter(|entry| {
+            self.beats_logs_without(*entry, &rivals) && self.is_in_every_majority(entry.index, &held)
+        });
+        anchors.max().unwrap_or(EntryId::ZERO)
     }
+
+    /// Property 1 of an anchor: the servers that may lack the entry at `index` cannot elect a leader by themselves.
+    fn is_in_every_majority(&self, index: Index, held: &[(NodeId, Index)]) -> bool {
+        let may_lack = |id: NodeId| !held.iter().any(|(server, common)| *server == id && *common >= index);
+        !self.configurations.is_empty()
+            && self.configurations.iter().all(|voters| !is_elected(self.setup, voters, &may_lack))
+    }
+
+    /// Property 2 of an anchor: no log without this entry is as up-to-date as the entry.
+    fn beats_logs_without(&self, entry: EntryId, rivals: &[(Index, EntryId)]) -> bool {
+        let mut without_entry = rivals.iter().filter(|(common, _)| *common < entry.index);
+        !without_entry.any(|(_, last)| is_up_to_date(self.setup, *last, entry))
+    }
+}
+
+fn leads(world: &World, id: NodeId, term: Term) -> bool {
+    let node = world.machine(id).and_then(Machine::node);
+    node.is_some_and(|node| node.role() == RoleName::Leader && node.current_term() == term)
 }
 
 /// Returns every log that a server has, or would have after a crash.
@@ -195,9 +201,8 @@ fn agrees_with(log: &Log, body: &Body) -> bool {
     let holds = |id: EntryId| id.index <= log.snapshot_id().index || log.holds(id);
     match body {
         Body::AppendEntries(append) => {
-            let beyond = |index: Index| index > log.last().index;
             holds(append.prev_log)
-                && append.entries.iter().all(|entry| beyond(entry.index) || holds(entry.id()))
+                && append.entries.iter().all(|entry| entry.index > log.last().index || holds(entry.id()))
         }
         Body::InstallSnapshot(install) => holds(install.last_included),
         _ => true,
@@ -206,30 +211,40 @@ fn agrees_with(log: &Log, body: &Body) -> bool {
 
 /// Returns whether a candidate may still become the leader of its term.
 fn may_win(world: &World, logs: &[(NodeId, Vec<Log>)], candidate: &Node<Switchable>) -> bool {
-    let (id, term, last) = (candidate.id(), candidate.current_term(), candidate.log().last());
-    let is_on_its_way = |voter: NodeId| {
-        world.flights().any(|flight| match &*flight.payload {
-            NetworkPayload::Peer(Message { from, to, body: Body::RequestVoteReply(reply), .. }) => {
-                (*from, *to, reply.campaign_term, reply.vote_granted) == (voter, id, term, true)
-            }
-            _ => false,
-        })
-    };
-    let may_vote = |voter: NodeId| {
-        let Some(machine) = world.machine(voter) else { return false };
-        let kept = machine.disk().hard_state();
-        let has_voted =
-            machine.node().is_some_and(|node| node.current_term() == term && node.voted_for() == Some(id));
-        // After a crash, the voter knows only what is on its disk.
-        let is_free = kept.current_term < term
-            || (kept.current_term == term && kept.voted_for.is_none_or(|vote| vote == id));
-        let mut its_logs = logs.iter().filter(|(server, _)| *server == voter).flat_map(|(_, logs)| logs);
-        let accepts_log = its_logs.any(|log| is_up_to_date(world.setup(), last, log.last()));
-        voter == id
-            || candidate.votes_granted().any(|granted| granted == voter)
-            || has_voted
-            || is_on_its_way(voter)
-            || (is_free && accepts_log)
-    };
-    is_elected(world.setup(), candidate.configuration(), &may_vote)
+    is_elected(world.setup(), candidate.configuration(), &|voter| may_get_vote(world, logs, candidate, voter))
+}
+
+/// Returns whether a candidate has this server's vote in its term, or may still get it.
+fn may_get_vote(
+    world: &World,
+    logs: &[(NodeId, Vec<Log>)],
+    candidate: &Node<Switchable>,
+    voter: NodeId,
+) -> bool {
+    let Some(machine) = world.machine(voter) else { return false };
+    let id = candidate.id();
+    let term = candidate.current_term();
+    let last = candidate.log().last();
+    let kept = machine.disk().hard_state();
+    let has_voted =
+        machine.node().is_some_and(|node| node.current_term() == term && node.voted_for() == Some(id));
+    // After a crash, the voter knows only what is on its disk.
+    let is_free = kept.current_term < term
+        || (kept.current_term == term && kept.voted_for.is_none_or(|vote| vote == id));
+    let mut its_logs = logs.iter().filter(|(server, _)| *server == voter).flat_map(|(_, logs)| logs);
+    let accepts_log = its_logs.any(|log| is_up_to_date(world.setup(), last, log.last()));
+    voter == id
+        || candidate.votes_granted().any(|granted| granted == voter)
+        || has_voted
+        || is_vote_in_flight(world, voter, id, term)
+        || (is_free && accepts_log)
+}
+
+fn is_vote_in_flight(world: &World, voter: NodeId, candidate: NodeId, term: Term) -> bool {
+    world.flights().any(|flight| match &*flight.payload {
+        NetworkPayload::Peer(Message { from, to, body: Body::RequestVoteReply(reply), .. }) => {
+            *from == voter && *to == candidate && reply.campaign_term == term && reply.vote_granted
+        }
+        _ => false,
+    })
 }

@@ -25,13 +25,12 @@ pub fn steers(char: char) -> bool {
 /// Escapes characters that would control a terminal in text that is JSON already. They occur only in strings, where an
 /// escape is allowed. Line breaks stay: JSON has them only outside strings.
 pub fn escaped_json(json: &str) -> String {
-    let hide = |char| steers(char) && char != '\n';
-    if !json.contains(hide) {
+    if !json.contains(needs_escape) {
         return json.to_owned();
     }
     let mut escaped = String::with_capacity(json.len() + 8);
     for char in json.chars() {
-        if hide(char) {
+        if needs_escape(char) {
             // All these characters fit into the four digits of such an escape.
             escaped.push_str(&format!("\\u{:04x}", u32::from(char)));
         } else {
@@ -39,6 +38,10 @@ pub fn escaped_json(json: &str) -> String {
         }
     }
     escaped
+}
+
+fn needs_escape(char: char) -> bool {
+    steers(char) && char != '\n'
 }
 
 /// Returns the bytes of a file as text, without a byte-order mark.
@@ -100,12 +103,16 @@ impl Utf16 {
 /// is a text from the place at which a parser has stopped. Text that was copied from a web page or a slide often has
 /// such characters.
 pub fn false_space(rest: &str) -> Option<String> {
+    const SOFT_HYPHEN: char = '\u{ad}';
     let letter = rest.chars().next().filter(|letter| !letter.is_ascii())?;
-    let (name, mend) = match letter {
-        '\u{a0}' | '\u{2007}' | '\u{202f}' => ("a no-break space", "replace each with an ordinary space"),
-        _ if letter.is_whitespace() => ("a special space", "replace each with an ordinary space"),
-        _ if steers(letter) || letter == '\u{ad}' => ("an invisible character", "take it out"),
-        _ => return None,
+    let (name, mend) = if matches!(letter, '\u{a0}' | '\u{2007}' | '\u{202f}') {
+        ("a no-break space", "replace each with an ordinary space")
+    } else if letter.is_whitespace() {
+        ("a special space", "replace each with an ordinary space")
+    } else if steers(letter) || letter == SOFT_HYPHEN {
+        ("an invisible character", "take it out")
+    } else {
+        return None;
     };
     Some(format!("this is {name} (U+{:04X}): {mend}", u32::from(letter)))
 }

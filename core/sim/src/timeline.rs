@@ -106,7 +106,8 @@ impl Timeline {
     /// Replaces the record that the run replays by one that continues it. The new record may lack the oldest events.
     pub fn follow(&mut self, record: &Arc<Record>) {
         let first = record.first();
-        // The first checkpoint is the earliest moment that can be reached.
+        // Drop the checkpoints whose next events the record no longer has. `old` must keep one: it is the earliest moment
+        // that can be reached.
         while let Some(second) = self.old.get(1).or(self.recent.first())
             && self.old[0].world().recorded() < first
         {
@@ -204,7 +205,8 @@ impl Timeline {
 
     /// Continues until the next event. Returns false if nothing happens for a simulated minute.
     pub fn step_forward(&mut self, events: &mut Vec<Event>) -> bool {
-        let (count, limit) = (self.event_count(), self.present.now() + STEP_MAX);
+        let count = self.event_count();
+        let limit = self.present.now() + STEP_MAX;
         while self.present.next_at().is_some_and(|at| at <= limit) {
             self.step(events);
             if self.event_count() > count {
@@ -215,6 +217,9 @@ impl Timeline {
     }
 
     /// Goes back to just before the last item that produced an event. Returns false at the start.
+    ///
+    /// A run cannot go backwards. So this replays it twice from the last checkpoint: once to find that item, and once to
+    /// stop before it. If no item since that checkpoint produced an event, the checkpoint before it is tried.
     pub fn step_back(&mut self) -> bool {
         let mut until = self.present.items();
         loop {
@@ -223,7 +228,8 @@ impl Timeline {
             let mut run = checkpoint.clone().with_steps_of(&self.present);
             let mut target = None;
             while run.items() < until {
-                let (items, count) = (run.items(), run.world().event_count());
+                let items = run.items();
+                let count = run.world().event_count();
                 self.replay_one(&mut run);
                 if run.world().event_count() > count {
                     target = Some(items);
@@ -284,7 +290,9 @@ impl Timeline {
     /// same.
     #[doc(hidden)] // For the page only; not promised.
     pub fn leave_out_later(&mut self, positions: Range<usize>) {
-        positions.rev().for_each(|position| self.present.leave_out(position));
+        for position in positions.rev() {
+            self.present.leave_out(position);
+        }
         self.give_up_future();
     }
 
@@ -379,6 +387,8 @@ impl Timeline {
         };
     }
 
+    /// Adds a checkpoint every `INTERVAL_EVENTS` events. All recent ones are kept; of the older ones, only one in each
+    /// `old_interval` events.
     fn take_checkpoint_if_due(&mut self) {
         let count = self.event_count();
         let newest = self.recent.last().or(self.old.last());

@@ -31,8 +31,12 @@ const TERMS_REMEMBERED: usize = 256;
 
 impl Commits {
     pub(super) fn new(configuration: Configuration) -> Commits {
-        let (configuration, in_use) = (Arc::new(configuration), BTreeMap::new());
-        Commits { configuration, in_use, by_term: BTreeMap::new(), committed: EntryId::ZERO }
+        Commits {
+            configuration: Arc::new(configuration),
+            in_use: BTreeMap::new(),
+            by_term: BTreeMap::new(),
+            committed: EntryId::ZERO,
+        }
     }
 
     /// Returns the last committed entry. The log that ends with it is the committed log.
@@ -59,7 +63,7 @@ impl Commits {
         let server = servers.get(node);
         match &event.kind {
             EventKind::Fact(Fact::RoleChanged { to: RoleName::Leader, term, .. }) => {
-                self.leads(node, *term, server.log_end, predecessors, report)
+                self.check_new_leader(node, *term, server.log_end, predecessors, report)
             }
             EventKind::Fact(Fact::ConfigurationInUse { configuration, .. }) => {
                 let before = self.in_use.get(&node).map_or(&self.configuration, |[now, _]| now).clone();
@@ -75,10 +79,10 @@ impl Commits {
             EventKind::Commit { index } => {
                 check_monotonic(node, "committed", server.commit_index, *index, report);
                 if server.leads(event.term) {
-                    self.commits(node, server, *index, servers, predecessors, report);
+                    self.check_commit(node, server, *index, servers, predecessors, report);
                 }
             }
-            EventKind::Apply { entry, .. } => applies(node, server.last_applied, entry.index, report),
+            EventKind::Apply { entry, .. } => check_apply(node, server.last_applied, entry.index, report),
             EventKind::Snapshot { last_included, origin: SnapshotOrigin::Installed } => {
                 let index = last_included.index;
                 check_monotonic(node, "applied", server.last_applied, index, report);
@@ -88,7 +92,7 @@ impl Commits {
     }
 
     /// Checks that a new leader has all entries committed in earlier terms.
-    fn leads(
+    fn check_new_leader(
         &self,
         leader: NodeId,
         term: Term,
@@ -100,11 +104,19 @@ impl Commits {
             return;
         };
         if !predecessors.contains(log_end, *committed) {
-            incomplete(leader, term, *earlier, *committed, predecessors.common(log_end, *committed), report);
+            report_incomplete_leader(
+                leader,
+                term,
+                *earlier,
+                *committed,
+                predecessors.common(log_end, *committed),
+                report,
+            );
         }
     }
 
-    fn commits(
+    /// Checks a leader's commit: a majority has the entry on disk, and every later leader has it. Then records it.
+    fn check_commit(
         &mut self,
         leader: NodeId,
         server: &KnownServer,
@@ -121,7 +133,7 @@ impl Commits {
         };
         // A recording may report later, or never, what other servers have on disk.
         if !predecessors.has_begun_late() {
-            self.on_a_majority(leader, entry, servers, predecessors, report);
+            self.check_on_majority(leader, entry, servers, predecessors, report);
         }
         // A leader of a later term must have the entry too, even if it was elected before the old leader commits.
         for (id, other) in servers.iter() {
@@ -130,7 +142,7 @@ impl Commits {
                 && !predecessors.contains(other.log_end, entry)
             {
                 let common = predecessors.common(other.log_end, entry);
-                incomplete(id, other.role_term, term, entry, common, report);
+                report_incomplete_leader(id, other.role_term, term, entry, common, report);
             }
         }
         self.by_term.insert(term, entry);
@@ -143,7 +155,7 @@ impl Commits {
         }
     }
 
-    fn on_a_majority(
+    fn check_on_majority(
         &self,
         leader: NodeId,
         entry: EntryId,
@@ -151,16 +163,10 @@ impl Commits {
         predecessors: &Predecessors,
         report: &mut EventViolations<'_>,
     ) {
-        // A disk that was wiped counts with the log that it had before.
-        let holds = |id: NodeId| {
-            let server = servers.get(id);
-            servers.is_unseen(id)
-                || predecessors.contains(server.disk_end, entry)
-                || predecessors.contains(server.wiped_end, entry)
-        };
-        let born = [self.configuration.clone(), self.configuration.clone()];
+        let holds = |id: NodeId| servers.may_have_stored(id, entry, predecessors);
+        let initial = [self.configuration.clone(), self.configuration.clone()];
         // The leader may have started to use the next configuration in the same step in which it committed.
-        let configurations = self.in_use.get(&leader).unwrap_or(&born);
+        let configurations = self.in_use.get(&leader).unwrap_or(&initial);
         if !configurations.iter().any(|configuration| configuration.decides(0, holds)) {
             let configuration = &configurations[0];
             let voters = configuration.all_voters().into_iter();
@@ -180,7 +186,7 @@ impl Commits {
     }
 }
 
-fn incomplete(
+fn report_incomplete_leader(
     leader: NodeId,
     term: Term,
     earlier: Term,
@@ -213,7 +219,7 @@ fn check_monotonic(node: NodeId, what: &str, before: Index, after: Index, report
     }
 }
 
-fn applies(node: NodeId, before: Index, index: Index, report: &mut EventViolations<'_>) {
+fn check_apply(node: NodeId, before: Index, index: Index, report: &mut EventViolations<'_>) {
     if index != before.next() {
         report.broken(
             Property::CommitMonotonic,

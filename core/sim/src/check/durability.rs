@@ -57,7 +57,9 @@ impl DurabilityCheck {
             EventKind::Vote { candidate, term } => self.voted(node, *term, *candidate),
             EventKind::Sight { node: sight, .. } => {
                 let HardState { current_term, voted_for, .. } = sight.hard_state;
-                voted_for.into_iter().for_each(|candidate| self.voted(node, current_term, candidate));
+                if let Some(candidate) = voted_for {
+                    self.voted(node, current_term, candidate);
+                }
                 // The server's earlier votes are unknown.
                 let votes = self.votes.entry(node).or_default();
                 votes.forgotten = votes.forgotten.max(Term(current_term.0.saturating_sub(1)));
@@ -72,7 +74,7 @@ impl DurabilityCheck {
                 if let Some(index) = acknowledged(&message.body)
                     && message.term == event.term
                 {
-                    acknowledges(node, server, index, predecessors, report);
+                    check_acknowledgement(node, server, index, predecessors, report);
                 }
             }
             // A late message of an old leader may truncate entries that were committed in a later term, in which this
@@ -88,7 +90,7 @@ impl DurabilityCheck {
             }
             EventKind::Sync { last } => {
                 let cuts = self.may_lose.get(&node).copied();
-                loses(
+                check_committed_kept(
                     node,
                     server,
                     *last,
@@ -105,8 +107,8 @@ impl DurabilityCheck {
             }
             EventKind::Restart { hard_state, last, .. } => {
                 self.may_lose.remove(&node);
-                self.finds_vote(node, *hard_state, report);
-                finds_log(node, server, *last, predecessors, report);
+                self.check_vote_after_restart(node, *hard_state, report);
+                check_log_after_restart(node, server, *last, predecessors, report);
             }
             EventKind::Wipe => {
                 self.votes.remove(&node);
@@ -151,7 +153,8 @@ impl DurabilityCheck {
         }
     }
 
-    fn finds_vote(&self, node: NodeId, found: HardState, report: &mut EventViolations<'_>) {
+    /// Checks that a server's last durable vote has survived its restart.
+    fn check_vote_after_restart(&self, node: NodeId, found: HardState, report: &mut EventViolations<'_>) {
         let last = self.votes.get(&node).and_then(|votes| votes.by_term.last_key_value());
         let Some((term, candidate)) = last else {
             return;
@@ -181,7 +184,7 @@ pub(super) fn acknowledged(body: &Body) -> Option<Index> {
     }
 }
 
-fn acknowledges(
+fn check_acknowledgement(
     node: NodeId,
     server: &KnownServer,
     index: Index,
@@ -200,7 +203,7 @@ fn acknowledges(
 }
 
 /// Checks that committed entries do not disappear from a disk, unless they were truncated before.
-fn loses(
+fn check_committed_kept(
     node: NodeId,
     server: &KnownServer,
     last: EntryId,
@@ -224,7 +227,8 @@ fn loses(
     }
 }
 
-fn finds_log(
+/// Checks that a server's durable entries have survived its restart, after which its log ends with `last`.
+fn check_log_after_restart(
     node: NodeId,
     server: &KnownServer,
     last: EntryId,

@@ -40,18 +40,20 @@ impl Elections {
         };
         match &event.kind {
             EventKind::Fact(Fact::RoleChanged { to: RoleName::Leader, term, .. }) => {
-                self.leads(node, *term, report);
-                self.votes(node, *term, node, report);
+                self.check_new_leader(node, *term, report);
+                self.check_vote(node, *term, node, report);
             }
             EventKind::Sight { node: sight, .. } => {
                 let HardState { current_term, voted_for, .. } = sight.hard_state;
                 if sight.role == RoleName::Leader {
-                    self.leads(node, current_term, report);
+                    self.check_new_leader(node, current_term, report);
                 }
-                voted_for.into_iter().for_each(|candidate| self.votes(node, current_term, candidate, report));
+                if let Some(candidate) = voted_for {
+                    self.check_vote(node, current_term, candidate, report);
+                }
             }
             EventKind::Vote { candidate, term } => {
-                self.votes(node, *term, *candidate, report);
+                self.check_vote(node, *term, *candidate, report);
                 self.promises(node, *term);
             }
             EventKind::Send { to: Endpoint::Node(to), payload, .. } => {
@@ -60,7 +62,7 @@ impl Elections {
                 };
                 match &message.body {
                     Body::RequestVoteReply(reply) if reply.vote_granted => {
-                        self.votes(node, reply.campaign_term, *to, report);
+                        self.check_vote(node, reply.campaign_term, *to, report);
                         self.promises(node, reply.campaign_term);
                     }
                     Body::AppendEntriesReply(_) | Body::InstallSnapshotReply(_)
@@ -72,7 +74,7 @@ impl Elections {
                 }
             }
             EventKind::Restart { hard_state, .. } => {
-                self.restarts(node, *hard_state, report);
+                self.check_restart(node, *hard_state, report);
                 return;
             }
             EventKind::Wipe => {
@@ -92,7 +94,7 @@ impl Elections {
         self.is_in(node, event.term, report);
     }
 
-    fn leads(&mut self, node: NodeId, term: Term, report: &mut EventViolations<'_>) {
+    fn check_new_leader(&mut self, node: NodeId, term: Term, report: &mut EventViolations<'_>) {
         let leader = *self.leaders.entry(term).or_insert(node);
         if leader != node {
             report.broken(
@@ -107,7 +109,7 @@ impl Elections {
         }
     }
 
-    fn votes(&mut self, voter: NodeId, term: Term, candidate: NodeId, report: &mut EventViolations<'_>) {
+    fn check_vote(&mut self, voter: NodeId, term: Term, candidate: NodeId, report: &mut EventViolations<'_>) {
         let first = *self.votes.entry((term, voter)).or_insert(candidate);
         if first != candidate {
             report.broken(
@@ -143,7 +145,7 @@ impl Elections {
         terms.current = term;
     }
 
-    fn restarts(&mut self, node: NodeId, found: HardState, report: &mut EventViolations<'_>) {
+    fn check_restart(&mut self, node: NodeId, found: HardState, report: &mut EventViolations<'_>) {
         let terms = self.terms.entry(node).or_default();
         if found.current_term < terms.promised {
             report.broken(

@@ -65,8 +65,9 @@ pub(super) fn events(initial: &Initial) -> Vec<Event> {
             EventKind::Sync { last: disk.last() },
         ];
         let vote = disk.voted_for.map(|candidate| EventKind::Vote { candidate, term });
-        let event = |kind| Event { seq: 0, at: Micros::ZERO, cause: None, node: Some(node), term, kind };
-        events.extend(log.into_iter().chain(vote).map(event));
+        for kind in log.into_iter().chain(vote) {
+            events.push(Event { seq: 0, at: Micros::ZERO, cause: None, node: Some(node), term, kind });
+        }
     }
     events
 }
@@ -85,6 +86,8 @@ pub(super) fn first_values(setup: &Setup) -> BTreeMap<Arc<str>, Vec<Option<Arc<s
         for (id, (key, value)) in initial.writes(*node) {
             let possible = values.entry(key).or_insert_with(|| vec![None]);
             let value = Some(value);
+            // A safe entry overwrites all earlier values, and any other entry adds one. The safe entries are the same in all
+            // these logs, so they count only in the first.
             if id.index > safe.index && !possible.contains(&value) {
                 possible.push(value);
             } else if id.index <= safe.index && position == 0 {

@@ -21,9 +21,9 @@ pub(super) fn observe(
     let server = servers.get(node);
     match &event.kind {
         EventKind::Append { entries } => {
-            let before = predecessors
-                .at(server.log_end, entries.first().map_or(Index::ZERO, |first| first.index.prev()));
-            append(node, before.unwrap_or(server.log_end), entries, predecessors, report);
+            let before_index = entries.first().map_or(Index::ZERO, |first| first.index.prev());
+            let before = predecessors.at(server.log_end, before_index).unwrap_or(server.log_end);
+            append(node, before, entries, predecessors, report);
         }
         EventKind::Sight { node: sight, .. } => {
             append(node, sight.before, &sight.entries, predecessors, report)
@@ -69,12 +69,11 @@ fn loss(server: &KnownServer, kind: &EventKind, predecessors: &Predecessors) -> 
 /// Records the entries that follow `before` in a log.
 fn append(
     node: NodeId,
-    before: EntryId,
+    mut before: EntryId,
     entries: &[Entry],
     predecessors: &mut Predecessors,
     report: &mut EventViolations<'_>,
 ) {
-    let mut before = before;
     for entry in entries {
         if let Err(mismatch) = predecessors.add(before, entry) {
             let detail = describe(node, before, entry.id(), mismatch);

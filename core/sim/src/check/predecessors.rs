@@ -64,31 +64,31 @@ impl Predecessors {
         let in_order = entry.index == before.index.next() && entry.term >= before.term;
         let began_late = self.began_late;
         let known = self.terms.get_mut(&entry.term);
-        // An earlier entry of the term than those known so far replaces what is known of it.
-        let known = known.filter(|line| line.before.term < entry.term || entry.index >= line.first);
-        let Some(line) = known else {
+        // A recording may begin in the middle of a term. If an earlier entry of that term turns up, the term begins anew.
+        let known = known.filter(|of_term| of_term.before.term < entry.term || entry.index >= of_term.first);
+        let Some(of_term) = known else {
             // An entry out of order gets no ancestors. Its predecessor is `EntryId::ZERO`, which precedes no later
             // index.
             let has_ancestors = in_order && (began_late || before.term < entry.term);
             let origin = if has_ancestors { before } else { EntryId::ZERO };
             let mut contents = Sequence::starting_at(entry.index.0);
             contents.push(content(&entry.payload));
-            let line = TermEntries { first: entry.index, before: origin, contents };
-            self.terms.insert(entry.term, line);
+            let of_term = TermEntries { first: entry.index, before: origin, contents };
+            self.terms.insert(entry.term, of_term);
             return if in_order { Ok(()) } else { Err(Mismatch::OutOfOrder) };
         };
         if !in_order {
             return Err(Mismatch::OutOfOrder);
         }
-        let elsewhere = line.before_index(entry.term, entry.index);
+        let elsewhere = of_term.before_index(entry.term, entry.index);
         if elsewhere != Some(before) {
             return Err(Mismatch::Predecessor { elsewhere });
         }
         let content = content(&entry.payload);
-        if line.contents.end() == entry.index.0 {
-            line.contents.push(content);
+        if of_term.contents.end() == entry.index.0 {
+            of_term.contents.push(content);
         }
-        match line.contents.get(entry.index.0) {
+        match of_term.contents.get(entry.index.0) {
             Some(known) if *known != content => Err(Mismatch::Content),
             _ => Ok(()),
         }
@@ -96,20 +96,19 @@ impl Predecessors {
 
     /// Returns the entry at `index` in the log that ends with `end`; `None` if the log is shorter, or the entry is
     /// forgotten.
-    pub(super) fn at(&self, end: EntryId, index: Index) -> Option<EntryId> {
-        let mut end = end;
+    pub(super) fn at(&self, mut end: EntryId, index: Index) -> Option<EntryId> {
         while index <= end.index {
             if index == end.index {
                 return Some(end);
             }
-            let line = self.terms.get(&end.term)?;
-            if index >= line.first {
+            let of_term = self.terms.get(&end.term)?;
+            if index >= of_term.first {
                 return Some(EntryId { term: end.term, index });
             }
-            if line.before.term == end.term {
+            if of_term.before.term == end.term {
                 return None;
             }
-            end = line.before;
+            end = of_term.before;
         }
         None
     }
@@ -124,13 +123,15 @@ impl Predecessors {
     }
 
     /// Returns the last index up to which the logs that end with `a` and `b` are the same.
-    pub(super) fn common(&self, a: EntryId, b: EntryId) -> Index {
-        let (mut a, mut b) = (a, b);
+    ///
+    /// The log that ends with the later term drops all entries of that term, until both end with the same term. One
+    /// leader made all entries of that term, so the shorter log is then a prefix of the other.
+    pub(super) fn common(&self, mut a: EntryId, mut b: EntryId) -> Index {
         while a.term != b.term {
             let later = if a.term > b.term { &mut a } else { &mut b };
             let term = later.term;
             match self.terms.get(&term) {
-                Some(line) => *later = line.before,
+                Some(of_term) => *later = of_term.before,
                 None if self.began_late => break,
                 None => *later = EntryId::ZERO,
             }
@@ -148,8 +149,8 @@ impl Predecessors {
 
     /// Forgets the contents of the entries before this index, but not their terms.
     pub(super) fn forget_contents_before(&mut self, index: Index) {
-        for line in self.terms.values_mut() {
-            line.contents.forget_before(index.0);
+        for of_term in self.terms.values_mut() {
+            of_term.contents.forget_before(index.0);
         }
     }
 }

@@ -24,7 +24,7 @@ pub(super) struct States {
     digests: BTreeMap<NodeId, u64>,
     /// The servers whose state differs from that of the others. This is reported once, until their state is the same
     /// again.
-    astray: BTreeSet<NodeId>,
+    diverged: BTreeSet<NodeId>,
 }
 
 /// An applied entry and its outcome.
@@ -57,7 +57,7 @@ impl Default for States {
             last: BTreeMap::new(),
             applied: Sequence::starting_at(1),
             digests: BTreeMap::new(),
-            astray: BTreeSet::default(),
+            diverged: BTreeSet::default(),
         }
     }
 }
@@ -69,7 +69,7 @@ impl States {
         };
         match &event.kind {
             EventKind::Apply { entry, outcome, digest } => {
-                self.applies(node, entry, outcome.as_ref(), *digest, report);
+                self.check_apply(node, entry, outcome.as_ref(), *digest, report);
                 self.digests.insert(node, *digest);
             }
             EventKind::Send { payload, .. } => {
@@ -105,7 +105,8 @@ impl States {
         self.applied.get(index.0).is_some()
     }
 
-    fn applies(
+    /// Compares an applied entry with what the first server to reach this index applied, or records it as the first.
+    fn check_apply(
         &mut self,
         node: NodeId,
         entry: &Entry,
@@ -114,7 +115,7 @@ impl States {
         report: &mut EventViolations<'_>,
     ) {
         let index = entry.index.0;
-        let before = self
+        let digest_before = self
             .digests
             .get(&node)
             .or_else(|| self.applied.get(index.saturating_sub(1)).map(|applied| &applied.digest))
@@ -133,12 +134,18 @@ impl States {
         let Some(applied) = self.applied.get(index) else {
             return;
         };
-        let wrong = compare(node, entry, outcome, digest, before, applied);
-        let same_state = applied.digest == digest;
-        let known = if same_state { self.astray.remove(&node) } else { !self.astray.insert(node) };
-        if let Some((property, detail)) = wrong
-            && !(known && is_state_alone(entry, applied) && property == Property::StateMachineSafety)
-        {
+        let wrong = compare(node, entry, outcome, digest, digest_before, applied);
+        let had_diverged = self.diverged.contains(&node);
+        if applied.digest == digest {
+            self.diverged.remove(&node);
+        } else {
+            self.diverged.insert(node);
+        }
+        let Some((property, detail)) = wrong else { return };
+        // A state that differs once goes on differing after every entry. That is reported only the first time.
+        let is_repetition =
+            had_diverged && is_state_alone(entry, applied) && property == Property::StateMachineSafety;
+        if !is_repetition {
             report.broken(property, detail, [entry.index], BTreeSet::from([applied.by, node]));
         }
     }
@@ -148,11 +155,11 @@ impl States {
         let Payload::Command(bytes) = &entry.payload else {
             return None;
         };
-        let command = KvCommand::decode(bytes).ok().filter(|command| command.request > 0);
-        let Some(KvCommand { client, request, .. }) = command else {
+        let KvCommand { client, request, .. } = KvCommand::decode(bytes).ok()?;
+        if request == 0 {
             // A request without a number cannot be told from its repetition.
             return None;
-        };
+        }
         let last = self.last.get(&client).map_or(0, |(request, _)| *request);
         let outcome = self.machine.apply(bytes);
         if request <= last {
@@ -212,7 +219,7 @@ fn compare(
     entry: &Entry,
     outcome: Option<&Outcome>,
     digest: u64,
-    before: Option<u64>,
+    digest_before: Option<u64>,
     applied: &AppliedEntry,
 ) -> Option<(Property, String)> {
     let id = entry.id();
@@ -231,7 +238,7 @@ fn compare(
     }
     if let Some(retry) = &applied.retry {
         let Retry { client, request, last, .. } = &**retry;
-        if before.is_some_and(|before| before != digest) {
+        if digest_before.is_some_and(|digest_before| digest_before != digest) {
             let again =
                 if last == request { "again".to_owned() } else { format!("after its request {last}") };
             let detail = format!("{node} applied request {request} of {client} {again}, with {id}.");

@@ -235,11 +235,16 @@ impl Run {
     /// Returns the reason if a command is impossible. The commands before it have then been carried out, and are in the
     /// journal.
     pub fn act(&mut self, commands: &[Command], events: &mut Vec<Event>) -> Result<(), String> {
-        let number = self.origins[..self.done].iter().fold(0, |most, origin| match origin {
-            StepOrigin::Person(number) => most.max(*number),
-            StepOrigin::Scenario(_) => most,
-        });
-        commands.iter().try_for_each(|command| self.execute(command, number + 1, events))
+        let mut last_deed = 0;
+        for origin in &self.origins[..self.done] {
+            if let StepOrigin::Person(number) = origin {
+                last_deed = last_deed.max(*number);
+            }
+        }
+        for command in commands {
+            self.execute(command, last_deed + 1, events)?;
+        }
+        Ok(())
     }
 
     /// Carries out one command of a person; see [`Run::act`].
@@ -329,14 +334,16 @@ impl Run {
 
     /// Removes a person's later actions. The scenario's steps stay.
     pub(crate) fn forget_later_actions(&mut self) {
-        let is_kept = |position: usize| {
-            position < self.done || matches!(self.origins[position], StepOrigin::Scenario(_))
-        };
-        let kept: Vec<usize> = (0..self.steps.len()).filter(|position| is_kept(*position)).collect();
+        let kept: Vec<usize> = (0..self.steps.len())
+            .filter(|&position| {
+                position < self.done || matches!(self.origins[position], StepOrigin::Scenario(_))
+            })
+            .collect();
         if kept.len() < self.steps.len() {
             let steps = kept.iter().map(|position| self.steps[*position].clone()).collect();
             let origins = kept.iter().map(|position| self.origins[*position]).collect();
-            (self.steps, self.origins) = (Arc::new(steps), Arc::new(origins));
+            self.steps = Arc::new(steps);
+            self.origins = Arc::new(origins);
         }
     }
 

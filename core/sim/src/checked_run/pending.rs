@@ -42,7 +42,9 @@ impl PendingSteps {
                     _ => return None,
                 };
                 // A server that accepts another change has finished the one before.
-                self.0.retain(|open| open.node != node || open.kind != kind || kind != StepKind::Members);
+                if kind == StepKind::Members {
+                    self.0.retain(|open| open.node != node || open.kind != StepKind::Members);
+                }
                 self.0.push(PendingStep { kind, node, seq: event.seq, step: step? });
             }
             EventKind::Fact(Fact::RoleChanged { from: RoleName::Leader, .. }) | EventKind::Crash { .. } => {
@@ -50,11 +52,11 @@ impl PendingSteps {
             }
             EventKind::Fact(fact) => {
                 let (kind, why) = refused(node, fact)?;
-                let is_it = |open: &PendingStep| {
-                    let caused = kind != StepKind::Election || event.cause == Some(open.seq);
-                    open.node == node && open.kind == kind && caused
-                };
-                let position = self.0.iter().position(is_it)?;
+                let position = self.0.iter().position(|open| {
+                    // Election timers also run out by themselves, so only a timeout that the step caused counts.
+                    let is_caused = kind != StepKind::Election || event.cause == Some(open.seq);
+                    open.node == node && open.kind == kind && is_caused
+                })?;
                 return Some((self.0.remove(position).step, why));
             }
             _ => {}

@@ -211,13 +211,7 @@ impl Client {
         let setup = self.setup.as_ref()?;
         let every = setup.every;
         let Mix { set, get, cas, delete, append } = setup.mix;
-        let weights = [set, get, cas, delete, append].map(u64::from);
-        let mut drawn = self.rng.below(weights.iter().sum());
-        let kind = weights.iter().position(|weight| {
-            let hit = drawn < *weight;
-            drawn = drawn.saturating_sub(*weight);
-            hit
-        })?;
+        let kind = draw_weighted(&[set, get, cas, delete, append].map(u64::from), &mut self.rng)?;
         let key = key_name(self.rng.below(u64::from(setup.keys.max(1))));
         let op = match kind {
             0 => Op::Set { value: self.fresh_value(), key },
@@ -267,4 +261,16 @@ pub(crate) fn key_name(number: u64) -> Arc<str> {
         Some(key) => Arc::from(*key),
         None => Arc::from(format!("k{number}")),
     }
+}
+
+/// Draws a position with a probability in proportion to its weight. `None` if all weights are 0.
+fn draw_weighted(weights: &[u64], rng: &mut Rng) -> Option<usize> {
+    let mut drawn = rng.below(weights.iter().sum());
+    for (position, &weight) in weights.iter().enumerate() {
+        if drawn < weight {
+            return Some(position);
+        }
+        drawn -= weight;
+    }
+    None
 }

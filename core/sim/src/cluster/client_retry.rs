@@ -16,6 +16,9 @@ const GIVE_UP_AFTER: Micros = Micros::from_millis(10_000);
 /// slow.
 const ATTEMPT_MIN: Micros = Micros::from_millis(500);
 
+/// On a slow network, a client waits for an answer this many times as long as the slowest message takes.
+const ATTEMPT_LATENCIES: u64 = 6;
+
 /// How many hints to a leader a client follows at once. Then it pauses, because two servers may name each other.
 const REDIRECTS_MAX: u32 = 3;
 
@@ -30,10 +33,12 @@ impl World {
         let open = self.client_mut(client).operation.as_mut();
         if let Some(open) = open.filter(|open| waits && open.op == queued.op) {
             // No timer lets the client ask again, so this command does.
-            (open.may_be_done, open.redirects) = (open.may_be_done || open.awaiting, 0);
+            open.may_be_done |= open.awaiting;
+            open.redirects = 0;
             open.once &= queued.once;
             let cause = open.invoked_by;
-            return self.attempt(client, queued.to, cause, events);
+            self.attempt(client, queued.to, cause, events);
+            return;
         }
         self.client_mut(client).queue.push(queued);
         self.begin_next(client, events);
@@ -57,7 +62,8 @@ impl World {
 
     /// Retries an operation after a pause, or after an attempt without an answer.
     pub(super) fn retry(&mut self, client: ClientIndex, events: &mut Vec<Event>) {
-        let (now, nodes) = (self.now, self.servers());
+        let now = self.now;
+        let nodes = self.servers();
         let this = self.client_mut(client);
         this.retry = None;
         let Some(operation) = &mut this.operation else {
@@ -67,9 +73,11 @@ impl World {
         operation.redirects = 0;
         if now >= operation.started_at + GIVE_UP_AFTER {
             let cause = operation.invoked_by;
-            return self.give_up(client, cause, events);
+            self.give_up(client, cause, events);
+            return;
         }
-        let (last, invoked_by) = (operation.to, operation.invoked_by);
+        let last = operation.to;
+        let invoked_by = operation.invoked_by;
         if operation.awaiting {
             this.believed_leader = None;
         }
@@ -94,7 +102,7 @@ impl World {
             return;
         };
         let this = self.client_mut(client);
-        let Some(operation) = this.operation.as_mut().filter(|it| it.request == request) else {
+        let Some(operation) = this.operation.as_mut().filter(|operation| operation.request == request) else {
             return;
         };
         // An answer to an earlier attempt says nothing about the current one.
@@ -163,14 +171,17 @@ impl World {
 
     /// Begins the next requested operation, or one of the client's schedule that is due, unless one is under way.
     fn begin_next(&mut self, client: ClientIndex, events: &mut Vec<Event>) {
-        let (now, nodes, waits) = (self.now, self.servers(), self.waits);
+        let now = self.now;
+        let nodes = self.servers();
+        let waits = self.waits;
         let this = self.client_mut(client);
         if this.operation.is_some() {
             return;
         }
         if !this.queue.is_empty() {
             let queued = this.queue.remove(0);
-            return self.begin(client, queued, events);
+            self.begin(client, queued, events);
+            return;
         }
         if waits || this.next_own_at.is_none_or(|at| at > now) {
             return;
@@ -217,16 +228,20 @@ impl World {
         operation.attempts += 1;
         operation.to = to;
         operation.awaiting = true;
-        let (request, op, once, since) =
-            (operation.request, operation.op.clone(), operation.once, this.since);
-        let payload = NetworkPayload::Request { client: id.clone(), request, op, since };
+        let once = operation.once;
+        let payload = NetworkPayload::Request {
+            client: id.clone(),
+            request: operation.request,
+            op: operation.op.clone(),
+            since: this.since,
+        };
         let origin = EventOrigin { cause: Some(cause), ..EventOrigin::default() };
         self.send(Endpoint::Client(id), Endpoint::Node(to), payload, origin, events);
         let time_limit = if once {
             GIVE_UP_AFTER
         } else {
             let slowest = self.network.default_setup().latency.1;
-            ATTEMPT_MIN.max(Micros(slowest.0.saturating_mul(6)))
+            ATTEMPT_MIN.max(Micros(slowest.0.saturating_mul(ATTEMPT_LATENCIES)))
         };
         self.retry_in(client, time_limit);
     }

@@ -73,7 +73,9 @@ impl Disk {
         if let Some(given) = initial.disks.get(&id) {
             self.hard_state =
                 HardState { current_term: given.term, voted_for: given.voted_for, forgetful: None };
-            initial.entries(id).into_iter().for_each(|entry| self.log.append(entry));
+            for entry in initial.entries(id) {
+                self.log.append(entry);
+            }
         }
     }
 
@@ -213,7 +215,9 @@ impl Disk {
             synced.cause = cause;
             let touches_log =
                 write.snapshot.is_some() || write.truncate_from.is_some() || !write.entries.is_empty();
-            synced.votes.extend(self.take(write).map(|vote| (vote, cause)));
+            if let Some(vote) = self.take(write) {
+                synced.votes.push((vote, cause));
+            }
             if touches_log {
                 synced.log_end = Some((self.log.last(), cause));
             }
@@ -245,7 +249,8 @@ impl Disk {
     pub(super) fn replay_state(&mut self, hard_state: HardState, log: Log, durable: Index) {
         self.lose_pending();
         let entries: Arc<[Entry]> = log.iter_from(durable.next()).cloned().collect();
-        (self.hard_state, self.log) = (hard_state, log);
+        self.hard_state = hard_state;
+        self.log = log;
         if let Some(first) = entries.first() {
             self.log.truncate_from(first.index);
             self.write(

@@ -20,23 +20,24 @@ impl World {
     /// Starts a process on a server that has none.
     pub(super) fn start(&mut self, id: NodeId, cause: Option<u64>, events: &mut Vec<Event>) {
         let mut out = mem::take(&mut self.output);
-        let (setup, now) = (self.setup.clone(), self.now);
+        let setup = self.setup.clone();
+        let now = self.now;
         self.machine_mut(id).start(&setup, now, &mut out);
-        let seen = self.seen(id);
-        self.handle_output(id, seen, cause, &mut out, events);
+        let before = self.commit_and_snapshot(id);
+        self.handle_output(id, before, cause, &mut out, events);
         self.output = out;
     }
 
     /// Passes an input to a node, if its process exists, and carries out the output. `cause` is the event that led to
     /// it.
     pub(super) fn drive(&mut self, id: NodeId, input: Input, cause: Option<u64>, events: &mut Vec<Event>) {
-        let seen = self.seen(id);
+        let before = self.commit_and_snapshot(id);
         let mut out = mem::take(&mut self.output);
         let local = self.machines[id.0 as usize].to_local(self.now);
         if let Some(process) = &mut self.machine_mut(id).process {
             process.node.step(local, input, &mut out);
         }
-        self.handle_output(id, seen, cause, &mut out, events);
+        self.handle_output(id, before, cause, &mut out, events);
         self.output = out;
         self.take_snapshot_if_due(id, cause, events);
     }
@@ -54,18 +55,21 @@ impl World {
         let Some(process) = &mut self.machine_mut(id).process else {
             return;
         };
-        let ask = process.next_request_id();
+        let request_id = process.next_request_id();
         let input = if let Op::Get { .. } = asked.op {
-            process.asked.insert(ask, asked);
             // A leader answers the read itself. A follower asks its leader for the read index.
-            Input::ReadHere(ReadId(ask))
+            Input::ReadHere(ReadId(request_id))
         } else {
             let stamp = session_timeout.map(|timeout| kv::Stamp { now: local, timeout, since: asked.since });
-            let (client, op) = (asked.client.clone(), asked.op.clone());
-            let command = kv::KvCommand { client, request: asked.request, op, stamp };
-            process.asked.insert(ask, asked);
-            Input::Propose(vec![Proposal { id: ProposalId(ask), command: command.encode() }])
+            let command = kv::KvCommand {
+                client: asked.client.clone(),
+                request: asked.request,
+                op: asked.op.clone(),
+                stamp,
+            };
+            Input::Propose(vec![Proposal { id: ProposalId(request_id), command: command.encode() }])
         };
+        process.asked.insert(request_id, asked);
         self.drive(id, input, cause, events);
     }
 
@@ -78,10 +82,11 @@ impl World {
     /// Puts the node's deadline on the event queue, or removes it if the node is paused or crashed, or the world waits.
     pub(super) fn arm_timer(&mut self, id: NodeId) {
         let machine = &self.machines[id.0 as usize];
-        let deadline = machine.node().filter(|_| self.runs(id) && !self.waits).map(|node| node.deadline());
-        let due = deadline
-            .filter(|deadline| *deadline < Micros::MAX)
-            .map(|deadline| machine.to_world(deadline).max(self.now));
+        let deadline = match machine.node() {
+            Some(node) if self.runs(id) && !self.waits => node.deadline(),
+            _ => Micros::MAX,
+        };
+        let due = (deadline < Micros::MAX).then(|| machine.to_world(deadline).max(self.now));
         let armed = machine.timer;
         if armed.map(|slot| slot.at()) == due {
             return;
@@ -99,10 +104,11 @@ impl World {
         machine.sync = None;
         if machine.disk.sync_has_failed() {
             let process = self.machine_mut(id).process.as_mut();
-            return match process.and_then(|process| process.waiting.as_mut()) {
+            match process.and_then(|process| process.waiting.as_mut()) {
                 Some(waiting) => waiting.push(WaitingInput::WriteFailed),
                 None => self.write_fails(id, events),
-            };
+            }
+            return;
         }
         let Some(synced) = machine.disk.finish_sync() else {
             return;
@@ -150,9 +156,10 @@ impl World {
             && let Some(process) = &self.machines[id.0 as usize].process
         {
             let index = process.node.last_applied();
-            let data = match process.node.rules().keeps(Rule::SnapshotCarriesSessions) {
-                true => process.kv.snapshot(),
-                false => process.kv.without_sessions().snapshot(),
+            let data = if process.node.rules().keeps(Rule::SnapshotCarriesSessions) {
+                process.kv.snapshot()
+            } else {
+                process.kv.without_sessions().snapshot()
             };
             self.drive(id, Input::SnapshotTaken { index, data }, cause, events);
         }
@@ -178,9 +185,9 @@ impl World {
         }
     }
 
-    fn seen(&self, id: NodeId) -> BeforeStep {
+    fn commit_and_snapshot(&self, id: NodeId) -> CommitAndSnapshot {
         let node = self.machines[id.0 as usize].node();
-        node.map_or_else(BeforeStep::default, |node| BeforeStep {
+        node.map_or_else(CommitAndSnapshot::default, |node| CommitAndSnapshot {
             commit_index: node.commit_index(),
             snapshot: node.log().snapshot_id(),
         })
@@ -190,7 +197,7 @@ impl World {
     fn handle_output(
         &mut self,
         id: NodeId,
-        before: BeforeStep,
+        before: CommitAndSnapshot,
         cause: Option<u64>,
         out: &mut Output,
         events: &mut Vec<Event>,
@@ -204,7 +211,8 @@ impl World {
         }
         self.begin_sync(id);
         for message in out.messages.drain(..) {
-            let (from, to) = (Endpoint::Node(message.from), Endpoint::Node(message.to));
+            let from = Endpoint::Node(message.from);
+            let to = Endpoint::Node(message.to);
             self.send(from, to, NetworkPayload::Peer(message), origin, events);
         }
         let origin = self.settle_snapshot_and_commit(id, before, origin, out, events);
@@ -240,12 +248,12 @@ impl World {
     fn settle_snapshot_and_commit(
         &mut self,
         id: NodeId,
-        before: BeforeStep,
+        before: CommitAndSnapshot,
         origin: EventOrigin,
         out: &mut Output,
         events: &mut Vec<Event>,
     ) -> EventOrigin {
-        let after = self.seen(id);
+        let after = self.commit_and_snapshot(id);
         let mut origin = origin;
         let taken = (before.snapshot != after.snapshot).then_some((after.snapshot, SnapshotOrigin::Taken));
         let installed = out.restore.take().map(|snapshot| {
@@ -346,7 +354,7 @@ impl World {
 
 /// The parts of a node's state that are compared before and after a step.
 #[derive(Clone, Copy, Default)]
-struct BeforeStep {
+struct CommitAndSnapshot {
     commit_index: Index,
     snapshot: EntryId,
 }
@@ -355,8 +363,8 @@ struct BeforeStep {
 /// [`Rule::SessionsExpireByLog`], the replica's clock replaces that of the log; without
 /// [`Rule::ExpiredRequestRefused`], a client that once had a session is never refused.
 fn restamped(command: &raft::Bytes, now: Micros, rules: &impl Rules) -> Option<raft::Bytes> {
-    let (by_log, refused) =
-        (rules.keeps(Rule::SessionsExpireByLog), rules.keeps(Rule::ExpiredRequestRefused));
+    let by_log = rules.keeps(Rule::SessionsExpireByLog);
+    let refused = rules.keeps(Rule::ExpiredRequestRefused);
     if by_log && refused {
         return None;
     }

@@ -62,7 +62,8 @@ impl World {
             }
             Command::Partition { groups } => self.partition(groups, events),
             Command::Network { from, to, change } => {
-                let (from, to) = (self.find_any(*from)?, self.find_any(*to)?);
+                let from = self.find_any(*from)?;
+                let to = self.find_any(*to)?;
                 self.network.change(from, to, change);
                 let resolved = Command::Network {
                     from: from.map(Target::Node),
@@ -164,9 +165,8 @@ impl World {
             snapshot_index: machine.disk.log().snapshot_id().index,
         };
         let restarted = self.emit(self.on(id, None), kind, events);
-        for HardState { current_term, voted_for, .. } in
-            std::mem::take(&mut self.machine_mut(id).unreported_votes)
-        {
+        let unreported_votes = std::mem::take(&mut self.machine_mut(id).unreported_votes);
+        for HardState { current_term, voted_for, .. } in unreported_votes {
             if let Some(candidate) = voted_for {
                 let kind = EventKind::Vote { candidate, term: current_term };
                 self.emit(self.on(id, Some(restarted)), kind, events);
@@ -232,7 +232,8 @@ impl World {
         }
         let links: Vec<_> = self.network.links().map(|(from, to, _)| (from, to)).collect();
         for (from, to) in links {
-            let (one, other) = (group_of[from.0 as usize], group_of[to.0 as usize]);
+            let one = group_of[from.0 as usize];
+            let other = group_of[to.0 as usize];
             // A node in no group is cut off from all others.
             self.network.set_cut(from, to, one.is_none() || one != other);
         }
@@ -279,6 +280,7 @@ impl World {
         for (position, id) in with_timer.into_iter().enumerate() {
             let machine = &self.machines[id.0 as usize];
             let deadline = match how {
+                // At equal distances from the shortest timeout to the longest, beginning with a random server.
                 TimerMove::Spread => {
                     let step = (first + position as u64) % count;
                     let part = (longest - shortest).0 / (count - 1).max(1) * step;
@@ -321,38 +323,51 @@ impl World {
         if !self.runs(leader) {
             return Err(format!("{leader} leads, but is not running"));
         }
-        let mut count = self.machines.len();
-        let mut resolve = |targets: &[Target], may_be_new: bool| -> Result<Vec<NodeId>, String> {
-            let resolve_one = |target: &Target| match target {
-                Target::Node(id) if may_be_new && id.0 as usize == count && count < MACHINES_MAX => {
-                    count += 1;
-                    Ok(*id)
-                }
-                Target::Node(id) if (id.0 as usize) < count => Ok(*id),
-                target => self.find(*target),
-            };
-            targets.iter().map(resolve_one).collect()
-        };
+        let mut machine_count = self.machines.len();
         let change = MembershipChange {
-            add: resolve(add, true)?,
-            learners: resolve(learners, true)?,
-            remove: resolve(remove, false)?,
+            add: self.find_or_reserve(add, &mut machine_count)?,
+            learners: self.find_or_reserve(learners, &mut machine_count)?,
+            remove: remove
+                .iter()
+                .map(|target| self.find_with_reserved(*target, machine_count))
+                .collect::<Result<_, _>>()?,
         };
-        let named = |ids: &[NodeId]| ids.iter().copied().map(Target::Node).collect();
         let command = Command::Members {
-            add: named(&change.add),
-            remove: named(&change.remove),
-            learners: named(&change.learners),
+            add: targets_of(&change.add),
+            remove: targets_of(&change.remove),
+            learners: targets_of(&change.learners),
         };
         let cause = self.fault(command, Some(leader), events);
-        while self.machines.len() < count {
+        while self.machines.len() < machine_count {
             self.add_machine(cause, events);
         }
-        let ask = self.machine_mut(leader).process.as_mut().map(|process| process.next_request_id());
-        if let Some(ask) = ask {
-            self.drive(leader, Input::ChangeMembership { id: ProposalId(ask), change }, Some(cause), events);
+        if let Some(process) = &mut self.machine_mut(leader).process {
+            let id = ProposalId(process.next_request_id());
+            self.drive(leader, Input::ChangeMembership { id, change }, Some(cause), events);
         }
         Ok(())
+    }
+
+    /// Returns the nodes that these targets stand for. A target with the next unused id reserves a new machine, by
+    /// raising `machine_count`. The caller creates these machines once it knows that the whole command is valid.
+    fn find_or_reserve(&self, targets: &[Target], machine_count: &mut usize) -> Result<Vec<NodeId>, String> {
+        let mut ids = Vec::new();
+        for &target in targets {
+            let next_unused = Target::Node(NodeId(*machine_count as u32));
+            if target == next_unused && *machine_count < MACHINES_MAX {
+                *machine_count += 1;
+            }
+            ids.push(self.find_with_reserved(target, *machine_count)?);
+        }
+        Ok(ids)
+    }
+
+    /// Like `find`, but accepts every id below `machine_count`, even if its machine does not exist yet.
+    fn find_with_reserved(&self, target: Target, machine_count: usize) -> Result<NodeId, String> {
+        match target {
+            Target::Node(id) if (id.0 as usize) < machine_count => Ok(id),
+            _ => self.find(target),
+        }
     }
 
     /// Adds a server with an empty configuration, which waits to be added to the cluster.
@@ -383,19 +398,17 @@ impl World {
         filter: &MessageFilter,
         events: &mut Vec<Event>,
     ) -> Result<(), String> {
-        let resolved = MessageFilter {
-            from: self.find_any(filter.from)?.map(Target::Node),
-            to: self.find_any(filter.to)?.map(Target::Node),
-            ..filter.clone()
-        };
+        let from = self.find_any(filter.from)?;
+        let to = self.find_any(filter.to)?;
+        let resolved =
+            MessageFilter { from: from.map(Target::Node), to: to.map(Target::Node), ..filter.clone() };
         if let Some(message) = filter.id {
             let flight = self.flights.get(&message);
             if !flight.is_some_and(|flight| handling.concerns(flight)) {
                 return Err(format!("message {message} is not under way"));
             }
         }
-        let pattern =
-            Pattern { kind: filter.kind, from: self.find_any(filter.from)?, to: self.find_any(filter.to)? };
+        let pattern = Pattern { kind: filter.kind, from, to };
         let command = match handling {
             Handling::Drop => Command::Drop(resolved),
             Handling::Hold => Command::Hold(resolved),
@@ -441,7 +454,8 @@ impl World {
     }
 
     fn resolve_link(&self, link: LinkTargets) -> Result<(NodeId, NodeId), String> {
-        let (from, to) = (self.find(link.from)?, self.find(link.to)?);
+        let from = self.find(link.from)?;
+        let to = self.find(link.to)?;
         if from == to {
             return Err(format!("{from} has no link to itself"));
         }
@@ -457,24 +471,30 @@ impl World {
     /// # Errors
     /// Returns the reason if there is no such node, for example because there is no leader.
     pub fn find(&self, target: Target) -> Result<NodeId, String> {
-        let running = |roles: &[RoleName]| {
-            self.machines
-                .iter()
-                .filter(|machine| machine.status() == Status::Running)
-                .filter_map(Machine::node)
-                .find(|node| roles.contains(&node.role()))
-                .map(|node| node.id())
-        };
         match target {
             Target::Node(id) => self.machine(id).map(Machine::id).ok_or_else(|| format!("there is no {id}")),
             Target::Leader => self.leader().ok_or_else(|| "there is no leader".to_owned()),
-            Target::Follower => {
-                running(&[RoleName::Follower]).ok_or_else(|| "there is no running follower".to_owned())
-            }
-            Target::Candidate => running(&[RoleName::Candidate, RoleName::PreCandidate])
+            Target::Follower => self
+                .first_running(&[RoleName::Follower])
+                .ok_or_else(|| "there is no running follower".to_owned()),
+            Target::Candidate => self
+                .first_running(&[RoleName::Candidate, RoleName::PreCandidate])
                 .ok_or_else(|| "there is no running candidate".to_owned()),
         }
     }
+
+    fn first_running(&self, roles: &[RoleName]) -> Option<NodeId> {
+        self.machines
+            .iter()
+            .filter(|machine| machine.status() == Status::Running)
+            .filter_map(Machine::node)
+            .find(|node| roles.contains(&node.role()))
+            .map(|node| node.id())
+    }
+}
+
+fn targets_of(ids: &[NodeId]) -> Vec<Target> {
+    ids.iter().copied().map(Target::Node).collect()
 }
 
 fn both_ways((from, to): (NodeId, NodeId), both: bool) -> Vec<(NodeId, NodeId)> {

@@ -116,8 +116,8 @@ impl World {
                 self.flights.remove(message);
             }
             EventKind::Invoke { client, request, op } => {
-                let (request, op, to) = (*request, op.clone(), self.leader().unwrap_or(NodeId(0)));
-                let operation = Operation::begun(request, op, to, event);
+                let to = self.leader().unwrap_or(NodeId(0));
+                let operation = Operation::begun(*request, op.clone(), to, event);
                 self.client_of(client).operation = Some(operation);
             }
             EventKind::Return { client, .. } => self.client_of(client).operation = None,
@@ -143,11 +143,13 @@ impl World {
                 machine.boots += 1;
                 machine.replay_state(
                     nodes,
-                    &found(nodes, *hard_state, *last, *snapshot_index),
+                    &state_after_restart(nodes, *hard_state, *last, *snapshot_index),
                     &kv::KvMachine::new(),
                 );
                 // A node cuts links only for the lifetime of its process.
-                (0..nodes).for_each(|to| self.network.set_cut(id, NodeId(to), false));
+                for to in 0..nodes {
+                    self.network.set_cut(id, NodeId(to), false);
+                }
             }
             EventKind::Crash { .. } => machine.replay_crash(),
             EventKind::Wipe if machine.process.is_none() => {
@@ -200,7 +202,9 @@ impl World {
             Body::InstallSnapshotReply(reply) => reply.match_index,
             _ => return,
         };
-        if let Some(process) = self.machines.get_mut(to.0 as usize).and_then(|it| it.process.as_mut()) {
+        if let Some(machine) = self.machines.get_mut(to.0 as usize)
+            && let Some(process) = &mut machine.process
+        {
             process.node.told_match(*from, *term, match_index);
         }
     }
@@ -232,7 +236,8 @@ impl World {
         self.flights.insert(message, flight);
         if let NetworkPayload::Peer(Message { from, to, body: Body::AppendEntries(append), .. }) = &**payload
             && let Some(last) = append.entries.last()
-            && let Some(process) = self.machines.get_mut(from.0 as usize).and_then(|it| it.process.as_mut())
+            && let Some(machine) = self.machines.get_mut(from.0 as usize)
+            && let Some(process) = &mut machine.process
         {
             process.node.told_sent(*to, InFlight { last: last.index, bytes: 0 });
         }
@@ -240,7 +245,7 @@ impl World {
 }
 
 /// The state of a node that has just started, as far as the restart event contains it.
-fn found(nodes: u32, hard_state: HardState, last: EntryId, snapshot_index: Index) -> Sight {
+fn state_after_restart(nodes: u32, hard_state: HardState, last: EntryId, snapshot_index: Index) -> Sight {
     Sight {
         hard_state,
         role: RoleName::Follower,
@@ -280,13 +285,6 @@ impl Process {
     fn apply_recorded(&mut self, kind: &EventKind, disk: &mut Disk) -> Result<(), String> {
         let node = &mut self.node;
         let id = node.id();
-        let write = |truncate_from, entries| Write {
-            id: WriteId(0),
-            hard_state: None,
-            snapshot: None,
-            truncate_from,
-            entries,
-        };
         match kind {
             EventKind::Fact(fact) => node.told(fact),
             EventKind::Vote { candidate, term } => disk.replay_hard_state(*term, Some(*candidate)),
@@ -297,13 +295,13 @@ impl Process {
                         "the entries that {id} appends do not follow the end of its log, {last}"
                     ));
                 }
-                disk.write(write(None, entries.clone()), None);
+                disk.write(log_write(None, entries.clone()), None);
             }
             EventKind::Truncate { from } => {
                 if !node.told_truncated(*from) {
                     return Err(format!("{id} removes its log from entry {from} on, which is unknown"));
                 }
-                disk.write(write(Some(*from), Arc::from([])), None);
+                disk.write(log_write(Some(*from), Arc::from([])), None);
             }
             EventKind::Sync { last } => {
                 node.told_synced(last.index);
@@ -332,6 +330,11 @@ impl Process {
         }
         Ok(())
     }
+}
+
+/// Returns a write that changes only the log. Recordings have no ids of writes.
+fn log_write(truncate_from: Option<Index>, entries: Arc<[raft::Entry]>) -> Write {
+    Write { id: WriteId(0), hard_state: None, snapshot: None, truncate_from, entries }
 }
 
 /// Returns the operation that reproduces a command's effect on the keys; `None` if it had none or its outcome is

@@ -54,14 +54,14 @@ impl Initial {
     /// Creates the state in which each server has a log with these terms, is in the term of its last entry, and has not
     /// voted. The first log is that of `node-0`.
     pub fn of_terms(logs: &[Vec<u64>]) -> Initial {
-        let disk = |terms: &Vec<u64>| InitialDisk {
-            log: terms.iter().map(|term| InitialEntry { term: Term(*term), set: None }).collect(),
-            term: Term(terms.last().copied().unwrap_or_default()),
-            voted_for: None,
-        };
         let mut disks = BTreeMap::new();
         for (id, terms) in (0..).zip(logs) {
-            disks.insert(NodeId(id), disk(terms));
+            let disk = InitialDisk {
+                log: terms.iter().map(|term| InitialEntry { term: Term(*term), set: None }).collect(),
+                term: Term(terms.last().copied().unwrap_or_default()),
+                voted_for: None,
+            };
+            disks.insert(NodeId(id), disk);
         }
         Initial { disks }
     }
@@ -77,25 +77,40 @@ impl Initial {
     /// No run of Raft reaches such a state: a majority has voted in the term of every entry. From any other state that
     /// keeps the plain rules, Raft keeps all its properties, because every new entry is later than all given ones.
     pub fn term_without_election(&self, nodes: u32) -> Option<(Term, NodeId)> {
-        let (latest, holder) =
-            self.disks.iter().rev().map(|(id, disk)| (disk.last().term, *id)).max_by_key(|it| it.0)?;
-        let may_campaign = |id: NodeId| self.disks.get(&id).map_or(Term::ZERO, |disk| disk.term) < latest;
-        let refuses = |disk: &&InitialDisk| {
-            disk.term > latest || (disk.term == latest && disk.voted_for.is_some_and(|id| !may_campaign(id)))
-        };
-        let voters = (nodes as usize).saturating_sub(self.disks.values().filter(refuses).count());
-        (voters > nodes as usize / 2 && (0..nodes).map(NodeId).any(may_campaign)).then_some((latest, holder))
+        // Of several logs that end with the latest term, this takes the first.
+        let (&holder, disk) = self.disks.iter().rev().max_by_key(|(_, disk)| disk.last().term)?;
+        let latest = disk.last().term;
+        let refusals = self.disks.values().filter(|disk| self.refuses_votes_in(disk, latest)).count();
+        let voters = (nodes as usize).saturating_sub(refusals);
+        let has_candidate = (0..nodes).any(|id| self.may_campaign_in(NodeId(id), latest));
+        (voters > nodes as usize / 2 && has_candidate).then_some((latest, holder))
+    }
+
+    /// Whether a server can still become a candidate of this term, which it must not have reached yet.
+    fn may_campaign_in(&self, id: NodeId, term: Term) -> bool {
+        self.disks.get(&id).map_or(Term::ZERO, |disk| disk.term) < term
+    }
+
+    /// Whether the server with this disk refuses everybody who can still become a candidate of this term.
+    fn refuses_votes_in(&self, disk: &InitialDisk, term: Term) -> bool {
+        disk.term > term
+            || (disk.term == term && disk.voted_for.is_some_and(|id| !self.may_campaign_in(id, term)))
     }
 
     /// Returns the log of a server, with its commands.
     #[doc(hidden)] // For the page only; not promised.
     pub fn entries(&self, node: NodeId) -> Vec<Entry> {
-        let entry = |(id, (key, value)): (EntryId, _)| {
+        let mut entries = Vec::new();
+        for (id, (key, value)) in self.writes(node) {
             let client = ClientId::new(Initial::CLIENT);
             let command = KvCommand { client, request: id.index.0, op: Op::Set { key, value }, stamp: None };
-            Entry { term: id.term, index: id.index, payload: Payload::Command(command.encode()) }
-        };
-        self.writes(node).map(entry).collect()
+            entries.push(Entry {
+                term: id.term,
+                index: id.index,
+                payload: Payload::Command(command.encode()),
+            });
+        }
+        entries
     }
 
     /// Returns the entries of a server, each with the key and the value that it sets.

@@ -210,9 +210,8 @@ impl Machine {
     pub(super) fn reseed(&mut self, seed: u64) {
         self.seed = seed;
         self.disk.reseed(seed, self.id);
-        let (id, boots) = (self.id, self.boots);
         if let Some(process) = &mut self.process {
-            process.node.reseed(election_seed(seed, id, boots - 1));
+            process.node.reseed(election_seed(seed, self.id, self.boots - 1));
         }
     }
 
@@ -231,7 +230,7 @@ impl Machine {
             session_timeout: _,
         } = setup.config;
         // A server that joins later begins with an empty configuration, and waits to be added.
-        let born = if self.id.0 < setup.nodes {
+        let first_configuration = if self.id.0 < setup.nodes {
             Configuration::of_size(setup.nodes)
         } else {
             Configuration::new([])
@@ -252,7 +251,7 @@ impl Machine {
             seed: election_seed(self.seed, self.id, self.boots),
             facts: true,
             lost_disk: self.lost_disk(),
-            ..Config::new(self.id, born)
+            ..Config::new(self.id, first_configuration)
         };
         self.boots += 1;
         let rules = Switchable::without(setup.without.iter().copied());
@@ -269,9 +268,10 @@ impl Machine {
         let survivors = self.disk.keep_unsynced_prefix();
         let lost = self.disk.first_unsynced();
         self.disk.lose_pending();
-        let (term, waiting) = (process.node.current_term(), process.waiting.unwrap_or_default());
-        for waiting in &waiting {
-            if let WaitingInput::Synced(synced) = waiting {
+        let term = process.node.current_term();
+        let waiting = process.waiting.unwrap_or_default();
+        for input in &waiting {
+            if let WaitingInput::Synced(synced) = input {
                 self.unreported_votes.extend(synced.votes.iter().map(|(vote, _)| *vote));
             }
         }

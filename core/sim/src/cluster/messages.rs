@@ -47,7 +47,7 @@ impl World {
         origin: EventOrigin,
         events: &mut Vec<Event>,
     ) {
-        let way = self.network.draw(&from, &to);
+        let delivery = self.network.draw(&from, &to);
         let now = self.now;
         let flight = Flight {
             id: 0,
@@ -56,16 +56,16 @@ impl World {
             bytes: payload.bytes(),
             payload: Arc::new(payload),
             sent_at: now,
-            arrives_at: now + way.latency,
-            lost: way.lost_after.map(|(span, why)| (now + span, why)),
+            arrives_at: now + delivery.latency,
+            lost: delivery.lost_after.map(|(span, why)| (now + span, why)),
             held_at: None,
             waiting: false,
             sent_by: 0,
-            copy_latency: way.copy_latency,
+            copy_latency: delivery.copy_latency,
             slot: None,
         };
         let message = self.launch(flight, origin, events);
-        if way.is_doubled {
+        if delivery.is_doubled {
             self.duplicate(message, origin, events);
         }
         let handling = self.next_rule(message);
@@ -99,10 +99,12 @@ impl World {
         flight.slot = None;
         if let Some((_, why)) = flight.lost {
             let cause = flight.sent_by;
-            return self.drop_flight(message, why, Some(cause), events);
+            self.drop_flight(message, why, Some(cause), events);
+            return;
         }
         let Endpoint::Node(to) = flight.to else {
-            return self.deliver(message, events);
+            self.deliver(message, events);
+            return;
         };
         match self.machine_mut(to).status() {
             Status::Running => self.deliver(message, events),
@@ -133,8 +135,12 @@ impl World {
                 self.drive(*to, Input::Message(message.clone()), Some(delivered), events);
             }
             (NetworkPayload::Request { client, request, op, since }, _, Endpoint::Node(to)) => {
-                let (client, op) = (client.clone(), op.clone());
-                let asked = RequestInProgress { client, request: *request, op, since: *since };
+                let asked = RequestInProgress {
+                    client: client.clone(),
+                    request: *request,
+                    op: op.clone(),
+                    since: *since,
+                };
                 self.ask(*to, asked, Some(delivered), events);
             }
             (
@@ -193,14 +199,14 @@ impl World {
         let mut left = count - matching.len() as u32;
         if handling == Handling::Release {
             // Releasing also cancels earlier commands to hold messages that are not sent yet.
-            for order in &mut self.message_rules {
-                if order.handling == Handling::Hold && order.pattern == pattern {
-                    let spared = order.left.min(left);
-                    order.left -= spared;
-                    left -= spared;
+            for rule in &mut self.message_rules {
+                if rule.handling == Handling::Hold && rule.pattern == pattern {
+                    let cancelled = rule.left.min(left);
+                    rule.left -= cancelled;
+                    left -= cancelled;
                 }
             }
-            self.message_rules.retain(|order| order.left > 0);
+            self.message_rules.retain(|rule| rule.left > 0);
         } else if left > 0 {
             self.message_rules.push(MessageRule { handling, pattern, left });
         }
@@ -326,11 +332,11 @@ impl World {
     /// Takes what the oldest matching order does to this message.
     fn next_rule(&mut self, message: u64) -> Option<Handling> {
         let flight = self.flights.get(&message)?;
-        let position = self.message_rules.iter().position(|order| order.pattern.matches(flight))?;
-        let order = &mut self.message_rules[position];
-        let handling = order.handling;
-        order.left -= 1;
-        if order.left == 0 {
+        let position = self.message_rules.iter().position(|rule| rule.pattern.matches(flight))?;
+        let rule = &mut self.message_rules[position];
+        let handling = rule.handling;
+        rule.left -= 1;
+        if rule.left == 0 {
             self.message_rules.remove(position);
         }
         Some(handling)
@@ -351,11 +357,8 @@ impl Handling {
 
 impl Pattern {
     fn matches(&self, flight: &Flight) -> bool {
-        let is = |wanted: Option<NodeId>, end: &Endpoint| {
-            wanted.is_none_or(|wanted| *end == Endpoint::Node(wanted))
-        };
         self.kind.is_none_or(|kind| kind == flight.payload.kind())
-            && is(self.from, &flight.from)
-            && is(self.to, &flight.to)
+            && self.from.is_none_or(|from| flight.from == Endpoint::Node(from))
+            && self.to.is_none_or(|to| flight.to == Endpoint::Node(to))
     }
 }

@@ -90,10 +90,13 @@ impl Flight {
     }
 
     /// Delays the arrival by `by`. The message continues from its current position, more slowly.
+    ///
+    /// The position is the share of the time from `sent_at` to `arrives_at` that has passed. To keep it, `sent_at` moves
+    /// back: if the rest of the way takes twice as long, so must the part that is done.
     pub(super) fn slow_down(&mut self, now: Micros, by: Micros) {
         let here = self.held_at.unwrap_or(now).max(self.sent_at).min(self.arrives_at);
-        let (done, rest) = (here - self.sent_at, (self.arrives_at - here).0.max(1));
-        // The progress so far stays the same.
+        let done = here - self.sent_at;
+        let rest = (self.arrives_at - here).0.max(1);
         let slowed = done.0.saturating_mul(rest + by.0) / rest;
         self.sent_at = Micros(here.0.saturating_sub(slowed));
         self.arrives_at += by;
@@ -173,17 +176,22 @@ pub(super) struct Delivery {
 impl Network {
     /// A network in which all links have the same settings and none is cut.
     pub(super) fn new(seed: u64, nodes: u32, setup: &NetworkSetup) -> Network {
-        let (links, default, clients) = (Vec::new(), setup.clone(), BTreeMap::new());
-        let mut network = Network { seed, nodes: 0, links, default, clients };
-        (0..nodes).for_each(|_| network.add_node());
+        let mut network =
+            Network { seed, nodes: 0, links: Vec::new(), default: setup.clone(), clients: BTreeMap::new() };
+        for _ in 0..nodes {
+            network.add_node();
+        }
         network
     }
 
     /// Adds a server. Its links have the settings of the whole network.
     pub(super) fn add_node(&mut self) {
-        let (seed, before, nodes) = (self.seed, self.nodes, self.nodes + 1);
+        let seed = self.seed;
+        let before = self.nodes;
+        let nodes = self.nodes + 1;
         let NetworkSetup { latency, loss, duplicate } = self.default;
         let link = Link { cut: false, latency, loss, duplicate };
+        // The links are a square table, stored row by row. It is built again, with one more row and column.
         let mut known = std::mem::take(&mut self.links).into_iter();
         for from in 0..nodes {
             for to in 0..nodes {
@@ -205,7 +213,8 @@ impl Network {
         self.seed = seed;
         let nodes = self.nodes;
         for (lane_index, lane) in self.links.iter_mut().enumerate() {
-            let (from, to) = (NodeId(lane_index as u32 / nodes), NodeId(lane_index as u32 % nodes));
+            let from = NodeId(lane_index as u32 / nodes);
+            let to = NodeId(lane_index as u32 % nodes);
             lane.streams = Streams::new(|purpose| random_streams::link(seed, purpose, from, to));
         }
         for (client, connection) in &mut self.clients {
@@ -227,7 +236,8 @@ impl Network {
     pub fn links(&self) -> impl Iterator<Item = (NodeId, NodeId, &Link)> {
         self.links.iter().enumerate().filter_map(|(lane_index, lane)| {
             let lane_index = lane_index as u32;
-            let (from, to) = (NodeId(lane_index / self.nodes), NodeId(lane_index % self.nodes));
+            let from = NodeId(lane_index / self.nodes);
+            let to = NodeId(lane_index % self.nodes);
             (from != to).then_some((from, to, &lane.link))
         })
     }
@@ -352,7 +362,9 @@ impl Streams {
         // At least a microsecond, so that simulated time always advances.
         let latency = self.latency.span(link.latency.0, link.latency.1).max(Micros(1));
         let is_lost = self.loss.chance(link.loss);
-        let lost_part = Micros(latency.0.saturating_mul(self.loss.between(300, 700)) / 1_000);
+        // A lost message ends somewhere in the middle of its way.
+        let lost_at_permille = self.loss.between(300, 700);
+        let lost_part = Micros(latency.0.saturating_mul(lost_at_permille) / 1_000);
         let is_doubled = self.duplication.chance(link.duplicate);
         let copy = self.duplication.span(link.latency.0, link.latency.1).max(Micros(1));
         Delivery {

@@ -26,8 +26,14 @@ pub struct Record {
 impl Record {
     /// An empty record of this many nodes.
     pub fn new(nodes: u32) -> Record {
-        let (events, arrivals) = (SharedMap::default(), SharedMap::default());
-        Record { nodes, names: None, events, arrivals, next: 0, until: Micros::ZERO }
+        Record {
+            nodes,
+            names: None,
+            events: SharedMap::default(),
+            arrivals: SharedMap::default(),
+            next: 0,
+            until: Micros::ZERO,
+        }
     }
 
     /// An empty record of another program, of which only the messages are known. Its servers have these names. No check
@@ -82,7 +88,8 @@ impl Record {
             self.arrivals.insert(message, at);
         }
         self.events.insert(self.next, Event { seq: self.next, at, ..event });
-        (self.next, self.until) = (self.next + 1, at);
+        self.next += 1;
+        self.until = at;
     }
 
     /// Removes the events before this one.

@@ -75,7 +75,8 @@ impl World {
         if let Some(flight) = self.flights.get_mut(&message).filter(|flight| flight.lost.is_none()) {
             // Half-way, so that a viewer sees on which link it waits.
             let half = Micros((flight.arrives_at - now).0 / 2);
-            (flight.sent_at, flight.arrives_at) = (now - half, flight.arrives_at - half);
+            flight.sent_at = now - half;
+            flight.arrives_at = flight.arrives_at - half;
             self.hold(message);
         }
     }
@@ -89,7 +90,9 @@ impl World {
     }
 
     fn arm_all_timers(&mut self, events: &mut Vec<Event>) {
-        (0..self.machines.len() as u32).for_each(|id| self.arm_timer(NodeId(id)));
+        for id in 0..self.machines.len() as u32 {
+            self.arm_timer(NodeId(id));
+        }
         self.arm_clients(events);
     }
 }

@@ -300,8 +300,12 @@ impl World {
         self.seed = seed;
         self.timers = random_streams::world(seed, StreamPurpose::Timers);
         self.network.reseed(seed);
-        self.machines.iter_mut().for_each(|machine| machine.reseed(seed));
-        self.clients.iter_mut().for_each(|client| client.reseed(seed));
+        for machine in &mut self.machines {
+            machine.reseed(seed);
+        }
+        for client in &mut self.clients {
+            client.reseed(seed);
+        }
     }
 
     pub(super) fn add_client(&mut self, client: Client) -> ClientIndex {

@@ -4,7 +4,9 @@
 /// and so does each server of `initial`.
 pub(crate) fn spread(json: &str) -> String {
     let mut out = String::with_capacity(json.len() * 2);
-    let (mut depth, mut in_string, mut escaped) = (0, false, false);
+    let mut depth = 0;
+    let mut in_string = false;
+    let mut escaped = false;
     // Whether each object of the open list or object at depth 2 gets a line.
     let mut has_lines = false;
     let mut chars = json.chars().peekable();
@@ -27,21 +29,27 @@ pub(crate) fn spread(json: &str) -> String {
                 if depth == 2 {
                     has_lines = (char == '[' && next == Some('{')) || out.ends_with("\"initial\": {");
                 }
-                match depth {
-                    _ if matches!(next, Some('}' | ']')) => {}
-                    1 => out.push_str("\n  "),
-                    2 if has_lines => out.push_str("\n    "),
-                    _ if char == '{' => out.push(' '),
-                    _ => {}
+                let is_empty = matches!(next, Some('}' | ']'));
+                if !is_empty {
+                    if depth == 1 {
+                        out.push_str("\n  ");
+                    } else if depth == 2 && has_lines {
+                        out.push_str("\n    ");
+                    } else if char == '{' {
+                        out.push(' ');
+                    }
                 }
             }
             '}' | ']' => {
-                match depth {
-                    _ if out.ends_with(['{', '[']) => {}
-                    1 => out.push('\n'),
-                    2 if has_lines => out.push_str("\n  "),
-                    _ if char == '}' => out.push(' '),
-                    _ => {}
+                let is_empty = out.ends_with(['{', '[']);
+                if !is_empty {
+                    if depth == 1 {
+                        out.push('\n');
+                    } else if depth == 2 && has_lines {
+                        out.push_str("\n  ");
+                    } else if char == '}' {
+                        out.push(' ');
+                    }
                 }
                 depth -= 1;
                 out.push(char);

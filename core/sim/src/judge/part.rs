@@ -78,15 +78,16 @@ impl CheckPart {
         if self.truth.is_settled {
             return;
         }
-        let (truth, since) = self.look(check, view);
+        let (truth, since) = self.evaluate(check, view);
         if truth != self.truth {
-            (self.truth, self.since) = (truth, since);
+            self.truth = truth;
+            self.since = since;
         }
         self.is_new = false;
     }
 
     /// Returns whether the check is true now, and the moment since when, in case that has changed.
-    fn look(&mut self, check: &Check, view: &Evidence<'_>) -> (Truth, Micros) {
+    fn evaluate(&mut self, check: &Check, view: &Evidence<'_>) -> (Truth, Micros) {
         match check {
             Check::Event(wanted) => {
                 let happened = view.events.iter().any(|event| is_like(wanted, event));
@@ -119,8 +120,8 @@ impl CheckPart {
                 let true_since = parts.iter().filter(|part| part.holds()).map(CheckPart::since).min();
                 (truth, true_since.unwrap_or(view.at))
             }
-            Check::Then(list) => self.look_at_sequence(list, view),
-            Check::While { guard, check } => self.look_within(guard, check, view),
+            Check::Then(list) => self.evaluate_sequence(list, view),
+            Check::While { guard, check } => self.evaluate_while(guard, check, view),
             // To look for an entry in all logs takes long, and is useless while no log changes.
             Check::Entry(_) if !self.is_new && !view.events.iter().any(changes_a_log) => {
                 (self.truth, self.since)
@@ -133,8 +134,11 @@ impl CheckPart {
         }
     }
 
-    fn look_at_sequence(&mut self, list: &[Check], view: &Evidence<'_>) -> (Truth, Micros) {
-        let (mut view, mut began) = (*view, self.began);
+    /// Judges checks that must hold one after another. Each begins when the one before it holds, so only the last one
+    /// that has begun needs an update.
+    fn evaluate_sequence(&mut self, list: &[Check], view: &Evidence<'_>) -> (Truth, Micros) {
+        let mut view = *view;
+        let mut began = self.began;
         for (position, check) in list.iter().enumerate() {
             if position == self.parts.len() {
                 self.parts.push(CheckPart::new(began));
@@ -154,29 +158,33 @@ impl CheckPart {
         (Truth::FOREVER, began)
     }
 
-    fn look_within(&mut self, guard: &Check, check: &Check, view: &Evidence<'_>) -> (Truth, Micros) {
+    /// Judges a check that must become true while a guard holds. Whenever the guard begins to hold, the check starts anew.
+    ///
+    /// For example, "500 ms pass while there is a leader" counts again from 0 after each time without a leader.
+    fn evaluate_while(&mut self, guard: &Check, check: &Check, view: &Evidence<'_>) -> (Truth, Micros) {
         let mut view = *view;
         if self.parts.is_empty() {
             self.parts = vec![CheckPart::new(self.began); 2];
         }
-        let [guarding, within] = &mut self.parts[..] else { return (Truth::default(), view.at) };
-        let mut goes_on = guarding.holds();
-        guarding.update(guard, &view);
-        if guarding.is_settled() && !guarding.holds() {
-            *guarding = CheckPart::new(view.at);
+        let [guard_part, check_part] = &mut self.parts[..] else { return (Truth::default(), view.at) };
+        let mut guard_held_before = guard_part.holds();
+        guard_part.update(guard, &view);
+        if guard_part.is_settled() && !guard_part.holds() {
+            // This guard can never hold again, so a new one begins after the events that ended it.
+            *guard_part = CheckPart::new(view.at);
             view.events = &[];
-            guarding.update(guard, &view);
-            goes_on = false;
+            guard_part.update(guard, &view);
+            guard_held_before = false;
         }
-        if !guarding.holds() {
+        if !guard_part.holds() {
             return (Truth::default(), view.at);
         }
-        if !goes_on {
-            *within = CheckPart::new(guarding.since);
+        if !guard_held_before {
+            *check_part = CheckPart::new(guard_part.since);
             view.events = &[];
         }
-        within.update(check, &view);
-        (Truth::once(within.holds()), within.since)
+        check_part.update(check, &view);
+        (Truth::once(check_part.holds()), check_part.since)
     }
 
     /// Shows the parts of a part everything that there is to see.

@@ -48,6 +48,13 @@ pub enum DecodeError {
     Order,
 }
 
+// The tags of operations.
+const GET: u8 = 0;
+const SET: u8 = 1;
+const DELETE: u8 = 2;
+const CAS: u8 = 3;
+const APPEND: u8 = 4;
+
 impl KvCommand {
     /// Returns the bytes of this command for the log.
     pub fn encode(&self) -> Bytes {
@@ -55,11 +62,11 @@ impl KvCommand {
         writer.text(&self.client.0);
         writer.number(self.request);
         let tag = match &self.op {
-            Op::Get { .. } => 0,
-            Op::Set { .. } => 1,
-            Op::Delete { .. } => 2,
-            Op::Cas { .. } => 3,
-            Op::Append { .. } => 4,
+            Op::Get { .. } => GET,
+            Op::Set { .. } => SET,
+            Op::Delete { .. } => DELETE,
+            Op::Cas { .. } => CAS,
+            Op::Append { .. } => APPEND,
         };
         match self.stamp {
             None => writer.tag(tag),
@@ -99,11 +106,11 @@ impl KvCommand {
             }),
         };
         let op = match tag & !STAMPED {
-            0 => Op::Get { key: reader.text()? },
-            1 => Op::Set { key: reader.text()?, value: reader.text()? },
-            2 => Op::Delete { key: reader.text()? },
-            3 => Op::Cas { key: reader.text()?, expected: reader.optional_text()?, value: reader.text()? },
-            4 => Op::Append { key: reader.text()?, value: reader.text()? },
+            GET => Op::Get { key: reader.text()? },
+            SET => Op::Set { key: reader.text()?, value: reader.text()? },
+            DELETE => Op::Delete { key: reader.text()? },
+            CAS => Op::Cas { key: reader.text()?, expected: reader.optional_text()?, value: reader.text()? },
+            APPEND => Op::Append { key: reader.text()?, value: reader.text()? },
             _ => return Err(DecodeError::Tag { of: "operation", tag }),
         };
         reader.finish()?;
@@ -202,6 +209,8 @@ impl<'a> CommandReader<'a> {
         Ok(*first)
     }
 
+    /// Reads a number in its shortest LEB128 form: seven bits in each byte, the lowest first. The high bit of a byte says
+    /// that another follows.
     pub(super) fn number(&mut self) -> Result<u64, DecodeError> {
         let mut number = 0u64;
         for shift in (0..64).step_by(7) {

@@ -139,7 +139,9 @@ impl KvMachine {
         }
         if self.time > Micros::ZERO {
             writer.number(self.time.0);
-            self.sessions.values().for_each(|session| writer.number(session.used_at.0));
+            for session in self.sessions.values() {
+                writer.number(session.used_at.0);
+            }
         }
         writer.into_bytes()
     }

@@ -98,14 +98,15 @@ impl EventLike {
 /// Adds a mistake if this is neither a node nor a list of nodes.
 fn nodes(field: &Field<'_>, bounds: &Bounds) {
     let names = field.value.as_array().map_or(std::slice::from_ref(field.value), Vec::as_slice);
-    let is_node = |name: &Value| {
-        let id = name.as_str().and_then(|name| name.parse::<NodeId>().ok());
-        id.is_some_and(|id| id.0 < bounds.nodes)
-    };
-    if !names.iter().all(is_node) {
+    if !names.iter().all(|name| is_node(name, bounds)) {
         let last = NodeId(bounds.nodes - 1);
         field.wrong_type::<()>(&format!("nodes from {} to {last}", NodeId(0)));
     }
+}
+
+fn is_node(name: &Value, bounds: &Bounds) -> bool {
+    let id = name.as_str().and_then(|name| name.parse::<NodeId>().ok());
+    id.is_some_and(|id| id.0 < bounds.nodes)
 }
 
 fn fits(wanted: &Value, field: &Value) -> bool {

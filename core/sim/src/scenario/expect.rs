@@ -8,6 +8,7 @@ use super::EventLike;
 use crate::cluster::{Machine, Status, Target, World};
 use crate::json::{Millis, some_millis};
 use crate::kv;
+use crate::servers::log_of;
 use crate::text::Quoted;
 
 /// Conditions that must be true at one moment of a run.
@@ -381,17 +382,17 @@ impl EntryIs {
         if parts.is_empty() { what } else { format!("{what} of {}", parts.join(", ")) }
     }
 
-    /// The number of logs that have it.
+    /// The number of logs that have such an entry.
     fn logs(&self, world: &World) -> u64 {
-        let has_it = |log: &Log| {
-            let first = self.index.unwrap_or(log.first_index());
-            let entries =
-                log.iter_from(first).take_while(|entry| self.index.is_none_or(|it| it == entry.index));
-            entries.filter(|entry| self.is(entry.term, &entry.payload)).count() as u64 >= self.times
-        };
-        let machines = world.machines().iter();
-        machines.filter(|machine| has_it(machine.node().map_or(machine.disk().log(), Node::log))).count()
-            as u64
+        world.machines().iter().filter(|machine| self.is_in(log_of(machine))).count() as u64
+    }
+
+    /// Whether this log has such an entry at least `times` times.
+    fn is_in(&self, log: &Log) -> bool {
+        let first = self.index.unwrap_or(log.first_index());
+        let entries =
+            log.iter_from(first).take_while(|entry| self.index.is_none_or(|index| index == entry.index));
+        entries.filter(|entry| self.is(entry.term, &entry.payload)).count() as u64 >= self.times
     }
 
     fn is(&self, term: Term, payload: &Payload) -> bool {
@@ -404,7 +405,7 @@ impl EntryIs {
         let Payload::Command(bytes) = payload else { return false };
         let Ok(kv::KvCommand { op, .. }) = kv::KvCommand::decode(bytes) else { return false };
         self.key.as_ref().is_none_or(|key| **key == **op.key())
-            && self.value.as_ref().is_none_or(|value| op.value().is_some_and(|it| **it == **value))
+            && self.value.as_ref().is_none_or(|wanted| op.value().is_some_and(|value| **value == **wanted))
     }
 }
 

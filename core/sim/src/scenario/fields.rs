@@ -78,7 +78,10 @@ pub fn file<T>(value: &Value, version: u64, read: fn(&Object<'_>) -> Option<T>) 
         read(&object)
     });
     let mistakes = mistakes.into_inner();
-    whole.filter(|_| mistakes.0.is_empty()).ok_or(mistakes)
+    match whole {
+        Some(whole) if mistakes.0.is_empty() => Ok(whole),
+        _ => Err(mistakes),
+    }
 }
 
 /// A JSON value and its position, or a field that is missing. Reading a missing field gives `None`, and is no mistake.
@@ -122,8 +125,12 @@ impl<'v> Field<'v> {
         if items.len() > max {
             return self.wrong(format!("{} items, at most {max} are allowed", items.len()));
         }
-        let found = |(number, value)| Field { path: format!("{}[{number}]", self.path), value, ..*self };
-        Some(items.iter().enumerate().map(found).collect())
+        let fields = items.iter().enumerate().map(|(number, value)| Field {
+            path: format!("{}[{number}]", self.path),
+            value,
+            ..*self
+        });
+        Some(fields.collect())
     }
 
     /// Reads a list that must not be empty, and leaves out the items with mistakes.
@@ -179,7 +186,8 @@ impl<'v> Field<'v> {
 
     /// Reads a whole number in this range.
     pub fn whole(&self, range: RangeInclusive<u64>) -> Option<u64> {
-        let (low, high) = (range.start(), range.end());
+        let low = range.start();
+        let high = range.end();
         let expected = if *high == u64::MAX {
             format!("a whole number from {low}")
         } else {
@@ -208,8 +216,8 @@ impl<'v> Field<'v> {
         let [low, high] = ends.as_slice() else {
             return self.wrong("expected two numbers, [min, max]");
         };
-        let (low, high) = (low.millis(limits), high.millis(limits));
-        let (low, high) = (low?, high?);
+        // Both ends are read before either fails, so that both mistakes are reported.
+        let (low, high) = low.millis(limits).zip(high.millis(limits))?;
         if low > high {
             return self.wrong("the minimum is above the maximum");
         }

@@ -13,6 +13,8 @@
 //! The program has this module instead of a crate, because it is short and limits its output while it reads, and
 //! because today's links must still be readable in ten years.
 
+use std::ops::Range;
+
 use data_encoding::BASE64URL_NOPAD;
 
 use super::{Mistakes, Scenario, limits};
@@ -33,6 +35,8 @@ const MATCH_BYTES_MIN: usize = 4;
 const TRIES: usize = 32;
 /// Number of bits in the hashes by which earlier occurrences are found.
 const HASH_BITS: u32 = 12;
+/// 2^32 divided by the golden ratio, rounded to a prime: the usual factor of a multiplicative hash.
+const HASH_FACTOR: u32 = 0x9e37_79b1;
 
 /// The dictionary of version 1. If it changes, all existing links become unreadable.
 const DICTIONARY: &str = concat!(
@@ -144,8 +148,9 @@ fn encode_with_checksum(pieces: &[u8]) -> String {
 fn bytes_of(letters: &str) -> Result<Vec<u8>, LinkFault> {
     BASE64URL_NOPAD.decode(letters.as_bytes()).map_err(|_| {
         // The decoder reports a wrong length before a wrong letter, but the letter tells the reader more.
-        let is_foreign = |letter: &char| !letter.is_ascii_alphanumeric() && !matches!(letter, '-' | '_');
-        letters.chars().find(is_foreign).map_or(LinkFault::Damaged, LinkFault::Letter)
+        let foreign =
+            letters.chars().find(|letter| !letter.is_ascii_alphanumeric() && !matches!(letter, '-' | '_'));
+        foreign.map_or(LinkFault::Damaged, LinkFault::Letter)
     })
 }
 
@@ -153,53 +158,82 @@ fn checksum(pieces: &[u8]) -> [u8; 4] {
     (Fnv1a::default().bytes(pieces).finish() as u32).to_le_bytes()
 }
 
+/// Compresses a text in the manner of LZ77: wherever it repeats earlier bytes, a reference to them takes its place.
 fn compress(text: &[u8]) -> Vec<u8> {
     let bytes = [DICTIONARY.as_bytes(), text].concat();
-    // For each hash, its last position. For each position, the previous one with the same hash.
-    let mut last = vec![0_usize; 1 << HASH_BITS];
-    let mut before = vec![0_usize; bytes.len()];
-    let hash = |at: usize| {
-        let word =
-            bytes[at..at + MATCH_BYTES_MIN].iter().fold(0_u32, |word, byte| word << 8 | u32::from(*byte));
-        (word.wrapping_mul(0x9e37_79b1) >> (32 - HASH_BITS)) as usize
-    };
+    let mut earlier = Occurrences::new(&bytes);
+    earlier.add(0..DICTIONARY.len());
     let mut pieces = Vec::new();
-    let (mut at, mut plain_from) = (0, DICTIONARY.len());
+    let mut at = DICTIONARY.len();
+    // The bytes from here up to `at` repeat nothing, and are not written yet.
+    let mut plain_from = at;
     while at + MATCH_BYTES_MIN <= bytes.len() {
-        let mut best = (0, 0);
-        if at >= DICTIONARY.len() {
-            // Positions are stored plus 1, so that 0 means none.
-            let mut candidate = last[hash(at)];
-            for _ in 0..TRIES {
-                let Some(start) = candidate.checked_sub(1) else { break };
-                let length =
-                    bytes[at..].iter().zip(&bytes[start..]).take_while(|(here, there)| here == there).count();
-                if length > best.0 {
-                    best = (length, at - start);
-                }
-                candidate = before[start];
-            }
-        }
-        let (length, distance) = best;
-        let end = if length >= MATCH_BYTES_MIN {
+        let (length, distance) = earlier.longest_match(at);
+        if length >= MATCH_BYTES_MIN {
             put_plain(&mut pieces, &bytes[plain_from..at]);
             put_number(&mut pieces, (length - MATCH_BYTES_MIN) << 1 | 1);
             put_number(&mut pieces, distance);
-            plain_from = at + length;
-            plain_from
+            earlier.add(at..at + length);
+            at += length;
+            plain_from = at;
         } else {
-            at + 1
-        };
-        while at < end {
-            if at + MATCH_BYTES_MIN <= bytes.len() {
-                let slot = &mut last[hash(at)];
-                (before[at], *slot) = (*slot, at + 1);
-            }
+            earlier.add(at..at + 1);
             at += 1;
         }
     }
     put_plain(&mut pieces, &bytes[plain_from..]);
     pieces
+}
+
+/// Positions in a text, by the hash of the `MATCH_BYTES_MIN` bytes that begin there. Positions are stored plus 1, so that
+/// 0 means none.
+struct Occurrences<'a> {
+    bytes: &'a [u8],
+    /// For each hash, its last position.
+    last: Vec<usize>,
+    /// For each position, the previous one with the same hash.
+    previous: Vec<usize>,
+}
+
+impl<'a> Occurrences<'a> {
+    fn new(bytes: &'a [u8]) -> Occurrences<'a> {
+        Occurrences { bytes, last: vec![0; 1 << HASH_BITS], previous: vec![0; bytes.len()] }
+    }
+
+    fn add(&mut self, positions: Range<usize>) {
+        for at in positions {
+            if at + MATCH_BYTES_MIN <= self.bytes.len() {
+                let hash = self.hash(at);
+                self.previous[at] = self.last[hash];
+                self.last[hash] = at + 1;
+            }
+        }
+    }
+
+    /// Returns the length of the longest repetition that begins at `at`, and how many bytes back its original begins.
+    fn longest_match(&self, at: usize) -> (usize, usize) {
+        let mut longest = 0;
+        let mut distance = 0;
+        let mut candidate = self.last[self.hash(at)];
+        for _ in 0..TRIES {
+            let Some(start) = candidate.checked_sub(1) else { break };
+            let pairs = self.bytes[at..].iter().zip(&self.bytes[start..]);
+            let length = pairs.take_while(|(here, there)| here == there).count();
+            if length > longest {
+                longest = length;
+                distance = at - start;
+            }
+            candidate = self.previous[start];
+        }
+        (longest, distance)
+    }
+
+    fn hash(&self, at: usize) -> usize {
+        let word = self.bytes[at..at + MATCH_BYTES_MIN]
+            .iter()
+            .fold(0_u32, |word, byte| word << 8 | u32::from(*byte));
+        (word.wrapping_mul(HASH_FACTOR) >> (u32::BITS - HASH_BITS)) as usize
+    }
 }
 
 fn put_plain(pieces: &mut Vec<u8>, text: &[u8]) {
@@ -226,14 +260,17 @@ fn expand(mut pieces: &[u8]) -> Result<Vec<u8>, LinkFault> {
         if length > bytes_max.saturating_sub(bytes.len()) {
             return Err(LinkFault::TooMuch);
         }
-        if head & 1 == 0 {
+        let is_plain_text = head & 1 == 0;
+        if is_plain_text {
             let (text, rest) = pieces.split_at_checked(length).ok_or(LinkFault::Damaged)?;
             bytes.extend(text);
             pieces = rest;
         } else {
             let distance = take_number(&mut pieces)?;
-            let start =
-                bytes.len().checked_sub(distance).filter(|_| distance > 0).ok_or(LinkFault::Damaged)?;
+            if distance == 0 || distance > bytes.len() {
+                return Err(LinkFault::Damaged);
+            }
+            let start = bytes.len() - distance;
             // The repeated bytes may overlap the new ones.
             for offset in start..start + length + MATCH_BYTES_MIN {
                 bytes.push(bytes[offset]);

@@ -111,7 +111,8 @@ impl Scenario {
     /// Moves the end of the run, and removes the steps, expectations and key moments after it. Expectations without a
     /// time then apply to the new end. Returns the numbers of removed steps and removed expectations.
     pub fn end_at(&mut self, until: Micros) -> (usize, usize) {
-        let (steps, expect) = (self.steps.len(), self.expect.len());
+        let steps = self.steps.len();
+        let expect = self.expect.len();
         self.until = until;
         self.steps.retain(|step| step.at <= until);
         self.expect.retain(|expect| expect.at.is_none_or(|at| at <= until));

@@ -37,11 +37,11 @@ fn whole(object: &Object<'_>) -> Option<Scenario> {
     // If the number of nodes is invalid, steps may name every possible node, so that they cause no further mistakes.
     let nodes = nodes.map_or(limits::NODES, |nodes| nodes as u32);
     let until = object.required("until_ms").millis(ANY_SPAN).unwrap_or(limits::SPAN);
-    let steps = object.optional("steps");
-    let bounds = Bounds { nodes: if grows(steps.value) { limits::NODES } else { nodes }, until };
+    let steps_field = object.optional("steps");
+    let bounds = Bounds { nodes: if grows(steps_field.value) { limits::NODES } else { nodes }, until };
     let setup = setup(object, nodes);
-    let (field, steps) = (&steps, read_step::steps(&steps, &bounds));
-    read_step::refuse_waiting(field, &setup, &steps);
+    let steps = read_step::steps(&steps_field, &bounds);
+    read_step::refuse_waiting(&steps_field, &setup, &steps);
     read_initial::refuse_namesake(&object.optional("initial"), &setup, &steps);
     let expect = read_expect::expectations(&object.optional("expect"), &bounds);
     let key_moments = key_moments(&object.optional("moments"), until);
@@ -72,8 +72,8 @@ fn key_moment(field: &Field<'_>, until: Micros) -> Option<KeyMoment> {
 /// Returns whether a step changes the membership. Such a step can create nodes, so the scenario may name every possible
 /// node.
 fn grows(steps: &Value) -> bool {
-    let changes = |step: &Value| step.get("do").is_some_and(|action| action == Action::Members.as_str());
-    steps.as_array().is_some_and(|steps| steps.iter().any(changes))
+    let Some(steps) = steps.as_array() else { return false };
+    steps.iter().filter_map(|step| step.get("do")).any(|action| action == Action::Members.as_str())
 }
 
 fn setup(object: &Object<'_>, nodes: u32) -> Setup {
@@ -92,12 +92,11 @@ fn setup(object: &Object<'_>, nodes: u32) -> Setup {
 fn config(field: &Field<'_>) -> Option<NodeSetup> {
     let object = field.object()?;
     let mut config = NodeSetup::default();
-    let part = |name| object.optional(name);
     config.election_timeout =
-        part("election_timeout_ms").millis_range(REAL_SPAN).unwrap_or(config.election_timeout);
-    config.heartbeat = part("heartbeat_ms").millis(REAL_SPAN).unwrap_or(config.heartbeat);
-    config.pre_vote = part("pre_vote").bool().unwrap_or(config.pre_vote);
-    config.check_quorum = part("check_quorum").bool().unwrap_or(config.check_quorum);
+        object.optional("election_timeout_ms").millis_range(REAL_SPAN).unwrap_or(config.election_timeout);
+    config.heartbeat = object.optional("heartbeat_ms").millis(REAL_SPAN).unwrap_or(config.heartbeat);
+    config.pre_vote = object.optional("pre_vote").bool().unwrap_or(config.pre_vote);
+    config.check_quorum = object.optional("check_quorum").bool().unwrap_or(config.check_quorum);
     for (name, range, limit) in [
         ("max_entries_per_append", 1..=10_000, &mut config.max_entries_per_append),
         ("max_inflight", 0..=10_000, &mut config.max_inflight),
@@ -106,13 +105,15 @@ fn config(field: &Field<'_>) -> Option<NodeSetup> {
         ("max_uncommitted_bytes", 1..=limits::BYTES, &mut config.bytes.max_uncommitted),
         ("snapshot_chunk_bytes", 1..=limits::BYTES, &mut config.bytes.snapshot_chunk),
     ] {
-        if let Some(count) = part(name).whole(range) {
+        if let Some(count) = object.optional(name).whole(range) {
             *limit = count as u32;
         }
     }
-    config.lease_drift_percent = part("lease_drift_percent").whole(0..=99).map(|percent| percent as u32);
-    config.session_timeout = part("session_timeout_ms").millis(REAL_SPAN);
-    config.snapshot_every = part("snapshot_every").whole(0..=1_000_000_000).unwrap_or(config.snapshot_every);
+    config.lease_drift_percent =
+        object.optional("lease_drift_percent").whole(0..=99).map(|percent| percent as u32);
+    config.session_timeout = object.optional("session_timeout_ms").millis(REAL_SPAN);
+    config.snapshot_every =
+        object.optional("snapshot_every").whole(0..=1_000_000_000).unwrap_or(config.snapshot_every);
     object.refuse_others();
     if config.heartbeat >= config.election_timeout.0 {
         field.refuse(format!(
@@ -181,15 +182,22 @@ pub(crate) fn client_id(field: &Field<'_>) -> Option<ClientId> {
 /// Reads the weights of a client's operations. A missing weight is 0.
 fn mix(field: &Field<'_>) -> Option<Mix> {
     let object = field.object()?;
-    let weight = |name| Some(object.optional(name).or(0, |field| field.whole(0..=limits::WEIGHT))? as u32);
-    let (set, get, cas) = (weight("set"), weight("get"), weight("cas"));
-    let (delete, append) = (weight("delete"), weight("append"));
+    let set = weight(&object, "set");
+    let get = weight(&object, "get");
+    let cas = weight(&object, "cas");
+    let delete = weight(&object, "delete");
+    let append = weight(&object, "append");
     object.refuse_others();
     let mix = Mix { set: set?, get: get?, cas: cas?, delete: delete?, append: append? };
     if mix.set + mix.get + mix.cas + mix.delete + mix.append == 0 {
         return field.wrong("one weight must be above 0");
     }
     Some(mix)
+}
+
+fn weight(mix: &Object<'_>, operation: &'static str) -> Option<u32> {
+    let weight = mix.optional(operation).or(0, |field| field.whole(0..=limits::WEIGHT))?;
+    Some(weight as u32)
 }
 
 fn without(field: &Field<'_>) -> Option<Vec<Rule>> {

@@ -127,11 +127,11 @@ fn running(field: &Field<'_>, bounds: &Bounds) -> Option<RunningAre> {
 
 fn entry(field: &Field<'_>) -> Option<EntryIs> {
     let object = field.object()?;
-    let number = |name, least| object.optional(name).whole(least..=u64::MAX);
-    let (index, term) = (number("index", 1).map(Index), number("term", 1).map(Term));
-    let times = number("times", 1).unwrap_or(1);
-    let text = |name, most| object.optional(name).text(0..=most).map(str::to_owned);
-    let (key, value) = (text("key", limits::KEY_BYTES), text("value", limits::VALUE_BYTES));
+    let index = object.optional("index").whole(1..=u64::MAX).map(Index);
+    let term = object.optional("term").whole(1..=u64::MAX).map(Term);
+    let times = object.optional("times").whole(1..=u64::MAX).unwrap_or(1);
+    let key = object.optional("key").text(0..=limits::KEY_BYTES).map(str::to_owned);
+    let value = object.optional("value").text(0..=limits::VALUE_BYTES).map(str::to_owned);
     let on = object.required("on").whole(0..=u64::from(limits::NODES));
     object.refuse_others();
     Some(EntryIs { index, term, key, value, times, on: on? })

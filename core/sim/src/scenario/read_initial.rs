@@ -61,19 +61,22 @@ fn log(field: &Field<'_>) -> Option<Vec<InitialEntry>> {
 }
 
 fn entry(field: &Field<'_>) -> Option<InitialEntry> {
-    let term = |field: &Field<'_>| field.whole(1..=Initial::TERM_MAX.0).map(Term);
     if field.value.is_number() {
-        return Some(InitialEntry { term: term(field)?, set: None });
+        return Some(InitialEntry { term: entry_term(field)?, set: None });
     }
     if !field.value.is_object() {
         return field.wrong_type(r#"a term, or an entry such as {"term": 1, "key": "x", "value": "a"}"#);
     }
     let object = field.object()?;
-    let term = term(&object.required("term"));
+    let term = entry_term(&object.required("term"));
     let key = object.required("key").text(1..=limits::KEY_BYTES);
     let value = object.required("value").text(0..=limits::VALUE_BYTES);
     object.refuse_others();
     Some(InitialEntry { term: term?, set: Some((key?.into(), value?.into())) })
+}
+
+fn entry_term(field: &Field<'_>) -> Option<Term> {
+    field.whole(1..=Initial::TERM_MAX.0).map(Term)
 }
 
 /// Reads the name of a server, or null.
@@ -87,7 +90,6 @@ fn candidate(field: &Field<'_>) -> Option<Option<NodeId>> {
 
 /// Returns the position of an error below `initial`. Of two logs, it names the second.
 fn path_of(error: InitialError) -> String {
-    let entry = |node: NodeId, index: Index| format!("{node}.log[{}]", index.prev());
     match error {
         InitialError::UnknownServer { node } => node.to_string(),
         InitialError::TooLong { node } => format!("{node}.log"),
@@ -100,9 +102,15 @@ fn path_of(error: InitialError) -> String {
         InitialError::TermOutOfRange { node, index: Some(index) }
         | InitialError::TermDecreases { node, index, .. }
         | InitialError::LogMatching { nodes: [_, node], differs_at: index, .. }
-        | InitialError::TermBeginsTwice { nodes: [_, node], indexes: [_, index], .. } => entry(node, index),
-        InitialError::TwoCommands { nodes: [_, node], entry: id } => entry(node, id.index),
+        | InitialError::TermBeginsTwice { nodes: [_, node], indexes: [_, index], .. } => {
+            entry_path(node, index)
+        }
+        InitialError::TwoCommands { nodes: [_, node], entry } => entry_path(node, entry.index),
     }
+}
+
+fn entry_path(node: NodeId, index: Index) -> String {
+    format!("{node}.log[{}]", index.prev())
 }
 
 #[cfg(test)]

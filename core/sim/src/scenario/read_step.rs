@@ -20,8 +20,7 @@ const NETWORK_FIELDS: [&str; 3] = ["latency_ms", "loss", "duplicate"];
 pub fn steps(field: &Field<'_>, bounds: &Bounds) -> Vec<Step> {
     let items = field.list(limits::STEPS).unwrap_or_default();
     let steps: Vec<Step> = items.iter().filter_map(|field| step(field, bounds)).collect();
-    let is_operation = |step: &&Step| matches!(step.command, Command::Request { .. });
-    let operations = steps.iter().filter(is_operation).count();
+    let operations = steps.iter().filter(|step| matches!(step.command, Command::Request { .. })).count();
     if operations > limits::OPERATIONS {
         field.refuse(format!("{operations} client operations, at most {} are allowed", limits::OPERATIONS));
     }
@@ -78,6 +77,7 @@ struct StepReader<'v, 'f> {
 }
 
 impl StepReader<'_, '_> {
+    /// Reads the fields of this action. Each `?` comes after all of them are read, so that every mistake is reported.
     fn command(&self, action: Action) -> Option<Command> {
         Some(match action {
             Action::Crash => Command::Crash { node: self.node("node")? },
@@ -96,11 +96,12 @@ impl StepReader<'_, '_> {
                 let node = self.node("node");
                 let fails = self.object.optional("fails").bool().unwrap_or_default();
                 // `sync_ms` is optional only if the disk fails.
-                let sync = match fails {
-                    true => {
-                        self.object.optional("sync_ms").or(None, |it| it.millis_range(ANY_SPAN).map(Some))?
-                    }
-                    false => Some(self.object.required("sync_ms").millis_range(ANY_SPAN)?),
+                let sync = if fails {
+                    self.object
+                        .optional("sync_ms")
+                        .or(None, |field| field.millis_range(ANY_SPAN).map(Some))?
+                } else {
+                    Some(self.object.required("sync_ms").millis_range(ANY_SPAN)?)
                 };
                 Command::Disk { node: node?, sync, fails }
             }
@@ -139,7 +140,8 @@ impl StepReader<'_, '_> {
             }
             Action::Cas => {
                 // Null stands for "no such key".
-                let expected = self.object.required("expected").text_or_null().map(|it| it.map(Arc::from));
+                let expected =
+                    self.object.required("expected").text_or_null().map(|text| text.map(Arc::from));
                 let value = self.value();
                 self.request(|key| Some(Op::Cas { key: key?, expected: expected?, value: value? }))?
             }
@@ -156,7 +158,8 @@ impl StepReader<'_, '_> {
     }
 
     fn link(&self) -> Option<LinkTargets> {
-        let (from, to) = (self.node("from"), self.node("to"));
+        let from = self.node("from");
+        let to = self.node("to");
         let both = self.object.optional("both").or(true, Field::bool);
         let (from, to) = (from?, to?);
         if from == to {
@@ -255,13 +258,13 @@ impl StepReader<'_, '_> {
 
 /// Refuses the count 0 where it would have no effect.
 pub(super) fn refuse_waiting(field: &Field<'_>, setup: &Setup, steps: &[Step]) {
-    let waits = |step: &Step| {
+    let waits = steps.iter().any(|step| {
         matches!(
             step.command,
             Command::Hold(MessageFilter::UNLIMITED) | Command::Release(MessageFilter::UNLIMITED)
         )
-    };
-    if !setup.may_wait() && steps.iter().any(waits) {
+    });
+    if waits && !setup.may_wait() {
         field.refuse("a count must be at least 1, unless the run has the settings of a lecture by hand");
     }
 }

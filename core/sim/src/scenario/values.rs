@@ -14,8 +14,8 @@ impl Scenario {
         // Expectations may be nested more deeply than JSON is read.
         let text = Scenario { expect: Vec::new(), ..self.clone() }.to_json();
         let tree: Value = serde_json::from_str(&text).unwrap_or_default();
-        let value = |path| tree.pointer(&pointer(&tree, path)?).map(json::text);
-        paths.into_iter().map(|path| value(path).unwrap_or_default()).collect()
+        let values = paths.into_iter().map(|path| tree.pointer(&pointer(&tree, path)?));
+        values.map(|value| value.map(json::text).unwrap_or_default()).collect()
     }
 
     /// Returns the scenario with other values at some paths. The new values may be any texts that a user typed.

@@ -56,25 +56,27 @@ pub struct Verdict {
 impl Report {
     /// Whether all expectations were met and there was no unexpected violation.
     pub fn ok(&self) -> bool {
-        let is_expected =
-            |property: &str| self.verdicts.iter().any(|verdict| verdict.check.permits(property));
-        let kept = self.violations.iter().all(|(_, violation)| is_expected(violation.property));
-        kept && self.verdicts.iter().all(|verdict| verdict.result.is_ok())
+        self.violations.iter().all(|(_, violation)| self.is_expected(violation))
+            && self.verdicts.iter().all(|verdict| verdict.result.is_ok())
+    }
+
+    fn is_expected(&self, violation: &Violation) -> bool {
+        self.verdicts.iter().any(|verdict| verdict.check.permits(violation.property))
     }
 
     /// Returns a line for each failure, such as
     /// `expect[1].leader at 2400.000 ms: expected a leader, found no leader`.
     pub fn failures(&self) -> Vec<String> {
-        let unmet = |verdict: &Verdict| {
-            let unmet = verdict.result.as_ref().err()?;
-            Some(format!("{} at {}: {unmet}", verdict.place, verdict.at))
-        };
-        let broken = |(at, violation): &(Micros, Violation)| {
-            format!("{} broken at {at}: {}", violation.property, violation.detail)
-        };
-        let mut failures: Vec<String> = self.verdicts.iter().filter_map(unmet).collect();
+        let mut failures = Vec::new();
+        for verdict in &self.verdicts {
+            if let Err(unmet) = &verdict.result {
+                failures.push(format!("{} at {}: {unmet}", verdict.place, verdict.at));
+            }
+        }
         if !self.ok() {
-            failures.extend(self.violations.iter().map(broken));
+            for (at, violation) in &self.violations {
+                failures.push(format!("{} broken at {at}: {}", violation.property, violation.detail));
+            }
         }
         failures
     }
@@ -139,27 +141,24 @@ pub fn play(scenario: &Scenario, mut sink: impl FnMut(&Event)) -> Report {
 
     let mut violations = Vec::new();
     let mut skipped = Vec::new();
-    let mut pass_on = |events: &mut Vec<Event>| {
-        for event in events.drain(..) {
-            sink(&event);
-            match event.kind {
-                EventKind::Violation(violation) => violations.push((event.at, violation)),
-                EventKind::Skipped { step, why } => skipped.push((step, why)),
-                _ => {}
-            }
-        }
-    };
     let mut events = Vec::new();
     let mut run = Run::new(scenario.setup.clone(), scenario.moments(), &mut events);
     run.watch_for(judged(&verdicts));
     for moment in moments {
-        while run.now() < moment {
+        let mut has_arrived = false;
+        while !has_arrived {
+            // One more pass follows at the moment itself: at time 0, the steps are still to be done.
+            has_arrived = run.now() >= moment;
             run.run_until(moment.min(run.now() + STRIDE), &mut events);
-            pass_on(&mut events);
+            for event in events.drain(..) {
+                sink(&event);
+                match event.kind {
+                    EventKind::Violation(violation) => violations.push((event.at, violation)),
+                    EventKind::Skipped { step, why } => skipped.push((step, why)),
+                    _ => {}
+                }
+            }
         }
-        // The steps at time 0 are still to be done.
-        run.run_until(moment, &mut events);
-        pass_on(&mut events);
         for verdict in verdicts.iter_mut().filter(|verdict| verdict.at == moment) {
             verdict.result = run.result(&verdict.check);
         }
@@ -214,7 +213,8 @@ pub fn fingerprint(scenario: &Scenario) -> Summary {
 
 /// Whether a scenario produces the trace with this summary. Stops as soon as the run has more events than that trace.
 pub fn comes_to(scenario: &Scenario, expected: Summary) -> bool {
-    let (mut events, mut lines) = (Vec::new(), String::new());
+    let mut events = Vec::new();
+    let mut lines = String::new();
     let mut writer = TraceWriter::start(scenario, &mut lines);
     let mut run = Run::new(scenario.setup.clone(), scenario.moments(), &mut events);
     loop {

@@ -77,7 +77,7 @@ fn fault(kind: &EventKind) -> Option<&'static str> {
         EventKind::Crash { lost: None } => "crash",
         EventKind::Wipe => "wipe",
         EventKind::Pause => "pause",
-        EventKind::Fault(command) if !mends(command) => Action::of(command).as_str(),
+        EventKind::Fault(command) if !is_repair(command) => Action::of(command).as_str(),
         EventKind::Drop { why, .. } => match why {
             DropReason::Lost => "message lost",
             DropReason::Cut => "message on a cut link",
@@ -90,7 +90,7 @@ fn fault(kind: &EventKind) -> Option<&'static str> {
 }
 
 /// Whether a command sets its subject to the defaults of a world without faults.
-fn mends(command: &Command) -> bool {
+fn is_repair(command: &Command) -> bool {
     let sound = Setup::default();
     match command {
         Command::Heal { .. } | Command::Release(_) => true,

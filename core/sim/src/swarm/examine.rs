@@ -57,8 +57,12 @@ impl Finding {
     /// Whether both findings are the same problem: the same property or expectation, or the same assertion, whatever
     /// numbers its message contains.
     pub(super) fn is_like(&self, other: &Finding) -> bool {
-        let words = |finding: &Finding| finding.detail.replace(|char: char| char.is_ascii_digit(), "");
-        self.wrong == other.wrong && (self.wrong != Wrong::Panic || words(self) == words(other))
+        self.wrong == other.wrong
+            && (self.wrong != Wrong::Panic || self.detail_without_digits() == other.detail_without_digits())
+    }
+
+    fn detail_without_digits(&self) -> String {
+        self.detail.replace(|char: char| char.is_ascii_digit(), "")
     }
 }
 
@@ -69,8 +73,9 @@ impl fmt::Display for Finding {
 }
 
 /// Runs a scenario until something is wrong: a property is violated whose violation the scenario does not expect, or an
-/// expectation is not met. Counts in `coverage` what happened in the run.
+/// expectation is not met. Counts in `exercise` what happened in the run.
 pub fn examine(scenario: &Scenario, exercise: &mut Exercise) -> Option<Finding> {
+    // The run is kept outside the closure, so that it can say when a panic happened.
     let mut begun = None;
     let found = catch_panic(|| {
         let mut events = Vec::new();
@@ -94,6 +99,7 @@ fn catch_panic<T>(work: impl FnOnce() -> T) -> Result<T, String> {
     })
 }
 
+/// Plays a run up to its first problem: an unexpected violation, an unmet expectation, or events without end.
 fn find(
     scenario: &Scenario,
     run: &mut Run,
@@ -104,12 +110,10 @@ fn find(
         let at = expect.at.unwrap_or(scenario.until).min(scenario.until);
         expect.checks.iter().map(move |check| (at, check))
     });
+    // Expected violations are judged after the whole run, all other checks at their moments.
     let (of_run, mut of_moments): (Vec<_>, Vec<_>) =
         expected.partition(|(_, check)| matches!(check, Check::Violations(_)));
     of_moments.sort_by_cached_key(|(at, _)| *at);
-    let may_break = |property: &str| {
-        scenario.expect.iter().flat_map(|expect| &expect.checks).any(|check| check.permits(property))
-    };
 
     let mut broken: Vec<&'static str> = Vec::new();
     let items_max = (scenario.until.0 / 1_000_000 + 1) * ITEMS_A_SECOND_MAX;
@@ -122,7 +126,7 @@ fn find(
             for event in events.drain(..) {
                 exercise.count(&event);
                 if let EventKind::Violation(violation) = event.kind {
-                    if !may_break(violation.property) {
+                    if !may_break(scenario, violation.property) {
                         let wrong = Wrong::Broken(violation.property);
                         return Some(Finding { wrong, at: event.at, detail: violation.detail });
                     }
@@ -148,6 +152,10 @@ fn find(
         let detail = check.judge(run.world(), &broken).err()?.to_string();
         Some(Finding { wrong: Wrong::Unexpected, at, detail })
     })
+}
+
+fn may_break(scenario: &Scenario, property: &str) -> bool {
+    scenario.expect.iter().flat_map(|expect| &expect.checks).any(|check| check.permits(property))
 }
 
 /// Whether a working cluster must fulfil this expectation sooner or later.

@@ -51,7 +51,7 @@ impl FaultProfile {
                 (SwarmFaultKind::Restart, 4),
                 (SwarmFaultKind::Timeout, 4),
                 (SwarmFaultKind::LeaderAway, 2),
-                (SwarmFaultKind::Coup, 2),
+                (SwarmFaultKind::LeaderAwayInElection, 2),
                 (SwarmFaultKind::Halves, 2),
                 (SwarmFaultKind::Cut, 1),
                 (SwarmFaultKind::Heal, 2),
@@ -62,9 +62,9 @@ impl FaultProfile {
             ],
             FaultProfile::Churn => &[
                 (SwarmFaultKind::Members, 3),
-                (SwarmFaultKind::Rift, 3),
+                (SwarmFaultKind::LeaderAwayInMembershipChange, 3),
                 (SwarmFaultKind::LeaderAway, 2),
-                (SwarmFaultKind::Coup, 3),
+                (SwarmFaultKind::LeaderAwayInElection, 3),
                 (SwarmFaultKind::Halves, 2),
                 (SwarmFaultKind::Heal, 3),
                 (SwarmFaultKind::CrashLeader, 1),
@@ -74,7 +74,7 @@ impl FaultProfile {
             FaultProfile::Reads => &[
                 (SwarmFaultKind::Ask, 8),
                 (SwarmFaultKind::LeaderAway, 2),
-                (SwarmFaultKind::Coup, 2),
+                (SwarmFaultKind::LeaderAwayInElection, 2),
                 (SwarmFaultKind::Heal, 2),
                 (SwarmFaultKind::Transfer, 1),
                 (SwarmFaultKind::Clock, 1),
@@ -85,7 +85,7 @@ impl FaultProfile {
             FaultProfile::Leases => &[
                 (SwarmFaultKind::Ask, 6),
                 (SwarmFaultKind::LeaderAway, 3),
-                (SwarmFaultKind::Coup, 1),
+                (SwarmFaultKind::LeaderAwayInElection, 1),
                 (SwarmFaultKind::Heal, 1),
                 (SwarmFaultKind::Transfer, 1),
                 (SwarmFaultKind::Clock, 2),
@@ -114,7 +114,7 @@ impl FaultProfile {
         match self {
             FaultProfile::Anything => {}
             FaultProfile::Storm => {
-                setup.nodes = [3, 4, 5, 5, 5, 7][rng.below(6) as usize];
+                setup.nodes = one_of(&[3, 4, 5, 5, 5, 7], rng);
                 config.max_entries_per_append = rng.between(1, 2) as u32;
                 config.max_inflight = rng.between(1, 3) as u32;
                 config.check_quorum = rng.chance(0.1);
@@ -122,14 +122,14 @@ impl FaultProfile {
                 setup.clients.truncate(2);
             }
             FaultProfile::Churn => {
-                setup.nodes = [1, 2, 3, 3, 3, 4][rng.below(6) as usize];
+                setup.nodes = one_of(&[1, 2, 3, 3, 3, 4], rng);
                 config.check_quorum = rng.chance(0.3);
                 config.pre_vote = rng.chance(0.3);
                 setup.network.latency.1 = setup.network.latency.1.min(Micros(30_000));
                 setup.clients.truncate(2);
             }
             FaultProfile::Reads => {
-                setup.nodes = [2, 3, 3, 3, 5][rng.below(5) as usize];
+                setup.nodes = one_of(&[2, 3, 3, 3, 5], rng);
                 config.check_quorum = rng.chance(0.5);
                 // The new leader comes soon, while the old one still answers reads.
                 if rng.chance(0.5) {
@@ -138,9 +138,9 @@ impl FaultProfile {
                 read_often(setup);
             }
             FaultProfile::Leases => {
-                setup.nodes = [3, 3, 3, 5][rng.below(4) as usize];
+                setup.nodes = one_of(&[3, 3, 3, 5], rng);
                 config.check_quorum = true;
-                config.lease_drift_percent = Some(DRIFTS[rng.below(DRIFTS.len() as u64) as usize]);
+                config.lease_drift_percent = Some(one_of(&DRIFTS, rng));
                 // With frequent heartbeats, a leader with a slow clock keeps followers with fast ones.
                 config.heartbeat = Micros(config.election_timeout.0.0 / rng.between(4, 8));
                 quick(setup, rng);
@@ -185,4 +185,9 @@ pub(super) fn pick<T: Copy>(choices: &[(T, u64)], rng: &mut Rng) -> T {
         hit
     });
     hit.expect("what is drawn is below the sum").0
+}
+
+/// Draws one of these values. One that is listed twice is twice as likely.
+pub(super) fn one_of<T: Copy>(values: &[T], rng: &mut Rng) -> T {
+    values[rng.below(values.len() as u64) as usize]
 }

@@ -6,7 +6,7 @@ use mini_raft_protocol::NodeId;
 use mini_raft_protocol::rng::Rng;
 use mini_raft_protocol::time::Micros;
 
-use super::fault_profile::{FaultProfile, pick};
+use super::fault_profile::{FaultProfile, one_of, pick};
 use crate::cluster::client::key_name;
 use crate::cluster::command::{LinkTargets, MessageFilter, NetworkChange, TimerMove};
 use crate::cluster::event::MessageKind;
@@ -23,7 +23,7 @@ pub(super) enum SwarmFaultKind {
     Cut,
     Halves,
     LeaderAway,
-    Coup,
+    LeaderAwayInElection,
     Network,
     Link,
     Disk,
@@ -37,7 +37,7 @@ pub(super) enum SwarmFaultKind {
     Hold,
     Duplicate,
     Members,
-    Rift,
+    LeaderAwayInMembershipChange,
     Ask,
     // These repair other faults, and are drawn together with them.
     Restart,
@@ -55,7 +55,7 @@ const KINDS: [(SwarmFaultKind, &str, Option<SwarmFaultKind>); 22] = [
     (SwarmFaultKind::Cut, "cut links", Some(SwarmFaultKind::HealLink)),
     (SwarmFaultKind::Halves, "partitions", Some(SwarmFaultKind::Heal)),
     (SwarmFaultKind::LeaderAway, "leaders cut off", Some(SwarmFaultKind::Heal)),
-    (SwarmFaultKind::Coup, "leaders cut off as they change", Some(SwarmFaultKind::Heal)),
+    (SwarmFaultKind::LeaderAwayInElection, "leaders cut off as they change", Some(SwarmFaultKind::Heal)),
     (SwarmFaultKind::Network, "bad networks", None),
     (SwarmFaultKind::Link, "bad links", None),
     (SwarmFaultKind::Disk, "slow disks", None),
@@ -69,7 +69,11 @@ const KINDS: [(SwarmFaultKind, &str, Option<SwarmFaultKind>); 22] = [
     (SwarmFaultKind::Hold, "messages held back", Some(SwarmFaultKind::Release)),
     (SwarmFaultKind::Duplicate, "messages twice", None),
     (SwarmFaultKind::Members, "changes of membership", None),
-    (SwarmFaultKind::Rift, "leaders cut off as members change", Some(SwarmFaultKind::Heal)),
+    (
+        SwarmFaultKind::LeaderAwayInMembershipChange,
+        "leaders cut off as members change",
+        Some(SwarmFaultKind::Heal),
+    ),
     (SwarmFaultKind::Ask, "clients that ask any server", None),
 ];
 
@@ -128,17 +132,18 @@ impl FaultPlan {
     /// Draws any of the kinds, with random weights, and the kinds that repair them.
     fn any_kinds(rng: &mut Rng) -> Vec<(SwarmFaultKind, u64)> {
         let mut kinds: Vec<(SwarmFaultKind, u64)> = Vec::new();
-        let share = [0.25, 0.5, 0.75][rng.below(3) as usize];
-        for (kind, _, undone_by) in KINDS {
-            if rng.chance(share) {
-                let weight = rng.between(1, 4);
-                kinds.push((kind, weight));
-                let undoing = weight * rng.between(1, 3);
-                match undone_by.map(|undo| (undo, kinds.iter_mut().find(|(known, _)| *known == undo))) {
-                    Some((_, Some((_, weight)))) => *weight += undoing,
-                    Some((undo, None)) => kinds.push((undo, undoing)),
-                    None => {}
-                }
+        let share = one_of(&[0.25, 0.5, 0.75], rng);
+        for (kind, _, repair) in KINDS {
+            if !rng.chance(share) {
+                continue;
+            }
+            let weight = rng.between(1, 4);
+            kinds.push((kind, weight));
+            let repair_weight = weight * rng.between(1, 3);
+            let Some(repair) = repair else { continue };
+            match kinds.iter_mut().find(|(known, _)| *known == repair) {
+                Some((_, weight)) => *weight += repair_weight,
+                None => kinds.push((repair, repair_weight)),
             }
         }
         if kinds.is_empty() {
@@ -164,16 +169,21 @@ impl FaultPlan {
     fn all(&self, setup: &Setup) -> impl Iterator<Item = Target> + use<> {
         (0..self.servers(setup)).map(|id| Target::Node(NodeId(id)))
     }
+
+    fn has(&self, wanted: SwarmFaultKind) -> bool {
+        self.kinds.iter().any(|(kind, _)| *kind == wanted)
+    }
 }
 
 fn changes_members(kinds: &[(SwarmFaultKind, u64)]) -> bool {
-    kinds.iter().any(|(kind, _)| matches!(kind, SwarmFaultKind::Members | SwarmFaultKind::Rift))
+    kinds.iter().any(|(kind, _)| {
+        matches!(kind, SwarmFaultKind::Members | SwarmFaultKind::LeaderAwayInMembershipChange)
+    })
 }
 
 impl fmt::Display for FaultPlan {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let has = |wanted: SwarmFaultKind| self.kinds.iter().any(|(kind, _)| *kind == wanted);
-        let words = KINDS.iter().filter(|(kind, ..)| has(*kind)).map(|(_, words, _)| *words);
+        let words = KINDS.iter().filter(|(kind, ..)| self.has(*kind)).map(|(_, words, _)| *words);
         let disks = match self.disks {
             Disks::Kept => None,
             Disks::OneLost => Some("a lost disk"),
@@ -186,18 +196,18 @@ impl fmt::Display for FaultPlan {
 /// Draws the steps until `end`, at random moments.
 pub(super) fn draw(setup: &Setup, plan: &FaultPlan, end: Micros, rng: &mut Rng) -> Vec<(Micros, Command)> {
     let mut steps = Vec::new();
-    let (mut asked, mut ordered) = (0, 0);
+    let mut asked = 0;
+    let mut message_faults = 0;
     // A single server sends too few messages to use up commands that wait for later messages.
-    let ordered_max = if plan.servers(setup) > 1 { ORDERED_MAX } else { 0 };
+    let message_faults_max = if plan.servers(setup) > 1 { MESSAGE_FAULTS_MAX } else { 0 };
     let mut at = Micros::from_millis(rng.between(100, 1_000));
     if plan.changes_members() {
         // The first of these steps that finds a leader creates the servers.
         let learners: Vec<Target> = plan.all(setup).skip(setup.nodes as usize).collect();
-        let (add, remove) = (Vec::new(), Vec::new());
-        steps.push((at, Command::Members { add, remove, learners }));
+        steps.push((at, Command::Members { add: Vec::new(), remove: Vec::new(), learners }));
     }
     let has_leases = setup.config.lease_drift_percent.is_some();
-    if plan.kinds.iter().any(|(kind, _)| *kind == SwarmFaultKind::Clock) && (has_leases || rng.chance(0.5)) {
+    if plan.has(SwarmFaultKind::Clock) && (has_leases || rng.chance(0.5)) {
         let nodes = (0..setup.nodes).map(|id| Target::Node(NodeId(id)));
         steps.extend(nodes.map(|node| (at, Command::Clock { node, rate: drifting(setup, rng) })));
     }
@@ -211,19 +221,19 @@ pub(super) fn draw(setup: &Setup, plan: &FaultPlan, end: Micros, rng: &mut Rng) 
             SwarmFaultKind::LeaderAway => {
                 steps.extend(leader_away(setup, plan, rng).into_iter().map(|cut| (at, cut)))
             }
-            SwarmFaultKind::Coup => {
+            SwarmFaultKind::LeaderAwayInElection => {
                 let node = any_server(setup, plan, rng);
                 let begin =
                     if rng.chance(0.5) { Command::Timeout { node } } else { Command::Transfer { to: node } };
                 steps.push((at, begin));
-                let way = setup.network.latency.1;
-                let soon = at + rng.span(Micros(way.0 / 2), way + way + setup.disk.sync.1);
+                let latency = setup.network.latency.1;
+                let soon = at + rng.span(Micros(latency.0 / 2), slowest_round_trip(setup));
                 steps.extend(leader_away(setup, plan, rng).into_iter().map(|cut| (soon, cut)));
             }
-            SwarmFaultKind::Rift => {
+            SwarmFaultKind::LeaderAwayInMembershipChange => {
                 steps.push((at, members(setup, plan, rng)));
-                let round = setup.network.latency.1 + setup.network.latency.1 + setup.disk.sync.1;
-                let soon = at + rng.span(Micros::ZERO, round + round);
+                let round_trip = slowest_round_trip(setup);
+                let soon = at + rng.span(Micros::ZERO, round_trip + round_trip);
                 steps.extend(leader_away(setup, plan, rng).into_iter().map(|cut| (soon, cut)));
             }
             // With a slow clock on the leader and fast ones elsewhere, the leader is the last to learn that it was
@@ -233,25 +243,40 @@ pub(super) fn draw(setup: &Setup, plan: &FaultPlan, end: Micros, rng: &mut Rng) 
                 let slow = Command::Clock { node: Target::Leader, rate: drift(setup, -1.0) };
                 steps.extend(quick.chain([slow]).map(|command| (at, command)));
             }
-            SwarmFaultKind::Drop | SwarmFaultKind::Hold | SwarmFaultKind::Duplicate
-                if ordered == ordered_max => {}
-            kind => {
-                ordered += usize::from(matches!(
-                    kind,
-                    SwarmFaultKind::Drop | SwarmFaultKind::Hold | SwarmFaultKind::Duplicate
-                ));
-                steps.push((at, step(setup, plan, kind, rng)));
+            kind @ (SwarmFaultKind::Drop | SwarmFaultKind::Hold | SwarmFaultKind::Duplicate) => {
+                if message_faults < message_faults_max {
+                    message_faults += 1;
+                    steps.push((at, step(setup, plan, kind, rng)));
+                }
             }
+            kind => steps.push((at, step(setup, plan, kind, rng))),
         }
         at += rng.span(plan.rhythm.0, plan.rhythm.1);
     }
+    steps.retain(|(at, _)| *at < end);
+    steps.sort_by_cached_key(|(at, _)| *at);
+    add_disk_losses(&mut steps, setup, plan, end, rng);
+    steps
+}
+
+/// Returns the longest time for a request, the receiver's sync, and its reply.
+fn slowest_round_trip(setup: &Setup) -> Micros {
+    setup.network.latency.1 + setup.network.latency.1 + setup.disk.sync.1
+}
+
+/// Inserts the plan's losses of disks into steps that are sorted by time.
+fn add_disk_losses(
+    steps: &mut Vec<(Micros, Command)>,
+    setup: &Setup,
+    plan: &FaultPlan,
+    end: Micros,
+    rng: &mut Rng,
+) {
     let lost = match plan.disks {
         Disks::Kept => 0,
         Disks::OneLost => 1,
         Disks::ManyLost => rng.between(1, 5),
     };
-    steps.retain(|(at, _)| *at < end);
-    steps.sort_by_cached_key(|(at, _)| *at);
     for _ in 0..lost {
         let node = any_node(setup, rng);
         let at = rng.span(Micros::from_millis(1_000), Micros(end.0 - 1));
@@ -263,7 +288,6 @@ pub(super) fn draw(setup: &Setup, plan: &FaultPlan, end: Micros, rng: &mut Rng) 
             steps.sort_by_cached_key(|(at, _)| *at);
         }
     }
-    steps
 }
 
 /// Removes a server that lost its disk at this moment from the cluster, and adds it again as a new one.
@@ -271,19 +295,26 @@ fn admission(node: Target, lost_at: Micros, rng: &mut Rng) -> [(Micros, Command)
     let mut soon = || rng.span(Micros::from_millis(20), Micros::from_millis(700));
     let leaves_at = lost_at + soon();
     let comes_at = leaves_at + soon();
-    let change = |add, remove| Command::Members { add, remove, learners: Vec::new() };
-    [(leaves_at, change(Vec::new(), vec![node])), (comes_at, change(vec![node], Vec::new()))]
+    let remove = Command::Members { add: Vec::new(), remove: vec![node], learners: Vec::new() };
+    let add = Command::Members { add: vec![node], remove: Vec::new(), learners: Vec::new() };
+    [(leaves_at, remove), (comes_at, add)]
 }
 
 /// Cuts the leader's links to all or some other servers. Often, the others still reach each other and elect a new
 /// leader.
 fn leader_away(setup: &Setup, plan: &FaultPlan, rng: &mut Rng) -> Vec<Command> {
-    let (share, both) = ([0.5, 1.0, 1.0][rng.below(3) as usize], rng.chance(0.7));
-    let heal = rng.chance(0.6).then_some(Command::Heal { link: None });
-    let mut others: Vec<Target> = plan.all(setup).collect();
-    others.retain(|_| rng.chance(share));
-    let cut = |to| Command::Cut { from: Target::Leader, to, both };
-    heal.into_iter().chain(others.into_iter().map(cut)).collect()
+    let share_of_links = one_of(&[0.5, 1.0, 1.0], rng);
+    let both = rng.chance(0.7);
+    let mut commands = Vec::new();
+    if rng.chance(0.6) {
+        commands.push(Command::Heal { link: None });
+    }
+    for to in plan.all(setup) {
+        if rng.chance(share_of_links) {
+            commands.push(Command::Cut { from: Target::Leader, to, both });
+        }
+    }
+    commands
 }
 
 /// Draws the rate of a clock, often one of the extremes.
@@ -300,7 +331,7 @@ fn drift(setup: &Setup, share: f64) -> f64 {
 
 /// Maximum number of commands that can wait for later messages. They still take effect after everything else is
 /// repaired, so there must not be too many.
-const ORDERED_MAX: usize = 30;
+const MESSAGE_FAULTS_MAX: usize = 30;
 
 /// Maximum number of drawn steps. The rest of the steps that a scenario may have is for the end of the run.
 const STEPS_MAX: usize = limits::STEPS - 100;
@@ -327,7 +358,9 @@ fn step(setup: &Setup, plan: &FaultPlan, kind: SwarmFaultKind, rng: &mut Rng) ->
         }
         SwarmFaultKind::HealLink | SwarmFaultKind::Heal => Command::Heal { link: None },
         SwarmFaultKind::Halves => Command::Partition { groups: halves(setup, plan, rng) },
-        SwarmFaultKind::LeaderAway | SwarmFaultKind::Coup | SwarmFaultKind::Rift => {
+        SwarmFaultKind::LeaderAway
+        | SwarmFaultKind::LeaderAwayInElection
+        | SwarmFaultKind::LeaderAwayInMembershipChange => {
             Command::Cut { from: Target::Leader, to: other, both: true }
         }
         SwarmFaultKind::Network => Command::Network { from: None, to: None, change: bad_network(rng) },
@@ -366,7 +399,8 @@ fn halves(setup: &Setup, plan: &FaultPlan, rng: &mut Rng) -> Vec<Vec<Target>> {
         // The leader, with a few others.
         let mut groups = vec![vec![Target::Leader], Vec::new()];
         for server in plan.all(setup) {
-            groups[usize::from(rng.chance(0.6))].push(server);
+            let group = if rng.chance(0.6) { 1 } else { 0 };
+            groups[group].push(server);
         }
         groups[0].truncate(servers as usize);
         return groups;
@@ -406,7 +440,9 @@ fn ask(setup: &Setup, number: usize, rng: &mut Rng) -> Command {
 }
 
 fn members(setup: &Setup, plan: &FaultPlan, rng: &mut Rng) -> Command {
-    let (mut add, mut remove, mut learners) = (Vec::new(), Vec::new(), Vec::new());
+    let mut add = Vec::new();
+    let mut remove = Vec::new();
+    let mut learners = Vec::new();
     if rng.chance(0.3) {
         // Every server is named, so that the new voters may be entirely different from the old ones.
         for server in plan.all(setup) {
@@ -426,8 +462,7 @@ fn members(setup: &Setup, plan: &FaultPlan, rng: &mut Rng) -> Command {
 }
 
 fn some_messages(from: Target, to: Target, rng: &mut Rng) -> MessageFilter {
-    let kinds = MessageKind::ALL;
-    let kind = rng.chance(0.5).then(|| kinds[rng.below(kinds.len() as u64) as usize]);
+    let kind = if rng.chance(0.5) { Some(one_of(MessageKind::ALL, rng)) } else { None };
     let of_election = matches!(
         kind,
         Some(MessageKind::RequestVote | MessageKind::RequestVoteReply)

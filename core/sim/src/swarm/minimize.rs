@@ -63,9 +63,7 @@ impl Minimizer {
             return false;
         }
         // A given state that cannot exist breaks properties by itself, and would hide the real cause.
-        let cannot_exist =
-            |Setup { initial, nodes, .. }: &Setup| initial.term_without_election(*nodes).is_some();
-        if cannot_exist(&scenario.setup) && !cannot_exist(&self.best.scenario.setup) {
+        if has_impossible_start(&scenario.setup) && !has_impossible_start(&self.best.scenario.setup) {
             return false;
         }
         self.best.runs += 1;
@@ -125,10 +123,10 @@ impl Minimizer {
                 Mix { set: 1, get: 1, cas: 0, delete: 0, append: 0 },
             ];
             if !plain.contains(&self.best.scenario.setup.clients[position].mix) {
-                let mut mixes = plain.into_iter();
-                while let Some(mix) = mixes.next()
-                    && !self.try_change(|scenario| scenario.setup.clients[position].mix = mix)
-                {
+                for mix in plain {
+                    if self.try_change(|scenario| scenario.setup.clients[position].mix = mix) {
+                        break;
+                    }
                 }
             }
             self.try_change(|scenario| {
@@ -178,7 +176,9 @@ impl Minimizer {
                         disk.log.truncate(disk.log.len().saturating_sub(count));
                     }
                 });
-                count = if is_shorter { count } else { count / 2 };
+                if !is_shorter {
+                    count /= 2;
+                }
             }
         }
     }
@@ -189,7 +189,9 @@ impl Minimizer {
             let round = |at: Micros| Micros(at.0 / grain * grain);
             let free = self.free_steps();
             self.try_change(|scenario| {
-                scenario.steps[..free].iter_mut().for_each(|step| step.at = round(step.at));
+                for step in &mut scenario.steps[..free] {
+                    step.at = round(step.at);
+                }
             });
             for position in 0..self.free_steps() {
                 self.try_change(|scenario| {
@@ -208,6 +210,10 @@ impl Minimizer {
             });
         }
     }
+}
+
+fn has_impossible_start(setup: &Setup) -> bool {
+    setup.initial.term_without_election(setup.nodes).is_some()
 }
 
 /// Whether the run can end at this problem.
@@ -234,13 +240,15 @@ fn leave_out_nodes(scenario: &mut Scenario, nodes: u32) {
     let is_there = |target: &Target| !matches!(target, Target::Node(NodeId(id)) if *id >= nodes);
     for step in &mut scenario.steps {
         if let Command::Partition { groups } = &mut step.command {
-            groups.iter_mut().for_each(|group| group.retain(is_there));
+            for group in groups {
+                group.retain(is_there);
+            }
         }
     }
     scenario.steps.retain(|Step { command, .. }| command.targets().iter().all(is_there));
-    scenario
-        .expect
-        .retain(|expect| expect.checks.iter().all(|check| check.target().is_none_or(|it| is_there(&it))));
+    scenario.expect.retain(|expect| {
+        expect.checks.iter().filter_map(|check| check.target()).all(|target| is_there(&target))
+    });
     // An expectation can also name nodes in its parts. What cannot be read again is left out.
     let others = Scenario { expect: Vec::new(), ..scenario.clone() };
     scenario.expect.retain(|expect| {

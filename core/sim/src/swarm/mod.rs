@@ -76,9 +76,9 @@ pub fn draw(seed: u64) -> Scenario {
     for (number, after) in (1..).zip(PROBES_AFTER) {
         moments.extend(probe(&setup, number).into_iter().map(|command| (healed_at + after, command)));
     }
-    let heir = transfer_target(&setup, &plan, &moments, &mut rng);
-    if let Some(heir) = heir {
-        let to = Target::Node(heir);
+    let successor = transfer_target(&setup, &plan, &moments, &mut rng);
+    if let Some(successor) = successor {
+        let to = Target::Node(successor);
         moments.extend(HANDOVERS_AFTER.map(|after| (healed_at + after, Command::Transfer { to })));
     }
     moments.sort_by_cached_key(|(at, _)| *at);
@@ -87,7 +87,7 @@ pub fn draw(seed: u64) -> Scenario {
         about: format!("Drawn from seed {seed}. Until {healed_at} this happens: {plan}."),
         steps: moments.into_iter().map(|(at, command)| Step { at, command }).collect(),
         until: healed_at + RECOVERY,
-        expect: recovery(&setup, &plan, heir),
+        expect: recovery(&setup, &plan, successor),
         setup,
         key_moments: Vec::new(),
     }
@@ -117,10 +117,13 @@ fn heal(setup: &Setup, plan: &FaultPlan) -> Vec<Command> {
 fn probe(setup: &Setup, number: u32) -> Vec<Command> {
     let (key, value) = ALIVE;
     let client = ClientId::new(&format!("probe-{number}"));
-    let ask = |op| Command::Request { client: client.clone(), op, to: Target::Leader, once: false };
     let keys = setup.clients.iter().map(|client| client.keys).max().unwrap_or(0);
-    let reads = (0..keys).map(|key| ask(Op::Get { key: crate::cluster::client::key_name(u64::from(key)) }));
-    [ask(Op::Set { key: key.into(), value: value.into() })].into_iter().chain(reads).collect()
+    let write = Op::Set { key: key.into(), value: value.into() };
+    let reads = (0..keys).map(|key| Op::Get { key: crate::cluster::client::key_name(u64::from(key)) });
+    std::iter::once(write)
+        .chain(reads)
+        .map(|op| Command::Request { client: client.clone(), op, to: Target::Leader, once: false })
+        .collect()
 }
 
 /// Draws a server to which a transfer of leadership must succeed: a voter that keeps its disk and catches up in time.
@@ -131,13 +134,12 @@ fn transfer_target(
     moments: &[(Micros, Command)],
     rng: &mut Rng,
 ) -> Option<NodeId> {
-    let heir = NodeId(rng.below(u64::from(setup.nodes)) as u32);
-    let waits_for_it = |(_, command): &(Micros, Command)| match command {
+    let successor = NodeId(rng.below(u64::from(setup.nodes)) as u32);
+    let may_miss_timeout_now = moments.iter().any(|(_, command)| match command {
         Command::Drop(filter) | Command::Hold(filter) => filter.kind == Some(MessageKind::TimeoutNow),
         _ => false,
-    };
-    let gets_timeout_now = !moments.iter().any(waits_for_it);
-    (plan.disks() == Disks::Kept && gets_timeout_now && catch_up(setup, plan)).then_some(heir)
+    });
+    (plan.disks() == Disks::Kept && !may_miss_timeout_now && catch_up(setup, plan)).then_some(successor)
 }
 
 /// Whether all servers stay in the cluster and catch up in time. With a small window, a server that lost everything may
@@ -148,7 +150,7 @@ fn catch_up(setup: &Setup, plan: &FaultPlan) -> bool {
 }
 
 /// Returns the expectations for the end of the run.
-fn recovery(setup: &Setup, plan: &FaultPlan, heir: Option<NodeId>) -> Vec<Expect> {
+fn recovery(setup: &Setup, plan: &FaultPlan, successor: Option<NodeId>) -> Vec<Expect> {
     let config = &setup.config;
     // Too few servers may remember their votes and acknowledgements, and then the cluster rightly stops. And if voters
     // do not withhold their votes, removed servers may disrupt the others for ever (thesis 4.2.3).
@@ -159,7 +161,7 @@ fn recovery(setup: &Setup, plan: &FaultPlan, heir: Option<NodeId>) -> Vec<Expect
     }
     let (key, value) = ALIVE;
     let applied = |node| Check::Applied { node, key: key.to_owned(), value: Some(value.to_owned()) };
-    let leader = heir.map_or(LeaderIs::Someone, LeaderIs::Node);
+    let leader = successor.map_or(LeaderIs::Someone, LeaderIs::Node);
     let mut checks = vec![Check::Leader(leader), applied(Target::Leader)];
     if catch_up(setup, plan) {
         checks.extend((0..setup.nodes).map(|id| applied(Target::Node(NodeId(id)))));

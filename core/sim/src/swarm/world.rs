@@ -3,6 +3,7 @@
 use mini_raft_protocol::rng::Rng;
 use mini_raft_protocol::time::Micros;
 
+use super::fault_profile::one_of;
 use crate::cluster::{ByteLimits, ClientSetup, Mix, Setup};
 use crate::kv::ClientId;
 
@@ -17,19 +18,19 @@ const LIMITS: u64 = 0x11b7;
 
 /// Draws the settings of the world of this seed.
 pub(super) fn draw(seed: u64, rng: &mut Rng) -> Setup {
-    let mut setup = Setup { nodes: SIZES[rng.below(SIZES.len() as u64) as usize], seed, ..Setup::default() };
+    let mut setup = Setup { nodes: one_of(&SIZES, rng), seed, ..Setup::default() };
     // Extreme settings: few entries in a message, few messages under way, and usually nothing that prevents needless
     // elections.
-    let on_the_edge = rng.chance(0.5);
+    let is_extreme = rng.chance(0.5);
     let config = &mut setup.config;
     let shortest = rng.between(100, 300);
     config.election_timeout =
         (Micros::from_millis(shortest), Micros::from_millis(shortest + rng.between(50, 300)));
     config.heartbeat = Micros::from_millis(shortest / rng.between(2, 5));
-    config.pre_vote = rng.chance(if on_the_edge { 0.2 } else { 0.7 });
-    config.check_quorum = rng.chance(if on_the_edge { 0.2 } else { 0.7 });
-    config.max_entries_per_append = rng.between(1, if on_the_edge { 2 } else { 8 }) as u32;
-    config.max_inflight = rng.between(1, if on_the_edge { 3 } else { 8 }) as u32;
+    config.pre_vote = rng.chance(if is_extreme { 0.2 } else { 0.7 });
+    config.check_quorum = rng.chance(if is_extreme { 0.2 } else { 0.7 });
+    config.max_entries_per_append = rng.between(1, if is_extreme { 2 } else { 8 }) as u32;
+    config.max_inflight = rng.between(1, if is_extreme { 3 } else { 8 }) as u32;
     if config.check_quorum && rng.chance(0.5) {
         config.lease_drift_percent = Some(rng.between(0, 30) as u32);
     }
@@ -38,16 +39,16 @@ pub(super) fn draw(seed: u64, rng: &mut Rng) -> Setup {
         1 | 2 => rng.between(3, 15),
         _ => rng.between(15, 60),
     };
-    let slowest = [2_000, 10_000, 40_000, 120_000][rng.below(4) as usize];
+    let slowest = one_of(&[2_000, 10_000, 40_000, 120_000], rng);
     setup.network.latency = (Micros(1_000), Micros(rng.between(2_000, slowest.max(2_001))));
     setup.network.loss = if rng.chance(0.4) { 0.05 } else { 0.0 };
     setup.network.duplicate = if rng.chance(0.4) { 0.1 } else { 0.0 };
     let slowest = if rng.chance(0.2) { 50_000 } else { 10_000 };
     setup.disk.sync = (Micros(200), Micros(rng.between(500, slowest)));
     // Some disks lose all writes that were not synced, and others keep a part of them.
-    setup.disk.keep = [0.0, 0.0, 0.5, 0.9][rng.below(4) as usize];
+    setup.disk.keep = one_of(&[0.0, 0.0, 0.5, 0.9], rng);
     let keys = rng.between(1, 4) as u32;
-    for number in 1..=[1, 2, 2, 3, 3, 4][rng.below(6) as usize] {
+    for number in 1..=one_of(&[1, 2, 2, 3, 3, 4], rng) {
         setup.clients.push(client(number, keys, rng));
     }
     setup.config.session_timeout = session_timeout(&mut Rng::stream(seed, SESSIONS));

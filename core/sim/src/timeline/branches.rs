@@ -223,7 +223,8 @@ impl Branches {
         if deeds.len() > 1 {
             again.seek_after(&deed, events);
         }
-        let known = self.others().find(|(_, other)| other.journal() == again.journal()).map(|(it, _)| it.id);
+        let known =
+            self.others().find(|(_, other)| other.journal() == again.journal()).map(|(branch, _)| branch.id);
         match known {
             Some(id) => {
                 self.exchange(id, is_left_over);
@@ -382,9 +383,13 @@ pub struct Parting<'a> {
 
 /// Returns the first difference of `other` from `one`; `None` if their journals are equal.
 pub fn parting<'a>(one: &Timeline, other: &'a Timeline) -> Option<Parting<'a>> {
-    let (ours, theirs) = (one.journal(), other.journal());
-    let position = ours.iter().zip(theirs).take_while(|(our, their)| our == their).count();
-    let (ours, theirs) = (ours.get(position), theirs.get(position));
-    let at = [ours, theirs].into_iter().flatten().map(|(at, _)| *at).min()?;
-    Some(Parting { at, did: theirs.filter(|(their, _)| *their == at).map(|(_, command)| command) })
+    let shared = one.journal().iter().zip(other.journal()).take_while(|(our, their)| our == their).count();
+    let our_next = one.journal().get(shared);
+    let their_next = other.journal().get(shared);
+    let at = [our_next, their_next].into_iter().flatten().map(|(at, _)| *at).min()?;
+    let did = match their_next {
+        Some((their_at, command)) if *their_at == at => Some(command),
+        _ => None,
+    };
+    Some(Parting { at, did })
 }

@@ -54,17 +54,17 @@ pub fn add_event(
         EventKind::Fact(Fact::ConfigurationInUse { index, configuration }) => {
             json::text(&FactLine::Config { configuration, index: *index })
         }
-        // Sights are of records, which have lines already.
+        // Only recordings have sights, and their lines are written already.
         EventKind::Fact(_) | EventKind::Sight { .. } => return false,
         kind => json::with_commands(kind, command),
     };
     // In a trace, `ev` comes first, then the node, then all other fields. Serde writes the tag `ev` first.
-    let (ev, mut rest) = behind(&text[1..text.len() - 1], r#""ev":""#);
-    let mut add = |fields: std::fmt::Arguments<'_>| out.write_fmt(fields).expect("a String takes any text");
-    add(format_args!(",{ev}"));
+    let (ev, mut rest) = split_after_field(&text[1..text.len() - 1], r#""ev":""#);
+    out.push(',');
+    out.push_str(ev);
     if let Some((node, now)) = node {
         let term = if let EventKind::Vote { term, .. } = kind { *term } else { now };
-        add(format_args!(r#","node":"{node}","term":{term}"#));
+        write!(out, r#","node":"{node}","term":{term}"#).expect("a String takes any text");
     }
     match kind {
         EventKind::Send { payload, .. }
@@ -74,15 +74,15 @@ pub fn add_event(
                 NetworkPayload::Peer(message) => message.term,
                 NetworkPayload::Request { .. } | NetworkPayload::Reply { .. } => Term::ZERO,
             };
-            let (kind, fields) = behind(rest, r#""kind":""#);
-            add(format_args!(r#"{kind},"msg_term":{term}"#));
+            let (kind, fields) = split_after_field(rest, r#""kind":""#);
+            write!(out, r#"{kind},"msg_term":{term}"#).expect("a String takes any text");
             rest = fields;
         }
-        // The node that it is done to has been named.
+        // The line names its node already, so the command's own field `node` is skipped.
         EventKind::Fault(_) if node.is_some() => {
-            let (action, fields) = behind(rest, r#""do":""#);
-            add(format_args!("{action}"));
-            rest = fields.strip_prefix(r#","node":""#).map_or(fields, |named| behind(named, "").1);
+            let (action, fields) = split_after_field(rest, r#""do":""#);
+            out.push_str(action);
+            rest = fields.strip_prefix(r#","node":""#).map_or(fields, |named| split_after_field(named, "").1);
         }
         _ => {}
     }
@@ -92,7 +92,7 @@ pub fn add_event(
 
 /// Splits an object after the first field that begins with `field` and has a string without quotes as its value. No
 /// string before it can contain `field`, because quotes in strings are escaped.
-pub(super) fn behind<'t>(text: &'t str, field: &str) -> (&'t str, &'t str) {
+pub(super) fn split_after_field<'t>(text: &'t str, field: &str) -> (&'t str, &'t str) {
     let value = text.find(field).map_or(0, |at| at + field.len());
     text.split_at(text[value..].find('"').map_or(text.len(), |length| value + length + 1))
 }

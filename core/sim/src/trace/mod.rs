@@ -82,7 +82,9 @@ impl TraceWriter {
     /// Ends the trace of a run that ended at `at`: the line `end`.
     pub fn end(self, at: Micros, out: &mut String) -> Summary {
         let summary = self.summary();
-        let (at, events, hash) = (at.0, summary.events, summary.hash_digits());
+        let at = at.0;
+        let events = summary.events;
+        let hash = summary.hash_digits();
         out.push_str(&format!(r#"{{"t_us":{at},"ev":"end","events":{events},"hash":"{hash}"}}"#));
         out.push('\n');
         summary

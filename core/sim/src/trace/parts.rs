@@ -6,7 +6,7 @@
 use serde::Serialize;
 
 pub use super::line::add_event;
-use super::line::behind;
+use super::line::split_after_field;
 use crate::cluster::event_json::message::{self, BodyForm};
 use crate::json;
 pub use crate::json::CommandForm;
@@ -17,7 +17,7 @@ pub fn add_message(out: &mut String, message: &Message, command: CommandForm) {
     #[derive(Serialize)]
     struct BodyJson<'a>(#[serde(with = "BodyForm")] &'a mini_raft_protocol::Body);
     let text = json::with_commands(&BodyJson(&message.body), command);
-    let (kind, rest) = behind(&text, r#""kind":""#);
+    let (kind, rest) = split_after_field(&text, r#""kind":""#);
     add_fields(out, &format!("{kind},\"msg_term\":{}{rest}", message.term));
 }
 

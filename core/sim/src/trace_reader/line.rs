@@ -58,7 +58,9 @@ impl RecordedLine {
         let value = parse(text)
             .map_err(|SyntaxError { column, problem, .. }| format!("column {column}: {problem}"))?;
         match value.as_object() {
-            Some(fields) => fields.iter().try_for_each(|(name, value)| can_be(name, value, nodes))?,
+            Some(fields) => {
+                fields.iter().try_for_each(|(name, value)| check_plausible(name, value, nodes))?
+            }
             None => return Err("the line is no object".to_owned()),
         }
         Ok(RecordedLine(value))
@@ -78,10 +80,12 @@ impl RecordedLine {
 }
 
 /// Checks that a field's value is plausible: numbers are not too large, and nodes belong to this recording.
-fn can_be(name: &str, value: &Value, nodes: u32) -> Result<(), String> {
+fn check_plausible(name: &str, value: &Value, nodes: u32) -> Result<(), String> {
+    // These contain keys and values of clients, which may be anything.
+    if ["command", "keys"].contains(&name) {
+        return Ok(());
+    }
     match value {
-        // These contain keys and values of clients, which may be anything.
-        _ if ["command", "keys"].contains(&name) => Ok(()),
         // These are drawn at random from all numbers. A fact lists the admitted incarnations beside their nodes.
         Value::Number(_) if ["incarnation", "admitted", "read"].contains(&name) => Ok(()),
         Value::Number(number) if number.as_u64().is_some_and(|number| number > COUNT_MAX) => {
@@ -90,9 +94,9 @@ fn can_be(name: &str, value: &Value, nodes: u32) -> Result<(), String> {
         Value::String(text) if text.parse().is_ok_and(|NodeId(number)| number >= nodes) => {
             Err(format!("{name}: {text} is no node of this record"))
         }
-        Value::Array(items) => items.iter().try_for_each(|item| can_be(name, item, nodes)),
+        Value::Array(items) => items.iter().try_for_each(|item| check_plausible(name, item, nodes)),
         Value::Object(fields) if name != "admitted" => {
-            fields.iter().try_for_each(|(name, value)| can_be(name, value, nodes))
+            fields.iter().try_for_each(|(name, value)| check_plausible(name, value, nodes))
         }
         _ => Ok(()),
     }

@@ -142,9 +142,9 @@ impl Reader {
             "role" | "config" => Ok(()),
             ev => {
                 let NodeAndTerm { node, term } = line.part()?;
-                let kind = self.known(node, line.event(ev)?)?;
+                let kind = self.deduplicated(node, line.event(ev)?)?;
                 if self.has_lost_its_disk(node, &kind) {
-                    self.happens(Event {
+                    self.add_event(Event {
                         seq: 0,
                         at,
                         cause: None,
@@ -153,8 +153,9 @@ impl Reader {
                         kind: EventKind::Wipe,
                     })?;
                 }
-                let (cause, term) = (self.cause(&kind), self.current_term(node, &kind, term));
-                self.happens(Event { seq: 0, at, cause, node: Some(node), term, kind })
+                let cause = self.cause(&kind);
+                let term = self.current_term(node, &kind, term);
+                self.add_event(Event { seq: 0, at, cause, node: Some(node), term, kind })
             }
         }
     }
@@ -193,7 +194,7 @@ impl Reader {
 
     /// Replaces data in an event that the world has already, so that it is in memory only once. Also gives messages
     /// numbers that are unique in the whole recording.
-    fn known(&self, id: NodeId, kind: EventKind) -> Result<EventKind, String> {
+    fn deduplicated(&self, id: NodeId, kind: EventKind) -> Result<EventKind, String> {
         Ok(match kind {
             EventKind::Append { entries } => EventKind::Append { entries: self.shared(entries) },
             EventKind::Apply { entry, outcome, digest } => {
@@ -201,7 +202,8 @@ impl Reader {
                 let in_log = node.and_then(|node| node.log().get(entry.index)).cloned();
                 let entry = in_log.filter(|known| known.id() == entry.id()).unwrap_or(entry);
                 let is_command = matches!(entry.payload, Payload::Command(_));
-                EventKind::Apply { entry, outcome: outcome.filter(|_| is_command), digest }
+                let outcome = if is_command { outcome } else { None };
+                EventKind::Apply { entry, outcome, digest }
             }
             EventKind::Send { message, from, to, payload } => {
                 let payload = between(&from, &to, &payload)?;
@@ -221,22 +223,23 @@ impl Reader {
     /// Returns the same entries from the log of another node, if one has them, so that they are in memory only once.
     fn shared(&self, entries: Arc<[Entry]>) -> Arc<[Entry]> {
         let Some(first) = entries.first() else { return entries };
-        let known = |machine: &Machine| {
-            let log = machine.node()?.log();
-            let same: Vec<Entry> = log.iter_from(first.index).take(entries.len()).cloned().collect();
-            (*same == *entries).then(|| Arc::from(same))
-        };
-        self.world.machines().iter().find_map(known).unwrap_or(entries)
+        for node in self.world.machines().iter().filter_map(Machine::node) {
+            let known: Vec<Entry> = node.log().iter_from(first.index).take(entries.len()).cloned().collect();
+            if *known == *entries {
+                return Arc::from(known);
+            }
+        }
+        entries
     }
 
     /// Whether a node that had a log starts with an empty disk. It cannot report that itself, because it remembers
     /// nothing.
     fn has_lost_its_disk(&self, id: NodeId, kind: &EventKind) -> bool {
-        let had_a_log = |machine: &Machine| machine.disk().log().last() != EntryId::ZERO;
         let EventKind::Restart { hard_state, last, .. } = kind else { return false };
-        (hard_state.current_term, *last) == (Term::ZERO, EntryId::ZERO)
-            && self.is_down(id)
-            && self.world.machine(id).is_some_and(had_a_log)
+        let starts_empty = hard_state.current_term == Term::ZERO && *last == EntryId::ZERO;
+        let had_a_log =
+            self.world.machine(id).is_some_and(|machine| machine.disk().log().last() != EntryId::ZERO);
+        starts_empty && self.is_down(id) && had_a_log
     }
 
     /// Returns the term of a node at an event whose line has this `term`. The line of a vote has the term of the vote,
@@ -255,7 +258,9 @@ impl Reader {
         }
     }
 
-    fn happens(&mut self, event: Event) -> Result<(), String> {
+    /// Applies an event to the world and adds it to the record. A node that is down cannot report the messages that it
+    /// misses, so their losses are added here.
+    fn add_event(&mut self, event: Event) -> Result<(), String> {
         let sent = match &event.kind {
             EventKind::Send { message, to: Endpoint::Node(to), .. } => Some((*message, *to)),
             _ => None,
@@ -265,15 +270,19 @@ impl Reader {
         }
         self.drop_expired(event.at);
         self.record_own_events(event.at);
-        let (node, at) = (event.node, event.at);
+        let node = event.node;
+        let at = event.at;
         let crashes = matches!(event.kind, EventKind::Crash { .. });
         let number = self.record.next();
         let event = Event { seq: number, ..event };
         self.world.apply_recorded(&event)?;
         self.record.add(event);
-        if crashes {
-            let is_gone = |to: &Endpoint| node.map(Endpoint::Node).as_ref() == Some(to);
-            let gone = self.world.flights().filter(|flight| is_gone(&flight.to)).map(|flight| flight.id);
+        if crashes && let Some(node) = node {
+            let gone = self
+                .world
+                .flights()
+                .filter(|flight| flight.to == Endpoint::Node(node))
+                .map(|flight| flight.id);
             for message in gone.collect::<Vec<u64>>() {
                 self.drop_message(message, at, Some(number), DropReason::Down);
             }
@@ -304,7 +313,8 @@ impl Reader {
     fn drop_expired(&mut self, now: Micros) {
         loop {
             let Some(oldest) = self.world.flights().next() else { return };
-            let (message, at) = (oldest.id, oldest.sent_at + LOST_AFTER);
+            let message = oldest.id;
+            let at = oldest.sent_at + LOST_AFTER;
             if at >= now {
                 return;
             }
@@ -320,8 +330,13 @@ impl Reader {
     fn drop_message(&mut self, message: u64, at: Micros, cause: Option<u64>, why: DropReason) {
         let Some(flight) = self.world.flight(message) else { return };
         let cause = cause.or(Some(flight.sent_by));
-        let (from, to, payload) = (flight.from.clone(), flight.to.clone(), flight.payload.clone());
-        let kind = EventKind::Drop { message, from, to, payload, why };
+        let kind = EventKind::Drop {
+            message,
+            from: flight.from.clone(),
+            to: flight.to.clone(),
+            payload: flight.payload.clone(),
+            why,
+        };
         let event = Event { seq: self.record.next(), at, cause, node: None, term: Term::ZERO, kind };
         // The message is under way, so its loss is possible.
         let _ = self.world.apply_recorded(&event);

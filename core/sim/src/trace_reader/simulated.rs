@@ -23,18 +23,23 @@ pub struct Simulated {
 pub fn simulated(text: &str) -> Option<Result<Simulated, Mistakes>> {
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     let (first, rest) = text.split_once('\n').unwrap_or((text, ""));
-    let is_one = first.starts_with(r#"{"t_us":0,"ev":"start","#) && first.contains(r#""scenario":"#);
-    is_one.then(|| {
-        let scenario = scenario(first)?;
-        let last_at = rest.trim_end().rfind('\n').map_or(0, |end| end + 1);
-        let stated = end(&rest[last_at..]);
-        let lines = if stated.is_some() { &text[..first.len() + 1 + last_at] } else { text };
-        let events = lines.bytes().filter(|byte| *byte == b'\n').count() as u64;
-        // No line of a trace contains a carriage return, so each one comes from a converted line end.
-        let hash = lines.split('\r').fold(Fnv1a::default(), |hash, part| hash.bytes(part.as_bytes()));
-        let found = Summary { events, hash: hash.finish() };
-        Ok(Simulated { scenario, told: stated, found })
-    })
+    let is_simulated = first.starts_with(r#"{"t_us":0,"ev":"start","#) && first.contains(r#""scenario":"#);
+    if !is_simulated {
+        return None;
+    }
+    let scenario = match scenario(first) {
+        Ok(scenario) => scenario,
+        Err(mistakes) => return Some(Err(mistakes)),
+    };
+    // The line `end`, if there is one, states the summary of all lines before it.
+    let last_line_at = rest.trim_end().rfind('\n').map_or(0, |end| end + 1);
+    let stated = end(&rest[last_line_at..]);
+    let lines = if stated.is_some() { &text[..first.len() + 1 + last_line_at] } else { text };
+    let events = lines.bytes().filter(|byte| *byte == b'\n').count() as u64;
+    // No line of a trace contains a carriage return, so each one comes from a converted line end.
+    let hash = lines.split('\r').fold(Fnv1a::default(), |hash, part| hash.bytes(part.as_bytes()));
+    let found = Summary { events, hash: hash.finish() };
+    Some(Ok(Simulated { scenario, told: stated, found }))
 }
 
 fn scenario(first: &str) -> Result<Scenario, Mistakes> {

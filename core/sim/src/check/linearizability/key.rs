@@ -50,7 +50,7 @@ pub(super) struct KeyHistory {
     /// The number of operations that have ended.
     ended: u64,
     /// Set once too many operations are under way to follow them all. The key is then not judged any more.
-    blind: bool,
+    is_given_up: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -97,24 +97,23 @@ impl KeyHistory {
     /// Creates the history of a key that begins with one of these values.
     pub(super) fn starting_with(values: Vec<Option<Arc<str>>>) -> KeyHistory {
         let possible = values.into_iter().map(Linearization::of).collect();
-        KeyHistory { under_way: Vec::new(), possible, ended: 0, blind: false }
+        KeyHistory { under_way: Vec::new(), possible, ended: 0, is_given_up: false }
     }
 
+    /// Gives a new operation a free position. If there is none, the search is given up, which is reported only once.
     pub(super) fn begins(&mut self, operation: KeyOperation) -> Judgement {
         let slot = self.under_way.iter().position(Option::is_none).unwrap_or(self.under_way.len());
-        if self.blind || slot == PENDING_MAX {
+        if self.is_given_up || slot == PENDING_MAX {
             self.possible.clear();
-            return if std::mem::replace(&mut self.blind, true) {
-                Judgement::Explained
-            } else {
-                Judgement::Undecided
-            };
+            let judgement = if self.is_given_up { Judgement::Explained } else { Judgement::Undecided };
+            self.is_given_up = true;
+            return judgement;
         }
         if slot == self.under_way.len() {
             self.under_way.push(None);
         }
         for possibility in &mut self.possible {
-            possibility.look(slot, &operation.op);
+            possibility.record_seen(slot, &operation.op);
         }
         let operation = Arc::new(operation);
         self.under_way[slot] =
@@ -128,18 +127,16 @@ impl KeyHistory {
         for possibility in &mut self.possible {
             possibility.seen.retain(|(of, _)| *of != slot);
         }
-        match &mut self.under_way[slot] {
-            Some(PendingOperation { operation, never_answered, .. })
-                if !matches!(operation.op, Op::Get { .. }) =>
-            {
-                *never_answered = true;
-                self.forget_dominated();
-                true
-            }
-            read => {
-                *read = None;
-                false
-            }
+        if let Some(pending) = &mut self.under_way[slot]
+            && !matches!(pending.operation.op, Op::Get { .. })
+        {
+            pending.never_answered = true;
+            self.forget_dominated();
+            true
+        } else {
+            // A read without an answer changes nothing and shows nothing.
+            self.under_way[slot] = None;
+            false
         }
     }
 
@@ -164,6 +161,7 @@ impl KeyHistory {
         self.ends(client, request, OperationEnd::Over)
     }
 
+    /// Judges the end of an operation, and frees its position. While the state of the key is unknown, any end passes.
     fn ends(&mut self, client: &ClientId, request: u64, end: OperationEnd<'_>) -> Judgement {
         let Some(slot) = self.slot(client, request) else { return Judgement::Explained };
         let ended = self.ended;
@@ -172,8 +170,8 @@ impl KeyHistory {
             if let Some(PendingOperation { began_after, .. }) = self.under_way[slot].take()
                 && let OperationEnd::Answered(Outcome::Value(value)) = end
                 && began_after == ended
-                && !self.blind
-                && self.under_way.iter().flatten().all(|it| it.never_answered)
+                && !self.is_given_up
+                && self.under_way.iter().flatten().all(|other| other.never_answered)
             {
                 // Nothing else happened during this read, so the value of the key is known again.
                 self.possible = vec![Linearization::of(value.clone())];
@@ -189,23 +187,31 @@ impl KeyHistory {
     }
 
     /// Keeps only the possible states that explain how the operation at this position ended.
+    ///
+    /// A state that does not explain it may do so after other operations under way have taken effect. For example, the
+    /// key holds "a", a write of "b" is under way, and a read returns "b". The search applies the write, tries again, and
+    /// keeps only the state in which the write is done.
     fn search(&mut self, slot: usize, end: OperationEnd<'_>) -> Judgement {
         let mut to_try = std::mem::take(&mut self.possible);
         if let OperationEnd::Over = end {
             // If the operation never takes effect, no other operation need have taken effect before.
-            to_try.iter().filter(|it| it.done & 1 << slot == 0).for_each(|it| self.add(it.clone()));
+            for possibility in &to_try {
+                if !possibility.is_done(slot) {
+                    self.add(possibility.clone());
+                }
+            }
         }
         let mut tried = 0;
         while let Some(possibility) = to_try.get(tried) {
             let before = possibility.clone();
             tried += 1;
-            let (explains, go_on) = self.explains(&before, slot, end);
-            if let Some(mut after) = explains {
+            let (explained, try_others_first) = self.explains(&before, slot, end);
+            if let Some(mut after) = explained {
                 after.done &= !(1 << slot);
                 after.seen.retain(|(of, _)| *of != slot);
                 self.add(after);
             }
-            if go_on {
+            if try_others_first {
                 for other in (0..self.under_way.len()).filter(|other| *other != slot) {
                     if let Some(next) = self.change(&before, other)
                         && !to_try.iter().any(|known| self.dominates(known, &next))
@@ -232,27 +238,39 @@ impl KeyHistory {
         slot: usize,
         end: OperationEnd<'_>,
     ) -> (Option<Linearization>, bool) {
-        let is_done = before.done & 1 << slot != 0;
-        let saw =
-            |value: &Option<Arc<str>>| before.seen.iter().any(|(of, seen)| *of == slot && seen == value);
-        let as_it_is = |explains: bool| explains.then(|| before.clone());
+        let is_done = before.is_done(slot);
         match end {
-            OperationEnd::Rejected => (as_it_is(!is_done), false),
-            OperationEnd::Over if is_done => (as_it_is(true), false),
-            OperationEnd::Over => (self.change(before, slot), true),
-            OperationEnd::Answered(Outcome::Value(value)) => (as_it_is(saw(value)), !saw(value)),
-            OperationEnd::Answered(Outcome::Swapped(false)) => {
-                (as_it_is(!is_done && saw(&None)), !is_done && !saw(&None))
+            // The operation changed nothing, but in this state it has taken effect.
+            OperationEnd::Rejected | OperationEnd::Answered(Outcome::Swapped(false)) if is_done => {
+                (None, false)
             }
-            OperationEnd::Answered(_) if is_done => (as_it_is(true), false),
-            OperationEnd::Answered(_) => (self.change(before, slot), true),
+            OperationEnd::Rejected => (Some(before.clone()), false),
+            OperationEnd::Answered(Outcome::Value(value)) => {
+                if before.has_seen(slot, value) {
+                    (Some(before.clone()), false)
+                } else {
+                    (None, true)
+                }
+            }
+            OperationEnd::Answered(Outcome::Swapped(false)) => {
+                let may_have_failed = before.has_seen(slot, &None);
+                if may_have_failed { (Some(before.clone()), false) } else { (None, true) }
+            }
+            // A change that has not taken effect yet does so now, as the next operation or after others.
+            OperationEnd::Over | OperationEnd::Answered(_) => {
+                if is_done {
+                    (Some(before.clone()), false)
+                } else {
+                    (self.change(before, slot), true)
+                }
+            }
         }
     }
 
     /// Returns the state after the change at this position takes effect; `None` if it already has or cannot.
     fn change(&self, before: &Linearization, slot: usize) -> Option<Linearization> {
         let PendingOperation { operation, .. } = self.under_way[slot].as_ref()?;
-        if before.done & 1 << slot != 0 || self.is_too_late(before, operation) {
+        if before.is_done(slot) || self.is_too_late(before, operation) {
             return None;
         }
         let value = match &operation.op {
@@ -274,7 +292,7 @@ impl KeyHistory {
         after.last[EVIDENCE_MAX - 1] = Some(operation.clone());
         for (other, under_way) in self.under_way.iter().enumerate() {
             if let Some(PendingOperation { operation, never_answered: false, .. }) = under_way {
-                after.look(other, &operation.op);
+                after.record_seen(other, &operation.op);
             }
         }
         Some(after)
@@ -282,11 +300,9 @@ impl KeyHistory {
 
     /// Returns whether a later request of the same client has taken effect: servers then ignore this one (thesis 6.3).
     fn is_too_late(&self, before: &Linearization, operation: &KeyOperation) -> bool {
-        self.under_way.iter().enumerate().any(|(other, it)| {
-            before.done & 1 << other != 0
-                && it.as_ref().is_some_and(|it| {
-                    it.operation.client == operation.client && it.operation.request > operation.request
-                })
+        self.under_way.iter().enumerate().any(|(slot, pending)| {
+            let Some(PendingOperation { operation: other, .. }) = pending else { return false };
+            before.is_done(slot) && other.client == operation.client && other.request > operation.request
         })
     }
 
@@ -308,19 +324,27 @@ impl KeyHistory {
     /// Returns whether `one` can explain everything later that `other` can: it has the same value, and has used up no
     /// more of the changes that need not take effect.
     fn dominates(&self, one: &Linearization, other: &Linearization) -> bool {
-        let more = other.done & !one.done;
-        let need_not = |(slot, it): (usize, &Option<PendingOperation>)| {
-            more & 1 << slot == 0 || it.as_ref().is_some_and(|it| it.never_answered)
-        };
-        one.done & !other.done == 0
+        let done_only_in_one = one.done & !other.done;
+        let done_only_in_other = other.done & !one.done;
+        done_only_in_one == 0
             && one.value == other.value
-            && (more == 0 || self.under_way.iter().enumerate().all(need_not))
+            && (done_only_in_other == 0 || self.are_never_answered(done_only_in_other))
             && other.seen.iter().all(|seen| one.seen.contains(seen))
     }
 
+    /// Returns whether the clients have given up all these operations. `slots` has a bit for each position.
+    fn are_never_answered(&self, slots: u64) -> bool {
+        self.under_way
+            .iter()
+            .enumerate()
+            .filter(|(slot, _)| slots & (1 << slot) != 0)
+            .all(|(_, pending)| pending.as_ref().is_some_and(|pending| pending.never_answered))
+    }
+
     fn slot(&self, client: &ClientId, request: u64) -> Option<usize> {
-        self.under_way.iter().position(|it| {
-            it.as_ref().is_some_and(|it| it.operation.client == *client && it.operation.request == request)
+        self.under_way.iter().position(|pending| {
+            let Some(PendingOperation { operation, .. }) = pending else { return false };
+            operation.client == *client && operation.request == request
         })
     }
 
@@ -330,16 +354,7 @@ impl KeyHistory {
         let Some(PendingOperation { operation, .. }) = &self.under_way[slot] else {
             return Judgement::Impossible { why: String::new(), expected: Vec::new() };
         };
-        let mut held = Vec::new();
-        for possibility in tried {
-            let seen = possibility.seen.iter().filter(|(of, _)| *of == slot).map(|(_, seen)| seen);
-            let is_read = matches!(operation.op, Op::Get { .. });
-            for value in seen.filter(|_| is_read).chain([&possibility.value]) {
-                if !held.contains(value) {
-                    held.push(value.clone());
-                }
-            }
-        }
+        let mut held = possible_values(tried, slot, &operation.op);
         held.truncate(EVIDENCE_MAX);
         let came_to = match end {
             OperationEnd::Answered(outcome) => format!("came to {outcome}"),
@@ -372,8 +387,16 @@ impl Linearization {
         Linearization { value, done: 0, seen: Vec::new(), last: [const { None }; EVIDENCE_MAX] }
     }
 
+    fn is_done(&self, slot: usize) -> bool {
+        self.done & (1 << slot) != 0
+    }
+
+    fn has_seen(&self, slot: usize, value: &Option<Arc<str>>) -> bool {
+        self.seen.iter().any(|(of, seen)| *of == slot && seen == value)
+    }
+
     /// Records what a read or compare-and-set under way would see if it took effect now.
-    fn look(&mut self, slot: usize, op: &Op) {
+    fn record_seen(&mut self, slot: usize, op: &Op) {
         let seen = match op {
             Op::Get { .. } => (slot, self.value.clone()),
             Op::Cas { expected, .. } if *expected != self.value => (slot, None),
@@ -396,6 +419,24 @@ impl fmt::Display for KeyOperation {
             Op::Append { value, .. } => write!(f, "(append {})", Quoted(value)),
         }
     }
+}
+
+/// Returns the values of the key in these states, each once. If the operation at `slot` is a read, this includes the
+/// earlier values that it may have seen.
+fn possible_values(states: &[Linearization], slot: usize, op: &Op) -> Vec<Option<Arc<str>>> {
+    let is_read = matches!(op, Op::Get { .. });
+    let mut values = Vec::new();
+    for state in states {
+        for (of, seen) in &state.seen {
+            if is_read && *of == slot && !values.contains(seen) {
+                values.push(seen.clone());
+            }
+        }
+        if !values.contains(&state.value) {
+            values.push(state.value.clone());
+        }
+    }
+    values
 }
 
 fn shown(value: &Option<Arc<str>>) -> String {

@@ -27,7 +27,7 @@ pub(super) struct Histories {
     /// The history of each key.
     keys: BTreeMap<Arc<str>, Arc<KeyHistory>>,
     /// Changes that were never answered and may still take effect.
-    doubtful: Vec<UnansweredWrite>,
+    unanswered: Vec<UnansweredWrite>,
     undecided: u64,
 }
 
@@ -54,7 +54,7 @@ impl Histories {
             EventKind::Invoke { client, request, op } => {
                 let operation = KeyOperation { client: client.clone(), request: *request, op: op.clone() };
                 let judgement = self.key(op.key()).begins(operation);
-                self.judged(op.key(), judgement, None, report);
+                self.report_judgement(op.key(), judgement, None, report);
             }
             EventKind::Return { client, request, op, result, served_by } => {
                 let judgement = match result {
@@ -62,13 +62,16 @@ impl Histories {
                     Err(ClientError::Rejected) => self.key(op.key()).rejected(client, *request),
                     Err(ClientError::Unknown) => {
                         if self.key(op.key()).never_answered(client, *request) {
-                            let (client, key) = (client.clone(), op.key().clone());
-                            self.doubtful.push(UnansweredWrite { client, request: *request, key });
+                            self.unanswered.push(UnansweredWrite {
+                                client: client.clone(),
+                                request: *request,
+                                key: op.key().clone(),
+                            });
                         }
                         Judgement::Explained
                     }
                 };
-                self.judged(op.key(), judgement, *served_by, report);
+                self.report_judgement(op.key(), judgement, *served_by, report);
             }
             _ => {}
         }
@@ -89,18 +92,17 @@ impl Histories {
         report: &mut EventViolations<'_>,
     ) -> Judgement {
         if !matches!(op, Op::Get { .. }) {
-            let is_over = |it: &UnansweredWrite| it.client == *client;
-            for UnansweredWrite { request, key, .. } in
-                self.doubtful.extract_if(.., |it| is_over(it)).collect::<Vec<_>>()
-            {
+            // Once a write is applied, servers ignore the client's earlier ones (thesis 6.3).
+            let earlier: Vec<_> = self.unanswered.extract_if(.., |write| write.client == *client).collect();
+            for UnansweredWrite { request, key, .. } in earlier {
                 let judgement = self.key(&key).over(client, request);
-                self.judged(&key, judgement, None, report);
+                self.report_judgement(&key, judgement, None, report);
             }
         }
         self.key(op.key()).answered(client, request, outcome)
     }
 
-    fn judged(
+    fn report_judgement(
         &mut self,
         key: &str,
         judgement: Judgement,

@@ -121,14 +121,18 @@ impl Initial {
                 errors.push(InitialError::UnknownServer { node });
                 continue;
             }
-            let beside = |&(id, other): &(NodeId, &InitialDisk)| logs_error([id, node], [other, disk]);
-            match log_error(node, disk).or_else(|| correct.iter().find_map(beside)) {
+            let error = log_error(node, disk)
+                .or_else(|| correct.iter().find_map(|&(id, other)| logs_error([id, node], [other, disk])));
+            match error {
                 Some(error) => errors.push(error),
                 None => correct.push((node, disk)),
             }
             errors.extend(term_error(node, disk));
-            let unknown = disk.voted_for.filter(|candidate| candidate.0 >= nodes);
-            errors.extend(unknown.map(|candidate| InitialError::UnknownCandidate { node, candidate }));
+            if let Some(candidate) = disk.voted_for
+                && candidate.0 >= nodes
+            {
+                errors.push(InitialError::UnknownCandidate { node, candidate });
+            }
         }
         errors
     }
@@ -152,7 +156,8 @@ fn log_error(node: NodeId, disk: &InitialDisk) -> Option<InitialError> {
 }
 
 fn term_error(node: NodeId, disk: &InitialDisk) -> Option<InitialError> {
-    let (term, last) = (disk.term, disk.last());
+    let term = disk.term;
+    let last = disk.last();
     if term < last.term {
         Some(InitialError::TermBelowLog { node, term, last })
     } else if term > Initial::TERM_MAX && term != last.term {
@@ -166,6 +171,7 @@ fn term_error(node: NodeId, disk: &InitialDisk) -> Option<InitialError> {
 
 /// Compares two logs whose terms never decrease.
 fn logs_error(nodes: [NodeId; 2], [one, other]: [&InitialDisk; 2]) -> Option<InitialError> {
+    // The logs begin with `common` equal entries. After those, they may share neither an entry nor a term.
     let common = one.ids().take_while(|id| other.get(*id).is_some()).count();
     if let Some(entry) = one.ids().skip(common).find(|id| other.get(*id).is_some()) {
         return Some(InitialError::LogMatching { nodes, entry, differs_at: Index(common as u64 + 1) });
@@ -176,10 +182,12 @@ fn logs_error(nodes: [NodeId; 2], [one, other]: [&InitialDisk; 2]) -> Option<Ini
             return Some(InitialError::TermBeginsTwice { nodes, term: ours.term, indexes });
         }
     }
-    let pairs = one.ids().zip(one.log.iter().zip(&other.log)).take(common);
-    let mut given_twice = pairs.filter(|(_, (ours, theirs))| ours.set.is_some() && theirs.set.is_some());
-    let (entry, _) = given_twice.find(|(_, (ours, theirs))| ours.set != theirs.set)?;
-    Some(InitialError::TwoCommands { nodes, entry })
+    for (entry, (ours, theirs)) in one.ids().zip(one.log.iter().zip(&other.log)).take(common) {
+        if ours.set.is_some() && theirs.set.is_some() && ours.set != theirs.set {
+            return Some(InitialError::TwoCommands { nodes, entry });
+        }
+    }
+    None
 }
 
 fn out_of_range(node: NodeId, index: Option<Index>) -> String {

@@ -147,15 +147,18 @@ impl SavedBranch {
             SavedOrigin::Undid(from, deed) => Origin::Undid { from: BranchId(*from), deed: deed.read()? },
         };
         let id = BranchId(self.id);
-        let steps =
-            self.steps.iter().map(|(at, command, origin)| Some(((Micros(*at), command.read()?), *origin)));
+        let mut steps = Vec::new();
+        for (at, command, origin) in &self.steps {
+            steps.push(((Micros(*at), command.read()?), *origin));
+        }
         let mut events = Vec::new();
-        let mut timeline =
-            Timeline::of_run(start.restarted(setup.clone(), steps.collect::<Option<_>>()?, &mut events));
-        events.iter().for_each(|event| played(id, event));
+        let mut timeline = Timeline::of_run(start.restarted(setup.clone(), steps, &mut events));
+        for event in &events {
+            played(id, event);
+        }
         self.end.reach(&mut timeline, events_max, |event| played(id, event));
-        let is_before = |run: &Run| run.items() <= self.present.items;
-        timeline.present = Run::clone(timeline.last_checkpoint(is_before)).with_steps_of(&timeline.present);
+        let checkpoint = timeline.last_checkpoint(|run| run.items() <= self.present.items);
+        timeline.present = Run::clone(checkpoint).with_steps_of(&timeline.present);
         self.present.reach(&mut timeline, events_max, |_| ());
         Some((Branch { id, name: self.name.clone(), origin }, timeline))
     }
@@ -164,7 +167,8 @@ impl SavedBranch {
 impl SavedPosition {
     /// Plays forward to this position, or until the run has `events_max` events.
     fn reach(self, timeline: &mut Timeline, events_max: u64, mut played: impl FnMut(&Event)) {
-        let (at, mut events) = (Micros(self.at_us), Vec::new());
+        let at = Micros(self.at_us);
+        let mut events = Vec::new();
         while timeline.present.items() < self.items
             && timeline.present.next_at().is_some_and(|next| next <= at)
         {
@@ -172,7 +176,9 @@ impl SavedPosition {
                 return;
             }
             timeline.step(&mut events);
-            events.drain(..).for_each(|event| played(&event));
+            for event in events.drain(..) {
+                played(&event);
+            }
         }
         timeline.present.wait_until(at);
         timeline.extend_end();
