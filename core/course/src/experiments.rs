@@ -6,11 +6,12 @@
 use std::collections::BTreeSet;
 
 use mini_raft_protocol::time::Micros;
-use mini_raft_protocol::{Entry, EntryId, Fact, NodeId, Payload, RoleName};
+use mini_raft_protocol::{Entry, EntryId, Fact, Index, NodeId, Payload, RoleName};
+use mini_raft_sim::cluster::command::LinkTargets;
 use mini_raft_sim::cluster::{Command, Event, EventKind, Target};
 use mini_raft_sim::kv::{ClientId, KvCommand, Op, Outcome};
 
-/// The experiments are made for so many servers.
+/// The number of servers for which the experiments are made.
 pub const SERVERS: usize = 5;
 /// The clients that send the visitor's requests. A client has one request at a time, so a guest helps while it waits.
 pub const CLIENTS: [&str; 4] = ["you", "guest", "guest2", "guest3"];
@@ -104,7 +105,7 @@ impl ResultHistory {
         self.changes.retain(|(_, at, _)| *at < from);
     }
 
-    /// The results after so many events.
+    /// The results after this number of events.
     pub fn after(&self, events: u64) -> &Results {
         let past = &self.changes[..self.changes.partition_point(|(seq, ..)| *seq < events)];
         past.last().map_or(&self.at_start, |(.., results)| results)
@@ -145,7 +146,7 @@ impl Results {
         write.is_awaited && self.too_few_since.is_some_and(|since| now >= since.max(write.sent_at) + IN_VAIN)
     }
 
-    /// Spares most events of a run the cost of a copy.
+    /// Whether such an event can change the results. Most cannot, and then the results need not be copied.
     fn may_change(&self, kind: &EventKind) -> bool {
         match kind {
             EventKind::Fact(Fact::RoleChanged { from, to, .. }) => [*from, *to].contains(&RoleName::Leader),
@@ -167,9 +168,9 @@ impl Results {
     }
 
     fn observe(&mut self, event: &Event) {
-        let shown = match (&event.kind, event.node) {
+        match (&event.kind, event.node) {
             (EventKind::Invoke { client, request, op }, _) if !matches!(op, Op::Get { .. }) => {
-                return self.writes.push(Write {
+                self.writes.push(Write {
                     request: (client.clone(), *request),
                     sent_at: event.at,
                     is_awaited: true,
@@ -180,27 +181,41 @@ impl Results {
             }
             (EventKind::Return { result: Ok(Outcome::Done | Outcome::Swapped(true)), served_by, .. }, _) => {
                 self.tick(Experiment::Write, event.at);
-                let is_rival = |(leader, entry): (NodeId, EntryId)| {
-                    self.leaders.contains(&leader)
-                        && !self.stopped.contains(&leader)
-                        && self.is_cut_off(leader)
-                        && served_by.is_some_and(|(other, index)| other != leader && entry.index <= index)
-                };
-                let has_rival = self.writes.iter().any(|it| it.is_awaited && it.stored.is_some_and(is_rival));
-                has_rival.then_some(Experiment::WriteToBothSides)
+                if let Some((leader, index)) = *served_by
+                    && self.writes.iter().any(|write| self.waits_at_other_leader(write, leader, index))
+                {
+                    self.tick(Experiment::WriteToBothSides, event.at);
+                }
             }
             (EventKind::Return { client, request, .. }, _) => {
                 let ended = (client.clone(), *request);
-                self.writes.iter_mut().for_each(|write| write.is_awaited &= write.request != ended);
-                return self.writes.retain(|write| write.is_awaited || write.stored.is_some());
+                for write in &mut self.writes {
+                    if write.request == ended {
+                        write.is_awaited = false;
+                    }
+                }
+                self.writes.retain(|write| write.is_awaited || write.stored.is_some());
             }
-            (EventKind::Fault(command), _) => return self.observe_command(command),
-            (_, Some(node)) => self.observe_server(node, event),
-            (_, None) => None,
-        };
-        if let Some(experiment) = shown {
-            self.tick(experiment, event.at);
+            (EventKind::Fault(command), _) => self.observe_command(command),
+            (_, Some(node)) => {
+                if let Some(experiment) = self.observe_server(node, event) {
+                    self.tick(experiment, event.at);
+                }
+            }
+            (_, None) => {}
         }
+    }
+
+    /// Whether a client waits for this write at a leader on the small side, although `leader` has already committed
+    /// past the write's place in the log.
+    fn waits_at_other_leader(&self, write: &Write, leader: NodeId, committed: Index) -> bool {
+        let Some((holder, entry)) = write.stored else { return false };
+        let still_leads = self.leaders.contains(&holder) && !self.stopped.contains(&holder);
+        write.is_awaited
+            && still_leads
+            && self.is_cut_off(holder)
+            && holder != leader
+            && entry.index <= committed
     }
 
     /// Returns the experiment whose result this event is.
@@ -208,12 +223,10 @@ impl Results {
         match &event.kind {
             EventKind::Fact(Fact::RoleChanged { to: RoleName::Leader, .. }) => {
                 self.leaders.push(node);
-                return self
-                    .crashed_leader
-                    .take()
-                    .filter(|old| *old != node)
-                    .map(|_| Experiment::CrashLeader);
+                let crashed = self.crashed_leader.take()?;
+                return (crashed != node).then_some(Experiment::CrashLeader);
             }
+            // The only other fact that passes `may_change` is that a leader steps down.
             EventKind::Fact(_) => self.leaders.retain(|leader| *leader != node),
             EventKind::Crash { lost } => {
                 self.remove_entries(node, |entry| lost.is_some_and(|first| entry.index >= first));
@@ -223,7 +236,9 @@ impl Results {
                 self.leaders.retain(|leader| *leader != node);
                 self.stop(node, event.at);
             }
-            EventKind::Wipe => _ = self.remove_entries(node, |_| true),
+            EventKind::Wipe => {
+                self.remove_entries(node, |_| true);
+            }
             EventKind::Pause => self.stop(node, event.at),
             EventKind::Restart { .. } | EventKind::Resume => self.bring_back(node, event.at),
             EventKind::Append { entries } => {
@@ -238,12 +253,14 @@ impl Results {
                 return committed.has_outlasted_outage.then_some(Experiment::LeaveTwo);
             }
             EventKind::Truncate { from } => {
-                return self.remove_entries(node, |entry| entry.index >= *from).then_some(Experiment::Heal);
+                let was_cut_off = self.remove_entries(node, |entry| entry.index >= *from);
+                return was_cut_off.then_some(Experiment::Heal);
             }
             // None of the writes is committed, so no snapshot contains them.
             EventKind::Snapshot { last_included: last, .. } => {
-                let is_replaced = |entry: EntryId| entry.index <= last.index || entry.term < last.term;
-                return self.remove_entries(node, is_replaced).then_some(Experiment::Heal);
+                let was_cut_off =
+                    self.remove_entries(node, |entry| entry.index <= last.index || entry.term < last.term);
+                return was_cut_off.then_some(Experiment::Heal);
             }
             _ => {}
         }
@@ -252,23 +269,17 @@ impl Results {
 
     /// Follows the links and the members. An event names each server by its id.
     fn observe_command(&mut self, command: &Command) {
-        let is_link = |from: Target, to: Target, both: bool, (a, b): (NodeId, NodeId)| {
-            (from, to) == (a.into(), b.into()) || (both && (to, from) == (a.into(), b.into()))
-        };
-        let all = servers().flat_map(|from| servers().map(move |to| (from, to))).filter(|(a, b)| a != b);
         let cuts = match command {
             Command::Cut { from, to, both } => {
-                all.filter(|it| self.cuts.contains(it) || is_link(*from, *to, *both, *it)).collect()
+                let cut = LinkTargets { from: *from, to: *to, both: *both };
+                links().filter(|link| self.cuts.contains(link) || names_link(cut, *link)).collect()
             }
-            Command::Heal { link } => {
-                let is_healed = |cut| link.is_none_or(|it| is_link(it.from, it.to, it.both, cut));
-                self.cuts.iter().copied().filter(|cut| !is_healed(*cut)).collect()
+            Command::Heal { link: None } => BTreeSet::new(),
+            Command::Heal { link: Some(healed) } => {
+                self.cuts.iter().copied().filter(|link| !names_link(*healed, *link)).collect()
             }
             Command::Partition { groups } => {
-                let has = |group: &[Target], (a, b): (NodeId, NodeId)| {
-                    group.contains(&a.into()) && group.contains(&b.into())
-                };
-                all.filter(|link| !groups.iter().any(|group| has(group, *link))).collect()
+                links().filter(|link| !is_within_a_group(groups, *link)).collect()
             }
             Command::Members { remove, learners, .. } => {
                 self.has_lost_voter |= !remove.is_empty() || !learners.is_empty();
@@ -284,9 +295,9 @@ impl Results {
 
     /// Whether the links leave this server too few others for a majority.
     fn is_cut_off(&self, node: NodeId) -> bool {
-        let is_linked =
-            |other: &NodeId| !self.cuts.contains(&(node, *other)) && !self.cuts.contains(&(*other, node));
-        servers().filter(is_linked).count() <= SERVERS / 2
+        let linked = servers()
+            .filter(|&other| !self.cuts.contains(&(node, other)) && !self.cuts.contains(&(other, node)));
+        linked.count() <= SERVERS / 2
     }
 
     fn is_of_minority(&self, write: &Write) -> bool {
@@ -336,6 +347,20 @@ impl Results {
 
 fn servers() -> impl Iterator<Item = NodeId> {
     (0..).take(SERVERS).map(NodeId)
+}
+
+/// All links, each from one server to another.
+fn links() -> impl Iterator<Item = (NodeId, NodeId)> {
+    servers().flat_map(|from| servers().map(move |to| (from, to))).filter(|(from, to)| from != to)
+}
+
+fn names_link(targets: LinkTargets, (from, to): (NodeId, NodeId)) -> bool {
+    let link = (Target::Node(from), Target::Node(to));
+    (targets.from, targets.to) == link || (targets.both && (targets.to, targets.from) == link)
+}
+
+fn is_within_a_group(groups: &[Vec<Target>], (from, to): (NodeId, NodeId)) -> bool {
+    groups.iter().any(|group| group.contains(&from.into()) && group.contains(&to.into()))
 }
 
 #[cfg(test)]

@@ -47,18 +47,21 @@ pub fn mentions_with(text: &str, further: &[(&str, &'static Definition)]) -> Vec
     let mut found = Vec::new();
     let mut end = 0;
     let mut is_in_word = false;
-    for (start, sign) in text.char_indices() {
-        let starts_word = is_east_asian(sign) || (!is_in_word && is_part_of_word(sign));
-        is_in_word = is_part_of_word(sign);
+    for (start, character) in text.char_indices() {
+        let starts_word = is_east_asian(character) || (!is_in_word && is_part_of_word(character));
+        is_in_word = is_part_of_word(character);
         if !starts_word || start < end {
             continue;
         }
         let here = phrases
             .clone()
             .filter_map(|(phrase, term)| Some((length_at_start(&text[start..], phrase)?, term)));
+        // The longest phrase wins. An everyday phrase has no definition: it only hides the terms inside it.
         if let Some((length, term)) = here.max_by_key(|(length, _)| *length) {
             end = start + length;
-            found.extend(term.map(|definition| Mention { range: start..end, definition }));
+            if let Some(definition) = term {
+                found.push(Mention { range: start..end, definition });
+            }
         }
     }
     found
@@ -66,12 +69,18 @@ pub fn mentions_with(text: &str, further: &[(&str, &'static Definition)]) -> Vec
 
 /// Returns how many bytes the phrase takes at the start of the text, if it stands there, in any case, as whole words.
 fn length_at_start(text: &str, phrase: &str) -> Option<usize> {
+    if phrase.is_empty() {
+        return None;
+    }
     let mut rest = text.chars();
-    let is_there = phrase
-        .chars()
-        .all(|wanted| rest.next().is_some_and(|it| it.to_lowercase().eq(wanted.to_lowercase())));
-    let is_whole = || phrase.ends_with(is_east_asian) || !rest.as_str().starts_with(is_part_of_word);
-    (is_there && !phrase.is_empty() && is_whole()).then(|| text.len() - rest.as_str().len())
+    for wanted in phrase.chars() {
+        let found = rest.next()?;
+        if !found.to_lowercase().eq(wanted.to_lowercase()) {
+            return None;
+        }
+    }
+    let ends_word = phrase.ends_with(is_east_asian) || !rest.as_str().starts_with(is_part_of_word);
+    ends_word.then_some(text.len() - rest.as_str().len())
 }
 
 /// Phrases in which the spelling of a term has its everyday meaning.

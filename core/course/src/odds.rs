@@ -11,10 +11,14 @@ use mini_raft_sim::cluster::{Command, Event, EventKind, World};
 use crate::moves::by_hand::END_WAITING;
 use crate::what_if::reach::{reaches, voting_node};
 
-/// Returns the commands with which a future begins. A world that waits would have none.
+/// Returns the commands with which a future begins. They also end a wait, during which nothing would happen.
 #[doc(hidden)] // For the page only; not promised.
 pub fn commands_of_future(world: &World, seed: u64) -> Vec<Command> {
-    [Command::Chance { seed }].into_iter().chain(world.waits().then_some(END_WAITING)).collect()
+    let mut commands = vec![Command::Chance { seed }];
+    if world.waits() {
+        commands.push(END_WAITING);
+    }
+    commands
 }
 
 /// A moment of a run, and what its futures are examined for.
@@ -73,7 +77,8 @@ impl Odds {
 
     /// Plays the future that begins with this seed.
     pub fn future(&self, seed: u64) -> Future {
-        let (now, mut run) = (self.present.now(), self.present.clone());
+        let now = self.present.now();
+        let mut run = self.present.clone();
         let mut future = Future { seed, ..Future::default() };
         let mut events = Vec::new();
         // These commands are always possible.

@@ -24,6 +24,10 @@ const NODES: u32 = 5;
 const FIRST: Micros = Micros::from_millis(600);
 const LAST: Micros = Micros::from_millis(4_000);
 const STRIDE: Micros = Micros::from_millis(20);
+/// The number of moments, from `FIRST` on, at which the search for a question can begin.
+const STARTS: u64 = 60;
+/// The maximum number of entries that can still be lost, in a question about them.
+const UNSAFE_ENTRIES_MAX: u64 = 4;
 /// The time between two commands of the client. Logs stay short enough to be read.
 const COMMAND_EVERY: Micros = Micros::from_millis(250);
 /// The time for a sync where the question is what a crash loses.
@@ -54,8 +58,7 @@ enum PracticeKind {
 /// Returns the random question with this number: always the same.
 pub(crate) fn question(number: u64) -> Lesson {
     let kind = [PracticeKind::Elections, PracticeKind::Entries, PracticeKind::Crash][(number % 3) as usize];
-    let first = number.wrapping_mul(RUNS);
-    let mut seed = first;
+    let mut seed = number.wrapping_mul(RUNS);
     loop {
         if let Some(lesson) = of_run(kind, seed) {
             return lesson;
@@ -68,8 +71,9 @@ pub(crate) fn question(number: u64) -> Lesson {
 fn of_run(kind: PracticeKind, seed: u64) -> Option<Lesson> {
     let scenario = scenario(kind, seed)?;
     let mut run = Run::new(scenario.setup.clone(), scenario.moments(), &mut Vec::new());
-    // Otherwise, most questions would be about the first entries.
-    let mut at = FIRST + Micros(STRIDE.0 * (seed.wrapping_mul(31) / RUNS % 60));
+    // The search begins at a moment that varies with the seed. Otherwise, most questions would be about the first entries.
+    let skipped_strides = seed.wrapping_mul(31) / RUNS % STARTS;
+    let mut at = FIRST + Micros(STRIDE.0 * skipped_strides);
     while at <= LAST {
         run.run_until(at, &mut Vec::new());
         if let Some(lesson) = at_moment(kind, &scenario, &run) {
@@ -86,17 +90,7 @@ fn scenario(kind: PracticeKind, seed: u64) -> Option<Scenario> {
     if scenario.setup.nodes != NODES {
         return None;
     }
-    // The swarm also names servers that join later. Here none joins, and a scenario with such a name cannot be read again.
-    let exists = |target: &Target| !matches!(target, Target::Node(id) if id.0 >= NODES);
-    let is_seen = |step: &Step| match &step.command {
-        _ if step.at > LAST => false,
-        Command::Crash { node } | Command::Restart { node } | Command::Timeout { node } => exists(node),
-        Command::Cut { from, to, .. } => exists(from) && exists(to),
-        Command::Heal { link } => link.is_none_or(|link| exists(&link.from) && exists(&link.to)),
-        Command::Partition { groups } => groups.iter().flatten().all(exists),
-        _ => false,
-    };
-    scenario.steps.retain(is_seen);
+    scenario.steps.retain(|step| step.at <= LAST && is_visible_fault(&step.command));
     let mix = Mix { set: 1, get: 0, cas: 0, delete: 0, append: 0 };
     let client = ClientSetup { id: ClientId::new("c1"), every: COMMAND_EVERY, mix, keys: 3 };
     let mut setup = Setup { nodes: NODES, seed, clients: vec![client], ..Setup::default() };
@@ -104,78 +98,109 @@ fn scenario(kind: PracticeKind, seed: u64) -> Option<Scenario> {
         setup.disk.sync = SLOW_DISK;
     }
     scenario.setup = setup;
-    (scenario.expect, scenario.key_moments) = (Vec::new(), Vec::new());
+    scenario.expect = Vec::new();
+    scenario.key_moments = Vec::new();
     Some(scenario)
+}
+
+fn is_visible_fault(command: &Command) -> bool {
+    match command {
+        Command::Crash { node } | Command::Restart { node } | Command::Timeout { node } => exists(node),
+        Command::Cut { from, to, .. } => exists(from) && exists(to),
+        Command::Heal { link } => link.is_none_or(|link| exists(&link.from) && exists(&link.to)),
+        Command::Partition { groups } => groups.iter().flatten().all(exists),
+        _ => false,
+    }
+}
+
+/// The swarm also names servers that join later. Here none joins, and a scenario with such a name cannot be read again.
+fn exists(target: &Target) -> bool {
+    match target {
+        Target::Node(id) => id.0 < NODES,
+        _ => true,
+    }
 }
 
 /// Returns the question at this moment of a run, if it is a good one.
 fn at_moment(kind: PracticeKind, scenario: &Scenario, run: &Run) -> Option<Lesson> {
-    let (world, at) = (run.world(), run.now());
     match kind {
-        PracticeKind::Elections => {
-            let ends: Vec<_> = running(world).map(|node| node.log().last()).collect();
-            if ends.iter().all(|end| *end == ends[0]) {
-                return None;
-            }
-            // Without a leader, it is clear what an election now means.
-            let leader = world.leader();
-            let mut after = run.clone();
-            let crash = leader.map(|leader| Command::Crash { node: Target::Node(leader) });
-            if let Some(crash) = &crash {
-                after.command(crash.clone(), &mut Vec::new()).ok()?;
-            }
-            let could_win = winners(after.world());
-            if could_win.len() < 2 || could_win.len() >= running(after.world()).count() {
-                return None;
-            }
-            // It would be a trick question if the entries under way changed the answer.
-            after.run_until(at + scenario.setup.network.latency.1, &mut Vec::new());
-            if winners(after.world()) != could_win {
-                return None;
-            }
-            let steps = crash.into_iter().map(|command| Step { at, command }).collect();
-            let ask = match leader {
-                Some(_) => translatable!(
-                    "{node}, the leader, has just crashed. Mark every server that could win an election now."
-                ),
-                None => translatable!("Nobody leads. Mark every server that could win an election now."),
-            };
-            Some(lesson(scenario, steps, at, Question::CouldWin(at), (ask, leader)))
-        }
-        PracticeKind::Entries => {
-            let safe = safe_up_to(world);
-            let node = machines_by_interest(world).find(|machine| {
-                let (last, safe) = (log_of(machine).last().index, safe[machine.id().0 as usize]);
-                (1..=4).contains(&(last.0 - safe.0.min(last.0)))
-            })?;
-            let (log, node, safe) = (log_of(node), node.id(), safe[node.id().0 as usize]);
-            // The question is about logs, not about writes that end within a millisecond.
-            let Risk::Rival(_) = risk(world, node, log.get(safe.next())?.id()) else { return None };
-            let ask = translatable!(
-                "Mark the entries of {node} that can still be lost, if other servers crash and come back."
-            );
-            if_nontrivial(scenario, world, at, Question::CouldBeLost(node), (ask, Some(node)), safe.next())
-        }
-        PracticeKind::Crash => {
-            let node = machines_by_interest(world).find(|machine| {
-                let first = machine.disk().first_unsynced();
-                first.is_some_and(|first| first <= log_of(machine).last().index)
-            })?;
-            let unsynced = node.disk().first_unsynced()?;
-            // The page does not show whether a vote is on the disk.
-            let (process, disk) = (node.node()?, node.disk().hard_state());
-            let is_stored =
-                (process.current_term(), process.voted_for()) == (disk.current_term, disk.voted_for);
-            if process.voted_for().is_some() && !is_stored {
-                return None;
-            }
-            let node = node.id();
-            let ask = translatable!(
-                "If {node} crashed now and started again at once, what would it not know any more?"
-            );
-            if_nontrivial(scenario, world, at, Question::Forgotten(node), (ask, Some(node)), unsynced)
-        }
+        PracticeKind::Elections => election_question(scenario, run),
+        PracticeKind::Entries => entries_question(scenario, run.world(), run.now()),
+        PracticeKind::Crash => crash_question(scenario, run.world(), run.now()),
     }
+}
+
+/// Asks who could win an election, if at least two of the running servers could, but not all.
+fn election_question(scenario: &Scenario, run: &Run) -> Option<Lesson> {
+    let world = run.world();
+    let at = run.now();
+    let ends: Vec<_> = running(world).map(|node| node.log().last()).collect();
+    if ends.iter().all(|end| *end == ends[0]) {
+        return None;
+    }
+    // Without a leader, it is clear what an election now means.
+    let leader = world.leader();
+    let mut after = run.clone();
+    let crash = leader.map(|leader| Command::Crash { node: Target::Node(leader) });
+    if let Some(crash) = &crash {
+        after.command(crash.clone(), &mut Vec::new()).ok()?;
+    }
+    let could_win = winners(after.world());
+    if could_win.len() < 2 || could_win.len() >= running(after.world()).count() {
+        return None;
+    }
+    // It would be a trick question if the entries under way changed the answer.
+    after.run_until(at + scenario.setup.network.latency.1, &mut Vec::new());
+    if winners(after.world()) != could_win {
+        return None;
+    }
+    let steps = crash.into_iter().map(|command| Step { at, command }).collect();
+    let ask = match leader {
+        Some(_) => translatable!(
+            "{node}, the leader, has just crashed. Mark every server that could win an election now."
+        ),
+        None => translatable!("Nobody leads. Mark every server that could win an election now."),
+    };
+    Some(lesson(scenario, steps, at, Question::CouldWin(at), (ask, leader)))
+}
+
+/// Asks which entries of a server can still be lost, if a server has a few of them.
+fn entries_question(scenario: &Scenario, world: &World, at: Micros) -> Option<Lesson> {
+    let safe = safe_up_to(world);
+    let machine = machines_by_interest(world).find(|machine| {
+        let last_safe = safe[machine.id().0 as usize];
+        let unsafe_entries = log_of(machine).last().index.0.saturating_sub(last_safe.0);
+        (1..=UNSAFE_ENTRIES_MAX).contains(&unsafe_entries)
+    })?;
+    let node = machine.id();
+    let first_unsafe = safe[node.0 as usize].next();
+    let entry = log_of(machine).get(first_unsafe)?.id();
+    // The question is about logs, not about writes that end within a millisecond.
+    let Risk::Rival(_) = risk(world, node, entry) else { return None };
+    let ask = translatable!(
+        "Mark the entries of {node} that can still be lost, if other servers crash and come back."
+    );
+    if_nontrivial(scenario, world, at, Question::CouldBeLost(node), (ask, Some(node)), first_unsafe)
+}
+
+/// Asks what a server would forget in a crash, if a server has entries that are not on its disk yet.
+fn crash_question(scenario: &Scenario, world: &World, at: Micros) -> Option<Lesson> {
+    let machine = machines_by_interest(world).find(|machine| {
+        let first = machine.disk().first_unsynced();
+        first.is_some_and(|first| first <= log_of(machine).last().index)
+    })?;
+    let unsynced = machine.disk().first_unsynced()?;
+    // The page does not show whether a vote is on the disk.
+    let process = machine.node()?;
+    let disk = machine.disk().hard_state();
+    let is_stored = (process.current_term(), process.voted_for()) == (disk.current_term, disk.voted_for);
+    if process.voted_for().is_some() && !is_stored {
+        return None;
+    }
+    let node = machine.id();
+    let ask =
+        translatable!("If {node} crashed now and started again at once, what would it not know any more?");
+    if_nontrivial(scenario, world, at, Question::Forgotten(node), (ask, Some(node)), unsynced)
 }
 
 fn winners(world: &World) -> Vec<NodeId> {

@@ -7,7 +7,7 @@ use std::ops::ControlFlow;
 
 use mini_raft_protocol::rng::Rng;
 use mini_raft_protocol::time::Micros;
-use mini_raft_protocol::{Body, EntryId, Message, Node, NodeId, RoleName, Rule, Switchable};
+use mini_raft_protocol::{Body, Message, Node, NodeId, RoleName, Rule, Switchable};
 use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::command::MessageFilter;
 use mini_raft_sim::cluster::event::MessageKind;
@@ -108,10 +108,12 @@ struct Search {
 
 impl Search {
     fn new(wanted: Situation, kind: MessageKind, seed: u64) -> Search {
-        let (mut rng, millis) = (Rng::new(seed), Micros::from_millis);
+        let mut rng = Rng::new(seed);
+        let millis = Micros::from_millis;
         let mut setup = Setup { nodes: NODES, seed, ..Setup::default() };
         // Figure 2 has neither PreVote nor CheckQuorum.
-        (setup.config.pre_vote, setup.config.check_quorum) = (false, false);
+        setup.config.pre_vote = false;
+        setup.config.check_quorum = false;
         setup.config.election_timeout = (millis(2_000), millis(4_000));
         // With short messages, followers get old entries before those of the new leader, as in Figure 8.
         setup.config.max_entries_per_append = match wanted {
@@ -119,7 +121,8 @@ impl Search {
             Situation::LateAndShorter => 3,
             _ => rng.between(1, 3),
         } as u32;
-        (setup.network.latency, setup.disk.sync) = ((millis(8), millis(12)), (millis(1), millis(1)));
+        setup.network.latency = (millis(8), millis(12));
+        setup.disk.sync = (millis(1), millis(1));
         let run = Run::new(setup, Vec::new(), &mut Vec::new());
         Search { wanted, kind, rng, run, events: Vec::new(), requests: 0 }
     }
@@ -143,23 +146,15 @@ impl Search {
             }
             _ => (round > 0 && self.kind == MessageKind::RequestVote && self.rng.chance(0.5), None),
         };
-        let (candidate, voters) = loop {
-            let candidate = favourite.unwrap_or(NodeId(self.rng.below(NODES.into()) as u32));
-            // A leader is replaced by another server. Most elections have only voters whose logs are not ahead.
-            let end = |id: NodeId| self.run.world().machine(id).map(|machine| log_of(machine).last());
-            let may_vote = |id: &NodeId| *id != candidate && (asks_anybody || end(*id) <= end(candidate));
-            let voters: Vec<NodeId> = (0..NODES).map(NodeId).filter(may_vote).collect();
-            if voters.len() >= 2 && self.run.world().leader() != Some(candidate) {
-                let count = if round == 0 { 4 } else { self.rng.between(2, 3) };
-                break (candidate, self.some_of(&voters, count));
-            }
-        };
+        let (candidate, possible_voters) = self.draw_candidate(favourite, asks_anybody);
+        let count = if round == 0 { u64::from(NODES - 1) } else { self.rng.between(2, 3) };
+        let voters = self.some_of(&possible_voters, count);
         let node = Target::Node(candidate);
         for id in (0..NODES).map(NodeId) {
             // A leader cannot be a candidate. And a server that knows of a commit would not let a wrong winner undo it.
             if (id == candidate && self.leads(id)) || (asks_anybody && self.knows_more(id, candidate)) {
-                self.give(Command::Crash { node: id.into() });
-                self.give(Command::Restart { node: id.into() });
+                self.try_command(Command::Crash { node: id.into() });
+                self.try_command(Command::Restart { node: id.into() });
             }
         }
         if round > 0 {
@@ -168,9 +163,9 @@ impl Search {
         // A candidate whose term is behind needs a second try.
         for _ in 0..2 {
             if self.wanted == Situation::AsksAgain {
-                self.give(Command::Duplicate(filter(MessageKind::RequestVote, candidate, None)));
+                self.try_command(Command::Duplicate(filter(MessageKind::RequestVote, candidate, None)));
             }
-            self.give(Command::Timeout { node });
+            self.try_command(Command::Timeout { node });
             for _ in 0..ELECTION_MS {
                 self.wait(1)?;
                 if self.leads(candidate) {
@@ -179,6 +174,23 @@ impl Search {
             }
         }
         ControlFlow::Continue(None)
+    }
+
+    /// Draws a candidate other than the leader, unless a `favourite` is given. Also returns the servers that it may ask,
+    /// which are enough for a majority: all others with `asks_anybody`, or else those whose logs are not ahead of its own.
+    fn draw_candidate(&mut self, favourite: Option<NodeId>, asks_anybody: bool) -> (NodeId, Vec<NodeId>) {
+        let world = self.run.world();
+        let log_end = |id: NodeId| world.machine(id).map(|machine| log_of(machine).last());
+        loop {
+            let drawn = NodeId(self.rng.below(NODES.into()) as u32);
+            let candidate = favourite.unwrap_or(drawn);
+            let others = (0..NODES).map(NodeId).filter(|id| *id != candidate);
+            let voters: Vec<NodeId> =
+                others.filter(|id| asks_anybody || log_end(*id) <= log_end(candidate)).collect();
+            if voters.len() >= NODES as usize / 2 && world.leader() != Some(candidate) {
+                return (candidate, voters);
+            }
+        }
     }
 
     /// Lets a new leader reach more or fewer servers, and sends it some requests.
@@ -204,13 +216,16 @@ impl Search {
             if self.wanted == Situation::LateAndShorter && self.rng.chance(0.6) {
                 let to = self.some_of(&followers, 1).pop();
                 let by = Micros::from_millis(self.rng.between(40, 80));
-                self.give(Command::Delay { filter: filter(MessageKind::AppendEntries, leader, to), by });
+                self.try_command(Command::Delay {
+                    filter: filter(MessageKind::AppendEntries, leader, to),
+                    by,
+                });
             }
             self.requests += 1;
             // A client whose leader is cut off waits, so each request has a client of its own.
             let client = ClientId::new(&format!("c{}", self.requests));
             let op = Op::Set { key: "x".into(), value: self.requests.to_string().into() };
-            self.give(Command::Request { client, op, to: leader.into(), once: true });
+            self.try_command(Command::Request { client, op, to: leader.into(), once: true });
             let span = self.rng.between(4, 16);
             self.wait(span)?;
         }
@@ -218,14 +233,13 @@ impl Search {
         self.wait(span)
     }
 
-    /// Plays for so many milliseconds, and looks at each case on the way.
+    /// Plays for this number of milliseconds, and ends the search at the first case of the wanted situation.
     fn wait(&mut self, millis: u64) -> Outcome {
-        let (until, kind) = (self.run.now() + Micros::from_millis(millis), self.kind);
-        let may_fit = |message: &Message| match &message.body {
-            Body::AppendEntries(request) if request.entries.is_empty() => false,
-            body => MessageKind::of(body) == kind,
-        };
-        while let Some(case) = Case::next(&mut self.run, until, &may_fit, &mut self.events) {
+        let until = self.run.now() + Micros::from_millis(millis);
+        let kind = self.kind;
+        while let Some(case) =
+            Case::next(&mut self.run, until, &|message| may_make_case(message, kind), &mut self.events)
+        {
             if case.server.log.len() > *ENTRIES.end() {
                 return ControlFlow::Break(None);
             }
@@ -244,11 +258,15 @@ impl Search {
     /// Returns the question about the case that has just been decided. It begins while the message travels, and the
     /// server is as the case has it. `None` if no whole millisecond is such a moment.
     fn lesson(&self, case: &Case) -> Option<Lesson> {
-        let (node, journal) = (case.server.id, self.run.journal());
+        let node = case.server.id;
+        let journal = self.run.journal();
         let earlier = self.events.iter().rfind(|event| event.node == Some(node) && event.at < case.at);
         let changed_at = earlier.map(|event| event.at).max(journal.last().map(|(at, _)| *at))?;
         let millis = changed_at.0.div_ceil(1_000).max((case.at.0 / 1_000).saturating_sub(APPROACH_MS));
-        let at = Some(Micros::from_millis(millis)).filter(|at| *at < case.at)?;
+        let at = Micros::from_millis(millis);
+        if at >= case.at {
+            return None;
+        }
         let until = at + Micros::from_millis(ELECTION_MS);
         let scenario = Scenario {
             name: String::new(),
@@ -290,13 +308,20 @@ impl Search {
 
     /// Whether the lesson asks about this case, and its usual mistake does harm where that is demanded.
     fn fits(&self, lesson: &Lesson, case: &Case) -> bool {
-        let is_plain = |Consequence { rule, harm, crashed, .. }| {
-            let is_usual =
-                self.wanted != Situation::OldEntryOnMajority || rule == Rule::CommitOnlyCurrentTerm;
-            is_usual && harm.is_some() && crashed.len() <= 2
+        if HARMFUL.contains(&self.wanted) && !self.mistake_does_harm(lesson, case) {
+            return false;
+        }
+        lesson.case().as_ref() == Some(case)
+    }
+
+    /// Whether the usual mistake in this case does harm, in a way that is simple enough to show.
+    fn mistake_does_harm(&self, lesson: &Lesson, case: &Case) -> bool {
+        const CRASHES_MAX: usize = 2;
+        let Some(Consequence { rule, harm, crashed, .. }) = lesson.consequence(case, &|_| true) else {
+            return false;
         };
-        let does_harm = || lesson.consequence(case, &|_| true).is_some_and(is_plain);
-        (!HARMFUL.contains(&self.wanted) || does_harm()) && lesson.case().as_ref() == Some(case)
+        let is_usual = self.wanted != Situation::OldEntryOnMajority || rule == Rule::CommitOnlyCurrentTerm;
+        is_usual && harm.is_some() && crashed.len() <= CRASHES_MAX
     }
 
     /// Cuts the links between this group and the other servers, and no others.
@@ -304,10 +329,10 @@ impl Search {
         let (group, rest): (Vec<NodeId>, _) =
             (0..NODES).map(NodeId).partition(|id| *id == server || with.contains(id));
         let groups = [group, rest].map(|group| group.into_iter().map(Target::Node).collect());
-        self.give(Command::Partition { groups: groups.to_vec() });
+        self.try_command(Command::Partition { groups: groups.to_vec() });
     }
 
-    fn give(&mut self, command: Command) {
+    fn try_command(&mut self, command: Command) {
         // A command that is impossible is not in the journal, and the run goes on without it.
         let _ = self.run.command(command, &mut self.events);
     }
@@ -328,21 +353,33 @@ impl Search {
     /// Returns a server whose log is longer than that of another, but has an older last term. It is not the newest leader.
     fn longer_but_older(&self) -> Option<NodeId> {
         let world = self.run.world();
-        let ends = || world.machines().iter().map(|machine| (machine.id(), log_of(machine).last()));
-        let fits = |(id, end): &(NodeId, EntryId)| {
-            world.leader() != Some(*id)
-                && ends().any(|(_, other)| end.index > other.index && end.term < other.term)
-        };
-        ends().find(fits).map(|(id, _)| id)
+        for machine in world.machines() {
+            let end = log_of(machine).last();
+            let mut all_ends = world.machines().iter().map(|other| log_of(other).last());
+            if world.leader() != Some(machine.id())
+                && all_ends.any(|other| end.index > other.index && end.term < other.term)
+            {
+                return Some(machine.id());
+            }
+        }
+        None
     }
 
-    /// Returns so many of these servers, or all if there are fewer.
+    /// Draws `count` of these servers, or all if there are fewer.
     fn some_of(&mut self, servers: &[NodeId], count: u64) -> Vec<NodeId> {
         let mut chosen = servers.to_vec();
         while chosen.len() as u64 > count {
             chosen.remove(self.rng.below(chosen.len() as u64) as usize);
         }
         chosen
+    }
+}
+
+/// Whether a message is of the wanted kind, and no heartbeat.
+fn may_make_case(message: &Message, wanted: MessageKind) -> bool {
+    match &message.body {
+        Body::AppendEntries(request) if request.entries.is_empty() => false,
+        body => MessageKind::of(body) == wanted,
     }
 }
 

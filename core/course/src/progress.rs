@@ -97,8 +97,9 @@ impl Progress {
 
     /// The number of answered questions and solved tasks. Random questions count up to the last answered one.
     pub fn result_count(&self) -> u64 {
-        let count = |lesson: &LessonProgress| u64::from(lesson.said.is_some()) + lesson.solved.len() as u64;
-        self.lessons.values().map(count).chain([self.practice, self.decisions]).fold(0, u64::saturating_add)
+        let in_lessons =
+            self.lessons.values().map(|lesson| u64::from(lesson.said.is_some()) + lesson.solved.len() as u64);
+        in_lessons.chain([self.practice, self.decisions]).fold(0, u64::saturating_add)
     }
 
     /// The number of the last answered question of a series, and the numbers of the missed ones.
@@ -134,14 +135,16 @@ impl Progress {
             }
         }
         for series in Series::ALL {
-            let (was_missed, is_missed) = (before.series(series).1, now.series(series).1);
-            let missed = self.series_mut(series).1;
-            if missed == was_missed {
+            let (_, missed_before) = before.series(series);
+            let (_, missed_now) = now.series(series);
+            let (_, missed) = self.series_mut(series);
+            if missed == missed_before {
                 // This keeps the order, which changes when a question is missed again.
-                is_missed.clone_into(missed);
+                missed_now.clone_into(missed);
             }
-            missed.retain(|number| is_missed.contains(number) || !was_missed.contains(number));
-            add_new(missed, is_missed.iter().filter(|number| !was_missed.contains(number)));
+            // Remove the questions that the tab has got right since, and add those that it has missed since.
+            missed.retain(|number| missed_now.contains(number) || !missed_before.contains(number));
+            add_new(missed, missed_now.iter().filter(|number| !missed_before.contains(number)));
         }
     }
 
@@ -150,17 +153,19 @@ impl Progress {
         for (name, theirs) in &other.lessons {
             let ours = self.lessons.entry(name.clone()).or_insert_with(|| theirs.clone());
             if ours.said.is_none() {
-                (ours.said, ours.answer, ours.missed) =
-                    (theirs.said.clone(), theirs.answer.clone(), theirs.missed);
+                ours.said = theirs.said.clone();
+                ours.answer = theirs.answer.clone();
+                ours.missed = theirs.missed;
             }
             ours.seen |= theirs.seen;
             add_new(&mut ours.solved, &theirs.solved);
         }
         for series in Series::ALL {
-            let ((known, missed), (last, theirs)) = (self.series_mut(series), other.series(series));
+            let (our_last, our_missed) = self.series_mut(series);
+            let (their_last, their_missed) = other.series(series);
             // Of the earlier questions, this progress knows better whether they were answered right in the end.
-            add_new(missed, theirs.iter().filter(|number| **number > *known));
-            *known = last.max(*known);
+            add_new(our_missed, their_missed.iter().filter(|number| **number > *our_last));
+            *our_last = their_last.max(*our_last);
         }
     }
 }

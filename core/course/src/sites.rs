@@ -17,16 +17,20 @@ pub struct Site {
     pub servers: Vec<NodeId>,
 }
 
-/// Reads the optional field `sites` of an object whose scenario has so many nodes.
+/// Reads the optional field `sites` of an object whose scenario has this number of nodes.
 pub fn read(object: &Object<'_>, nodes: u32) -> Vec<Site> {
     let Some(field) = object.given("sites") else { return Vec::new() };
     let Some(sites) = field.one_or_more(SITES, |field| site(field, nodes)) else { return Vec::new() };
-    let places = |id| sites.iter().flat_map(|site| &site.servers).filter(|it| **it == id).count();
-    match (0..nodes).map(NodeId).find(|id| places(*id) != 1) {
-        Some(id) => field.wrong(format!("{id} must be in exactly one site")).unwrap_or_default(),
-        None if sites.len() < 2 => field.wrong("give at least two sites").unwrap_or_default(),
-        None => sites,
+    for id in (0..nodes).map(NodeId) {
+        let mentions = sites.iter().flat_map(|site| &site.servers).filter(|server| **server == id).count();
+        if mentions != 1 {
+            return field.wrong(format!("{id} must be in exactly one site")).unwrap_or_default();
+        }
     }
+    if sites.len() < 2 {
+        return field.wrong("give at least two sites").unwrap_or_default();
+    }
+    sites
 }
 
 fn site(field: &Field<'_>, nodes: u32) -> Option<Site> {

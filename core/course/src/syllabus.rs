@@ -75,14 +75,20 @@ impl Syllabus {
     pub fn questions(&self, sheet: usize) -> Vec<&(String, Lesson)> {
         let (earlier, later) = self.sheets().split_at(sheet.min(self.sheets().len()));
         let Some((_, own)) = later.first() else { return Vec::new() };
-        let was_missed = |(name, _): &&(String, Lesson)| {
-            let said = |(stem, _): &(&str, Sheet)| {
-                Some(self.progress_in(&question_name(stem, name))).filter(|progress| progress.said.is_some())
-            };
-            earlier.iter().rev().find_map(said).is_some_and(|progress| progress.missed)
-        };
-        let missed = earlier.iter().flat_map(|(_, sheet)| &sheet.questions).filter(was_missed);
+        let earlier_questions = earlier.iter().flat_map(|(_, sheet)| &sheet.questions);
+        let missed = earlier_questions.filter(|(name, _)| self.was_last_missed(name, earlier));
         own.questions.iter().chain(missed).collect()
+    }
+
+    /// Whether the student's last answer to this question, on any of these sheets, was wrong.
+    fn was_last_missed(&self, question: &str, sheets: &[(&str, Sheet)]) -> bool {
+        for (stem, _) in sheets.iter().rev() {
+            let progress = self.progress_in(&question_name(stem, question));
+            if progress.said.is_some() {
+                return progress.missed;
+            }
+        }
+        false
     }
 
     /// The progress in each question of a sheet.
@@ -126,14 +132,10 @@ impl Syllabus {
 
     /// The parts that a student knows at the beginning of this lesson or question, and that it needs.
     pub fn parts_before(&self, unit: Unit, lesson: &Lesson) -> Parts {
-        let of_lessons = |count: usize| {
-            let earlier = self.lessons().iter().take(count);
-            earlier.fold(Parts::default(), |parts, (_, lesson)| parts.union(lesson.guide.introduced()))
-        };
         let known = match unit {
-            Unit::Lesson(number) => of_lessons(number),
+            Unit::Lesson(number) => self.parts_of_first_lessons(number),
             Unit::Question { sheet, .. } => {
-                of_lessons(self.sheets().get(sheet).map_or(0, |(_, sheet)| sheet.after + 1))
+                self.parts_of_first_lessons(self.sheets().get(sheet).map_or(0, |(_, sheet)| sheet.after + 1))
             }
             Unit::Own if lesson.guide.introduced() != Parts::default() => Parts::default(),
             Unit::Own if !lesson.tasks.is_empty() => Parts::ALL,
@@ -144,22 +146,36 @@ impl Syllabus {
         known.without(lesson.guide.hides.with(Part::Laboratory).with(Part::TimerSettings))
     }
 
+    fn parts_of_first_lessons(&self, count: usize) -> Parts {
+        let lessons = self.lessons().iter().take(count);
+        lessons.fold(Parts::default(), |parts, (_, lesson)| parts.union(lesson.guide.introduced()))
+    }
+
     /// What comes after a unit.
     pub fn next(&self, unit: Unit) -> Option<Unit> {
-        let lesson = |position| (position < self.lessons().len()).then_some(Unit::Lesson(position));
         match unit {
             Unit::Lesson(position) => {
-                let sheet = self.sheets().iter().position(|(_, sheet)| sheet.after == position);
-                sheet.map(|sheet| Unit::Question { sheet, question: 0 }).or(lesson(position + 1))
+                match self.sheets().iter().position(|(_, sheet)| sheet.after == position) {
+                    Some(sheet) => Some(Unit::Question { sheet, question: 0 }),
+                    None => self.lesson_after(position),
+                }
             }
             Unit::Question { sheet, question } if question + 1 < self.questions(sheet).len() => {
                 Some(Unit::Question { sheet, question: question + 1 })
             }
-            Unit::Question { sheet, .. } => lesson(self.sheets().get(sheet)?.1.after + 1),
+            Unit::Question { sheet, .. } => {
+                let (_, sheet) = self.sheets().get(sheet)?;
+                self.lesson_after(sheet.after)
+            }
             Unit::Practice(number) => Some(Unit::Practice(self.practice_after(Series::Practice, number))),
             Unit::Decision(number) => Some(Unit::Decision(self.practice_after(Series::Decisions, number))),
             Unit::Own => None,
         }
+    }
+
+    fn lesson_after(&self, position: usize) -> Option<Unit> {
+        let next = position + 1;
+        (next < self.lessons().len()).then_some(Unit::Lesson(next))
     }
 
     /// Records the answer, if the unit is a random question.
@@ -172,7 +188,9 @@ impl Syllabus {
         let (last, missed) = self.progress.series_mut(series);
         *last = number.max(*last);
         missed.retain(|missed| *missed != number);
-        missed.extend(answer.missed.then_some(number));
+        if answer.missed {
+            missed.push(number);
+        }
     }
 
     /// The number of the random question after this one. After some new ones comes one that was missed.
@@ -188,7 +206,9 @@ impl Syllabus {
 
 /// Estimates how many minutes a student needs for these lessons or questions.
 pub fn minutes<'l>(lessons: impl IntoIterator<Item = &'l Lesson>) -> usize {
-    ((lessons.into_iter().map(seconds).sum::<usize>() + 30) / 60).max(1)
+    let total_seconds: usize = lessons.into_iter().map(seconds).sum();
+    let rounded = (total_seconds + 30) / 60;
+    rounded.max(1)
 }
 
 fn seconds(lesson: &Lesson) -> usize {

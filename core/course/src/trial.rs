@@ -34,7 +34,7 @@ impl Trial {
         (future.events.len() <= future.events_max).then_some(future)
     }
 
-    /// Does this, if it is possible.
+    /// Carries out a command if it is possible, and returns whether it was.
     pub(crate) fn try_command(&mut self, command: Command) -> bool {
         let at = self.run.now();
         let is_done = self.run.command(command.clone(), &mut self.events).is_ok();
@@ -44,7 +44,7 @@ impl Trial {
         is_done
     }
 
-    /// Does those of these that are possible.
+    /// Carries out the commands in order, and skips the impossible ones.
     pub(crate) fn try_all(&mut self, commands: Vec<Command>) {
         for command in commands {
             self.try_command(command);
@@ -65,7 +65,8 @@ impl Trial {
         false
     }
 
-    /// Plays until the goal is reached, or for this span. Of the messages, only some arrive. Returns whether it is reached.
+    /// Plays until the goal is reached, or for this span, and returns whether it is reached. Messages for which `arrives` is
+    /// false are dropped; the others are released if they are held.
     pub(crate) fn play(
         &mut self,
         span: Micros,
@@ -74,13 +75,18 @@ impl Trial {
     ) -> bool {
         let until = self.run.now() + span;
         while !is_reached(self.run.world()) {
-            let (world, items) = (self.run.world(), self.run.items());
+            let world = self.run.world();
+            let items = self.run.items();
             let under_way = world.flights().filter(|flight| !flight.waiting && flight.lost.is_none());
-            let commands = under_way.filter_map(|flight| match arrives(world, &flight.payload) {
-                true => flight.held().then(|| Command::Release(only(flight))),
-                false => Some(Command::Drop(only(flight))),
-            });
-            self.try_all(commands.collect());
+            let mut commands = Vec::new();
+            for flight in under_way {
+                if !arrives(world, &flight.payload) {
+                    commands.push(Command::Drop(only(flight)));
+                } else if flight.held() {
+                    commands.push(Command::Release(only(flight)));
+                }
+            }
+            self.try_all(commands);
             // A command first completes the present moment, which may send further messages.
             if self.run.items() == items && !self.step(until) {
                 break;

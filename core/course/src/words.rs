@@ -5,12 +5,18 @@ pub const PAGE_WORDS: usize = 50;
 
 /// Counts the words of a text. Eight East Asian letters say about as much as five words.
 pub fn count(text: &str) -> usize {
-    let other_words = |piece: &str| match piece.contains(is_east_asian) {
-        true => piece.split(is_east_asian).filter(|rest| rest.contains(char::is_alphanumeric)).count(),
-        false => 1,
-    };
-    text.split_whitespace().map(other_words).sum::<usize>()
-        + (5 * text.matches(is_east_asian).count()).div_ceil(8)
+    let east_asian_letters = text.matches(is_east_asian).count();
+    let other_words: usize = text.split_whitespace().map(count_other_words).sum();
+    other_words + (5 * east_asian_letters).div_ceil(8)
+}
+
+/// Counts the words that are not East Asian in a piece of text without spaces.
+fn count_other_words(piece: &str) -> usize {
+    if piece.contains(is_east_asian) {
+        piece.split(is_east_asian).filter(|rest| rest.contains(char::is_alphanumeric)).count()
+    } else {
+        1
+    }
 }
 
 /// Whether this is a letter of Chinese, Japanese or Korean. A word may begin or end at each, without a space.

@@ -20,20 +20,22 @@ pub(super) fn continued(mut scenario: Scenario, seed: u64) -> Scenario {
     let mut rng = Rng::new(seed);
     let nodes: Vec<Target> = (0..scenario.setup.nodes).map(|id| Target::Node(NodeId(id))).collect();
     let mut at = scenario.until;
-    let mut add = |at, commands: Vec<Command>| {
-        scenario.steps.extend(commands.into_iter().map(|command| Step { at, command }));
-    };
     for number in 0..rng.between(4, 14) {
         let pause_max = PAUSES_US[rng.below(PAUSES_US.len() as u64) as usize];
         at += Micros(1 + rng.between(0, pause_max));
-        add(at, draw_move(number, &nodes, &mut rng));
+        for command in draw_move(number, &nodes, &mut rng) {
+            scenario.steps.push(Step { at, command });
+        }
     }
     at += rng.span(Micros(1), SETTLING);
-    add(at, vec![Command::Heal { link: None }]);
-    add(at, nodes.iter().map(|&node| Command::Restart { node }).collect());
+    scenario.steps.push(Step { at, command: Command::Heal { link: None } });
+    for node in nodes {
+        scenario.steps.push(Step { at, command: Command::Restart { node } });
+    }
     Scenario { until: at + SETTLING, ..scenario }
 }
 
+/// Draws a fault of one node or of a group around it, or a write. `number` makes the write's client and value unique.
 fn draw_move(number: u64, nodes: &[Target], rng: &mut Rng) -> Vec<Command> {
     let node = nodes[rng.below(nodes.len() as u64) as usize];
     let (some, others): (Vec<Target>, Vec<Target>) =

@@ -70,9 +70,8 @@ impl Explanation {
 
 /// Explains why this scenario, which leaves out rules, goes wrong. Returns `None` if it does not.
 pub fn explain(scenario: &Scenario, aim: Aim) -> Option<Explanation> {
-    let is_it = |event: &Event| shows(event, aim);
-    let without = play(scenario, scenario.setup.clone(), is_it);
-    let broken = without.last().filter(|event| is_it(event)).cloned();
+    let without = play(scenario, scenario.setup.clone(), |event| shows(event, aim));
+    let broken = without.last().filter(|event| shows(event, aim)).cloned();
     let (at, missing) = match &broken {
         Some(broken) => (broken.at, None),
         None if aim == Aim::Harm || scenario.expect.is_empty() => return None,
@@ -83,13 +82,21 @@ pub fn explain(scenario: &Scenario, aim: Aim) -> Option<Explanation> {
         }
     };
     let with = play(scenario, kept(&scenario.setup), |event| event.at > at);
-    let is_shared = |(ours, theirs): &(&Event, &Event)| is_same(ours, theirs) && ours.at == theirs.at;
-    let parting = without.iter().zip(&with).take_while(is_shared).count();
-    let refused = refused(&without[parting..], &with[parting..]);
-    let (ours, theirs) = refused.unwrap_or_else(|| first_difference(&without[parting..], &with[parting..]));
-    // Without progress, no promise is broken.
-    let promise =
-        ours.filter(|_| broken.is_some()).and_then(|ours| promise(&without, ours, &with[parting..]));
+    // The runs are equal up to this position. "Ours" is the one without the rules.
+    let parting = without
+        .iter()
+        .zip(&with)
+        .take_while(|(ours, theirs)| is_same(ours, theirs) && ours.at == theirs.at)
+        .count();
+    let (ours, theirs) = match refused(&without[parting..], &with[parting..]) {
+        Some((granted, refused)) => (Some(granted), Some(refused)),
+        None => first_difference(&without[parting..], &with[parting..]),
+    };
+    // A cluster that only makes no progress breaks no promise.
+    let promise = match ours {
+        Some(ours) if broken.is_some() => promise(&without, ours, &with[parting..]),
+        _ => None,
+    };
     Some(Explanation {
         promise: promise.cloned(),
         without: ours.cloned(),
@@ -109,8 +116,21 @@ fn unmet_at(scenario: &Scenario, at: Micros) -> Option<Check> {
 }
 
 /// Returns the first vote or acknowledgement that a server gives without the rules, and refuses with them.
-fn refused<'e>(without: &'e [Event], with: &'e [Event]) -> Option<(Option<&'e Event>, Option<&'e Event>)> {
-    let refuses = |granted: &Event, refused: &Event| match (&granted.kind, &refused.kind) {
+fn refused<'e>(without: &'e [Event], with: &'e [Event]) -> Option<(&'e Event, &'e Event)> {
+    let parted_at = without.first()?.at;
+    without.iter().find_map(|granted| {
+        // Events are in the order of time.
+        let from = with.partition_point(|event| event.at < granted.at);
+        let mut others = with[from..].iter().take_while(|event| event.at == granted.at);
+        let refused = others
+            .find(|other| replaces(granted, other) && are_opposite_answers(granted, other, parted_at))?;
+        Some((granted, refused))
+    })
+}
+
+/// Whether one event grants the request that the other refuses, in a way that the missing rules can explain.
+fn are_opposite_answers(granted: &Event, refused: &Event, parted_at: Micros) -> bool {
+    match (&granted.kind, &refused.kind) {
         (
             EventKind::Fact(Fact::VoteGranted { candidate: ours, campaign_term: our_term, pre_vote, .. }),
             EventKind::Fact(Fact::VoteRefused {
@@ -129,17 +149,10 @@ fn refused<'e>(without: &'e [Event], with: &'e [Event]) -> Option<(Option<&'e Ev
             EventKind::Fact(Fact::AppendRefused { leader: theirs, prev_log: their_log, .. }),
         ) => {
             // Later, the logs of the two runs differ anyway, so a refusal says nothing about the rule.
-            granted.at == without[0].at && (ours, our_log) == (theirs, their_log)
+            granted.at == parted_at && (ours, our_log) == (theirs, their_log)
         }
         _ => false,
-    };
-    without.iter().find_map(|granted| {
-        // Events are in the order of time.
-        let from = with.partition_point(|event| event.at < granted.at);
-        let mut others = with[from..].iter().take_while(|event| event.at == granted.at);
-        let refused = others.find(|refused| replaces(granted, refused) && refuses(granted, refused))?;
-        Some((Some(granted), Some(refused)))
-    })
+    }
 }
 
 /// Returns the first event that only one of the runs has, and what happens in its place in the other one.
@@ -160,21 +173,25 @@ fn replaces(one: &Event, other: &Event) -> bool {
     one.at == other.at && one.node == other.node
 }
 
-/// Returns the first promise that follows from this event and is not made with all rules.
+/// Returns the first promise that follows from this event and is not made with all rules. If none follows from it,
+/// returns the first such promise after it.
 fn promise<'e>(events: &'e [Event], parting: &Event, with: &[Event]) -> Option<&'e Event> {
     let root = parting.cause.unwrap_or(parting.seq);
-    let comes_of_it = |event: &&Event| {
-        let mut cause = Some(event.seq);
-        while let Some(seq) = cause.filter(|seq| *seq > root) {
-            cause = events[seq as usize].cause;
-        }
-        cause == Some(root)
-    };
     let later = events.iter().filter(|event| event.seq >= parting.seq && is_promise(event));
     let mut broken =
         later.filter(|event| !with.iter().any(|other| other.at <= event.at && is_same(other, event)));
     let first = broken.clone().next();
-    broken.find(comes_of_it).or(first)
+    broken.find(|event| follows_from(events, event, root)).or(first)
+}
+
+/// Whether the chain of an event's causes leads back to the event with the number `root`.
+fn follows_from(events: &[Event], event: &Event, root: u64) -> bool {
+    let mut seq = event.seq;
+    while seq > root {
+        let Some(cause) = events[seq as usize].cause else { return false };
+        seq = cause;
+    }
+    seq == root
 }
 
 /// Whether this event is a violation that counts for this aim.

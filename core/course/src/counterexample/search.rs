@@ -12,10 +12,14 @@ use super::{Aim, is_visible, stored};
 /// rules prevent.
 pub fn search(rules: &[Rule], aim: Aim, seed: u64) -> Option<(Scenario, Finding)> {
     // Harm is most likely right after a property has broken. Every fourth run begins anew, to find other ways.
-    let broken = rules.first().filter(|_| aim == Aim::Harm && !seed.is_multiple_of(4));
-    let mut scenario = match broken.and_then(|rule| stored(*rule, Aim::Law)) {
-        Some(scenario) => continued(scenario, seed),
-        None => draw(seed),
+    let mut scenario = if aim == Aim::Harm
+        && !seed.is_multiple_of(4)
+        && let Some(rule) = rules.first()
+        && let Some(broken) = stored(*rule, Aim::Law)
+    {
+        continued(broken, seed)
+    } else {
+        draw(seed)
     };
     scenario.setup.without = rules.to_vec();
     if rules.contains(&Rule::OneChangeAtATime) && !rules.contains(&Rule::ChangeNeedsMajority) {
@@ -26,13 +30,13 @@ pub fn search(rules: &[Rule], aim: Aim, seed: u64) -> Option<(Scenario, Finding)
         scenario.expect = vec![Expect { at: None, checks: vec![allow_invisible_violations()] }];
     }
     let finding = examine(&scenario, &mut Exercise::default())?;
-    let breaks = |kinds: [Breaks; 2]| rules.iter().any(|rule| kinds.contains(&rule.breaks()));
-    let is_it = match finding.wrong {
-        Wrong::Broken(_) => breaks([Breaks::Safety, Breaks::Client]),
-        Wrong::Stuck => breaks([Breaks::Liveness, Breaks::Pace]),
-        _ => false,
+    let fitting_kinds = match finding.wrong {
+        Wrong::Broken(_) => [Breaks::Safety, Breaks::Client],
+        Wrong::Stuck => [Breaks::Liveness, Breaks::Pace],
+        _ => return None,
     };
-    is_it.then_some((scenario, finding))
+    let fits_a_rule = rules.iter().any(|rule| fitting_kinds.contains(&rule.breaks()));
+    fits_a_rule.then_some((scenario, finding))
 }
 
 /// Returns the smallest scenario that goes wrong in the same way, after at most `runs_max` runs.

@@ -114,16 +114,19 @@ impl Entry {
     pub fn sites(&self) -> Vec<Site> {
         let Some(sites) = self.run.as_ref().and_then(|run| run.sites.as_ref()) else { return Vec::new() };
         let file = json!({ "version": 1, "nodes": self.scenario().setup.nodes, "sites": sites });
-        scenario_reader::file(&file, 1, |it| {
-            Some(sites::read(it, it.required("nodes").value.as_u64()? as u32))
+        scenario_reader::file(&file, 1, |object| {
+            let nodes = object.required("nodes").value.as_u64()?;
+            Some(sites::read(object, nodes as u32))
         })
         .unwrap_or_else(|mistakes| panic!("{}: {mistakes}", self.id))
     }
 
     /// Returns the moment at which playback begins, and the key moment. They are the same if there is nothing to play.
     pub fn span(&self) -> (Micros, Micros) {
-        let span = |run: &Demonstration| [run.from_ms, run.at_ms].map(Micros::from_millis_f64).into();
-        self.run.as_ref().map_or((AT_REST, AT_REST), span)
+        match &self.run {
+            Some(run) => (Micros::from_millis_f64(run.from_ms), Micros::from_millis_f64(run.at_ms)),
+            None => (AT_REST, AT_REST),
+        }
     }
 }
 

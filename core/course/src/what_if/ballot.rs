@@ -84,15 +84,24 @@ impl Ballot {
 pub fn ballot(world: &World, machine: &Machine) -> Ballot {
     let term = next_term(world);
     let mut ballot = count(world, machine, term);
-    let Some(node) = machine.node().filter(|_| ballot.standing == Eligibility::Stands) else { return ballot };
+    if ballot.standing != Eligibility::Stands {
+        return ballot;
+    }
+    let Some(node) = machine.node() else { return ballot };
+    // A candidate that would lose a new election may still win the one that is under way.
     if !ballot.could_win && node.role() == RoleName::Candidate {
-        let is_coming = |voter| is_vote_coming(world, node, voter);
-        ballot.could_win = is_elected(world.setup(), node.configuration(), &is_coming);
+        ballot.could_win =
+            is_elected(world.setup(), node.configuration(), &|voter| is_vote_coming(world, node, voter));
         if ballot.could_win {
-            ballot.votes.iter_mut().filter(|it| is_coming(it.0)).for_each(|it| it.1 = LikelyVote::Granted);
+            for (voter, vote) in &mut ballot.votes {
+                if is_vote_coming(world, node, *voter) {
+                    *vote = LikelyVote::Granted;
+                }
+            }
         }
         return ballot;
     }
+    // A node whose term is behind first tries a term in which others may have voted already.
     let own_next = node.current_term().next();
     if ballot.could_win && own_next < term {
         let first = count(world, machine, own_next);
@@ -113,11 +122,10 @@ fn count(world: &World, machine: &Machine, term: Term) -> Ballot {
         could_win: false,
         first_try: None,
     };
-    let Some(node) =
-        machine.node().filter(|_| matches!(ballot.standing, Eligibility::Stands | Eligibility::Leads))
-    else {
+    if !matches!(ballot.standing, Eligibility::Stands | Eligibility::Leads) {
         return ballot;
-    };
+    }
+    let Some(node) = machine.node() else { return ballot };
     let configuration = node.configuration();
     let voters = configuration.all_voters().into_iter();
     ballot.votes = voters.map(|voter| (voter, vote(world, node, voter, term))).collect();
@@ -151,40 +159,53 @@ fn next_term(world: &World) -> Term {
 fn vote(world: &World, candidate: &Node<Switchable>, voter: NodeId, term: Term) -> LikelyVote {
     let own = candidate.id();
     let Some(machine) = world.machine(voter) else { return LikelyVote::Down };
-    match machine.status() {
-        _ if voter == own => return LikelyVote::Granted,
-        Status::Crashed => return LikelyVote::Down,
-        Status::Paused => return LikelyVote::Paused,
-        _ if !are_connected(world, own, voter) => return LikelyVote::Unreachable,
-        Status::Running => {}
+    if voter == own {
+        return LikelyVote::Granted;
     }
-    ask(world, candidate, machine, term)
+    match machine.status() {
+        Status::Crashed => LikelyVote::Down,
+        Status::Paused => LikelyVote::Paused,
+        Status::Running if are_connected(world, own, voter) => ask(world, candidate, machine, term),
+        Status::Running => LikelyVote::Unreachable,
+    }
 }
 
 /// Whether a candidate has this vote in its present term, or gets it if the messages under way arrive.
 fn is_vote_coming(world: &World, candidate: &Node<Switchable>, voter: NodeId) -> bool {
-    let (own, term) = (candidate.id(), candidate.current_term());
+    let own = candidate.id();
+    let term = candidate.current_term();
     let Some(machine) = world.machine(voter) else { return false };
+    if voter == own || candidate.votes_granted().any(|granted| granted == voter) {
+        return true;
+    }
     let can_answer = machine.status() == Status::Running && works(world, voter, own);
-    let brings_it = |message: &Message| match &message.body {
-        Body::RequestVoteReply(reply) => {
-            reply.vote_granted && (message.from, message.to, reply.campaign_term) == (voter, own, term)
-        }
-        Body::RequestVote(_)
-            if can_answer && (message.from, message.to, message.term) == (own, voter, term) =>
-        {
-            ask(world, candidate, machine, term) == LikelyVote::Granted
-        }
-        _ => false,
-    };
+    if can_answer && is_writing_vote(machine, own, term) {
+        return true;
+    }
+    // The vote may be under way, or a request that the voter will grant.
     let mut arriving = world.flights().filter(|flight| flight.lost.is_none());
-    let (vote, on_disk) = ((term, Some(own)), machine.disk().hard_state());
-    let is_writing_it = machine.node().is_some_and(|node| (node.current_term(), node.voted_for()) == vote)
-        && (on_disk.current_term, on_disk.voted_for) != vote;
-    voter == own
-        || candidate.votes_granted().any(|granted| granted == voter)
-        || (can_answer && is_writing_it)
-        || arriving.any(|flight| matches!(&*flight.payload, NetworkPayload::Peer(it) if brings_it(it)))
+    arriving.any(|flight| {
+        let NetworkPayload::Peer(message) = &*flight.payload else { return false };
+        match &message.body {
+            Body::RequestVoteReply(reply) => {
+                reply.vote_granted && (message.from, message.to, reply.campaign_term) == (voter, own, term)
+            }
+            Body::RequestVote(_)
+                if can_answer && (message.from, message.to, message.term) == (own, voter, term) =>
+            {
+                ask(world, candidate, machine, term) == LikelyVote::Granted
+            }
+            _ => false,
+        }
+    })
+}
+
+/// Whether a voter has granted this vote in memory, and waits for its disk before it replies.
+fn is_writing_vote(voter: &Machine, candidate: NodeId, term: Term) -> bool {
+    let vote = (term, Some(candidate));
+    let on_disk = voter.disk().hard_state();
+    voter.node().is_some_and(|node| (node.current_term(), node.voted_for()) == vote)
+        && (on_disk.current_term, on_disk.voted_for) != vote
 }
 
 /// Returns what a running machine would answer to a request for its vote.

@@ -20,17 +20,20 @@ pub fn are_connected(world: &World, one: NodeId, other: NodeId) -> bool {
 
 /// Returns the groups of nodes that are connected, directly or through others, by id. Without a partition, there is one.
 pub fn groups(world: &World) -> Vec<Vec<NodeId>> {
-    let ids = || world.machines().iter().map(Machine::id);
-    // Each node belongs to the group of the lowest node that it is known to be connected to.
-    let mut lowest: Vec<NodeId> = ids().collect();
-    for (a, b) in ids().flat_map(|a| ids().take(a.0 as usize).map(move |b| (a, b))) {
-        let (one, other) = (lowest[a.0 as usize], lowest[b.0 as usize]);
-        if one != other && are_connected(world, a, b) {
-            lowest.iter_mut().filter(|of| **of == one.max(other)).for_each(|of| *of = one.min(other));
+    let mut groups: Vec<Vec<NodeId>> = Vec::new();
+    let mut ungrouped: Vec<NodeId> = world.machines().iter().map(Machine::id).collect();
+    while !ungrouped.is_empty() {
+        // A group begins with the lowest node that is left. Each member brings in those that it is connected to.
+        let mut group = vec![ungrouped.remove(0)];
+        let mut visited = 0;
+        while let Some(&member) = group.get(visited) {
+            group.extend(ungrouped.extract_if(.., |other| are_connected(world, member, *other)));
+            visited += 1;
         }
+        let by_id = world.machines().iter().map(Machine::id).filter(|id| group.contains(id));
+        groups.push(by_id.collect());
     }
-    let group = |first| ids().filter(|node| lowest[node.0 as usize] == first).collect::<Vec<_>>();
-    ids().map(group).filter(|group| !group.is_empty()).collect()
+    groups
 }
 
 /// Returns the node with this id, if it runs and has not lost its disk.

@@ -31,17 +31,31 @@ pub fn win_once_back(world: &World, machine: &Machine) -> Option<(Back, Ballot)>
         return None;
     }
     let id = machine.id();
-    let win_after = |back: Back, commands: Vec<Command>| {
-        let mut repaired = (!commands.is_empty()).then(|| world.clone())?;
-        commands.iter().try_for_each(|command| repaired.command(command, &mut Vec::new())).ok()?;
-        Some((back, ballot(&repaired, repaired.machine(id)?))).filter(|(_, ballot)| ballot.could_win)
-    };
-    let mut own = Vec::from_iter(start(machine));
+    let mut own_repairs: Vec<Command> = start(machine).into_iter().collect();
     if machine.status() != Status::Running || !reaches_majority(world, id) {
-        let link = |other: NodeId| Some(LinkTargets { from: id.into(), to: other.into(), both: true });
-        own.extend(cut_off_from(world, id).map(|other| Command::Heal { link: link(other) }));
+        for other in cut_off_from(world, id) {
+            let link = LinkTargets { from: id.into(), to: other.into(), both: true };
+            own_repairs.push(Command::Heal { link: Some(link) });
+        }
     }
-    win_after(Back::Itself, own).or_else(|| win_after(Back::All, repair_all(world)))
+    if let Some(ballot) = win_after(world, id, &own_repairs) {
+        return Some((Back::Itself, ballot));
+    }
+    let ballot = win_after(world, id, &repair_all(world))?;
+    Some((Back::All, ballot))
+}
+
+/// Returns the election that a server would win after these repairs. `None` if there are none, or if it would lose.
+fn win_after(world: &World, id: NodeId, repairs: &[Command]) -> Option<Ballot> {
+    if repairs.is_empty() {
+        return None;
+    }
+    let mut repaired = world.clone();
+    for command in repairs {
+        repaired.command(command, &mut Vec::new()).ok()?;
+    }
+    let ballot = ballot(&repaired, repaired.machine(id)?);
+    ballot.could_win.then_some(ballot)
 }
 
 fn start(machine: &Machine) -> Option<Command> {

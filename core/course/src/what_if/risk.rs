@@ -41,12 +41,18 @@ pub fn risk(world: &World, node: NodeId, id: EntryId) -> Risk {
     }
     let is_committed = is_committed(world, id);
     let is_covered = world.machines().iter().any(|machine| log_of(machine).snapshot_id().index >= id.index);
-    match rival(world, id).filter(|rival| keeps_promises(world) || can_repair(world, rival.node)) {
-        _ if is_covered && !is_committed && world.committed_term_at(id.index).is_none() => Risk::Hidden,
-        Some(rival) => Risk::Rival(rival),
-        None if is_committed => Risk::NotGuaranteed,
-        None if members_differ(world) || !is_durability_guaranteed(world) => Risk::Undecided,
-        None => Risk::Unproven,
+    if is_covered && !is_committed && world.committed_term_at(id.index).is_none() {
+        Risk::Hidden
+    } else if let Some(rival) = rival(world, id)
+        && (keeps_promises(world) || can_repair(world, rival.node))
+    {
+        Risk::Rival(rival)
+    } else if is_committed {
+        Risk::NotGuaranteed
+    } else if members_differ(world) || !is_durability_guaranteed(world) {
+        Risk::Undecided
+    } else {
+        Risk::Unproven
     }
 }
 
@@ -69,22 +75,35 @@ fn members_differ(world: &World) -> bool {
 
 /// Returns the rival with the most up-to-date log, or `None` if no node in its present state could remove this entry.
 fn rival(world: &World, id: EntryId) -> Option<Rival> {
-    let with_disks = || world.machines().iter().filter(|machine| !has_lost_disk(world, machine));
-    let lacks_it = |machine: &&Machine| {
-        let log = log_of(machine);
-        !log.holds(id) && log.snapshot_id().index < id.index
-    };
-    let rivals = with_disks().filter(lacks_it).filter_map(|machine| {
-        // A candidate counts by the configuration in its own log.
-        let (node, last, configuration) =
-            (machine.id(), log_of(machine).last(), configuration_of(world, machine));
-        let others = with_disks()
-            .filter(|other| other.id() != node && is_up_to_date(world.setup(), last, log_of(other).last()));
-        let voters: Vec<NodeId> = others.map(Machine::id).filter(|id| configuration.is_voter(*id)).collect();
-        let wins =
-            is_elected(world.setup(), &configuration, &|voter| voter == node || voters.contains(&voter));
-        (wins && configuration.is_voter(node))
-            .then(|| (last, Rival { node, is_down: machine.node().is_none(), voters }))
-    });
+    let candidates = machines_with_disks(world).filter(|machine| lacks(machine, id));
+    let rivals = candidates.filter_map(|machine| Some((log_of(machine).last(), as_rival(world, machine)?)));
     rivals.max_by_key(|(last, _)| *last).map(|(_, rival)| rival)
+}
+
+/// Returns this node with its voters, if it would be elected with all nodes running and connected.
+fn as_rival(world: &World, machine: &Machine) -> Option<Rival> {
+    let node = machine.id();
+    let last = log_of(machine).last();
+    // A candidate counts by the configuration in its own log.
+    let configuration = configuration_of(world, machine);
+    if !configuration.is_voter(node) {
+        return None;
+    }
+    let voters: Vec<NodeId> = machines_with_disks(world)
+        .filter(|other| is_up_to_date(world.setup(), last, log_of(other).last()))
+        .map(Machine::id)
+        .filter(|id| *id != node && configuration.is_voter(*id))
+        .collect();
+    let wins = is_elected(world.setup(), &configuration, &|voter| voter == node || voters.contains(&voter));
+    wins.then(|| Rival { node, is_down: machine.node().is_none(), voters })
+}
+
+fn machines_with_disks(world: &World) -> impl Iterator<Item = &Machine> {
+    world.machines().iter().filter(|machine| !has_lost_disk(world, machine))
+}
+
+/// Whether this entry is neither in a node's log nor covered by its snapshot.
+pub(super) fn lacks(machine: &Machine, id: EntryId) -> bool {
+    let log = log_of(machine);
+    !log.holds(id) && log.snapshot_id().index < id.index
 }

@@ -8,19 +8,23 @@ use super::logs::{committed_up_to, log_of};
 
 /// Returns the last safe index in the log of each node, by id. For a crashed node, this is the log on its disk.
 pub fn safe_up_to(world: &World) -> Vec<Index> {
-    let logs = || world.machines().iter().map(log_of);
-    let committed = || logs().map(|log| committed_up_to(world, log));
+    let committed = world.machines().iter().map(|machine| committed_up_to(world, log_of(machine)));
     let proven: Vec<Index> = proven_safe(world).iter().map(|safe| safe.index).collect();
     // A committed entry is safe in every log, even if snapshots hide that the other logs agree. After the loss of a disk,
     // that holds only as far as it is proven for some log.
-    let limit = match (keeps_promises(world), is_durability_guaranteed(world)) {
-        (_, true) => world.committed().index,
-        (true, false) => {
-            committed().zip(&proven).map(|(it, proven)| it.min(*proven)).max().unwrap_or_default()
-        }
-        (false, _) => Index::ZERO,
+    let limit = if is_durability_guaranteed(world) {
+        world.committed().index
+    } else if keeps_promises(world) {
+        committed
+            .clone()
+            .zip(&proven)
+            .map(|(committed, proven)| committed.min(*proven))
+            .max()
+            .unwrap_or_default()
+    } else {
+        Index::ZERO
     };
-    committed().zip(&proven).map(|(committed, proven)| committed.min(limit).max(*proven)).collect()
+    committed.zip(&proven).map(|(committed, proven)| committed.min(limit).max(*proven)).collect()
 }
 
 /// Returns whether Raft keeps its promises in this run: no rule is left out, and no term of a given entry can be won

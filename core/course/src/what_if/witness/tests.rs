@@ -12,6 +12,7 @@ use super::*;
 use crate::lesson::{Mark, Question, RightAnswer};
 use crate::moves::election::leads;
 use crate::practice;
+use crate::what_if::logs::log_of;
 use crate::what_if::reach::reaches_majority;
 use crate::what_if::risk::{Risk, risk};
 use crate::what_if::safety::is_durability_guaranteed;
