@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use super::error::{FileError, StorageProblem, UnusableDirectory, WriteError};
 use super::files::Files;
 use super::identity::{IDENTITY, Lineage};
-use super::read_directory::read_sealed;
+use super::read_directory::read_checksummed;
 use super::state::{STATE, StateFile, write_json};
 use crate::store::AddressBook;
 
@@ -50,7 +50,9 @@ impl KnownAddresses {
     pub fn all(&self, own: NodeId) -> BTreeMap<NodeId, &str> {
         let in_book = self.book.nodes.iter().map(|(id, address)| (*id, address.authority.as_str()));
         let local = self.local.iter().map(|(id, authority)| (*id, authority.as_str()));
-        in_book.chain(local).chain(self.advertised.as_deref().map(|it| (own, it))).collect()
+        let advertised = self.advertised.as_deref().map(|authority| (own, authority));
+        // A later address of a node replaces an earlier one.
+        in_book.chain(local).chain(advertised).collect()
     }
 
     /// Makes the file durable.
@@ -85,15 +87,15 @@ impl Remembered {
         if !has(STATE) {
             return Ok(remembered);
         }
-        remembered.cluster = Some(read_sealed::<StateFile>(files, STATE)??.cluster);
+        remembered.cluster = Some(read_checksummed::<StateFile>(files, STATE)??.cluster);
         if has(IDENTITY) {
-            match read_sealed(files, IDENTITY)? {
+            match read_checksummed(files, IDENTITY)? {
                 Ok(lineage) => remembered.lineage = lineage,
                 Err(problem) => remembered.damage = Some(problem),
             }
         }
         if has(ADDRESSES) {
-            match read_sealed(files, ADDRESSES)? {
+            match read_checksummed(files, ADDRESSES)? {
                 Ok(addresses) => remembered.addresses = addresses,
                 Err(problem) => remembered.damage = Some(problem),
             }

@@ -34,7 +34,8 @@ pub(super) fn check(bytes: &[u8]) -> Result<u32, Corruption> {
         return Err(Corruption { offset: 0, expected, found: format!("{} bytes", bytes.len()) });
     };
     let checksum = crc32c::crc32c(&bytes[..body]);
-    let (expected, found) = (checksum_field(checksum), &bytes[body..]);
+    let expected = checksum_field(checksum);
+    let found = &bytes[body..];
     if expected.as_bytes() == found {
         return Ok(checksum);
     }

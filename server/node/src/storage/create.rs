@@ -23,24 +23,20 @@ use crate::platform::{self, os};
 
 /// Creates the directory and its missing parents. Their names are durable when this returns.
 pub(super) fn make_root(dir: &Path) -> Result<(), UnusableDirectory> {
-    let trouble = |file: &Path, operation| {
-        let file = file.to_owned();
-        move |source| FileError { file, operation, source }
-    };
     let missing = dir.ancestors().take_while(|path| !is_there(path)).count();
     let made = os::private_dir().recursive(true).create(dir);
-    made.map_err(trouble(dir, "making the directory"))?;
+    made.map_err(FileError::at(dir, "making the directory"))?;
     if dir.join(STATE).exists() {
         return Ok(());
     }
     // An earlier start may have created some of the parents and ended before it synced their names. So all of them are
     // synced until the data directory is complete. This user may have no access to a parent that this start did not
     // create. Then somebody else created it, and a failed sync of it does not matter.
-    let dir = dir.canonicalize().map_err(trouble(dir, "finding"))?;
+    let dir = dir.canonicalize().map_err(FileError::at(dir, "finding"))?;
     for (level, above) in dir.ancestors().skip(1).enumerate() {
         let synced = os::sync_dir(above);
         if level < missing {
-            synced.map_err(trouble(above, "syncing"))?;
+            synced.map_err(FileError::at(above, "syncing"))?;
         }
     }
     Ok(())
@@ -49,7 +45,10 @@ pub(super) fn make_root(dir: &Path) -> Result<(), UnusableDirectory> {
 /// Refuses a directory with other people's files, so that nothing is put into it.
 pub(super) fn refuse_others(files: &dyn Files) -> Result<(), UnusableDirectory> {
     let names = files.list("").map_err(FileError::with(files, "", "listing"))?.unwrap_or_default();
-    not_ours(files, &names).map_or(Ok(()), |problem| Err(problem.into()))
+    match not_ours(files, &names) {
+        Some(problem) => Err(problem.into()),
+        None => Ok(()),
+    }
 }
 
 fn is_there(path: &Path) -> bool {
@@ -84,12 +83,13 @@ pub(super) fn open(
         Wal::write_again(&*files, &reading.log)?;
     }
     let wal = Wal::at_end_of(&*files, &reading.log, state.disk.0, options.segment_bytes)?;
-    let named = |name: &str| reading.whole(name).map(|(name, _)| *name);
     // The snapshot files may have been renamed since they were read.
     let (snapshot, previous) = match reading.choice {
         SnapshotChoice::None | SnapshotChoice::Fallback(None) => (None, None),
-        SnapshotChoice::Named(SNAPSHOT) => (named(SNAPSHOT), named(PREVIOUS)),
-        SnapshotChoice::Named(name) | SnapshotChoice::Fallback(Some(name)) => (named(name), None),
+        SnapshotChoice::Named(SNAPSHOT) => (reading.snapshot_in(SNAPSHOT), reading.snapshot_in(PREVIOUS)),
+        SnapshotChoice::Named(name) | SnapshotChoice::Fallback(Some(name)) => {
+            (reading.snapshot_in(name), None)
+        }
     };
     let persistent = reading.persistent();
     let recovered = Recovered {
@@ -102,7 +102,8 @@ pub(super) fn open(
         notes,
     };
     let position = reading.log.position;
-    let (files, failed) = (Arc::<dyn Files>::from(files), Arc::<AtomicBool>::default());
+    let files: Arc<dyn Files> = Arc::from(files);
+    let failed = Arc::new(AtomicBool::new(false));
     let promises = state.promises.clone();
     let drafter = Drafter {
         files: files.clone(),
@@ -132,7 +133,7 @@ fn make(
     identity: &DirectoryOwner,
     options: &StorageOptions,
 ) -> Result<(), UnusableDirectory> {
-    let disk_id = draw().map_err(FileError::with(files, "", "drawing a number for the disk"))?;
+    let disk_id = random_disk_id().map_err(FileError::with(files, "", "drawing a number for the disk"))?;
     let (dir, first) = if is_empty_log(files, LOG) {
         (LOG, FIRST_DRAFT.to_owned())
     } else {
@@ -168,9 +169,8 @@ fn make(
 /// Makes an empty [`LOG_DRAFT`].
 fn make_log_draft(files: &dyn Files) -> Result<(), FileError> {
     files.make_dir(LOG_DRAFT).map_err(FileError::with(files, LOG_DRAFT, "making the directory"))?;
-    for left_over in
-        files.list(LOG_DRAFT).map_err(FileError::with(files, LOG_DRAFT, "listing"))?.unwrap_or_default()
-    {
+    let names = files.list(LOG_DRAFT).map_err(FileError::with(files, LOG_DRAFT, "listing"))?;
+    for left_over in names.unwrap_or_default() {
         let name = format!("{LOG_DRAFT}/{left_over}");
         files.remove(&name).map_err(FileError::with(files, &name, "removing"))?;
     }
@@ -183,23 +183,10 @@ fn clean_up_after_crash(
     reading: &mut Reading,
     notes: &mut Vec<String>,
 ) -> Result<(), UnusableDirectory> {
-    let move_file =
-        |from: &str, to: &str| files.rename(from, to).map_err(FileError::with(files, to, "renaming"));
-    if let Some(draft) = reading.log_draft {
-        let target = if draft == FIRST_DRAFT { segment_name(LOG, 1) } else { LOG.to_owned() };
-        move_file(draft, &target)?;
-        if draft == FIRST_DRAFT {
-            files.sync_dir(LOG).map_err(FileError::with(files, LOG, "syncing"))?;
-        }
-        for segment in &mut reading.log.segments {
-            segment.name = segment.name.replacen(draft, &target, 1);
-        }
-        for name in &mut reading.leftovers {
-            *name = name.replacen(draft, &target, 1);
-        }
-    }
+    finish_log_draft(files, reading)?;
     if let Some(torn) = &reading.log.torn {
-        let (bytes, path) = (torn.to - torn.from, files.root().join(&torn.name));
+        let bytes = torn.to - torn.from;
+        let path = files.root().join(&torn.name);
         notes.push(format!(
             "{}, byte {}: record {} was not written to its end ({}); cut {bytes} bytes that nobody relied on",
             path.display(),
@@ -211,28 +198,8 @@ fn clean_up_after_crash(
     notes.extend(
         reading.survivable.iter().map(|problem| format!("not needed for this start: {}", problem.finding())),
     );
-    match reading.choice {
-        SnapshotChoice::Named(SNAPSHOT) => {}
-        SnapshotChoice::Named(other) => {
-            move_file(other, SNAPSHOT)?;
-            notes.push("went back to the previous snapshot, which the log names".to_owned());
-        }
-        SnapshotChoice::Fallback(older) => {
-            if reading.snapshots.iter().any(|file| file.name == SNAPSHOT) && older != Some(SNAPSHOT) {
-                move_file(SNAPSHOT, DAMAGED)?;
-            }
-            if let Some(older) = older.filter(|older| *older != SNAPSHOT) {
-                move_file(older, SNAPSHOT)?;
-            }
-            let from = older.map_or("the log alone", |_| "the snapshot before it and the log");
-            notes.push(format!("the newest snapshot is lost; started from {from}"));
-        }
-        SnapshotChoice::None => {
-            reading.leftovers.extend(reading.snapshots.iter().map(|file| file.name.to_owned()));
-        }
-    }
-    let is_segment = |name: &&String| name.starts_with(LOG) && *name != SPARE;
-    let (segments, others): (Vec<_>, Vec<_>) = reading.leftovers.iter().partition(is_segment);
+    put_chosen_snapshot_first(files, reading, notes)?;
+    let (segments, others): (Vec<_>, Vec<_>) = reading.leftovers.iter().partition(|name| is_segment(name));
     remove_leftovers(files, &others, notes)?;
     // The names that were read may exist only in memory. The bytes of these files are durable, because they were synced
     // before the files got their names.
@@ -240,6 +207,62 @@ fn clean_up_after_crash(
     // Until now, a power failure could bring back an older `state.json`, which needs these segments. On a full disk it
     // still can, as `sync_names` says; but only their removal makes room there.
     remove_leftovers(files, &segments, notes)
+}
+
+/// Gives the log of a new directory its final name, on the disk and in `reading`.
+fn finish_log_draft(files: &dyn Files, reading: &mut Reading) -> Result<(), FileError> {
+    let Some(draft) = reading.log_draft else { return Ok(()) };
+    let target = if draft == FIRST_DRAFT { segment_name(LOG, 1) } else { LOG.to_owned() };
+    move_file(files, draft, &target)?;
+    if draft == FIRST_DRAFT {
+        files.sync_dir(LOG).map_err(FileError::with(files, LOG, "syncing"))?;
+    }
+    for segment in &mut reading.log.segments {
+        segment.name = segment.name.replacen(draft, &target, 1);
+    }
+    for name in &mut reading.leftovers {
+        *name = name.replacen(draft, &target, 1);
+    }
+    Ok(())
+}
+
+/// Renames the snapshot from which the node starts to [`SNAPSHOT`]. If the log names none, all are leftovers.
+fn put_chosen_snapshot_first(
+    files: &dyn Files,
+    reading: &mut Reading,
+    notes: &mut Vec<String>,
+) -> Result<(), FileError> {
+    match reading.choice {
+        SnapshotChoice::Named(SNAPSHOT) => {}
+        SnapshotChoice::Named(other) => {
+            move_file(files, other, SNAPSHOT)?;
+            notes.push("went back to the previous snapshot, which the log names".to_owned());
+        }
+        SnapshotChoice::Fallback(older) => {
+            if reading.snapshots.iter().any(|file| file.name == SNAPSHOT) && older != Some(SNAPSHOT) {
+                move_file(files, SNAPSHOT, DAMAGED)?;
+            }
+            if let Some(older) = older
+                && older != SNAPSHOT
+            {
+                move_file(files, older, SNAPSHOT)?;
+            }
+            let from = if older.is_some() { "the snapshot before it and the log" } else { "the log alone" };
+            notes.push(format!("the newest snapshot is lost; started from {from}"));
+        }
+        SnapshotChoice::None => {
+            reading.leftovers.extend(reading.snapshots.iter().map(|file| file.name.to_owned()));
+        }
+    }
+    Ok(())
+}
+
+fn move_file(files: &dyn Files, from: &str, to: &str) -> Result<(), FileError> {
+    files.rename(from, to).map_err(FileError::with(files, to, "renaming"))
+}
+
+fn is_segment(name: &str) -> bool {
+    name.starts_with(LOG) && name != SPARE
 }
 
 fn remove_leftovers(
@@ -257,7 +280,7 @@ fn remove_leftovers(
     Ok(())
 }
 
-fn draw() -> std::io::Result<u64> {
+fn random_disk_id() -> std::io::Result<u64> {
     let mut bytes = [0; 8];
     platform::fill_random(&mut bytes)?;
     Ok(u64::from_le_bytes(bytes))

@@ -103,8 +103,14 @@ impl StorageProblem {
         expected: impl Into<String>,
         found: impl Into<String>,
     ) -> StorageProblem {
-        let (expected, found) = (expected.into(), found.into());
-        StorageProblem { kind, file, offset: None, expected, found, advice: kind.advice() }
+        StorageProblem {
+            kind,
+            file,
+            offset: None,
+            expected: expected.into(),
+            found: found.into(),
+            advice: kind.advice(),
+        }
     }
 
     /// Describes the location of the problem, what was expected and what was found, without the advice.
@@ -177,6 +183,11 @@ impl FileError {
         move |source| FileError { file, operation, source }
     }
 
+    /// Like [`with`](Self::with), for a path on the real file system.
+    pub(super) fn at(path: &Path, operation: &'static str) -> impl FnOnce(io::Error) -> FileError {
+        move |source| FileError { file: path.to_owned(), operation, source }
+    }
+
     /// Converts the error of a step whose failure leaves the content of stable storage unknown.
     pub(super) fn fatal(self) -> WriteError {
         let FileError { file, operation, source } = self;
@@ -193,15 +204,15 @@ impl FileError {
 }
 
 impl From<FileError> for StorageProblem {
-    fn from(trouble: FileError) -> StorageProblem {
-        let expected = format!("no error while {}", trouble.operation);
-        let kind = match trouble.source.kind() {
+    fn from(error: FileError) -> StorageProblem {
+        let expected = format!("no error while {}", error.operation);
+        let kind = match error.source.kind() {
             // A file stands where the directory should be.
             ErrorKind::AlreadyExists | ErrorKind::NotADirectory => ProblemKind::NotOurs,
             _ => ProblemKind::Inaccessible,
         };
-        let problem = StorageProblem::new(kind, trouble.file, expected, format!("\"{}\"", trouble.source));
-        match trouble.source.kind() {
+        let problem = StorageProblem::new(kind, error.file, expected, format!("\"{}\"", error.source));
+        match error.source.kind() {
             ErrorKind::StorageFull | ErrorKind::QuotaExceeded => {
                 StorageProblem { advice: "Make room on that disk", ..problem }
             }
@@ -211,8 +222,8 @@ impl From<FileError> for StorageProblem {
 }
 
 impl From<FileError> for UnusableDirectory {
-    fn from(trouble: FileError) -> UnusableDirectory {
-        StorageProblem::from(trouble).into()
+    fn from(error: FileError) -> UnusableDirectory {
+        StorageProblem::from(error).into()
     }
 }
 

@@ -122,14 +122,15 @@ impl Inspection {
             inspection.records_known = state.record;
         }
         let persistent = reading.persistent();
-        let of_snapshot = |snapshot: &Arc<mini_raft_protocol::Snapshot>| {
-            (snapshot.last_included, snapshot.configuration.clone())
-        };
+        let in_the_snapshot = persistent
+            .snapshot
+            .as_ref()
+            .map(|snapshot| (snapshot.last_included, snapshot.configuration.clone()));
         let in_the_log = persistent.entries.iter().rev().find_map(|entry| match &entry.payload {
             Payload::Configuration(configuration) => Some((entry.id(), configuration.clone())),
             Payload::Noop | Payload::Command(_) => None,
         });
-        inspection.configuration = in_the_log.or(persistent.snapshot.as_ref().map(of_snapshot));
+        inspection.configuration = in_the_log.or(in_the_snapshot);
         inspection.entries = persistent.entries;
         inspection.survivable = reading.survivable;
         inspection.problems = reading.problems;

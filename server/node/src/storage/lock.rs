@@ -18,24 +18,21 @@ impl Lock {
     /// Locks the directory, which must exist.
     pub(super) fn take(dir: &Path) -> Result<Lock, UnusableDirectory> {
         let path = dir.join(LOCK);
-        let trouble = |operation| {
-            let file = path.clone();
-            move |source| FileError { file, operation, source }
-        };
         let mut options = os::private_file();
         options.read(true).write(true).create(true).truncate(false);
-        let mut file = options.open(&path).map_err(trouble("opening"))?;
+        let mut file = options.open(&path).map_err(FileError::at(&path, "opening"))?;
         match file.try_lock() {
             Ok(()) => {}
             Err(TryLockError::WouldBlock) => return Err(in_use(dir, &file).into()),
             Err(TryLockError::Error(source)) => {
                 let advice = "Put the directory on a local disk: this file system cannot lock files";
-                return Err(StorageProblem { advice, ..trouble("locking")(source).into() }.into());
+                let problem = StorageProblem::from(FileError { file: path, operation: "locking", source });
+                return Err(StorageProblem { advice, ..problem }.into());
             }
         }
         let id = format!("{}\n", std::process::id());
         let written = file.set_len(0).and_then(|()| file.write_all(id.as_bytes()));
-        written.map_err(trouble("writing"))?;
+        written.map_err(FileError::at(&path, "writing"))?;
         Ok(Lock { file })
     }
 }
@@ -79,7 +76,8 @@ pub fn holder_of<P>(dir: &Path, find: impl FnOnce(u32) -> Option<P>) -> Option<P
     let file = File::open(dir.join(LOCK)).ok()?;
     // The pid comes first, because trying a free lock could keep a starting node from taking it. The pid alone proves
     // nothing: a copy of the directory has it too.
-    let process = find(io::read_to_string(&file).ok()?.trim().parse().ok()?)?;
+    let pid = io::read_to_string(&file).ok()?.trim().parse().ok()?;
+    let process = find(pid)?;
     matches!(file.try_lock_shared(), Err(TryLockError::WouldBlock)).then_some(process)
 }
 

@@ -102,9 +102,14 @@ impl LogTerms {
     /// Forgets all entries up to the index of this one, which becomes the base.
     pub(super) fn begin_after(&mut self, base: EntryId) {
         let next = base.index.next();
-        let first = self.term_at(next).filter(|_| next > self.base.index);
-        let later = self.runs.iter().copied().filter(|run| run.index > next);
-        let runs = first.map(|term| EntryId { term, index: next }).into_iter().chain(later).collect();
+        let mut runs = Vec::new();
+        // The run that contains the first remaining entry now begins with it.
+        if next > self.base.index
+            && let Some(term) = self.term_at(next)
+        {
+            runs.push(EntryId { term, index: next });
+        }
+        runs.extend(self.runs.iter().copied().filter(|run| run.index > next));
         *self = LogTerms { base, runs, last_index: self.last_index.max(base.index) };
     }
 }

@@ -228,9 +228,10 @@ impl Storage {
         for write in writes {
             // Of several snapshots only the last one has a file. It makes the earlier ones obsolete within the same
             // record.
-            let is_last = |own: &Arc<_>| snapshot.is_some_and(|last| Arc::ptr_eq(own, last));
-            let has_file = write.snapshot.as_ref().is_some_and(is_last);
-            let checksum = file.filter(|_| has_file).map_or(0, |(_, checksum)| checksum);
+            let checksum = match (&write.snapshot, snapshot, file) {
+                (Some(own), Some(last), Some((_, checksum))) if Arc::ptr_eq(own, last) => checksum,
+                _ => 0,
+            };
             record::put_write(parts, &mut position, write, checksum);
         }
         self.wal.append(&*self.files, &self.position).map_err(|error| match file {
@@ -244,7 +245,7 @@ impl Storage {
             self.previous = self.snapshot;
             self.snapshot = self.position.snapshot;
         }
-        let is_new_segment = self.state.last_segment != self.wal.segments().1;
+        let is_new_segment = self.state.last_segment != self.wal.last_segment();
         let is_overdue = self.position.record - self.state.record >= BEHIND_MAX;
         if is_new_segment || is_overdue {
             match self.catch_up() {
@@ -376,7 +377,8 @@ impl Storage {
         &mut self,
         work: impl FnOnce(&mut Storage) -> Result<(), WriteError>,
     ) -> Result<(), WriteError> {
-        let (files, failed) = (self.files.clone(), self.failed.clone());
+        let files = self.files.clone();
+        let failed = self.failed.clone();
         unless_failed(&*files, &failed, || work(self))
     }
 
@@ -405,7 +407,7 @@ impl Storage {
         state.record = self.position.record;
         state.durable = self.position.terms.last().into();
         state.first_segment = self.wal.first_needed(self.covered());
-        state.last_segment = self.wal.segments().1;
+        state.last_segment = self.wal.last_segment();
         change(&mut state);
         state.write(&*self.files)?;
         self.state = state;

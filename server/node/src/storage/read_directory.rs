@@ -106,14 +106,9 @@ impl Reading {
         if !has(STATE) {
             let other = names.iter().find(|name| OURS.contains(&name.as_str())).map_or(LOG, |name| name);
             let expected = format!("the file that belongs to {other}");
-            reading.problems.push(StorageProblem::new(
-                ProblemKind::Missing,
-                path_of(files, STATE),
-                expected,
-                "none",
-            ));
+            reading.problems.push(missing(files, STATE, &expected));
         } else {
-            match read_sealed(files, STATE)? {
+            match read_checksummed(files, STATE)? {
                 Ok(state) => {
                     reading.problems.extend(identity.and_then(|identity| foreign(files, &state, identity)));
                     reading.state = Some(state);
@@ -126,7 +121,9 @@ impl Reading {
             return Ok(reading);
         }
         for draft in [STATE_DRAFT, SNAPSHOT_DRAFT, OWN_DRAFT] {
-            reading.leftovers.extend(has(draft).then(|| draft.to_owned()));
+            if has(draft) {
+                reading.leftovers.push(draft.to_owned());
+            }
         }
         reading.read_log(files, has(LOG), has(LOG_DRAFT))?;
         reading.knows_hard_state = reading.problems.is_empty();
@@ -135,7 +132,7 @@ impl Reading {
             reading.choose_snapshot(files);
         }
         if has(CONTRADICTION) {
-            match read_sealed(files, CONTRADICTION)? {
+            match read_checksummed(files, CONTRADICTION)? {
                 Ok(contradiction) => reading.contradiction = Some(contradiction),
                 Err(problem) => reading.problems.push(problem),
             }
@@ -159,19 +156,22 @@ impl Reading {
     }
 
     /// The snapshot in the file with this name, if it passed its checks.
-    pub(super) fn whole(&self, name: &str) -> Option<&(SnapshotName, Arc<Snapshot>)> {
+    fn whole(&self, name: &str) -> Option<&(SnapshotName, Arc<Snapshot>)> {
         self.snapshots.iter().find(|file| file.name == name)?.content.as_ref().ok()
     }
 
+    /// How the log would name the snapshot in this file, if it passed its checks.
+    pub(super) fn snapshot_in(&self, file: &str) -> Option<SnapshotName> {
+        self.whole(file).map(|(name, _)| *name)
+    }
+
+    /// Sorts the files of the log into segments and leftovers, and replays the segments.
     fn read_log(&mut self, files: &dyn Files, has_log: bool, has_draft: bool) -> Result<(), FileError> {
         let may_be_draft = self.state.as_ref().is_some_and(|state| state.record == 0);
         self.log_draft = (!has_log && has_draft && may_be_draft).then_some(LOG_DRAFT);
         let dir = self.log_draft.unwrap_or(LOG);
-        let missing = |name: &str, expected: &str| {
-            StorageProblem::new(ProblemKind::Missing, path_of(files, name), expected, "none")
-        };
         let Some(names) = files.list(dir).map_err(FileError::with(files, dir, "listing"))? else {
-            self.problems.push(missing(LOG, "the log that belongs to the other files"));
+            self.problems.push(missing(files, LOG, "the log that belongs to the other files"));
             return Ok(());
         };
         let mut segments = Vec::new();
@@ -191,26 +191,39 @@ impl Reading {
                 None => {}
             }
         }
-        let first = self.state.as_ref().map(|state| state.first_segment).or(segments.first().map(|it| it.0));
-        let due =
-            (first.unwrap_or(1)..).zip(segments.iter().map(|it| it.0)).find(|(due, found)| due != found);
-        let due = due.map(|it| it.0).or(segments.is_empty().then_some(first.unwrap_or(1)));
-        if let Some(due) = due {
-            self.problems.push(missing(&segment_name(dir, due), "this segment of the log"));
+        if let Some(first_missing) = self.first_missing_segment(&segments) {
+            self.problems.push(missing(files, &segment_name(dir, first_missing), "this segment of the log"));
+            // The segments before it are still read.
+            segments.retain(|(number, _)| *number < first_missing);
         }
-        // If a segment is missing, the segments before it are still read.
-        let whole_until = due.unwrap_or(u64::MAX);
-        segments.retain(|(number, _)| *number < whole_until);
         self.log = replay(files, self.state.as_ref(), &segments);
         self.problems.append(&mut self.log.problems);
         Ok(())
     }
 
+    /// The number of the first segment that should be among these, and is not: 5 for the segments 3, 4 and 6.
+    fn first_missing_segment(&self, segments: &[(u64, String)]) -> Option<u64> {
+        let first = match (&self.state, segments.first()) {
+            (Some(state), _) => state.first_segment,
+            (None, Some((number, _))) => *number,
+            (None, None) => 1,
+        };
+        if segments.is_empty() {
+            return Some(first);
+        }
+        for (expected, (found, _)) in (first..).zip(segments) {
+            if *found != expected {
+                return Some(expected);
+            }
+        }
+        None
+    }
+
     fn read_snapshots(&mut self, files: &dyn Files) -> Result<(), FileError> {
         for name in [SNAPSHOT, PREVIOUS] {
             // The previous snapshot is only checked, if the first one is that which the log names.
-            let is_named = |(found, _): &(SnapshotName, _)| Some(*found) == self.log.position.snapshot;
-            let is_spare = self.whole(SNAPSHOT).is_some_and(is_named);
+            let is_spare =
+                self.snapshot_in(SNAPSHOT).is_some_and(|first| Some(first) == self.log.position.snapshot);
             let use_of_data = if is_spare { DataUse::Check } else { DataUse::Keep };
             let read = SnapshotFile::read(files, name, use_of_data, self.state.as_ref());
             let Some(file) = read.map_err(FileError::with(files, name, "reading"))? else { continue };
@@ -295,13 +308,16 @@ impl SnapshotFile {
 
 /// Returns a problem if the directory is neither empty nor a data directory of this program.
 pub(super) fn not_ours(files: &dyn Files, names: &[String]) -> Option<StorageProblem> {
-    let is_in = |list: &[&str], name: &String| list.contains(&name.as_str());
-    if names.iter().any(|name| is_in(&OURS, name)) {
+    if names.iter().any(|name| OURS.contains(&name.as_str())) {
         return None;
     }
-    let other = names.iter().find(|name| !is_in(&ALLOWED_WHEN_NEW, name))?;
+    let other = names.iter().find(|name| !ALLOWED_WHEN_NEW.contains(&name.as_str()))?;
     let found = format!("\"{other}\" and no {STATE}");
     Some(StorageProblem::new(ProblemKind::NotOurs, path_of(files, ""), EXPECTED_DIRECTORY, found))
+}
+
+fn missing(files: &dyn Files, name: &str, expected: &str) -> StorageProblem {
+    StorageProblem::new(ProblemKind::Missing, path_of(files, name), expected, "none")
 }
 
 /// The problem with a directory that holds nothing yet.
@@ -325,7 +341,8 @@ pub(super) fn segment_name(dir: &str, number: u64) -> String {
     format!("{dir}/{number:016}.log")
 }
 
-pub(super) fn read_sealed<T: DeserializeOwned>(
+/// Reads a JSON file with a checksum. The outer error says that it cannot be read, the inner one what is wrong in it.
+pub(super) fn read_checksummed<T: DeserializeOwned>(
     files: &dyn Files,
     name: &str,
 ) -> Result<Result<T, StorageProblem>, FileError> {
@@ -346,10 +363,11 @@ fn read_snapshot(
     }
     let checksum = checked(files, name, bytes)?;
     let owner: Owner = checksummed_json::parse(bytes).map_err(damage(files, name))?;
-    if let Some(state) = state.filter(|state| state.cluster != owner.cluster) {
-        let (expected, found) = (&state.cluster, &owner.cluster);
-        let expected = format!("a snapshot of cluster \"{expected}\"");
-        let found = format!("one of \"{found}\"");
+    if let Some(state) = state
+        && state.cluster != owner.cluster
+    {
+        let expected = format!("a snapshot of cluster \"{}\"", state.cluster);
+        let found = format!("one of \"{}\"", owner.cluster);
         return Err(StorageProblem::new(ProblemKind::Foreign, path_of(files, name), expected, found));
     }
     let snapshot = decode(bytes).map_err(damage(files, name))?;
@@ -358,8 +376,11 @@ fn read_snapshot(
 
 /// Whether this is the folder of the log, and no node has used it yet.
 pub(super) fn is_empty_log(files: &dyn Files, name: &str) -> bool {
-    let is_allowed = |it: &String| it == LOST_AND_FOUND || format!("{LOG}/{it}") == FIRST_DRAFT;
-    name == LOG && matches!(files.list(LOG), Ok(Some(names)) if names.iter().all(is_allowed))
+    if name != LOG {
+        return false;
+    }
+    let Ok(Some(names)) = files.list(LOG) else { return false };
+    names.iter().all(|file| file == LOST_AND_FOUND || format!("{LOG}/{file}") == FIRST_DRAFT)
 }
 
 /// Returns the checksum of a file that is whole and has a format that this program reads.
@@ -389,22 +410,23 @@ const RENAMED: &str = "Give each cluster its own directories. If this is the sam
 const RECOVERED: &str = "`mini-raft recover` made this directory for a new cluster: start the node without the old \
      --cluster and --peers";
 
+/// Returns a problem if the directory belongs to another node or cluster.
 fn foreign(files: &dyn Files, state: &StateFile, identity: &DirectoryOwner) -> Option<StorageProblem> {
-    let described = |cluster: &str, node| format!("the directory of {node} of cluster \"{cluster}\"");
-    let (expected, found) =
-        (described(&identity.cluster, identity.node), described(&state.cluster, state.node));
-    let problem =
-        || StorageProblem::new(ProblemKind::Foreign, path_of(files, STATE), expected.clone(), found.clone());
-    let is_recovered = |cluster: &str| recovered_name::digits_in(cluster).is_some();
     let is_renamed = state.cluster != identity.cluster;
-    (expected != found).then(|| match state.node == identity.node {
-        _ if is_renamed && is_recovered(&identity.cluster) => {
-            StorageProblem { advice: recovered_name::ADVICE, ..problem() }
-        }
-        _ if is_renamed && is_recovered(&state.cluster) => StorageProblem { advice: RECOVERED, ..problem() },
-        true => StorageProblem { advice: RENAMED, ..problem() },
-        false => problem(),
-    })
+    if !is_renamed && state.node == identity.node {
+        return None;
+    }
+    let expected = format!("the directory of {} of cluster \"{}\"", identity.node, identity.cluster);
+    let found = format!("the directory of {} of cluster \"{}\"", state.node, state.cluster);
+    let mut problem = StorageProblem::new(ProblemKind::Foreign, path_of(files, STATE), expected, found);
+    if is_renamed && recovered_name::digits_in(&identity.cluster).is_some() {
+        problem.advice = recovered_name::ADVICE;
+    } else if is_renamed && recovered_name::digits_in(&state.cluster).is_some() {
+        problem.advice = RECOVERED;
+    } else if state.node == identity.node {
+        problem.advice = RENAMED;
+    }
+    Some(problem)
 }
 
 /// The problem with a log that does not continue where the snapshot ends, or where an empty log would begin.

@@ -25,6 +25,14 @@ const NOOP: u8 = 4;
 const COMMAND: u8 = 5;
 const CONFIGURATION: u8 = 6;
 
+/// Size of an entry's first byte, term and index.
+const ENTRY_HEAD_BYTES: usize = 1 + 8 + 8;
+const LENGTH_BYTES: usize = 4;
+const NODE_BYTES: usize = 4;
+const INCARNATION_BYTES: usize = 8;
+/// Room for the parts of a write that are no entries: hard state, snapshot and truncation.
+const OTHER_PARTS_BYTES_MAX: usize = 64;
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum RecordPart {
     HardState(HardState),
@@ -35,17 +43,22 @@ pub(super) enum RecordPart {
 
 /// Maximum number of bytes that [`put_write`] adds.
 pub(super) fn bytes_max(write: &Write) -> usize {
-    let of_entry = |entry: &Entry| match &entry.payload {
-        Payload::Noop => 17,
-        Payload::Command(command) => 21 + command.len(),
+    OTHER_PARTS_BYTES_MAX + write.entries.iter().map(entry_bytes).sum::<usize>()
+}
+
+fn entry_bytes(entry: &Entry) -> usize {
+    let payload_bytes = match &entry.payload {
+        Payload::Noop => 0,
+        Payload::Command(command) => LENGTH_BYTES + command.len(),
         Payload::Configuration(configuration) => {
-            let ids = configuration.voters().len()
-                + configuration.outgoing().len()
-                + configuration.learners().len();
-            33 + 4 * ids + 12 * configuration.admitted().len()
+            let lists = [configuration.voters(), configuration.outgoing(), configuration.learners()];
+            let lists_bytes: usize = lists.iter().map(|ids| LENGTH_BYTES + NODE_BYTES * ids.len()).sum();
+            let admitted_bytes =
+                LENGTH_BYTES + (NODE_BYTES + INCARNATION_BYTES) * configuration.admitted().len();
+            lists_bytes + admitted_bytes
         }
     };
-    64 + write.entries.iter().map(of_entry).sum::<usize>()
+    ENTRY_HEAD_BYTES + payload_bytes
 }
 
 /// Adds the parts of a write, and moves the position past them. `checksum` is the checksum of its snapshot's file.
@@ -120,7 +133,9 @@ fn put_entry(out: &mut Vec<u8>, entry: &Entry) {
         Payload::Configuration(configuration) => {
             for ids in [configuration.voters(), configuration.outgoing(), configuration.learners()] {
                 put_length(out, ids.len());
-                ids.iter().for_each(|id| out.extend_from_slice(&id.0.to_le_bytes()));
+                for id in ids {
+                    out.extend_from_slice(&id.0.to_le_bytes());
+                }
             }
             put_length(out, configuration.admitted().len());
             for (id, incarnation) in configuration.admitted() {
@@ -137,7 +152,7 @@ fn put_length(out: &mut Vec<u8>, length: usize) {
 }
 
 /// Takes the next part of a record off `rest`. Returns `None` if the bytes are not a valid part.
-pub(super) fn set_ready(rest: &mut &[u8]) -> Option<RecordPart> {
+pub(super) fn take_part(rest: &mut &[u8]) -> Option<RecordPart> {
     let [tag] = take(rest)?;
     Some(match tag {
         HARD_STATE => RecordPart::HardState(hard_state_of(take(rest)?)?),
@@ -275,7 +290,7 @@ mod tests {
         for length in 0..=bytes.len() {
             let mut rest = &bytes[..length];
             let mut parts = Vec::new();
-            while let Some(part) = set_ready(&mut rest) {
+            while let Some(part) = take_part(&mut rest) {
                 parts.push(part);
             }
             assert_eq!(parts, expected[..parts.len()]);

@@ -34,42 +34,49 @@ pub(crate) struct Remains {
 
 /// Reads what a node would start with.
 pub(crate) fn read_remains(files: &dyn Files) -> Result<Remains, UnusableDirectory> {
-    const ANOTHER_SOURCE: &str = "Recover from the directory of another node, or from a backup";
     refuse_unfinished(files)?;
     let mut reading = Reading::of(files, None)?;
-    reading.problems.extend(reading.is_blank.then(|| blank(files)));
-    let Some(state) = reading.state.take().filter(|_| reading.problems.is_empty()) else {
-        let advised = |problem: StorageProblem| match problem.kind {
-            ProblemKind::Damaged | ProblemKind::Missing => {
-                StorageProblem { advice: ANOTHER_SOURCE, ..problem }
-            }
-            ProblemKind::NotOurs => {
-                StorageProblem { advice: "Name the data directory of one node, or a backup", ..problem }
-            }
-            _ => problem,
-        };
-        return Err(UnusableDirectory { problems: reading.problems.into_iter().map(advised).collect() });
-    };
+    if reading.is_blank {
+        reading.problems.push(blank(files));
+    }
+    if !reading.problems.is_empty() {
+        let problems = reading.problems.into_iter().map(with_recovery_advice).collect();
+        return Err(UnusableDirectory { problems });
+    }
+    let state = reading.state.take().expect("a directory without problems has a state");
     let torn = reading.log.torn.as_ref().map(|torn| {
         let file = path_of(files, &torn.name);
         format!("{}: the last record is torn, and was left out: nobody had relied on it", file.display())
     });
-    let contradicted = reading.contradiction.map(|it| {
+    let contradicted = reading.contradiction.map(|contradiction| {
         format!(
             "{} contradicted entry {}: this is the history of {}, not that of the other nodes",
-            it.leader, it.index, state.node
+            contradiction.leader, contradiction.index, state.node
         )
     });
     let damage = reading.survivable.iter().map(|problem| format!("not needed: {}", problem.finding()));
     let notes = contradicted.into_iter().chain(torn).chain(damage).collect();
     let noted = state.promises.get(&state.node).map(|own| own.index);
+    let noted_at_contradiction = reading.contradiction.map(|contradiction| contradiction.committed);
     Ok(Remains {
-        committed: noted.max(reading.contradiction.map(|it| it.committed)).unwrap_or(Index::ZERO),
+        committed: noted.max(noted_at_contradiction).unwrap_or(Index::ZERO),
         persistent: reading.persistent(),
         owner: DirectoryOwner { cluster: state.cluster, node: state.node },
         first_voters: state.first_voters,
         notes,
     })
+}
+
+/// Replaces advice that is meant for a starting node.
+fn with_recovery_advice(problem: StorageProblem) -> StorageProblem {
+    let advice = match problem.kind {
+        ProblemKind::Damaged | ProblemKind::Missing => {
+            "Recover from the directory of another node, or from a backup"
+        }
+        ProblemKind::NotOurs => "Name the data directory of one node, or a backup",
+        _ => problem.advice,
+    };
+    StorageProblem { advice, ..problem }
 }
 
 /// Refuses a directory whose recovery was interrupted.
@@ -90,11 +97,10 @@ pub(crate) fn refuse_unfinished(files: &dyn Files) -> Result<(), UnusableDirecto
 /// Names a file in it.
 pub fn refuse_occupied(files: &dyn Files) -> Result<(), UnusableDirectory> {
     refuse_unfinished(files)?;
-    let holds_something =
-        |name: &String| name != LOCK && name != LOST_AND_FOUND && !is_empty_log(files, name);
-    let Some(name) = names_in(files)?.into_iter().find(holds_something) else {
-        return Ok(());
-    };
+    let names = names_in(files)?;
+    let occupant =
+        names.into_iter().find(|name| name != LOCK && name != LOST_AND_FOUND && !is_empty_log(files, name));
+    let Some(name) = occupant else { return Ok(()) };
     let found = format!("{name:?} in it");
     let problem =
         StorageProblem::new(ProblemKind::NotOurs, path_of(files, ""), "a new or empty directory", found);
@@ -137,7 +143,8 @@ pub(crate) fn make_recovered_at(
     lineage: &Lineage,
     snapshot: Snapshot,
 ) -> Result<(), UnusableDirectory> {
-    let (files, is_new) = (RealFiles::at(dir), !dir.exists());
+    let files = RealFiles::at(dir);
+    let is_new = !dir.exists();
     refuse_occupied(&files)?;
     create::make_root(dir)?;
     let _lock = Lock::take(dir)?;
@@ -145,18 +152,26 @@ pub(crate) fn make_recovered_at(
     refuse_occupied(&files)?;
     make_recovered(Box::new(RealFiles::at(dir)), owner, lineage, snapshot).inspect_err(|_| {
         // The first error is the one to report. If this fails too, the mark stays, because it goes last.
-        let _ = empty(dir).and_then(|()| if is_new { fs::remove_dir(dir) } else { Ok(()) });
+        if empty(dir).is_ok() && is_new {
+            let _ = fs::remove_dir(dir);
+        }
     })
 }
 
+/// Removes what is in the directory, and [`RECOVERING`] last.
 fn empty(dir: &Path) -> std::io::Result<()> {
     let mut names = RealFiles::at(dir).list("")?.unwrap_or_default();
     names.retain(|name| name != LOST_AND_FOUND);
     names.sort_by_key(|name| name == RECOVERING);
-    let remove = |path: std::path::PathBuf| {
-        if path.is_dir() { fs::remove_dir_all(path) } else { fs::remove_file(path) }
-    };
-    names.iter().try_for_each(|name| remove(dir.join(name)))
+    for name in names {
+        let path = dir.join(name);
+        if path.is_dir() {
+            fs::remove_dir_all(path)?;
+        } else {
+            fs::remove_file(path)?;
+        }
+    }
+    Ok(())
 }
 
 fn names_in(files: &dyn Files) -> Result<Vec<String>, FileError> {

@@ -1,12 +1,12 @@
 //! Reads the log back, segment by segment and record by record.
 
-use mini_raft_protocol::{Entry, EntryId, Index, Term};
+use mini_raft_protocol::{Entry, EntryId, HardState, Index, Term};
 
 use super::checksummed_json::Corruption;
 use super::error::{ProblemKind, StorageProblem, path_of};
 use super::files::Files;
 use super::log_position::{LogTerms, Position};
-use super::record::{RecordPart, set_ready};
+use super::record::{RecordPart, take_part};
 use super::segment::{AtOffset, BadHeader, FIRST_RECORD, FORMAT, SegmentHeader, read_next};
 use super::state::StateFile;
 
@@ -55,6 +55,18 @@ struct LogReader<'a> {
     connected: bool,
 }
 
+/// Damage whose offset only the caller knows.
+struct Mismatch {
+    expected: String,
+    found: String,
+}
+
+impl Mismatch {
+    fn at(self, offset: usize) -> Corruption {
+        Corruption { offset: offset as u64, expected: self.expected, found: self.found }
+    }
+}
+
 /// Reads these segments, in this order.
 pub(super) fn replay(files: &dyn Files, state: Option<&StateFile>, segments: &[(u64, String)]) -> Replay {
     let mut reader = LogReader { files, state, replay: Replay::default(), connected: true };
@@ -66,7 +78,9 @@ pub(super) fn replay(files: &dyn Files, state: Option<&StateFile>, segments: &[(
             reader.connected = false;
         }
     }
-    if let Some(problem) = reader.short_of_state().filter(|_| reader.connected) {
+    if reader.connected
+        && let Some(problem) = reader.short_of_state()
+    {
         reader.replay.problems.push(problem);
     }
     reader.replay
@@ -80,30 +94,38 @@ impl LogReader<'_> {
         is_first: bool,
         is_last: bool,
     ) -> Result<(), StorageProblem> {
-        let problem = |kind, expected: String, found: String| {
-            StorageProblem::new(kind, path_of(self.files, name), expected, found)
-        };
-        let damage =
-            |flaw: Corruption| problem(ProblemKind::Damaged, flaw.expected, flaw.found).at(flaw.offset);
         let bytes = match self.files.read(name) {
             Ok(bytes) => bytes.unwrap_or_default(),
             Err(error) => {
                 let found = format!("\"{error}\"");
-                return Err(problem(ProblemKind::Inaccessible, "no error while reading".to_owned(), found));
+                let file = path_of(self.files, name);
+                return Err(StorageProblem::new(
+                    ProblemKind::Inaccessible,
+                    file,
+                    "no error while reading",
+                    found,
+                ));
             }
         };
         let header = SegmentHeader::decode(&bytes).map_err(|bad| match bad {
             BadHeader::Newer(format) => newer(path_of(self.files, name), format),
-            BadHeader::Corruption(flaw) => damage(flaw),
+            BadHeader::Corruption(flaw) => self.damage(name, flaw),
         })?;
         self.check_header(&header, number, bytes.len() as u64, is_first)
-            .map_err(|(offset, expected, found)| damage(Corruption { offset, expected, found }))?;
+            .map_err(|flaw| self.damage(name, flaw))?;
         if is_first || !self.connected {
             self.replay.position = header.before.clone();
             self.replay.entries.clear();
         }
         self.connected = true;
-        self.check_state().map_err(|(expected, found)| problem(ProblemKind::Damaged, expected, found))?;
+        if let Err(Mismatch { expected, found }) = self.check_state() {
+            return Err(StorageProblem::new(
+                ProblemKind::Damaged,
+                path_of(self.files, name),
+                expected,
+                found,
+            ));
+        }
 
         self.replay.segments.push(SegmentView {
             number,
@@ -115,35 +137,43 @@ impl LogReader<'_> {
             last_before: header.before.terms.last(),
         });
         let seed = SegmentHeader::seed_of(header.disk_id, header.number);
+        self.read_records(name, &bytes, seed, is_last).map_err(|flaw| self.damage(name, flaw))
+    }
+
+    fn damage(&self, name: &str, flaw: Corruption) -> StorageProblem {
+        StorageProblem::new(ProblemKind::Damaged, path_of(self.files, name), flaw.expected, flaw.found)
+            .at(flaw.offset)
+    }
+
+    /// Applies the records of a segment. A torn record is damage, unless it ends the last segment and `state.json` does
+    /// not know it.
+    fn read_records(&mut self, name: &str, bytes: &[u8], seed: u32, is_last: bool) -> Result<(), Corruption> {
         let mut at = FIRST_RECORD;
         loop {
             let record = self.replay.position.record + 1;
-            match read_next(&bytes, at, seed, record) {
+            match read_next(bytes, at, seed, record) {
                 AtOffset::End => return Ok(()),
-                AtOffset::Damage(flaw) => return Err(damage(flaw)),
+                AtOffset::Damage(flaw) => return Err(flaw),
                 AtOffset::Torn(why) => {
                     let known = self.state.map_or(0, |state| state.record);
                     if !is_last || record <= known {
-                        let expected = match is_last {
-                            true => format!("record {record}, since state.json knows {known} of them"),
-                            false => format!("record {record} or zeros, since a later segment follows"),
+                        let expected = if is_last {
+                            format!("record {record}, since state.json knows {known} of them")
+                        } else {
+                            format!("record {record} or zeros, since a later segment follows")
                         };
                         let found = format!("a part of it: {why}");
-                        return Err(damage(Corruption { offset: at as u64, expected, found }));
+                        return Err(Corruption { offset: at as u64, expected, found });
                     }
                     let to = bytes.iter().rposition(|byte| *byte != 0).map_or(at, |last| last + 1);
-                    let (name, from, to) = (name.to_owned(), at as u64, to as u64);
-                    self.replay.torn = Some(Torn { name, from, to, why, record });
+                    self.replay.torn =
+                        Some(Torn { name: name.to_owned(), from: at as u64, to: to as u64, why, record });
                     return Ok(());
                 }
                 AtOffset::Record { parts, next } => {
                     self.replay.position.record = record;
-                    let entries = self.take_parts(parts).map_err(|(expected, found)| {
-                        damage(Corruption { offset: at as u64, expected, found })
-                    })?;
-                    self.check_state().map_err(|(expected, found)| {
-                        damage(Corruption { offset: at as u64, expected, found })
-                    })?;
+                    let entries = self.take_parts(parts).map_err(|mismatch| mismatch.at(at))?;
+                    self.check_state().map_err(|mismatch| mismatch.at(at))?;
                     at = next;
                     if let Some(view) = self.replay.segments.last_mut() {
                         view.used_bytes = at as u64;
@@ -155,47 +185,59 @@ impl LogReader<'_> {
         }
     }
 
+    /// Checks that a header fits the name and the size of its file, this disk, and the segment before it.
     fn check_header(
         &self,
         header: &SegmentHeader,
         number: u64,
         bytes: u64,
         is_first: bool,
-    ) -> Result<(), (u64, String, String)> {
+    ) -> Result<(), Corruption> {
         if header.number != number {
-            return Err((0, format!("segment {number}"), format!("segment {}", header.number)));
+            return Err(Corruption {
+                offset: 0,
+                expected: format!("segment {number}"),
+                found: format!("segment {}", header.number),
+            });
         }
-        if let Some(state) = self.state.filter(|state| state.disk.0 != header.disk_id) {
-            let (expected, found) = (state.disk.0, header.disk_id);
-            return Err((
-                0,
-                format!("a segment of disk {expected:016x}"),
-                format!("one of disk {found:016x}"),
-            ));
+        if let Some(state) = self.state
+            && state.disk.0 != header.disk_id
+        {
+            return Err(Corruption {
+                offset: 0,
+                expected: format!("a segment of disk {:016x}", state.disk.0),
+                found: format!("one of disk {:016x}", header.disk_id),
+            });
         }
         if header.bytes != bytes {
-            let at = header.bytes.min(bytes);
-            return Err((at, format!("a file of {} bytes", header.bytes), format!("{bytes} bytes")));
+            return Err(Corruption {
+                offset: header.bytes.min(bytes),
+                expected: format!("a file of {} bytes", header.bytes),
+                found: format!("{bytes} bytes"),
+            });
         }
         let position = &self.replay.position;
-        let described = |position: &Position| {
-            let (record, last) = (position.record, position.terms.last());
-            format!("record {record} and entry {last} before this segment")
-        };
         let before = Position { terms: LogTerms::after(position.terms.last()), ..position.clone() };
-        match is_first || !self.connected || before == header.before {
-            true => Ok(()),
-            false => Err((0, described(&before), described(&header.before))),
+        if !is_first && self.connected && before != header.before {
+            return Err(Corruption {
+                offset: 0,
+                expected: describe_segment_start(&before),
+                found: describe_segment_start(&header.before),
+            });
         }
+        Ok(())
     }
 
     /// Applies the parts of a record, and returns the number of its entries.
-    fn take_parts(&mut self, mut parts: &[u8]) -> Result<u64, (String, String)> {
+    fn take_parts(&mut self, mut parts: &[u8]) -> Result<u64, Mismatch> {
         let Replay { position, entries, .. } = &mut self.replay;
         let mut count = 0;
         while !parts.is_empty() {
-            let Some(part) = set_ready(&mut parts) else {
-                return Err(("parts of writes".to_owned(), "other bytes with a right checksum".to_owned()));
+            let Some(part) = take_part(&mut parts) else {
+                return Err(Mismatch {
+                    expected: "parts of writes".to_owned(),
+                    found: "other bytes with a right checksum".to_owned(),
+                });
             };
             match part {
                 RecordPart::HardState(hard_state) => position.hard_state = hard_state,
@@ -210,7 +252,10 @@ impl LogReader<'_> {
                     if known.is_some_and(|term| term != last.term) || last.index > position.terms.last().index
                     {
                         let found = format!("a cut after entry {last}");
-                        return Err(("a cut after an entry of the log".to_owned(), found));
+                        return Err(Mismatch {
+                            expected: "a cut after an entry of the log".to_owned(),
+                            found,
+                        });
                     }
                     position.terms.cut_after(last);
                     let left = position.terms.last().index.0 - position.terms.base().index.0;
@@ -221,7 +266,7 @@ impl LogReader<'_> {
                     let wrong = position.terms.push(entry.id()).is_err() || entry.term < last.term;
                     if wrong || entry.term == Term::ZERO {
                         let expected = format!("the entry after {last}");
-                        return Err((expected, format!("entry {}", entry.id())));
+                        return Err(Mismatch { expected, found: format!("entry {}", entry.id()) });
                     }
                     entries.push(entry);
                     count += 1;
@@ -232,22 +277,19 @@ impl LogReader<'_> {
     }
 
     /// Checks that the log agrees with `state.json`, if the last record read is the one that `state.json` describes.
-    fn check_state(&self) -> Result<(), (String, String)> {
+    fn check_state(&self) -> Result<(), Mismatch> {
         let position = &self.replay.position;
         let Some(state) = self.state.filter(|state| state.record == position.record) else { return Ok(()) };
-        let described = |hard_state: mini_raft_protocol::HardState, last: EntryId| {
-            let vote = hard_state.voted_for.map_or("nobody".to_owned(), |vote| vote.to_string());
-            format!("term {}, vote for {vote}, last entry {last}", hard_state.current_term)
-        };
-        let (ours, theirs) = (position.hard_state, state.hard_state());
-        let (last, durable) = (position.terms.last(), state.durable.into());
-        match ours == theirs && last == durable {
-            true => Ok(()),
-            false => Err((
-                format!("what state.json says of record {}: {}", state.record, described(theirs, durable)),
-                described(ours, last),
-            )),
+        let last = position.terms.last();
+        let durable = EntryId::from(state.durable);
+        if position.hard_state == state.hard_state() && last == durable {
+            return Ok(());
         }
+        let in_state_file = describe_state(state.hard_state(), durable);
+        Err(Mismatch {
+            expected: format!("what state.json says of record {}: {in_state_file}", state.record),
+            found: describe_state(position.hard_state, last),
+        })
     }
 
     /// Returns a problem if the log ends before, or begins after, the record that `state.json` describes.
@@ -266,13 +308,24 @@ impl LogReader<'_> {
             );
         }
         let records: u64 = self.replay.segments.iter().map(|segment| segment.records).sum();
-        let before_first = position.record - records.min(position.record);
-        (before_first > state.record).then(|| {
+        let before_first = position.record.saturating_sub(records);
+        if before_first > state.record {
             let expected = format!("a log that begins at record {} or before it", state.record + 1);
             let found = format!("one that begins at record {}", before_first + 1);
-            StorageProblem::new(ProblemKind::Damaged, path_of(self.files, &first.name), expected, found)
-        })
+            let file = path_of(self.files, &first.name);
+            return Some(StorageProblem::new(ProblemKind::Damaged, file, expected, found));
+        }
+        None
     }
+}
+
+fn describe_segment_start(before: &Position) -> String {
+    format!("record {} and entry {} before this segment", before.record, before.terms.last())
+}
+
+fn describe_state(hard_state: HardState, last: EntryId) -> String {
+    let vote = hard_state.voted_for.map_or("nobody".to_owned(), |vote| vote.to_string());
+    format!("term {}, vote for {vote}, last entry {last}", hard_state.current_term)
 }
 
 /// The problem with a file that a later version of this program wrote.

@@ -39,6 +39,9 @@ pub(super) const FIRST_RECORD: usize = SECTOR;
 const ALIGNMENT: usize = 32;
 const RECORD_HEADER: usize = 32;
 const SEGMENT_MARK: [u8; 8] = *b"mini-raf";
+/// Offsets in a segment's header: after the mark comes the checksum, and then the fields that it covers.
+const CHECKSUM_AT: usize = SEGMENT_MARK.len();
+const FIELDS_AT: usize = CHECKSUM_AT + size_of::<u32>();
 const RECORD_MARK: [u8; 4] = *b"rec\n";
 const ONES: u32 = u32::MAX;
 
@@ -63,6 +66,10 @@ pub(super) enum BadHeader {
     Corruption(Corruption),
 }
 
+fn bad_header(offset: usize, expected: &str, found: String) -> BadHeader {
+    BadHeader::Corruption(Corruption { offset: offset as u64, expected: expected.to_owned(), found })
+}
+
 impl SegmentHeader {
     /// The seed for the checksums of a segment's records.
     pub(super) fn seed_of(disk_id: u64, number: u64) -> u32 {
@@ -85,44 +92,44 @@ impl SegmentHeader {
         fields.push(u8::from(snapshot.is_some()));
         fields.extend_from_slice(&name.checksum.to_le_bytes());
         let mut sector = [0; SECTOR];
-        sector[..8].copy_from_slice(&SEGMENT_MARK);
-        sector[12..12 + fields.len()].copy_from_slice(&fields);
-        let checksum = crc32c::crc32c(&sector[12..]);
-        sector[8..12].copy_from_slice(&checksum.to_le_bytes());
+        sector[..CHECKSUM_AT].copy_from_slice(&SEGMENT_MARK);
+        sector[FIELDS_AT..FIELDS_AT + fields.len()].copy_from_slice(&fields);
+        let checksum = crc32c::crc32c(&sector[FIELDS_AT..]);
+        sector[CHECKSUM_AT..FIELDS_AT].copy_from_slice(&checksum.to_le_bytes());
         sector
     }
 
     pub(super) fn decode(segment: &[u8]) -> Result<SegmentHeader, BadHeader> {
-        let flaw = |offset, expected: &str, found: String| {
-            BadHeader::Corruption(Corruption { offset, expected: expected.to_owned(), found })
-        };
         let Some(sector) = segment.first_chunk::<SECTOR>() else {
-            return Err(flaw(0, "a segment of the log", format!("only {} bytes", segment.len())));
+            return Err(bad_header(0, "a segment of the log", format!("only {} bytes", segment.len())));
         };
-        if sector[..8] != SEGMENT_MARK {
-            return Err(flaw(0, "the mark of a segment", format!("{:02x?}", &sector[..8])));
+        let (mark, mut rest) = sector.split_at(CHECKSUM_AT);
+        if mark != SEGMENT_MARK {
+            return Err(bad_header(0, "the mark of a segment", format!("{mark:02x?}")));
         }
-        let checksum = crc32c::crc32c(&sector[12..]);
-        if sector[8..12] != checksum.to_le_bytes() {
+        let found = take_u32(&mut rest).unwrap_or_default();
+        let checksum = crc32c::crc32c(rest);
+        if found != checksum {
             let expected = format!("the checksum of the header, {checksum:08x}");
-            let found = u32::from_le_bytes([sector[8], sector[9], sector[10], sector[11]]);
-            return Err(flaw(8, &expected, format!("{found:08x}")));
+            return Err(bad_header(CHECKSUM_AT, &expected, format!("{found:08x}")));
         }
-        let mut rest = &sector[12..];
         let format = take_u32(&mut rest).unwrap_or_default();
         if format > FORMAT {
             return Err(BadHeader::Newer(format));
         }
         SegmentHeader::decode_fields(rest)
-            .ok_or_else(|| flaw(16, "a header of format 1", "other fields".to_owned()))
+            .ok_or_else(|| bad_header(SECTOR - rest.len(), "a header of format 1", "other fields".to_owned()))
     }
 
     fn decode_fields(mut rest: &[u8]) -> Option<SegmentHeader> {
         let rest = &mut rest;
-        let [number, disk_id, bytes, record] =
-            [take_u64(rest)?, take_u64(rest)?, take_u64(rest)?, take_u64(rest)?];
+        let number = take_u64(rest)?;
+        let disk_id = take_u64(rest)?;
+        let bytes = take_u64(rest)?;
+        let record = take_u64(rest)?;
         let hard_state: HardState = hard_state_of(take(rest)?)?;
-        let (last, last_included) = (take_id(rest)?, take_id(rest)?);
+        let last = take_id(rest)?;
+        let last_included = take_id(rest)?;
         let [has_snapshot] = take(rest)?;
         let name = SnapshotName { last_included, checksum: take_u32(rest)? };
         let snapshot = (has_snapshot == 1).then_some(name);
@@ -162,6 +169,7 @@ impl RecordDraft {
         self.bytes.push(u8::MAX);
         let body_bytes = self.bytes.len() - RECORD_HEADER;
         let body_bytes = u32::try_from(body_bytes).expect("a record is smaller than 4 GiB");
+        // The table at the top of this file gives the layout.
         let mut header = [0; RECORD_HEADER];
         header[..4].copy_from_slice(&RECORD_MARK);
         header[8..16].copy_from_slice(&number.to_le_bytes());
@@ -223,18 +231,15 @@ pub(super) fn read_next(segment: &[u8], at: usize, seed: u32, number: u64) -> At
     let Some(first) = rest.iter().position(|byte| *byte != 0) else {
         return AtOffset::End;
     };
-    let damage = |offset: usize, expected: String, found: String| {
-        AtOffset::Damage(Corruption { offset: offset as u64, expected, found })
-    };
     if first >= RECORD_HEADER {
         return unwritten_header(segment, at, first, seed, number);
     }
     let Some(header) = RecordHeader::decode(rest, seed) else {
         let bytes = &rest[..RECORD_HEADER.min(rest.len())];
-        return match bytes.last() == Some(&0) && is_zero(&rest[bytes.len()..]) {
-            true => AtOffset::Torn("its header breaks off"),
-            false => damage(at, format!("the header of record {number}"), format!("{bytes:02x?}")),
-        };
+        if bytes.last() == Some(&0) && is_zero(&rest[bytes.len()..]) {
+            return AtOffset::Torn("its header breaks off");
+        }
+        return damage(at, format!("the header of record {number}"), format!("{bytes:02x?}"));
     };
     if header.number != number {
         return damage(at, format!("record {number}"), format!("record {}", header.number));
@@ -271,32 +276,40 @@ pub(super) fn read_next(segment: &[u8], at: usize, seed: u32, number: u64) -> At
 }
 
 /// Decides what it means that the header is all zeros, but the byte at `at + first` is not.
+///
+/// The record is torn if only its later sectors were stored. It is damage if that byte is in the sector of the header,
+/// or if another record follows.
 fn unwritten_header(segment: &[u8], at: usize, first: usize, seed: u32, number: u64) -> AtOffset<'static> {
-    let damage = |offset: usize, expected: &str, found: String| {
-        AtOffset::Damage(Corruption { offset: offset as u64, expected: expected.to_owned(), found })
-    };
     let sector_end = (at + 1).next_multiple_of(SECTOR);
     if at + first < sector_end {
         let found = format!("{:02x} after zeros", segment[at + first]);
-        return damage(at + first, "zeros to the end of the sector", found);
+        return damage(at + first, "zeros to the end of the sector".to_owned(), found);
     }
     let later = (at + first) / ALIGNMENT * ALIGNMENT;
     for position in (later..segment.len()).step_by(ALIGNMENT) {
         if let Some(header) = RecordHeader::decode(&segment[position..], seed) {
             let found = format!("zeros, and record {} at byte {position}", header.number);
-            return damage(at, &format!("record {number}"), found);
+            return damage(at, format!("record {number}"), found);
         }
     }
     AtOffset::Torn("its first sector is missing")
+}
+
+fn damage(offset: usize, expected: String, found: String) -> AtOffset<'static> {
+    AtOffset::Damage(Corruption { offset: offset as u64, expected, found })
 }
 
 /// Counts the sectors of the file in which these bytes are all zeros. `offset` is where the bytes are in the file. A
 /// sector that is only partly covered, at either end, counts as well.
 fn zero_sectors(bytes: &[u8], offset: u64) -> u32 {
     let into_sector = (offset % SECTOR as u64) as usize;
-    let (first, whole) = bytes.split_at(bytes.len().min((SECTOR - into_sector) % SECTOR));
-    let sectors = whole.chunks(SECTOR).chain([first].into_iter().filter(|first| !first.is_empty()));
-    sectors.filter(|sector| is_zero(sector)).count() as u32
+    let to_boundary = (SECTOR - into_sector) % SECTOR;
+    let (first, aligned) = bytes.split_at(bytes.len().min(to_boundary));
+    let mut count = aligned.chunks(SECTOR).filter(|sector| is_zero(sector)).count() as u32;
+    if !first.is_empty() && is_zero(first) {
+        count += 1;
+    }
+    count
 }
 
 pub(super) fn is_zero(bytes: &[u8]) -> bool {

@@ -17,6 +17,12 @@ use super::state::write_draft_in_slices;
 /// Bytes of base64 that are written and synced at a time. Other writes wait for one such sync at most.
 const SLICE_BYTES: usize = 4 << 20;
 
+/// Bytes of data whose base64 fills a slice.
+const SLICE_DATA_BYTES: usize = SLICE_BYTES / 4 * 3;
+
+/// Maximum number of `=` at the end of base64.
+const PADDING_MAX: usize = 2;
+
 /// What precedes the data. No text in JSON contains a line break.
 const DATA_BEGINS: &[u8] = b"\n  \"data\": \"";
 
@@ -48,19 +54,23 @@ pub(super) struct SplitFile {
 
 /// Writes and syncs the file that has this outline and this data, and returns its checksum.
 pub(super) fn write(files: &dyn Files, draft: &str, outline: &[u8], data: &[u8]) -> Result<u32, WriteError> {
-    let mut head = &outline[..outline.len() - END_BYTES];
+    let head = &outline[..outline.len() - END_BYTES];
     assert!(head.ends_with(DATA_BEGINS), "the data is not the last member");
-    let (mut rest, mut checksum) = (Some(data), 0);
-    let slices = std::iter::from_fn(|| {
-        let (part, later) = rest?.split_at(rest?.len().min(SLICE_BYTES / 4 * 3));
-        rest = Some(later).filter(|later| !later.is_empty());
-        let quote = if rest.is_none() { QUOTE } else { &[] };
-        let mut slice = [std::mem::take(&mut head), BASE64.encode(part).as_bytes(), quote].concat();
+    // The first slice also has the head of the file, and the last one its end. So even empty data needs one.
+    let slice_count = data.len().div_ceil(SLICE_DATA_BYTES).max(1);
+    let mut parts = data.chunks(SLICE_DATA_BYTES);
+    let mut checksum = 0;
+    let slices = (1..=slice_count).map(|number| {
+        let is_last = number == slice_count;
+        let before = if number == 1 { head } else { &[] };
+        let after = if is_last { QUOTE } else { &[] };
+        let part = parts.next().unwrap_or_default();
+        let mut slice = [before, BASE64.encode(part).as_bytes(), after].concat();
         checksum = crc32c_append(checksum, &slice);
-        if rest.is_none() {
+        if is_last {
             slice.extend_from_slice(checksum_field(checksum).as_bytes());
         }
-        Some(slice)
+        slice
     });
     write_draft_in_slices(files, draft, slices)?;
     Ok(checksum)
@@ -72,28 +82,25 @@ pub(super) fn read(
     size: u64,
     use_of_data: DataUse,
 ) -> io::Result<Option<SplitFile>> {
-    let mut read_at = |offset: usize, length: usize| {
-        let mut bytes = vec![0; length];
-        file.seek(SeekFrom::Start(offset as u64))?;
-        file.read_exact(&mut bytes).map(|()| bytes)
-    };
+    // The base64 text lies between the head and the end of the file. Its length and padding give the size of the data.
     let Some(text_end) = (size as usize).checked_sub(END_BYTES) else { return Ok(None) };
-    let mut head = read_at(0, HEAD_MAX.min(text_end))?;
-    let Some(at) = head.windows(DATA_BEGINS.len()).position(|it| it == DATA_BEGINS) else { return Ok(None) };
-    head.truncate(at + DATA_BEGINS.len());
-    let end = read_at(text_end - 2, 2 + END_BYTES)?;
-    let padding = end[..2].iter().filter(|byte| **byte == b'=').count();
-    let Some(data_bytes) =
-        BASE64.decode_len(text_end - head.len()).ok().and_then(|it| it.checked_sub(padding))
-    else {
+    let mut head = read_at(file, 0, HEAD_MAX.min(text_end))?;
+    let Some(at) = head.windows(DATA_BEGINS.len()).position(|window| window == DATA_BEGINS) else {
         return Ok(None);
     };
+    head.truncate(at + DATA_BEGINS.len());
+    let tail = read_at(file, text_end - PADDING_MAX, PADDING_MAX + END_BYTES)?;
+    let (last_of_text, end) = tail.split_at(PADDING_MAX);
+    let padding = last_of_text.iter().filter(|byte| **byte == b'=').count();
+    let Ok(padded_bytes) = BASE64.decode_len(text_end - head.len()) else { return Ok(None) };
+    let Some(data_bytes) = padded_bytes.checked_sub(padding) else { return Ok(None) };
 
     let mut data = zeroed_arc_slice(if use_of_data == DataUse::Keep { data_bytes } else { 0 });
     let unshared = Arc::get_mut(&mut data).expect("it is new");
-    let (mut checksum, mut decoded) = (crc32c(&head), 0);
+    let mut checksum = crc32c(&head);
+    let mut decoded = 0;
     for offset in (head.len()..text_end).step_by(SLICE_BYTES) {
-        let text = read_at(offset, SLICE_BYTES.min(text_end - offset))?;
+        let text = read_at(file, offset, SLICE_BYTES.min(text_end - offset))?;
         checksum = crc32c_append(checksum, &text);
         let Ok(part) = BASE64.decode(&text) else { return Ok(None) };
         if let Some(target) = unshared.get_mut(decoded..decoded + part.len()) {
@@ -102,12 +109,19 @@ pub(super) fn read(
         decoded += part.len();
     }
     let checksum = crc32c_append(checksum, QUOTE);
-    if decoded != data_bytes || end[2..] != [QUOTE, checksum_field(checksum).as_bytes()].concat() {
+    if decoded != data_bytes || end != [QUOTE, checksum_field(checksum).as_bytes()].concat() {
         return Ok(None);
     }
     let mut outline = [&head, QUOTE].concat();
     outline.extend_from_slice(checksum_field(crc32c(&outline)).as_bytes());
     Ok(Some(SplitFile { outline, data, data_bytes: data_bytes as u64, checksum }))
+}
+
+fn read_at(file: &mut dyn FileReader, offset: usize, length: usize) -> io::Result<Vec<u8>> {
+    let mut bytes = vec![0; length];
+    file.seek(SeekFrom::Start(offset as u64))?;
+    file.read_exact(&mut bytes)?;
+    Ok(bytes)
 }
 
 #[cfg(test)]

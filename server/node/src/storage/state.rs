@@ -136,22 +136,27 @@ pub(super) fn write_draft_in_slices(
     draft: &str,
     slices: impl IntoIterator<Item = impl AsRef<[u8]>>,
 ) -> Result<(), WriteError> {
-    let written =
-        files.create(draft).map_err(FileError::with(files, draft, "creating")).and_then(|mut file| {
-            let mut offset = 0;
-            for slice in slices {
-                let slice = slice.as_ref();
-                write_all_at(&mut *file, slice, offset).map_err(FileError::with(files, draft, "writing"))?;
-                file.sync().map_err(FileError::with(files, draft, "syncing"))?;
-                offset += slice.len() as u64;
-            }
-            Ok(())
-        });
-    written.map_err(|trouble| {
+    write_and_sync_slices(files, draft, slices).map_err(|error| {
         // A draft that remains is never read. Removing it only frees disk space, so a failure does not matter.
         let _ = files.remove(draft);
-        trouble.full_or_fatal()
+        error.full_or_fatal()
     })
+}
+
+fn write_and_sync_slices(
+    files: &dyn Files,
+    draft: &str,
+    slices: impl IntoIterator<Item = impl AsRef<[u8]>>,
+) -> Result<(), FileError> {
+    let mut file = files.create(draft).map_err(FileError::with(files, draft, "creating"))?;
+    let mut offset = 0;
+    for slice in slices {
+        let slice = slice.as_ref();
+        write_all_at(&mut *file, slice, offset).map_err(FileError::with(files, draft, "writing"))?;
+        file.sync().map_err(FileError::with(files, draft, "syncing"))?;
+        offset += slice.len() as u64;
+    }
+    Ok(())
 }
 
 pub(super) fn rename(files: &dyn Files, from: &str, to: &str) -> Result<(), WriteError> {

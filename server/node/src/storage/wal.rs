@@ -82,14 +82,14 @@ impl Wal {
     /// may have ended because its sync found no space, and then the bytes may exist only in memory.
     pub(super) fn write_again(files: &dyn Files, log: &Replay) -> Result<(), FileError> {
         let last = last_of(log);
-        let trouble = |operation| FileError::with(files, &last.name, operation);
-        let mut bytes = files.read(&last.name).map_err(trouble("reading"))?.unwrap_or_default();
+        let error_while = |operation| FileError::with(files, &last.name, operation);
+        let mut bytes = files.read(&last.name).map_err(error_while("reading"))?.unwrap_or_default();
         bytes.truncate(last.used_bytes as usize);
-        let mut file = files.open(&last.name).map_err(trouble("opening"))?;
+        let mut file = files.open(&last.name).map_err(error_while("opening"))?;
         write_all_at(&mut *file, &bytes, 0)
             .and_then(|()| fill(&mut *file, last.used_bytes, last.bytes))
-            .map_err(trouble("writing"))?;
-        file.sync().map_err(trouble("syncing"))?;
+            .map_err(error_while("writing"))?;
+        file.sync().map_err(error_while("syncing"))?;
         sync_names(files, LOG, SPARE)
     }
 
@@ -103,11 +103,14 @@ impl Wal {
     ) -> Result<Wal, FileError> {
         let last = last_of(log);
         let file = files.open(&last.name).map_err(FileError::with(files, &last.name, "opening"))?;
-        let first_entries = |segment: &SegmentView| (segment.number, segment.last_before.index);
         Ok(Wal {
             disk_id,
             segment_bytes,
-            segments: log.segments.iter().map(first_entries).collect(),
+            segments: log
+                .segments
+                .iter()
+                .map(|segment| (segment.number, segment.last_before.index))
+                .collect(),
             file,
             seed: SegmentHeader::seed_of(disk_id, last.number),
             offset: last.used_bytes,
@@ -118,18 +121,22 @@ impl Wal {
         })
     }
 
-    /// The numbers of the first and the last segment. The last one is open for writing.
-    pub(super) fn segments(&self) -> (u64, u64) {
-        let number = |segment: Option<&(u64, Index)>| segment.map_or(0, |(number, _)| *number);
-        (number(self.segments.first()), number(self.segments.last()))
+    fn first_segment(&self) -> u64 {
+        self.segments.first().map_or(0, |(number, _)| *number)
+    }
+
+    /// The number of the segment that is open for writing.
+    pub(super) fn last_segment(&self) -> u64 {
+        self.segments.last().map_or(0, |(number, _)| *number)
     }
 
     /// Makes sure that there is room for a record whose parts have this many bytes. On a full disk, the log stays
     /// unchanged.
     pub(super) fn make_room(&mut self, files: &dyn Files, parts_bytes: usize) -> Result<(), WriteError> {
         let room = RecordDraft::room(parts_bytes) as u64;
-        let fits_spare = |spare: &Spare| FIRST_RECORD as u64 + room <= spare.bytes;
-        if self.offset + room > self.end && !self.spare.as_ref().is_some_and(fits_spare) {
+        let fits_segment = self.offset + room <= self.end;
+        let fits_spare = self.spare.as_ref().is_some_and(|spare| FIRST_RECORD as u64 + room <= spare.bytes);
+        if !fits_segment && !fits_spare {
             self.make_spare(files, room)?;
         }
         Ok(())
@@ -149,22 +156,20 @@ impl Wal {
         if self.offset + self.draft.bytes_when_ended() > self.end {
             return self.append_in_spare(files, before, number);
         }
+        let segment = self.last_segment();
         let record = self.draft.end(self.seed, number, self.offset);
-        let name = || segment_name(LOG, self.segments.last().map_or(0, |(number, _)| *number));
-        let fatal =
-            |operation| move |error, name: String| FileError::with(files, &name, operation)(error).fatal();
         if let Err((error, done)) = write_until_error(&mut *self.file, record, self.offset) {
-            let refused = FileError::with(files, &name(), "writing")(error).full_or_fatal();
+            let refused = segment_error(files, segment, "writing", error).full_or_fatal();
             if done > 0 && matches!(refused, WriteError::Full { .. }) {
                 // The next record may be shorter, and must not be followed by the remains of this one.
                 write_all_at(&mut *self.file, &vec![0; done], self.offset)
                     .and_then(|()| self.file.sync())
-                    .map_err(|error| fatal("taking back a write")(error, name()))?;
+                    .map_err(|error| segment_error(files, segment, "taking back a write", error).fatal())?;
             }
             return Err(refused);
         }
         // After a failed sync it is unknown which bytes are durable, whatever the reason for the failure.
-        self.file.sync().map_err(|error| fatal("syncing")(error, name()))?;
+        self.file.sync().map_err(|error| segment_error(files, segment, "syncing", error).fatal())?;
         self.offset += record.len() as u64;
         Ok(())
     }
@@ -178,7 +183,7 @@ impl Wal {
         record_number: u64,
     ) -> Result<(), WriteError> {
         let Spare { mut file, bytes } = self.spare.take().expect("room was made");
-        let number = self.segments().1 + 1;
+        let number = self.last_segment() + 1;
         let last = before.terms.last();
         let position = Position { terms: LogTerms::after(last), ..before.clone() };
         let header = SegmentHeader { number, disk_id: self.disk_id, bytes, before: position };
@@ -193,7 +198,9 @@ impl Wal {
         sync_dir(files, LOG)?;
         self.offset = offset + record.len() as u64;
         self.segments.push((number, last.index));
-        (self.file, self.seed, self.end) = (file, seed, bytes);
+        self.file = file;
+        self.seed = seed;
+        self.end = bytes;
         Ok(())
     }
 
@@ -222,14 +229,16 @@ impl Wal {
     /// The number of the first segment that is still needed if a snapshot covers everything up to this entry.
     pub(super) fn first_needed(&self, covered: Index) -> u64 {
         let later = self.segments.iter().rev().find(|(_, last_before)| *last_before <= covered);
-        later.map_or(self.segments().0, |(number, _)| *number)
+        later.map_or(self.first_segment(), |(number, _)| *number)
     }
 
     /// Removes the segments before this one. `state.json` must already name this one as the first.
     pub(super) fn remove_before(&mut self, files: &dyn Files, first: u64) -> Result<(), WriteError> {
-        while let Some((number, _)) = self.segments.first().filter(|(number, _)| *number < first) {
-            let name = segment_name(LOG, *number);
-            files.remove(&name).map_err(|error| FileError::with(files, &name, "removing")(error).fatal())?;
+        while let Some(&(number, _)) = self.segments.first()
+            && number < first
+        {
+            let name = segment_name(LOG, number);
+            files.remove(&name).map_err(|error| segment_error(files, number, "removing", error).fatal())?;
             self.segments.remove(0);
         }
         Ok(())
@@ -238,6 +247,15 @@ impl Wal {
 
 fn last_of(log: &Replay) -> &SegmentView {
     log.segments.last().expect("a log that was read without problems has a segment")
+}
+
+fn segment_error(
+    files: &dyn Files,
+    segment: u64,
+    operation: &'static str,
+    error: std::io::Error,
+) -> FileError {
+    FileError::with(files, &segment_name(LOG, segment), operation)(error)
 }
 
 /// Removes a spare segment that could not be written, and converts the error.
