@@ -99,9 +99,13 @@ enum NextPart {
 impl Encoder {
     /// Begins the backup of a store that has applied the log of this cluster up to `index`.
     pub(crate) fn new(cluster: &str, index: u64, store: Store) -> Encoder {
-        let (keys, requests) = (store.len() as u64, store.requests_len() as u64);
-        let head =
-            BackupHead { cluster: cluster.to_owned(), index, time_ms: store.time_ms(), keys, requests };
+        let head = BackupHead {
+            cluster: cluster.to_owned(),
+            index,
+            time_ms: store.time_ms(),
+            keys: store.len() as u64,
+            requests: store.requests_len() as u64,
+        };
         Encoder { store, next: NextPart::Head(head), hash: Sha256::new() }
     }
 }
@@ -122,12 +126,20 @@ impl Iterator for Encoder {
                 for (key, record) in &page.items {
                     append(&mut part, &SavedKey { key, value: &record.value });
                 }
-                page.next.map_or(NextPart::Requests { from: 0 }, |last| NextPart::Keys { after: Some(last) })
+                match page.next {
+                    Some(last) => NextPart::Keys { after: Some(last) },
+                    None => NextPart::Requests { from: 0 },
+                }
             }
             NextPart::Requests { from } => {
                 let mut requests = self.store.saved_requests(*from);
-                requests.by_ref().take(PART_RECORDS_MAX).for_each(|(_, request)| append(&mut part, &request));
-                requests.next().map_or(NextPart::Checksum, |(from, _)| NextPart::Requests { from })
+                for (_, request) in requests.by_ref().take(PART_RECORDS_MAX) {
+                    append(&mut part, &request);
+                }
+                match requests.next() {
+                    Some((from, _)) => NextPart::Requests { from },
+                    None => NextPart::Checksum,
+                }
             }
             NextPart::Checksum => {
                 part.extend_from_slice(&self.hash.clone().finalize());

@@ -70,8 +70,11 @@ impl Recovery {
     pub fn of_backup(mut backup: impl Read) -> Result<Recovery, RecoveryError> {
         Recovery::of_pieces(std::iter::from_fn(|| {
             let mut piece = Vec::with_capacity(PIECE_BYTES);
-            let read = backup.by_ref().take(PIECE_BYTES as u64).read_to_end(&mut piece);
-            read.map(|count| (count > 0).then_some(piece)).transpose()
+            match backup.by_ref().take(PIECE_BYTES as u64).read_to_end(&mut piece) {
+                Ok(0) => None,
+                Ok(_) => Some(Ok(piece)),
+                Err(error) => Some(Err(error)),
+            }
         }))
     }
 
@@ -94,8 +97,10 @@ impl Recovery {
     }
 
     fn of_pieces(pieces: impl Iterator<Item = io::Result<Vec<u8>>>) -> Result<Recovery, RecoveryError> {
-        let (cluster, choice) = (recovered_name::of(random()?), random()?);
-        let (mut decoder, mut store) = (Decoder::default(), Store::new());
+        let cluster = recovered_name::of(random()?);
+        let choice = random()?;
+        let mut decoder = Decoder::default();
+        let mut store = Store::new();
         for piece in pieces {
             decoder.push(&piece?, |record| match record {
                 Record::Head(head) => {

@@ -73,11 +73,15 @@ pub(super) fn read(files: &dyn Files) -> Result<(Encoder, Survivor), RecoveryErr
             Payload::Configuration(next) => configuration = next,
             Payload::Command(command) => {
                 let change = store.apply_shared(last.index.0, &command).change;
-                uncertain.extend(change.filter(|it| it.index > certain_index).map(|it| UncertainWrite {
-                    index: it.index,
-                    key: it.key.clone(),
-                    deleted: it.value == ValueChange::Deleted,
-                }));
+                if let Some(change) = change
+                    && change.index > certain_index
+                {
+                    uncertain.push(UncertainWrite {
+                        index: change.index,
+                        key: change.key.clone(),
+                        deleted: change.value == ValueChange::Deleted,
+                    });
+                }
             }
         }
     }

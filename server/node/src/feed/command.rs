@@ -39,8 +39,11 @@ enum FeedCondition<'a> {
 }
 
 /// Appends the command; `null` if the bytes are not a command.
-pub(super) fn asked(out: &mut String, bytes: &[u8]) {
-    let Ok(command) = StoreCommand::decode(bytes) else { return out.push_str("null") };
+pub(super) fn write(out: &mut String, bytes: &[u8]) {
+    let Ok(command) = StoreCommand::decode(bytes) else {
+        out.push_str("null");
+        return;
+    };
     let condition = match command.op.condition() {
         Condition::None => None,
         Condition::IfMatchAny => Some(FeedCondition::Match(None)),
@@ -54,8 +57,8 @@ pub(super) fn asked(out: &mut String, bytes: &[u8]) {
         (StoreOp::Delete { .. }, Some(_)) => ("delete-if", None),
     };
     let request = command.request.map(|request| request.key);
-    let (key, at_ms) = (command.op.key(), command.at_ms);
-    let asked = FeedCommand { client: "http", request, op, key, value, condition, at_ms };
+    let key = command.op.key();
+    let asked = FeedCommand { client: "http", request, op, key, value, condition, at_ms: command.at_ms };
     out.push_str(&serde_json::to_string(&asked).expect("a command has texts for keys"));
 }
 
@@ -74,8 +77,10 @@ pub(super) fn result(bytes: &[u8], applied: &ApplyEffect) -> Option<bool> {
 
 /// Why an applied command had no effect, if that was not because of its condition; `None` for any other command.
 pub(super) fn left_out(applied: &ApplyEffect) -> Option<&'static str> {
+    if applied.repeated {
+        return Some("repeated");
+    }
     match applied.outcome {
-        _ if applied.repeated => Some("repeated"),
         WriteResult::IdempotencyConflict => Some("conflict"),
         WriteResult::Malformed => Some("malformed"),
         _ => None,
@@ -121,7 +126,7 @@ mod tests {
 
     fn json_of(bytes: &[u8]) -> String {
         let mut out = String::new();
-        asked(&mut out, bytes);
+        write(&mut out, bytes);
         out
     }
 

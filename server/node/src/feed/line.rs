@@ -32,7 +32,7 @@ impl LineBuilder {
     /// Makes a line about an event that the simulator's traces have, too.
     pub(super) fn of(LineHead { t_us, seq, node, term }: LineHead, kind: &EventKind) -> LineBuilder {
         let mut line = format!(r#"{{"t_us":{t_us},"seq":{seq}"#);
-        parts::add_event(&mut line, Some((node, term)), kind, command::asked);
+        parts::add_event(&mut line, Some((node, term)), kind, command::write);
         LineBuilder(line)
     }
 
@@ -49,7 +49,7 @@ impl LineBuilder {
             if position > 0 {
                 out.push(',');
             }
-            parts::entry(out, entry, command::asked);
+            parts::entry(out, entry, command::write);
         }
         out.push(']');
         self
@@ -58,7 +58,7 @@ impl LineBuilder {
     pub(super) fn with_command(mut self, command: Option<&[u8]>) -> LineBuilder {
         let out = self.add("command");
         match command {
-            Some(bytes) => command::asked(out, bytes),
+            Some(bytes) => command::write(out, bytes),
             None => out.push_str("null"),
         }
         self
@@ -66,7 +66,7 @@ impl LineBuilder {
 
     pub(super) fn with_message(mut self, message: &Message, frame: FrameId) -> LineBuilder {
         self = self.with("id", frame.to_string()).with("from", message.from).with("to", message.to);
-        parts::add_message(&mut self.0, message, command::asked);
+        parts::add_message(&mut self.0, message, command::write);
         self
     }
 

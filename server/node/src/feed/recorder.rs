@@ -80,7 +80,8 @@ impl FeedRecorder {
             facts: out.facts.len(),
             writes: 0,
         };
-        let (last, snapshot) = (node.log().last(), node.log().snapshot_id());
+        let last = node.log().last();
+        let snapshot = node.log().snapshot_id();
         let found = EventKind::Restart { hard_state: durable, last, snapshot_index: snapshot.index };
         let restart = LineBuilder::of(recorder.head(durable.current_term), &found)
             .with("snapshot_term", snapshot.term)
@@ -189,7 +190,8 @@ impl FeedRecorder {
 
     /// Notes that the node's output was carried out and is empty again.
     pub fn output_handled(&mut self) {
-        (self.facts, self.writes) = (0, 0);
+        self.facts = 0;
+        self.writes = 0;
     }
 
     /// Gives the lines to the readers, and stops recording if there have been none for a while.
@@ -201,7 +203,8 @@ impl FeedRecorder {
             self.feed.push(self.lines.drain(..));
         }
         if self.feed.is_read() {
-            (self.quiet_since, self.idle_limit) = (Instant::now(), AFTER_READERS);
+            self.quiet_since = Instant::now();
+            self.idle_limit = AFTER_READERS;
         } else if self.quiet_since.elapsed() > self.idle_limit {
             self.pause_recording();
         }
@@ -228,7 +231,10 @@ impl FeedRecorder {
             let HardState { current_term, voted_for, .. } = hard_state;
             let is_new = (current_term, voted_for) != (self.durable.current_term, self.durable.voted_for);
             self.durable = hard_state;
-            if let Some(candidate) = voted_for.filter(|_| is_new && self.on) {
+            if self.on
+                && is_new
+                && let Some(candidate) = voted_for
+            {
                 self.record_event(node, &EventKind::Vote { candidate, term: current_term });
             }
         }
@@ -248,7 +254,9 @@ impl FeedRecorder {
             if let Some(hard_state) = write.hard_state {
                 self.hard_states.push_back((write.id, hard_state));
             }
-            self.log_ends.extend(write.entries.last().map(|entry| (write.id, entry.id())));
+            if let Some(last) = write.entries.last() {
+                self.log_ends.push_back((write.id, last.id()));
+            }
             if self.on {
                 self.add_write(node, write);
             }

@@ -48,10 +48,16 @@ struct LineRing {
 impl Feed {
     /// Creates a feed without lines.
     pub fn new(boot: BootId, limits: &Limits) -> Arc<Feed> {
-        let (lines_max, bytes_max) = (limits.feed_lines, limits.feed_bytes);
+        let ring = LineRing {
+            first: 1,
+            lines: VecDeque::new(),
+            bytes: 0,
+            lines_max: limits.feed_lines,
+            bytes_max: limits.feed_bytes,
+        };
         Arc::new(Feed {
             boot,
-            ring: Mutex::new(LineRing { first: 1, lines: VecDeque::new(), bytes: 0, lines_max, bytes_max }),
+            ring: Mutex::new(ring),
             last: watch::Sender::new(0),
             permits: Arc::new(Semaphore::new(READERS_MAX)),
         })
@@ -89,7 +95,8 @@ impl Feed {
     pub(super) fn pause_recording(&self, next: u64) {
         let mut ring = self.ring();
         ring.lines.clear();
-        (ring.first, ring.bytes) = (next, 0);
+        ring.first = next;
+        ring.bytes = 0;
     }
 
     fn ring(&self) -> MutexGuard<'_, LineRing> {

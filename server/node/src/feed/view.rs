@@ -12,7 +12,7 @@ use serde::Serialize;
 
 use super::command::FeedValue;
 use super::line::LineBuilder;
-use crate::store::Store;
+use crate::store::{RecordPage, Store};
 use crate::wire::BootId;
 
 /// Maximum number of entries from the end of the log, and of the bytes of their commands.
@@ -85,16 +85,7 @@ pub(super) fn describe(
         })
         .collect();
     let page = store.list("", None, KEYS_MAX);
-    let mut keys_bytes = 0;
-    let keys: Vec<FeedKey<'_>> = page
-        .items
-        .iter()
-        .map(|(key, record)| FeedKey { key, value: FeedValue(&record.value), mod_index: record.mod_index })
-        .take_while(|key| {
-            keys_bytes += serde_json::to_vec(key).map_or(0, |json| json.len());
-            keys_bytes <= KEYS_BYTES_MAX
-        })
-        .collect();
+    let keys = first_keys(&page);
     line.with("boot", format!("{:016x}", boot.0))
         .with("role", node.role())
         .with("voted_for", node.voted_for())
@@ -121,16 +112,32 @@ pub(super) fn describe(
         .with("digest", format!("{:016x}", store.digest()))
 }
 
+/// As many keys of the page as fit into [`KEYS_BYTES_MAX`].
+fn first_keys(page: &RecordPage) -> Vec<FeedKey<'_>> {
+    let mut keys = Vec::new();
+    let mut bytes = 0;
+    for (key, record) in &page.items {
+        let key = FeedKey { key, value: FeedValue(&record.value), mod_index: record.mod_index };
+        bytes += serde_json::to_vec(&key).map_or(0, |json| json.len());
+        if bytes > KEYS_BYTES_MAX {
+            break;
+        }
+        keys.push(key);
+    }
+    keys
+}
+
 /// The last entries of the log, the oldest first.
 fn last_entries(node: &Node<Paper>) -> Vec<&Entry> {
     let log = node.log();
     let from = log.first_index().max(Index(log.last().index.0.saturating_sub(ENTRIES_MAX - 1)));
     let entries: Vec<&Entry> = log.iter_from(from).collect();
     let mut bytes = 0;
-    let fits = |entry: &&&Entry| {
+    for (position, entry) in entries.iter().enumerate().rev() {
         bytes += entry.command_bytes();
-        bytes <= ENTRIES_BYTES_MAX
-    };
-    let kept = entries.iter().rev().take_while(fits).count();
-    entries[entries.len() - kept..].to_vec()
+        if bytes > ENTRIES_BYTES_MAX {
+            return entries[position + 1..].to_vec();
+        }
+    }
+    entries
 }

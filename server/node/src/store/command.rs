@@ -134,30 +134,33 @@ impl<'a> StoreCommand<'a> {
 
     /// Decodes a command, and checks all limits.
     pub fn decode(bytes: &'a [u8]) -> Result<StoreCommand<'a>, BadCommand> {
-        let wrong = |what: &str| BadCommand(what.to_owned());
-        let (&[version], rest) = bytes.split_first_chunk().ok_or_else(|| wrong("it is empty"))?;
+        let Some((&version, rest)) = bytes.split_first() else {
+            return Err(BadCommand("it is empty".to_owned()));
+        };
         if version != VERSION {
             return Err(BadCommand(format!("version {version}, this binary reads {VERSION}")));
         }
-        let (at_ms, rest) = rest.split_first_chunk().ok_or_else(|| wrong("it ends in its time"))?;
+        let Some((at_ms, rest)) = rest.split_first_chunk() else {
+            return Err(BadCommand("it ends in its time".to_owned()));
+        };
         let ((request, op), rest): ((Option<RequestKey<'a>>, StoreOp<'a>), &[u8]) =
             postcard::take_from_bytes(rest).map_err(|error| BadCommand(error.to_string()))?;
         let command = StoreCommand { at_ms: u64::from_be_bytes(*at_ms), request, op };
         match command.complaint(rest) {
             None => Ok(command),
-            Some(complaint) => Err(wrong(complaint)),
+            Some(complaint) => Err(BadCommand(complaint.to_owned())),
         }
     }
 
+    /// What is wrong with a decoded command, after which the bytes `rest` were left.
     fn complaint(&self, rest: &[u8]) -> Option<&'static str> {
-        let within = |text: &str, max: usize| !text.is_empty() && text.len() <= max;
         if !rest.is_empty() {
             return Some("bytes follow its end");
         }
-        if !within(self.op.key(), KEY_MAX) {
+        if !(1..=KEY_MAX).contains(&self.op.key().len()) {
             return Some("the key is empty or too long");
         }
-        if self.request.is_some_and(|request| !within(request.key, REQUEST_KEY_MAX)) {
+        if self.request.is_some_and(|request| !(1..=REQUEST_KEY_MAX).contains(&request.key.len())) {
             return Some("the request's key is empty or too long");
         }
         match (&self.op, self.op.condition()) {
@@ -170,6 +173,7 @@ impl<'a> StoreCommand<'a> {
 
 /// Whether an encoded command has an `Idempotency-Key`.
 pub(crate) fn has_request(command: &[u8]) -> bool {
+    // The optional request follows the time, and postcard begins a `Some` with the byte 1.
     command.first() == Some(&VERSION) && command.get(TIME.end) == Some(&1)
 }
 

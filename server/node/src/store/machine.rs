@@ -146,11 +146,11 @@ impl Store {
     /// Whether a leader must not propose this encoded command at this time of the cluster, because there is no room to
     /// remember its request. Repeated requests, and commands without an `Idempotency-Key`, need no room.
     pub fn lacks_room_for(&self, command: &[u8], now_ms: u64) -> bool {
-        let is_new = || {
-            let asked = StoreCommand::decode(command).ok().and_then(|command| command.request);
-            asked.is_some_and(|asked| self.state.requests.get(asked.key).is_none())
-        };
-        self.state.requests.are_full(now_ms, &self.request_limits) && is_new()
+        if !self.state.requests.are_full(now_ms, &self.request_limits) {
+            return false;
+        }
+        let asked = StoreCommand::decode(command).ok().and_then(|command| command.request);
+        asked.is_some_and(|asked| self.state.requests.get(asked.key).is_none())
     }
 
     /// Applies a committed command. The caller applies commands in the order of their indexes, and skips entries that
@@ -172,7 +172,7 @@ impl Store {
         // The cluster's time never goes back, even if a new leader's clock is behind.
         self.state.time_ms = self.state.time_ms.max(command.at_ms);
         self.state.requests.forget(self.state.time_ms, &self.request_limits);
-        let applied = self.once(index, &command, bytes);
+        let applied = self.run_once(index, &command, bytes);
         self.state.requests.forget(self.state.time_ms, &self.request_limits);
         applied
     }
@@ -194,7 +194,7 @@ impl Store {
     }
 
     /// Executes the command, which was decoded from `bytes`, unless its request was executed before.
-    fn once(&mut self, index: u64, command: &StoreCommand<'_>, bytes: &Arc<[u8]>) -> ApplyEffect {
+    fn run_once(&mut self, index: u64, command: &StoreCommand<'_>, bytes: &Arc<[u8]>) -> ApplyEffect {
         let Some(asked) = command.request else {
             return self.run(index, &command.op, bytes);
         };
@@ -222,9 +222,11 @@ impl Store {
         let key: Arc<str> = op.key().into();
         let (outcome, value) = match op {
             StoreOp::Put { value, .. } => {
-                let outcome = match self.state.records.put(&key, index, bytes, value) {
-                    false => WriteResult::Created { mod_index: index },
-                    true => WriteResult::Replaced { mod_index: index },
+                let existed = self.state.records.put(&key, index, bytes, value);
+                let outcome = if existed {
+                    WriteResult::Replaced { mod_index: index }
+                } else {
+                    WriteResult::Created { mod_index: index }
                 };
                 (outcome, Some(ValueChange::Put(part_of(bytes, value))))
             }
@@ -266,13 +268,15 @@ impl Store {
         let start = after.filter(|after| *after > prefix).unwrap_or(prefix);
         let records = self.state.records.with_prefix(prefix, start);
         let matching = records.skip_while(|record| after.is_some_and(|after| record.key <= after));
-        let (mut items, mut bytes, mut size) = (Vec::new(), 0, 0);
+        let mut items: Vec<(Arc<str>, KeyRecord)> = Vec::new();
+        let mut value_bytes = 0;
+        let mut size = 0;
         for record in matching {
-            bytes += record.value.len();
+            value_bytes += record.value.len();
             size += item_size(record.key, record.value);
-            let is_full = bytes > self.page_bytes || size > size_max;
+            let is_full = value_bytes > self.page_bytes || size > size_max;
             if items.len() == limit || (is_full && !items.is_empty()) {
-                let next = items.last().map(|(key, _): &(Arc<str>, KeyRecord)| Arc::clone(key));
+                let next = items.last().map(|(key, _)| Arc::clone(key));
                 return RecordPage { items, next };
             }
             items.push((record.key.into(), self.share(record)));
@@ -335,9 +339,12 @@ impl Store {
     /// Lets go of the older snapshot, and of the commands that this newer snapshot of the store replaces. Returns them,
     /// because freeing them takes a while.
     pub(crate) fn rebase(&mut self, saved: SavedState) -> impl Send + use<> {
-        let (saved, StoreState { records, requests, .. }) = (Arc::new(saved), &mut self.state);
-        let rebased = (records.based_on(&saved), requests.based_on(&saved));
-        (std::mem::replace(records, rebased.0), std::mem::replace(requests, rebased.1))
+        let saved = Arc::new(saved);
+        let records = self.state.records.based_on(&saved);
+        let requests = self.state.requests.based_on(&saved);
+        let old_records = std::mem::replace(&mut self.state.records, records);
+        let old_requests = std::mem::replace(&mut self.state.requests, requests);
+        (old_records, old_requests)
     }
 
     /// Restores a store from a snapshot, whose bytes it shares.

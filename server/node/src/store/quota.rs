@@ -51,18 +51,25 @@ impl<'a> Forecast<'a> {
     }
 
     /// Adds this encoded command, and returns `true`, unless it may grow the store beyond the quota.
+    ///
+    /// It is not always known whether a waiting command will take effect, so each key has a least and a greatest cost,
+    /// and the size counts the greatest. For example, a key costs 100, and a delete of it waits. A put that costs 150
+    /// then adds 50. A command that certainly does not enlarge its key is admitted even beyond the quota.
     pub(crate) fn admit(&mut self, command: &'a [u8], quota: u64) -> bool {
         let Ok(StoreCommand { at_ms, request, op }) = StoreCommand::decode(command) else { return true };
         let request = request.map(|request| request.key);
         self.time_ms = self.time_ms.max(at_ms);
         let used_ms =
             request.and_then(|key| self.requests.get(key).copied().or_else(|| self.store.last_use_ms(key)));
-        // Its client must learn what became of the first attempt. But a request that is forgotten by then is a new one.
-        if used_ms.is_some_and(|used_ms| self.store.will_remember(used_ms, self.time_ms, self.requests.len()))
-        {
+        // A retry changes nothing, and its client must learn what became of the first attempt. But a request that the
+        // store has forgotten by then is a new one.
+        let is_retry = used_ms
+            .is_some_and(|used_ms| self.store.will_remember(used_ms, self.time_ms, self.requests.len()));
+        if is_retry {
             return true;
         }
-        let (key, stored) = (op.key(), self.store.record(op.key()));
+        let key = op.key();
+        let stored = self.store.record(key);
         let pending = self.costs.get(key).copied();
         let stored_cost = stored.map_or(0, |record| cost(key, record.value.len()));
         let (least, greatest) = pending.unwrap_or((stored_cost, stored_cost));
@@ -82,7 +89,11 @@ impl<'a> Forecast<'a> {
             let least = if will_run { after } else { least.min(after) };
             self.costs.insert(key, (least, greatest.max(after)));
         }
-        self.requests.extend(request.filter(|_| used_ms.is_none()).map(|key| (key, self.time_ms)));
+        if used_ms.is_none()
+            && let Some(request) = request
+        {
+            self.requests.insert(request, self.time_ms);
+        }
         true
     }
 }

@@ -66,6 +66,9 @@ impl Records {
     }
 
     /// The records with this prefix, in order, from `start` on, which is not before the prefix.
+    ///
+    /// This merges two sorted lists: the records of the snapshot, and the changes since. Where both have a key, the
+    /// change counts. So the snapshot `a b c` with the changes "delete `b`" and "put `d`" gives `a c d`.
     pub(super) fn with_prefix<'a>(
         &'a self,
         prefix: &'a str,
@@ -74,13 +77,20 @@ impl Records {
         let saved = self.saved.records_from(start).take_while(move |record| record.key.starts_with(prefix));
         // The changes end with the prefix too, or every list would pass over the deleted keys that follow it.
         let changes = self.changes.from(start).take_while(move |(key, _)| key.starts_with(prefix));
-        let (mut saved, mut changes) = (saved.peekable(), changes.peekable());
+        let mut saved = saved.peekable();
+        let mut changes = changes.peekable();
         std::iter::from_fn(move || {
             loop {
-                let next_saved = saved.peek().map(|record| record.key);
-                let comes_first = |(key, _): &(&Arc<str>, _)| next_saved.is_none_or(|next| &***key <= next);
-                let Some((key, change)) = changes.next_if(comes_first) else { return saved.next() };
-                saved.next_if(|replaced| replaced.key == &**key);
+                let saved_key = saved.peek().map(|record| record.key);
+                let Some(&(key, change)) = changes.peek() else { return saved.next() };
+                let key: &str = key;
+                if saved_key.is_some_and(|saved_key| saved_key < key) {
+                    return saved.next();
+                }
+                changes.next();
+                if saved_key == Some(key) {
+                    saved.next();
+                }
                 if let Some(record) = change.record(key) {
                     return Some(record);
                 }
@@ -105,14 +115,24 @@ impl Records {
 
     /// Removes a key. Returns whether it existed.
     pub(super) fn delete(&mut self, key: &Arc<str>, index: u64) -> bool {
+        if self.get(key).is_none() {
+            return false;
+        }
         // The change stays even for a key that no snapshot has yet: one that is under way may have it.
-        self.get(key).is_some() && self.change(key, Change { index, value: None })
+        self.change(key, Change { index, value: None })
     }
 
+    /// Notes a change, and updates the totals. Returns whether the key existed.
     fn change(&mut self, key: &Arc<str>, change: Change) -> bool {
-        let (mut totals, before) = (self.totals, self.get(key));
-        let existed = before.inspect(|before| totals.remove(*before)).is_some();
-        change.record(key).into_iter().for_each(|after| totals.add(after));
+        let mut totals = self.totals;
+        let before = self.get(key);
+        let existed = before.is_some();
+        if let Some(before) = before {
+            totals.remove(before);
+        }
+        if let Some(after) = change.record(key) {
+            totals.add(after);
+        }
         self.totals = totals;
         self.changes.insert(Arc::clone(key), change);
         existed

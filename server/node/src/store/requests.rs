@@ -68,27 +68,32 @@ pub(super) struct RememberedRequests {
 impl RememberedRequests {
     pub(super) fn of(saved: &Arc<SavedState>) -> RememberedRequests {
         let mut requests = RememberedRequests { saved: Arc::clone(saved), ..RememberedRequests::default() };
-        saved.requests_from(0).for_each(|(key, request)| requests.count_in(key, &request));
+        for (key, request) in saved.requests_from(0) {
+            requests.count_in(key, &request);
+        }
         requests
     }
 
     /// The same requests, based on a newer snapshot of them.
     pub(super) fn based_on(&self, saved: &Arc<SavedState>) -> RememberedRequests {
-        let (mut by_key, mut by_use) = (SharedMap::default(), SharedMap::default());
+        let mut by_key = SharedMap::default();
+        let mut by_use = SharedMap::default();
         for (index, key) in self.by_use.from(&(saved.applied_index + 1)) {
             by_use.insert(*index, Arc::clone(key));
             by_key.insert(Arc::clone(key), self.by_key.get(key).expect("both maps have it").clone());
         }
-        let (saved, passed) = (Arc::clone(saved), saved.requests_before(self.forgotten_before));
-        let mut requests = RememberedRequests { saved, passed, by_key, by_use, ..*self };
+        let passed = saved.requests_before(self.forgotten_before);
+        let mut requests = RememberedRequests { saved: Arc::clone(saved), passed, by_key, by_use, ..*self };
         requests.pass_outdated();
         requests
     }
 
     /// Returns what is remembered about the request with this key.
     pub(super) fn get(&self, key: &str) -> Option<RememberedRequest> {
-        let saved = || self.saved.request(key).filter(|request| request.used_index >= self.forgotten_before);
-        self.by_key.get(key).cloned().or_else(saved)
+        if let Some(request) = self.by_key.get(key) {
+            return Some(request.clone());
+        }
+        self.saved.request(key).filter(|request| request.used_index >= self.forgotten_before)
     }
 
     pub(super) fn len(&self) -> usize {
@@ -173,11 +178,15 @@ impl RememberedRequests {
         self.digest = self.digest.wrapping_sub(request.digest(key));
     }
 
+    /// Advances `passed` over the requests of the snapshot that are forgotten, or were used again since.
     fn pass_outdated(&mut self) {
-        let is_outdated = |(key, request): &(&str, RememberedRequest)| {
-            request.used_index < self.forgotten_before || self.by_key.get(*key).is_some()
-        };
-        self.passed += self.saved.requests_from(self.passed).take_while(is_outdated).count();
+        for (key, request) in self.saved.requests_from(self.passed) {
+            let is_outdated = request.used_index < self.forgotten_before || self.by_key.get(key).is_some();
+            if !is_outdated {
+                break;
+            }
+            self.passed += 1;
+        }
     }
 }
 

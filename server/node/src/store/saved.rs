@@ -65,7 +65,7 @@ impl SavedState {
 
     pub(super) fn request(&self, key: &str) -> Option<RememberedRequest> {
         let offset = *self.starting_at(&self.requests_by_key, key).first()?;
-        (self.key_at(offset) == key.as_bytes()).then(|| self.read::<(&[u8], _)>(offset).1)
+        (self.key_at(offset) == key.as_bytes()).then(|| self.request_at(offset))
     }
 
     /// The requests in the order of their last use, without the first `skipped` ones.
@@ -75,8 +75,7 @@ impl SavedState {
 
     /// The number of requests that were last used before this index.
     pub(super) fn requests_before(&self, index: u64) -> usize {
-        let used_index = |offset| self.read::<(&[u8], RememberedRequest)>(offset).1.used_index;
-        self.offsets.requests.partition_point(|offset| used_index(*offset) < index)
+        self.offsets.requests.partition_point(|offset| self.request_at(*offset).used_index < index)
     }
 
     /// Whether two requests have the same key.
@@ -90,6 +89,7 @@ impl SavedState {
             return Bytes::copy_from_slice(value);
         }
         let mut copies = self.copies.lock().unwrap_or_else(PoisonError::into_inner);
+        // Copies that nobody holds any more are forgotten whenever the map has doubled.
         if copies.by_offset.len() > 2 * copies.held {
             copies.by_offset.retain(|_, copy| copy.strong_count() > 0);
             copies.held = copies.by_offset.len();
@@ -106,6 +106,11 @@ impl SavedState {
 
     fn key_at(&self, offset: usize) -> &[u8] {
         self.read(offset)
+    }
+
+    fn request_at(&self, offset: usize) -> RememberedRequest {
+        let (_key, request): (&[u8], RememberedRequest) = self.read(offset);
+        request
     }
 
     fn read<'a, T: Deserialize<'a>>(&'a self, offset: usize) -> T {

@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::command::{Fingerprint, REQUEST_KEY_MAX, RequestKey};
 use super::machine::{Store, StoreState, WriteResult};
+use super::requests::RememberedRequest;
 
 /// A remembered request, apart from its position in the log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -23,8 +24,8 @@ impl Store {
     /// Returns the requests that were last used at index `from` or later, each after that index, in this order.
     pub(crate) fn saved_requests(&self, from: u64) -> impl Iterator<Item = (u64, SavedRequest<'_>)> {
         self.state.requests.used_from(from).map(|(key, request)| {
-            let (fingerprint, outcome) = (request.fingerprint, request.outcome);
-            (request.used_index, SavedRequest { key, fingerprint, outcome, used_ms: request.used_ms })
+            let RememberedRequest { fingerprint, outcome, used_index, used_ms } = request;
+            (used_index, SavedRequest { key, fingerprint, outcome, used_ms })
         })
     }
 

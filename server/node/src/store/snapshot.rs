@@ -23,6 +23,8 @@ const MAGIC: &[u8; 4] = b"MRKV";
 const VERSION: u8 = 1;
 const VERSION_WITH_ADDRESSES: u8 = 2;
 const DIGEST_LENGTH: usize = 8;
+/// No record or request in a snapshot is shorter.
+const ITEM_BYTES_MIN: u64 = 4;
 
 /// The state of a store at one moment.
 #[derive(Clone, Debug)]
@@ -104,8 +106,12 @@ impl Frozen {
         let version = if state.addresses.exists() { VERSION_WITH_ADDRESSES } else { VERSION };
         out.put(&(MAGIC, version, &head));
         let mut offsets = Offsets::with_room_for(&head, usize::MAX);
-        offsets.records.extend(state.records.with_prefix("", "").map(|record| out.put(&record)));
-        offsets.requests.extend(state.requests.used_from(0).map(|request| out.put(&request)));
+        for record in state.records.with_prefix("", "") {
+            offsets.records.push(out.put(&record));
+        }
+        for request in state.requests.used_from(0) {
+            offsets.requests.push(out.put(&request));
+        }
         if state.addresses.exists() {
             out.put(&state.addresses);
         }
@@ -132,44 +138,46 @@ pub(super) fn decode(bytes: &Arc<[u8]>) -> Result<StoreState, BadSnapshot> {
     let mut totals = Totals::default();
     for _ in 0..head.records {
         offsets.records.push(bytes.len() - reader.rest.len());
-        let form: Record<'_> = reader.next()?;
-        reader.demand(key_before.is_none_or(|before| before < form.key), "keys are not in order")?;
-        reader.demand(!form.key.is_empty() && form.key.len() <= KEY_MAX, "a key's length")?;
-        reader.demand(form.value.len() <= VALUE_MAX, "a value's length")?;
-        reader.demand(form.mod_index <= head.applied_index, "a change after the last command")?;
-        key_before = Some(form.key);
-        totals.add(form);
+        let record: Record<'_> = reader.next()?;
+        reader.demand(key_before.is_none_or(|before| before < record.key), "keys are not in order")?;
+        reader.demand(!record.key.is_empty() && record.key.len() <= KEY_MAX, "a key's length")?;
+        reader.demand(record.value.len() <= VALUE_MAX, "a value's length")?;
+        reader.demand(record.mod_index <= head.applied_index, "a change after the last command")?;
+        key_before = Some(record.key);
+        totals.add(record);
     }
     let mut used_before = None;
     for _ in 0..head.requests {
         offsets.requests.push(bytes.len() - reader.rest.len());
-        let (key, form): (&str, RememberedRequest) = reader.next()?;
-        reader.demand(used_before < Some(form.used_index), "requests are not in order")?;
+        let (key, request): (&str, RememberedRequest) = reader.next()?;
+        reader.demand(used_before < Some(request.used_index), "requests are not in order")?;
         reader.demand(!key.is_empty() && key.len() <= REQUEST_KEY_MAX, "a request key's length")?;
-        reader.demand(form.used_index <= head.applied_index, "a request after the last command")?;
-        reader.demand(form.used_ms <= head.time_ms, "a request after the time of the last command")?;
-        used_before = Some(form.used_index);
+        reader.demand(request.used_index <= head.applied_index, "a request after the last command")?;
+        reader.demand(request.used_ms <= head.time_ms, "a request after the time of the last command")?;
+        used_before = Some(request.used_index);
     }
     let saved = Arc::new(SavedState::new(Arc::clone(bytes), head.applied_index, offsets));
     reader.demand(!saved.repeats_a_request(), "a request stands there twice")?;
-    (state.records, state.requests) = (Records::of(&saved, totals), RememberedRequests::of(&saved));
+    state.records = Records::of(&saved, totals);
+    state.requests = RememberedRequests::of(&saved);
     if version == VERSION_WITH_ADDRESSES {
         state.addresses = reader.next()?;
         reader.demand(state.addresses.exists(), "the address book has no version")?;
     }
     let expected = u64::from_be_bytes(reader.array::<DIGEST_LENGTH>()?);
     reader.demand(reader.rest.is_empty(), "bytes follow its end")?;
-    match state.digest() {
-        found if found == expected => Ok(state),
-        found => Err(BadSnapshot::Digest { expected, found }),
-    }
+    let found = state.digest();
+    if found == expected { Ok(state) } else { Err(BadSnapshot::Digest { expected, found }) }
 }
 
 impl Offsets {
     /// Reserves room for what the head announces, as far as that fits into a snapshot of this size.
     fn with_room_for(head: &SnapshotHead, snapshot_bytes: usize) -> Offsets {
-        let room = |count: u64| Vec::with_capacity(count.min(snapshot_bytes as u64 / 4) as usize);
-        Offsets { records: room(head.records), requests: room(head.requests) }
+        let count_max = snapshot_bytes as u64 / ITEM_BYTES_MIN;
+        Offsets {
+            records: Vec::with_capacity(head.records.min(count_max) as usize),
+            requests: Vec::with_capacity(head.requests.min(count_max) as usize),
+        }
     }
 }
 
@@ -214,7 +222,8 @@ impl SnapshotWriter<'_> {
             Some(bytes) => postcard::to_slice(value, &mut bytes[self.at..]).map(|written| written.len()),
             None => postcard::serialize_with_flavor(value, Size::default()),
         };
-        let end = self.at + length.expect("a state has the size that was measured");
-        std::mem::replace(&mut self.at, end)
+        let start = self.at;
+        self.at += length.expect("a state has the size that was measured");
+        start
     }
 }

@@ -38,14 +38,17 @@ pub fn encode_onto(mut bytes: Vec<u8>, message: &Message) -> Vec<u8> {
 
 /// About how many bytes the compact form takes. To allocate them at once is cheaper than to grow the buffer.
 pub(super) fn room_for(message: &Message) -> usize {
-    const NUMBERS: usize = 64;
+    // What a message and an entry take besides their data: terms, indexes and lengths.
+    const MESSAGE_OVERHEAD: usize = 64;
+    const ENTRY_OVERHEAD: u64 = 24;
     match &message.body {
         Body::AppendEntries(append) => {
-            let commands: u64 = append.entries.iter().map(|entry| entry.command_bytes() + 24).sum();
-            usize::try_from(commands).expect("they are in memory") + NUMBERS
+            let commands: u64 =
+                append.entries.iter().map(|entry| entry.command_bytes() + ENTRY_OVERHEAD).sum();
+            usize::try_from(commands).expect("they are in memory") + MESSAGE_OVERHEAD
         }
-        Body::InstallSnapshot(install) => install.data.len() + 2 * NUMBERS,
-        _ => NUMBERS,
+        Body::InstallSnapshot(install) => install.data.len() + 2 * MESSAGE_OVERHEAD,
+        _ => MESSAGE_OVERHEAD,
     }
 }
 

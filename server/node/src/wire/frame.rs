@@ -39,8 +39,9 @@ impl FromStr for ClusterId {
     type Err = BadClusterId;
 
     fn from_str(text: &str) -> Result<ClusterId, BadClusterId> {
-        let known = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte);
-        if text.is_empty() || text.len() > CLUSTER_ID_MAX || !text.bytes().all(known) {
+        let has_valid_characters =
+            text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte));
+        if text.is_empty() || text.len() > CLUSTER_ID_MAX || !has_valid_characters {
             return Err(BadClusterId(text.to_owned()));
         }
         Ok(ClusterId(text.to_owned()))

@@ -122,14 +122,19 @@ impl MemberCodec {
 
     /// Refuses another name or branch, and another identity if both sides know theirs.
     pub(crate) fn check_cluster(&self, name: &str, identity: Option<&str>) -> Result<(), Rejected> {
-        let (found, own) = match identity.zip(self.identity.get()) {
-            _ if name != self.name() => (name.to_owned(), self.name()),
-            Some((found, own)) if found != own => {
-                (format!("{name} ({found:.16})"), format!("{name} ({own})"))
-            }
-            _ => return Ok(()),
-        };
-        Err(Rejected::OtherCluster { found, own })
+        if name != self.name() {
+            return Err(Rejected::OtherCluster { found: name.to_owned(), own: self.name() });
+        }
+        if let Some(found) = identity
+            && let Some(own) = self.identity.get()
+            && found != own
+        {
+            return Err(Rejected::OtherCluster {
+                found: format!("{name} ({found:.16})"),
+                own: format!("{name} ({own})"),
+            });
+        }
+        Ok(())
     }
 
     fn sign(&self, kind: &[u8], nonce: Nonce, content: &impl Serialize) -> Vec<u8> {
@@ -150,8 +155,11 @@ impl MemberCodec {
     }
 
     fn verify<T: DeserializeOwned>(&self, kind: &[u8], bytes: &[u8]) -> Result<Envelope<T>, Rejected> {
-        let (&keys, rest) =
-            bytes.split_first().filter(|(keys, _)| **keys <= 2).ok_or(Rejected::NotAuthentic)?;
+        let (&keys, rest) = bytes.split_first().ok_or(Rejected::NotAuthentic)?;
+        // A secret has one key or two.
+        if keys > 2 {
+            return Err(Rejected::NotAuthentic);
+        }
         let (codes, json) =
             rest.split_at_checked(usize::from(keys) * MAC_LENGTH).ok_or(Rejected::NotAuthentic)?;
         if !codes.chunks(MAC_LENGTH).any(|code| self.secret.key_of(&[kind, json], code).is_some()) {

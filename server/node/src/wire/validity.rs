@@ -18,41 +18,41 @@ fn check(message: &Message) -> Result<(), String> {
     if message.from == message.to {
         return Err(format!("{} speaks to itself", message.from));
     }
-    number("term", message.term.0)?;
+    check_number("term", message.term.0)?;
     match &message.body {
         Body::RequestVote(vote) => {
-            real_term("term", message.term)?;
+            check_real_term("term", message.term)?;
             if vote.campaign_term != message.term {
                 return Err("campaign_term is not the term of the request".to_owned());
             }
-            entry("last_log", vote.last_log)
+            check_entry("last_log", vote.last_log)
         }
         Body::PreVote(vote) => {
             if vote.campaign_term != message.term.next() {
                 return Err("campaign_term is not the term after that of the request".to_owned());
             }
-            entry("last_log", vote.last_log)
+            check_entry("last_log", vote.last_log)
         }
         Body::RequestVoteReply(reply) | Body::PreVoteReply(reply) => {
-            real_term("campaign_term", reply.campaign_term)
+            check_real_term("campaign_term", reply.campaign_term)
         }
-        Body::AppendEntries(append) => append_entries(message.term, append),
-        Body::AppendEntriesReply(reply) => append_outcome(&reply.outcome),
-        Body::InstallSnapshot(install) => install_snapshot(message.term, install),
+        Body::AppendEntries(append) => check_append_entries(message.term, append),
+        Body::AppendEntriesReply(reply) => check_append_outcome(&reply.outcome),
+        Body::InstallSnapshot(install) => check_install_snapshot(message.term, install),
         Body::InstallSnapshotReply(reply) => {
-            number("next_offset", reply.next_offset)?;
-            number("match_index", reply.match_index.0)
+            check_number("next_offset", reply.next_offset)?;
+            check_number("match_index", reply.match_index.0)
         }
-        Body::TimeoutNow => real_term("term", message.term),
+        Body::TimeoutNow => check_real_term("term", message.term),
         Body::ReadIndex(_) => Ok(()),
-        Body::ReadIndexReply(reply) => number("read_index", reply.read_index.unwrap_or_default().0),
+        Body::ReadIndexReply(reply) => check_number("read_index", reply.read_index.unwrap_or_default().0),
     }
 }
 
-fn append_entries(leader_term: Term, append: &AppendEntries) -> Result<(), String> {
-    real_term("term", leader_term)?;
-    entry("prev_log", append.prev_log)?;
-    number("leader_commit", append.leader_commit.0)?;
+fn check_append_entries(leader_term: Term, append: &AppendEntries) -> Result<(), String> {
+    check_real_term("term", leader_term)?;
+    check_entry("prev_log", append.prev_log)?;
+    check_number("leader_commit", append.leader_commit.0)?;
     let mut before = append.prev_log;
     for (position, entry) in append.entries.iter().enumerate() {
         if entry.index != before.index.next() {
@@ -68,54 +68,54 @@ fn append_entries(leader_term: Term, append: &AppendEntries) -> Result<(), Strin
         }
         before = entry.id();
     }
-    not_after("prev_log", append.prev_log, leader_term)?;
-    number("the last entry's index", before.index.0)
+    check_not_after("prev_log", append.prev_log, leader_term)?;
+    check_number("the last entry's index", before.index.0)
 }
 
-fn append_outcome(outcome: &mini_raft_protocol::AppendOutcome) -> Result<(), String> {
+fn check_append_outcome(outcome: &mini_raft_protocol::AppendOutcome) -> Result<(), String> {
     use mini_raft_protocol::AppendOutcome::{Failure, Success};
     match *outcome {
-        Success { match_index } => number("match_index", match_index.0),
+        Success { match_index } => check_number("match_index", match_index.0),
         Failure { prev_log_index, conflict_term, conflict_index } => {
-            number("prev_log_index", prev_log_index.0)?;
-            number("conflict_term", conflict_term.unwrap_or_default().0)?;
-            number("conflict_index", conflict_index.0)
+            check_number("prev_log_index", prev_log_index.0)?;
+            check_number("conflict_term", conflict_term.unwrap_or_default().0)?;
+            check_number("conflict_index", conflict_index.0)
         }
     }
 }
 
-fn install_snapshot(leader_term: Term, install: &InstallSnapshot) -> Result<(), String> {
-    real_term("term", leader_term)?;
-    entry("last_included", install.last_included)?;
-    not_after("last_included", install.last_included, leader_term)?;
+fn check_install_snapshot(leader_term: Term, install: &InstallSnapshot) -> Result<(), String> {
+    check_real_term("term", leader_term)?;
+    check_entry("last_included", install.last_included)?;
+    check_not_after("last_included", install.last_included, leader_term)?;
     if install.last_included.index == Index::ZERO {
         return Err("last_included.index is 0".to_owned());
     }
     if install.configuration.voters().is_empty() {
         return Err("nobody votes in the configuration".to_owned());
     }
-    number("offset", install.offset)
+    check_number("offset", install.offset)
 }
 
-fn number(name: &str, value: u64) -> Result<(), String> {
+fn check_number(name: &str, value: u64) -> Result<(), String> {
     if value > GREATEST { Err(format!("{name} is {value}, beyond {GREATEST}")) } else { Ok(()) }
 }
 
-fn real_term(name: &str, term: Term) -> Result<(), String> {
-    if term == Term::ZERO { Err(format!("{name} is 0")) } else { number(name, term.0) }
+fn check_real_term(name: &str, term: Term) -> Result<(), String> {
+    if term == Term::ZERO { Err(format!("{name} is 0")) } else { check_number(name, term.0) }
 }
 
 /// An entry has a term and an index, or neither.
-fn entry(name: &str, id: EntryId) -> Result<(), String> {
-    number(name, id.index.0)?;
-    number(name, id.term.0)?;
+fn check_entry(name: &str, id: EntryId) -> Result<(), String> {
+    check_number(name, id.index.0)?;
+    check_number(name, id.term.0)?;
     if (id.term == Term::ZERO) != (id.index == Index::ZERO) {
         return Err(format!("{name} has index {} and term {}", id.index, id.term));
     }
     Ok(())
 }
 
-fn not_after(name: &str, id: EntryId, leader_term: Term) -> Result<(), String> {
+fn check_not_after(name: &str, id: EntryId, leader_term: Term) -> Result<(), String> {
     if id.term > leader_term {
         return Err(format!("{name}.term is {}, after the leader's {leader_term}", id.term));
     }

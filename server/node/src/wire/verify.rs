@@ -90,7 +90,11 @@ pub enum Rejected {
 
 /// Explains why a recovered cluster refuses a node. The refused node logs this, even if its version knows no recovery.
 fn about_recovery(own: &str) -> String {
-    recovered_name::digits_in(own).map_or(String::new(), |_| format!(". {}", recovered_name::ADVICE))
+    if recovered_name::digits_in(own).is_some() {
+        format!(". {}", recovered_name::ADVICE)
+    } else {
+        String::new()
+    }
 }
 
 impl Rejected {
@@ -217,24 +221,24 @@ impl Verifier {
 
     /// Decodes an authentic frame for this node.
     fn read(&self, header: &FrameHeader, key: KeyIndex, body: &[u8]) -> Result<Verified, Rejected> {
-        let opened =
-            |body| Verified { from: header.from, boot: header.boot, counter: header.counter, key, body };
-        let decoded = match FrameKind::of_code(header.kind) {
-            Some(FrameKind::Hello) => return Ok(opened(FrameContent::Hello(Hello::decode(body)?))),
-            Some(FrameKind::Message) => decode,
-            Some(FrameKind::MessageJson) => decode_json,
+        let body = match FrameKind::of_code(header.kind) {
+            Some(FrameKind::Hello) => FrameContent::Hello(Hello::decode(body)?),
+            Some(FrameKind::Message) => FrameContent::Message(decode(body)?),
+            Some(FrameKind::MessageJson) => FrameContent::Message(decode_json(body)?),
             Some(FrameKind::HelloReply | FrameKind::Stream) | None => {
                 return Err(BadMessage::Form(format!("a frame of kind {}", header.kind)).into());
             }
         };
-        let message = decoded(body)?;
-        if (message.from, message.to) != (header.from, header.to) {
-            return Err(
-                BadMessage::Impossible("the message and its frame name other nodes".to_owned()).into()
-            );
+        // A hello belongs to no session yet.
+        if let FrameContent::Message(message) = &body {
+            if (message.from, message.to) != (header.from, header.to) {
+                return Err(
+                    BadMessage::Impossible("the message and its frame name other nodes".to_owned()).into()
+                );
+            }
+            self.admit(header)?;
         }
-        self.admit(header)?;
-        Ok(opened(FrameContent::Message(message)))
+        Ok(Verified { from: header.from, boot: header.boot, counter: header.counter, key, body })
     }
 
     /// Accepts a new frame of its sender's current session, or of a later session, which then becomes the current one.
