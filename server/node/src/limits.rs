@@ -124,9 +124,12 @@ impl Limits {
         requests: RequestLimits { kept_ms: 60_000, remembered_ms: 600_000, count: 100_000, bytes: 256 << 20 },
     };
 
-    /// The defaults, with less of what a node may lack the memory for, if it has enough for a store of this size.
+    /// The limits of a node whose memory is enough for a store of this size: the defaults, but with each of the three
+    /// largest buffers cut to half that size.
     pub(crate) fn for_store_of(bytes: u64) -> Limits {
-        let (limits, half) = (Limits::DEFAULT, (bytes / 2).max(8 << 20));
+        const BUFFER_BYTES_MIN: u64 = 8 << 20;
+        let limits = Limits::DEFAULT;
+        let half = (bytes / 2).max(BUFFER_BYTES_MIN);
         let requests_bytes = half.min(limits.requests.bytes as u64) as usize;
         Limits {
             uncommitted_bytes: half.min(limits.uncommitted_bytes),

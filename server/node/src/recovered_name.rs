@@ -1,6 +1,7 @@
 //! The names that `mini-raft recover` gives to clusters: `recovered-`, and 16 random hexadecimal digits.
 
 const PREFIX: &str = "recovered-";
+pub(crate) const DIGIT_COUNT: usize = 16;
 
 /// What to do about a node of another cluster that meets a recovered one.
 pub(crate) const ADVICE: &str = "`mini-raft recover` made a new cluster, and the old one may have newer writes. \
@@ -13,6 +14,7 @@ pub(crate) fn of(number: u64) -> String {
 
 /// The random digits in the name of a recovered cluster; `None` for any other name.
 pub(crate) fn digits_in(cluster: &str) -> Option<&str> {
-    let is_hexadecimal = |digits: &str| digits.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f'));
-    cluster.strip_prefix(PREFIX).filter(|digits| digits.len() == 16 && is_hexadecimal(digits))
+    let digits = cluster.strip_prefix(PREFIX)?;
+    let is_hexadecimal = digits.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f'));
+    (digits.len() == DIGIT_COUNT && is_hexadecimal).then_some(digits)
 }

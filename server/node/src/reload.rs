@@ -8,10 +8,14 @@ use crate::settings::{NodeSettings, NodeTls};
 /// two days of the date.
 pub(crate) async fn warn_of_expiry(tls: NodeTls, mut logged: Vec<String>) {
     loop {
-        // No longer, because the clock may jump, and the files may change.
+        // The pause is short, because the clock may jump, and the files may change.
         tokio::time::sleep(Duration::from_secs(1)).await;
         let warnings = tls.expiry().warnings();
-        warnings.iter().filter(|it| !logged.contains(it)).for_each(|warning| tracing::warn!("{warning}"));
+        for warning in &warnings {
+            if !logged.contains(warning) {
+                tracing::warn!("{warning}");
+            }
+        }
         logged = warnings;
     }
 }
@@ -21,7 +25,9 @@ pub(crate) fn reload(settings: &NodeSettings) {
     if let Some(token) = &settings.client_token {
         match token.reload() {
             Ok((count, warning)) => {
-                warning.iter().for_each(|warning| tracing::warn!("{warning}"));
+                if let Some(warning) = warning {
+                    tracing::warn!("{warning}");
+                }
                 let tokens = if count == 1 { "one token" } else { "two tokens" };
                 tracing::info!("SIGHUP: read the client token again, and accepts {tokens} now");
             }
@@ -31,7 +37,9 @@ pub(crate) fn reload(settings: &NodeSettings) {
     if let Some(tls) = &settings.tls {
         match tls.reload() {
             Ok(warnings) => {
-                warnings.iter().for_each(|warning| tracing::warn!("{warning}"));
+                for warning in warnings {
+                    tracing::warn!("{warning}");
+                }
                 tracing::info!("SIGHUP: read the certificate, the key and the authorities again");
             }
             Err(why) => tracing::error!(

@@ -124,11 +124,11 @@ pub async fn serve(
 }
 
 fn cannot_listen(address: SocketAddr, error: io::Error) -> anyhow::Error {
-    let mend = match error.kind() {
+    let advice = match error.kind() {
         io::ErrorKind::AddrInUse => "end the process that uses it, or choose another --listen address",
         _ => "choose an address of this machine with --listen",
     };
-    anyhow::anyhow!("cannot listen on {address} ({error}): {mend}")
+    anyhow::anyhow!("cannot listen on {address} ({error}): {advice}")
 }
 
 /// Handles signals from now on. Returns a future that waits until the process is asked to end.
@@ -164,7 +164,8 @@ fn reload_on_hangup(settings: &NodeSettings) -> Result<()> {
 fn abort_on_panic() {
     // The default hook writes directly to standard error. If that blocked, the process would never end.
     std::panic::set_hook(Box::new(|panic| {
-        let (thread, backtrace) = (std::thread::current(), Backtrace::capture());
+        let thread = std::thread::current();
+        let backtrace = Backtrace::capture();
         let mut text = format!("thread '{}' {panic}\n", thread.name().unwrap_or("<unnamed>"));
         if backtrace.status() == BacktraceStatus::Captured {
             text += &backtrace.to_string();

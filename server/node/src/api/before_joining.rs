@@ -37,7 +37,8 @@ pub(crate) async fn serve_before_joining(listener: &mut Listener, settings: &Nod
             sleep(DELAY).await;
             continue;
         };
-        let (token, tls) = (settings.client_token.clone(), settings.tls.clone());
+        let token = settings.client_token.clone();
+        let tls = settings.tls.clone();
         connections.spawn(timeout(CONNECTION_TIMEOUT, async move {
             let stream = handshake(stream, tls.as_ref()).await?;
             let service =

@@ -39,10 +39,16 @@ struct Piece {
 impl ChangeEvents {
     /// The pieces of the event of this change. Each is looked up, or encoded, only when the caller asks for it.
     pub(super) fn pieces_of(&self, change: Arc<KeyChange>) -> impl Iterator<Item = Bytes> + use<> {
-        let (events, mut wanted) = (self.clone(), Some(None));
+        let events = self.clone();
+        let mut rest = None;
+        let mut is_done = false;
         std::iter::from_fn(move || {
-            let piece = events.piece(&change, wanted?);
-            wanted = piece.next.map(Some);
+            if is_done {
+                return None;
+            }
+            let piece = events.piece(&change, rest);
+            rest = piece.next;
+            is_done = rest.is_none();
             Some(piece.bytes)
         })
     }
@@ -73,10 +79,12 @@ impl KeptPieces {
 }
 
 impl Piece {
+    /// Encodes the piece of an event that begins at `rest`. Without that, it is the first piece, which has the key.
     fn of(KeyChange { index, key, value }: &KeyChange, rest: Option<ValueRest>) -> Piece {
         let mut out = Vec::new();
         if rest.is_none() {
-            let (key, deleted) = (json_text(key), matches!(value, ValueChange::Deleted));
+            let key = json_text(key);
+            let deleted = matches!(value, ValueChange::Deleted);
             let fields = format_args!(r#""index":{index},"key":{key},"deleted":{deleted}"#);
             out = format!("event: change\nid: {index}\ndata: {{{fields}").into_bytes();
         }

@@ -37,7 +37,8 @@ pub(super) fn add_public_details(app: &App, answer: Response) -> Response {
 
 /// The answer to a request without a valid token or session; `None` if it may be served.
 pub(super) fn refused(tokens: Option<&ClientToken>, headers: &HeaderMap) -> Option<Response> {
-    shown(tokens?, headers).is_none().then(|| refusal(headers))
+    let tokens = tokens?;
+    if shown(tokens, headers).is_some() { None } else { Some(refusal(headers)) }
 }
 
 fn refusal(headers: &HeaderMap) -> Response {
@@ -56,20 +57,29 @@ fn refusal(headers: &HeaderMap) -> Response {
 
 /// The valid token that a request shows, itself or as a session.
 fn shown(tokens: &ClientToken, headers: &HeaderMap) -> Option<AcceptedToken> {
-    let sent = headers.get(header::AUTHORIZATION).and_then(|value| value.to_str().ok()?.split_once(' '));
-    let sent = sent.filter(|(scheme, _)| scheme.eq_ignore_ascii_case("bearer"));
-    sent.and_then(|(_, sent)| tokens.find(|token| token.is(sent.trim().as_bytes()))).or_else(|| {
-        let cookies = headers.get_all(header::COOKIE).iter().filter_map(|cookies| cookies.to_str().ok());
-        let cookies = cookies.flat_map(|cookies| cookies.split(';')).filter_map(|it| it.split_once('='));
-        let mut sessions = cookies.filter(|(name, _)| name.trim().starts_with(COOKIE));
-        sessions.find_map(|(_, session)| tokens.find(|token| token.is_session(session.trim().as_bytes())))
-    })
+    bearer_token(tokens, headers).or_else(|| session_token(tokens, headers))
+}
+
+fn bearer_token(tokens: &ClientToken, headers: &HeaderMap) -> Option<AcceptedToken> {
+    let authorization = headers.get(header::AUTHORIZATION)?.to_str().ok()?;
+    let (scheme, sent) = authorization.split_once(' ')?;
+    if !scheme.eq_ignore_ascii_case("bearer") {
+        return None;
+    }
+    tokens.find(|token| token.is(sent.trim().as_bytes()))
+}
+
+fn session_token(tokens: &ClientToken, headers: &HeaderMap) -> Option<AcceptedToken> {
+    let lines = headers.get_all(header::COOKIE).iter().filter_map(|line| line.to_str().ok());
+    let cookies = lines.flat_map(|line| line.split(';')).filter_map(|cookie| cookie.split_once('='));
+    let mut sessions = cookies.filter(|(name, _)| name.trim().starts_with(COOKIE));
+    sessions.find_map(|(_, session)| tokens.find(|token| token.is_session(session.trim().as_bytes())))
 }
 
 /// `POST /v1/session`: sets a session cookie. [`check`] has verified the token.
 pub(super) async fn session(State(app): State<App>, headers: HeaderMap) -> Response {
     let mut response = StatusCode::NO_CONTENT.into_response();
-    // Not the first token in place of one that was removed just now: its session would outlast the removal.
+    // If the client's token was removed just now, it gets no cookie. One for another token would outlast the removal.
     if let Some(token) = app.client_token.as_ref().and_then(|tokens| shown(tokens, &headers)) {
         // Browsers send the origin of the page with each POST. Behind a proxy, its scheme is not that of this node.
         let origin = headers.get(header::ORIGIN);

@@ -63,8 +63,11 @@ pub(super) async fn events(
     })?;
     let events = stream::unfold((parts, permit), |(mut parts, permit)| async {
         let recording::LineBatch { id, lines } = parts.recv().await?;
-        let fields = [("data", &*lines), ("id", &*id)];
-        let event = Event::of(if id.is_empty() { &fields[..1] } else { &fields });
+        let event = if id.is_empty() {
+            Event::of(&[("data", &lines)])
+        } else {
+            Event::of(&[("data", &lines), ("id", &id)])
+        };
         Some((event, (parts, permit)))
     });
     Ok(sse::response_of(events.take_until(app.stopped()), &app.turns))
@@ -84,41 +87,49 @@ pub(super) async fn relay(
     let is_relayed = RELAYED.contains(&path.as_str())
         || path.starts_with("kv/")
         || (app.identity.chaos && path.starts_with("chaos/"));
-    // Taken from the URI, because `path` is already decoded: a key must stay percent-encoded.
-    let rest = request.uri().path_and_query().and_then(|whole| {
-        whole.as_str().strip_prefix("/v1/cluster/")?.split_once('/').map(|(_, rest)| rest.to_owned())
-    });
-    let uri = rest.filter(|_| is_relayed).and_then(|rest| format!("{url}/v1/{rest}").parse::<Uri>().ok());
+    let uri = if is_relayed { relayed_uri(request.uri(), &url) } else { None };
     let Some(uri) = uri else {
         let detail = "this node does not relay requests for this path";
         return Problem::new(StatusCode::NOT_FOUND, "not_found", detail).into_response();
     };
     let (head, body) = request.into_parts();
-    match read_body(body, VALUE_MAX).await {
-        Ok(payload) => {
-            let answer = forward::proxy_request(&app, head, payload, uri, &node).await;
-            // An endless stream also ends when this node stops.
-            let until_stopped =
-                |body: Body| Body::from_stream(body.into_data_stream().take_until(app.stopped()));
-            if path == EVENTS { answer.map(until_stopped) } else { answer }
-        }
-        Err(problem) => problem.into_response(),
+    let payload = match read_body(body, VALUE_MAX).await {
+        Ok(payload) => payload,
+        Err(problem) => return problem.into_response(),
+    };
+    let answer = forward::proxy_request(&app, head, payload, uri, &node).await;
+    if path == EVENTS {
+        // An endless stream also ends when this node stops.
+        return answer.map(|body| Body::from_stream(body.into_data_stream().take_until(app.stopped())));
     }
+    answer
+}
+
+/// Turns `/v1/cluster/NODE/REST` into `URL/v1/REST`. It uses the raw URI, because a key must stay percent-encoded.
+fn relayed_uri(asked: &Uri, url: &str) -> Option<Uri> {
+    let whole = asked.path_and_query()?.as_str();
+    let (_node, rest) = whole.strip_prefix("/v1/cluster/")?.split_once('/')?;
+    format!("{url}/v1/{rest}").parse().ok()
 }
 
 /// Parses the last event of each node that the client has received: `node-0=4eec241c87e8a7af.26,node-1=…`.
 fn last_event_ids(from: &str) -> Option<Vec<(&str, &str)>> {
-    let parts = from.split(',').filter(|part| !part.is_empty());
-    parts
-        .map(|part| {
-            let (node, event) = part.split_once('=')?;
-            let (boot, seq) = event.split_once('.')?;
-            u64::from_str_radix(boot, 16).ok()?;
-            seq.parse::<u64>().ok()?;
-            // The event becomes part of a URL, so it may contain no other characters.
-            event.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'.').then_some((node, event))
-        })
-        .collect()
+    let mut ids = Vec::new();
+    for part in from.split(',').filter(|part| !part.is_empty()) {
+        let (node, event) = part.split_once('=')?;
+        if !is_event_id(event) {
+            return None;
+        }
+        ids.push((node, event));
+    }
+    Some(ids)
+}
+
+fn is_event_id(event: &str) -> bool {
+    let Some((boot, seq)) = event.split_once('.') else { return false };
+    // The id becomes part of a URL, so it may contain no other characters.
+    let is_plain = event.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'.');
+    is_plain && u64::from_str_radix(boot, 16).is_ok() && seq.parse::<u64>().is_ok()
 }
 
 #[cfg(test)]

@@ -16,6 +16,8 @@ use crate::settings::NodeTls;
 
 /// Maximum number of reserved slots. A connection gets one if its first bytes request a peer's path or a health check.
 const RESERVED_MAX: usize = 64;
+/// Number of those bytes that are looked at.
+const FIRST_BYTES: usize = 16;
 /// Timeout for these first bytes.
 const FIRST_BYTES_TIMEOUT: Duration = Duration::from_millis(500);
 /// The same timeout while no further connection can wait for its first bytes.
@@ -33,11 +35,10 @@ enum SlotPurpose {
 impl SlotPurpose {
     /// Which reserved slots a connection with these first bytes may use.
     fn of(first: &[u8]) -> Option<SlotPurpose> {
-        let begins = |prefix: &str| first.starts_with(prefix.as_bytes());
         let probes = ["GET /livez", "GET /readyz", "HEAD /livez", "HEAD /readyz", "OPTIONS / "];
-        if begins("POST /raft/") {
+        if first.starts_with(b"POST /raft/") {
             Some(SlotPurpose::Peer)
-        } else if probes.into_iter().any(begins) {
+        } else if probes.iter().any(|probe| first.starts_with(probe.as_bytes())) {
             Some(SlotPurpose::HealthCheck)
         } else {
             None
@@ -132,12 +133,11 @@ pub(super) struct Slots {
 impl Slots {
     pub(super) fn new(limits: ConnectionLimits, tls: Option<NodeTls>) -> Slots {
         let Shares { clients, peers, health_checks } = Shares::of(limits.served);
-        let slots = |count| Arc::new(Semaphore::new(count));
         Slots {
             clients: ClientSlots::new(clients),
-            unidentified: slots(limits.unidentified),
-            peers: slots(peers),
-            health_checks: slots(health_checks),
+            unidentified: Arc::new(Semaphore::new(limits.unidentified)),
+            peers: Arc::new(Semaphore::new(peers)),
+            health_checks: Arc::new(Semaphore::new(health_checks)),
             tls,
         }
     }
@@ -165,7 +165,7 @@ impl Slots {
             }
             Admission::Unidentified(permit) => permit,
         };
-        let mut first = [0; 16];
+        let mut first = [0; FIRST_BYTES];
         tokio::select! {
             biased;
             peeked = stream.peek(&mut first) => peeked.ok()?,
@@ -174,14 +174,17 @@ impl Slots {
         // Only silent connections give way to a crowd: the handshake of a distant peer takes longer than that.
         let peeked = async {
             let mut stream = handshake(stream, self.tls.as_ref()).await?;
-            Some((stream.peek(&mut first).await.ok()?, stream))
+            let count = stream.peek(&mut first).await.ok()?;
+            Some((count, stream))
         };
         let (count, stream) = timeout(2 * FIRST_BYTES_TIMEOUT, peeked).await.ok()??;
         let purpose = SlotPurpose::of(&first[..count])?;
         let reserved = if purpose == SlotPurpose::Peer { &self.peers } else { &self.health_checks };
-        Some((ConnectionSlot { purpose, _permit: reserved.clone().try_acquire_owned().ok()? }, stream))
+        let permit = reserved.clone().try_acquire_owned().ok()?;
+        Some((ConnectionSlot { purpose, _permit: permit }, stream))
     }
 
+    /// Completes when no further connection can wait for its first bytes.
     async fn crowded(&self) {
         loop {
             tokio::time::sleep(CROWDED_TIMEOUT).await;

@@ -68,13 +68,15 @@ fn refusal(node: &ApiIdentity, request: &Request) -> Option<String> {
     }
     if let Some(origin) = headers.get(header::ORIGIN) {
         let own = format!("{}://{}", node.scheme, host.unwrap_or_default());
-        let is_own = |origin: &str| origin.eq_ignore_ascii_case(&own) || node.public.has_origin(origin);
-        return match origin.to_str() {
-            Ok(origin) if is_own(origin) => is_from(request, "cross-site").then(cross_site),
-            _ => Some(format!(
+        let is_own = origin
+            .to_str()
+            .is_ok_and(|origin| origin.eq_ignore_ascii_case(&own) || node.public.has_origin(origin));
+        if !is_own {
+            return Some(format!(
                 "the Origin {origin:?} is not this node's: if a proxy serves its page there, add it with --public-names"
-            )),
-        };
+            ));
+        }
+        return is_from(request, "cross-site").then(cross_site);
     }
     let is_foreign = is_from(request, "cross-site") || is_from(request, "same-site");
     (is_foreign && !opens_page(request)).then(cross_site)

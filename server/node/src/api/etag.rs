@@ -85,10 +85,14 @@ struct Tag<'a> {
 impl<'a> Tags<'a> {
     /// Reads all lines of this header as one list, which may have empty elements (RFC 9110, 5.6.1).
     fn of(headers: &'a HeaderMap, name: HeaderName) -> Result<Option<Tags<'a>>, Problem> {
+        if !headers.contains_key(&name) {
+            return Ok(None);
+        }
         let malformed = || {
             Problem::bad_request(format!("{name} must be * or a list of entity tags like \"42\", in quotes"))
         };
-        let (mut has_any, mut tags) = (false, Vec::new());
+        let mut has_any = false;
+        let mut tags = Vec::new();
         for value in headers.get_all(&name) {
             let mut rest = value.as_bytes().trim_ascii();
             while !rest.is_empty() {
@@ -107,17 +111,14 @@ impl<'a> Tags<'a> {
                 };
             }
         }
-        Ok(match has_any {
-            true => Some(Tags::Any),
-            false => headers.contains_key(&name).then_some(Tags::These(tags)),
-        })
+        Ok(Some(if has_any { Tags::Any } else { Tags::These(tags) }))
     }
 
     /// Whether one of the tags matches; `*` always does.
-    fn have(&self, is_it: impl Fn(&Tag<'_>) -> bool) -> bool {
+    fn have(&self, matches: impl Fn(&Tag<'_>) -> bool) -> bool {
         match self {
             Tags::Any => true,
-            Tags::These(tags) => tags.iter().any(is_it),
+            Tags::These(tags) => tags.iter().any(matches),
         }
     }
 }
@@ -125,7 +126,8 @@ impl<'a> Tags<'a> {
 impl<'a> Tag<'a> {
     /// Reads the tag at the beginning of this text. Returns the tag and the rest of the text.
     fn read(text: &'a [u8]) -> Option<(Tag<'a>, &'a [u8])> {
-        let (is_weak, quoted) = text.strip_prefix(b"W/").map_or((false, text), |quoted| (true, quoted));
+        let is_weak = text.starts_with(b"W/");
+        let quoted = text.strip_prefix(b"W/").unwrap_or(text);
         let inside = quoted.strip_prefix(b"\"")?;
         let end = inside.iter().position(|byte| *byte == b'"')?;
         Some((Tag { is_weak, opaque: &inside[..end] }, &inside[end + 1..]))

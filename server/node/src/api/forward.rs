@@ -16,6 +16,7 @@ use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use http_body_util::Full;
+use mini_raft_protocol::NodeId;
 
 use super::problem::Problem;
 use super::request::read_body;
@@ -95,12 +96,18 @@ where
 /// Completes when the leader at this URL has lost leadership, as far as this node knows, and has had time to answer.
 async fn deposed_leader_timeout(app: &App, asked: &Uri) {
     let (asked_in, _) = app.node.leadership();
-    let is_another = |leader| {
-        let url = app.url_of(leader).and_then(|url| url.parse::<Uri>().ok());
-        url.is_some_and(|url| url.authority() != asked.authority())
-    };
-    app.node.leadership_is(|term, leader| term > asked_in || leader.is_some_and(is_another)).await;
+    app.node
+        .leadership_is(|term, leader| {
+            term > asked_in || leader.is_some_and(|leader| is_elsewhere(app, leader, asked))
+        })
+        .await;
     tokio::time::sleep(DEPOSED_LEADER_TIMEOUT).await;
+}
+
+/// Whether this node is known to have another address than the one that was asked.
+fn is_elsewhere(app: &App, node: NodeId, asked: &Uri) -> bool {
+    let url = app.url_of(node).and_then(|url| url.parse::<Uri>().ok());
+    url.is_some_and(|url| url.authority() != asked.authority())
 }
 
 fn leadership_changed(nothing_done: bool) -> Response {

@@ -77,8 +77,9 @@ pub(super) async fn put(State(app): State<App>, request: Request) -> Result<Resp
     let encode = move || Encoded::of(request, StoreOp::Put { key: &key, value: &value, condition });
     let encoded = if is_large {
         // This fails only if the process is ending.
-        let ended = |_| app.problem(NodeFailure::Ended { maybe_done: false }, &head.uri);
-        spawn_blocking(encode).await.map_err(ended)?
+        spawn_blocking(encode)
+            .await
+            .map_err(|_| app.problem(NodeFailure::Ended { maybe_done: false }, &head.uri))?
     } else {
         encode()
     };
@@ -242,7 +243,7 @@ mod cursor {
     use data_encoding::BASE64URL_NOPAD;
 
     use super::Problem;
-    use crate::recovered_name::digits_in;
+    use crate::recovered_name::{DIGIT_COUNT, digits_in};
 
     pub(super) fn write(last: &str, cluster: &str) -> String {
         let key = BASE64URL_NOPAD.encode(last.as_bytes());
@@ -255,8 +256,10 @@ mod cursor {
     /// Decodes a cursor. The API never issues one that is not UTF-8. Such a cursor is accepted all the same, because
     /// any text is a valid position among the keys.
     pub(super) fn read(cursor: &str, cluster: &str) -> Result<String, Problem> {
-        let split = cursor.split_once('.').filter(|(_, digits)| digits.len() == 16);
-        let (key, digits) = split.map_or((cursor, None), |(key, digits)| (key, Some(digits)));
+        let (key, digits) = match cursor.split_once('.') {
+            Some((key, digits)) if digits.len() == DIGIT_COUNT => (key, Some(digits)),
+            _ => (cursor, None),
+        };
         let bytes = BASE64URL_NOPAD.decode(key.as_bytes()).map_err(|_| {
             Problem::bad_request("this API never issues such a cursor: leave it out to start anew")
         })?;

@@ -15,6 +15,7 @@ use crate::platform::Socket;
 
 /// Maximum number of bytes to drain.
 const DRAIN_BYTES_MAX: usize = 64 << 20;
+const DRAIN_BUFFER_BYTES: usize = 16 << 10;
 /// Maximum time for draining.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -43,7 +44,8 @@ impl LingeringClose {
 
 /// Reads and discards what the client still sends, until it closes the connection or has sent too much.
 pub(super) async fn drain(stream: &mut Socket) {
-    let (mut left, mut discarded) = (DRAIN_BYTES_MAX, vec![0; 16 << 10]);
+    let mut left = DRAIN_BYTES_MAX;
+    let mut discarded = vec![0; DRAIN_BUFFER_BYTES];
     while left > 0 {
         let mut buffer = ReadBuf::new(&mut discarded);
         match poll_fn(|context| Pin::new(&mut *stream).poll_read(context, &mut buffer)).await {

@@ -30,7 +30,9 @@ impl LinkProbes {
     pub(super) async fn run(&self, peer_auth: &PeerAuth, peers: Vec<NodeId>) -> Vec<Link> {
         let asked = Instant::now();
         let mut last = self.0.lock().await;
-        if let Some((_, links)) = last.as_ref().filter(|(began, _)| *began > asked) {
+        if let Some((began, links)) = &*last
+            && *began > asked
+        {
             return links.clone();
         }
         let began = Instant::now();
@@ -41,6 +43,8 @@ impl LinkProbes {
             };
             Link { id, error }
         });
-        last.insert((began, join_all(probes).await)).1.clone()
+        let links = join_all(probes).await;
+        *last = Some((began, links.clone()));
+        links
     }
 }

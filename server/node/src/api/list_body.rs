@@ -52,7 +52,9 @@ impl Iterator for UnsentItems {
         let mut out = Vec::from(std::mem::take(&mut self.start));
         while out.len() < PIECE_BYTES {
             let Some((key, record)) = self.items.front() else {
-                out.extend_from_slice(self.end.take()?.as_bytes());
+                // The end is sent once. The call after that returns `None` here.
+                let end = self.end.take()?;
+                out.extend_from_slice(end.as_bytes());
                 break;
             };
             if self.rest.is_none() {

@@ -174,7 +174,8 @@ fn registry_of(
     raft.register_with_unit("disk_sync_time", "Time spent in syncs", Unit::Seconds, seconds);
     if let Some(expiry) = tls.map(NodeTls::expiry) {
         for (what, end) in [("certificate", expiry.certificate), ("authority", expiry.authority)] {
-            let (name, about) = (format!("tls_{what}_expiry_timestamp"), format!("When the {what} expires"));
+            let name = format!("tls_{what}_expiry_timestamp");
+            let about = format!("When the {what} expires");
             raft.register_with_unit(name, about, Unit::Seconds, gauge(end));
         }
     }
@@ -189,14 +190,22 @@ fn add_alarms(raft: &mut Registry, has_leader: bool, is_disk_full: bool) {
 
 /// These are 0 for a node that does not take part yet.
 fn add_activity(raft: &mut Registry, status: Option<&ActorStatus>) {
-    let leads = status.is_some_and(|it| it.role == RoleName::Leader);
+    let leads = status.is_some_and(|status| status.role == RoleName::Leader);
     raft.register("is_leader", "1 if this node leads", gauge(leads.into()));
-    let count = |field: fn(&ActorStatus) -> u64| ConstCounter::new(status.map_or(0, field));
-    raft.register("elections", "Elections in which this node stood", count(|it| it.elections));
-    raft.register("leader_changes", "How often another leader became known", count(|it| it.leader_changes));
-    raft.register("messages", "Messages for peers", count(|it| it.messages));
-    raft.register("messages_lost", "Messages for peers that were not sent", count(|it| it.messages_lost));
-    raft.register("quota_refusals", "Writes refused because of the quota", count(|it| it.quota_refusals));
+    let counters = [
+        ("elections", "Elections in which this node stood", status.map(|status| status.elections)),
+        (
+            "leader_changes",
+            "How often another leader became known",
+            status.map(|status| status.leader_changes),
+        ),
+        ("messages", "Messages for peers", status.map(|status| status.messages)),
+        ("messages_lost", "Messages for peers that were not sent", status.map(|status| status.messages_lost)),
+        ("quota_refusals", "Writes refused because of the quota", status.map(|status| status.quota_refusals)),
+    ];
+    for (name, about, count) in counters {
+        raft.register(name, about, ConstCounter::new(count.unwrap_or(0)));
+    }
 }
 
 fn add_state(raft: &mut Registry, status: &ActorStatus) {

@@ -49,29 +49,32 @@ impl MetricsFormat {
 /// Returns how strongly these media ranges prefer this type. The most specific range decides:
 /// `text/*;q=0.1, text/plain` gives `text/plain` the weight 1.
 fn preference_for(media_type: &str, version: &str, ranges: &[&str]) -> Preference {
-    let preference_of = |range: &&str| -> Option<Preference> {
-        let range = range.to_ascii_lowercase();
-        let mut parts = range.split(';').map(str::trim);
-        let named = parts.next()?;
-        let mut closeness = match named.strip_suffix('*') {
-            None if named == media_type => 2,
-            Some("*/") => 0,
-            Some(kind) if kind.ends_with('/') && media_type.starts_with(kind) => 1,
-            _ => return None,
-        };
-        let mut weight = 1.0;
-        for (name, value) in parts.filter_map(|part| part.split_once('=')) {
-            match (name, value.trim_matches('"')) {
-                ("q", value) => weight = value.parse().unwrap_or(0.0),
-                ("version", other) if other != version => return None,
-                ("version", _) => closeness += 1,
-                _ => {}
-            }
-        }
-        Some((weight, closeness))
-    };
-    let preferences = ranges.iter().filter_map(preference_of);
+    let preferences = ranges.iter().filter_map(|range| preference_in(range, media_type, version));
     preferences.max_by_key(|(_, closeness)| *closeness).unwrap_or((0.0, 0))
+}
+
+/// What one media range says about this type; `None` if it does not cover the type. The closeness grows from `*/*` over
+/// `text/*` to `text/plain`, and once more if the range names the version.
+fn preference_in(range: &str, media_type: &str, version: &str) -> Option<Preference> {
+    let range = range.to_ascii_lowercase();
+    let mut parts = range.split(';').map(str::trim);
+    let named = parts.next()?;
+    let mut closeness = match named.strip_suffix('*') {
+        None if named == media_type => 2,
+        Some("*/") => 0,
+        Some(kind) if kind.ends_with('/') && media_type.starts_with(kind) => 1,
+        _ => return None,
+    };
+    let mut weight = 1.0;
+    for (name, value) in parts.filter_map(|part| part.split_once('=')) {
+        match (name, value.trim_matches('"')) {
+            ("q", value) => weight = value.parse().unwrap_or(0.0),
+            ("version", other) if other != version => return None,
+            ("version", _) => closeness += 1,
+            _ => {}
+        }
+    }
+    Some((weight, closeness))
 }
 
 /// Converts OpenMetrics to the format of Prometheus. The latter describes a counter under the full name of its samples,

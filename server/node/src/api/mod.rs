@@ -155,7 +155,7 @@ impl App {
         let ApiParts { node, peer_auth, membership, gauge, feed, stopping, page } = parts;
         let authorities =
             settings.tls.as_ref().map_or_else(Authorities::none, |tls| tls.authorities().clone());
-        let tls_url = membership.addresses().url_of(settings.id).filter(|_| settings.tls.is_some());
+        let tls_url = if settings.tls.is_some() { membership.addresses().url_of(settings.id) } else { None };
         let http = connections(authorities.clone());
         let coordinator = Coordinator::new(settings, membership.clone(), node.clone());
         App(Arc::new(AppState {

@@ -41,15 +41,15 @@ impl ConnectionLimits {
         let allowed = os::raise_open_files_limit(needed as u64);
         let allowed = allowed.map_or(needed, |allowed| allowed.min(needed as u64) as usize);
         let limits = ConnectionLimits::within(allowed, connections_max);
-        let mend = format!("raise the limit to {needed} (ulimit -n, or LimitNOFILE for systemd)");
+        let advice = format!("raise the limit to {needed} (ulimit -n, or LimitNOFILE for systemd)");
         ensure!(
             limits.served >= connections_max.min(CONNECTIONS_MIN),
-            "this process may open only {allowed} files, which is too few for a node: {mend}"
+            "this process may open only {allowed} files, which is too few for a node: {advice}"
         );
         if limits.served < connections_max {
             tracing::warn!(
                 "this process may open only {allowed} files, so --max-connections is {} instead of \
-                 {connections_max}: {mend}",
+                 {connections_max}: {advice}",
                 limits.served
             );
         }
@@ -57,6 +57,8 @@ impl ConnectionLimits {
         Ok(limits)
     }
 
+    /// Divides the files that the node does not need itself. Up to a quarter are for connections without a slot, of which
+    /// a ninth may linger. The rest is for served and for outgoing connections.
     fn within(files: usize, connections_max: usize) -> ConnectionLimits {
         let spare = files.saturating_sub(OWN_FILES).max(1);
         let waiting = (spare / 4).clamp(1, WAITING_MAX);

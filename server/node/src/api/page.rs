@@ -69,11 +69,15 @@ fn file_of(page: PageFiles, request: &Request) -> Response {
         let problem = Problem::new(StatusCode::METHOD_NOT_ALLOWED, "method_not_allowed", detail);
         return ([(header::ALLOW, "GET, HEAD")], problem).into_response();
     }
-    let mut accepted = ENCODINGS.into_iter().filter(|(name, _)| accepts(request.headers(), name));
-    let compressed =
-        accepted.find_map(|(name, ending)| Some((page(&format!("{path}.{ending}"))?, Some(name))));
-    match compressed.or_else(|| Some((page(path)?, None))) {
-        Some((file, encoding)) => respond(request.headers(), path, file, encoding),
+    for (encoding, ending) in ENCODINGS {
+        if accepts(request.headers(), encoding)
+            && let Some(compressed) = page(&format!("{path}.{ending}"))
+        {
+            return respond(request.headers(), path, compressed, Some(encoding));
+        }
+    }
+    match page(path) {
+        Some(file) => respond(request.headers(), path, file, None),
         None if path == "index.html" => Html(WITHOUT_PAGE).into_response(),
         None => Problem::new(StatusCode::NOT_FOUND, "not_found", "there is nothing under this path")
             .into_response(),
@@ -110,25 +114,33 @@ fn respond(asked: &HeaderMap, path: &str, file: PageFile, encoding: Option<&'sta
 /// Whether the name contains a hash of the content, so that changed content has a new name. `index.html` has no hash.
 /// Nor have the files that browsers request under fixed names: the icons, the manifest and the service worker.
 fn is_named_by_content(path: &str) -> bool {
+    path.split(['-', '_', '.']).any(is_hash)
+}
+
+fn is_hash(part: &str) -> bool {
     // Trunk drops the leading zeros of its 16 digits. Fewer than 12 remain in one hash of a million, which is then only
     // cached less well. A shorter part could be a word or a date.
-    let is_hash =
-        |part: &str| (12..=16).contains(&part.len()) && part.bytes().all(|byte| byte.is_ascii_hexdigit());
-    path.split(['-', '_', '.']).any(is_hash)
+    (12..=16).contains(&part.len()) && part.bytes().all(|byte| byte.is_ascii_hexdigit())
 }
 
 /// Whether `Accept-Encoding` names this encoding, or else `*`, with a weight other than 0 (RFC 9110, 12.5.3).
 fn accepts(headers: &HeaderMap, encoding: &str) -> bool {
-    let is_zero =
-        |weight: &str| weight.split_once('=').is_some_and(|(_, value)| value.trim().parse() == Ok(0.0));
-    let verdict_on = |wanted: &str| {
-        let lines = headers.get_all(header::ACCEPT_ENCODING).iter().filter_map(|line| line.to_str().ok());
-        lines.flat_map(|line| line.split(',')).find_map(|item| {
-            let (name, weight) = item.split_once(';').unwrap_or((item, ""));
-            name.trim().eq_ignore_ascii_case(wanted).then(|| !is_zero(weight))
-        })
-    };
-    verdict_on(encoding).or_else(|| verdict_on("*")).unwrap_or(false)
+    let weight = weight_of(headers, encoding).or_else(|| weight_of(headers, "*"));
+    weight.is_some_and(|weight| weight != 0.0)
+}
+
+/// The weight of an item of `Accept-Encoding`, such as 0.5 in `gzip;q=0.5`; `None` if there is no such item. A weight
+/// that is missing or malformed is 1.
+fn weight_of(headers: &HeaderMap, wanted: &str) -> Option<f64> {
+    let lines = headers.get_all(header::ACCEPT_ENCODING).iter().filter_map(|line| line.to_str().ok());
+    for item in lines.flat_map(|line| line.split(',')) {
+        let (name, parameter) = item.split_once(';').unwrap_or((item, ""));
+        if name.trim().eq_ignore_ascii_case(wanted) {
+            let weight = parameter.split_once('=').and_then(|(_, value)| value.trim().parse().ok());
+            return Some(weight.unwrap_or(1.0));
+        }
+    }
+    None
 }
 
 fn content_type(path: &str) -> String {

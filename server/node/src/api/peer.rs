@@ -42,9 +42,10 @@ pub(super) fn router() -> Router<App> {
 async fn hello(State(app): State<App>, request: Request) -> Result<Response, Problem> {
     let (head, body) = request.into_parts();
     let body = read_body_within(body, SHORT_BYTES_MAX, SHORT_BODY_TIMEOUT).await?;
-    let identity = head.headers.get(IDENTITY_HEADER).and_then(|it| it.to_str().ok());
-    let own = app.peer_auth.identity().get().map(|own| [(IDENTITY_HEADER, own.as_str())]);
-    Ok((own, respond(&app, app.peer_auth.receive_hello(&body, identity).await)?).into_response())
+    let identity = head.headers.get(IDENTITY_HEADER).and_then(|value| value.to_str().ok());
+    let own_header = app.peer_auth.identity().get().map(|own| [(IDENTITY_HEADER, own.as_str())]);
+    let received = app.peer_auth.receive_hello(&body, identity).await;
+    Ok((own_header, respond(&app, received)?).into_response())
 }
 
 /// Receives one frame, or one message as JSON with its signature in the header `Raft-Seal`.

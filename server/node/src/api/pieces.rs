@@ -26,21 +26,33 @@ impl Turns {
         Turns(Arc::new(Semaphore::new(TURNS_AT_ONCE)))
     }
 
-    /// A body of these pieces. It waits for its turn at the start and after each long piece.
+    /// A body of these pieces, which does not keep the thread from other work. It waits for its turn at the start and
+    /// after each long piece. After many short pieces it only yields.
     pub(super) fn body_of(&self, pieces: impl Stream<Item = Bytes> + Send + 'static) -> Body {
-        let start = (Box::pin(pieces), Arc::clone(&self.0), PIECE_BYTES, 0);
-        Body::from_stream(stream::unfold(start, |(mut pieces, turns, last_bytes, mut in_a_row)| async move {
-            let is_long = last_bytes > PIECE_BYTES / 2;
-            if is_long || in_a_row > PIECE_BYTES {
-                // Short events need no turn: watchers would fall behind a busy node.
-                let turns = is_long.then(|| Arc::clone(&turns));
+        struct Sending<S> {
+            pieces: S,
+            turns: Arc<Semaphore>,
+            needs_turn: bool,
+            bytes_since_yield: usize,
+        }
+        let start = Sending {
+            pieces: Box::pin(pieces),
+            turns: Arc::clone(&self.0),
+            needs_turn: true,
+            bytes_since_yield: 0,
+        };
+        Body::from_stream(stream::unfold(start, |mut sending| async move {
+            if sending.needs_turn || sending.bytes_since_yield > PIECE_BYTES {
+                let turns = sending.needs_turn.then(|| Arc::clone(&sending.turns));
                 // This needs its own task: hyper polls a body twice in a row, which would end the yield at once.
                 let _ = tokio::spawn(give_way(turns)).await;
-                in_a_row = 0;
+                sending.bytes_since_yield = 0;
             }
-            let piece = pieces.next().await?;
-            let bytes = piece.len();
-            Some((Ok::<_, Infallible>(piece), (pieces, turns, bytes, in_a_row + bytes)))
+            let piece = sending.pieces.next().await?;
+            // Short events need no turn: watchers would fall behind a busy node.
+            sending.needs_turn = piece.len() > PIECE_BYTES / 2;
+            sending.bytes_since_yield += piece.len();
+            Some((Ok::<_, Infallible>(piece), sending))
         }))
     }
 }
@@ -64,11 +76,14 @@ pub(super) struct ValueRest {
 /// Appends a piece of a value's field in a JSON object: the first piece, or the one at `rest`. The field is `value` if
 /// the value is UTF-8, else `value_base64`. Returns `None` when the field is complete.
 pub(super) fn push_value(out: &mut Vec<u8>, value: &[u8], rest: Option<ValueRest>) -> Option<ValueRest> {
-    let ValueRest { offset, is_text } = rest.unwrap_or_else(|| {
-        let is_text = str::from_utf8(value).is_ok();
-        out.extend_from_slice(if is_text { br#","value":""# } else { br#","value_base64":""# });
-        ValueRest { offset: 0, is_text }
-    });
+    let ValueRest { offset, is_text } = match rest {
+        Some(rest) => rest,
+        None => {
+            let is_text = str::from_utf8(value).is_ok();
+            out.extend_from_slice(if is_text { br#","value":""# } else { br#","value_base64":""# });
+            ValueRest { offset: 0, is_text }
+        }
+    };
     let piece = &value[offset..value.len().min(offset + PIECE_BYTES)];
     let taken = if is_text {
         // A character that the piece would cut belongs to the next one.

@@ -77,8 +77,8 @@ impl Problem {
     }
 
     /// Creates a problem for a request that names a node without an address.
-    pub(super) fn unknown_node(id: NodeId, mend: &str) -> Problem {
-        let detail = format!("no node {id} is known here, it has no address: {mend}");
+    pub(super) fn unknown_node(id: NodeId, advice: &str) -> Problem {
+        let detail = format!("no node {id} is known here, it has no address: {advice}");
         Problem::new(StatusCode::BAD_REQUEST, "unknown_node", detail)
     }
 
@@ -108,15 +108,15 @@ impl Problem {
 
     /// Converts the failure of a change of the members, with `path` as for [`of`](Self::of).
     pub(super) fn of_change(error: ChangeError, app: &App, path: &str) -> Problem {
-        let try_again =
-            |why: &str| Problem::new(StatusCode::CONFLICT, "change_under_way", why).retry_after_ms(500);
         match error {
             ChangeError::Node(failure) => Problem::of(failure, app, path),
-            ChangeError::BookNotCommitted(failure) => try_again(&Problem::of(failure, app, path).0.detail),
+            ChangeError::BookNotCommitted(failure) => {
+                Problem::change_under_way(&Problem::of(failure, app, path).0.detail)
+            }
             ChangeError::Refused(why) => Problem::new(StatusCode::CONFLICT, "bad_change", why),
-            ChangeError::UnknownNode { id, mend } => Problem::unknown_node(id, mend),
+            ChangeError::UnknownNode { id, advice } => Problem::unknown_node(id, advice),
             ChangeError::Unreachable(why) => Problem::new(StatusCode::CONFLICT, "node_unreachable", why),
-            ChangeError::TryAgain(why) => try_again(why),
+            ChangeError::TryAgain(why) => Problem::change_under_way(why),
             ChangeError::Partial { done, cause } => Problem::of_change(*cause, app, path).after(&done),
         }
     }
@@ -216,7 +216,7 @@ impl Problem {
                     Missing::Majority => "no majority of the cluster answered in time",
                     Missing::Leader => "no other leader came up in time",
                     Missing::Snapshot => "the snapshot was not taken in time",
-                    Missing::Moment => "this node is too busy to answer",
+                    Missing::Actor => "this node is too busy to answer",
                 };
                 let problem = Problem::new(StatusCode::GATEWAY_TIMEOUT, "timeout", detail);
                 if maybe_done { problem.unknown() } else { problem.retry_after_ms(500) }
@@ -288,6 +288,10 @@ impl Problem {
         }
     }
 
+    fn change_under_way(detail: &str) -> Problem {
+        Problem::new(StatusCode::CONFLICT, "change_under_way", detail).retry_after_ms(500)
+    }
+
     fn no_leader(detail: impl Into<String>) -> Problem {
         Problem::new(StatusCode::SERVICE_UNAVAILABLE, "no_leader", detail).retry_after_ms(300)
     }
@@ -297,7 +301,7 @@ impl Problem {
         let (term, leader) = app.node.leadership();
         self.0.node = Some(app.id());
         // Term 0 means that this node does not take part in the cluster yet.
-        self.0.term = Some(term).filter(|term| *term > Term::ZERO);
+        self.0.term = (term > Term::ZERO).then_some(term);
         self.0.leader = self.0.leader.or(leader);
         self.0.leader_url = self.0.leader.and_then(|leader| app.url_of(leader));
         self
@@ -315,14 +319,15 @@ pub(super) fn completed(app: &App, mut response: Response) -> Response {
 impl IntoResponse for Problem {
     fn into_response(self) -> Response {
         let Problem(parts) = &self;
-        let (location, retry_after_ms) = (parts.location.clone(), parts.retry_after_ms);
         let mut response = (parts.status, Json(parts)).into_response();
         let headers = response.headers_mut();
         headers.insert(header::CONTENT_TYPE, HeaderValue::from_static("application/problem+json"));
-        if let Some(location) = location.and_then(|location| HeaderValue::try_from(location).ok()) {
+        if let Some(location) = &parts.location
+            && let Ok(location) = HeaderValue::try_from(location)
+        {
             headers.insert(header::LOCATION, location);
         }
-        if let Some(milliseconds) = retry_after_ms {
+        if let Some(milliseconds) = parts.retry_after_ms {
             headers.insert(header::RETRY_AFTER, HeaderValue::from(milliseconds.div_ceil(1000)));
         }
         // The node is ending: the next request on this connection would fail.

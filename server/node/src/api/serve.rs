@@ -10,11 +10,11 @@ use hyper::body::{Body, Incoming};
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper_util::rt::TokioIo;
-use hyper_util::server::graceful::GracefulShutdown;
+use hyper_util::server::graceful::{GracefulShutdown, Watcher};
 use tokio::sync::watch;
 
 use super::App;
-use super::connection_slots::Slots;
+use super::connection_slots::{Admission, Slots};
 use super::fast_path::Front;
 use super::idle_timeout::{HeadersTimer, IDLE_TIMEOUT, SharedReadState};
 use super::lingering_close::LingeringClose;
@@ -94,31 +94,46 @@ async fn accept(
         };
         // The next connection stays with the system until this one is counted.
         let admission = slots.admit().await;
-        let (slots, lingering_close) = (slots.clone(), lingering_close.clone());
-        let (front, watcher) = (front.clone(), graceful.watcher());
-        tokio::spawn(async move {
-            let Some((slot, stream)) = slots.take(admission, stream).await else { return };
-            let timer = HeadersTimer { reads: SharedReadState::default(), slots: slots.clients };
-            let reads = timer.reads.clone();
-            let (stream, returned_stream) = WriteTimeout::new(stream, WRITE_TIMEOUT, reads.clone());
-            let service = service_fn(|request: Request<Incoming>| {
-                reads.request(!request.body().is_end_stream());
-                let answer = front.clone().serve(request);
-                async { Ok::<_, Infallible>(slot.close_if_done(answer.await?)) }
-            });
-            let mut builder = http1::Builder::new();
-            builder.timer(timer).header_read_timeout(IDLE_TIMEOUT).max_buf_size(HEADER_BYTES_MAX);
-            // An error means that the client went away or sent no HTTP: there is nobody to tell.
-            let _ = watcher.watch(builder.serve_connection(TokioIo::new(stream), service)).await;
-            drop(slot);
-            if let Ok(stream) = returned_stream.await {
-                lingering_close.close(stream).await;
-            }
-        });
+        tokio::spawn(serve_connection(
+            stream,
+            admission,
+            slots.clone(),
+            front.clone(),
+            graceful.watcher(),
+            lingering_close.clone(),
+        ));
     }
     // New clients are refused at once instead of waiting in vain.
     drop(listener);
     let _ = tokio::time::timeout(SHUTDOWN_TIMEOUT, graceful.shutdown()).await;
+}
+
+/// Takes a slot for a new connection, serves its requests, and closes it.
+async fn serve_connection(
+    stream: Socket,
+    admission: Admission,
+    slots: Slots,
+    front: Front,
+    watcher: Watcher,
+    lingering_close: LingeringClose,
+) {
+    let Some((slot, stream)) = slots.take(admission, stream).await else { return };
+    let timer = HeadersTimer { reads: SharedReadState::default(), slots: slots.clients };
+    let reads = timer.reads.clone();
+    let (stream, returned_stream) = WriteTimeout::new(stream, WRITE_TIMEOUT, reads.clone());
+    let service = service_fn(|request: Request<Incoming>| {
+        reads.request(!request.body().is_end_stream());
+        let answer = front.clone().serve(request);
+        async { Ok::<_, Infallible>(slot.close_if_done(answer.await?)) }
+    });
+    let mut builder = http1::Builder::new();
+    builder.timer(timer).header_read_timeout(IDLE_TIMEOUT).max_buf_size(HEADER_BYTES_MAX);
+    // An error means that the client went away or sent no HTTP: there is nobody to tell.
+    let _ = watcher.watch(builder.serve_connection(TokioIo::new(stream), service)).await;
+    drop(slot);
+    if let Ok(stream) = returned_stream.await {
+        lingering_close.close(stream).await;
+    }
 }
 
 /// Accepts a connection that breaks when its client's machine is gone.

@@ -24,7 +24,9 @@ impl Event {
     pub(super) fn of(fields: &[(&str, &str)]) -> Event {
         let mut text = String::new();
         for (name, value) in fields {
-            text.extend(value.split('\n').flat_map(|line| [name, ": ", line, "\n"]));
+            for line in value.split('\n') {
+                text.extend([name, ": ", line, "\n"]);
+            }
         }
         text.push('\n');
         Event::of_pieces(std::iter::once(text.into()))

@@ -58,16 +58,8 @@ struct StatusOptions {
 pub(super) async fn status(State(app): State<App>, uri: Uri) -> Result<Response, Problem> {
     let options: StatusOptions = options_of(&uri)?;
     let status = current_status(&app, &uri).await?;
-    let (book, members) = (app.addresses().book(), status.members());
-    // The book and the data directory keep the addresses of removed nodes. Only those in `--peers` can be taken out.
-    let is_removed = |id: NodeId| {
-        let takes_part =
-            members.is_empty() || members.contains(&id) || id == app.id() || Some(id) == status.leader;
-        !takes_part && book.nodes.get(&id).map_or(!app.has_peers_flag, |address| !address.joining)
-    };
-    let peers =
-        app.peers().filter(|(id, _)| !is_removed(*id)).map(|(id, url)| PeerView { id, url }).collect();
-    let others = members.iter().copied().filter(|id| *id != app.id()).collect();
+    let peers = current_peers(&app, &status);
+    let others = status.members().into_iter().filter(|id| *id != app.id()).collect();
     let links = if options.links { Some(app.link_probes.run(&app.peer_auth, others).await) } else { None };
     let expiry = app.tls.as_ref().map(NodeTls::expiry);
     let view = StatusView {
@@ -89,6 +81,26 @@ pub(super) async fn status(State(app): State<App>, uri: Uri) -> Result<Response,
     Ok(Json(view).into_response())
 }
 
+/// All known nodes but the removed ones, whose addresses stay in the book and in the data directory.
+fn current_peers(app: &App, status: &ActorStatus) -> Vec<PeerView> {
+    let book = app.addresses().book();
+    let members = status.members();
+    let mut peers = Vec::new();
+    for (id, url) in app.peers() {
+        let takes_part =
+            members.is_empty() || members.contains(&id) || id == app.id() || Some(id) == status.leader;
+        let is_expected = match book.nodes.get(&id) {
+            Some(address) => address.joining,
+            // The operator can take a removed node out of `--peers`.
+            None => app.has_peers_flag,
+        };
+        if takes_part || is_expected {
+            peers.push(PeerView { id, url });
+        }
+    }
+    peers
+}
+
 /// Returns the node's status, also while the node still reads its data directory.
 async fn current_status(app: &App, uri: &Uri) -> Result<ActorStatus, Problem> {
     match app.node.status().await {
@@ -100,7 +112,8 @@ async fn current_status(app: &App, uri: &Uri) -> Result<ActorStatus, Problem> {
 
 /// An expired authority does not count here: clients may have a newer certificate of it.
 fn expired_certificate(app: &App) -> Option<String> {
-    app.tls.as_ref().map(NodeTls::expiry).filter(|it| it.is_certificate_expired())?.expired()
+    let expiry = app.tls.as_ref()?.expiry();
+    if expiry.is_certificate_expired() { expiry.expired() } else { None }
 }
 
 /// Describes what this node does before it is ready, in the words of the command line.
@@ -130,29 +143,51 @@ struct ReadyOptions {
 pub(super) async fn readyz(State(app): State<App>, uri: Uri) -> Result<Response, Problem> {
     let options: ReadyOptions = options_of(&uri)?;
     let status = current_status(&app, &uri).await?;
-    let loading = status.loading.map(describe_progress);
     let code = if status.ready { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
-    if options.verbose.is_none() {
-        let text = match status.contradiction.or(status.conflict).or(expired_certificate(&app)).or(loading) {
-            _ if status.ready => "ok\n".to_owned(),
-            Some(reason) => format!("not ready: {reason}\n"),
-            None => "not ready\n".to_owned(),
-        };
-        return Ok((code, text).into_response());
+    let text = if options.verbose.is_some() {
+        readiness_checklist(&app, status)
+    } else {
+        readiness_summary(&app, status)
+    };
+    Ok((code, text).into_response())
+}
+
+fn readiness_summary(app: &App, status: ActorStatus) -> String {
+    if status.ready {
+        return "ok\n".to_owned();
     }
-    let line = |good: bool, name: &str| format!("[{}] {name}\n", if good { '+' } else { '-' });
+    let loading = status.loading.map(describe_progress);
+    match status.contradiction.or(status.conflict).or(expired_certificate(app)).or(loading) {
+        Some(reason) => format!("not ready: {reason}\n"),
+        None => "not ready\n".to_owned(),
+    }
+}
+
+fn readiness_checklist(app: &App, status: ActorStatus) -> String {
+    let loading = status.loading.map(describe_progress);
     let how_far = loading.map_or_else(String::new, |loading| format!(" ({loading})"));
     let why = status.contradiction.as_ref().map_or_else(String::new, |why| format!(" ({why})"));
-    let text = [
-        line(status.caught_up, &format!("what was committed before the start is applied{how_far}")),
-        line(status.leader.is_some(), "a leader is known"),
-        line(!status.forgetful, "the disk was never lost, or the cluster has admitted the node again"),
-        expired_certificate(&app).map_or_else(String::new, |what| line(false, &what)),
-        line(!status.disk_full, "there is room on the disk"),
-        line(status.contradiction.is_none(), &format!("no leader has contradicted committed entries{why}")),
-        status.conflict.map_or_else(String::new, |conflict| line(false, &conflict)),
-    ];
-    Ok((code, text.concat()).into_response())
+    let mut text =
+        check_line(status.caught_up, &format!("what was committed before the start is applied{how_far}"));
+    text += &check_line(status.leader.is_some(), "a leader is known");
+    text +=
+        &check_line(!status.forgetful, "the disk was never lost, or the cluster has admitted the node again");
+    if let Some(expired) = expired_certificate(app) {
+        text += &check_line(false, &expired);
+    }
+    text += &check_line(!status.disk_full, "there is room on the disk");
+    text += &check_line(
+        status.contradiction.is_none(),
+        &format!("no leader has contradicted committed entries{why}"),
+    );
+    if let Some(conflict) = status.conflict {
+        text += &check_line(false, &conflict);
+    }
+    text
+}
+
+fn check_line(is_good: bool, name: &str) -> String {
+    format!("[{}] {name}\n", if is_good { '+' } else { '-' })
 }
 
 /// `GET /version`.

@@ -42,30 +42,32 @@ pub(super) async fn watch(State(app): State<App>, uri: Uri, headers: HeaderMap) 
     let from = last_seen.map(|index| index.saturating_add(1)).or(from);
     let permit = app.watchers.clone().try_acquire_owned().map_err(|_| sse::too_many_streams("watchers"))?;
     let watch = |from| app.node.watch(prefix.clone(), from).map_err(|failure| app.problem(failure, &uri));
-    let (watcher, first) = match (watch(from)?, last_seen) {
-        // An `EventSource` gives up at any status but 200, and does not show that status to the page. So the
-        // stream itself says that changes are missing, and continues with new ones.
-        (Err(Compacted { oldest }), _) if last_seen.is_some() || sse::accepts_only_events(&headers) => {
-            let watcher = watch(None)?;
-            let first = watcher.as_ref().ok().map(|now| lagged(from.unwrap_or(1), oldest, now.position()));
+    let (watcher, first) = match watch(from)? {
+        Ok(watcher) => {
+            let now = watcher.position();
+            // If the last id is not an index, it is unknown which changes the client has missed.
+            let has_unknown_id = last_id.is_some() && last_seen.is_none();
+            let first = if has_unknown_id { lagged(1, now, now) } else { position_of(&watcher) };
             (watcher, first)
         }
-        // The last id is not an index, so it is unknown which changes the client has missed.
-        (Ok(watcher), None) if last_id.is_some() => {
-            let now = watcher.position();
-            (Ok(watcher), Some(lagged(1, now, now)))
+        // An `EventSource` gives up at any status but 200, and does not show that status to the page. So the
+        // stream itself says that changes are missing, and continues with new ones.
+        Err(Compacted { oldest }) if last_seen.is_some() || sse::accepts_only_events(&headers) => {
+            let watcher = watch(None)?.map_err(gone)?;
+            let first = lagged(from.unwrap_or(1), oldest, watcher.position());
+            (watcher, first)
         }
-        (watcher, _) => (watcher, None),
+        Err(compacted) => return Err(gone(compacted)),
     };
-    let watcher = watcher.map_err(|compacted| {
-        let detail =
-            format!("{compacted}: list the keys, then watch from the index after that answer's Raft-Index");
-        Problem::new(StatusCode::GONE, "compacted", detail)
-    })?;
-    let first = first.unwrap_or_else(|| position_of(&watcher));
     let events =
         stream::once(async { first }).chain(events(app.clone(), watcher, permit, sse::POSITION_INTERVAL));
     Ok(sse::response_of(events.take_until(Box::pin(app.stopped())), &app.turns))
+}
+
+fn gone(compacted: Compacted) -> Problem {
+    let detail =
+        format!("{compacted}: list the keys, then watch from the index after that answer's Raft-Index");
+    Problem::new(StatusCode::GONE, "compacted", detail)
 }
 
 /// Sends the changes in parts. Each part is read after the previous one is sent, so that a slow client keeps
@@ -76,13 +78,14 @@ fn events(
     permit: OwnedSemaphorePermit,
     quiet_span: Duration,
 ) -> impl Stream<Item = Event> {
+    // The state becomes `None` with the last part, which ends the stream.
     let parts = stream::unfold(Some((app, watcher, permit)), move |following| async move {
         let (app, mut watcher, permit) = following?;
         let part = match timeout(quiet_span, watcher.next()).await {
-            Ok(Ok(changes)) => {
-                let event_of = |change| Event::of_pieces(app.change_events.pieces_of(change));
-                changes.into_iter().map(event_of).collect()
-            }
+            Ok(Ok(changes)) => changes
+                .into_iter()
+                .map(|change| Event::of_pieces(app.change_events.pieces_of(change)))
+                .collect(),
             // Silence would look as if nothing had changed. The client can continue at another node.
             Err(_) if watcher.stalled_for() > app.election_timeout_max * STALLED_TIMEOUTS_MAX => {
                 return Some((vec![position_of(&watcher)], None));

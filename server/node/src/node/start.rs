@@ -131,10 +131,11 @@ impl StartingNode {
                 return Ok(());
             }
         };
-        let presence = is_real
-            .then(|| Presence::of(&settings.data))
-            .transpose()
-            .context("the data directory is gone")?;
+        let presence = if is_real {
+            Some(Presence::of(&settings.data).context("the data directory is gone")?)
+        } else {
+            None
+        };
         let removed = removed(presence, &settings.data);
         tokio::pin!(removed);
         let Loaded { storage, recovered, store } = loaded;
@@ -142,9 +143,12 @@ impl StartingNode {
             let inbox = inbox.clone();
             move |id| inbox.put(ActorInput::WriteDone(id))
         };
-        let (drafter, peer_acks) = (storage.drafter(), PeerAcks::of(storage.peer_acks()));
+        let drafter = storage.drafter();
+        let peer_acks = PeerAcks::of(storage.peer_acks());
         let (disk, disk_thread) =
             DiskHandle::start(storage, gauge, done).context("no thread for the disk")?;
+
+        // The addresses and the branch are settled before this node answers any hello.
         addresses.adopt(store.addresses());
         addresses.adopt_from_log(&recovered.persistent.entries);
         if !recovered.fresh && saved_addresses == KnownAddresses::default() {
@@ -211,14 +215,20 @@ impl StartingNode {
     }
 }
 
-/// A node without data is no copy, so no list gives it a branch. If it joins, it may have ended before it saved one.
+/// Undoes the branch that `--peers` may have given a node without data, which cannot be a copy. A node that joins asks
+/// its cluster again if it ended before it had saved the branch.
 async fn find_branch_of_empty_node(
     settings: &NodeSettings,
     saved: &KnownAddresses,
     addresses: &Addresses,
 ) -> Result<()> {
     let must_ask = !settings.join_urls.is_empty() && *saved == KnownAddresses::default();
-    addresses.set_branch(if must_ask { cluster_to_join(settings).await?.1 } else { saved.branch.clone() });
+    if must_ask {
+        let (_, branch) = cluster_to_join(settings).await?;
+        addresses.set_branch(branch);
+    } else {
+        addresses.set_branch(saved.branch.clone());
+    }
     Ok(())
 }
 
@@ -227,7 +237,7 @@ async fn save_addresses(addresses: Addresses, mut saved: KnownAddresses, disk: D
     let mut changes = addresses.subscribe();
     loop {
         let known = changes.borrow_and_update().clone();
-        if (&known.branch, &known.before_branch) != (&saved.branch, &saved.before_branch) {
+        if known.branch != saved.branch || known.before_branch != saved.before_branch {
             disk.save_branch(known.clone());
         } else if known != saved {
             disk.save_addresses(known.clone());

@@ -102,7 +102,8 @@ impl Actor {
         if self.committed.restoring.is_some() {
             return;
         }
-        let (began, mut changed) = (Instant::now(), false);
+        let began = Instant::now();
+        let mut changed = false;
         while self.pause.is_zero()
             && let Some(entry) = self.committed.entries.pop_front()
         {
@@ -147,9 +148,9 @@ impl Actor {
         if let Some(waiter) = writer.and_then(|(_, proposal)| self.waiting.writes.remove(&proposal)) {
             waiter.tell(Ok(CompletedWrite { entry: entry.id(), outcome: applied.outcome }));
         }
-        let changed = applied.change.is_some();
-        applied.change.into_iter().for_each(|change| self.changes.push(change));
-        changed
+        let Some(change) = applied.change else { return false };
+        self.changes.push(change);
+        true
     }
 
     /// Starts to replace the store with the state of a snapshot, which covers all waiting entries.
@@ -164,8 +165,8 @@ impl Actor {
         let inbox = self.inbox.clone();
         platform::spawn_blocking(move || match Store::restore(&snapshot.data) {
             Ok(store) => {
-                let (store, bytes) = (Box::new(store), snapshot.data.len() as u64);
-                inbox.put(ActorInput::Restored { index, store, bytes });
+                let bytes = snapshot.data.len() as u64;
+                inbox.put(ActorInput::Restored { index, store: Box::new(store), bytes });
             }
             // The data is neither damaged nor forged: its checksum was right when it was read from disk, and its sender
             // was authenticated.

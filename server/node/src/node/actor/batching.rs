@@ -37,9 +37,10 @@ impl Actor {
     /// Lets clients that are ready add their requests to the group, as long as more of them come. Messages from peers
     /// and the disk that arrive meanwhile are handled at once.
     pub(super) async fn gather(&mut self) {
-        let (began, mut known) = (Instant::now(), 0);
-        while self.gathered.count() > known && began.elapsed() < BATCH_DELAY_MAX {
-            known = self.gathered.count();
+        let began = Instant::now();
+        let mut last_count = 0;
+        while self.gathered.count() > last_count && began.elapsed() < BATCH_DELAY_MAX {
+            last_count = self.gathered.count();
             self.handle_output();
             yield_now().await;
             self.handle_ready_inputs();
@@ -48,9 +49,12 @@ impl Actor {
 
     /// Passes the gathered requests to the core.
     pub(super) fn flush_batches(&mut self) {
-        let (proposals, readers) = (self.take_admitted(), std::mem::take(&mut self.gathered.readers));
+        let proposals = self.take_admitted();
+        let readers = std::mem::take(&mut self.gathered.readers);
         if let Some(refusal) = self.refusal_while_leaving() {
-            proposals.iter().for_each(|proposal| self.decline(proposal.id, Rejection::Refused(refusal)));
+            for proposal in &proposals {
+                self.decline(proposal.id, Rejection::Refused(refusal));
+            }
         } else if !proposals.is_empty() {
             self.step(Input::Propose(proposals));
         }
@@ -92,7 +96,8 @@ impl Actor {
     /// The cluster time that commands are stamped with. When this node begins to lead, the clock continues from the
     /// time that the state machine has reached.
     fn cluster_time_ms(&mut self) -> u64 {
-        let (term, now) = (self.node.current_term(), self.epoch.elapsed());
+        let term = self.node.current_term();
+        let now = self.epoch.elapsed();
         let reached_ms = self.store.time_ms();
         match self.cluster_clock {
             // The clock may be behind the state machine, if commands of earlier leaders were applied after it began.
@@ -113,7 +118,7 @@ impl Actor {
         answer: Responder<Result<CompletedRead, Rejection>>,
     ) {
         match consistency {
-            Consistency::Stale => answer.tell(Ok(self.look(&query))),
+            Consistency::Stale => answer.tell(Ok(self.query_store(&query))),
             Consistency::Lease if self.node.config().lease_reads.is_none() => {
                 answer.tell(Err(Rejection::NoLease));
             }
@@ -122,12 +127,12 @@ impl Actor {
     }
 
     /// Answers a query from the store as it is now.
-    pub(super) fn look(&self, query: &Query) -> CompletedRead {
+    pub(super) fn query_store(&self, query: &Query) -> CompletedRead {
         let found = match query {
             Query::Key(key) => ReadResult::Key(self.store.get(key)),
             Query::Prefix { prefix, after, limit, memory } => {
-                let list = |size_max| self.store.list_within(prefix, after.as_deref(), *limit, size_max);
-                let (page, reservation) = memory.fill(list);
+                let (page, reservation) = memory
+                    .fill(|size_max| self.store.list_within(prefix, after.as_deref(), *limit, size_max));
                 ReadResult::Page(page, reservation)
             }
             Query::Store => ReadResult::Store(Box::new(self.store.clone())),

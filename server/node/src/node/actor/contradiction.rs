@@ -52,29 +52,38 @@ impl Actor {
 
 /// Returns the index of an entry up to `committed` that the leader who sent `body` cannot have.
 fn contradicted_index(log: &Log, committed: Index, body: &Body) -> Option<Index> {
-    // Terms never decrease within a log. So an entry can also contradict one at another index.
-    let check = |theirs: EntryId| {
-        if theirs.index > committed {
-            return (theirs.term < log.term_at(committed)?).then_some(committed);
-        }
-        let differs = match log.term_at(theirs.index) {
-            Some(term) => theirs.term != term,
-            None => theirs.index < log.snapshot_id().index && theirs.term > log.snapshot_id().term,
-        };
-        differs.then_some(theirs.index)
-    };
     match body {
-        Body::AppendEntries(append) => check(append.prev_log).or_else(|| {
+        Body::AppendEntries(append) => {
+            if let Some(index) = contradicted_by_id(log, committed, append.prev_log) {
+                return Some(index);
+            }
             let mut entries = append.entries.iter().take_while(|entry| entry.index <= committed);
             entries.find_map(|theirs| match log.get(theirs.index) {
                 // Nodes that forgot their votes can give a term a second leader, so equal terms prove nothing.
                 Some(ours) => (ours != theirs).then_some(theirs.index),
-                None => check(theirs.id()),
+                None => contradicted_by_id(log, committed, theirs.id()),
             })
-        }),
-        Body::InstallSnapshot(install) => check(install.last_included),
+        }
+        Body::InstallSnapshot(install) => contradicted_by_id(log, committed, install.last_included),
         _ => None,
     }
+}
+
+/// Returns the index of an entry up to `committed` that a log with the entry `theirs` cannot have.
+///
+/// Terms never decrease within a log, so an entry can also contradict one at another index. If we have committed entry 5
+/// of term 3, a log whose entry 7 is of term 2 does not have it.
+fn contradicted_by_id(log: &Log, committed: Index, theirs: EntryId) -> Option<Index> {
+    if theirs.index > committed {
+        let committed_term = log.term_at(committed)?;
+        return (theirs.term < committed_term).then_some(committed);
+    }
+    let differs = match log.term_at(theirs.index) {
+        Some(term) => theirs.term != term,
+        // No entry in our snapshot has a later term than its last one.
+        None => theirs.index < log.snapshot_id().index && theirs.term > log.snapshot_id().term,
+    };
+    differs.then_some(theirs.index)
 }
 
 #[cfg(test)]

@@ -5,20 +5,23 @@
 //! no majority for that long steps down. A question is answered at once, because it waits neither for the disk nor
 //! behind entries: it has a connection of its own (`peers/priority_link.rs`).
 
-use mini_raft_protocol::{Input, Progress};
+use mini_raft_protocol::Input;
 
 use super::Actor;
 
 impl Actor {
     pub(super) fn ask_silent_followers(&mut self) {
-        let (now, interval) = (self.now(), self.node.config().heartbeat_interval);
+        let now = self.now();
+        let interval = self.node.config().heartbeat_interval;
         if now < self.asked_at + interval || self.is_withdrawn() {
             return;
         }
         let last = self.node.log().last().index;
-        let is_silent =
-            |progress: &Progress| progress.match_index < last && progress.heard_at + interval < now;
-        if self.node.progress().any(|(_, progress)| is_silent(progress)) {
+        let is_any_silent = self
+            .node
+            .progress()
+            .any(|(_, progress)| progress.match_index < last && progress.heard_at + interval < now);
+        if is_any_silent {
             self.asked_at = now;
             // Messages that are waiting in `out` go the usual way first, so that only the questions are left in it.
             self.handle_output();

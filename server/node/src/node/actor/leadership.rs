@@ -38,14 +38,17 @@ impl Leadership {
 
     /// Logs, counts and publishes a change of the role, the term or the leader.
     pub(super) fn publish(&mut self, role: RoleName, term: Term, leader: Option<NodeId>) {
-        let before @ (_, term_before, leader_before) =
-            std::mem::replace(&mut self.published, (role, term, leader));
-        if before == self.published {
+        if self.published == (role, term, leader) {
             return;
         }
-        self.elections +=
-            u64::from(matches!(role, RoleName::Candidate | RoleName::Leader) && term > term_before);
-        self.leader_changes += u64::from(leader.is_some() && leader != leader_before);
+        let (_, term_before, leader_before) = self.published;
+        self.published = (role, term, leader);
+        if matches!(role, RoleName::Candidate | RoleName::Leader) && term > term_before {
+            self.elections += 1;
+        }
+        if leader.is_some() && leader != leader_before {
+            self.leader_changes += 1;
+        }
         self.watch.publish(term, leader);
         let leader = leader.map(|leader| leader.to_string());
         tracing::info!(
@@ -83,19 +86,17 @@ impl LeaderContact {
 }
 
 impl Actor {
-    /// Notes when a leader's message arrives: the log may need the time later.
+    /// Notes when a leader's message arrives, for the warning about a lost leader, and how far that leader has committed.
     pub(super) fn note_leader_contact(&mut self, input: &Input) {
-        if let Input::Message(Message { from, body, .. }) = input
-            && matches!(body, Body::AppendEntries(_) | Body::InstallSnapshot(_))
-            && (self.leadership.heard.lost == Some(*from)
-                || self.node.leader().is_none_or(|leader| leader == *from))
-        {
+        let Input::Message(Message { from, body, .. }) = input else { return };
+        let announced = match body {
+            Body::AppendEntries(append) => append.leader_commit,
+            Body::InstallSnapshot(install) => install.last_included.index,
+            _ => return,
+        };
+        let is_lost_leader = self.leadership.heard.lost == Some(*from);
+        if is_lost_leader || self.node.leader().is_none_or(|leader| leader == *from) {
             self.leadership.heard.leader(self.now());
-            let announced = match body {
-                Body::AppendEntries(append) => append.leader_commit,
-                Body::InstallSnapshot(install) => install.last_included.index,
-                _ => Index::ZERO,
-            };
             self.leadership.heard.leader_commit = self.leadership.heard.leader_commit.max(announced);
         }
     }
@@ -104,7 +105,8 @@ impl Actor {
     /// or whose disk is full, may get no entries.
     pub(super) fn note_following(&mut self) {
         let applied = self.committed.applied();
-        let has_advanced = std::mem::replace(&mut self.leadership.heard.applied, applied) < applied;
+        let has_advanced = applied > self.leadership.heard.applied;
+        self.leadership.heard.applied = applied;
         if has_advanced || (applied >= self.leadership.heard.leader_commit && self.leader().is_some()) {
             self.changes.note_following();
         }

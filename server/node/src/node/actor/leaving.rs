@@ -11,12 +11,17 @@ use super::Actor;
 impl Actor {
     /// The refusal of writes while this node leads a cluster in which it has no vote.
     pub(super) fn refusal_while_leaving(&self) -> Option<Refusal> {
-        self.is_leaving().then(|| self.successor()).flatten().map(|to| Refusal::Transferring { to })
+        if !self.is_leaving() {
+            return None;
+        }
+        self.successor().map(|to| Refusal::Transferring { to })
     }
 
     /// Gives a message to the core, and hands leadership to its sender if it completes the removal of this leader.
     pub(super) fn step_and_hand_over(&mut self, message: Message) {
-        let (was_leaving, term, sender) = (self.is_leaving(), self.node.current_term(), message.from);
+        let was_leaving = self.is_leaving();
+        let term = self.node.current_term();
+        let sender = message.from;
         self.step(Input::Message(message));
         if was_leaving && self.node.role() != RoleName::Leader && self.node.current_term() == term {
             tracing::info!(to = %sender, "this node is no voter any more, and hands leadership over");

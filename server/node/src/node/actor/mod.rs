@@ -63,6 +63,9 @@ use crate::storage::{Contradiction, Drafter};
 use crate::store::{AddressBook, ClusterClock, Store};
 use crate::wire::BootId;
 
+/// Maximum time between two turns, so that the actor soon notices a disk that hangs.
+const IDLE_MAX: Duration = STALL_MAX.checked_div(4).expect("4 is not zero");
+
 pub(super) struct Actor {
     node: Node<Paper>,
     limits: Limits,
@@ -129,11 +132,11 @@ impl Actor {
         let mut alarm = pin!(sleep(Duration::ZERO));
         loop {
             let wait = Duration::from_micros(self.node.deadline().0.saturating_sub(self.now().0));
-            alarm.as_mut().reset(Instant::now() + wait.min(STALL_MAX / 4));
+            alarm.as_mut().reset(Instant::now() + wait.min(IDLE_MAX));
             tokio::select! {
                 biased;
                 arrival = self.arrivals.next() => match arrival {
-                    Some(arrival) => self.take(arrival),
+                    Some(arrival) => self.handle_input(arrival),
                     None => return,
                 },
                 () = yield_now(), if self.committed.has_more() => {}
@@ -156,7 +159,8 @@ impl Actor {
             self.recorder.publish();
             if self.may_stop() {
                 self.fail_pending_requests();
-                return self.disk.close();
+                self.disk.close();
+                return;
             }
             if !self.pause.is_zero() {
                 sleep(std::mem::take(&mut self.pause)).await;
@@ -184,11 +188,11 @@ impl Actor {
     fn handle_ready_inputs(&mut self) {
         for _ in 1..self.limits.turn_arrivals {
             let Some(arrival) = self.arrivals.ready() else { break };
-            self.take(arrival);
+            self.handle_input(arrival);
         }
     }
 
-    fn take(&mut self, arrival: ActorInput) {
+    fn handle_input(&mut self, arrival: ActorInput) {
         match arrival {
             ActorInput::Peer { message, frame, permit } => {
                 drop(permit);
@@ -313,8 +317,8 @@ impl Actor {
         for message in out.messages.drain(..) {
             let progress = self.node.progress().find(|(id, _)| *id == message.to);
             let matched = progress.map_or(Index::ZERO, |(_, progress)| progress.match_index);
-            let on_frame = |message: &Message, frame| self.recorder.sent(&self.node, message, frame);
-            self.peers.send(message, matched, on_frame);
+            self.peers
+                .send(message, matched, |message, frame| self.recorder.sent(&self.node, message, frame));
         }
         if let Some(snapshot) = out.restore.take() {
             self.restore(snapshot);
@@ -341,7 +345,7 @@ impl Actor {
             Answer::ProposalUnknown { proposal } => self.decline(proposal, Rejection::Unknown),
             Answer::ReadReady { read, .. } => {
                 for (query, waiter) in self.waiting.reads.remove(&read).unwrap_or_default() {
-                    waiter.tell(Ok(self.look(&query)));
+                    waiter.tell(Ok(self.query_store(&query)));
                 }
             }
             Answer::ReadRefused { read, refusal } => {

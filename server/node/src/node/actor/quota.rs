@@ -1,6 +1,6 @@
 //! A leader refuses the writes that may grow the store beyond its quota, before they reach the log.
 
-use mini_raft_protocol::{Payload, Proposal, RoleName};
+use mini_raft_protocol::{Index, Log, Payload, Proposal, RoleName};
 
 use super::Actor;
 use crate::node::handle::request::Rejection;
@@ -32,27 +32,27 @@ impl Actor {
         if self.gathered.proposals.is_empty() || self.node.role() != RoleName::Leader {
             return std::mem::take(&mut self.gathered.proposals);
         }
-        let (log, applied) = (self.node.log(), self.committed.applied());
+        let log = self.node.log();
+        let applied = self.committed.applied();
         if applied < log.snapshot_id().index {
             return Vec::new();
         }
-        let unapplied = || {
-            log.iter_from(applied.next()).filter_map(|entry| match &entry.payload {
-                Payload::Command(command) => Some(&**command),
-                Payload::Noop | Payload::Configuration(_) => None,
-            })
-        };
-        let (size, quota) = (self.store.size(), self.quota.bytes);
-        self.quota.is_reported &= size > quota - quota / 10;
-        let gathered = || self.gathered.proposals.iter().map(|proposal| &*proposal.command);
-        if size + unapplied().chain(gathered()).map(growth_max).sum::<u64>() <= quota {
+        let size = self.store.size();
+        let quota = self.quota.bytes;
+        if size <= quota - quota / 10 {
+            self.quota.is_reported = false;
+        }
+        // Usually everything fits even in the worst case, and no command has to be decoded.
+        let gathered = self.gathered.proposals.iter().map(|proposal| &*proposal.command);
+        let worst_growth: u64 = commands_after(log, applied).chain(gathered.clone()).map(growth_max).sum();
+        if size + worst_growth <= quota {
             return std::mem::take(&mut self.gathered.proposals);
         }
         if log.last().index.0 - applied.0 > EXAMINED_MAX {
             return Vec::new();
         }
-        let mut forecast = Forecast::of(&self.store, unapplied());
-        let verdicts: Vec<bool> = gathered().map(|command| forecast.admit(command, quota)).collect();
+        let mut forecast = Forecast::of(&self.store, commands_after(log, applied));
+        let verdicts: Vec<bool> = gathered.map(|command| forecast.admit(command, quota)).collect();
         let mut admitted = Vec::new();
         for (proposal, fits) in std::mem::take(&mut self.gathered.proposals).into_iter().zip(verdicts) {
             if fits {
@@ -60,11 +60,19 @@ impl Actor {
                 continue;
             }
             self.quota.refusals += 1;
-            if !std::mem::replace(&mut self.quota.is_reported, true) {
+            if !self.quota.is_reported {
+                self.quota.is_reported = true;
                 tracing::warn!(size, quota, "the store is full: delete keys, or raise --quota on all nodes");
             }
             self.decline(proposal.id, Rejection::QuotaExceeded { size, quota });
         }
         admitted
     }
+}
+
+fn commands_after(log: &Log, index: Index) -> impl Iterator<Item = &[u8]> {
+    log.iter_from(index.next()).filter_map(|entry| match &entry.payload {
+        Payload::Command(command) => Some(&**command),
+        Payload::Noop | Payload::Configuration(_) => None,
+    })
 }

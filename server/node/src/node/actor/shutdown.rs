@@ -28,10 +28,11 @@ impl Actor {
         let Some(since) = self.stopping else { return false };
         let time_limit = Duration::from_micros(self.node.config().election_timeout_max.0) * 2;
         let alone = self.node.configuration().voters().len() <= 1;
-        let led = self.node.role() == RoleName::Leader && !alone;
+        let leads_others = self.node.role() == RoleName::Leader && !alone;
         let UnansweredRequests { writes, changes, reads, transfers, .. } = &self.waiting;
-        let all_know = writes.is_empty() && changes.is_empty() && reads.is_empty() && transfers.is_empty();
-        (!led && all_know) || since.elapsed() > time_limit
+        let has_answered_all =
+            writes.is_empty() && changes.is_empty() && reads.is_empty() && transfers.is_empty();
+        (!leads_others && has_answered_all) || since.elapsed() > time_limit
     }
 
     /// Answers the requests that still wait, because this node will not learn what becomes of them.

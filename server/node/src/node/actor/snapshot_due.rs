@@ -22,13 +22,16 @@ const ENTRY_BYTES: u64 = 256;
 /// Number of entries after which a failed snapshot is tried again, without `--snapshot-every`.
 const RETRY_ENTRIES: u64 = 1000;
 
+/// Number of different times at which nodes take their snapshots.
+const TURNS: u32 = 8;
+
 /// Counts what was applied since the last snapshot.
 #[derive(Debug)]
 pub(super) struct SnapshotDue {
     limits: Limits,
     /// The value of `--snapshot-every`.
     every: Option<u64>,
-    /// From 0 to 7. Nodes wait for different times, so that they do not all take their snapshots at the same entry.
+    /// Less than [`TURNS`]. Nodes wait for different times, so that they do not all take a snapshot at the same entry.
     turn: u64,
     /// The log since the last snapshot was begun.
     log: LogSize,
@@ -60,7 +63,7 @@ impl SnapshotDue {
         SnapshotDue {
             limits: *limits,
             every,
-            turn: u64::from(node.0 % 8),
+            turn: u64::from(node.0 % TURNS),
             log: LogSize::default(),
             replaced: None,
             snapshot_bytes,
@@ -90,7 +93,9 @@ impl SnapshotDue {
 
     /// Notes the size of a finished snapshot.
     pub(super) fn taken(&mut self, bytes: u64) {
-        (self.snapshot_bytes, self.replaced, self.put_off_to) = (bytes, None, None);
+        self.snapshot_bytes = bytes;
+        self.replaced = None;
+        self.put_off_to = None;
     }
 
     /// Postpones the next attempt after a failed snapshot. `entries` were applied since the last successful one.
@@ -104,23 +109,50 @@ impl SnapshotDue {
     /// size.
     pub(super) fn is_due(&self, entries: u64, store_size: u64, log_is_needed: bool) -> bool {
         let Limits { log_bytes, needed_log_entries, needed_log_bytes, .. } = self.limits;
-        let (entries_more, bytes_more) =
-            if log_is_needed { (needed_log_entries, needed_log_bytes) } else { (0, 0) };
+        let extra_entries = if log_is_needed { needed_log_entries } else { 0 };
+        let extra_bytes = if log_is_needed { needed_log_bytes } else { 0 };
         if let Some(entries_max) = self.entries_max() {
-            return entries >= entries_max.max(self.put_off_to.unwrap_or(0)).saturating_add(entries_more)
-                || self.log.command_bytes >= self.snapshot_bytes.max(log_bytes).saturating_add(bytes_more);
+            let due_entries = entries_max.max(self.put_off_to.unwrap_or(0)).saturating_add(extra_entries);
+            let due_bytes = self.snapshot_bytes.max(log_bytes).saturating_add(extra_bytes);
+            return entries >= due_entries || self.log.command_bytes >= due_bytes;
         }
-        let floor = log_bytes / 4;
-        let LogSize { command_bytes, memory_bytes } = self.log;
-        let has_reached = |size, limit: u64| size >= limit + limit / 32 * self.turn + bytes_more;
-        let has_grown = has_reached(memory_bytes, floor)
-            && (has_reached(command_bytes, self.snapshot_bytes / 2)
-                || has_reached(memory_bytes, self.snapshot_bytes));
-        let [last, previous] = self.store_sizes;
-        let frees_memory = last + command_bytes > 2 * store_size + floor;
-        let frees_disk = previous > 4 * store_size + floor;
+        if entries == 0 {
+            return false;
+        }
+        if self.has_log_grown(extra_bytes) {
+            return true;
+        }
         let is_retried = self.put_off_to.is_some_and(|put_off_to| entries >= put_off_to);
-        entries > 0 && (has_grown || !log_is_needed && (frees_memory || frees_disk || is_retried))
+        !log_is_needed && (self.would_free_much(store_size) || is_retried)
+    }
+
+    /// Whether the log is large beside the last snapshot: its commands have half that size, or it takes as much memory.
+    fn has_log_grown(&self, extra_bytes: u64) -> bool {
+        let LogSize { command_bytes, memory_bytes } = self.log;
+        if memory_bytes < self.staggered(self.worthwhile_bytes()) + extra_bytes {
+            return false;
+        }
+        command_bytes >= self.staggered(self.snapshot_bytes / 2) + extra_bytes
+            || memory_bytes >= self.staggered(self.snapshot_bytes) + extra_bytes
+    }
+
+    /// Whether the store is much smaller than what the node keeps for it: less than half of the last snapshot and the log
+    /// in memory, or less than a quarter of the previous snapshot on disk.
+    fn would_free_much(&self, store_size: u64) -> bool {
+        let [last, previous] = self.store_sizes;
+        let frees_memory = last + self.log.command_bytes > 2 * store_size + self.worthwhile_bytes();
+        let frees_disk = previous > 4 * store_size + self.worthwhile_bytes();
+        frees_memory || frees_disk
+    }
+
+    /// The least that a snapshot must free to be worth taking.
+    fn worthwhile_bytes(&self) -> u64 {
+        self.limits.log_bytes / 4
+    }
+
+    /// This limit, and up to 25 % more, depending on the node's turn.
+    fn staggered(&self, limit: u64) -> u64 {
+        limit + limit / 32 * self.turn
     }
 
     /// Whether writes must wait for the snapshot under way, because the log takes more memory than a node with this

@@ -32,7 +32,8 @@ impl Actor {
         if !self.committed.is_all_applied() {
             return;
         }
-        let (entries, log_is_needed) = (self.node.entries_to_compact(), self.node.log_is_needed());
+        let entries = self.node.entries_to_compact();
+        let log_is_needed = self.node.log_is_needed();
         if self.snapshot_due.is_due(entries, self.store.size(), log_is_needed)
             || !self.waiting.snapshots.is_empty()
         {
@@ -52,12 +53,14 @@ impl Actor {
         let term =
             self.node.log().term_at(index).expect("the last entry applied is in the log, or its snapshot's");
         let configuration = self.node.applied_configuration().clone();
-        let (state, inbox) = (self.store.freeze(), self.inbox.clone());
+        let state = self.store.freeze();
+        let inbox = self.inbox.clone();
         self.snapshot_due.begun(self.store.size());
         let draft = move || {
             let saved = state.save();
             drop(state);
-            let (last_included, data) = (EntryId { term, index }, Arc::clone(saved.bytes()));
+            let last_included = EntryId { term, index };
+            let data = Arc::clone(saved.bytes());
             let draft = match permit.write(Arc::new(Snapshot { last_included, configuration, data })) {
                 Ok(draft) => Some((draft, saved)),
                 Err(error @ WriteError::Full { .. }) => {
@@ -76,9 +79,12 @@ impl Actor {
 
     /// Handles a snapshot whose file is durable; `None` if there was no room for it.
     pub(super) fn snapshot_drafted(&mut self, draft: Option<(SnapshotDraft, SavedState)>) {
-        let Some((draft, saved)) = draft else { return self.no_snapshot(Rejection::DiskFull) };
-        let Snapshot { last_included, data, .. } = &**draft.snapshot();
-        let (index, data) = (last_included.index, data.clone());
+        let Some((draft, saved)) = draft else {
+            self.no_snapshot(Rejection::DiskFull);
+            return;
+        };
+        let index = draft.snapshot().last_included.index;
+        let data = draft.snapshot().data.clone();
         self.snapshot_due.taken(data.len() as u64);
         self.step(Input::SnapshotTaken { index, data: data.clone() });
         // The file is not used if a later snapshot has come from the leader meanwhile.

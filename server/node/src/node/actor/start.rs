@@ -42,8 +42,11 @@ impl Actor {
         parts: ActorParts,
     ) -> Actor {
         let ActorParts { store, disk, drafter, peers, peer_acks, identity, inbox, arrivals, feed } = parts;
-        let (mut out, epoch, found) = (Output::default(), Instant::now(), recovered.persistent.hard_state);
-        let snapshot_bytes = recovered.persistent.snapshot.as_ref().map_or(0, |it| it.data.len() as u64);
+        let mut out = Output::default();
+        let epoch = Instant::now();
+        let hard_state_on_disk = recovered.persistent.hard_state;
+        let snapshot_bytes =
+            recovered.persistent.snapshot.as_ref().map_or(0, |snapshot| snapshot.data.len() as u64);
         let mut node = Node::new(config, Paper, recovered.persistent, Micros::ZERO, &mut out);
         node.keep_lease_until(identity.stored_promise());
         identity.exchange_promises(node.config(), disk.clone(), settings.tls.clone());
@@ -58,7 +61,7 @@ impl Actor {
             quota: Quota::new(settings.quota_bytes),
             committed: Committed::after(node.last_applied(), node.log().last().index),
             log_on_disk: LogOnDisk::ending_at(node.log().last()),
-            recorder: FeedRecorder::start(feed, epoch, found, &node, &out),
+            recorder: FeedRecorder::start(feed, epoch, hard_state_on_disk, &node, &out),
             leadership: Leadership::of(&node, handle.leadership_watch()),
             snapshot_due: SnapshotDue::new(id, snapshot_every, snapshot_bytes, store.size(), &limits),
             contradiction: recovered.contradiction,

@@ -139,7 +139,8 @@ impl Actor {
         let node = &self.node;
         let configuration = node.configuration();
         let disk_full = self.disk.gauge().is_full();
-        let (forgetful, caught_up) = (node.forgets().is_some(), self.committed.has_caught_up());
+        let forgetful = node.forgets().is_some();
+        let caught_up = self.committed.has_caught_up();
         let (messages, messages_lost) = self.peers.messages_and_lost();
         ActorStatus {
             id: node.id(),

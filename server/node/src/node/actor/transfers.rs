@@ -77,15 +77,17 @@ impl Actor {
     /// Hands leadership over if this leader's disk is full or hangs: all clients would have to wait for it.
     pub(super) fn transfer_if_disk_stalls(&mut self) {
         let gauge = self.disk.gauge();
-        let (is_full, busy) = (gauge.is_full(), gauge.busy_for());
+        let is_full = gauge.is_full();
+        let busy = gauge.busy_for();
         let stalled = is_full || busy > STALL_MAX;
         if !stalled || self.node.role() != RoleName::Leader || self.node.transferring_to().is_some() {
             return;
         }
         if let Some(to) = self.successor() {
-            let why = match is_full {
-                true => "the disk is full".to_owned(),
-                false => format!("one sync of the disk has taken {} ms already", busy.as_millis()),
+            let why = if is_full {
+                "the disk is full".to_owned()
+            } else {
+                format!("one sync of the disk has taken {} ms already", busy.as_millis())
             };
             tracing::warn!(%to, "{why}: leadership is handed over to {to}");
             self.step(Input::TransferLeadership(to));
@@ -95,24 +97,25 @@ impl Actor {
 
 /// The outcome of a transfer to `wanted`, or to any other node without it; `None` while it is not known.
 fn outcome(wanted: Option<NodeId>, seen: LeaderSeen) -> Option<Transferred> {
-    let failed = |why: String| Some(Err(Rejection::TransferFailed(why.into())));
-    match (seen.role, seen.transferring_to, seen.leader) {
-        (RoleName::Leader, Some(to), _) if wanted.is_some_and(|wanted| wanted != to) => {
-            failed(format!("a later request is transferring leadership to {to}"))
+    let why_failed = if seen.role == RoleName::Leader {
+        match seen.transferring_to {
+            Some(to) if wanted.is_none_or(|wanted| wanted == to) => return None,
+            Some(to) => format!("a later request is transferring leadership to {to}"),
+            None => {
+                let whom = wanted.map_or("the other node".to_owned(), |wanted| wanted.to_string());
+                format!(
+                    "leadership stayed here: {whom} did not answer, did not get the whole log in time, or lost its disk and its vote"
+                )
+            }
         }
-        (RoleName::Leader, Some(_), _) => None,
-        (RoleName::Leader, None, _) => {
-            let whom = wanted.map_or("the other node".to_owned(), |wanted| wanted.to_string());
-            failed(format!(
-                "leadership stayed here: {whom} did not answer, did not get the whole log in time, or lost its disk and its vote"
-            ))
+    } else {
+        let leader = seen.leader?;
+        if wanted.is_none_or(|wanted| wanted == leader) {
+            return Some(Ok((leader, seen.term)));
         }
-        (_, _, None) => None,
-        (_, _, Some(leader)) if wanted.is_some_and(|wanted| wanted != leader) => {
-            failed(format!("{leader} was elected in its place, and leads in term {}", seen.term))
-        }
-        (_, _, Some(leader)) => Some(Ok((leader, seen.term))),
-    }
+        format!("{leader} was elected in its place, and leads in term {}", seen.term)
+    };
+    Some(Err(Rejection::TransferFailed(why_failed.into())))
 }
 
 #[cfg(test)]

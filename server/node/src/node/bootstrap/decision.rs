@@ -90,7 +90,10 @@ pub(super) fn decide(node: EmptyNode, answers: &Answers) -> Decision {
             Ok(None) => found(node, answers),
         }
     };
-    decided.map_or_else(Decision::Wait, Decision::Start)
+    match decided {
+        Ok(start) => Decision::Start(start),
+        Err(reason) => Decision::Wait(reason),
+    }
 }
 
 /// Whether the node `id` is no voter of an existing cluster, and a majority of the voters has answered. It then need not
@@ -129,7 +132,8 @@ fn found(node: EmptyNode, answers: &Answers) -> Result<Start, WaitReason> {
 fn vote(node: EmptyNode, voters: Vec<NodeId>, answers: &Answers) -> Result<Start, WaitReason> {
     let others: Vec<NodeId> = voters.iter().copied().filter(|voter| *voter != node.id).collect();
     let silent = silent_among(others.iter().copied(), answers);
-    let witnesses: BTreeSet<NodeId> = others.iter().copied().filter(|it| !silent.contains(it)).collect();
+    let witnesses: BTreeSet<NodeId> =
+        others.iter().copied().filter(|voter| !silent.contains(voter)).collect();
     if witnesses.len() >= witnesses_needed(others.len()) {
         return Ok(Start::Voter { voters });
     }
@@ -154,10 +158,12 @@ fn join(answers: &Answers) -> Result<Start, WaitReason> {
 }
 
 fn no_running_peer_failed(answers: &Answers) -> Result<(), WaitReason> {
-    answers.iter().try_for_each(|(peer, answer)| match answer {
-        Answer::Failed(why) => Err(WaitReason::PeerFailed { peer: *peer, why: why.clone() }),
-        _ => Ok(()),
-    })
+    for (peer, answer) in answers {
+        if let Answer::Failed(why) = answer {
+            return Err(WaitReason::PeerFailed { peer: *peer, why: why.clone() });
+        }
+    }
+    Ok(())
 }
 
 /// Those of the `nodes` that have not answered, or are not listed.

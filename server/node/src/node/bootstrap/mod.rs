@@ -151,7 +151,8 @@ async fn ask_until_decided(
     if !settings.join_urls.is_empty() || !addresses.is_listed(settings.id) {
         return Start::WithoutVote;
     }
-    let (mut pause, mut logged) = (PAUSE_MIN, None);
+    let mut pause = PAUSE_MIN;
+    let mut logged = None;
     loop {
         let answers = probe::ask_all(peer_auth, addresses, disk_id, settings.client_token.as_ref()).await;
         // An address book from a peer proves that the cluster is not new.

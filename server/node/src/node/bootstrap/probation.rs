@@ -49,11 +49,14 @@ impl Probation {
             return HelloVerdict::Failed;
         }
         witnesses.insert(peer);
-        let others = || first_voters.iter().filter(|voter| **voter != *own);
-        if others().filter(|voter| witnesses.contains(voter)).count() < witnesses_needed(others().count()) {
+        let others = first_voters.iter().filter(|voter| **voter != *own);
+        let answered = others.clone().filter(|voter| witnesses.contains(voter)).count();
+        if answered < witnesses_needed(others.count()) {
             return HelloVerdict::GoOn;
         }
-        state.take().map_or(HelloVerdict::GoOn, |passed| HelloVerdict::Passed(passed.first_voters))
+        let first_voters = std::mem::take(first_voters);
+        *state = None;
+        HelloVerdict::Passed(first_voters)
     }
 }
 

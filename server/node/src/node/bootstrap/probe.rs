@@ -36,7 +36,8 @@ pub(super) async fn ask_all(
 ) -> Answers {
     let mut questions = JoinSet::new();
     for peer in addresses.others() {
-        let (peer_auth, token) = (peer_auth.clone(), token.cloned());
+        let peer_auth = peer_auth.clone();
+        let token = token.cloned();
         questions.spawn(async move {
             let connection = match peer_auth.open_connection(peer).await {
                 Ok(connection) => connection,
@@ -50,8 +51,9 @@ pub(super) async fn ask_all(
             (peer, answer.unwrap_or_else(|error| Answer::Failed(format!("{error:#}"))))
         });
     }
-    let unfinished = |peer| (peer, Answer::Failed("the question was cancelled".to_owned()));
-    let mut answers: Answers = addresses.others().map(unfinished).collect();
+    // This stays for the peers that have not answered when the round ends.
+    let cancelled = Answer::Failed("the question was cancelled".to_owned());
+    let mut answers: Answers = addresses.others().map(|peer| (peer, cancelled.clone())).collect();
     while let Some(Ok((peer, answer))) = questions.join_next().await {
         let is_decisive = answer == Answer::KnowsOtherDisk;
         answers.insert(peer, answer);

@@ -82,12 +82,13 @@ impl DiskIdentities {
         let persistent = &recovered.persistent;
         let snapshot = persistent.snapshot.as_ref().map(|snapshot| snapshot.last_included);
         let last = persistent.entries.last().map(|entry| entry.id()).or(snapshot).unwrap_or_default();
+        let is_only_member = last_configuration(persistent)
+            .is_none_or(|configuration| configuration.members().iter().eq([&self.id]));
         let own_disk = OwnDisk {
             disk,
             disk_id: recovered.disk_id,
             fresh: recovered.fresh,
-            has_founded_alone: recovered.first_voters == [self.id]
-                && last_configuration(persistent).is_none_or(|it| it.members().iter().eq([&self.id])),
+            has_founded_alone: recovered.first_voters == [self.id] && is_only_member,
             status_at_start: DiskStatus {
                 term: persistent.hard_state.current_term,
                 last_log: last,
@@ -194,9 +195,11 @@ impl DiskIdentities {
         }
         // A peer that lost its disk is not held to its acknowledgements. They stay known, because its old disk may come
         // back. An empty log alone is no excuse: a copy of the known disk may be from before its first entry.
-        let refusal = match (hello.fresh && has_another_disk) || hello.forgetful {
-            true => None,
-            false => self.is_rolled_back(own, peer, hello).await.map(DiskRefusal::OldCopy),
+        let has_lost_disk = (hello.fresh && has_another_disk) || hello.forgetful;
+        let refusal = if has_lost_disk {
+            None
+        } else {
+            self.is_rolled_back(own, peer, hello).await.map(DiskRefusal::OldCopy)
         };
         Ok(DiskVerdict::Answer(HelloAnswer { known_disk, refusal }))
     }
@@ -204,9 +207,10 @@ impl DiskIdentities {
     /// If the peer's disk is older than its acknowledgements, returns the reason in words. The actor knows the latest
     /// ones. Before it runs, no peer has acknowledged anything since the start, so those on disk are enough.
     async fn is_rolled_back(&self, own: &OwnDisk, peer: NodeId, hello: &Hello) -> Option<String> {
-        match self.node.is_ready() {
-            true => self.node.is_rolled_back(peer, hello.term, hello.last_log).await,
-            false => own.peer_acks.hello(peer, hello.term, hello.last_log),
+        if self.node.is_ready() {
+            self.node.is_rolled_back(peer, hello.term, hello.last_log).await
+        } else {
+            own.peer_acks.hello(peer, hello.term, hello.last_log)
         }
     }
 

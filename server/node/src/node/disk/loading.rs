@@ -54,11 +54,10 @@ impl ReadingGauge {
     pub(in crate::node) fn now(&self) -> Option<Loading> {
         let total = self.bytes.load(Ordering::Relaxed);
         let done = self.bytes_read.load(Ordering::Relaxed).min(total);
-        (!self.is_done.load(Ordering::Acquire)).then_some(Loading {
-            doing: LoadingPhase::Reading,
-            done,
-            total,
-        })
+        if self.is_done.load(Ordering::Acquire) {
+            return None;
+        }
+        Some(Loading { doing: LoadingPhase::Reading, done, total })
     }
 
     /// Notes that everything is read.
@@ -118,7 +117,9 @@ pub(in crate::node) async fn load(
     directory: Directory,
     gauge: &ReadingGauge,
 ) -> Result<Loaded> {
-    let (dir, gauge, limits) = (settings.data.clone(), gauge.clone(), settings.limits);
+    let dir = settings.data.clone();
+    let gauge = gauge.clone();
+    let limits = settings.limits;
     let identity = DirectoryOwner { cluster: cluster.to_string(), node: settings.id };
     let (done, loaded) = oneshot::channel();
     let read = move || {
@@ -142,8 +143,11 @@ fn read(
         tracing::warn!("{note}");
     }
     let snapshot = recovered.persistent.snapshot.as_ref();
-    let store = snapshot.map_or(Ok(Store::default()), |snapshot| Store::restore(&snapshot.data));
-    let store = store.context("the newest snapshot cannot be read")?.with_limits(limits);
+    let store = match snapshot {
+        Some(snapshot) => Store::restore(&snapshot.data).context("the newest snapshot cannot be read")?,
+        None => Store::default(),
+    };
+    let store = store.with_limits(limits);
     tracing::info!(
         snapshot_index = snapshot.map_or(0, |snapshot| snapshot.last_included.index.0),
         entries = recovered.persistent.entries.len(),

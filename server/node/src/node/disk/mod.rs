@@ -140,14 +140,16 @@ impl DiskHandle {
     ) -> std::io::Result<(DiskHandle, platform::Worker)> {
         let known_peers = Arc::new(Mutex::new(storage.peer_disks()));
         let closed = Arc::new(AtomicBool::new(false));
-        let (closed_too, gauge_too, peers_too) = (closed.clone(), gauge.clone(), known_peers.clone());
+        let worker_closed = closed.clone();
+        let worker_gauge = gauge.clone();
+        let worker_peers = known_peers.clone();
         let (jobs, thread) = start_worker("disk", move |queue| {
             let worker = DiskWorker {
                 storage,
                 queue,
-                closed: closed_too,
-                gauge: gauge_too,
-                known_peers: peers_too,
+                closed: worker_closed,
+                gauge: worker_gauge,
+                known_peers: worker_peers,
                 unsettled_since: Some(Instant::now()),
                 unsaved_addresses: None,
                 done,
@@ -275,6 +277,7 @@ impl<F: Fn(WriteId) + Send> DiskWorker<F> {
     async fn work(&mut self) -> Result<(), Closed> {
         let mut group: Vec<Write> = Vec::new();
         while let Some(job) = self.next_job().await {
+            // All writes that wait in a row share one sync. `next` is then the job after them, if there is one.
             let mut next = Some(job);
             while let Some(Job::Write(writes)) = next {
                 group.extend(writes);
@@ -301,11 +304,11 @@ impl<F: Fn(WriteId) + Send> DiskWorker<F> {
                     let _ = answer.send(known);
                 }
                 Some(Job::Born { first_voters, certain, answer }) => {
-                    self.durably(|storage| match certain {
-                        true => storage.born(&first_voters),
-                        false => storage.found(&first_voters),
-                    })
-                    .await?;
+                    if certain {
+                        self.durably(|storage| storage.born(&first_voters)).await?;
+                    } else {
+                        self.durably(|storage| storage.found(&first_voters)).await?;
+                    }
                     let _ = answer.send(());
                 }
                 Some(Job::Contradiction(contradiction)) => {
@@ -328,7 +331,8 @@ impl<F: Fn(WriteId) + Send> DiskWorker<F> {
         Ok(())
     }
 
-    /// Waits for the next job. Returns `None` when nothing can send one any more.
+    /// Waits for the next job, and calls [`Storage::settle`] meanwhile whenever that is due. Returns `None` when nothing
+    /// can send a job any more.
     async fn next_job(&mut self) -> Option<Job> {
         loop {
             let wait = match self.unsettled_since {
@@ -343,7 +347,7 @@ impl<F: Fn(WriteId) + Send> DiskWorker<F> {
                 }
             }
             let settled = self.if_there_is_room(Storage::settle);
-            self.unsettled_since = (!settled).then(Instant::now);
+            self.unsettled_since = if settled { None } else { Some(Instant::now()) };
             self.save_addresses();
         }
     }

@@ -88,7 +88,7 @@ impl Watcher {
             if !part.changes.is_empty() {
                 return Ok(part.changes);
             }
-            // The sender is in `self.change_history`, so this does not fail.
+            // The sender is in `self.changes`, so this does not fail.
             let _ = self.more.changed().await;
         }
     }

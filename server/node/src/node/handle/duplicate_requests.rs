@@ -44,16 +44,16 @@ impl Repeats {
         permits: &Arc<Semaphore>,
     ) -> Result<(SharedAnswer, Option<WriteResponder>), NodeFailure> {
         let mut requests = lock(&self.0);
-        if let Some((fingerprint, said)) = requests.get(request.key) {
+        if let Some((fingerprint, reply)) = requests.get(request.key) {
             let is_same = *fingerprint == request.fingerprint;
-            return if is_same { Ok((said.clone(), None)) } else { Err(NodeFailure::KeyInUse) };
+            return if is_same { Ok((reply.clone(), None)) } else { Err(NodeFailure::KeyInUse) };
         }
         let permit = permits.clone().try_acquire_owned().map_err(|_| NodeFailure::Overloaded)?;
-        let (answer, said) = oneshot::channel();
-        let said = said.shared();
-        requests.insert(request.key.to_owned(), (request.fingerprint, said.clone()));
+        let (answer, reply) = oneshot::channel();
+        let reply = reply.shared();
+        requests.insert(request.key.to_owned(), (request.fingerprint, reply.clone()));
         let mark = InProgressGuard { requests: self.0.clone(), key: request.key.to_owned() };
-        Ok((said, Some(Responder::of_request(answer, permit, mark))))
+        Ok((reply, Some(Responder::of_request(answer, permit, mark))))
     }
 }
 

@@ -67,7 +67,7 @@ pub enum Missing {
     Leader,
     Snapshot,
     /// An answer from this node's busy actor.
-    Moment,
+    Actor,
 }
 
 /// The time limit of a request, and what to report when it is over.
@@ -83,7 +83,7 @@ const WRITE: RequestTimeLimit =
     RequestTimeLimit { span_max: REQUEST_TIMEOUT, missing: Missing::Majority, maybe_done: true };
 /// For requests that the actor answers at once.
 const IMMEDIATE: RequestTimeLimit =
-    RequestTimeLimit { span_max: REQUEST_TIMEOUT, missing: Missing::Moment, maybe_done: false };
+    RequestTimeLimit { span_max: REQUEST_TIMEOUT, missing: Missing::Actor, maybe_done: false };
 
 /// Sends requests and messages to the actor. Clones are cheap.
 #[derive(Clone, Debug)]
@@ -135,9 +135,9 @@ impl NodeHandle {
     }
 
     /// Waits until [`leadership`](Self::leadership) meets a condition.
-    pub async fn leadership_is(&self, so: impl Fn(Term, Option<NodeId>) -> bool) {
+    pub async fn leadership_is(&self, condition: impl Fn(Term, Option<NodeId>) -> bool) {
         // The wait does not fail: this handle holds a sender too.
-        drop(self.leadership.0.subscribe().wait_for(|(term, leader)| so(*term, *leader)).await);
+        drop(self.leadership.0.subscribe().wait_for(|(term, leader)| condition(*term, *leader)).await);
     }
 
     /// Where the actor publishes the term and the leader.
@@ -186,13 +186,13 @@ impl NodeHandle {
         if !self.is_ready() {
             return Err(self.not_ready_reason());
         }
-        let (said, begun) = self.repeats.join_or_begin(request, &self.waiting)?;
+        let (reply, begun) = self.repeats.join_or_begin(request, &self.waiting)?;
         match begun {
             Some(answer) => self.inbox.put(ActorInput::Request(ActorRequest::Write { command, answer })),
             // Frees the command now: it may be large, and the wait may be long.
             None => drop(command),
         }
-        WRITE.wait_for(said).await?.map_err(NodeFailure::Rejection)
+        WRITE.wait_for(reply).await?.map_err(NodeFailure::Rejection)
     }
 
     /// Reads from the store.
@@ -275,9 +275,9 @@ impl NodeHandle {
         if !self.is_ready() {
             return None;
         }
-        let (answer, said) = oneshot::channel();
+        let (answer, reply) = oneshot::channel();
         self.inbox.put(ActorInput::Hello { peer, term, last, answer });
-        said.await.unwrap_or(None)
+        reply.await.unwrap_or(None)
     }
 
     /// What this node tells its peers about its disk; `None` before the actor runs.
@@ -285,9 +285,9 @@ impl NodeHandle {
         if !self.is_ready() {
             return None;
         }
-        let (answer, said) = oneshot::channel();
+        let (answer, reply) = oneshot::channel();
         self.inbox.put(ActorInput::DiskStatus { answer });
-        said.await.ok()
+        reply.await.ok()
     }
 
     /// Tells the actor to stop.
@@ -307,17 +307,17 @@ impl NodeHandle {
             return Err(self.not_ready_reason());
         }
         let permit = permits.clone().try_acquire_owned().map_err(|_| NodeFailure::Overloaded)?;
-        let (answer, said) = oneshot::channel();
+        let (answer, reply) = oneshot::channel();
         self.inbox.put(ActorInput::Request(request(Responder::new(answer, permit))));
-        time_limit.wait_for(said).await
+        time_limit.wait_for(reply).await
     }
 }
 
 impl RequestTimeLimit {
-    async fn wait_for<T>(self, said: impl Future<Output = Result<T, RecvError>>) -> Result<T, NodeFailure> {
+    async fn wait_for<T>(self, reply: impl Future<Output = Result<T, RecvError>>) -> Result<T, NodeFailure> {
         let RequestTimeLimit { span_max, missing, maybe_done } = self;
-        match tokio::time::timeout(span_max, said).await {
-            Ok(Ok(said)) => Ok(said),
+        match tokio::time::timeout(span_max, reply).await {
+            Ok(Ok(reply)) => Ok(reply),
             Ok(Err(_)) => Err(NodeFailure::Ended { maybe_done }),
             Err(_) => Err(NodeFailure::TimedOut { missing, maybe_done }),
         }

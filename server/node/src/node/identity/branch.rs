@@ -27,20 +27,22 @@ const REACHED_FOR: Duration = Duration::from_secs(5);
 /// A node that has answered.
 struct Found {
     report: Report,
-    /// Whether it has done so at its address in the last `--peers`.
+    /// Whether it has answered at its address in the last `--peers`.
     is_as_listed: bool,
 }
 
-/// Runs for as long as the node does.
+/// After each refusal, asks all nodes for their reports, and changes the branch if [`follows`] says so. Runs for as
+/// long as the node does.
 pub(in crate::node) async fn follow_branch(identity: ClusterIdentity, tls: Option<NodeTls>) {
-    let (addresses, refusal) = (&identity.0.addresses, &identity.0.refusal);
+    let addresses = &identity.0.addresses;
+    let refusal = &identity.0.refusal;
     refusal.notified().await;
     loop {
         let asked = addresses.all().into_iter().map(|(id, used)| find(&identity, id, used, tls.as_ref()));
         let found: Vec<Found> = join_all(asked).await.into_iter().flatten().collect();
-        identity.state().reached = found.iter().map(|it| (it.report.id, it.report.boot)).collect();
+        identity.state().reached = found.iter().map(|node| (node.report.id, node.report.boot)).collect();
         let own = identity.report();
-        let mut listed = found.iter().filter(|it| it.is_as_listed && it.report.id != own.id);
+        let mut listed = found.iter().filter(|node| node.is_as_listed && node.report.id != own.id);
         if let Some(peer) = listed.find(|peer| follows(&own, &peer.report, addresses.proposed(), &found)) {
             tracing::info!("this node takes the branch of {}, which fits its --peers", peer.report.id);
             addresses.set_branch(peer.report.branch.clone());
@@ -53,79 +55,161 @@ pub(in crate::node) async fn follow_branch(identity: ClusterIdentity, tls: Optio
     }
 }
 
-/// Asks a node at the address in use and at the listed one. The first counts: a copy may run at that of an old list.
+/// Asks a node both at the address in use and at its address in `--peers`. If both answer, the address in use counts,
+/// because a copy may run at the address in an old list.
 async fn find(identity: &ClusterIdentity, id: NodeId, used: String, tls: Option<&NodeTls>) -> Option<Found> {
     let listed = identity.0.addresses.known().listed.remove(&id);
-    let at_listed = async { identity.report_of(id, listed.as_ref().filter(|it| **it != used)?, tls).await };
+    let at_listed = async {
+        match &listed {
+            Some(listed) if *listed != used => identity.report_of(id, listed, tls).await,
+            _ => None,
+        }
+    };
     let (at_used, at_listed) = join(identity.report_of(id, &used, tls), at_listed).await;
-    let listed_boot = at_listed.as_ref().map(|it| it.boot);
+    let listed_boot = at_listed.as_ref().map(|report| report.boot);
     let report = at_used.or(at_listed)?;
     Some(Found { is_as_listed: listed == Some(used) || listed_boot == Some(report.boot), report })
 }
 
 /// Whether the node `own`, which was started with this list, takes the branch of a listed peer.
+///
+/// Only a node without a leader does, and only in three cases:
+///
+/// 1. It is empty, and so has nothing to keep apart.
+/// 2. It [`returns`] to the branch that it has left, and its new branch has no majority.
+/// 3. Both nodes are of one cluster, and the peer's branch has the greater [`Strength`].
+///
+/// For example, three voters without a leader were restarted with lists that spell one address in two ways. The node
+/// that is alone on its branch follows the other two.
 fn follows(own: &Report, peer: &Report, list: &BTreeMap<NodeId, String>, found: &[Found]) -> bool {
     if !own.is_on_other_branch(peer) || own.leader.is_some() {
         return false;
     }
-    // An empty node may be on the branch of an original, and repeat the list of its copy.
-    let is_witness = |it: &Report| {
-        it.branch == hash_of(list) || has_log(it, own) || !it.is_empty && own.identity.is_none()
-    };
+    if own.is_empty && own.members.is_empty() && own.branch.is_empty() {
+        return true;
+    }
+
+    let others = found.iter().map(|node| &node.report).filter(|node| node.id != own.id);
     // Both nodes must count the same voters, or each could wait for the other.
-    let votes = |id| peer.voters.contains(id) && (own.voters.is_empty() || own.voters.contains(id));
-    let nodes = || found.iter().map(|it| &it.report).filter(|it| it.id != own.id).chain([own]);
-    let size =
-        |of: &Report| nodes().filter(|it| it.branch == of.branch && votes(&it.id) && is_witness(it)).count();
-    let strength =
-        |it: &Report| (it.leader.is_some(), size(it), it.former_branch.is_none(), it.branch.clone());
-    // A copy with the flags of its original is not where they say, nor is a node that has moved since.
-    let is_in_place = list.get(&own.id).is_some_and(|listed| {
-        found.iter().any(|it| it.is_as_listed && it.report.boot == own.boot)
-            || *listed == own.authority && peer.reached.get(&own.id) == Some(&own.boot)
+    let voters = others.chain([own]).filter(|node| {
+        let is_voter_for_both =
+            peer.voters.contains(&node.id) && (own.voters.is_empty() || own.voters.contains(&node.id));
+        is_voter_for_both && counts_for_its_branch(node, own, list)
     });
-    let is_empty = own.is_empty && own.members.is_empty() && own.branch.is_empty();
-    // A log from a third branch may be that of a copy. Only the operator can vouch for it, with one list for both nodes.
+    let own_strength = Strength::of(own, voters.clone());
+    let peer_strength = Strength::of(peer, voters);
+
+    let is_in_majority = own_strength.voter_count * 2 > peer.voters.len();
+    if returns(own, peer) && !is_in_majority {
+        return true;
+    }
+    let is_one_cluster = is_at_listed_address(own, peer, list, found)
+        && may_share_log(own, peer, list)
+        && counts_for_its_branch(peer, own, list)
+        && agree(own, peer);
+    is_one_cluster && peer_strength > own_strength
+}
+
+/// Decides which of two branches the other one joins. The fields are compared in this order.
+#[derive(PartialEq, PartialOrd)]
+struct Strength<'a> {
+    has_leader: bool,
+    voter_count: usize,
+    /// Whether the node can no longer return to a former branch.
+    is_confirmed: bool,
+    /// Breaks a tie.
+    branch: &'a str,
+}
+
+impl<'a> Strength<'a> {
+    /// The strength of the branch of `node`. The `voters` are those of all branches.
+    fn of(node: &'a Report, voters: impl Iterator<Item = &'a Report>) -> Strength<'a> {
+        Strength {
+            has_leader: node.leader.is_some(),
+            voter_count: voters.filter(|voter| voter.branch == node.branch).count(),
+            is_confirmed: node.former_branch.is_none(),
+            branch: &node.branch,
+        }
+    }
+}
+
+/// Whether `own` takes `node` as evidence for the branch that `node` is on. An empty node may be none: it can be on the
+/// branch of an original, and repeat the list of its copy.
+fn counts_for_its_branch(node: &Report, own: &Report, list: &BTreeMap<NodeId, String>) -> bool {
+    node.branch == hash_of(list) || has_log(node, own) || (!node.is_empty && own.identity.is_none())
+}
+
+/// Whether this node runs where its list says. A copy with the flags of its original does not, nor does a node that has
+/// moved since.
+fn is_at_listed_address(
+    own: &Report,
+    peer: &Report,
+    list: &BTreeMap<NodeId, String>,
+    found: &[Found],
+) -> bool {
+    let Some(listed) = list.get(&own.id) else { return false };
+    let has_found_itself = found.iter().any(|node| node.is_as_listed && node.report.boot == own.boot);
+    let is_found_by_peer = *listed == own.authority && peer.reached.get(&own.id) == Some(&own.boot);
+    has_found_itself || is_found_by_peer
+}
+
+/// Whether this node may take its log to the branch of the peer. A log from a third branch may be that of a copy. Only
+/// the operator can vouch for it, by giving both nodes the same list.
+fn may_share_log(own: &Report, peer: &Report, list: &BTreeMap<NodeId, String>) -> bool {
     let origin = own.former_branch.as_ref().unwrap_or(&own.branch);
     let has_same_list = peer.branch == hash_of(list) || peer.list == Some(hash_of(list));
-    let may_share_log = origin.is_empty() || *origin == peer.branch || has_same_list;
-    let is_one_cluster = is_in_place && may_share_log && is_witness(peer) && agree(own, peer);
-    let is_in_majority = size(own) * 2 > peer.voters.len();
-    is_empty || is_one_cluster && strength(peer) > strength(own) || returns(own, peer) && !is_in_majority
+    origin.is_empty() || *origin == peer.branch || has_same_list
 }
 
 /// Whether two nodes reach the same process for each other and for each voter, or else use the same address for it.
 fn agree(one: &Report, other: &Report) -> bool {
-    let is_same = |id: &NodeId| match one.reached.get(id).zip(other.reached.get(id)) {
-        Some((one, other)) => one == other,
-        None => one.addresses.get(id) == other.addresses.get(id),
-    };
-    let accepts = |node: &Report, peer: &Report| {
+    !other.voters.is_empty() && agree_on_voters_of(one, other) && agree_on_voters_of(other, one)
+}
+
+/// One direction of [`agree`]: checks `node` itself, and the voters that it names.
+fn agree_on_voters_of(node: &Report, peer: &Report) -> bool {
+    let is_no_copy = peer.reached.get(&node.id) == Some(&node.boot);
+    for voter in &node.voters {
         // A node that is proven to be no copy may have missed the removal of a dead voter.
-        let is_proven = peer.reached.get(&node.id) == Some(&node.boot);
-        let counts = |id: &&NodeId| !is_proven || peer.voters.contains(id) || node.reached.contains_key(id);
-        node.voters.iter().filter(counts).chain([&node.id]).all(is_same)
-    };
-    !other.voters.is_empty() && accepts(one, other) && accepts(other, one)
+        let may_be_removed = is_no_copy && !peer.voters.contains(voter) && !node.reached.contains_key(voter);
+        if !may_be_removed && !agree_on(*voter, node, peer) {
+            return false;
+        }
+    }
+    agree_on(node.id, node, peer)
 }
 
-/// Whether `node` has the log of the cluster `of` another one. An empty node learns the identity when it has a leader.
-fn has_log(node: &Report, of: &Report) -> bool {
-    node.identity.is_some() && (!node.is_empty || node.identity == of.identity)
+/// Whether two nodes mean the same node by this id.
+fn agree_on(id: NodeId, one: &Report, other: &Report) -> bool {
+    match (one.reached.get(&id), other.reached.get(&id)) {
+        (Some(one_boot), Some(other_boot)) => one_boot == other_boot,
+        _ => one.addresses.get(&id) == other.addresses.get(&id),
+    }
 }
 
-/// Whether `node` has never had a leader on its branch, and its list has told it only what the branch that it has left
-/// knows too. Its own address may differ: it moves.
-fn returns(node: &Report, to: &Report) -> bool {
-    // A released version reports only where its members are.
-    let is_known = |(id, at)| match to.addresses.is_empty() {
-        true => to.members.contains(at),
-        false => to.addresses.get(id) == Some(at),
-    };
-    node.former_branch.as_ref() == Some(&to.branch)
-        && has_log(to, node)
-        && !to.members.is_empty()
-        && node.addresses.iter().filter(|(id, _)| **id != node.id).all(is_known)
+/// Whether `node` has the log of the cluster of `other`. A node that began empty shows that by having the same identity,
+/// which it learns only when it has a leader.
+fn has_log(node: &Report, other: &Report) -> bool {
+    node.identity.is_some() && (!node.is_empty || node.identity == other.identity)
+}
+
+/// Whether `node` can return to the branch of `peer`: it has left that branch, has had no leader since, and uses only
+/// addresses that `peer` uses too. Its own address may differ, because it may be moving.
+fn returns(node: &Report, peer: &Report) -> bool {
+    let mut other_nodes = node.addresses.iter().filter(|(id, _)| **id != node.id);
+    node.former_branch.as_ref() == Some(&peer.branch)
+        && has_log(peer, node)
+        && !peer.members.is_empty()
+        && other_nodes.all(|(id, authority)| uses_address(peer, *id, authority))
+}
+
+fn uses_address(peer: &Report, id: NodeId, authority: &str) -> bool {
+    if peer.addresses.is_empty() {
+        // A released version reports only where its members are.
+        peer.members.contains(authority)
+    } else {
+        peer.addresses.get(&id).is_some_and(|used| used == authority)
+    }
 }
 
 #[cfg(test)]

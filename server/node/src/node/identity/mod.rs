@@ -103,9 +103,9 @@ impl ClusterIdentity {
             secret: settings.secret.clone(),
         };
         let state = Mutex::new(State { lineage, hold: Some(Hold::Asking), ..State::default() });
-        let (id, boot) = (settings.id, BootId(random()?.max(1)));
+        let boot = BootId(random()?.max(1));
         Ok(ClusterIdentity(Arc::new(Shared {
-            id,
+            id: settings.id,
             boot,
             codec,
             addresses,
@@ -130,7 +130,8 @@ impl ClusterIdentity {
     /// The identity as clients see it, which differs between branches.
     pub(crate) fn with_branch(&self) -> Option<String> {
         let branch = self.0.addresses.known().branch;
-        self.get().map(|it| if branch.is_empty() { it.clone() } else { format!("{it}.{branch}") })
+        let identity = self.get()?;
+        Some(if branch.is_empty() { identity.clone() } else { format!("{identity}.{branch}") })
     }
 
     /// Signs and opens requests in the name and with the identity of the cluster.
@@ -190,7 +191,9 @@ impl ClusterIdentity {
         let (nonce, Question { from, known_as }) = self.0.codec.open_question(question)?;
         let own = self.report();
         // A question can be replayed, so only the answer to a call back counts.
-        if let Some(known_as) = known_as.filter(|_| own.is_foreign(&from)) {
+        if let Some(known_as) = known_as
+            && own.is_foreign(&from)
+        {
             let callers = &mut self.state().callers;
             if callers.len() < CALLERS_MAX {
                 callers.insert(from.authority, known_as);
@@ -202,28 +205,33 @@ impl ClusterIdentity {
 
     /// Asks another node for its report; `None` if it gives none, as released versions do.
     async fn ask(&self, mut connection: PeerConnection, question: &Question) -> Result<Option<Report>> {
-        let (codec, nonce) = (self.codec(), Nonce(random_bytes()?));
+        let codec = self.codec();
+        let nonce = Nonce(random_bytes()?);
         let (status, body) = connection.ask("identity", codec.question(nonce, question).into()).await?;
-        Ok((status == StatusCode::OK).then(|| codec.open_answer(nonce, &body)).transpose()?)
+        if status != StatusCode::OK {
+            return Ok(None);
+        }
+        Ok(Some(codec.open_answer(nonce, &body)?))
     }
 
-    /// The report of this node of the own founding, if it answers at this `HOST:PORT`.
+    /// The report of the node `id`, if it answers at this `HOST:PORT` and is not of another founding.
     async fn report_of(&self, id: NodeId, authority: &str, tls: Option<&NodeTls>) -> Option<Report> {
         let connection = PeerConnection::open(authority, tls).await.ok()?;
         let question = Question { from: self.report(), known_as: None };
         let report = self.ask(connection, &question).await.ok()?;
-        report.filter(|it| it.id == id && !it.is_of_other_founding(&question.from))
+        report.filter(|report| report.id == id && !report.is_of_other_founding(&question.from))
     }
 
     fn report(&self) -> Report {
-        let (Shared { id, codec, addresses, node, disks, .. }, state) = (&*self.0, self.state());
+        let Shared { id, codec, addresses, node, disks, .. } = &*self.0;
+        let state = self.state();
         let (term, leader) = node.leadership();
         let known = addresses.known();
         Report {
             cluster: codec.cluster.to_string(),
             identity: self.get().cloned(),
             branch: known.branch,
-            former_branch: known.before_branch.map(|it| it.branch),
+            former_branch: known.before_branch.map(|before| before.branch),
             addresses: addresses.all(),
             reached: state.reached.clone(),
             list: (!state.reached.is_empty()).then(|| hash_of(addresses.proposed())),

@@ -25,8 +25,15 @@ const PAUSE: Duration = Duration::from_millis(500);
 pub(super) struct Promises {
     /// The wait that this node keeps now and after a restart.
     pub(super) own_us: Option<u64>,
-    /// The process that has last replied for each follower, and the wait that it has reported.
-    followers: BTreeMap<NodeId, (BootId, Option<u64>)>,
+    followers: BTreeMap<NodeId, FollowerPromise>,
+}
+
+#[derive(Clone)]
+struct FollowerPromise {
+    /// The process that has last replied for the follower.
+    boot: BootId,
+    /// The wait that this process has reported; `None` if it has to be asked.
+    wait_us: Option<u64>,
 }
 
 impl ClusterIdentity {
@@ -38,9 +45,11 @@ impl ClusterIdentity {
     /// Whether this process of a follower has promised this wait. If not, it is asked.
     pub(in crate::node) fn has_promised(&self, follower: NodeId, boot: BootId, wait: Micros) -> bool {
         let followers = &mut self.state().promises.followers;
-        let is_enough = followers.get(&follower).is_some_and(|it| it.0 == boot && it.1 >= Some(wait.0));
+        let is_enough = followers
+            .get(&follower)
+            .is_some_and(|promise| promise.boot == boot && promise.wait_us >= Some(wait.0));
         if !is_enough {
-            followers.insert(follower, (boot, None));
+            followers.insert(follower, FollowerPromise { boot, wait_us: None });
             self.0.missing_promise.notify_one();
         }
         is_enough
@@ -53,6 +62,8 @@ impl ClusterIdentity {
         tokio::spawn(self.clone().ask_for_promises(tls));
     }
 
+    /// Stores the wait of this start, and reports the shorter of the old and the new one until that is done. A shorter
+    /// wait replaces the stored one only after that one has run out. `None` counts as the shortest.
     async fn store_promise(self, wait_us: Option<u64>, disk: DiskHandle) {
         let stored_us = self.state().lineage.promised_wait_us;
         self.state().promises.own_us = wait_us.min(stored_us);
@@ -78,10 +89,15 @@ impl ClusterIdentity {
         loop {
             self.0.missing_promise.notified().await;
             let followers = self.state().promises.followers.clone();
-            let missing = followers.into_iter().filter_map(|(id, (_, wait))| wait.is_none().then_some(id));
-            let ask = async |id| self.report_of(id, &self.0.addresses.authority_of(id)?, tls.as_ref()).await;
-            let reports = join_all(missing.map(ask)).await.into_iter().flatten();
-            self.state().promises.followers.extend(reports.map(|it| (it.id, (it.boot, it.promised_wait_us))));
+            let missing = followers.into_iter().filter(|(_, promise)| promise.wait_us.is_none());
+            let questions = missing.map(async |(id, _)| {
+                let authority = self.0.addresses.authority_of(id)?;
+                self.report_of(id, &authority, tls.as_ref()).await
+            });
+            for report in join_all(questions).await.into_iter().flatten() {
+                let promise = FollowerPromise { boot: report.boot, wait_us: report.promised_wait_us };
+                self.state().promises.followers.insert(report.id, promise);
+            }
             sleep(PAUSE).await;
         }
     }

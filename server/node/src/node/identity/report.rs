@@ -100,7 +100,10 @@ impl Report {
 
     /// The name of the cluster, with its identity if there is one.
     pub(super) fn label(&self) -> String {
-        self.identity.as_ref().map_or_else(|| self.cluster.clone(), |it| format!("{} ({it})", self.cluster))
+        match &self.identity {
+            Some(identity) => format!("{} ({identity})", self.cluster),
+            None => self.cluster.clone(),
+        }
     }
 }
 

@@ -94,20 +94,29 @@ impl Evidence {
         !stranger.members.is_disjoint(&self.own_addresses)
     }
 
-    /// A cluster yields to its successor where they share an address. While it works, one node is not enough for that.
+    /// Whether a cluster that was recovered from this one has taken its place. The two must share an address. While this
+    /// cluster still works, a successor with a single voter is not enough.
     fn replaced(&self, own: &Report) -> Option<Hold> {
         let works = own.is_active || self.has_active_peer;
-        let is_named = |at: &String| own.members.contains(at) || self.join.contains(at);
-        let successors = || self.strangers.iter().filter(|(_, it)| it.succeeds(own) && it.is_in_service);
-        let working = successors().find(|(at, it)| {
-            it.is_active && (is_named(at) || self.is_claimed_by(it)) && (!works || it.voters.len() > 1)
-        });
-        if let Some((_, successor)) = working {
-            return Some(Hold::Replaced(successor.cluster.clone()));
+        let mut successors =
+            self.strangers.iter().filter(|(_, stranger)| stranger.succeeds(own) && stranger.is_in_service);
+        for (at, successor) in successors.clone() {
+            let shares_address = self.is_member_or_join_address(own, at) || self.is_claimed_by(successor);
+            if successor.is_active && shares_address && (!works || successor.voters.len() > 1) {
+                return Some(Hold::Replaced(successor.cluster.clone()));
+            }
         }
-        // A node without a leader may be left over from before this cluster was founded under its source's name.
-        let (at, idle) = successors().find(|(at, _)| !works && is_named(at))?;
+        if works {
+            return None;
+        }
+        // A successor without a leader does not end this node for good. It may be left over from before this cluster was
+        // founded under the name of its source.
+        let (at, idle) = successors.find(|(at, _)| self.is_member_or_join_address(own, at))?;
         Some(Hold::Claimed { cluster: idle.cluster.clone(), label: idle.label(), nodes: at.clone() })
+    }
+
+    fn is_member_or_join_address(&self, own: &Report, at: &str) -> bool {
+        own.members.contains(at) || self.join.contains(at)
     }
 
     fn cannot_join(&self) -> Option<Hold> {
@@ -115,29 +124,47 @@ impl Evidence {
         Some(Hold::CannotJoin { at: at.clone(), label: other.label() })
     }
 
-    /// Two nodes of a working cluster are no strays. The hold then lasts while any of its nodes runs, so that neither
-    /// an election nor a restart there lets this node serve.
+    /// Whether this node's place belongs to another cluster.
+    ///
+    /// A single node that claims it may have been started by mistake, so it takes two nodes of a working cluster. The
+    /// hold then lasts while any node of that cluster runs, so that neither an election nor a restart there lets this
+    /// node serve.
     fn claimed(&self, own: &Report, before: Option<&Hold>) -> Option<Hold> {
-        let prevails_over = |other: &Report| own.succeeds(other) && !self.is_alone;
-        let disputes =
-            |at, other| self.is_claimed_by(other) || (self.is_alone && self.listed.contains::<String>(at));
-        // A copy has members at the addresses of its original until they move, and the other way round.
-        let rivals = || self.strangers.iter().filter(|(_, it)| !own.shares_founding_with(it));
-        let claims = || rivals().filter(|&(at, it)| disputes(at, it) && !prevails_over(it));
-        claims().find_map(|(_, claim)| {
-            let allies = || claims().filter(|(_, it)| !it.is_foreign(claim));
-            let active: BTreeSet<_> = allies().filter(|(_, it)| it.is_active).map(|(_, it)| it.id).collect();
-            let lasts = matches!(before, Some(Hold::Claimed { cluster, .. }) if *cluster == claim.cluster);
+        let claims = self.strangers.iter().filter(|(at, stranger)| self.disputes_place(own, at, stranger));
+        for (_, claim) in claims.clone() {
+            let same_cluster = claims.clone().filter(|(_, node)| !node.is_foreign(claim));
+            let active: BTreeSet<_> =
+                same_cluster.clone().filter(|(_, node)| node.is_active).map(|(_, node)| node.id).collect();
+            let has_claimed_before =
+                matches!(before, Some(Hold::Claimed { cluster, .. }) if *cluster == claim.cluster);
             // The founder of a cluster that has grown since may have lost its disk, and kept its flags.
             let is_founded_again = self.is_alone && claim.cluster == own.cluster;
-            (active.len() > 1 || lasts || is_founded_again).then(|| Hold::Claimed {
-                cluster: claim.cluster.clone(),
-                label: claim.label(),
-                nodes: listed(allies().map(|(at, _)| at)),
-            })
-        })
+            if active.len() > 1 || has_claimed_before || is_founded_again {
+                return Some(Hold::Claimed {
+                    cluster: claim.cluster.clone(),
+                    label: claim.label(),
+                    nodes: listed(same_cluster.map(|(at, _)| at)),
+                });
+            }
+        }
+        None
     }
 
+    /// Whether the stranger at this address has a claim to this node's place.
+    fn disputes_place(&self, own: &Report, at: &str, stranger: &Report) -> bool {
+        // A copy has members at the addresses of its original until they move, and the other way round.
+        if own.shares_founding_with(stranger) {
+            return false;
+        }
+        // A recovered cluster prevails over its source once a node has joined it.
+        if own.succeeds(stranger) && !self.is_alone {
+            return false;
+        }
+        self.is_claimed_by(stranger) || (self.is_alone && self.listed.contains(at))
+    }
+
+    /// Whether this node is a cluster of its own, although its flags name other nodes.
+    ///
     /// Flags that all machines share may name the first node too. It serves as soon as another one has joined it.
     fn misled_by_flags(&self, own: &Report) -> Option<Hold> {
         if !self.is_alone {

@@ -8,9 +8,9 @@ use anyhow::{Context, Result};
 use futures_util::future::join_all;
 use tokio::time::{Instant, sleep};
 
-use super::ClusterIdentity;
 use super::report::{Question, Report, identity_of};
 use super::rule::{Evidence, Hold};
+use super::{ClusterIdentity, State};
 use crate::node::bootstrap::Bootstrap;
 use crate::node::disk::DiskHandle;
 use crate::node::peers::connection::PeerConnection;
@@ -26,6 +26,8 @@ const IDLE_INTERVAL: Duration = Duration::from_secs(3);
 const IDENTITY_URGENT_FOR: Duration = Duration::from_secs(30);
 /// How long a node that begins alone waits for a call. A cluster calls a missing member twice in this time.
 const LISTEN_FOR: Duration = Duration::from_secs(1);
+/// How long that wait may last while a node of another cluster has yet to answer.
+const LISTEN_MAX: Duration = LISTEN_FOR.saturating_mul(3);
 /// How long a cluster counts as working after it had a leader: longer than an election takes.
 const ACTIVE_FOR: Duration = Duration::from_secs(10);
 /// How long a member of a cluster tries to find out who runs at its `--join`.
@@ -33,7 +35,10 @@ const JOIN_ASKED_FOR: Duration = Duration::from_secs(60);
 
 /// Keeps a node of a replaced cluster from starting.
 pub(in crate::node) fn refuse_replaced(lineage: &Lineage) -> Result<()> {
-    lineage.replaced_by.clone().map_or(Ok(()), |successor| Err(Hold::Replaced(successor).into()))
+    match &lineage.replaced_by {
+        Some(successor) => Err(Hold::Replaced(successor.clone()).into()),
+        None => Ok(()),
+    }
 }
 
 /// Finds the identity of this node's cluster, and the other clusters at its addresses.
@@ -161,38 +166,39 @@ impl Survey {
     /// notice that an idle connection is dead.
     fn members_of_claimants(&self) -> impl Iterator<Item = &String> {
         let strangers = self.evidence.strangers.values();
-        strangers.filter(|it| it.is_active && self.evidence.is_claimed_by(it)).flat_map(|it| &it.members)
+        let claimants =
+            strangers.filter(|stranger| stranger.is_active && self.evidence.is_claimed_by(stranger));
+        claimants.flat_map(|claimant| &claimant.members)
     }
 
     /// Asks at all addresses of interest, and keeps what strangers report. Returns the reports of the own members.
     async fn ask_all(&mut self) -> Vec<Report> {
-        let (own, callers) = (self.identity.report(), std::mem::take(&mut self.identity.state().callers));
-        let listed = self.evidence.listed.iter().filter(|_| own.is_recovered());
-        let known: BTreeSet<_> =
-            own.members.iter().chain(&self.evidence.join).chain(listed).cloned().collect();
-        let all =
-            known.iter().chain(callers.keys()).chain(callers.values()).chain(self.evidence.strangers.keys());
-        self.asked = all.chain(self.members_of_claimants()).chain([&own.authority]).cloned().collect();
+        let own = self.identity.report();
+        let known = self.configured_addresses(&own);
+        self.asked = self.take_foreign_addresses();
+        self.asked.extend(known.iter().cloned());
+        self.asked.insert(own.authority.clone());
         let all: Vec<String> = self.asked.iter().filter(|at| **at != own.authority).cloned().collect();
-        let question = |at| Question { from: own.clone(), known_as: known.get::<String>(at).cloned() };
-        let answers = join_all(all.iter().map(|at| self.ask(at, question(at)))).await;
+        let questions = all
+            .iter()
+            .map(|at| self.ask(at, Question { from: own.clone(), known_as: known.get(at).cloned() }));
+        let answers = join_all(questions).await;
 
         self.silent_join.remove(&own.authority);
         self.evidence.own_addresses.insert(own.authority.clone());
-        let is_own = |answer: &Result<Report>| answer.as_ref().is_ok_and(|it| it.boot == own.boot);
-        let aliases = all.iter().zip(&answers).filter(|(_, answer)| is_own(answer));
-        self.evidence.own_addresses.extend(aliases.map(|(at, _)| at.clone()));
+        // An address at which this very process answers is another name of this node.
+        for (at, answer) in all.iter().zip(&answers) {
+            if answer.as_ref().is_ok_and(|report| report.boot == own.boot) {
+                self.evidence.own_addresses.insert(at.clone());
+            }
+        }
+
         let mut members = Vec::new();
         for (at, answer) in all.into_iter().zip(answers) {
             let report = match answer {
                 Ok(report) => report,
                 Err(error) => {
-                    if error.downcast_ref().map(io::Error::kind) == Some(io::ErrorKind::ConnectionRefused) {
-                        self.evidence.strangers.remove(&at);
-                    } else if let Some(old) = self.evidence.strangers.get_mut(&at) {
-                        // A node that is only cut off may still serve. Its report prolongs a hold, but begins none.
-                        (old.is_active, old.is_in_service) = (false, false);
-                    }
+                    self.note_no_answer(&at, &error);
                     continue;
                 }
             };
@@ -200,9 +206,11 @@ impl Survey {
             let before = self.evidence.strangers.remove(&at);
             if own.is_foreign(&report) {
                 self.warn_of(&own, &at, &report);
-                // A node that restarts names no members until it has read its log.
-                let report =
-                    before.filter(|it| report.disk.is_none() && !it.is_foreign(&report)).unwrap_or(report);
+                let report = match before {
+                    // A node that restarts names no members until it has read its log, so its last report stays.
+                    Some(before) if report.disk.is_none() && !before.is_foreign(&report) => before,
+                    _ => report,
+                };
                 if known.contains(&at) || self.evidence.is_claimed_by(&report) {
                     self.evidence.strangers.insert(at, report);
                 }
@@ -212,6 +220,38 @@ impl Survey {
         }
         self.evidence.has_active_peer = members.iter().any(|member| member.is_active);
         members
+    }
+
+    /// The addresses that this node has from its members and its flags.
+    fn configured_addresses(&self, own: &Report) -> BTreeSet<String> {
+        let mut addresses: BTreeSet<String> = own.members.union(&self.evidence.join).cloned().collect();
+        if own.is_recovered() {
+            addresses.extend(self.evidence.listed.iter().cloned());
+        }
+        addresses
+    }
+
+    /// The addresses that this node has from other clusters. Empties the list of those that wait to be called back.
+    fn take_foreign_addresses(&self) -> BTreeSet<String> {
+        let callers = std::mem::take(&mut self.identity.state().callers);
+        let mut addresses = BTreeSet::new();
+        for (caller, known_as) in callers {
+            addresses.insert(caller);
+            addresses.insert(known_as);
+        }
+        addresses.extend(self.evidence.strangers.keys().cloned());
+        addresses.extend(self.members_of_claimants().cloned());
+        addresses
+    }
+
+    fn note_no_answer(&mut self, at: &str, error: &anyhow::Error) {
+        if error.downcast_ref().map(io::Error::kind) == Some(io::ErrorKind::ConnectionRefused) {
+            self.evidence.strangers.remove(at);
+        } else if let Some(old) = self.evidence.strangers.get_mut(at) {
+            // A node that is only cut off may still serve. Its report prolongs a hold, but begins none.
+            old.is_active = false;
+            old.is_in_service = false;
+        }
     }
 
     async fn ask(&self, authority: &str, question: Question) -> Result<Report> {
@@ -244,13 +284,15 @@ impl Survey {
         if own.identity.is_some() {
             return;
         }
-        let fellows = || members.iter().filter(|it| it.leader.is_some() && it.leader == own.leader);
-        let identity = if let Some(fellow) = fellows().find(|it| it.identity.is_some()) {
-            self.identity.state().lineage.replaces = own.replaces.or(fellow.replaces.clone());
-            fellow.identity.clone()
+        let with_same_leader =
+            members.iter().filter(|member| member.leader.is_some() && member.leader == own.leader);
+        let identity = if let Some(member) = with_same_leader.clone().find(|member| member.identity.is_some())
+        {
+            self.identity.state().lineage.replaces = own.replaces.or(member.replaces.clone());
+            member.identity.clone()
         } else {
-            let voters = fellows().chain([&own]).filter(|it| own.voters.contains(&it.id));
-            let disks: BTreeMap<_, _> = voters.filter_map(|it| Some((it.id, it.disk?))).collect();
+            let voters = with_same_leader.chain([&own]).filter(|member| own.voters.contains(&member.id));
+            let disks: BTreeMap<_, _> = voters.filter_map(|voter| Some((voter.id, voter.disk?))).collect();
             let leads = self.is_alone() || own.leader.is_some_and(|(_, leader)| leader == own.id);
             (leads && disks.keys().eq(&own.voters)).then(|| identity_of(&disks))
         };
@@ -263,21 +305,16 @@ impl Survey {
     /// Applies the rule, and publishes the result.
     fn decide(&mut self) -> Option<Hold> {
         self.evidence.is_alone = self.is_alone();
-        let (own, must_listen) = (self.identity.report(), self.evidence.is_alone && self.must_listen());
+        let own = self.identity.report();
+        let must_listen = self.evidence.is_alone && self.must_listen();
         let mut state = self.identity.state();
-        let has_unheard_node = state.hold == Some(Hold::Listening)
-            && self.began.elapsed() < 3 * LISTEN_FOR
-            && (state.callers.keys().any(|at| !self.evidence.strangers.contains_key(at))
-                || self.members_of_claimants().any(|at| !self.asked.contains(at)));
-        // A directory of a released version has no identity either.
-        let has_never_served = (self.is_fresh || own.replaces.is_some()) && state.lineage.identity.is_none();
-        let is_source =
-            |name: &str| self.evidence.strangers.values().any(|it| it.cluster == name && own.succeeds(it));
+        let has_unheard_node = self.listens_for_unheard_node(&state);
         let Lineage { replaced_by, yielded_to, .. } = state.lineage.clone();
-        let for_good = replaced_by.map(Hold::Replaced).or(yielded_to.map(Hold::Yielded));
-        let hold = match for_good.or_else(|| self.evidence.decide(&own, state.hold.as_ref())) {
+        let permanent = replaced_by.map(Hold::Replaced).or(yielded_to.map(Hold::Yielded));
+        let by_rule = permanent.or_else(|| self.evidence.decide(&own, state.hold.as_ref()));
+        let hold = match by_rule {
             Some(Hold::Claimed { cluster, label, .. })
-                if self.evidence.is_alone && (has_never_served || is_source(&cluster)) =>
+                if self.yields_for_good(&own, &state.lineage, &cluster) =>
             {
                 state.lineage.yielded_to = Some(label.clone());
                 Some(Hold::Yielded(label))
@@ -299,6 +336,25 @@ impl Survey {
         }
         state.hold.clone_from(&hold);
         hold
+    }
+
+    /// Whether a listening node goes on waiting, because it knows of a stranger whose report it does not have yet.
+    fn listens_for_unheard_node(&self, state: &State) -> bool {
+        if state.hold != Some(Hold::Listening) || self.began.elapsed() >= LISTEN_MAX {
+            return false;
+        }
+        state.callers.keys().any(|at| !self.evidence.strangers.contains_key(at))
+            || self.members_of_claimants().any(|at| !self.asked.contains(at))
+    }
+
+    /// Whether this node leaves its place for ever to the `cluster` that claims it. A lone node does if it has never
+    /// served, or was recovered from that cluster.
+    fn yields_for_good(&self, own: &Report, lineage: &Lineage, cluster: &str) -> bool {
+        // A missing identity alone does not show this: a directory of a released version has none either.
+        let has_never_served = (self.is_fresh || own.replaces.is_some()) && lineage.identity.is_none();
+        let mut strangers = self.evidence.strangers.values();
+        let is_source = strangers.any(|stranger| stranger.cluster == cluster && own.succeeds(stranger));
+        self.evidence.is_alone && (has_never_served || is_source)
     }
 
     /// Writes what has changed. Returns `false` if the disk is full.

@@ -40,16 +40,19 @@ impl ClusterIdentity {
         connection: PeerConnection,
         knows_another: bool,
     ) -> Result<bool> {
-        Ok(match self.ask(connection, &Question { from: self.report(), known_as: None }).await? {
-            Some(it) if it.identity.is_some() || it.is_empty => false,
-            Some(it) => it.disk.is_none_or(|disk| self.is_foreign_disk(peer, disk)),
+        let question = Question { from: self.report(), known_as: None };
+        Ok(match self.ask(connection, &question).await? {
+            Some(report) if report.identity.is_some() || report.is_empty => false,
+            Some(report) => report.disk.is_none_or(|disk| self.is_foreign_disk(peer, disk)),
             None => knows_another && !self.0.disks.is_replacement(),
         })
     }
 
     fn is_foreign_disk(&self, peer: NodeId, disk: u64) -> bool {
-        let is_admitted = self.state().configuration.admitted().iter().any(|(_, it)| it.0 == disk);
-        let has_joined = self.0.addresses.book().nodes.get(&peer).is_some_and(|it| it.disk == Some(disk));
+        let is_admitted =
+            self.state().configuration.admitted().iter().any(|(_, incarnation)| incarnation.0 == disk);
+        let has_joined =
+            self.0.addresses.book().nodes.get(&peer).is_some_and(|address| address.disk == Some(disk));
         !is_admitted
             && !has_joined
             && !self.0.addresses.is_retired(disk)

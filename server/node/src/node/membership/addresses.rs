@@ -35,8 +35,13 @@ impl Addresses {
     }
 
     pub(crate) fn of(own: NodeId, is_tls: bool, known: KnownAddresses) -> Addresses {
-        let (known, branch) = (watch::Sender::new(known), Branch::default());
-        Addresses { own, is_tls, known, branch, proposed: Arc::default() }
+        Addresses {
+            own,
+            is_tls,
+            known: watch::Sender::new(known),
+            branch: Branch::default(),
+            proposed: Arc::default(),
+        }
     }
 
     fn apply_flags(&self, settings: &NodeSettings) {
@@ -57,9 +62,11 @@ impl Addresses {
     /// For a cluster that has begun: keeps the members that a list leaves out, unless it may be the list of a copy.
     pub(crate) fn keep_unlisted_members(&self, before: &KnownAddresses) {
         self.known.send_modify(|known| {
-            if !known.book.exists() && !moves_a_member(before, known, self.own) {
-                for (id, authority) in before.local.iter().filter(|(id, _)| !before.non_members.contains(id))
-                {
+            if known.book.exists() || moves_a_member(before, known, self.own) {
+                return;
+            }
+            for (id, authority) in &before.local {
+                if !before.non_members.contains(id) {
                     known.local.entry(*id).or_insert_with(|| authority.clone());
                 }
             }
@@ -90,7 +97,10 @@ impl Addresses {
     /// Puts this node on this branch, with no way back but a new list.
     pub(crate) fn set_branch(&self, branch: String) {
         self.branch.set(&branch);
-        self.known.send_modify(|known| (known.branch, known.before_branch) = (branch, None));
+        self.known.send_modify(|known| {
+            known.branch = branch;
+            known.before_branch = None;
+        });
     }
 
     /// Notes that this node has a leader. From now on, its log may differ from those on the branch that it has left.
@@ -102,7 +112,12 @@ impl Addresses {
 
     /// The `HOST:PORT` of each node, including this one and removed ones.
     pub(crate) fn all(&self) -> BTreeMap<NodeId, String> {
-        self.known.borrow().all(self.own).into_iter().map(|(id, it)| (id, it.to_owned())).collect()
+        self.known
+            .borrow()
+            .all(self.own)
+            .into_iter()
+            .map(|(id, authority)| (id, authority.to_owned()))
+            .collect()
     }
 
     /// The ids of all nodes but this one.
@@ -117,7 +132,7 @@ impl Addresses {
 
     /// The `HOST:PORT` of a node.
     pub(crate) fn authority_of(&self, id: NodeId) -> Option<String> {
-        self.known.borrow().all(self.own).get(&id).map(|it| (*it).to_owned())
+        self.known.borrow().all(self.own).remove(&id).map(str::to_owned)
     }
 
     /// The URL of a `HOST:PORT`, without a slash at the end.
@@ -126,10 +141,10 @@ impl Addresses {
     }
 
     /// Whether the host of any node meets a condition. During a move, the others still use this node's former one.
-    pub(crate) fn has_host(&self, so: impl Fn(&str) -> bool) -> bool {
+    pub(crate) fn has_host(&self, condition: impl Fn(&str) -> bool) -> bool {
         let known = self.known.borrow();
         let all = known.all(self.own).into_values().chain(published(&known, self.own).map(String::as_str));
-        all.filter_map(|it| it.rsplit_once(':')).any(|(host, _)| so(host))
+        all.filter_map(|authority| authority.rsplit_once(':')).any(|(host, _port)| condition(host))
     }
 
     /// The latest committed book that this node has seen.
@@ -172,9 +187,9 @@ impl Addresses {
     pub(crate) fn adopt_from_log(&self, entries: &[Entry]) {
         let from_the_end = entries.iter().enumerate().rev();
         let mut configurations =
-            from_the_end.filter(|(_, it)| matches!(it.payload, Payload::Configuration(_)));
-        let Some((committed, _)) = configurations.nth(1) else { return };
-        for entry in &entries[..committed] {
+            from_the_end.filter(|(_, entry)| matches!(entry.payload, Payload::Configuration(_)));
+        let Some((second_to_last, _)) = configurations.nth(1) else { return };
+        for entry in &entries[..second_to_last] {
             if let Payload::Command(command) = &entry.payload
                 && let Some(book) = AddressBook::decode(command)
             {
@@ -191,7 +206,7 @@ impl Addresses {
             if in_book.authority == authority {
                 known.local.remove(&id);
                 known.redirected.remove(&id);
-            } else if before.is_none_or(|it| it == in_book.authority) {
+            } else if before.is_none_or(|before| before == in_book.authority) {
                 known.redirected.insert(id);
             }
         });
@@ -200,21 +215,26 @@ impl Addresses {
     /// Whether the address of this peer is that of a move which the cluster has not committed.
     pub(super) fn is_redirected(&self, peer: NodeId) -> bool {
         let known = self.known.borrow();
-        let is_unlisted =
-            known.local.get(&peer).zip(known.listed.get(&peer)).is_some_and(|(used, it)| used != it);
+        let is_unlisted = match (known.local.get(&peer), known.listed.get(&peer)) {
+            (Some(used), Some(listed)) => used != listed,
+            _ => false,
+        };
         known.redirected.contains(&peer) || is_unlisted
     }
 
     /// Makes this the address of this node. It has to move unless the other nodes know it there.
     pub(super) fn advertise(&self, authority: String) {
         self.known.send_modify(|known| {
-            known.advertised = Some(authority).filter(|it| published(known, self.own) != Some(it));
+            let is_known_there = published(known, self.own) == Some(&authority);
+            known.advertised = if is_known_there { None } else { Some(authority) };
         });
     }
 
     /// The address of a node in the `--peers` of this start, if this node uses another one.
     pub(crate) fn unused_proposal(&self, id: NodeId) -> Option<String> {
-        self.proposed.get(&id).filter(|it| self.authority_of(id).as_ref() != Some(it)).cloned()
+        let proposed = self.proposed.get(&id)?;
+        let is_used = self.authority_of(id).as_ref() == Some(proposed);
+        if is_used { None } else { Some(proposed.clone()) }
     }
 
     /// Where else a silent peer may be: it may have given up a move, or be back at its address in `--peers`.
@@ -222,19 +242,25 @@ impl Addresses {
     /// An address that the operator has replaced with `--peers` is never among them. This node may be a copy that a
     /// released version has started, which is on the branch of its original.
     pub(super) fn alternatives(&self, peer: NodeId) -> Vec<String> {
-        let (used, known) = (self.authority_of(peer), self.known.borrow());
-        let (listed, in_book) =
-            (known.listed.get(&peer), known.book.nodes.get(&peer).map(|it| &it.authority));
+        let used = self.authority_of(peer);
+        let known = self.known.borrow();
+        let listed = known.listed.get(&peer);
+        let in_book = known.book.nodes.get(&peer).map(|address| &address.authority);
         let is_replaced = known.local.contains_key(&peer) && !known.redirected.contains(&peer);
         let published = if is_replaced { listed.or(in_book) } else { in_book.or(listed) };
-        let proposed = self.proposed.get(&peer).filter(|it| Some(*it) != published);
-        published.into_iter().chain(proposed).filter(|it| Some(*it) != used.as_ref()).cloned().collect()
+        let mut alternatives: Vec<String> =
+            published.into_iter().chain(self.proposed.get(&peer)).cloned().collect();
+        alternatives.dedup();
+        alternatives.retain(|authority| Some(authority) != used.as_ref());
+        alternatives
     }
 
     /// Like [`all`](Self::all), but without a move of this node that the cluster has not accepted.
     pub(crate) fn settled(&self) -> BTreeMap<NodeId, String> {
         let mut all = self.all();
-        all.extend(self.published().map(|authority| (self.own, authority)));
+        if let Some(authority) = self.published() {
+            all.insert(self.own, authority);
+        }
         all
     }
 
@@ -244,8 +270,13 @@ impl Addresses {
     }
 }
 
-/// Like [`with_flags`], and a list that replaces the address of a peer puts the node on the branch of that list, unless
-/// no member moves. So does the last list if it [moves all nodes back](moves_all_back); `search` then finds the peers.
+/// Applies the flags with [`with_flags`], and puts the node on the branch of its `--peers` if it may be a copy:
+///
+/// - The list is new, replaces the address of a peer, and moves at least one member.
+/// - Or the list is the same as last time, but [moves all nodes back](moves_all_back). `search` then finds the peers.
+///
+/// A new list that comes before the node has had a leader on its branch corrects the last one, for example a typo. So it
+/// is applied to what the node knew before it took that branch.
 fn with_branch(
     known: KnownAddresses,
     own: NodeId,
@@ -254,11 +285,14 @@ fn with_branch(
 ) -> KnownAddresses {
     let is_corrected = !listed.is_empty() && listed != known.listed;
     let is_repeated = listed == known.listed && moves_all_back(&known, own, advertised.as_ref());
-    let before = known.before_branch.as_deref().filter(|_| is_corrected).unwrap_or(&known);
+    let before = match known.before_branch.as_deref() {
+        Some(before_branch) if is_corrected => before_branch,
+        _ => &known,
+    };
     let mut after = with_flags(before.clone(), own, listed, advertised);
     let replaces =
         moved(before, &after, own).iter().any(|id| *id != own) && moves_a_member(before, &after, own);
-    if is_corrected && replaces || is_repeated {
+    if (is_corrected && replaces) || is_repeated {
         after.branch = hash_of(&after.listed);
         after.before_branch = Some(Box::new(before.clone()));
     }
@@ -270,7 +304,8 @@ fn with_branch(
 
 /// The nodes that have another address afterwards.
 fn moved(before: &KnownAddresses, after: &KnownAddresses, own: NodeId) -> Vec<NodeId> {
-    let (old, new) = (before.all(own), after.all(own));
+    let old = before.all(own);
+    let new = after.all(own);
     old.into_iter().filter(|(id, old)| new.get(id).is_some_and(|new| new != old)).map(|(id, _)| id).collect()
 }
 
@@ -281,15 +316,20 @@ fn moves_a_member(before: &KnownAddresses, after: &KnownAddresses, own: NodeId) 
 /// Whether this start takes the node back to its address in a list that all nodes have left. That list is then no
 /// forgotten flag: the node may be a copy. While a peer is still at its listed address, this is the move of one node.
 fn moves_all_back(known: &KnownAddresses, own: NodeId, advertised: Option<&String>) -> bool {
-    let has_left = |(id, at): (_, &String)| known.book.nodes.get(id).is_some_and(|it| it.authority != *at);
-    advertised.is_some_and(|it| known.listed.get(&own) == Some(it) && known.advertised.as_ref() != Some(it))
-        && known.listed.len() > 1
-        && known.listed.iter().all(has_left)
-        && known.branch != hash_of(&known.listed)
+    let Some(advertised) = advertised else { return false };
+    let moves_back =
+        known.listed.get(&own) == Some(advertised) && known.advertised.as_ref() != Some(advertised);
+    let have_all_left = known
+        .listed
+        .iter()
+        .all(|(id, listed)| known.book.nodes.get(id).is_some_and(|address| address.authority != *listed));
+    moves_back && known.listed.len() > 1 && have_all_left && known.branch != hash_of(&known.listed)
 }
 
-/// Without a book, `--peers` says where the nodes are. With one, only those of its addresses are used at once that differ
-/// from the last list: a flag that stays in a unit file must not undo a move. `search` tries the others.
+/// Applies `--peers` (`listed`) and `--advertise-url` to what the node knew.
+///
+/// Without a book, `--peers` says where the nodes are. With one, an address is used at once only if it differs from the
+/// last list: a flag that stays in a unit file must not undo a move. `search` tries the other addresses.
 fn with_flags(
     mut known: KnownAddresses,
     own: NodeId,
@@ -298,21 +338,24 @@ fn with_flags(
 ) -> KnownAddresses {
     if !listed.is_empty() {
         if known.book.exists() {
-            for (id, authority) in listed.iter().filter(|(id, it)| known.listed.get(id) != Some(it)) {
+            let changed = listed.iter().filter(|(id, authority)| known.listed.get(id) != Some(authority));
+            for (id, authority) in changed {
                 known.redirected.remove(id);
-                match *id == own {
-                    true => known.advertised = Some(authority.clone()),
-                    false => drop(known.local.insert(*id, authority.clone())),
+                if *id == own {
+                    known.advertised = Some(authority.clone());
+                } else {
+                    known.local.insert(*id, authority.clone());
                 }
             }
         } else {
+            let former = known.local.remove(&own);
+            known.local = listed.clone();
+            known.advertised = None;
             // An operator who moves this node may correct its list too. The others still know the former address.
-            let former = known
-                .local
-                .remove_entry(&own)
-                .filter(|_| advertised.is_some() && advertised.as_ref() == listed.get(&own));
-            (known.local, known.advertised) = (listed.clone(), None);
-            known.local.extend(former);
+            let is_advertised_as_listed = advertised.is_some() && advertised.as_ref() == listed.get(&own);
+            if is_advertised_as_listed && let Some(former) = former {
+                known.local.insert(own, former);
+            }
         }
         known.listed = listed;
     }
@@ -326,16 +369,21 @@ fn with_flags(
     known
 }
 
+/// Replaces the book, and forgets the local address of each node whose address the new book has changed.
 fn adopt(known: &mut KnownAddresses, own: NodeId, book: &AddressBook) {
-    let since = |book: &AddressBook, id| book.nodes.get(&id).map(|address| address.since);
     known.local.retain(|id, used| {
-        if since(&known.book, *id) == since(book, *id) {
+        let old = known.book.nodes.get(id);
+        let new = book.nodes.get(id);
+        if old.map(|address| address.since) == new.map(|address| address.since) {
             return true;
         }
-        // The book may be from before the branch, and would send clients to the original. `search` tries its address.
+        // On a branch, an address from `--peers` stays: the book may be from before the branch, and would send clients
+        // to the original. `search` tries the book's address.
         let is_from_list = !known.branch.is_empty() && *id != own && known.listed.get(id) == Some(used);
-        let is_doubtful = is_from_list && book.nodes.get(id).is_some_and(|it| it.authority != *used);
-        known.redirected.extend(is_doubtful.then_some(*id));
+        let is_doubtful = is_from_list && new.is_some_and(|address| address.authority != *used);
+        if is_doubtful {
+            known.redirected.insert(*id);
+        }
         is_doubtful
     });
     known.redirected.retain(|id| known.local.contains_key(id));

@@ -30,40 +30,46 @@ impl Coordinator {
     pub(crate) async fn join(&self, applicant: &Applicant) -> Result<(), ChangeError> {
         let _one_at_a_time = self.changing_members.lock().await;
         let status = self.as_leader().await?;
-        let steps = async {
-            let (id, disk) = (applicant.id, Some(applicant.disk));
-            // A node that has ended before it heard of its registration may be back at another address.
-            let is_registered = |address: &Address| {
-                address.disk == disk && (!address.joining || address.authority == applicant.authority)
-            };
-            if !self.addresses().book().nodes.get(&id).is_some_and(is_registered) {
-                self.register(&status, applicant).await?;
-            }
-            if !self.addresses().book().nodes.get(&id).is_some_and(|address| address.joining) {
-                return Ok(());
-            }
-            // On a branch, this node prefers its list to the book, and looks elsewhere only for members.
-            if self.addresses().authority_of(id).as_ref() != Some(&applicant.authority) {
-                self.call_back(applicant).await?;
-                self.addresses().redirect(id, applicant.authority.clone());
-            }
-            let change = MembershipChange { add: vec![id], ..MembershipChange::default() };
-            match self.change(change).await {
-                // It seems to be a voter already. But a step that was under way may have made it a learner.
-                Err(error) if error.is_refusal() => self.must_vote(id).await?,
-                changed => drop(changed?),
-            }
-            tracing::info!(node = %id, "{id} has joined");
-            self.end_joins(&[id]).await
-        };
         // Under another leader, an operator may have removed the node.
-        self.in_term(status.term, steps).await
+        self.in_term(status.term, self.register_and_add(&status, applicant)).await
+    }
+
+    /// Enters the applicant in the book, makes it a voter, and notes in the book that its join is over.
+    async fn register_and_add(&self, status: &ActorStatus, applicant: &Applicant) -> Result<(), ChangeError> {
+        let id = applicant.id;
+        if !self.is_registered(applicant) {
+            self.register(status, applicant).await?;
+        }
+        if !self.addresses().book().nodes.get(&id).is_some_and(|address| address.joining) {
+            return Ok(());
+        }
+        // On a branch, this node prefers its list to the book, and looks elsewhere only for members.
+        if self.addresses().authority_of(id).as_ref() != Some(&applicant.authority) {
+            self.call_back(applicant).await?;
+            self.addresses().redirect(id, applicant.authority.clone());
+        }
+        let change = MembershipChange { add: vec![id], ..MembershipChange::default() };
+        match self.change(change).await {
+            // It seems to be a voter already. But a step that was under way may have made it a learner.
+            Err(error) if error.is_refusal() => self.must_vote(id).await?,
+            Err(error) => return Err(error),
+            Ok(_) => {}
+        }
+        tracing::info!(node = %id, "{id} has joined");
+        self.end_joins(&[id]).await
+    }
+
+    fn is_registered(&self, applicant: &Applicant) -> bool {
+        let book = self.addresses().book();
+        let Some(address) = book.nodes.get(&applicant.id) else { return false };
+        // A node that has ended before it heard of its registration may be back at another address.
+        address.disk == Some(applicant.disk) && (!address.joining || address.authority == applicant.authority)
     }
 
     /// Fails unless this node is a voter that counts. Nobody would give it its vote after the end of its join.
     async fn must_vote(&self, id: NodeId) -> Result<(), ChangeError> {
         let status = self.as_leader().await?;
-        let is_forgetful = status.progress.iter().any(|it| it.id == id && it.forgetful);
+        let is_forgetful = status.progress.iter().any(|peer| peer.id == id && peer.forgetful);
         if status.voters.contains(&id) && !is_forgetful {
             Ok(())
         } else {
@@ -80,7 +86,8 @@ impl Coordinator {
         let mut book = self.next_book(status, applicant, &seen, first);
         retire(&mut book, id, applicant, &seen);
         // A learner that has lost its disk stays a learner.
-        let joining = !status.learners.contains(&id) || book.nodes.get(&id).is_some_and(|it| it.joining);
+        let joining =
+            !status.learners.contains(&id) || book.nodes.get(&id).is_some_and(|address| address.joining);
         let address =
             Address { authority: authority.clone(), since: book.version, disk: Some(disk), joining };
         book.nodes.insert(id, address);
@@ -94,19 +101,22 @@ impl Coordinator {
         id: NodeId,
         authority: &str,
     ) -> Result<SeenDisks, ChangeError> {
-        let (members, addresses) = (status.members(), self.addresses().all());
-        let is_there = |member: &NodeId| addresses.get(member).is_some_and(|it| it == authority);
-        // At the address of the member, it is that member with a new disk.
-        if id == self.membership.id || (members.contains(&id) && !is_there(&id)) {
-            let mend = match (0..PEERS_MAX as u32).map(NodeId).find(|free| !members.contains(free)) {
+        let members = status.members();
+        let mut at_same_address = self.addresses().all();
+        at_same_address.retain(|_, used| used == authority);
+        // An applicant with both the id and the address of a member is that member with a new disk.
+        if id == self.membership.id || (members.contains(&id) && !at_same_address.contains_key(&id)) {
+            let advice = match (0..PEERS_MAX as u32).map(NodeId).find(|free| !members.contains(free)) {
                 Some(free) => format!("choose a free id, such as {free}"),
                 None => format!("the cluster is full, with {PEERS_MAX} members"),
             };
             let url = self.addresses().url_of(id).unwrap_or_default();
             let or_else = self.advice_about(id).await;
-            return Err(ChangeError::Refused(format!("the id {id} is in use at {url}: {mend}. {or_else}")));
+            return Err(ChangeError::Refused(format!("the id {id} is in use at {url}: {advice}. {or_else}")));
         }
-        if let Some(other) = members.iter().find(|member| **member != id && is_there(member)) {
+        if let Some(other) =
+            members.iter().find(|member| **member != id && at_same_address.contains_key(member))
+        {
             return Err(ChangeError::Refused(format!(
                 "{authority} is the address of {other}: correct --advertise-url or --id. {}",
                 self.advice_about(*other).await
@@ -118,8 +128,9 @@ impl Coordinator {
     /// What to do about a member that is in the way of a join. Nobody is told to remove one that runs.
     async fn advice_about(&self, id: NodeId) -> String {
         let authority = self.addresses().authority_of(id).unwrap_or_default();
-        if id == self.membership.id || self.membership.identify(&authority).await.is_ok_and(|it| it.id == id)
-        {
+        let is_running = id == self.membership.id
+            || self.membership.identify(&authority).await.is_ok_and(|found| found.id == id);
+        if is_running {
             return format!("{id} runs there");
         }
         format!(
@@ -132,17 +143,13 @@ impl Coordinator {
     pub(crate) async fn relocate(&self, applicant: &Applicant) -> Result<(), ChangeError> {
         let Applicant { id, ref authority, .. } = *applicant;
         let Some(before) = self.addresses().authority_of(id) else {
-            return Err(ChangeError::UnknownNode { id, mend: "it must join first" });
+            return Err(ChangeError::UnknownNode { id, advice: "it must join first" });
         };
         if before != *authority {
             self.ask_members(&self.node.status().await?, id).await?;
             self.call_back(applicant).await?;
-            if self
-                .membership
-                .identify(&before)
-                .await
-                .is_ok_and(|other| other.id == id && other.boot != applicant.boot)
-            {
+            let at_old_address = self.membership.identify(&before).await;
+            if at_old_address.is_ok_and(|other| other.id == id && other.boot != applicant.boot) {
                 return Err(ChangeError::Refused(format!(
                     "{id} still runs at {before}: stop it there first"
                 )));
@@ -158,7 +165,8 @@ impl Coordinator {
         self.call_back(applicant).await?;
         let mut book = self.next_book(&status, applicant, &seen, first);
         if let Some(address) = book.nodes.get_mut(&id) {
-            (address.authority, address.since) = (authority.clone(), book.version);
+            address.authority = authority.clone();
+            address.since = book.version;
         }
         self.commit(&book).await?;
         tracing::info!(node = %id, "{id} has moved to {authority}");
@@ -170,18 +178,20 @@ impl Coordinator {
     pub(super) async fn cancel_joins(&self, ids: &[NodeId]) -> Result<Vec<NodeId>, ChangeError> {
         self.confirm_leadership().await?;
         let book = self.addresses().book();
-        let is_joining = |id: &NodeId| book.nodes.get(id).is_some_and(|address| address.joining);
+        let mut joining = ids.to_vec();
+        joining.retain(|id| book.nodes.get(id).is_some_and(|address| address.joining));
         self.end_joins(ids).await?;
-        Ok(ids.iter().copied().filter(is_joining).collect())
+        Ok(joining)
     }
 
     async fn end_joins(&self, ids: &[NodeId]) -> Result<(), ChangeError> {
         let before = self.addresses().book();
         let mut book = before.clone();
-        book.nodes
-            .iter_mut()
-            .filter(|(id, _)| ids.contains(id))
-            .for_each(|(_, address)| address.joining = false);
+        for id in ids {
+            if let Some(address) = book.nodes.get_mut(id) {
+                address.joining = false;
+            }
+        }
         if book == before {
             return Ok(());
         }
@@ -249,7 +259,8 @@ impl Coordinator {
         nodes.retain(|id, _| *id != self.membership.id && ids.contains(id));
         let calls =
             nodes.values().map(|node| self.membership.caller.call::<SeenDisks>(node, &MemberRequest::Disks));
-        let (mut seen, mut old) = (self.membership.seen_disks(), Vec::new());
+        let mut seen = self.membership.seen_disks();
+        let mut old = Vec::new();
         for (id, reply) in nodes.keys().zip(join_all(calls).await) {
             match reply {
                 Ok(disks) => seen.extend(disks),
@@ -273,18 +284,21 @@ impl Coordinator {
         if self.addresses().is_retired(applicant.disk) {
             return Err(ChangeError::Refused(REPLACED.to_owned()));
         }
-        let (own, url) = (self.membership.id, self.addresses().url(&applicant.authority));
-        let mend = "check --advertise-url and --listen";
+        let own = self.membership.id;
+        let url = self.addresses().url(&applicant.authority);
+        let advice = "check --advertise-url and --listen";
         match found {
             Ok(found) if found == *applicant => Ok(()),
             Ok(found) if found.id != applicant.id => {
-                Err(ChangeError::Refused(format!("{own} finds {} at {url}: {mend}", found.id)))
+                Err(ChangeError::Refused(format!("{own} finds {} at {url}: {advice}", found.id)))
             }
             Ok(found) => Err(ChangeError::Unreachable(format!(
-                "{own} finds another process of {} at {url}: {mend}",
+                "{own} finds another process of {} at {url}: {advice}",
                 found.id
             ))),
-            Err(error) => Err(ChangeError::Unreachable(format!("{own} calls {url}, which {error}: {mend}"))),
+            Err(error) => {
+                Err(ChangeError::Unreachable(format!("{own} calls {url}, which {error}: {advice}")))
+            }
         }
     }
 
@@ -317,10 +331,12 @@ impl Coordinator {
 /// Notes the disks that a node has had, so that they cannot come back and speak in the name of its successor.
 fn retire(book: &mut AddressBook, id: NodeId, applicant: &Applicant, seen: &SeenDisks) {
     let joined_with = book.nodes.get(&id).and_then(|address| address.disk);
-    for disk in seen.iter().filter(|(node, _)| *node == id).map(|(_, disk)| *disk).chain(joined_with) {
+    let seen_with = seen.iter().filter(|(node, _)| *node == id).map(|(_, disk)| *disk);
+    for disk in seen_with.chain(joined_with) {
         if disk != applicant.disk && !book.retired_disks.contains(&disk) {
             book.retired_disks.push(disk);
         }
     }
-    book.retired_disks.drain(..book.retired_disks.len().saturating_sub(RETIRED_MAX));
+    let excess = book.retired_disks.len().saturating_sub(RETIRED_MAX);
+    book.retired_disks.drain(..excess);
 }

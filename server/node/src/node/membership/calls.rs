@@ -63,8 +63,12 @@ pub(super) struct Caller {
 
 impl Caller {
     pub(super) fn new(settings: &NodeSettings, cluster: ClusterId, branch: &str) -> Caller {
-        let (identity, secret) = (Arc::default(), settings.secret.clone());
-        let codec = MemberCodec { cluster, branch: Branch::default(), identity, secret };
+        let codec = MemberCodec {
+            cluster,
+            branch: Branch::default(),
+            identity: Arc::default(),
+            secret: settings.secret.clone(),
+        };
         codec.branch.set(branch);
         Caller::with_codec(settings, codec)
     }
@@ -79,7 +83,6 @@ impl Caller {
         authority: &str,
         request: &MemberRequest,
     ) -> Result<T, CallError> {
-        let no_answer = |error: anyhow::Error| CallError::NoAnswer(format!("{error:#}"));
         let time_limit = match request {
             MemberRequest::Identify | MemberRequest::Addresses | MemberRequest::Share(_) => ANSWER_TIMEOUT,
             MemberRequest::Disks => MEMBER_TIMEOUT,
@@ -98,12 +101,16 @@ impl Caller {
     }
 }
 
-/// Reads an answer that is no reply.
+fn no_answer(error: anyhow::Error) -> CallError {
+    CallError::NoAnswer(format!("{error:#}"))
+}
+
+/// Reads the problem document of an answer whose status is not 200.
 pub(super) fn error_of(status: StatusCode, body: &[u8]) -> CallError {
     let Ok(Document { code, detail, leader_url }) = serde_json::from_slice(body) else {
         return CallError::NoAnswer(format!("status {status}, from a program that is no node"));
     };
-    let detail = detail.chars().filter(|it| !it.is_control()).take(DETAIL_MAX).collect();
+    let detail = detail.chars().filter(|character| !character.is_control()).take(DETAIL_MAX).collect();
     match (code.as_str(), leader_url.and_then(|url| url.parse::<PeerUrl>().ok())) {
         // An older version takes the path for one of its page, and checks the `Host` first.
         ("not_found" | "method_not_allowed" | "forbidden", _) => CallError::OldVersion,

@@ -14,7 +14,7 @@ pub(crate) enum ChangeError {
     /// The change cannot succeed. An applicant gives up after this answer.
     Refused(String),
     /// The change names a node that has no address.
-    UnknownNode { id: NodeId, mend: &'static str },
+    UnknownNode { id: NodeId, advice: &'static str },
     /// A node does not answer at its address as it should.
     Unreachable(String),
     /// Another change, or an election, came in between.

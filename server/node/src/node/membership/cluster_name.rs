@@ -58,6 +58,8 @@ pub(crate) async fn cluster_to_join(settings: &NodeSettings) -> Result<(ClusterI
 }
 
 /// Reads the name and the branch from the status of a member. The next request proves them.
+///
+/// The outer error ends the join. After the inner one, the node may ask again.
 async fn name_at(settings: &NodeSettings, member: &str) -> Result<Result<(ClusterId, String), CallError>> {
     #[derive(Deserialize)]
     struct Status {
@@ -75,9 +77,13 @@ async fn name_at(settings: &NodeSettings, member: &str) -> Result<Result<(Cluste
             "this node cannot join: {member} asks for another client token. Give all nodes the same --client-token-file"
         ),
         Ok((StatusCode::OK, body)) => {
-            let status = serde_json::from_slice::<Status>(&body).ok();
-            let name = status.and_then(|it| Some((it.cluster.parse().ok()?, it.branch.unwrap_or_default())));
-            name.ok_or_else(|| CallError::NoAnswer("its status names no cluster".to_owned()))
+            if let Ok(status) = serde_json::from_slice::<Status>(&body)
+                && let Ok(name) = status.cluster.parse()
+            {
+                Ok((name, status.branch.unwrap_or_default()))
+            } else {
+                Err(CallError::NoAnswer("its status names no cluster".to_owned()))
+            }
         }
         Ok((status, body)) => Err(error_of(status, &body)),
         Err(error) => Err(CallError::NoAnswer(format!("{error:#}"))),

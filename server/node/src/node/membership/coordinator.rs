@@ -56,8 +56,8 @@ impl Coordinator {
         let MembershipChange { add, remove, learners } = &wanted;
         if let Some(stranger) = add.iter().chain(learners).find(|id| self.addresses().url_of(**id).is_none())
         {
-            let mend = "start it with --join and the URL of a member, and it adds itself";
-            return Err(ChangeError::UnknownNode { id: *stranger, mend });
+            let advice = "start it with --join and the URL of a member, and it adds itself";
+            return Err(ChangeError::UnknownNode { id: *stranger, advice });
         }
         self.may_add(&add.iter().chain(learners).copied().collect()).await?;
         let leaving = [&remove[..], learners].concat();
@@ -85,7 +85,7 @@ impl Coordinator {
         {
             Some(stranger) => Err(ChangeError::UnknownNode {
                 id: *stranger,
-                mend: "no member has this name, so it cannot be removed",
+                advice: "no member has this name, so it cannot be removed",
             }),
             None => Ok(status),
         }
@@ -127,13 +127,12 @@ fn bad_change(before: &ActorStatus, change: &MembershipChange) -> ChangeError {
     let MembershipChange { add, remove, learners } = change;
     let mut named: Vec<NodeId> = [add, remove, learners].into_iter().flatten().copied().collect();
     named.sort_unstable();
-    let belongs = |id: &NodeId| before.voters.contains(id) || before.learners.contains(id);
-    let is_so = add.iter().all(|id| before.voters.contains(id))
+    let changes_nothing = add.iter().all(|id| before.voters.contains(id))
         && learners.iter().all(|id| before.learners.contains(id))
-        && !remove.iter().any(belongs);
+        && remove.iter().all(|id| !before.voters.contains(id) && !before.learners.contains(id));
     let why = match named.windows(2).find(|two| two[0] == two[1]) {
         Some(twice) => format!("{} is named twice", twice[0]),
-        None if is_so => "the members are already as requested".to_owned(),
+        None if changes_nothing => "the members are already as requested".to_owned(),
         None => "nobody would be left to vote".to_owned(),
     };
     ChangeError::Refused(format!("{why}: nothing was changed"))

@@ -74,8 +74,9 @@ impl Application {
         loop {
             let is_found = self.settle_address().await;
             let own = self.membership.describe_self().context("this node does not know its own address")?;
-            self.is_new &=
-                addresses.book().nodes.get(&own.id).is_none_or(|address| address.disk != Some(own.disk));
+            if addresses.book().nodes.get(&own.id).is_some_and(|address| address.disk == Some(own.disk)) {
+                self.is_new = false;
+            }
             if !self.is_new && addresses.has_moved() {
                 self.announce(own).await?;
             } else if self.is_new || self.membership.is_joining() {
@@ -92,10 +93,11 @@ impl Application {
     /// If this node may be at several addresses, takes the first at which it finds itself: the one that the cluster
     /// knows, that of an unfinished move, or that in `--peers`. Returns whether the question is settled.
     async fn settle_address(&self) -> bool {
-        let addresses = self.membership.addresses();
-        let Some(own) = self.membership.describe_self().filter(|_| !self.has_fixed_address) else {
+        if self.has_fixed_address {
             return true;
-        };
+        }
+        let addresses = self.membership.addresses();
+        let Some(own) = self.membership.describe_self() else { return true };
         // Every node finds itself on loopback, which shows nothing about a node that others reach over a network.
         let is_local = addresses.url(&own.authority).parse().is_ok_and(|url: PeerUrl| url.is_loopback());
         let listed =
@@ -120,10 +122,11 @@ impl Application {
 
     async fn join(&self, own: Applicant) -> Result<()> {
         tracing::info!("this node joins: it catches up as a learner, and then becomes a voter");
-        let (addresses, mut retries) = (self.membership.addresses(), Retries::new("join"));
+        let addresses = self.membership.addresses();
+        let mut retries = Retries::new("join");
         let request = MemberRequest::Join(own.clone());
         loop {
-            let known = addresses.all().into_values().filter(|it| !self.members.contains(it));
+            let known = addresses.all().into_values().filter(|authority| !self.members.contains(authority));
             let members: Vec<String> = self.members.iter().cloned().chain(known).collect();
             for member in members {
                 match ask_leader(&self.membership.caller, member, &request).await {
@@ -136,7 +139,8 @@ impl Application {
                     Err((asked, error @ CallError::Refused(_))) => {
                         retries.note_unless_final(&asked, &error)?
                     }
-                    // A member outlasts a `--join` that stays in its flags, whatever runs at that URL by now.
+                    // An error from a URL in `--join` can end only a new node. A member may still have that flag, and
+                    // anything may run at the URL by now.
                     Err((asked, error)) if self.is_new && self.members.contains(&asked) => {
                         retries.note_unless_final(&asked, &error)?;
                     }
@@ -151,23 +155,20 @@ impl Application {
 
     /// Tells all nodes the new address, including this one, which may lead.
     async fn announce(&self, own: Applicant) -> Result<()> {
-        let (addresses, mut retries) = (self.membership.addresses(), Retries::new("move"));
-        // Any other advice would send the operator to the address of its successor.
-        let check_place = || {
-            ensure!(!addresses.is_retired(own.disk), "this node cannot move: {REPLACED}");
-            Ok(())
-        };
-        check_place()?;
+        let addresses = self.membership.addresses();
+        let mut retries = Retries::new("move");
+        self.refuse_move_if_replaced(&own)?;
         let url = addresses.url(&own.authority);
         let former = addresses.url(&addresses.published().unwrap_or_default());
         let way_back = format!("To give up the move, start this node with --advertise-url {former}");
         tracing::info!("this node moves to {url}. {way_back}");
-        let (request, began) = (MemberRequest::Move(own.clone()), Instant::now());
+        let request = MemberRequest::Move(own.clone());
+        let began = Instant::now();
         while addresses.has_moved() {
             let nodes = addresses.all();
             let calls = nodes.values().map(|node| self.membership.caller.call::<AddressBook>(node, &request));
             let replies = join_all(calls).await;
-            check_place()?;
+            self.refuse_move_if_replaced(&own)?;
             for (node, reply) in nodes.values().zip(replies) {
                 match reply {
                     Ok(book) => addresses.adopt(&book),
@@ -175,7 +176,7 @@ impl Application {
                     Err(error @ CallError::Refused(_)) => {
                         bail!("this node cannot move: {node} {error}. {way_back}")
                     }
-                    // A node that is down, or was removed, keeps no move from its end.
+                    // The move can finish without a node that is down or was removed, so that is not logged at once.
                     Err(_) if began.elapsed() < QUIET || !addresses.has_moved() => {}
                     Err(error) => retries.note(node, &error),
                 }
@@ -187,6 +188,12 @@ impl Application {
             }
         }
         tracing::info!("the cluster knows this node at {url}");
+        Ok(())
+    }
+
+    /// Comes before all other errors of a move, whose advice would send the operator to the successor's address.
+    fn refuse_move_if_replaced(&self, own: &Applicant) -> Result<()> {
+        ensure!(!self.membership.addresses().is_retired(own.disk), "this node cannot move: {REPLACED}");
         Ok(())
     }
 }
@@ -250,7 +257,7 @@ impl Retries {
 
     /// Like [`note`](Self::note), but fails if asking again is of no use.
     pub(super) fn note_unless_final(&mut self, node: &str, error: &CallError) -> Result<()> {
-        let mend = match error {
+        let advice = match error {
             CallError::OldVersion => ": update all members first",
             CallError::OtherSecret => ": give this node the --peer-secret-file of the members",
             CallError::OtherCluster(_) => ": check --join, --cluster and --data",
@@ -260,7 +267,7 @@ impl Retries {
                 return Ok(());
             }
         };
-        bail!("this node cannot {}: {node} {error}{mend}", self.verb)
+        bail!("this node cannot {}: {node} {error}{advice}", self.verb)
     }
 
     pub(super) async fn pause(&mut self) {

@@ -53,7 +53,8 @@ impl Coordinator {
                 return Ok(Vec::new());
             }
             let is_voter = is_voter(&status, id);
-            let reported = self.fetch_status(id, deadline, |it| !is_voter || !it.is_reading()).await?;
+            let reported =
+                self.fetch_status(id, deadline, |status| !is_voter || !status.is_reading()).await?;
             if !reported.forgetful || !is_voter {
                 continue;
             }
@@ -103,8 +104,8 @@ impl Coordinator {
     }
 
     async fn is_known_to_forget(&self, id: NodeId) -> bool {
-        let status = self.node.status().await.ok();
-        status.is_some_and(|status| status.progress.iter().any(|it| it.id == id && it.forgetful))
+        let Ok(status) = self.node.status().await else { return false };
+        status.progress.iter().any(|peer| peer.id == id && peer.forgetful)
     }
 
     /// Asks the node for its status until it has started, and the status tells enough.
@@ -131,10 +132,9 @@ impl Coordinator {
 
     /// Asks once; `None` while the node starts.
     async fn request_status(&self, authority: &str) -> Result<Option<NewVoterStatus>, String> {
-        let silent = |error| format!("does not answer ({error:#}): make sure that it runs there");
-        let mut connection = PeerConnection::open(authority, self.tls.as_ref()).await.map_err(silent)?;
+        let mut connection = PeerConnection::open(authority, self.tls.as_ref()).await.map_err(no_answer)?;
         let (status, body) =
-            connection.get("/v1/status", self.client_token.as_ref()).await.map_err(silent)?;
+            connection.get("/v1/status", self.client_token.as_ref()).await.map_err(no_answer)?;
         match status {
             StatusCode::OK => serde_json::from_slice(&body)
                 .map(Some)
@@ -147,6 +147,10 @@ impl Coordinator {
             other => Err(format!("answers with status {other}")),
         }
     }
+}
+
+fn no_answer(error: anyhow::Error) -> String {
+    format!("does not answer ({error:#}): make sure that it runs there")
 }
 
 fn is_voter(status: &ActorStatus, id: NodeId) -> bool {

@@ -23,7 +23,8 @@ pub(in crate::node) async fn find_peer(membership: Membership, peer: NodeId) {
             && (addresses.is_redirected(peer) || !runs_at(&membership, peer, &used).await);
         if has_left && addresses.authority_of(peer).as_ref() == Some(&used) {
             tracing::warn!(%peer, "{peer} is not at {used} but at {other}, so this node uses that address again");
-            return addresses.redirect(peer, other);
+            addresses.redirect(peer, other);
+            return;
         }
     }
 }
@@ -55,7 +56,8 @@ pub(super) async fn first_addresses(
     members: &BTreeSet<NodeId>,
     applicant: NodeId,
 ) -> Result<AddressList, ChangeError> {
-    let (book, mut own_view) = (membership.addresses().book(), membership.addresses().settled());
+    let book = membership.addresses().book();
+    let mut own_view = membership.addresses().settled();
     own_view.retain(|id, _| members.contains(id));
     let missing: Vec<NodeId> =
         own_view.keys().copied().filter(|id| *id != applicant && !book.nodes.contains_key(id)).collect();
@@ -69,7 +71,9 @@ pub(super) async fn first_addresses(
     views.insert(membership.id, own_view);
     let mut chosen = AddressList::new();
     for id in missing {
-        chosen.extend(choose(membership, id, &views).await?.map(|authority| (id, authority)));
+        if let Some(authority) = choose(membership, id, &views).await? {
+            chosen.insert(id, authority);
+        }
     }
     Ok(chosen)
 }
@@ -82,20 +86,28 @@ async fn choose(
     views: &BTreeMap<NodeId, AddressList>,
 ) -> Result<Option<String>, ChangeError> {
     let distinct: BTreeSet<&String> = views.values().filter_map(|view| view.get(&id)).collect();
-    let mut candidates = Vec::from_iter(distinct);
-    let users =
-        |it: &String| views.iter().filter(|(of, view)| **of != id && view.get(&id) == Some(it)).count();
-    candidates.sort_by_key(|it| Reverse(users(it)));
-    let mut reached = None;
-    if let [first, second, ..] = candidates[..] {
-        let answers = join_all(candidates.iter().map(|it| membership.identify(it))).await;
-        reached = answers.iter().position(|found| found.as_ref().is_ok_and(|found| found.id == id));
-        if reached.is_none() && users(first) == users(second) {
-            return Err(ChangeError::Unreachable(format!(
-                "the members look for {id} at {first} and at {second}, and it answers at neither: start it, or correct \
-                 their --peers"
-            )));
+    let mut candidates: Vec<&String> = distinct.into_iter().collect();
+    candidates.sort_by_key(|authority| Reverse(count_users(views, id, authority)));
+    let [first, second, ..] = candidates[..] else {
+        // The members agree.
+        return Ok(candidates.pop().cloned());
+    };
+    let answers = join_all(candidates.iter().map(|authority| membership.identify(authority))).await;
+    for (authority, answer) in candidates.into_iter().zip(answers) {
+        if answer.is_ok_and(|found| found.id == id) {
+            return Ok(Some(authority.clone()));
         }
     }
-    Ok(candidates.into_iter().nth(reached.unwrap_or(0)).cloned())
+    if count_users(views, id, first) == count_users(views, id, second) {
+        return Err(ChangeError::Unreachable(format!(
+            "the members look for {id} at {first} and at {second}, and it answers at neither: start it, or correct \
+             their --peers"
+        )));
+    }
+    Ok(Some(first.clone()))
+}
+
+/// How many other members use this address for the node `id`.
+fn count_users(views: &BTreeMap<NodeId, AddressList>, id: NodeId, authority: &String) -> usize {
+    views.iter().filter(|(member, view)| **member != id && view.get(&id) == Some(authority)).count()
 }

@@ -16,11 +16,12 @@ const PAUSE: Duration = Duration::from_millis(500);
 pub(in crate::node) async fn share_books(membership: Membership, peer: NodeId, authority: Option<String>) {
     let Some(authority) = authority else { return };
     let addresses = membership.addresses();
-    let (mut changes, mut shared) = (addresses.subscribe(), 0);
+    let mut changes = addresses.subscribe();
+    let mut shared_version = 0;
     while addresses.authority_of(peer).as_ref() == Some(&authority) {
         let book = addresses.book();
         let version = book.version;
-        if version <= shared {
+        if version <= shared_version {
             if addresses.is_redirected(peer) {
                 // The peer may give up its move, and still answer here: this may be another name of its machine.
                 sleep(PAUSE).await;
@@ -34,11 +35,11 @@ pub(in crate::node) async fn share_books(membership: Membership, peer: NodeId, a
         match membership.caller.call(&authority, &MemberRequest::Share(book)).await {
             Ok(theirs) => {
                 addresses.adopt(&theirs);
-                shared = theirs.version;
+                shared_version = theirs.version;
             }
             Err(CallError::OldVersion) => {
                 tracing::warn!(%peer, "{peer} runs an older version, which cannot follow joins and moves: update it");
-                shared = version;
+                shared_version = version;
             }
             Err(_) => {
                 // A follower sends nothing on its link to another one, so only this call shows that the peer is gone.

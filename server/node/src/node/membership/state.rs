@@ -45,8 +45,9 @@ impl Membership {
 
     /// Who this node is; `None` while the data directory is being read.
     pub(crate) fn describe_self(&self) -> Option<Applicant> {
-        let (id, disk) = (self.id, self.disks.own_id()?);
-        Some(Applicant { id, authority: self.addresses.authority_of(id)?, disk, boot: self.boot })
+        let disk = self.disks.own_id()?;
+        let authority = self.addresses.authority_of(self.id)?;
+        Some(Applicant { id: self.id, authority, disk, boot: self.boot })
     }
 
     /// Asks who runs at this `HOST:PORT`.
@@ -56,7 +57,8 @@ impl Membership {
 
     /// Whether the address book says that this node, with this disk, is to become a voter.
     pub(crate) fn is_joining(&self) -> bool {
-        let (book, disk) = (self.addresses.book(), self.disks.own_id());
+        let book = self.addresses.book();
+        let disk = self.disks.own_id();
         book.nodes.get(&self.id).is_some_and(|address| address.joining && address.disk == disk)
     }
 

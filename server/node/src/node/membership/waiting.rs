@@ -23,7 +23,7 @@ pub(in crate::node) async fn explain_wait(membership: Membership, node: NodeHand
         pause = (pause * 2).min(PAUSE_MAX);
         let (what, mut peers) = match node.status().await {
             Ok(status) if status.ready || status.stopping => return,
-            Ok(status) => (awaited(&membership, &status), Vec::from_iter(status.members())),
+            Ok(status) => (awaited(&membership, &status), status.members().into_iter().collect()),
             Err(NodeFailure::Loading(Loading { done, total, .. })) => {
                 tracing::info!("this node is not ready: it has read {done} of {total} bytes of its data");
                 continue;
@@ -35,7 +35,8 @@ pub(in crate::node) async fn explain_wait(membership: Membership, node: NodeHand
             peers.extend(membership.addresses().others());
         }
         let errors = join_all(peers.into_iter().map(|peer| error_of(&membership, peer, is_member))).await;
-        let parts: Vec<String> = [what].into_iter().chain(errors.into_iter().flatten()).collect();
+        let mut parts = vec![what];
+        parts.extend(errors.into_iter().flatten());
         tracing::warn!("this node is not ready: {}", parts.join("; "));
     }
 }
@@ -73,7 +74,10 @@ async fn error_of(membership: &Membership, id: NodeId, is_member: bool) -> Optio
             let own = membership.addresses().authority_of(membership.id)?;
             let list: AddressList =
                 membership.caller.call(&authority, &MemberRequest::Addresses).await.ok()?;
-            let other = list.get(&membership.id).filter(|it| **it != own)?;
+            let other = list.get(&membership.id)?;
+            if *other == own {
+                return None;
+            }
             Some(format!("{id} looks for this node at {other}, and only --advertise-url tells it of a move"))
         }
         Ok(_) | Err(CallError::OldVersion) => None,

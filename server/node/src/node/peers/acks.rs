@@ -89,8 +89,8 @@ impl PeerAcks {
     /// back in the current one. So the acknowledgement is lowered to the current term.
     pub(in crate::node) fn disk_lost(&self, peer: NodeId, current_term: Term) {
         let mut by_peer = self.by_peer();
-        if let Some(acknowledged) =
-            by_peer.get_mut(&peer).filter(|acknowledged| acknowledged.term > current_term)
+        if let Some(acknowledged) = by_peer.get_mut(&peer)
+            && acknowledged.term > current_term
         {
             *acknowledged = Acknowledged { term: current_term, index: Index::ZERO };
         }

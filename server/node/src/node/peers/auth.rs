@@ -169,7 +169,9 @@ impl PeerAuth {
         frame: &[u8],
         identity: Option<&str>,
     ) -> Result<Received, Rejected> {
-        identity.map_or(Ok(()), |identity| self.0.cluster.check_header(identity))?;
+        if let Some(identity) = identity {
+            self.0.cluster.check_header(identity)?;
+        }
         let opened = self.0.verifier.open(frame)?;
         if let (None, FrameContent::Hello(hello)) = (identity, &opened.body) {
             self.0.cluster.check_unidentified(opened.from, hello)?;
@@ -255,7 +257,7 @@ impl PeerAuth {
     async fn check_founding(&self, peer: NodeId, hello: &Hello, reply: &HelloReply) -> Result<()> {
         if self.0.cluster.can_judge(peer) {
             let knows_another = reply.known_disk.is_some_and(|known| known != hello.disk_id);
-            if let Some(why) = reply.refusal.as_ref().filter(|_| knows_another) {
+            if knows_another && let Some(why) = &reply.refusal {
                 // Its acknowledgements may be those of another cluster, so they must not end this node.
                 bail!(
                     "{peer} may have the data of another cluster of the same name, and refuses this node: {why}"

@@ -61,6 +61,9 @@ const STABLE_AFTER: Duration = Duration::from_secs(1);
 /// Minimum time between two disk reports to a peer, which keeps their cost independent of the load.
 const REPORT_INTERVAL: Duration = Duration::from_millis(20);
 
+/// Maximum number of batches of frames that wait for the connection to a peer.
+const WAITING_BATCHES_MAX: usize = 4;
+
 pub(super) struct PeerQueues {
     peer_auth: PeerAuth,
     membership: Membership,
@@ -225,6 +228,7 @@ struct FrameBatch {
 }
 
 impl PeerLink {
+    /// Connects again whenever the connection ends, with growing pauses, until the process ends.
     async fn run(mut self) {
         let mut pause = PAUSE_MIN;
         let mut is_logged = false;
@@ -248,7 +252,8 @@ impl PeerLink {
                 }
             }
             // A connection that lasted was a good one: its end is logged, and it is tried again at once.
-            (is_logged, pause) = if lasted { (false, PAUSE_MIN) } else { (true, (pause * 2).min(PAUSE_MAX)) };
+            is_logged = !lasted;
+            pause = if lasted { PAUSE_MIN } else { (pause * 2).min(PAUSE_MAX) };
             sleep(pause).await;
             // These messages are out of date by now.
             while self.messages.ready().is_some() {
@@ -265,11 +270,18 @@ impl PeerLink {
     /// Waits while the peer is no member, and there is no message for it.
     async fn until_needed(&mut self) {
         let peer = self.peer;
-        let may_belong = |it: &Configuration| it.voters().is_empty() || it.members().contains(&peer);
+        // A node that knows no voters yet cannot tell who is a member.
+        let may_be_member = self.members.wait_for(|configuration| {
+            configuration.voters().is_empty() || configuration.members().contains(&peer)
+        });
         tokio::select! {
             biased;
-            _ = self.members.wait_for(may_belong) => {}
-            message = self.messages.next() => self.tally.lose(message.is_some().into()),
+            _ = may_be_member => {}
+            message = self.messages.next() => {
+                if message.is_some() {
+                    self.tally.lose(1);
+                }
+            }
         }
     }
 
@@ -278,11 +290,11 @@ impl PeerLink {
         let authority = self.membership.addresses().authority_of(self.peer);
         let connected = self.peer_auth.connect(self.peer).await;
         let is_refused = connected.as_ref().is_ok_and(|(_, reply)| reply.refusal.is_some());
-        if let Some(open) = self.first_hellos_open.take_if(|_| !is_refused) {
+        if !is_refused && let Some(open) = self.first_hellos_open.take() {
             open.fetch_sub(1, Ordering::Relaxed);
         }
         let (mut connection, _) = connected?;
-        let (mut pieces, frames) = Channel::<Bytes>::new(4);
+        let (mut pieces, frames) = Channel::<Bytes>::new(WAITING_BATCHES_MAX);
         let signature = self.peer_auth.signer(self.peer).context("no such peer")?.stream();
         let response = connection.stream(signature, frames);
         tokio::pin!(response);
@@ -312,29 +324,27 @@ impl PeerLink {
                 sent = timeout(SEND_TIMEOUT, pieces.send_data(bytes)) => sent,
                 response = &mut response => return Err(self.ended(response?).await),
             };
-            match sent {
-                Ok(Ok(())) => {}
-                failed => {
-                    self.tally.lose(messages);
-                    bail!(if failed.is_err() {
-                        "the peer takes nothing in"
-                    } else {
-                        "the connection is broken"
-                    });
-                }
-            }
+            let why = match sent {
+                Ok(Ok(())) => continue,
+                Ok(Err(_)) => "the connection is broken",
+                Err(_timed_out) => "the peer takes nothing in",
+            };
+            self.tally.lose(messages);
+            bail!(why);
         }
     }
 
     /// Signs a message in a frame. Another thread does that for a large message, so that this one can serve others
     /// meanwhile.
     async fn signed_frame(&self, numbered: Numbered) -> Option<Bytes> {
-        let (peer_auth, peer, is_large) = (self.peer_auth.clone(), self.peer, is_large(&numbered.message));
-        let signature = move || {
+        let peer_auth = self.peer_auth.clone();
+        let peer = self.peer;
+        let is_large = is_large(&numbered.message);
+        let sign = move || {
             let Numbered { message, counter } = numbered;
             Some(peer_auth.signer(peer)?.message_numbered(&message, counter).prefixed())
         };
-        if is_large { spawn_blocking(signature).await.ok()? } else { signature() }
+        if is_large { spawn_blocking(sign).await.ok()? } else { sign() }
     }
 
     /// Returns why the peer has ended the stream, which would otherwise last as long as both nodes run.

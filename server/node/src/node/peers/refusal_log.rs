@@ -101,9 +101,9 @@ impl RefusalLog {
     /// Notes that the peer refuses this node, and logs it if that is due.
     pub(in crate::node) fn handle(&mut self, now: Instant, refused: &Refused) {
         let Refused { peer, code, detail, .. } = refused;
-        let Some(mend) = advice(code) else { return };
+        let Some(advice) = advice(code) else { return };
         if self.is_due(now, code) {
-            tracing::warn!(%peer, code, "{peer} refuses this node ({detail:?}): {mend}");
+            tracing::warn!(%peer, code, "{peer} refuses this node ({detail:?}): {advice}");
         }
     }
 
@@ -160,11 +160,11 @@ impl RejectionLog {
     /// node restarts.
     pub(in crate::node) fn handle(&self, now: Instant, rejected: &Rejected) {
         let code = rejected.code();
-        let mend = match rejected {
+        let advice = match rejected {
             Rejected::Stale | Rejected::Replayed { .. } | Rejected::Malformed(_) => None,
             _ => advice(code),
         };
-        let Some(mend) = mend else { return };
+        let Some(advice) = advice else { return };
         let mut kinds = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let series = kinds.entry(code).or_insert(Series { since: now, latest: now, logged_at: None });
         if now - series.latest > SERIES_GAP_MAX {
@@ -173,7 +173,7 @@ impl RejectionLog {
         series.latest = now;
         if now - series.since >= SERIES_MIN && series.logged_at.is_none_or(|at| now - at >= AGAIN_AFTER) {
             series.logged_at = Some(now);
-            tracing::warn!(code, "this node refuses messages in the name of a peer ({rejected}): {mend}");
+            tracing::warn!(code, "this node refuses messages in the name of a peer ({rejected}): {advice}");
         }
     }
 }
