@@ -136,10 +136,8 @@ impl RunBookmark {
             return session.course.resume(lesson, &mut session.player);
         }
         if let Some(link) = &self.counterexample {
-            return session
-                .open_counterexample_link(link)
-                .ok()
-                .filter(|()| session.counterexample().is_some());
+            session.open_counterexample_link(link).ok()?;
+            return session.counterexample().map(|_| ());
         }
         match session.library.scenarios().iter().position(|known| known == scenario) {
             Some(position) => session.library.load(position, &mut session.player),
@@ -155,8 +153,10 @@ impl Subject {
         if let Some(entry) = session.faq_entry() {
             return Subject::Faq(&entry.id);
         }
+        if session.live.is_watched() {
+            return Subject::Cluster;
+        }
         match session.course.lesson_of(session.run()).map(|open| open.unit) {
-            _ if session.live.is_watched() => Subject::Cluster,
             None => Subject::Scenario(Box::new(session.run().scenario.clone())),
             Some(Unit::Own) => Subject::Course(Unit::Own, session.course.own_file().to_owned()),
             Some(Unit::Practice(_)) => Subject::Course(Unit::Practice(0), String::new()),
@@ -177,9 +177,14 @@ impl Subject {
         if let Some(entry) = session.faq_entry() {
             return fragment::faq_link(&entry.id);
         }
+        if session.live.is_watched() {
+            return String::new();
+        }
+        if session.shows_lesson() {
+            return session.course.link();
+        }
+        // The library's first scenario is free play.
         match session.run().library_index {
-            _ if session.live.is_watched() => String::new(),
-            _ if session.shows_lesson() => session.course.link(),
             Some(position @ 1..) => format!("#s={}", library()[position].stem),
             _ => String::new(),
         }

@@ -56,19 +56,20 @@ impl Branching {
         later: Range<usize>,
         player: &Player,
     ) -> Option<NoticeView> {
-        let (run, tells_of_branch) = (&player.run, began_branch && !player.is_playing());
+        let run = &player.run;
+        let tells_of_branch = began_branch && !player.is_playing();
         let title = if tells_of_branch { strings::BEGUN } else { strings::GOES_ON }.get();
         let later = &run.timeline().journal()[later];
         let branch = run.branches().current().id;
-        match later.first() {
-            Some(first) if self.warned_of_later_steps.replace(branch) != Some(branch) => {
-                let notice =
-                    NoticeView::new(Tone::Plain, title, vec![strings::steps_follow(later.len(), first)]);
-                let msgs = vec![BranchMsg::LeaveOutRest.into(), PlaybackMsg::Play.into()];
-                Some(notice.offering(strings::GO_ON_ALONE.to_string(), msgs))
-            }
-            _ => tells_of_branch.then(|| NoticeView::short(Tone::Plain, title)),
+        if let Some(first) = later.first()
+            && self.warned_of_later_steps != Some(branch)
+        {
+            self.warned_of_later_steps = Some(branch);
+            let notice = NoticeView::new(Tone::Plain, title, vec![strings::steps_follow(later.len(), first)]);
+            let msgs = vec![BranchMsg::LeaveOutRest.into(), PlaybackMsg::Play.into()];
+            return Some(notice.offering(strings::GO_ON_ALONE.to_string(), msgs));
         }
+        tells_of_branch.then(|| NoticeView::short(Tone::Plain, title))
     }
 }
 

@@ -22,7 +22,7 @@ use crate::text::refusal::of_command;
 /// The logs with which Figure 8 begins.
 const EQUAL_LOGS: &str = "1/1/1/1/1";
 
-/// Why a move was not made. The caption shows it for long, so it is worded only then.
+/// Why a move was not made. It is put into words only when it is shown, because the language may change meanwhile.
 pub(super) enum Refused {
     Move(Refusal),
     /// An action stands for no move.
@@ -33,13 +33,20 @@ pub(super) enum Refused {
     Forbidden(String),
 }
 
+/// What a new move has done to the moves that followed the present one.
+enum LaterMoves {
+    Unchanged,
+    Replaced,
+}
+
 impl PageSession {
     pub(super) fn update_by_hand(&mut self, msg: ByHandMsg) {
         match msg {
             ByHandMsg::Begin if self.run().began_by_hand && !self.run().is_by_hand() => {
-                match self.run().has_time_for_moves() {
-                    true => self.make_move(|_| Ok(resume())),
-                    false => self.player.notices.refuse(by_hand::TOO_LATE.get()),
+                if self.run().has_time_for_moves() {
+                    self.make_move(|_| Ok(resume()));
+                } else {
+                    self.player.notices.refuse(by_hand::TOO_LATE.get());
                 }
             }
             ByHandMsg::Begin => {
@@ -47,16 +54,26 @@ impl PageSession {
                 self.open_scenario(scenario.expect("equal logs can exist"));
             }
             ByHandMsg::GoTo(count) => self.go_to_move(count),
-            _ if !self.run().is_by_hand() => {}
+            ByHandMsg::Make(_) | ByHandMsg::SwitchRule(_) | ByHandMsg::LetItRun
+                if !self.run().is_by_hand() => {}
             ByHandMsg::Make(wanted) => self.make_move(|run| wanted.commands(run).map_err(Refused::Move)),
-            ByHandMsg::SwitchRule(name) => name.parse().into_iter().for_each(|rule| self.switch_rule(rule)),
+            ByHandMsg::SwitchRule(name) => {
+                if let Ok(rule) = name.parse() {
+                    self.switch_rule(rule);
+                }
+            }
             ByHandMsg::LetItRun => self.make_move(|run| {
-                Ok([let_it_run()].into_iter().chain(run.world().waits().then_some(END_WAITING)).collect())
+                let mut commands = vec![let_it_run()];
+                if run.world().waits() {
+                    commands.push(END_WAITING);
+                }
+                Ok(commands)
             }),
         }
     }
 
-    /// Handles a control of playback that goes by moves in such a run. Returns false for all other messages.
+    /// In a run by hand, the controls of playback go move by move: Page Down plays the next move, and Undo takes one back.
+    /// Handles such a control. Returns false if the message still needs its usual handling.
     pub(super) fn steer_by_hand(&mut self, msg: &Msg) -> bool {
         use PlaybackMsg::{Play, SkipAhead, StepKeyMoment, TogglePlay};
         let run = self.run();
@@ -64,11 +81,12 @@ impl PageSession {
         if !run.began_by_hand || lesson.is_some_and(|open| open.has_demo()) {
             return false;
         }
-        let (begun, is_by_hand) = (run.moves_begun(), run.is_by_hand());
-        let next = run.moves().get(begun).map(|steps| steps[0].0);
+        let begun = run.moves_begun();
+        let is_by_hand = run.is_by_hand();
+        let next_move_at = run.moves().get(begun).map(|steps| steps[0].0);
         let waits = is_by_hand && run.now() >= run.end_of_move();
         let is_task_open = || lesson.is_some_and(|open| open.attempt.action(run.present()) == Action::Play);
-        match (msg, next) {
+        match (msg, next_move_at) {
             // Beyond the first and the last move, a remote turns the pages of the lesson.
             (Msg::Playback(StepKeyMoment(Direction::Previous)), _) if lesson.is_some() && begun == 0 => {
                 return false;
@@ -114,30 +132,31 @@ impl PageSession {
     /// Leaves only moves in the menu of a server.
     pub(super) fn keep_moves(&self, menu: &mut MenuView) {
         let world = self.world();
-        let is_needless = |item: &MenuItem| matches!(item.msg, ClusterMsg::Resume(_)) && !item.applies;
-        menu.items.retain(|item| move_of(&item.msg, world).is_ok() && !is_needless(item));
+        menu.items.retain(|item| {
+            let is_needless = matches!(item.msg, ClusterMsg::Resume(_)) && !item.applies;
+            move_of(&item.msg, world).is_ok() && !is_needless
+        });
         let node = menu.node;
         let Some(machine) = world.machine(NodeId(node)) else { return };
-        let item = |name, key, msg, applies| MenuItem {
-            name,
-            key,
-            msg,
-            applies,
-            enabled: applies,
-            why_not: String::new(),
-        };
-        let (runs, leads) =
-            (machine.status() == Status::Running, machine.node().map(Node::role) == Some(RoleName::Leader));
-        let mut first = vec![item(by_hand::ELECT.get(), 'L', ClusterMsg::Elect(node), runs && !leads)];
+        let runs = machine.status() == Status::Running;
+        let leads = machine.node().map(Node::role) == Some(RoleName::Leader);
+        let mut elect = menu_item(by_hand::ELECT, 'L', ClusterMsg::Elect(node), runs && !leads);
         // The item stays enabled, because a click on it shows who refuses.
         if !ballot(world, machine).could_win {
-            by_hand::WOULD_LOSE.get().clone_into(&mut first[0].why_not);
+            elect.why_not = by_hand::WOULD_LOSE.get().to_owned();
         }
-        let timer = menu.items.iter().position(|it| matches!(it.msg, ClusterMsg::TimeOut(_)));
-        first.extend(timer.map(|at| menu.items.remove(at)).filter(|_| !leads));
-        first.extend(leads.then(|| item(by_hand::HEARTBEAT.get(), 'T', ClusterMsg::Heartbeat(node), runs)));
-        let asks_again = |_| item(by_hand::ASK_AGAIN.get(), 'A', ClusterMsg::AskAgain(node), runs);
-        first.extend(unanswered_client(world).filter(|_| world.waits()).map(asks_again));
+        let mut first = vec![elect];
+        // The timeout moves to the second place. A leader has its heartbeat there instead.
+        let position = menu.items.iter().position(|item| matches!(item.msg, ClusterMsg::TimeOut(_)));
+        let time_out = position.map(|position| menu.items.remove(position));
+        if leads {
+            first.push(menu_item(by_hand::HEARTBEAT, 'T', ClusterMsg::Heartbeat(node), runs));
+        } else if let Some(time_out) = time_out {
+            first.push(time_out);
+        }
+        if world.waits() && unanswered_client(world).is_some() {
+            first.push(menu_item(by_hand::ASK_AGAIN, 'A', ClusterMsg::AskAgain(node), runs));
+        }
         menu.items.splice(..0, first);
     }
 
@@ -168,46 +187,62 @@ impl PageSession {
         }
         self.selection.select(Selection::Nothing, &mut self.player);
         self.propagate();
+        let made = self.enter_move(plan);
         let player = &mut self.player;
-        let (mut past, at) = (player.run.timeline().clone(), player.run.now() + GAP);
+        player.notices.dismiss();
+        player.set_playing(made.is_ok());
+        if matches!(made, Ok(LaterMoves::Replaced)) {
+            player.notices.show(NoticeView::short(Tone::Plain, by_hand::REPLACED.get()));
+        }
+        self.refused_move = made.err();
+        // The card of a lesson takes the place of the caption.
+        if let Some(why) = self.refused_move()
+            && self.shows_lesson()
+        {
+            self.player.notices.refuse(self.names().in_text(&why));
+        }
+    }
+
+    /// Puts the commands that `plan` returns into the run, and goes to the moment at which they begin.
+    fn enter_move(
+        &mut self,
+        plan: impl FnOnce(&Run) -> Result<Vec<Command>, Refused>,
+    ) -> Result<LaterMoves, Refused> {
+        let player = &mut self.player;
+        let mut past = player.run.timeline().clone();
+        let at = player.run.now() + GAP;
         past.give_up_future();
+        let commands = plan(past.present())?;
+        // A lesson judges only the main command. The others keep messages and timers out of the move.
+        if let Some(main) = commands.iter().find(|command| is_main(command))
+            && let Some(why) = in_english(|| self.course.forbids(&player.run, std::slice::from_ref(main)))
+        {
+            return Err(Refused::Forbidden(why.to_owned()));
+        }
+
         let next = player.run.moves().get(player.run.moves_begun()).map(|steps| steps.to_vec());
-        let mut replaces = next.is_some();
-        let made = plan(past.present()).and_then(|commands| {
-            // The other commands only keep messages and timers out of the move.
-            let main = commands.iter().find(|it| is_main(it)).map(std::slice::from_ref);
-            if let Some(why) = main.and_then(|main| in_english(|| self.course.forbids(&player.run, main))) {
-                return Err(Refused::Forbidden(why.to_owned()));
-            }
-            if let Some(next) = next.filter(|next| next.iter().map(|(_, it)| it).eq(&commands)) {
-                replaces = false;
-                player.go_to(next[0].0);
-                return Ok(());
-            }
-            if player.run.later_steps().is_empty() {
-                player.go_to(at);
-                return player.execute(&commands).map(|_| ()).map_err(Refused::Command);
-            }
+        if let Some(next) = &next
+            && next.iter().map(|(_, command)| command).eq(&commands)
+        {
+            // The run has this very move already.
+            player.go_to(next[0].0);
+            return Ok(LaterMoves::Unchanged);
+        }
+        if player.run.later_steps().is_empty() {
+            player.go_to(at);
+            player.execute(&commands).map_err(Refused::Command)?;
+        } else {
             past.seek(at, &mut Vec::new());
             player
                 .run
                 .edit(|branches, events| branches.act_in(past, branches.current().id, &commands, events))
                 .map_err(Refused::Command)?;
             player.enter_branch(at);
-            Ok(())
-        });
-        player.notices.dismiss();
-        player.set_playing(made.is_ok());
-        if replaces && made.is_ok() {
-            player.notices.show(NoticeView::short(Tone::Plain, by_hand::REPLACED.get()));
         }
-        self.refused_move = made.err();
-        // The card of a lesson takes the place of the caption.
-        if let Some(why) = self.refused_move().filter(|_| self.shows_lesson()) {
-            self.player.notices.refuse(self.names().in_text(&why));
-        }
+        Ok(if next.is_some() { LaterMoves::Replaced } else { LaterMoves::Unchanged })
     }
 
+    /// Pauses after the first `count` moves.
     pub(super) fn go_to_move(&mut self, count: usize) {
         let run = self.run();
         let start = run.moves().iter().take(count).next_back().map_or(run.earliest, |steps| steps[0].0);
@@ -221,14 +256,12 @@ impl PageSession {
     }
 }
 
+fn menu_item(name: Phrase, key: char, msg: ClusterMsg, applies: bool) -> MenuItem {
+    MenuItem { name: name.get(), key, msg, applies, enabled: applies, why_not: String::new() }
+}
+
+/// Returns the move that an action stands for, or why there is none.
 fn move_of(msg: &ClusterMsg, world: &World) -> Result<Move, Phrase> {
-    let is_fault = |command: &Command| {
-        use Command::{Crash, Cut, Heal, Partition, Restart, Resume};
-        matches!(
-            command,
-            Crash { .. } | Restart { .. } | Resume { .. } | Cut { .. } | Heal { .. } | Partition { .. }
-        )
-    };
     Ok(match *msg {
         ClusterMsg::Elect(node) => Move::Elect(NodeId(node)),
         ClusterMsg::TimeOut(node) | ClusterMsg::Heartbeat(node) => {
@@ -246,9 +279,20 @@ fn move_of(msg: &ClusterMsg, world: &World) -> Result<Move, Phrase> {
             let to = to.map(NodeId).or(world.leader()).ok_or(by_hand::NO_LEADER)?;
             Move::Small(SmallMove::Ask { to, op: op.clone() })
         }
-        _ => Some(commands(msg, world))
-            .filter(|all| !all.is_empty() && all.iter().all(is_fault))
-            .map(Move::Faults)
-            .ok_or(by_hand::NO_MOVE)?,
+        _ => {
+            let commands = commands(msg, world);
+            if commands.is_empty() || !commands.iter().all(is_fault) {
+                return Err(by_hand::NO_MOVE);
+            }
+            Move::Faults(commands)
+        }
     })
+}
+
+fn is_fault(command: &Command) -> bool {
+    use Command::{Crash, Cut, Heal, Partition, Restart, Resume};
+    matches!(
+        command,
+        Crash { .. } | Restart { .. } | Resume { .. } | Cut { .. } | Heal { .. } | Partition { .. }
+    )
 }

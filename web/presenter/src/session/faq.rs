@@ -13,15 +13,20 @@ use crate::msg::PageView;
 impl PageSession {
     /// The question whose answer the page shows.
     pub fn faq_entry(&self) -> Option<&'static Entry> {
-        self.run().faq_entry.filter(|_| self.chosen_view == PageView::Learn && self.course.open().is_none())
+        let shows_answers = self.chosen_view == PageView::Learn && self.course.open().is_none();
+        if shows_answers { self.run().faq_entry } else { None }
     }
 
     /// Its caption, while the run is at its key moment, and the user has not changed what led there.
     pub fn faq_caption(&self) -> Option<&'static str> {
-        let (entry, run) = (self.faq_entry()?, self.run());
-        let (caption, (_, key_moment)) = (&entry.run.as_ref()?.caption, entry.span());
-        (run.now() == key_moment && run.is_original_until(key_moment))
-            .then(|| translation_in("key moment", caption).unwrap_or(caption))
+        let entry = self.faq_entry()?;
+        let run = self.run();
+        let caption = &entry.run.as_ref()?.caption;
+        let (_, key_moment) = entry.span();
+        if run.now() != key_moment || !run.is_original_until(key_moment) {
+            return None;
+        }
+        Some(translation_in("key moment", caption).unwrap_or(caption))
     }
 
     /// Plays the run of the question with this id. Without an id, it opens the list.
@@ -32,7 +37,8 @@ impl PageSession {
         }
         let entry = entries().find(|entry| entry.id == id).ok_or("there is no such question")?;
         self.course.leave();
-        let (player, (from, key_moment)) = (&mut self.player, entry.span());
+        let player = &mut self.player;
+        let (from, key_moment) = entry.span();
         player.load(entry.scenario(), None);
         let from = from.max(player.run.now()).min(key_moment);
         if from < key_moment {
@@ -40,7 +46,8 @@ impl PageSession {
         }
         // An embedded page waits for its reader, so it shows the key moment at once.
         let plays = link.plays || (from < key_moment && link.panels.is_none() && link.moment.is_none());
-        let moment = link.moment.or(Some(if plays { from } else { key_moment }));
+        let default_moment = if plays { from } else { key_moment };
+        let moment = Some(link.moment.unwrap_or(default_moment));
         go_to_linked_moment(&Fragment { moment, plays, ..Fragment::default() }, player);
         Ok(())
     }

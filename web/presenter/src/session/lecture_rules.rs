@@ -15,15 +15,23 @@ impl PageSession {
     /// Leaves a rule out, or puts it back. The steps of a move fit only what happened in it, so the lecture ends before
     /// the first move in which the rule matters.
     pub(super) fn switch_rule(&mut self, rule: Rule) {
-        let (run, old) = (self.run(), self.run().to_scenario());
-        let (mut values, is_back) = (settings_view(&old).values, old.setup.without.contains(&rule));
+        let run = self.run();
+        let old = self.run().to_scenario();
+        let mut values = settings_view(&old).values;
+        let is_back = old.setup.without.contains(&rule);
         values.retain(|value| value != rule.name());
-        values.extend((!is_back).then(|| rule.name().to_owned()));
+        if !is_back {
+            values.push(rule.name().to_owned());
+        }
         let mut new = match with_settings(&old, values) {
             Ok(new) => new,
-            Err(refused) => return self.player.notices.refuse_in_english(refused.error),
+            Err(refused) => {
+                self.player.notices.refuse_in_english(refused.error);
+                return;
+            }
         };
-        let (begun, count) = (run.moves_begun(), run.moves().len());
+        let begun = run.moves_begun();
+        let count = run.moves().len();
         if let Some(at) = first_difference(&old, &new, run.earliest) {
             let end = run.moves().iter().map(|steps| steps[0].0).rfind(|start| *start <= at).unwrap_or(at);
             new.steps.retain(|step| step.at < end);
@@ -37,15 +45,20 @@ impl PageSession {
 
 /// Returns the first moment after `start` at which the runs of two scenarios differ.
 fn first_difference(one: &Scenario, other: &Scenario, start: Micros) -> Option<Micros> {
-    let [one, other] = [one, other].map(|scenario| {
-        let (steps, mut events) = (scenario.moments(), Vec::<Event>::new());
-        let last = steps.last().map_or(start, |(at, _)| start.max(*at));
-        let mut run = Run::new(scenario.setup.clone(), steps, &mut events);
-        run.run_until(last, &mut events);
-        run.run_until(next_rest(&run), &mut events);
-        events.retain(|event| event.at > start);
-        events
-    });
+    let one = events_after(one, start);
+    let other = events_after(other, start);
     let same = one.iter().zip(&other).take_while(|(one, other)| one == other).count();
     [one.get(same), other.get(same)].into_iter().flatten().map(|event| event.at).min()
+}
+
+/// Plays a scenario until it rests after its last step, and returns its events after `start`.
+fn events_after(scenario: &Scenario, start: Micros) -> Vec<Event> {
+    let steps = scenario.moments();
+    let mut events = Vec::<Event>::new();
+    let last = steps.last().map_or(start, |(at, _)| start.max(*at));
+    let mut run = Run::new(scenario.setup.clone(), steps, &mut events);
+    run.run_until(last, &mut events);
+    run.run_until(next_rest(&run), &mut events);
+    events.retain(|event| event.at > start);
+    events
 }

@@ -24,7 +24,8 @@ impl PageSession {
 
     /// The animation ends, and holds its last frame, when the first leader's messages have left it.
     fn is_past_animation(&self) -> bool {
-        let (world, now) = (self.world(), self.run().now());
+        let world = self.world();
+        let now = self.run().now();
         world.leader().is_some() && world.flights().all(|flight| flight.progress(now) >= LAST_PROGRESS)
     }
 }

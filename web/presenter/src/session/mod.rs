@@ -142,8 +142,11 @@ impl PageSession {
         }
         if self.would_reveal_answer(&msg) {
             self.player.notices.refuse(text::lesson::ANSWER_FIRST.get());
-        } else if !self.steer_message_log(&msg) && !self.steer_by_hand(&msg) {
-            self.route(msg);
+        } else {
+            let is_handled = self.steer_message_log(&msg) || self.steer_by_hand(&msg);
+            if !is_handled {
+                self.route(msg);
+            }
         }
         self.propagate();
         self.leave_key_moment_to_caption();
@@ -156,34 +159,42 @@ impl PageSession {
         if !self.player.is_playing() {
             return;
         }
-        let (demo_step, pace) = self.course.play_demo(&mut self.player).unzip();
+        let (demo_step, demo_pace) = self.course.play_demo(&mut self.player).unzip();
         // A demonstration makes one move after the other.
-        let pause = self.player.next_pause().filter(|_| demo_step.is_none());
-        if let Some(end) = pause.filter(|_| is_for_moves(self.world())) {
+        let pause = if demo_step.is_some() { None } else { self.player.next_pause() };
+        if let Some(end) = pause
+            && is_for_moves(self.world())
+        {
             self.player.play_moves(end, wall_ms);
-            return self.after_playing();
+            self.after_playing();
+            return;
         }
         self.live.keep_up(wall_ms, &mut self.player);
         self.after_playing();
         let now = self.run().now();
-        let pace = match pace {
-            _ if self.is_paced() => player::pace(self.run()),
-            None if self.course.paces_task(&self.player) => {
-                player::pace_of_task(self.world(), self.player.playback.speed())
-            }
-            of_demo => of_demo.unwrap_or(1.0),
+        let pace = if self.is_paced() {
+            player::pace(self.run())
+        } else if let Some(pace) = demo_pace {
+            pace
+        } else if self.course.paces_task(&self.player) {
+            player::pace_of_task(self.world(), self.player.playback.speed())
+        } else {
+            1.0
         };
         let span = self.player.playback.frame_span(wall_ms * pace, pause.map(|at| at - now));
+        // The frame ends early at a pause, and at the next step of a demonstration.
         let target = [pause, demo_step].into_iter().flatten().fold(now + span, Ord::min);
         while self.player.is_playing() && self.run().now() < target {
             let has_more = self.player.play_slice(target);
             self.after_playing();
             if !has_more {
-                return self.live.follow(&mut self.player);
+                self.live.follow(&mut self.player);
+                return;
             }
             if self.player.is_playing() && pause == Some(self.run().now()) {
                 self.player.pause_at_key_moment();
-                return self.leave_key_moment_to_caption();
+                self.leave_key_moment_to_caption();
+                return;
             }
             if out_of_time() {
                 return;

@@ -46,20 +46,22 @@ impl PageSession {
             return;
         }
         if self.loader.open(name, text, player) {
-            return self.switch_view(PageView::Laboratory);
+            self.switch_view(PageView::Laboratory);
+            return;
         }
-        match self.course.merge_file(text) {
-            Some(Ok(())) => {
-                return player
-                    .notices
-                    .show(NoticeView::short(Tone::Good, text::lesson::PROGRESS_OPENED.get()));
+        if let Some(merged) = self.course.merge_file(text) {
+            match merged {
+                Ok(()) => {
+                    player.notices.show(NoticeView::short(Tone::Good, text::lesson::PROGRESS_OPENED.get()))
+                }
+                Err(cause) => player.notices.show_file_error(name, vec![cause]),
             }
-            Some(Err(cause)) => return player.notices.show_file_error(name, vec![cause]),
-            None => {}
+            return;
         }
-        let opened = match is_lesson(text) {
-            true => self.course.open_own(text, 0, player),
-            false => Scenario::from_json(text).map(|scenario| self.open_scenario(scenario)),
+        let opened = if is_lesson(text) {
+            self.course.open_own(text, 0, player)
+        } else {
+            Scenario::from_json(text).map(|scenario| self.open_scenario(scenario))
         };
         let player = &mut self.player;
         match opened {
@@ -82,8 +84,9 @@ impl PageSession {
             Ok(link) => (link.opens_in(), link.lesson.is_some() || link.own.is_some()),
             Err(_) => (None, false),
         };
-        let is_plain =
-            parsed.as_ref().is_ok_and(|it| it.scenario.is_some() && it.view.is_none() && it.panels.is_none());
+        let is_plain = parsed
+            .as_ref()
+            .is_ok_and(|link| link.scenario.is_some() && link.view.is_none() && link.panels.is_none());
         let opened = self.try_link(parsed);
         match view {
             Some(view) if is_lesson => self.chosen_view = view,
@@ -106,7 +109,8 @@ impl PageSession {
     }
 
     fn try_link(&mut self, parsed: Result<Fragment<'_>, String>) -> Result<(), LinkError> {
-        let (parsed, player) = (parsed?, &mut self.player);
+        let parsed = parsed?;
+        let player = &mut self.player;
         if let Some(link) = parsed.lesson {
             return Ok(self.course.open_link(link, player)?);
         }
@@ -115,9 +119,10 @@ impl PageSession {
         }
         if let Some(packed) = parsed.own {
             let text = text_from_link(packed).map_err(|error| error.to_string())?;
-            let wrong =
-                |found| LinkError { cause: "its lesson is wrong".to_owned(), details: mistakes(&found) };
-            return self.course.open_own(&text, parsed.step, player).map_err(wrong);
+            return self.course.open_own(&text, parsed.step, player).map_err(|found| LinkError {
+                cause: "its lesson is wrong".to_owned(),
+                details: mistakes(&found),
+            });
         }
         if let Some(key) = parsed.messages {
             self.log_loader.open_link(key, &mut self.outbox);
@@ -127,9 +132,9 @@ impl PageSession {
             self.open_counterexample_link(link)?;
             if self.counterexample().is_some() {
                 let player = &mut self.player;
-                if parsed
-                    .moment
-                    .is_some_and(|moment| moment != player.run.now() && !player.simulate_to(moment))
+                if let Some(moment) = parsed.moment
+                    && moment != player.run.now()
+                    && !player.simulate_to(moment)
                 {
                     player.notices.show(NoticeView::short(Tone::Plain, text::share::LINK_TOO_FAR.get()));
                 }

@@ -93,14 +93,20 @@ impl PageSession {
             self.selection.current(),
             self.source(),
         );
-        view.nodes.iter_mut().for_each(|node| node.is_asked = self.has_open_question());
+        for node in &mut view.nodes {
+            node.is_asked = self.has_open_question();
+        }
         // Scripts find the servers of all other runs as `node-0, leader, term 3`.
         if self.run().began_by_hand {
             let names = self.names();
-            view.nodes.iter_mut().for_each(|node| node.names = names.clone());
+            for node in &mut view.nodes {
+                node.names = names.clone();
+            }
         }
         if let Some(log) = self.message_log() {
-            view.nodes.iter_mut().for_each(|node| log.complete(node, self.run().now()));
+            for node in &mut view.nodes {
+                log.complete(node, self.run().now());
+            }
         }
         view
     }
@@ -120,11 +126,15 @@ impl PageSession {
 
     /// The menu of the selected node, while it is open.
     pub fn menu(&self) -> Option<MenuView> {
-        let node = self.selection.node_with_menu().filter(|_| self.message_log().is_none())?;
+        if self.message_log().is_some() {
+            return None;
+        }
+        let node = self.selection.node_with_menu()?;
         let mut menu = self.menu_of(node)?;
         for item in &mut menu.items {
             if let Some(why_not) = self.course.forbids(self.run(), &commands(&item.msg, self.world())) {
-                (item.enabled, item.why_not) = (false, why_not.to_owned());
+                item.enabled = false;
+                item.why_not = why_not.to_owned();
             }
         }
         Some(menu)

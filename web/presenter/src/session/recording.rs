@@ -5,7 +5,7 @@ use std::sync::Arc;
 use mini_raft_core::play;
 use mini_raft_core::replay::{self, Reader, Simulated};
 use mini_raft_core::scenario::{Mistakes, Scenario};
-use mini_raft_core::sim::{Machine, Record, Setup};
+use mini_raft_core::sim::{Record, Setup};
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::Timeline;
 
@@ -56,7 +56,8 @@ impl RecordingLoader {
         }
         let is_recorded = text.starts_with("{\"t_us\":") && text.contains("\"ev\":\"start\"");
         if is_recorded {
-            let (name, text) = (name.to_owned(), text.to_owned());
+            let name = name.to_owned();
+            let text = text.to_owned();
             self.pending = Some(PendingRecording { name, text, at: 0, line: 0, reader: Reader::new() });
         }
         is_recorded
@@ -69,7 +70,8 @@ impl RecordingLoader {
         while !recording.is_done() {
             for _ in 0..LINES_AT_ONCE {
                 if let Err(problem) = recording.next_line() {
-                    return player.notices.show_file_error(&recording.name, vec![problem]);
+                    player.notices.show_file_error(&recording.name, vec![problem]);
+                    return;
                 }
             }
             if out_of_time() {
@@ -124,12 +126,15 @@ pub(super) fn play_recording(
         key_moments: Vec::new(),
     };
     let is_short = record.next() <= PREPLAY_EVENTS_MAX;
-    let (mut timeline, mut events) = (Timeline::of_record(record), Vec::new());
-    let is_new = |machine: &Machine| machine.boots() == 0;
+    let mut timeline = Timeline::of_record(record);
+    let mut events = Vec::new();
     while timeline.present().now() < FIRST_REPORTS
-        && timeline.present().world().machines().iter().any(is_new)
-        && timeline.step_forward(&mut events)
-    {}
+        && timeline.present().world().machines().iter().any(|machine| machine.boots() == 0)
+    {
+        if !timeline.step_forward(&mut events) {
+            break;
+        }
+    }
     let mut run = ActiveRun::new(scenario, timeline, events);
     // A recording has no seed, so the field for it stays as it is.
     run.seed = player.run.seed;
@@ -150,7 +155,10 @@ pub(super) fn play_recording(
 fn open_simulated(name: &str, read: Result<Simulated, Mistakes>, player: &mut Player) {
     let Simulated { scenario, told: stated, found } = match read {
         Ok(read) => read,
-        Err(mistakes) => return player.notices.show_file_error(name, text::share::mistakes(&mistakes)),
+        Err(mistakes) => {
+            player.notices.show_file_error(name, text::share::mistakes(&mistakes));
+            return;
+        }
     };
     let (tone, line) = match stated {
         None => (Tone::Plain, text::record::CUT_SHORT),
@@ -171,7 +179,8 @@ fn show_recording(recording: PendingRecording, player: &mut Player) {
     let PendingRecording { name, reader, at, text, .. } = recording;
     let record = reader.record();
     if record.next() == 0 {
-        return player.notices.show_file_error(&name, vec![text::record::EMPTY.to_owned()]);
+        player.notices.show_file_error(&name, vec![text::record::EMPTY.to_owned()]);
+        return;
     }
     let about = text::record::about(reader.sources().len() as u64, record.until());
     play_recording(name.clone(), about, record.until(), Arc::new(record.clone()), player);

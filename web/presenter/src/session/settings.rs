@@ -23,13 +23,17 @@ impl SettingsView {
     /// Restarts the scenario with the typed settings. If they are invalid, the form keeps them, with their errors.
     pub(super) fn apply(&mut self, typed: Vec<String>, player: &mut Player, course: &mut Course) {
         if player.run.is_recording() {
-            return player.notices.refuse(text::record::READ_ONLY.get());
+            player.notices.refuse(text::record::READ_ONLY.get());
+            return;
         }
         let mut scenario = player.run.scenario.clone();
         scenario.setup.seed = player.run.seed;
         let scenario = match with_settings(&scenario, typed) {
             Ok(scenario) => scenario,
-            Err(refused) => return *self = refused,
+            Err(refused) => {
+                *self = refused;
+                return;
+            }
         };
         if !course.begin_task_with(&scenario.setup, player) {
             let speed = player.playback.speed();
@@ -77,18 +81,17 @@ fn refused(values: Vec<String>, mistakes: Mistakes) -> SettingsView {
         SettingsView { values, field_errors: vec![String::new(); SETTINGS.len()], error: String::new() };
     for mistake in mistakes.0 {
         // A mistake that concerns both ends of a range is shown at the first one.
-        let of = |path: &str| !mistake.place.is_empty() && path.starts_with(&mistake.place);
-        match SETTINGS.iter().position(|setting| of(setting.path)) {
-            Some(field) => view.field_errors[field] = mistake.problem,
-            None if view.error.is_empty() => {
-                view.error = match mistake.place.starts_with("initial") {
-                    true => {
-                        format!("The scenario's given logs are impossible with these settings: {mistake}")
-                    }
-                    false => format!("The scenario's steps are impossible with these settings: {mistake}"),
-                };
-            }
-            None => {}
+        let field = SETTINGS.iter().position(|setting| setting.path.starts_with(&mistake.place));
+        if let Some(field) = field
+            && !mistake.place.is_empty()
+        {
+            view.field_errors[field] = mistake.problem;
+        } else if view.error.is_empty() {
+            view.error = if mistake.place.starts_with("initial") {
+                format!("The scenario's given logs are impossible with these settings: {mistake}")
+            } else {
+                format!("The scenario's steps are impossible with these settings: {mistake}")
+            };
         }
     }
     view

@@ -23,37 +23,38 @@ const MESSAGES: u64 = 4;
 /// Returns a notice if this action should start an election, but does not. `commands` carry out the action.
 pub(super) fn on(msg: &ClusterMsg, commands: &[Command], run: &Run) -> Option<NoticeView> {
     let ClusterMsg::TimeOut(asked) = *msg else { return None };
-    let (mut future, mut events) = (run.clone(), Vec::new());
+    let mut future = run.clone();
+    let mut events = Vec::new();
     // An impossible action is refused elsewhere, with the reason.
     future.act(commands, &mut events).ok()?;
     let slowest = run.world().network().default_setup().latency.1;
     future.run_until(run.now() + SOON + Micros(MESSAGES * slowest.0), &mut events);
-    let is_meant = |node: Option<NodeId>| node == Some(NodeId(asked));
-    let facts = || {
-        events.iter().filter_map(|event| match &event.kind {
-            EventKind::Fact(fact) => Some((event.node, fact)),
-            _ => None,
-        })
-    };
-    let stands = |fact: &Fact| matches!(fact, Fact::RoleChanged { to: RoleName::Candidate, .. });
-    if facts().any(|(node, fact)| is_meant(node) && stands(fact)) {
-        return None;
-    }
-    // A voter that refuses because there is a leader names that leader.
-    let heard = facts().find_map(|(_, fact)| match fact {
-        Fact::VoteRefused { candidate, why: VoteRefusal::LeaderAlive { leader }, .. } => {
-            is_meant(Some(*candidate)).then_some(*leader)
+    let asked = NodeId(asked);
+    let mut heard_leader = None;
+    for event in &events {
+        let EventKind::Fact(fact) = &event.kind else { continue };
+        match fact {
+            // The election begins, so there is nothing to explain.
+            Fact::RoleChanged { to: RoleName::Candidate, .. } if event.node == Some(asked) => return None,
+            // A voter that refuses because there is a leader names that leader.
+            Fact::VoteRefused { candidate, why: VoteRefusal::LeaderAlive { leader }, .. }
+                if *candidate == asked && heard_leader.is_none() =>
+            {
+                heard_leader = Some(*leader);
+            }
+            _ => {}
         }
-        _ => None,
-    });
-    Some(of_time_out(run.world(), run.world().machine(NodeId(asked))?, heard))
+    }
+    Some(of_time_out(run.world(), run.world().machine(asked)?, heard_leader))
 }
 
 /// Returns when and by which commands the vote is split, or a notice that says why it cannot be.
 pub(super) fn split(run: &Run) -> Result<(Micros, Vec<Command>), NoticeView> {
     let world = run.world();
+    if !can_elect(world) {
+        return Err(of_lost_majority(world));
+    }
     match world.leader().filter(|leader| reaches_majority(world, *leader)) {
-        _ if !can_elect(world) => Err(of_lost_majority(world)),
         Some(leader) => {
             let why =
                 tr!("This starts no election: {leader} leads, and its heartbeats reset all election timers.");
@@ -110,34 +111,27 @@ fn brings_back(machine: &Machine) -> Option<ClusterMsg> {
 /// which other nodes have recently heard.
 fn of_time_out(world: &World, machine: &Machine, heard: Option<NodeId>) -> NoticeView {
     let node = machine.id();
-    let runs = |id| world.machine(id).is_some_and(|machine| machine.status() == Status::Running);
-    let plain = |title: String| NoticeView::short(Tone::Plain, title);
-    match heard {
-        Some(leader) if world.leader() == Some(leader) && runs(leader) => {
-            let title = tr!(
-                "{node} gets no votes: {leader} leads, and a server that hears a leader votes for nobody else."
-            );
-            plain(title)
-                .offering(
-                    tr!("Transfer leadership to {node}"),
-                    vec![Msg::Cluster(ClusterMsg::TransferTo(node.0))],
-                )
-                .offering(tr!("Cut {leader} off"), vec![Msg::Cluster(ClusterMsg::Isolate(leader.0))])
+    let Some(leader) = heard else {
+        let ballot = ballot(world, machine);
+        if ballot.could_win {
+            let title = tr!("{node} could win an election, but does not become a candidate this time.");
+            return NoticeView::short(Tone::Plain, title);
         }
-        Some(leader) => plain(tr!(
+        let title = tr!("{node} cannot win an election now.");
+        return NoticeView::new(Tone::Plain, title, vec![what_if::ballot(&ballot)]);
+    };
+    let is_running = world.machine(leader).is_some_and(|machine| machine.status() == Status::Running);
+    if world.leader() != Some(leader) || !is_running {
+        let title = tr!(
             "{node} gets no votes yet: the others have just heard from {leader}. In a moment, they can vote again."
-        )),
-        None => {
-            let ballot = ballot(world, machine);
-            if ballot.could_win {
-                return plain(tr!(
-                    "{node} could win an election, but does not become a candidate this time."
-                ));
-            }
-            let title = tr!("{node} cannot win an election now.");
-            NoticeView::new(Tone::Plain, title, vec![what_if::ballot(&ballot)])
-        }
+        );
+        return NoticeView::short(Tone::Plain, title);
     }
+    let title =
+        tr!("{node} gets no votes: {leader} leads, and a server that hears a leader votes for nobody else.");
+    NoticeView::short(Tone::Plain, title)
+        .offering(tr!("Transfer leadership to {node}"), vec![Msg::Cluster(ClusterMsg::TransferTo(node.0))])
+        .offering(tr!("Cut {leader} off"), vec![Msg::Cluster(ClusterMsg::Isolate(leader.0))])
 }
 
 #[cfg(test)]

@@ -13,65 +13,71 @@ use crate::{t, text, trn};
 
 /// Returns the commands that carry out an action, in order.
 pub(in crate::session) fn commands(msg: &ClusterMsg, world: &World) -> Vec<Command> {
-    let one = |command| vec![command];
     match *msg {
-        ClusterMsg::Crash(node) => one(Command::Crash { node: target(node) }),
-        ClusterMsg::Restart(node) => one(Command::Restart { node: target(node) }),
-        ClusterMsg::Pause(node) => one(Command::Pause { node: target(node) }),
-        ClusterMsg::Resume(node) => one(Command::Resume { node: target(node) }),
+        ClusterMsg::Crash(node) => vec![Command::Crash { node: target(node) }],
+        ClusterMsg::Restart(node) => vec![Command::Restart { node: target(node) }],
+        ClusterMsg::Pause(node) => vec![Command::Pause { node: target(node) }],
+        ClusterMsg::Resume(node) => vec![Command::Resume { node: target(node) }],
         ClusterMsg::TimeOut(node) | ClusterMsg::Elect(node) | ClusterMsg::Heartbeat(node) => {
-            one(Command::Timeout { node: target(node) })
+            vec![Command::Timeout { node: target(node) }]
         }
-        ClusterMsg::TransferTo(node) => one(Command::Transfer { to: target(node) }),
-        ClusterMsg::TakeSnapshot(node) => one(Command::Snapshot { node: target(node) }),
-        ClusterMsg::WipeDisk(node) => one(Command::Wipe { node: target(node) }),
+        ClusterMsg::TransferTo(node) => vec![Command::Transfer { to: target(node) }],
+        ClusterMsg::TakeSnapshot(node) => vec![Command::Snapshot { node: target(node) }],
+        ClusterMsg::WipeDisk(node) => vec![Command::Wipe { node: target(node) }],
         ClusterMsg::Isolate(node) => others(world, node)
             .map(|other| Command::Cut { from: target(node), to: other, both: true })
             .collect(),
         ClusterMsg::Rejoin(node) => {
             others(world, node).map(|other| heal(target(node), other, true)).collect()
         }
-        ClusterMsg::Cut { from, to } => one(Command::Cut { from: target(from), to: target(to), both: false }),
-        ClusterMsg::Heal { from, to } => one(heal(target(from), target(to), false)),
-        ClusterMsg::CutBoth(a, b) => one(Command::Cut { from: target(a), to: target(b), both: true }),
-        ClusterMsg::HealBoth(a, b) => one(heal(target(a), target(b), true)),
-        ClusterMsg::HealAll => one(Command::Heal { link: None }),
-        ClusterMsg::SpreadTimers => one(Command::Timers { how: TimerMove::Spread }),
+        ClusterMsg::Cut { from, to } => {
+            vec![Command::Cut { from: target(from), to: target(to), both: false }]
+        }
+        ClusterMsg::Heal { from, to } => vec![heal(target(from), target(to), false)],
+        ClusterMsg::CutBoth(a, b) => vec![Command::Cut { from: target(a), to: target(b), both: true }],
+        ClusterMsg::HealBoth(a, b) => vec![heal(target(a), target(b), true)],
+        ClusterMsg::HealAll => vec![Command::Heal { link: None }],
+        ClusterMsg::SpreadTimers => vec![Command::Timers { how: TimerMove::Spread }],
         // Their commands come from a trial of the run.
         ClusterMsg::SplitVote | ClusterMsg::AskAgain(_) => Vec::new(),
-        ClusterMsg::Drop(id) => one(Command::Drop(exactly(id))),
-        ClusterMsg::Hold(id) => one(Command::Hold(exactly(id))),
-        ClusterMsg::Release(id) => one(Command::Release(exactly(id))),
-        ClusterMsg::Duplicate(id) => one(Command::Duplicate(exactly(id))),
+        ClusterMsg::Drop(id) => vec![Command::Drop(exactly(id))],
+        ClusterMsg::Hold(id) => vec![Command::Hold(exactly(id))],
+        ClusterMsg::Release(id) => vec![Command::Release(exactly(id))],
+        ClusterMsg::Duplicate(id) => vec![Command::Duplicate(exactly(id))],
         ClusterMsg::Delay { message, ms } => {
-            one(Command::Delay { filter: exactly(message), by: Micros::from_millis(u64::from(ms)) })
+            vec![Command::Delay { filter: exactly(message), by: Micros::from_millis(u64::from(ms)) }]
         }
-        ClusterMsg::Partition(ref group) => one(partition(group, world)),
+        ClusterMsg::Partition(ref group) => vec![partition(group, world)],
         ClusterMsg::Clock { node, rate } => {
-            one(Command::Clock { node: target(node), rate: millionths(rate) })
+            vec![Command::Clock { node: target(node), rate: millionths(rate) }]
         }
         ClusterMsg::Disk { node, sync_ms } => {
             let sync = sync_ms.map_or(world.setup().disk.sync, micros);
-            one(Command::Disk { node: target(node), sync: Some(sync), fails: false })
+            vec![Command::Disk { node: target(node), sync: Some(sync), fails: false }]
         }
         ClusterMsg::Member { node, change } => {
-            let of = |wanted| if change == wanted { vec![target(node)] } else { Vec::new() };
-            one(Command::Members {
-                add: of(MemberChange::Add),
-                remove: of(MemberChange::Remove),
-                learners: of(MemberChange::Learn),
-            })
+            let node_if = |wanted| if change == wanted { vec![target(node)] } else { Vec::new() };
+            vec![Command::Members {
+                add: node_if(MemberChange::Add),
+                remove: node_if(MemberChange::Remove),
+                learners: node_if(MemberChange::Learn),
+            }]
         }
         ClusterMsg::Request { ref op, to, once } => {
             // Without a leader, a client asks any node, and retries.
-            let to = to.or_else(|| world.leader().is_none().then_some(0)).map_or(Target::Leader, target);
-            one(Command::Request { client: ClientId::new(YOU), op: op.clone(), to, once })
+            let to = match to {
+                Some(node) => target(node),
+                None if world.leader().is_none() => target(0),
+                None => Target::Leader,
+            };
+            vec![Command::Request { client: ClientId::new(YOU), op: op.clone(), to, once }]
         }
         ClusterMsg::Network(NetworkUpdate { link, latency_ms, loss, duplicate }) => {
             let (from, to) = link.map(|(from, to)| (target(from), target(to))).unzip();
-            let (loss, duplicate) = (loss.map(millionths), duplicate.map(millionths));
+            let loss = loss.map(millionths);
+            let duplicate = duplicate.map(millionths);
             let change = NetworkChange { latency: latency_ms.map(micros), loss, duplicate };
-            one(Command::Network { from, to, change })
+            vec![Command::Network { from, to, change }]
         }
     }
 }
@@ -80,11 +86,8 @@ pub(in crate::session) fn commands(msg: &ClusterMsg, world: &World) -> Vec<Comma
 pub(super) fn refused_change(commands: &[Command], world: &World) -> Option<&'static str> {
     let [Command::Members { add, remove, learners }] = commands else { return None };
     let leader = world.machine(world.leader()?)?;
-    let ids = |targets: &[Target]| -> Vec<NodeId> {
-        let named = |target: &Target| if let Target::Node(id) = target { Some(*id) } else { None };
-        targets.iter().filter_map(named).collect()
-    };
-    let change = MembershipChange { add: ids(add), remove: ids(remove), learners: ids(learners) };
+    let change =
+        MembershipChange { add: node_ids(add), remove: node_ids(remove), learners: node_ids(learners) };
     let input = Input::ChangeMembership { id: ProposalId(u64::MAX), change };
     leader.would_do(world.now(), input)?.answers.iter().find_map(|answer| match answer {
         Answer::ProposalRefused { refusal: Refusal::BadChange, .. } => Some(text::BAD_CHANGE.get()),
@@ -94,6 +97,17 @@ pub(super) fn refused_change(commands: &[Command], world: &World) -> Option<&'st
         Answer::ProposalRefused { .. } => Some(text::CHANGE_UNDER_WAY.get()),
         _ => None,
     })
+}
+
+/// Returns the nodes that these targets name by their ids.
+fn node_ids(targets: &[Target]) -> Vec<NodeId> {
+    targets
+        .iter()
+        .filter_map(|target| match target {
+            Target::Node(id) => Some(*id),
+            _ => None,
+        })
+        .collect()
 }
 
 /// Returns the reason if a text of this action is too long for a scenario. Each action must fit, because the run can be
@@ -106,16 +120,18 @@ pub(super) fn beyond_limits(msg: &ClusterMsg) -> Option<String> {
         (t!("part of a request" => "value"), op.value(), limits::VALUE_BYTES),
         (t!("part of a request" => "expected value"), expected, limits::VALUE_BYTES),
     ];
-    parts.into_iter().find_map(|(part, text, most)| {
-        let bytes = text?.len();
-        (bytes > most).then(|| {
-            trn!(
+    for (part, text, most) in parts {
+        let Some(text) = text else { continue };
+        let bytes = text.len();
+        if bytes > most {
+            return Some(trn!(
                 "the {part} is 1 byte long, and at most {most} are allowed",
                 "the {part} is {bytes} bytes long, and at most {most} are allowed",
                 bytes
-            )
-        })
-    })
+            ));
+        }
+    }
+    None
 }
 
 fn target(node: u32) -> Target {

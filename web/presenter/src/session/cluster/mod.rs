@@ -21,9 +21,13 @@ impl PageSession {
         }
     }
 
+    /// Carries out an action in the way that the kind of run needs, or returns why it is refused.
     fn try_change_cluster(&mut self, msg: &ClusterMsg) -> Result<(), String> {
-        let forbidden = Some(self.source().forbids(msg)).filter(|why| !why.is_empty());
-        if let Some(why) = forbidden.map(str::to_owned).or_else(|| beyond_limits(msg)) {
+        let why_forbidden = self.source().forbids(msg);
+        if !why_forbidden.is_empty() {
+            return Err(why_forbidden.to_owned());
+        }
+        if let Some(why) = beyond_limits(msg) {
             return Err(why);
         }
         if self.run().is_recording() {
@@ -33,26 +37,38 @@ impl PageSession {
             self.change_by_hand(msg);
             return Ok(());
         }
+        self.change_simulation(msg)
+    }
+
+    /// Executes an action in a simulation that runs by itself. Some actions first move the run to a later moment, at
+    /// which they can have their effect.
+    fn change_simulation(&mut self, msg: &ClusterMsg) -> Result<(), String> {
         let run = self.run();
-        let (at, mut commands) = match (*msg == ClusterMsg::SplitVote).then(|| advice::split(run.present())) {
-            None => (None, commands(msg, run.world())),
-            Some(Ok((at, commands))) => (Some(at), commands),
-            Some(Err(why_not)) => {
-                self.player.notices.show_until_play(why_not);
-                return Ok(());
+        let (at, mut commands) = if *msg == ClusterMsg::SplitVote {
+            match advice::split(run.present()) {
+                Ok((at, commands)) => (Some(at), commands),
+                Err(why_not) => {
+                    self.player.notices.show_until_play(why_not);
+                    return Ok(());
+                }
             }
+        } else {
+            (None, commands(msg, run.world()))
         };
         let is_play = self.view() == PageView::Play && self.shows_play_scenario();
         if is_play {
-            commands.iter_mut().for_each(|command| play_scenario::simplify_request(command, run.world()));
+            for command in &mut commands {
+                play_scenario::simplify_request(command, run.world());
+            }
         }
-        let forbidden_in_run =
-            || self.course.forbids(run, &commands).or_else(|| play_scenario::forbids(run, &commands));
-        if let Some(why) = refused_change(&commands, run.world()).or_else(forbidden_in_run) {
+        let refusal = refused_change(&commands, run.world())
+            .or_else(|| self.course.forbids(run, &commands))
+            .or_else(|| play_scenario::forbids(run, &commands));
+        if let Some(why) = refusal {
             return Err(why.to_owned());
         }
-        let advice = advice::on(msg, &commands, run.present())
-            .or(at.filter(|at| *at > run.now()).map(advice::of_wait));
+        let wait_notice = at.filter(|at| *at > run.now()).map(advice::of_wait);
+        let advice = advice::on(msg, &commands, run.present()).or(wait_notice);
         let at = at.or_else(|| play_scenario::end_of_race(run, &commands));
         self.course.stop_demo();
         if let Some(at) = at {

@@ -99,11 +99,13 @@ impl Counterexamples {
                 let rules: Vec<Rule> = rules.iter().filter_map(|name| name.parse().ok()).collect();
                 self.open(&rules, if harm { Aim::Harm } else { Aim::Law }, player, outbox)
             }
-            (CounterexampleMsg::Search, case) => {
-                let searched = || self.search().map(|search| (search.rules.clone(), search.aim));
-                let subject = case.map(|case| (case.rules.clone(), case.aim)).or_else(searched);
-                subject.map_or(Outcome::Nothing, |(rules, aim)| self.start_search(rules, aim, outbox))
+            (CounterexampleMsg::Search, Some(case)) => {
+                self.start_search(case.rules.clone(), case.aim, outbox)
             }
+            (CounterexampleMsg::Search, None) => match self.search() {
+                Some(search) => self.start_search(search.rules.clone(), search.aim, outbox),
+                None => Outcome::Nothing,
+            },
             (CounterexampleMsg::StopSearch, _) => {
                 self.stop_search(outbox);
                 Outcome::Nothing
@@ -161,7 +163,8 @@ impl Counterexamples {
         outbox: &mut Outbox,
     ) -> Outcome {
         let Some(search) = &mut self.search else { return Outcome::Nothing };
-        let (aim, failures) = (search.aim, search.failures);
+        let aim = search.aim;
+        let failures = search.failures;
         let found = read_output(part, search);
         // A failed assertion ends the worker, so the search needs a new one.
         if search.is_running && search.failures > failures {
@@ -212,7 +215,9 @@ impl Counterexamples {
     }
 
     fn start_search(&mut self, rules: Vec<Rule>, aim: Aim, outbox: &mut Outbox) -> Outcome {
-        self.case.take_if(|case| case.rules != rules);
+        if self.case.as_ref().is_some_and(|case| case.rules != rules) {
+            self.case = None;
+        }
         let first_seed = self.search.as_ref().map_or(FIRST_SEED, |search| search.next);
         let search = self.search.insert(Search::new(first_seed, rules, aim));
         outbox.worker_task = Some(WorkerTask::Start(search.request()));
@@ -236,7 +241,9 @@ fn go_before(why: &Explanation, player: &mut Player) {
 /// Returns the rules that a scenario leaves out, without the safeguard that a search leaves out with one of them.
 fn rules_of(scenario: &Scenario) -> Vec<Rule> {
     let without = &scenario.setup.without;
-    let is_subject =
-        |rule: &&Rule| **rule != Rule::ChangeNeedsMajority || !without.contains(&Rule::OneChangeAtATime);
-    without.iter().filter(is_subject).copied().collect()
+    let mut rules = without.clone();
+    if without.contains(&Rule::OneChangeAtATime) {
+        rules.retain(|rule| *rule != Rule::ChangeNeedsMajority);
+    }
+    rules
 }

@@ -56,17 +56,22 @@ impl Search {
 /// In the worker: works on the request. Calls `send` with each part of the answer.
 pub fn search(request: &str, send: &mut dyn FnMut(&str)) {
     let words: Vec<&str> = request.split(' ').collect();
-    let [_, aim, first, count, names] = words[..] else { return send("!no question\n") };
+    let [_, aim, first, count, names] = words[..] else {
+        send("!no question\n");
+        return;
+    };
     let aim = if aim == "harm" { Aim::Harm } else { Aim::Law };
     let rules: Vec<Rule> = names.split(',').filter_map(|name| name.parse().ok()).collect();
-    let (first, count) = (first.parse().unwrap_or(0), count.parse().unwrap_or(0));
+    let first = first.parse().unwrap_or(0);
+    let count = count.parse().unwrap_or(0);
     for (done, seed) in (1..=count).zip(first..) {
         if let Some(found) = counterexample::search(&rules, aim, seed) {
             send(&format!("found {}\n", seed + 1));
             let mut scenario = shrink(&found, SHRINK_RUNS_MAX);
             scenario.name = name(&rules, aim);
             scenario.about.clear();
-            return send(&format!("{}\n", scenario.to_json()));
+            send(&format!("{}\n", scenario.to_json()));
+            return;
         }
         if done % BATCH == 0 {
             send(&format!("{}\n", seed + 1));
@@ -79,7 +84,8 @@ pub fn search(request: &str, send: &mut dyn FnMut(&str)) {
 pub(super) fn read_output(output: &str, search: &mut Search) -> Option<Scenario> {
     for line in output.lines() {
         if line.starts_with('{') {
-            (search.is_running, search.is_shrinking) = (false, false);
+            search.is_running = false;
+            search.is_shrinking = false;
             return Scenario::from_json(line).ok();
         }
         if line == "none" {
@@ -96,7 +102,7 @@ pub(super) fn read_output(output: &str, search: &mut Search) -> Option<Scenario>
                 search.next += BATCH;
             }
         } else if let Ok(next) = line.trim_start_matches("found ").parse::<u64>() {
-            search.is_shrinking = line.starts_with('f');
+            search.is_shrinking = line.starts_with("found ");
             search.runs += next.saturating_sub(search.next);
             search.next = next;
         }

@@ -1,6 +1,6 @@
 //! The possible answers of a question in words, and why each is right or wrong.
 
-use mini_raft_core::lesson::{Lesson, Logs, Mark, Question};
+use mini_raft_core::lesson::{Choice, Lesson, Logs, Mark, Question};
 use mini_raft_core::scenario::Step;
 use mini_raft_core::sim::World;
 use mini_raft_core::time::Micros;
@@ -44,7 +44,8 @@ pub fn choices(unit: Unit, lesson: &Lesson, world: &World) -> Vec<(AnswerPart, S
 
 /// Returns an answer in words.
 pub(in crate::session) fn in_words(unit: Unit, lesson: &Lesson, answer: &[AnswerPart]) -> String {
-    texts::answer(&Vec::from_iter(answer.iter().map(|part| name(unit, lesson, part))))
+    let names: Vec<String> = answer.iter().map(|part| name(unit, lesson, part)).collect();
+    texts::answer(&names)
 }
 
 /// Returns the right answer. This plays the lesson's run.
@@ -72,9 +73,13 @@ pub(super) fn checked_choices(
     given: Option<&[AnswerPart]>,
     right: &[AnswerPart],
 ) -> Vec<CheckedChoice> {
-    let (question, because) = (&lesson.prediction.answer, texts::words(unit, &lesson.prediction.because));
+    let wrong = given.and_then(|given| given.first()).filter(|part| !right.contains(part)).cloned();
+    let explained = match case {
+        Some(case) => explained_decisions(case, wrong),
+        None => explained_choices(unit, lesson, wrong, right),
+    };
     let mut choices = Vec::new();
-    let mut add = |part: AnswerPart, why: String| {
+    for (part, why) in explained {
         choices.push(CheckedChoice {
             is_right: right.contains(&part),
             name: name(unit, lesson, &part),
@@ -84,51 +89,13 @@ pub(super) fn checked_choices(
             steps: Vec::new(),
             shown_at: Micros::ZERO,
         });
-    };
-    let wrong = given.and_then(<[_]>::first).filter(|part| !right.contains(part)).cloned();
-    match (question, case) {
-        (_, Some(case)) => {
-            let other = match case.decision {
-                Decision::GrantVote => Some(Decision::RefuseVote),
-                Decision::RefuseVote => Some(Decision::GrantVote),
-                Decision::AcceptEntries { .. } => Some(Decision::RefuseEntries),
-                Decision::RefuseEntries => Some(Decision::AcceptEntries { removed: Vec::new() }),
-                Decision::CommitIndex(_) => None,
-            };
-            add(AnswerPart::Decision(case.decision.clone()), text::decision::clause(case));
-            if let Some(other) = wrong.or(other.map(AnswerPart::Decision)) {
-                add(other, tr!("That breaks this rule."));
-            }
-        }
-        (Question::Number { .. }, _) => {
-            if let (Some(AnswerPart::Number(typed)), [AnswerPart::Number(count)]) = (wrong, right) {
-                let why = if typed < *count { t!("That is too few.") } else { t!("That is too many.") };
-                add(AnswerPart::Number(typed), why.to_owned());
-            }
-            right.iter().for_each(|count| add(count.clone(), because.to_owned()));
-        }
-        (Question::Choices(all) | Question::Several(all), _) => {
-            for (position, choice) in all.iter().enumerate() {
-                let part = AnswerPart::Choice(position);
-                let why = match (lesson.guide.reasons.get(position), right.contains(&part)) {
-                    (Some(Some(why)), _) => texts::words(unit, why).to_owned(),
-                    (_, true) if matches!(question, Question::Choices(_)) => because.to_owned(),
-                    (_, true) => tr!("In the run, {condition}.", condition = condition::clause(&choice.when)),
-                    (_, false) => {
-                        tr!("In the run, {condition}.", condition = condition::opposite(&choice.when))
-                    }
-                };
-                add(part, why);
-            }
-        }
-        (Question::Logs(logs), _) => {
-            (0..logs.logs.len())
-                .for_each(|position| add(AnswerPart::Choice(position), why_log(logs, position)));
-        }
-        _ => reasons(lesson).into_iter().for_each(|(mark, why)| add(AnswerPart::Mark(mark), why)),
     }
-    let is_offered = |part: &AnswerPart| choices.iter().any(|choice| choice.part == *part);
-    let Some(given) = given.filter(|given| given.iter().all(is_offered)) else { return choices };
+    let Some(given) = given else { return choices };
+    // A stored answer may be from a release in which the question had other choices.
+    let is_still_offered = given.iter().all(|part| choices.iter().any(|choice| choice.part == *part));
+    if !is_still_offered {
+        return choices;
+    }
     for choice in &mut choices {
         choice.is_chosen = Some(given.contains(&choice.part));
         if let AnswerPart::Mark(mark) = choice.part
@@ -141,9 +108,80 @@ pub(super) fn checked_choices(
     choices
 }
 
+/// Returns the right decision and a wrong one, each with its reason. The wrong one is the student's, or else the
+/// opposite of the right one.
+fn explained_decisions(case: &Case, wrong: Option<AnswerPart>) -> Vec<(AnswerPart, String)> {
+    let opposite = match case.decision {
+        Decision::GrantVote => Some(Decision::RefuseVote),
+        Decision::RefuseVote => Some(Decision::GrantVote),
+        Decision::AcceptEntries { .. } => Some(Decision::RefuseEntries),
+        Decision::RefuseEntries => Some(Decision::AcceptEntries { removed: Vec::new() }),
+        Decision::CommitIndex(_) => None,
+    };
+    let mut explained = vec![(AnswerPart::Decision(case.decision.clone()), text::decision::clause(case))];
+    if let Some(other) = wrong.or(opposite.map(AnswerPart::Decision)) {
+        explained.push((other, tr!("That breaks this rule.")));
+    }
+    explained
+}
+
+/// Returns the choices of any other question, each with its reason. `wrong` is the student's answer, if it is wrong.
+fn explained_choices(
+    unit: Unit,
+    lesson: &Lesson,
+    wrong: Option<AnswerPart>,
+    right: &[AnswerPart],
+) -> Vec<(AnswerPart, String)> {
+    let mut explained = Vec::new();
+    match &lesson.prediction.answer {
+        Question::Number { .. } => {
+            if let (Some(AnswerPart::Number(typed)), [AnswerPart::Number(count)]) = (wrong, right) {
+                let why = if typed < *count { t!("That is too few.") } else { t!("That is too many.") };
+                explained.push((AnswerPart::Number(typed), why.to_owned()));
+            }
+            let because = texts::words(unit, &lesson.prediction.because);
+            for count in right {
+                explained.push((count.clone(), because.to_owned()));
+            }
+        }
+        Question::Choices(all) | Question::Several(all) => {
+            for (position, choice) in all.iter().enumerate() {
+                let part = AnswerPart::Choice(position);
+                let why = match lesson.guide.reasons.get(position) {
+                    Some(Some(why)) => texts::words(unit, why).to_owned(),
+                    _ => why_choice(unit, lesson, choice, right.contains(&part)),
+                };
+                explained.push((part, why));
+            }
+        }
+        Question::Logs(logs) => {
+            for position in 0..logs.logs.len() {
+                explained.push((AnswerPart::Choice(position), why_log(logs, position)));
+            }
+        }
+        _ => {
+            for (mark, why) in reasons(lesson) {
+                explained.push((AnswerPart::Mark(mark), why));
+            }
+        }
+    }
+    explained
+}
+
+/// Says why a choice is right or wrong, if the lesson gives no reason for that choice.
+fn why_choice(unit: Unit, lesson: &Lesson, choice: &Choice, is_right: bool) -> String {
+    if is_right && matches!(lesson.prediction.answer, Question::Choices(_)) {
+        return texts::words(unit, &lesson.prediction.because).to_owned();
+    }
+    let condition =
+        if is_right { condition::clause(&choice.when) } else { condition::opposite(&choice.when) };
+    tr!("In the run, {condition}.")
+}
+
 /// Says why a log can exist, or why not.
 fn why_log(logs: &Logs, position: usize) -> String {
-    let (log, beside) = (&logs.logs[position], logs.beside.as_deref().unwrap_or_default());
+    let log = &logs.logs[position];
+    let beside = logs.beside.as_deref().unwrap_or_default();
     let shared = log.iter().zip(beside).take_while(|(ours, theirs)| ours == theirs).count();
     if let Some(gap) = log.iter().position(|term| *term == 0) {
         tr!("Entry {index} is missing.", index = gap + 1)
@@ -169,7 +207,7 @@ fn name(unit: Unit, lesson: &Lesson, part: &AnswerPart) -> String {
     match part {
         AnswerPart::Choice(position) => match &lesson.prediction.answer {
             Question::Choices(all) | Question::Several(all) => {
-                all.get(*position).map(|it| texts::choice(unit, lesson, &it.say).to_owned())
+                all.get(*position).map(|choice| texts::choice(unit, lesson, &choice.say).to_owned())
             }
             Question::Logs(logs) => logs.logs.get(*position).map(|log| texts::log(log)),
             _ => None,

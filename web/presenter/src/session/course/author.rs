@@ -15,14 +15,21 @@ use crate::text::by_hand;
 /// Returns what this run offers for a lesson with a task.
 pub fn lesson_suggestions(run: &ActiveRun) -> Suggestions {
     let mut offered = suggestions(run, &LessonForm::default());
-    // The solution is the end of the journal. A move stands for all its steps.
+    // The solution is the end of the journal, so the two lists are paired from their ends.
     let moves = run.moves();
     let steps = run.timeline().journal().iter().rev().zip(offered.steps.drain(..).rev()).rev();
-    let words = steps.filter_map(|(step, words)| match moves.iter().find(|it| it[0].0 == step.0) {
-        Some(it) => std::ptr::eq(step, &it[0]).then(|| by_hand::name(Made::of(it))),
-        None => Some(words),
-    });
-    Suggestions { steps: words.collect(), ..offered }
+    let mut solution = Vec::new();
+    for (step, words) in steps {
+        match moves.iter().find(|of_move| of_move[0].0 == step.0) {
+            // A move is named once, in place of its first step.
+            Some(of_move) if std::ptr::eq(step, &of_move[0]) => {
+                solution.push(by_hand::name(Made::of(of_move)))
+            }
+            Some(_) => {}
+            None => solution.push(words),
+        }
+    }
+    Suggestions { steps: solution, ..offered }
 }
 
 /// Returns what the present moment offers for a lesson that only asks a question.
@@ -42,14 +49,12 @@ pub fn lesson_key(run: &ActiveRun, form: &LessonForm) -> Option<String> {
 }
 
 fn suggestions(run: &ActiveRun, form: &LessonForm) -> Suggestions {
-    let suggest = |outline: Outline| {
-        outline.suggestions(
-            |step| text::steps::step(step.at, &step.command),
-            &|at| moment(run, at),
-            text::property,
-        )
-    };
-    outline(run, form).map(suggest).unwrap_or_default()
+    let Some(outline) = outline(run, form) else { return Suggestions::default() };
+    outline.suggestions(
+        |step| text::steps::step(step.at, &step.command),
+        &|at| moment(run, at),
+        text::property,
+    )
 }
 
 /// Names a moment by its move, or else by its time.

@@ -67,7 +67,7 @@ pub(super) struct LessonBookmark {
 
 impl Course {
     pub fn open(&self) -> Option<&OpenLesson> {
-        self.open.as_ref().filter(|_| !self.is_left)
+        if self.is_left { None } else { self.open.as_ref() }
     }
 
     /// The open lesson, if this is its run.
@@ -77,7 +77,7 @@ impl Course {
 
     /// The lesson that the student has left, if this is its run.
     pub(super) fn left_lesson_of(&self, run: &ActiveRun) -> Option<Unit> {
-        self.owner_of(run).filter(|_| self.is_left).map(|open| open.unit)
+        if self.is_left { self.owner_of(run).map(|open| open.unit) } else { None }
     }
 
     /// Why these commands are not allowed, if this is the run of a task that forbids them. That holds in every view,
@@ -94,8 +94,8 @@ impl Course {
 
     /// The link to the current step of the open lesson.
     pub fn link(&self) -> String {
-        let link = |open: &OpenLesson| lesson_link(open.unit, &self.own_link, open.progress().at);
-        self.open().map(link).unwrap_or_default()
+        let Some(open) = self.open() else { return String::new() };
+        lesson_link(open.unit, &self.own_link, open.progress().at)
     }
 
     /// Whether the student is at the last page of a lesson of the course.
@@ -138,8 +138,8 @@ impl Course {
 
     pub(super) fn update(&mut self, msg: CourseMsg, player: &mut Player, outbox: &mut Outbox) {
         player.notices.clear_refusal();
-        let (unit, position) = self.open().map(|open| (open.unit, open.attempt.position())).unzip();
-        let position = position.unwrap_or_default();
+        let unit = self.open().map(|open| open.unit);
+        let position = self.open().map_or(0, |open| open.attempt.position());
         match msg {
             CourseMsg::Open(unit) => self.open_unit(unit, None, player),
             CourseMsg::Return => self.change_open(|open| open.return_to_run(player)),
@@ -240,7 +240,9 @@ impl Course {
 
     /// Stops a demonstration, because the student has taken over.
     pub(super) fn stop_demo(&mut self) {
-        self.open.iter_mut().for_each(|open| open.demo = None);
+        if let Some(open) = &mut self.open {
+            open.demo = None;
+        }
     }
 
     /// Begins the current task anew with these settings. Returns false if there is no task that allows them.
@@ -333,7 +335,9 @@ impl Course {
                 lessons.entry(name_of_own(file)).or_insert_with(|| bookmark.state.progress.clone());
                 self.enter_own(file).ok()?;
             }
-            None => _ = self.enter(bookmark.unit),
+            None => {
+                self.enter(bookmark.unit);
+            }
         }
         self.is_left = bookmark.is_left;
         let open = self.open.as_mut().filter(|open| open.unit == bookmark.unit)?;
@@ -365,7 +369,9 @@ impl Course {
             Action::Demonstrate | Action::Play if player.is_playing() => player.set_playing(false),
             Action::Demonstrate => self.change_open(|open| open.play_page(player)),
             Action::Play => player.set_playing(true),
-            Action::Select(_) => self.change_open(|open| _ = open.select(player)),
+            Action::Select(_) => self.change_open(|open| {
+                open.select(player);
+            }),
             Action::StartOver => self.change_open(|open| open.start_over(player)),
             Action::Next => self.turn(player),
             Action::Answer => {}
@@ -408,7 +414,8 @@ impl Course {
     fn enter_own(&mut self, file: &str) -> Result<(), Mistakes> {
         let lesson = Lesson::from_json(file)?;
         lesson.verify()?;
-        (self.is_left, self.own_file) = (false, file.to_owned());
+        self.is_left = false;
+        self.own_file = file.to_owned();
         self.own_link = text_to_link(file).unwrap_or_default();
         self.replace_lesson(Unit::Own, lesson);
         Ok(())
@@ -423,6 +430,7 @@ impl Course {
         let name = self.name(unit);
         let progress = name.as_ref().map(|name| self.syllabus.progress_in(name)).unwrap_or_default();
         let mut attempt = Attempt::new(lesson, progress);
+        // "Show everything" carries over between the lessons of the course, but not to or from a teacher's own lesson.
         attempt.state.shows_everything = unit != Unit::Own
             && self
                 .open
@@ -435,7 +443,9 @@ impl Course {
 
     /// Changes the open lesson, and keeps its progress.
     fn change_open(&mut self, change: impl FnOnce(&mut OpenLesson)) {
-        if let Some(open) = self.open.as_mut().filter(|_| !self.is_left) {
+        if !self.is_left
+            && let Some(open) = &mut self.open
+        {
             change(open);
             self.store_progress();
         }

@@ -113,7 +113,9 @@ impl OpenLesson {
     pub fn choices(&self) -> Rc<[CheckedChoice]> {
         let Some(right) = &self.right else { return Rc::default() };
         let mut kept = self.choices.borrow_mut();
-        kept.take_if(|(language, _)| *language != i18n::language_id());
+        if kept.as_ref().is_some_and(|(language, _)| *language != i18n::language_id()) {
+            *kept = None;
+        }
         let (_, choices) = kept.get_or_insert_with(|| {
             let lesson = &self.attempt.lesson;
             let given = stored_answer(&lesson.prediction.answer, self.progress(), right);
@@ -136,7 +138,8 @@ impl OpenLesson {
     /// Shows the page at this position, and pauses. The run is replaced if the page needs another one.
     pub(super) fn go_to(&mut self, position: usize, player: &mut Player) {
         self.attempt.go_to(position);
-        (self.demo, self.selection) = (None, Some(Selection::Nothing));
+        self.demo = None;
+        self.selection = Some(Selection::Nothing);
         if self.right.is_none() {
             self.check_answer();
         }
@@ -180,9 +183,11 @@ impl OpenLesson {
 
     /// Begins the current page again. On the last page, that is the whole lesson.
     pub(super) fn start_over(&mut self, player: &mut Player) {
-        let (hints, mut position) = (self.attempt.state.hints, self.attempt.position());
+        let hints = self.attempt.state.hints;
+        let mut position = self.attempt.position();
         if self.attempt.page() == Page::Idea {
-            (position, self.unfinished) = (0, UnfinishedTasks::default());
+            position = 0;
+            self.unfinished = UnfinishedTasks::default();
         }
         self.begin_at(position, player);
         self.attempt.state.hints = hints;
@@ -190,7 +195,9 @@ impl OpenLesson {
 
     /// Begins the current task anew with these settings. Returns false if the task does not allow them.
     pub(super) fn begin_task_with(&mut self, setup: &Setup, player: &mut Player) -> bool {
-        self.attempt.begin_task_with(setup).map(|run| self.show_run(run, player)).is_some()
+        let Some(run) = self.attempt.begin_task_with(setup) else { return false };
+        self.show_run(run, player);
+        true
     }
 
     /// If the current card or task has just come true while the student plays, stops at that moment and returns true.
@@ -200,15 +207,19 @@ impl OpenLesson {
             // The move pauses at its own end.
             return false;
         }
+        if !is_just_met {
+            return false;
+        }
+        let Some(at) = self.attempt.met_at() else { return false };
         let now = player.run.now();
         // Another step may have come true long ago.
-        let Some(at) = self.attempt.met_at().filter(|at| is_just_met && now <= *at + SLICE) else {
+        if now > at + SLICE {
             return false;
-        };
+        }
         player.set_playing(false);
         if at < now && player.run.timeline().is_at_end() {
             player.go_to(at);
-            // Nobody has seen what came after it, so it is not another future of a student who acts here.
+            // Nobody has seen what came after it. Without it, the student's next action begins no branch.
             player.discard_future();
         }
         true
@@ -249,14 +260,14 @@ impl OpenLesson {
         self.check_choices(right);
     }
 
-    /// The student's answer in words: in today's, unless the question had other choices then.
+    /// The student's answer in words. If the question had other choices when it was answered, these are the stored words.
     pub fn said(&self) -> Option<String> {
         let choices = self.choices();
         if choices.iter().all(|choice| choice.is_chosen.is_none()) {
             return self.progress().said.clone();
         }
         let chosen = choices.iter().filter(|choice| choice.is_chosen == Some(true));
-        let parts = Vec::from_iter(chosen.map(|choice| choice.part.clone()));
+        let parts: Vec<AnswerPart> = chosen.map(|choice| choice.part.clone()).collect();
         Some(in_words(self.unit, &self.attempt.lesson, &parts))
     }
 
@@ -287,10 +298,11 @@ impl OpenLesson {
 
     /// Returns to the run of the lesson, as the student left it if that is still known.
     pub(super) fn return_to_run(&mut self, player: &mut Player) {
-        match player.previous_run_id() {
-            _ if self.owns(&player.run) => {}
-            Some(id) if self.run_id == Some(id) => player.return_to_previous(),
-            _ => self.begin_run(player),
+        if !self.owns(&player.run) {
+            match player.previous_run_id() {
+                Some(id) if self.run_id == Some(id) => player.return_to_previous(),
+                _ => self.begin_run(player),
+            }
         }
         self.judge(player);
     }
@@ -316,8 +328,9 @@ impl OpenLesson {
     /// Begins the run of a question again, and plays what shows that a mark was wrong or missing.
     pub(super) fn show_mark(&mut self, position: usize, player: &mut Player) {
         let choices = self.choices();
-        let Some(choice) = choices.get(position).filter(|it| !it.steps.is_empty()) else { return };
-        let (steps, until) = (choice.steps.clone(), choice.shown_at);
+        let Some(choice) = choices.get(position).filter(|choice| !choice.steps.is_empty()) else { return };
+        let steps = choice.steps.clone();
+        let until = choice.shown_at;
         let run = self.attempt.rewind();
         self.show_run(run, player);
         self.demo = Some(Demo::new(player.run.present(), steps, until));
@@ -326,8 +339,12 @@ impl OpenLesson {
 
     /// Plays the run in which all servers decide as the student did, up to its harm.
     pub(super) fn show_consequence(&mut self, player: &mut Player) {
-        let Some(consequence) = self.consequence.as_ref().filter(|it| it.harm.is_some()) else { return };
-        let (run, until) = (self.attempt.begin_consequence(consequence), consequence.scenario.until);
+        let Some(consequence) = &self.consequence else { return };
+        if consequence.harm.is_none() {
+            return;
+        }
+        let run = self.attempt.begin_consequence(consequence);
+        let until = consequence.scenario.until;
         self.hand_over(run, player);
         self.demo = Some(Demo::new(player.run.present(), Vec::new(), until));
         player.set_playing(true);
@@ -349,7 +366,8 @@ impl OpenLesson {
         }
         if self.attempt.page() == Page::Answer {
             let run = self.attempt.begin_run();
-            return self.show_unless_same(run, player);
+            self.show_unless_same(run, player);
+            return;
         }
         self.begin_run(player);
         if let Page::Task(task) = self.attempt.page() {
@@ -388,7 +406,8 @@ impl OpenLesson {
             self.attempt.lesson.guide.cards.iter().any(|page| page.introduces.terms.contains(&"session"));
         player.begin(if self.attempt.has_run_of_task() { run.with_moves() } else { run }, handover);
         player.run.credit_steps_to_lesson();
-        (self.run_id, self.demo) = (Some(player.run.id()), None);
+        self.run_id = Some(player.run.id());
+        self.demo = None;
     }
 
     fn check_answer(&mut self) {
@@ -398,11 +417,13 @@ impl OpenLesson {
     }
 
     fn check_choices(&mut self, right: Vec<AnswerPart>) {
-        let (lesson, progress) = (&self.attempt.lesson, &self.attempt.state.progress);
+        let lesson = &self.attempt.lesson;
+        let progress = &self.attempt.state.progress;
         let given = stored_answer(&lesson.prediction.answer, progress, &right);
         self.choices.take();
-        if let (Some(case), Some([AnswerPart::Decision(given)]), true) =
-            (&self.case, given.as_deref(), progress.missed)
+        if progress.missed
+            && let Some(case) = &self.case
+            && let Some([AnswerPart::Decision(given)]) = given.as_deref()
         {
             self.consequence = lesson.consequence(case, &|decision| decision == given);
         }

@@ -1,6 +1,7 @@
 //! Why each choice of a computed question is right or wrong, in a sentence.
 
 use mini_raft_core::lesson::{Lesson, Mark, Question, RightAnswer};
+use mini_raft_core::sim::World;
 use mini_raft_course::attempt::Attempt;
 use mini_raft_course::what_if::ballot::{Ballot, ballot};
 
@@ -12,44 +13,57 @@ use crate::{tr, trn};
 
 /// Returns everything that a student can mark, each with its reason. This plays the lesson's run.
 pub(super) fn reasons(lesson: &Lesson) -> Vec<(Mark, String)> {
-    let (question, answer) = (&lesson.prediction.answer, lesson.answer());
+    let question = &lesson.prediction.answer;
+    let answer = lesson.answer();
     let run = match question {
         // The cards before the question may have added entries or servers to choose from.
         Question::Removed(_) | Question::Nodes(_) => Attempt::run_at_question(lesson),
         _ => lesson.when_asked(),
     };
     let world = run.world();
-    let is_right = |mark| match (&answer, mark) {
-        (Some(RightAnswer::Nodes(nodes)), Mark::Node(node)) => nodes.contains(&node),
-        (Some(RightAnswer::Entries(_, entries)), Mark::Entry(entry)) => entries.contains(&entry),
-        (Some(RightAnswer::Marks(marks)), _) => marks.contains(&mark),
+    let mut reasons = Vec::new();
+    for mark in question.marks(world) {
+        let is_right = answer.as_ref().is_some_and(|answer| includes(answer, mark));
+        reasons.push((mark, reason(question, world, mark, is_right)));
+    }
+    reasons
+}
+
+fn includes(answer: &RightAnswer, mark: Mark) -> bool {
+    match (answer, mark) {
+        (RightAnswer::Nodes(nodes), Mark::Node(node)) => nodes.contains(&node),
+        (RightAnswer::Entries(_, entries), Mark::Entry(entry)) => entries.contains(&entry),
+        (RightAnswer::Marks(marks), _) => marks.contains(&mark),
         _ => false,
-    };
-    let reason = |mark| match (question, mark) {
+    }
+}
+
+/// Says why a mark belongs to the right answer, or why it does not.
+fn reason(question: &Question, world: &World, mark: Mark, is_right: bool) -> String {
+    match (question, mark) {
         (Question::CouldWin(_), Mark::Node(node)) => {
             let Some(machine) = world.machine(node) else { return String::new() };
             sentences([of_ballot(&ballot(world, machine)), what_if::once_back(world, machine)])
         }
         (Question::CouldBeLost(node), Mark::Entry(entry)) => risk_briefly(&fate(world, *node, entry)),
-        (Question::Removed(node), _) if is_right(mark) => {
+        (Question::Removed(node), _) if is_right => {
             tr!("{node} removes it to match a leader's log.")
         }
         (Question::Removed(node), _) => tr!("{node} keeps it."),
         (Question::Nodes(event), _) if event.fields().get("role").is_some_and(|role| role == "leader") => {
-            if is_right(mark) {
+            if is_right {
                 tr!("It wins the election.")
             } else {
                 tr!("It is not elected.")
             }
         }
-        (_, Mark::Node(_)) if is_right(mark) => tr!("Yes, it does in this run."),
+        (_, Mark::Node(_)) if is_right => tr!("Yes, it does in this run."),
         (_, Mark::Node(_)) => tr!("No, not in this run."),
-        (_, Mark::CommitIndex(_)) if is_right(mark) => tr!("The commit index is only in memory."),
+        (_, Mark::CommitIndex(_)) if is_right => tr!("The commit index is only in memory."),
         (_, Mark::CommitIndex(_)) => tr!("The snapshot on its disk goes up to this index."),
-        _ if is_right(mark) => tr!("It is not on the disk yet."),
-        _ => tr!("It is on the disk."),
-    };
-    question.marks(world).into_iter().map(|mark| (mark, reason(mark))).collect()
+        (_, Mark::Entry(_) | Mark::Vote(..)) if is_right => tr!("It is not on the disk yet."),
+        (_, Mark::Entry(_) | Mark::Vote(..)) => tr!("It is on the disk."),
+    }
 }
 
 fn of_ballot(ballot: &Ballot) -> String {
@@ -57,10 +71,12 @@ fn of_ballot(ballot: &Ballot) -> String {
         return what_if::ballot(ballot);
     }
     let count = ballot.granted().len();
-    let lack = match ballot.could_win {
-        true => Vec::new(),
-        false if count >= ballot.needed => vec![TWO_MAJORITIES.to_string()],
-        false => vote::missing_briefly(&would_miss(ballot)),
+    let lack = if ballot.could_win {
+        Vec::new()
+    } else if count >= ballot.needed {
+        vec![TWO_MAJORITIES.to_string()]
+    } else {
+        vote::missing_briefly(&would_miss(ballot))
     };
     sentences([trn!("It would get 1 vote.", "It would get {count} votes.", count)].into_iter().chain(lack))
 }

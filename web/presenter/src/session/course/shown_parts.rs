@@ -41,14 +41,13 @@ impl Course {
 
     /// The key and the value that the lesson stores next, if its page has the form. The form begins with them.
     pub fn next_write(&self) -> Option<[String; 2]> {
-        self.open().filter(|_| self.offers_form())?.attempt.coming_commands().find_map(
-            |command| match command {
-                Command::Request { op: Op::Set { key, value }, .. } => {
-                    Some([key.to_string(), value.to_string()])
-                }
-                _ => None,
-            },
-        )
+        if !self.offers_form() {
+            return None;
+        }
+        self.open()?.attempt.coming_commands().find_map(|command| match command {
+            Command::Request { op: Op::Set { key, value }, .. } => Some([key.to_string(), value.to_string()]),
+            _ => None,
+        })
     }
 
     /// The parts that the student has met so far, or all if the student wants that. `None` if no lesson is open.
@@ -66,7 +65,8 @@ impl Course {
     /// The sender and the receiver of the message, while the student is a server. The stage then shows only these two.
     pub fn pair(&self, run: &ActiveRun) -> Option<(NodeId, NodeId)> {
         let open = self.lesson_of(run)?;
-        let (case, state) = (open.case.as_ref()?, &open.attempt.state);
+        let case = open.case.as_ref()?;
+        let state = &open.attempt.state;
         let is_about_it = matches!(open.attempt.page(), Page::Question | Page::Answer);
         (is_about_it && !state.shows_consequence && !state.shows_everything)
             .then_some((case.from, case.server.id))
@@ -103,8 +103,10 @@ impl Course {
 fn about(open: &OpenLesson) -> Option<Vec<String>> {
     match (open.attempt.page(), &open.case, open.attempt.subject()) {
         (Page::Question | Page::Answer, Some(case), _) => Some(vec![case.server.id.to_string()]),
-        (Page::Answer, _, None) => Some(Vec::from_iter(right_nodes(open).map(|node| node.to_string())))
-            .filter(|names| !names.is_empty()),
+        (Page::Answer, _, None) => {
+            let names: Vec<String> = right_nodes(open).map(|node| node.to_string()).collect();
+            (!names.is_empty()).then_some(names)
+        }
         (_, _, named) => named.map(<[String]>::to_vec),
     }
 }
@@ -118,5 +120,8 @@ fn right_nodes(open: &OpenLesson) -> impl Iterator<Item = NodeId> {
 
 /// Returns the number of the server, if this word is the name of one.
 pub fn named_node(word: &str) -> Option<u32> {
-    word.parse::<NodeId>().ok().filter(|_| word.starts_with("node-")).map(|id| id.0)
+    if !word.starts_with("node-") {
+        return None;
+    }
+    word.parse::<NodeId>().ok().map(|id| id.0)
 }

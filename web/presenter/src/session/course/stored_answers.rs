@@ -42,7 +42,8 @@ fn chosen(said: &str, choices: &[String], from: usize) -> Option<Vec<AnswerPart>
 }
 
 fn mark(said: &str) -> Option<Mark> {
-    Some(match Vec::from_iter(said.split(' '))[..] {
+    let words: Vec<&str> = said.split(' ').collect();
+    Some(match words[..] {
         [node] => Mark::Node(node.parse().ok()?),
         ["entry", at, "of", "term", term] => {
             Mark::Entry(EntryId { index: index(at)?, term: Term(term.parse().ok()?) })
@@ -56,7 +57,7 @@ fn mark(said: &str) -> Option<Mark> {
 }
 
 fn decision(said: &str) -> Option<Decision> {
-    let words = Vec::from_iter(said.split(' '));
+    let words: Vec<&str> = said.split(' ').collect();
     let removed = match &words[..] {
         ["grant", "the", "vote"] => return Some(Decision::GrantVote),
         ["refuse", "the", "vote"] => return Some(Decision::RefuseVote),

@@ -22,7 +22,8 @@ struct SavedRun {
 
 impl UnfinishedTasks {
     pub(super) fn keep(&mut self, task: usize, run: &ActiveRun) {
-        let (scenario, branches) = (run.scenario.to_json(), run.branches().save());
+        let scenario = run.scenario.to_json();
+        let branches = run.branches().save();
         self.0.insert(task, SavedRun { scenario, seed: run.seed, branches });
     }
 

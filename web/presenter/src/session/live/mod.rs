@@ -67,7 +67,10 @@ impl LiveCluster {
 
     /// The node to which the page is connecting, until its first events arrive.
     pub fn awaited_node(&self, run: &ActiveRun) -> Option<&str> {
-        self.feed.as_ref().filter(|_| !run.is_recording()).map(|feed| feed.node.as_str())
+        if run.is_recording() {
+            return None;
+        }
+        self.feed.as_ref().map(|feed| feed.node.as_str())
     }
 
     /// The gaps in the record of the watched cluster.
@@ -88,15 +91,21 @@ impl LiveCluster {
     /// The address of another running node while the connection is lost. Otherwise empty.
     pub fn fallback_url(&self, run: &ActiveRun) -> &str {
         let Some(feed) = self.feed.as_ref().filter(|feed| !feed.is_connected) else { return "" };
-        let runs = |id| run.world().machine(id).is_some_and(|machine| machine.node().is_some());
-        let mut others = feed.reader.sources().iter().filter(|source| source.id.to_string() != feed.node);
-        others.find(|source| runs(source.id)).map_or("", |source| &source.url)
+        for source in feed.reader.sources() {
+            let is_running = run.world().machine(source.id).is_some_and(|machine| machine.node().is_some());
+            if is_running && source.id.to_string() != feed.node {
+                return &source.url;
+            }
+        }
+        ""
     }
 
     /// Whether the player shows a simulation, a recording or a live cluster.
     pub(super) fn source(&self, player: &Player) -> RunSource {
+        if !player.run.is_recording() {
+            return RunSource::Simulation;
+        }
         match &self.feed {
-            _ if !player.run.is_recording() => RunSource::Simulation,
             Some(feed) => RunSource::Live { chaos: feed.chaos, now: player.playback.follows_live },
             None => RunSource::Recording,
         }
@@ -131,7 +140,9 @@ impl LiveCluster {
 
     /// Stops watching if the new run is not that of the cluster.
     pub(super) fn on_new_run(&mut self, run: &ActiveRun) {
-        self.feed.take_if(|feed| feed.run_id != Some(run.id()));
+        if self.feed.as_ref().is_some_and(|feed| feed.run_id != Some(run.id())) {
+            self.feed = None;
+        }
     }
 
     /// Jumps to the present of the watched cluster, and follows it from there.
@@ -152,7 +163,8 @@ impl LiveCluster {
     pub(super) fn keep_up(&mut self, wall_ms: f64, player: &mut Player) {
         let Some(feed) = &mut self.feed else { return };
         feed.silent_us += (wall_ms * 1_000.0) as u64;
-        if let Some(until) = recorded_until(&player.run).filter(|_| player.playback.follows_live)
+        if player.playback.follows_live
+            && let Some(until) = recorded_until(&player.run)
             && player.run.now() + BEHIND_MAX < until
         {
             player.play_to(until - BEHIND);
@@ -187,7 +199,9 @@ impl Feed {
         let mut error = None;
         for line in lines.lines() {
             // A line with an impossible event is skipped. The node's next report of its state corrects the picture.
-            error = self.reader.line(line).err().or(error);
+            if let Err(problem) = self.reader.line(line) {
+                error = Some(problem);
+            }
             self.update_gaps(line);
         }
         if self.reader.record().next() > EVENTS_MAX + self.reader.record().first() {
@@ -199,7 +213,8 @@ impl Feed {
             let follows = player.playback.follows_live;
             let about = text::live::about(&self.node, self.reader.sources().len() as u64);
             play_recording(text::live::NAME.to_owned(), about, Micros::MAX, record, player);
-            (player.playback.follows_live, self.run_id) = (follows, Some(player.run.id()));
+            player.playback.follows_live = follows;
+            self.run_id = Some(player.run.id());
         } else if player.run.is_recording() {
             player.run.edit(|branches, _| branches.timeline_mut().follow(&record));
             extend_timeline(player);
@@ -244,7 +259,8 @@ impl Feed {
 
 /// Adds new events to the timeline while the user looks at the past.
 fn extend_timeline(player: &mut Player) {
-    let (Some(end), here) = (recorded_until(&player.run), player.run.now()) else { return };
+    let Some(end) = recorded_until(&player.run) else { return };
+    let here = player.run.now();
     if !player.playback.follows_live && player.run.timeline().unseen() > EVENTS_BEHIND_MAX {
         player.go_to(end);
         player.go_to(here);

@@ -20,6 +20,13 @@ use crate::text;
 /// How long a node stays paused, in milliseconds.
 const PAUSE_MS: u32 = 5_000;
 
+/// The status of a reply if no HTTP response has arrived.
+const NO_RESPONSE: u16 = 0;
+const FIRST_ERROR_STATUS: u16 = 400;
+const NOT_FOUND: u16 = 404;
+const PRECONDITION_FAILED: u16 = 412;
+const GATEWAY_TIMEOUT: u16 = 504;
+
 /// The user's requests that wait for an answer.
 #[derive(Default)]
 pub(super) struct Requests {
@@ -100,18 +107,21 @@ impl Requests {
                 let Some(feed) = feed else { return };
                 let served_by = reply.by.strip_prefix("node-").and_then(|node| node.parse().ok());
                 let served_by = served_by.map(|node| (NodeId(node), Index(reply.index)));
-                let (client, request) = (ClientId::new(YOU), reply.number.into());
+                let client = ClientId::new(YOU);
+                let request = reply.number.into();
                 // Without an answer, the operation ends now.
-                let at = if reply.status == 0 { feed.now() } else { since + Micros(reply.took_us) };
+                let at = if reply.status == NO_RESPONSE { feed.now() } else { since + Micros(reply.took_us) };
                 add_own_event(feed, at, EventKind::Return { client, request, op, result, served_by });
             }
             // A node that crashes cannot answer.
-            Some(RequestEffect::Crash) if reply.status == 504 => {}
-            _ if reply.status >= 400 => notices.refuse_in_english(detail_of(&reply.text)),
-            Some(RequestEffect::Links(commands)) if reply.status > 0 => {
+            Some(RequestEffect::Crash) if reply.status == GATEWAY_TIMEOUT => {}
+            _ if reply.status >= FIRST_ERROR_STATUS => notices.refuse_in_english(detail_of(&reply.text)),
+            Some(RequestEffect::Links(commands)) if reply.status != NO_RESPONSE => {
                 let Some(feed) = feed else { return };
                 let now = feed.now();
-                commands.into_iter().for_each(|command| add_own_event(feed, now, EventKind::Fault(command)));
+                for command in commands {
+                    add_own_event(feed, now, EventKind::Fault(command));
+                }
             }
             _ => {}
         }
@@ -133,18 +143,8 @@ impl Requests {
             let names: Vec<NodeId> = peers.iter().copied().map(NodeId).collect();
             let body = json!({ "peers": names, "direction": "out" }).to_string();
             let path = to_node(from, if cut { "chaos/cut" } else { "chaos/heal" });
-            let command = |to| {
-                let (from, to, both) = (NodeId(from).into(), NodeId(to).into(), false);
-                match cut {
-                    true => Command::Cut { from, to, both },
-                    false => Command::Heal { link: Some(LinkTargets { from, to, both }) },
-                }
-            };
-            requests.push(self.post(
-                path,
-                body,
-                RequestEffect::Links(peers.into_iter().map(command).collect()),
-            ));
+            let commands = peers.into_iter().map(|to| link_command(from, to, cut)).collect();
+            requests.push(self.post(path, body, RequestEffect::Links(commands)));
         }
         requests
     }
@@ -175,7 +175,8 @@ impl Requests {
         let body = op.value().map(ToString::to_string).unwrap_or_default();
         let at = feed.now();
         let number = self.register(RequestEffect::Operation(op.clone(), at));
-        let (client, request) = (ClientId::new(YOU), number.into());
+        let client = ClientId::new(YOU);
+        let request = number.into();
         add_own_event(feed, at, EventKind::Invoke { client, request, op: op.clone() });
         Ok(ClusterRequest { number, method, path, body, expected })
     }
@@ -188,16 +189,29 @@ impl Requests {
     }
 }
 
+/// Returns the command that cuts or heals one direction of a link in a simulation.
+fn link_command(from: u32, to: u32, cut: bool) -> Command {
+    let from = NodeId(from).into();
+    let to = NodeId(to).into();
+    if cut {
+        Command::Cut { from, to, both: false }
+    } else {
+        Command::Heal { link: Some(LinkTargets { from, to, both: false }) }
+    }
+}
+
 fn result_of(op: &Op, reply: &ClusterReply) -> Result<Outcome, ClientError> {
     match (reply.status, op) {
         (200..300, Op::Get { .. }) => Ok(Outcome::Value(Some(Arc::from(reply.text.as_str())))),
-        (404, Op::Get { .. }) => Ok(Outcome::Value(None)),
-        (404, Op::Delete { .. }) => Ok(Outcome::Done),
-        (412, _) => Ok(Outcome::Swapped(false)),
+        (NOT_FOUND, Op::Get { .. }) => Ok(Outcome::Value(None)),
+        (NOT_FOUND, Op::Delete { .. }) => Ok(Outcome::Done),
+        (PRECONDITION_FAILED, _) => Ok(Outcome::Swapped(false)),
         (200..300, Op::Cas { .. }) => Ok(Outcome::Swapped(true)),
         (200..300, _) => Ok(Outcome::Done),
-        _ if field_of(&reply.text, "outcome").as_deref() == Some("not_applied") => Err(ClientError::Rejected),
-        _ => Err(ClientError::Unknown),
+        _ => match field_of(&reply.text, "outcome").as_deref() {
+            Some("not_applied") => Err(ClientError::Rejected),
+            _ => Err(ClientError::Unknown),
+        },
     }
 }
 
@@ -228,9 +242,15 @@ fn field_of(problem: &str, name: &str) -> Option<String> {
 
 /// Percent-encodes a key for a path.
 fn encoded(key: &str) -> String {
-    let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.~".contains(&byte);
-    let encode = |byte| if is_plain(byte) { char::from(byte).to_string() } else { format!("%{byte:02X}") };
-    key.bytes().map(encode).collect()
+    let mut encoded = String::new();
+    for byte in key.bytes() {
+        if byte.is_ascii_alphanumeric() || b"-_.~".contains(&byte) {
+            encoded.push(char::from(byte));
+        } else {
+            encoded += &format!("%{byte:02X}");
+        }
+    }
+    encoded
 }
 
 #[cfg(test)]

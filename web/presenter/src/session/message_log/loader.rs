@@ -99,7 +99,8 @@ impl LogLoader {
     pub(in crate::session) fn open_link(&mut self, key: &str, outbox: &mut Outbox) {
         if key == EXAMPLE {
             let file = LogFile { name: strings::EXAMPLE.to_owned(), link: key.to_owned(), text: example() };
-            return self.begin(file, Mapping::default());
+            self.begin(file, Mapping::default());
+            return;
         }
         self.stage = Stage::Fetching(key.to_owned());
         outbox.message_log = Some(key.to_owned());
@@ -109,14 +110,8 @@ impl LogLoader {
         if !matches!(&self.stage, Stage::Fetching(wanted) if wanted == key) {
             return;
         }
-        let read = |mut text: String| {
-            let header: String = text.drain(..=text.find('\n')?).collect();
-            let Served { name, mapping } = serde_json::from_str(&header).ok()?;
-            let mapping = mapping.map_or(Ok(Mapping::default()), |text| Mapping::from_json(&text)).ok()?;
-            Some((LogFile { name, link: key.to_owned(), text }, mapping))
-        };
         self.stage = Stage::Idle;
-        match response.and_then(read) {
+        match response.and_then(|text| parse_served(key, text)) {
             Some((file, mapping)) => self.begin(file, mapping),
             None => {
                 player.notices.show_file_error(t!("The message log"), vec![strings::NOT_SERVED.to_owned()])
@@ -196,6 +191,17 @@ fn example() -> String {
     stored.map(|scenario| MessageWriter::log_of(&scenario)).unwrap_or_default()
 }
 
+/// Splits a served log into its first line, which has its name and its mapping, and the log itself.
+fn parse_served(key: &str, mut text: String) -> Option<(LogFile, Mapping)> {
+    let header: String = text.drain(..=text.find('\n')?).collect();
+    let Served { name, mapping } = serde_json::from_str(&header).ok()?;
+    let mapping = match mapping {
+        Some(json) => Mapping::from_json(&json).ok()?,
+        None => Mapping::default(),
+    };
+    Some((LogFile { name, link: key.to_owned(), text }, mapping))
+}
+
 /// Reads the next lines, or ends the audit after the last one.
 fn read(mut reading: Box<Reading>, player: &mut Player) -> Stage {
     if !reading.is_done() {
@@ -208,9 +214,10 @@ fn read(mut reading: Box<Reading>, player: &mut Player) -> Stage {
     match audit.finish_with_history() {
         Err(error) => refuse(file, &error, player),
         Ok((_, history)) if history.events.is_empty() || history.servers > SERVERS_MAX => {
-            let why = match history.events.is_empty() {
-                true => strings::EMPTY.to_owned(),
-                false => strings::too_many_servers(history.servers, SERVERS_MAX),
+            let why = if history.events.is_empty() {
+                strings::EMPTY.to_owned()
+            } else {
+                strings::too_many_servers(history.servers, SERVERS_MAX)
             };
             player.notices.show_file_error(&file.name, vec![why]);
             Stage::Idle
@@ -228,10 +235,11 @@ fn refuse(file: LogFile, error: &ReadError, player: &mut Player) -> Stage {
 }
 
 fn run_of((log, record): (MessageLog, Record)) -> ActiveRun {
-    let key_moment = |finding: &mini_raft_audit::Finding| KeyMoment {
-        at: log.moment(finding.line),
-        title: strings::broken_here(finding),
-    };
+    let key_moments = log
+        .report
+        .findings
+        .iter()
+        .map(|finding| KeyMoment { at: log.moment(finding.line), title: strings::broken_here(finding) });
     let scenario = Scenario {
         name: log.file.name.clone(),
         about: strings::ABOUT.to_owned(),
@@ -239,9 +247,10 @@ fn run_of((log, record): (MessageLog, Record)) -> ActiveRun {
         steps: Vec::new(),
         until: record.until(),
         expect: Vec::new(),
-        key_moments: log.report.findings.iter().map(key_moment).collect(),
+        key_moments: key_moments.collect(),
     };
-    let (mut timeline, mut events) = (Timeline::of_record(Arc::new(record)), Vec::new());
+    let mut timeline = Timeline::of_record(Arc::new(record));
+    let mut events = Vec::new();
     timeline.seek(Micros::ZERO, &mut events);
     let mut run = ActiveRun::new(scenario, timeline, events);
     run.message_log = Some(Rc::new(log));

@@ -37,7 +37,8 @@ impl PageSession {
 
     /// The line of the message log that the page shows: that of the selection, or else that of the present moment.
     pub fn shown_line(&self) -> Option<u64> {
-        let (log, now) = (self.message_log()?, self.run().now());
+        let log = self.message_log()?;
+        let now = self.run().now();
         let of_selection = match self.selection.current() {
             Selection::Message(flight) => log.line_of_flight(flight),
             Selection::Entry { node, index } => log.line_of_entry(node, index, now),
@@ -88,15 +89,21 @@ impl PageSession {
 
     /// Lets the diagram follow the present again, once that has left the part with the proof.
     pub(super) fn keep_present_in_diagram(&mut self) {
-        let (now_us, window) = (self.player.run.now().0, &mut self.view_options.diagram_window);
-        window.end_us.take_if(|end_us| !(end_us.saturating_sub(window.span_us)..=*end_us).contains(&now_us));
+        let now_us = self.player.run.now().0;
+        let window = &mut self.view_options.diagram_window;
+        let Some(end_us) = window.end_us else { return };
+        let in_view = end_us.saturating_sub(window.span_us)..=end_us;
+        if !in_view.contains(&now_us) {
+            window.end_us = None;
+        }
     }
 
     /// Shows the first finding of a log that has just been opened. Without one, shows the first hint, or the end.
     pub(super) fn show_first_finding(&mut self) {
         let Some(log) = self.message_log() else { return };
         if !log.report.findings.is_empty() {
-            return self.show_finding(0);
+            self.show_finding(0);
+            return;
         }
         let line = log.report.hints.first().map_or(u64::MAX, |hint| hint.line);
         self.view_options.diagram_window = DiagramWindow::default();
@@ -105,9 +112,8 @@ impl PageSession {
 
     fn show_finding(&mut self, position: usize) {
         self.view_options.finding = position;
-        let Some((line, proof)) = self.finding().map(|finding| finding.line).zip(self.proof()) else {
-            return;
-        };
+        let Some(line) = self.finding().map(|finding| finding.line) else { return };
+        let Some(proof) = self.proof() else { return };
         self.go_to_line(line);
         let Some((first_us, last_us)) = proof.span_us() else { return };
         let proof_us = (last_us - first_us).max(SPAN_US_MIN);
@@ -119,7 +125,8 @@ impl PageSession {
 
     fn go_to_line(&mut self, line: u64) {
         let Some(log) = self.message_log() else { return };
-        let (at, sentence) = (log.moment(line), i18n::in_english(|| text::message_log::line(log, line)));
+        let at = log.moment(line);
+        let sentence = i18n::in_english(|| text::message_log::line(log, line));
         self.player.notices.dismiss_pause_notice();
         self.player.without_notices(|player| player.seek(at));
         self.selection.select(Selection::Nothing, &mut self.player);

@@ -69,7 +69,8 @@ impl OddsState {
 
     fn start(&mut self, player: &mut Player, selection: Selection, outbox: &mut Outbox) {
         if player.run.is_recording() {
-            return player.notices.refuse(text::record::NO_FUTURES.get());
+            player.notices.refuse(text::record::NO_FUTURES.get());
+            return;
         }
         player.set_playing(false);
         // Everything at the present moment must happen before its futures begin.

@@ -84,34 +84,41 @@ fn odds(request: &str) -> Result<Odds, String> {
     Ok(Odds::new(run, Micros(span), entry))
 }
 
-/// Writes a future as a line of numbers. A time span without a value is 0, and each other one is increased by 1.
+/// Writes a future as a line of numbers.
 fn write(future: &Future, text: &mut String) {
-    let some = |span: Option<Micros>| span.map_or(0, |span| span.0 + 1);
     let Future { seed, led_after, led_for, committed_after, is_lost, is_broken } = *future;
     // Writing to a text cannot fail.
     let _ = writeln!(
         text,
         "{seed} {} {} {} {} {}",
-        some(led_after),
+        encode_span(led_after),
         led_for.0,
-        some(committed_after),
+        encode_span(committed_after),
         u8::from(is_lost),
         u8::from(is_broken)
     );
 }
 
 fn read(line: &str) -> Option<Future> {
-    let some = |number: u64| number.checked_sub(1).map(Micros);
     let numbers: Vec<u64> = line.split(' ').filter_map(|number| number.parse().ok()).collect();
     let [seed, led_after, led_for, committed_after, is_lost, is_broken] = numbers[..] else { return None };
     Some(Future {
         seed,
-        led_after: some(led_after),
+        led_after: decode_span(led_after),
         led_for: Micros(led_for),
-        committed_after: some(committed_after),
+        committed_after: decode_span(committed_after),
         is_lost: is_lost > 0,
         is_broken: is_broken > 0,
     })
+}
+
+/// Returns 0 for `None`, and otherwise the microseconds plus 1.
+fn encode_span(span: Option<Micros>) -> u64 {
+    span.map_or(0, |span| span.0 + 1)
+}
+
+fn decode_span(number: u64) -> Option<Micros> {
+    number.checked_sub(1).map(Micros)
 }
 
 #[cfg(test)]

@@ -71,14 +71,17 @@ pub(super) fn new() -> Scenario {
 /// Whether this is that scenario, also with the steps that somebody has added and shared. It is known by a request of its
 /// client, or by its timers and its network if the visitor has stopped the client before the first.
 pub(super) fn is(scenario: &Scenario) -> bool {
-    let (setup, own) = (&scenario.setup, &EMPTY.setup);
-    let is_in_script = |step: &Step| {
-        let number = step.at.0.saturating_sub(FIRST_MS * 1_000) / (EVERY_MS * 1_000);
-        is_scripted(&step.command) && [CITIES, NAMES].iter().any(|it| *step == it.request(number as usize))
-    };
-    setup.without.is_empty()
-        && ((setup.config == own.config && setup.network == own.network)
-            || scenario.steps.iter().any(is_in_script))
+    let setup = &scenario.setup;
+    let own = &EMPTY.setup;
+    let has_own_settings = setup.config == own.config && setup.network == own.network;
+    setup.without.is_empty() && (has_own_settings || scenario.steps.iter().any(is_in_script))
+}
+
+/// Whether this step is the request that one of the scripts has for its moment.
+fn is_in_script(step: &Step) -> bool {
+    let number = step.at.0.saturating_sub(FIRST_MS * 1_000) / (EVERY_MS * 1_000);
+    is_scripted(&step.command)
+        && [CITIES, NAMES].iter().any(|script| *step == script.request(number as usize))
 }
 
 /// Returns the name or the description of a run, without the number of servers if its settings or steps change that.
@@ -113,16 +116,21 @@ pub(super) fn speed(scenario: &Scenario) -> f64 {
 /// Returns what a link needs: the scenario without its texts and its client's requests, and the number of these. `None`
 /// unless [`unabridged`] makes the same run of that, with the same name.
 pub(super) fn abridged(scenario: &Scenario) -> Option<(Scenario, ScriptedRequests)> {
+    if !is(scenario) {
+        return None;
+    }
     let mut rest = Scenario { name: String::new(), about: String::new(), ..scenario.clone() };
     rest.steps.retain(|step| !is_scripted(&step.command));
     let count = scenario.steps.len() - rest.steps.len();
-    let gives_it = |requests: &ScriptedRequests| {
-        let whole = is(scenario).then(|| unabridged(rest.clone(), *requests)).flatten();
-        whole.is_some_and(|whole| whole.name == scenario.name && whole.steps == scenario.steps)
-    };
-    let requests =
-        [ScriptedRequests::Cities(count), ScriptedRequests::Names(count)].into_iter().find(gives_it)?;
-    Some((rest, requests))
+    for requests in [ScriptedRequests::Cities(count), ScriptedRequests::Names(count)] {
+        if let Some(whole) = unabridged(rest.clone(), requests)
+            && whole.name == scenario.name
+            && whole.steps == scenario.steps
+        {
+            return Some((rest, requests));
+        }
+    }
+    None
 }
 
 /// Adds the texts, and these first requests of the client. `None` if it has fewer before the end of the run.

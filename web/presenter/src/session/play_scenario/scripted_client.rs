@@ -74,7 +74,8 @@ fn resume_client(run: &mut ActiveRun) {
 pub(in crate::session) fn end_of_race(run: &ActiveRun, commands: &[Command]) -> Option<Micros> {
     let (least, most) = run.world().network().default_setup().latency;
     let at = client(run)?.operation()?.started_at + (most - least) + Micros(1);
-    (at > run.now() && commands.iter().any(|it| matches!(it, Command::Request { .. }))).then_some(at)
+    let has_request = commands.iter().any(|command| matches!(command, Command::Request { .. }));
+    (has_request && at > run.now()).then_some(at)
 }
 
 /// Returns why the visitor must wait with these commands: a request that the client has yet to send or to repeat would
@@ -86,7 +87,9 @@ pub(in crate::session) fn forbids(run: &ActiveRun, commands: &[Command]) -> Opti
     if matches!(op, Op::Get { .. }) || op.key() != key || (&**key == CITIES.key && client.queued() == 0) {
         return None;
     }
-    let (mut trial, mut events) = (run.timeline().clone(), Vec::new());
+    // A trial in a copy of the run shows whose write to the key gets the highest index in the log.
+    let mut trial = run.timeline().clone();
+    let mut events = Vec::new();
     trial.act(commands, &mut events).ok()?;
     drop_later_requests(&mut trial);
     trial.seek(run.now() + LOOK_AHEAD, &mut events);
@@ -104,7 +107,8 @@ pub(in crate::session) fn forbids(run: &ActiveRun, commands: &[Command]) -> Opti
 }
 
 fn client(run: &ActiveRun) -> Option<&Client> {
-    run.world().clients().find(|client| &*client.id().0 == SCRIPTED_CLIENT).filter(|_| is(&run.scenario))
+    let client = run.world().clients().find(|client| &*client.id().0 == SCRIPTED_CLIENT)?;
+    is(&run.scenario).then_some(client)
 }
 
 fn drop_later_requests(timeline: &mut Timeline) {
@@ -118,7 +122,8 @@ fn drop_later_requests(timeline: &mut Timeline) {
 /// Plays a run without actions of the visitor again up to its present, with more steps to come. `None` if that gives
 /// another past, as when a step shares its microsecond with the present.
 fn with_later_steps(timeline: &Timeline, later: &[(Micros, Command)]) -> Option<Timeline> {
-    let (present, mut events) = (timeline.present(), Vec::new());
+    let present = timeline.present();
+    let mut events = Vec::new();
     let mut again =
         Timeline::new(present.world().setup().clone(), [timeline.journal(), later].concat(), &mut events);
     again.seek(present.now(), &mut events);

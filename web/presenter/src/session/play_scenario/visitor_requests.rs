@@ -15,17 +15,22 @@ const RETRY_AFTER: Micros = Micros::from_millis(500);
 
 /// Returns the first of the visitor's clients that is not stuck with a request that it sends only once.
 pub(crate) fn free_client(world: &World) -> Option<&'static str> {
-    let is_stuck = |client: &Client| {
-        client.operation().is_some_and(|it| it.attempts == 1 && world.now() > it.started_at + RETRY_AFTER)
-    };
-    CLIENTS.into_iter().find(|name| !world.clients().any(|it| &*it.id().0 == *name && is_stuck(it)))
+    CLIENTS
+        .into_iter()
+        .find(|name| !world.clients().any(|client| &*client.id().0 == *name && is_stuck(client, world)))
+}
+
+fn is_stuck(client: &Client, world: &World) -> bool {
+    client
+        .operation()
+        .is_some_and(|operation| operation.attempts == 1 && world.now() > operation.started_at + RETRY_AFTER)
 }
 
 /// Makes a request easy to follow in Play. A leader that cannot commit is asked only once, because each repetition would
 /// add an entry. Its client then waits long, so the next request is a guest's.
 pub(in crate::session) fn simplify_request(command: &mut Command, world: &World) {
     let Command::Request { client, to, once, .. } = command else { return };
-    *once |= world.find(*to).is_ok_and(|id| leads_in_vain(world, id));
+    *once |= world.find(*to).is_ok_and(|id| leads_without_majority(world, id));
     *client = ClientId::new(free_client(world).unwrap_or(CLIENTS[0]));
 }
 
@@ -41,16 +46,22 @@ pub(in crate::session) fn simplify_open_requests(run: &mut ActiveRun) {
 /// Plays the latest actions again, with this client's open request sent only once. The client has not repeated it yet,
 /// so the past stays the same. `None` if the request needs no change.
 fn with_request_asked_once(timeline: &Timeline, name: &str) -> Option<Timeline> {
-    let (present, mut events) = (timeline.present(), Vec::new());
+    let present = timeline.present();
+    let mut events = Vec::new();
     let client = present.world().clients().find(|client| &*client.id().0 == name)?;
-    let open = client.operation().filter(|it| it.attempts == 1 && it.awaiting && !it.is_asked_once())?;
-    if !leads_in_vain(present.world(), open.to) {
+    let open = client
+        .operation()
+        .filter(|operation| operation.attempts == 1 && operation.awaiting && !operation.is_asked_once())?;
+    if !leads_without_majority(present.world(), open.to) {
         return None;
     }
-    let is_own = |command: &Command| matches!(command, Command::Request { client, .. } if &*client.0 == name);
-    let own = present.journal().iter().enumerate().filter(|(_, (_, command))| is_own(command));
+    // The client's last requests in the journal still wait in its queue. The open one comes just before them.
+    let own = present.journal().iter().enumerate().filter(|(_, (_, command))| is_request_of(command, name));
     let (place, _) = own.rev().nth(client.queued())?;
-    let (mut earlier, mut deeds) = (Branches::new(timeline.clone()), Vec::new());
+
+    // Undo the visitor's actions back to that request, change it, and do them all again.
+    let mut earlier = Branches::new(timeline.clone());
+    let mut deeds = Vec::new();
     while let Some(deed) = earlier.timeline().present().last_deed().filter(|deed| deed.place >= place) {
         earlier.undo(&mut events);
         deeds.push(deed);
@@ -67,6 +78,10 @@ fn with_request_asked_once(timeline: &Timeline, name: &str) -> Option<Timeline> 
     (again.event_count() == timeline.event_count()).then_some(again)
 }
 
-fn leads_in_vain(world: &World, id: NodeId) -> bool {
-    voting_node(world, id).is_some_and(|it| it.role() == RoleName::Leader) && !reaches_majority(world, id)
+fn is_request_of(command: &Command, name: &str) -> bool {
+    matches!(command, Command::Request { client, .. } if &*client.0 == name)
+}
+
+fn leads_without_majority(world: &World, id: NodeId) -> bool {
+    voting_node(world, id).is_some_and(|node| node.role() == RoleName::Leader) && !reaches_majority(world, id)
 }

@@ -34,7 +34,7 @@ impl Breakpoints {
 
 /// Returns whether an event meets a break-point.
 pub(in crate::session) fn stops(point: &Breakpoint, event: &Event) -> bool {
-    let (node, is_it) = match (&event.kind, point.when) {
+    let (node, is_right_kind) = match (&event.kind, point.when) {
         (EventKind::Violation(_), BreakCondition::Broken) => return point.on,
         (EventKind::Fact(Fact::RoleChanged { to: RoleName::Leader, .. }), BreakCondition::Leads)
         | (EventKind::Fact(Fact::RoleChanged { from: RoleName::Leader, .. }), BreakCondition::StepsDown)
@@ -45,7 +45,7 @@ pub(in crate::session) fn stops(point: &Breakpoint, event: &Event) -> bool {
         }
         _ => return false,
     };
-    point.on && is_it && point.node.is_none_or(|wanted| node.is_some_and(|node| node.0 == wanted))
+    point.on && is_right_kind && point.node.is_none_or(|wanted| node.is_some_and(|node| node.0 == wanted))
 }
 
 /// Returns whether this is a violation of a property that was violated before. Only the first violation pauses the run.

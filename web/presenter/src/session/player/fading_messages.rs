@@ -50,7 +50,13 @@ impl FadingMessages {
             return;
         }
         self.make_room(LOSSES_MAX);
-        let last_position = placed.iter().find(|flight| flight.id == *message).map(|flight| flight.at);
+        // A message on a cut link is lost halfway, whatever its last position.
+        let last_position = match why {
+            DropReason::ByHand | DropReason::Lost => {
+                placed.iter().find(|flight| flight.id == *message).map(|flight| flight.at)
+            }
+            _ => None,
+        };
         self.shown.push(FadingMessage {
             id: *message,
             from: from.clone(),
@@ -58,8 +64,7 @@ impl FadingMessages {
             payload: payload.clone(),
             arrives: false,
             is_cut: *why == DropReason::Cut,
-            // A message on a cut link is lost halfway, whatever its last position.
-            last_position: last_position.filter(|_| matches!(why, DropReason::ByHand | DropReason::Lost)),
+            last_position,
             until_ms: None,
         });
     }
@@ -71,12 +76,11 @@ impl FadingMessages {
             return;
         }
         self.make_room(ARRIVALS_MAX);
-        let (id, from, to, payload) = (*id, from.clone(), to.clone(), payload.clone());
         self.shown.push(FadingMessage {
-            id,
-            from,
-            to,
-            payload,
+            id: *id,
+            from: from.clone(),
+            to: to.clone(),
+            payload: payload.clone(),
             arrives: true,
             is_cut: false,
             last_position: None,
@@ -107,10 +111,8 @@ impl FadingMessages {
         for message in &self.shown {
             let Some((from, to)) = ends(world, geometry, &message.from, &message.to) else { continue };
             let left_ms = message.until_ms.map_or(ARRIVAL_MS, |until_ms| until_ms - self.now_ms);
-            let (part, motion) = match message.arrives {
-                true => (1.0 - left_ms / ARRIVAL_MS, Motion::Flying),
-                false => (0.5, Motion::Lost),
-            };
+            let part = if message.arrives { 1.0 - left_ms / ARRIVAL_MS } else { 0.5 };
+            let motion = if message.arrives { Motion::Flying } else { Motion::Lost };
             let lane = geometry.lane(from, to);
             let at = message.last_position.unwrap_or_else(|| geometry.on_lane((from, to), &lane, part));
             placed.push(PlacedFlight {

@@ -24,7 +24,8 @@ impl Player {
         if let Some(resumed) = self.run.moves().get(self.run.moves_begun()) {
             return Some(resumed[0].0);
         }
-        let (now, seen) = (self.run.now(), &self.key_moments.seen);
+        let now = self.run.now();
+        let seen = &self.key_moments.seen;
         // The comparison with the scenario is the expensive part, so only the next moment is compared.
         let moments = self.run.scenario.key_moments.iter().map(|moment| moment.at);
         let next = moments.filter(|at| *at > now && !seen.contains(at)).min()?;
@@ -36,7 +37,8 @@ impl Player {
         if self.run.is_by_hand() {
             // Its caption has the title.
             self.revision += 1;
-            return self.set_playing(false);
+            self.set_playing(false);
+            return;
         }
         let Some((title, english)) = present_title(&self.run) else { return };
         let now = self.run.now();
@@ -64,7 +66,8 @@ impl Player {
             Some(at) => self.run_to(at),
             None => {
                 let (title, english) = present_title(&self.run).unzip();
-                let notice = NoticeView::new(Tone::Moment, text::moments::LAST.get(), Vec::from_iter(title));
+                let notice =
+                    NoticeView::new(Tone::Moment, text::moments::LAST.get(), title.into_iter().collect());
                 self.notices.show_until_play(NoticeView { english: english.unwrap_or_default(), ..notice });
             }
         }
@@ -83,7 +86,8 @@ fn present_title(run: &ActiveRun) -> Option<(String, Vec<String>)> {
     let translation = text::moments::translated_title(moment);
     let is_english = translation.is_none() && (run.library_index.is_some() || run.message_log.is_some());
     let title = translation.unwrap_or(&moment.title).to_owned();
-    Some((title.clone(), Vec::from_iter(is_english.then_some(title))))
+    let english = if is_english { vec![title.clone()] } else { Vec::new() };
+    Some((title, english))
 }
 
 fn neighbour(run: &ActiveRun, direction: Direction) -> Option<Micros> {

@@ -147,7 +147,9 @@ impl Player {
     /// Removes what has been shown long enough. `wall_ms` is the current real time in milliseconds.
     pub fn expire(&mut self, wall_ms: f64) {
         self.stage.expire(wall_ms);
-        self.revision += u64::from(self.notices.expire(wall_ms));
+        if self.notices.expire(wall_ms) {
+            self.revision += 1;
+        }
     }
 
     /// Whether the diagram shows less of the past than after playing, because the user has jumped to this moment.
@@ -235,7 +237,9 @@ impl Player {
         let begins_branch = self.run.branches().current().id != branch;
         if begins_branch {
             let first = self.run.pending().first().map(|event| event.seq);
-            self.run.pending().iter().for_each(|event| self.stage.observe_loss(event));
+            for event in self.run.pending() {
+                self.stage.observe_loss(event);
+            }
             self.enter_branch(self.run.last_command_at());
             self.announce_from(first);
             self.announcer.say(text::branches::BEGUN.to_string());
@@ -267,9 +271,11 @@ impl Player {
 
     /// Runs a search that moves through the run. If it passes the end of the scenario, the result is not shown yet.
     pub(super) fn without_notices<T>(&mut self, search: impl FnOnce(&mut Player) -> T) -> T {
-        let (was_shown, notices) = (self.is_result_shown, self.notices.clone());
+        let was_shown = self.is_result_shown;
+        let notices = self.notices.clone();
         let found = search(self);
-        (self.is_result_shown, self.notices) = (was_shown, notices);
+        self.is_result_shown = was_shown;
+        self.notices = notices;
         found
     }
 
@@ -296,9 +302,12 @@ impl Player {
 
     fn announce_last_event(&mut self) {
         // The announcer already has sentences for important events, such as a crash or a new leader.
-        let last =
-            self.run.past().events.back().filter(|last| !(self.run.is_by_hand() && only_steers_move(last)));
-        if let Some(last) = last.filter(|_| !self.announcer.has_news()) {
+        if self.announcer.has_news() {
+            return;
+        }
+        let Some(last) = self.run.past().events.back() else { return };
+        let is_hidden = self.run.is_by_hand() && only_steers_move(last);
+        if !is_hidden {
             self.announcer.say(text::event(last));
         }
     }
@@ -319,29 +328,32 @@ impl Player {
         self.set_playing(false);
         let known_until = self.run.timeline().end();
         let first_new = if self.run.timeline().is_at_end() { self.run.event_count() } else { u64::MAX };
-        self.jump_count += u64::from(self.run.now() < known_until);
+        if self.run.now() < known_until {
+            self.jump_count += 1;
+        }
         let result_was_shown = self.is_result_shown;
-        let hit = (1..=SKIP_PARTS).find_map(|part| {
+        for part in 1..=SKIP_PARTS {
             self.jump(known_until + Micros(SKIP.0 * part / SKIP_PARTS));
-            let is_new = |event: &&Event| event.at > known_until || event.seq >= first_new;
             let checks = self.run.present().checks();
             let hit = self
                 .run
                 .pending()
                 .iter()
-                .filter(is_new)
+                .filter(|event| event.at > known_until || event.seq >= first_new)
                 .find_map(|event| self.breakpoints.hit(event, checks));
             self.process_silently();
-            hit
-        });
-        if let Some((breakpoint, event)) = hit {
-            self.stop_at_breakpoint(&breakpoint, &event, result_was_shown);
+            if let Some((breakpoint, event)) = hit {
+                self.stop_at_breakpoint(&breakpoint, &event, result_was_shown);
+                break;
+            }
         }
         self.announce_moment();
     }
 
     fn jump(&mut self, at: Micros) {
-        self.jump_count += u64::from(at.0.abs_diff(self.run.now().0) > SKIP.0);
+        if at.0.abs_diff(self.run.now().0) > SKIP.0 {
+            self.jump_count += 1;
+        }
         self.stage.clear_fading();
         self.playback.drop_remainder();
         self.announcer.forget_committed();
@@ -350,8 +362,10 @@ impl Player {
 
     /// Shows and announces the new events. If playback is running, it pauses at the first one that meets a break-point.
     fn process_events(&mut self) {
-        let (is_playing, is_recording) = (self.is_playing(), self.run.is_recording());
-        let (mut first, mut hit) = (None, None);
+        let is_playing = self.is_playing();
+        let is_recording = self.run.is_recording();
+        let mut first = None;
+        let mut hit = None;
         self.run.record_events(|event, checks| {
             self.stage.observe_loss(event);
             if is_recording {
@@ -374,7 +388,9 @@ impl Player {
     /// Announces what has happened from this event on, if there is one.
     fn announce_from(&mut self, first: Option<u64>) {
         // The analysis says more than the messages of a log prove.
-        if let Some(seq) = first.filter(|_| self.run.message_log.is_none()) {
+        if let Some(seq) = first
+            && self.run.message_log.is_none()
+        {
             self.announcer.observe(self.run.analysis(), seq);
         }
     }
@@ -387,7 +403,10 @@ impl Player {
 
     fn after_move(&mut self) {
         let count = self.run.event_count();
-        self.revision += u64::from(std::mem::replace(&mut self.event_count, count) != count);
+        if self.event_count != count {
+            self.event_count = count;
+            self.revision += 1;
+        }
         // A membership change can add servers.
         if self.stage.geometry.nodes as usize != self.run.world().machines().len() {
             self.stage.measure(self.run.world());
@@ -418,6 +437,7 @@ impl Player {
         self.set_playing(false);
         let is_new = self.run.timeline().is_at_end() && !self.run.is_recording();
         if event.seq + 1 < self.run.event_count() || event.at < self.run.now() {
+            // Several events can share a microsecond, so this goes to the one before, and from there event by event.
             self.go_to(Micros(event.at.0.saturating_sub(1)));
             while self.run.event_count() <= event.seq
                 && self.run.edit(|branches, events| branches.timeline_mut().step_forward(events))
@@ -443,7 +463,8 @@ impl Player {
             // Playback pauses each time it reaches the end of the recording.
             self.set_playing(false);
             let title = tr!("The recording ends here, at {time}.", time = text::moment(until));
-            return self.notices.show_pause_reason(NoticeView::short(Tone::Plain, title));
+            self.notices.show_pause_reason(NoticeView::short(Tone::Plain, title));
+            return;
         }
         self.is_result_shown = true;
         // What the scenario expects does not apply to a run that the user has changed.

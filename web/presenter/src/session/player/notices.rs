@@ -60,7 +60,8 @@ impl Notices {
     /// Shows a notice together with the current one, which may be just as new.
     pub(super) fn append(&mut self, notice: NoticeView) {
         if self.notice.view.title.is_empty() {
-            return self.show(notice);
+            self.show(notice);
+            return;
         }
         self.notice.view = std::mem::take(&mut self.notice.view).and(notice);
     }
@@ -101,12 +102,14 @@ impl Notices {
     }
 
     pub(in crate::session) fn refuse(&mut self, why: impl Into<String>) {
-        (self.refusal, self.is_refusal_english) = (Some(why.into()), false);
+        self.refusal = Some(why.into());
+        self.is_refusal_english = false;
     }
 
     /// Shows a reason that is not translated, such as the answer of a real node.
     pub(in crate::session) fn refuse_in_english(&mut self, why: impl Into<String>) {
-        (self.refusal, self.is_refusal_english) = (Some(why.into()), true);
+        self.refusal = Some(why.into());
+        self.is_refusal_english = true;
     }
 
     /// Removes what was worded in the language that the page is about to leave. Only an error stays, because the link
@@ -136,7 +139,7 @@ impl Notices {
     }
 
     /// Removes what has been shown long enough, and returns whether there was something. `wall_ms` is the current real
-    /// time.
+    /// time. The first call that sees a refusal or a notice starts its clock.
     pub(super) fn expire(&mut self, wall_ms: f64) -> bool {
         let refusal_ends =
             self.refusal.is_some() && wall_ms - *self.refused_ms.get_or_insert(wall_ms) > REFUSAL_MS;

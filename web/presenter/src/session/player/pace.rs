@@ -44,7 +44,7 @@ const LAST_MESSAGES: f64 = 3.0;
 impl Player {
     /// Plays a frame of a run that consists of moves, and pauses at `end`. Only messages that arrive take time.
     pub(in crate::session) fn play_moves(&mut self, end: Micros, wall_ms: f64) {
-        let is_still = |world: &World| !world.flights().any(|it| flies_in_move(world, it));
+        // Skip the time in which no message flies.
         while self.is_playing() && self.run.now() < end && is_still(self.run.world()) {
             self.play_to(self.run.present().next_at().map_or(end, |next| next.min(end)));
         }
@@ -60,6 +60,10 @@ impl Player {
     }
 }
 
+fn is_still(world: &World) -> bool {
+    !world.flights().any(|flight| flies_in_move(world, flight))
+}
+
 /// Whether a message of a run by hand is seen to fly. A large move loses all that does not belong to it, which would
 /// distract from it.
 pub(super) fn flies_in_move(world: &World, flight: &Flight) -> bool {
@@ -71,7 +75,9 @@ pub(in crate::session) fn pace(run: &ActiveRun) -> f64 {
     let world = run.world();
     let leader = world.leading().filter(|leader| reaches_majority(world, leader.id()));
     let yours = world.clients().find(|client| &*client.id().0 == YOU).and_then(Client::operation);
-    if let Some(leader) = leader.filter(|_| yours.is_some_and(|operation| operation.attempts > 1)) {
+    if let Some(leader) = leader
+        && yours.is_some_and(|operation| operation.attempts > 1)
+    {
         // The visitor has waited long, so nothing else holds the run up.
         let is_copying = leader.log().iter_from(leader.commit_index().next()).any(is_yours);
         return if is_copying { OVERDUE } else { SEARCHING };
@@ -80,12 +86,9 @@ pub(in crate::session) fn pace(run: &ActiveRun) -> f64 {
         return slowest;
     }
     let Some(leader) = leader else { return LEADERLESS };
-    let is_behind = |node: &Node<Switchable>| {
-        reaches(world, leader.id(), node.id()) && node.commit_index() < leader.commit_index()
-    };
     if has_searching_client(world) {
         SEARCHING
-    } else if run.later_steps().is_empty() && !servers(world).any(is_behind) {
+    } else if run.later_steps().is_empty() && !has_lagging_follower(world, leader) {
         // There is nothing to hurry to.
         WATCHING
     } else {
@@ -93,13 +96,16 @@ pub(in crate::session) fn pace(run: &ActiveRun) -> f64 {
     }
 }
 
+/// Whether a server that the leader reaches has yet to learn the leader's commit index.
+fn has_lagging_follower(world: &World, leader: &Node<Switchable>) -> bool {
+    servers(world)
+        .any(|node| reaches(world, leader.id(), node.id()) && node.commit_index() < leader.commit_index())
+}
+
 /// Returns the pace of a task that has this speed. It is fast only while clients or servers wait for a timeout, and nothing
 /// is under way on which the student may want to act.
 pub(in crate::session) fn pace_of_task(world: &World, speed: f64) -> f64 {
-    let is_writing = |node: &Node<Switchable>| {
-        world.machine(node.id()).is_some_and(|it| it.disk().log().last() != node.log().last())
-    };
-    if slowest_to_watch(world, |_| true).is_some() || servers(world).any(is_writing) {
+    if slowest_to_watch(world, |_| true).is_some() || servers(world).any(|node| is_writing(world, node)) {
         return WATCHING;
     }
     let leader = world.leading().filter(|leader| reaches_majority(world, leader.id()));
@@ -112,6 +118,11 @@ pub(in crate::session) fn pace_of_task(world: &World, speed: f64) -> f64 {
         speed
     };
     (fast.min(TASK_SEARCHING_SPEED) / speed).max(WATCHING)
+}
+
+/// Whether the log on a node's disk is not yet the one in its memory.
+fn is_writing(world: &World, node: &Node<Switchable>) -> bool {
+    world.machine(node.id()).is_some_and(|machine| machine.disk().log().last() != node.log().last())
 }
 
 /// Whether a client waits for an answer, and will soon ask another server.
@@ -136,13 +147,13 @@ fn pace_to_watch(flight: &Flight, world: &World, is_change: fn(&Entry) -> bool) 
         }
     };
     let receiver = voting_node(world, message.to)?;
-    let mut open = receiver.log().iter_from(receiver.commit_index().next());
+    let mut uncommitted = receiver.log().iter_from(receiver.commit_index().next());
     let matters = match &message.body {
         Body::AppendEntries(append) => {
             append.entries.iter().any(is_change)
-                || open.take_while(|entry| entry.index <= append.leader_commit).any(is_change)
+                || uncommitted.take_while(|entry| entry.index <= append.leader_commit).any(is_change)
         }
-        Body::AppendEntriesReply(_) => open.any(is_change) && reaches_majority(world, message.to),
+        Body::AppendEntriesReply(_) => uncommitted.any(is_change) && reaches_majority(world, message.to),
         Body::RequestVoteReply(_) if receiver.role() == RoleName::Leader => false,
         Body::RequestVote(_) | Body::RequestVoteReply(_) => return Some(VOTING),
         _ => true,

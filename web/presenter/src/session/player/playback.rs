@@ -96,10 +96,12 @@ impl Playback {
 
     /// Returns the simulated time for a frame of this much real time. The next key moment is `to_key_moment` away.
     pub(in crate::session) fn frame_span(&mut self, wall_ms: f64, to_key_moment: Option<Micros>) -> Micros {
-        let speed = match to_key_moment {
-            _ if self.follows_live => 1.0,
-            Some(distance) => speed_before(distance, self.speed),
-            None => self.speed,
+        let speed = if self.follows_live {
+            1.0
+        } else if let Some(distance) = to_key_moment {
+            speed_before(distance, self.speed)
+        } else {
+            self.speed
         };
         let span_us = wall_ms * 1_000.0 * speed + self.remainder_us;
         let whole_us = span_us.floor().max(0.0);
@@ -113,9 +115,11 @@ impl Playback {
 }
 
 fn own_speed(scenario: &Scenario) -> f64 {
-    match play_scenario::is(scenario) {
-        true => clamp_speed(play_scenario::speed(scenario)),
-        false if by_hand::has_settings(&scenario.setup) => SPEED_DEFAULT,
-        false => speed_between(scenario.key_moments.iter().map(|moment| moment.at)),
+    if play_scenario::is(scenario) {
+        clamp_speed(play_scenario::speed(scenario))
+    } else if by_hand::has_settings(&scenario.setup) {
+        SPEED_DEFAULT
+    } else {
+        speed_between(scenario.key_moments.iter().map(|moment| moment.at))
     }
 }

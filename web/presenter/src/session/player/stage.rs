@@ -90,7 +90,8 @@ impl StageLayout {
     ) -> bool {
         self.is_held = false;
         if self.wanted(world) != self.geometry.arrangement {
-            let (from, movement) = (self.geometry.clone(), movement());
+            let from = self.geometry.clone();
+            let movement = movement();
             let moves =
                 from.nodes as usize == world.machines().len() && !from.keeps_seats_in(&self.wanted(world));
             self.is_held = moves && movement == Movement::Hold;
@@ -104,15 +105,23 @@ impl StageLayout {
             }
         }
         let Some(glide) = self.glide.take() else { return self.geometry.seat_clients(world) };
+        self.continue_glide(glide, wall_ms);
+        true
+    }
+
+    /// Puts the servers where the glide has them at this time, and keeps it unless it is over.
+    fn continue_glide(&mut self, glide: Glide, wall_ms: f64) {
+        const CLOCK_STEP_MS_MIN: f64 = 0.01;
         let part = (wall_ms - glide.began_ms) / GLIDE_MS;
         // With a clock that stands still, the servers would never arrive.
-        if part >= 1.0 || wall_ms < glide.shown_ms + 0.01 {
+        if part >= 1.0 || wall_ms < glide.shown_ms + CLOCK_STEP_MS_MIN {
             self.geometry = glide.to;
         } else {
-            self.geometry = glide.to.coming_from(&glide.from, part * part * (3.0 - 2.0 * part));
+            // Smoothstep: the servers start and stop gently.
+            let eased = part * part * (3.0 - 2.0 * part);
+            self.geometry = glide.to.coming_from(&glide.from, eased);
             self.glide = Some(Glide { shown_ms: wall_ms, ..glide });
         }
-        true
     }
 
     /// Updates the positions of all messages, including those that were just lost.
@@ -120,7 +129,8 @@ impl StageLayout {
         self.placed.clear();
         place_flights(world, &self.geometry, &mut self.placed);
         if is_for_moves(world) {
-            self.placed.retain(|it| world.flight(it.id).is_some_and(|flight| flies_in_move(world, flight)));
+            self.placed
+                .retain(|placed| world.flight(placed.id).is_some_and(|flight| flies_in_move(world, flight)));
             self.clear_fading();
         }
         self.fading.place(world, &self.geometry, &mut self.placed);
@@ -128,7 +138,8 @@ impl StageLayout {
 
     /// Returns the appearance of a message that is in flight or was just lost.
     pub fn message_style(&self, run: &ActiveRun, id: u64) -> Option<MessageStyle> {
-        let (world, names) = (run.world(), run.names());
+        let world = run.world();
+        let names = run.names();
         match world.flight(id) {
             Some(flight) => Some(message_style(world, &names, &flight.from, &flight.to, &flight.payload)),
             None => self.fading.message_style(world, &names, id),
@@ -157,7 +168,8 @@ impl StageLayout {
 
     fn lay_out(&mut self, nodes: u32, arrangement: Arrangement) {
         let corners = self.geometry.corners;
-        (self.geometry, self.glide) = (Geometry::arranged(self.size, nodes, arrangement), None);
+        self.geometry = Geometry::arranged(self.size, nodes, arrangement);
+        self.glide = None;
         self.geometry.corners = corners;
         self.geometry.draw_sites(&self.sites);
     }

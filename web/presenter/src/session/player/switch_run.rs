@@ -49,14 +49,16 @@ impl Player {
 
     /// Starts another scenario, with its own seed, speed and break-points.
     pub(in crate::session) fn load(&mut self, scenario: Scenario, library_index: Option<usize>) {
-        let (seed, speed) = (scenario.setup.seed, self.playback.initial_speed(&scenario, library_index));
+        let seed = scenario.setup.seed;
+        let speed = self.playback.initial_speed(&scenario, library_index);
         let handover = Handover { resets_breakpoints: true, speed: Some(speed), ..Handover::default() };
         self.begin(ActiveRun::start(scenario, library_index, seed, speed), handover);
     }
 
     /// Starts the present scenario again.
     pub(in crate::session) fn restart(&mut self, seed: u64) {
-        let (scenario, speed) = (self.run.scenario.clone(), self.playback.speed());
+        let scenario = self.run.scenario.clone();
+        let speed = self.playback.speed();
         self.begin(ActiveRun::start(scenario, self.run.library_index, seed, speed), Handover::default());
     }
 
@@ -139,7 +141,8 @@ impl Player {
         self.stage.measure(run.world());
         self.playback.follows_live = false;
         self.breakpoints.ignores_violations = false;
-        (self.key_moments, self.is_result_shown) = (KeyMoments::default(), false);
+        self.key_moments = KeyMoments::default();
+        self.is_result_shown = false;
         self.changes = Changes { new_run: true, ..Changes::default() };
         std::mem::replace(&mut self.run, run)
     }
@@ -148,7 +151,8 @@ impl Player {
         // A student opens one log after another, and needs no way back to the last one.
         let is_left_log = run.message_log.is_some() && self.run.message_log.is_none();
         if is_left_log || (!run.is_recording() && run.was_changed()) {
-            let (breakpoints, speed) = (self.breakpoints.list.clone(), self.playback.speed());
+            let breakpoints = self.breakpoints.list.clone();
+            let speed = self.playback.speed();
             self.previous = Some(PreviousRun { run, breakpoints, speed, is_announced: false });
         }
     }

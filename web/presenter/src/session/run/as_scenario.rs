@@ -80,9 +80,14 @@ pub(in crate::session) fn scenario_of(scenario: &Scenario, timeline: &Timeline) 
     // Violations after the present moment are not known yet.
     let is_known = run.now() >= until;
     let expect = is_known.then(|| Expect { at: None, checks: vec![Check::Violations(broken)] });
-    let (name, about) = (scenario.name.clone(), scenario.about.clone());
-    let is_true = |moment: &&KeyMoment| moment.at <= until && is_as_written(scenario, timeline, moment.at);
-    let key_moments = scenario.key_moments.iter().filter(is_true).cloned().collect();
+    let name = scenario.name.clone();
+    let about = scenario.about.clone();
+    let key_moments: Vec<KeyMoment> = scenario
+        .key_moments
+        .iter()
+        .filter(|moment| moment.at <= until && is_as_written(scenario, timeline, moment.at))
+        .cloned()
+        .collect();
     Scenario { name, about, setup, steps, until, expect: expect.into_iter().collect(), key_moments }
 }
 

@@ -90,6 +90,7 @@ impl EventHistory {
             self.summary.observe(event);
             self.important.observe(event);
         }
+        // Only the latest `PAST_MAX` of the old and the new events are kept.
         events.drain(..events.len().saturating_sub(PAST_MAX));
         self.past.drain(..(self.past.len() + events.len()).saturating_sub(PAST_MAX));
         self.past.extend(events.drain(..));
@@ -99,7 +100,8 @@ impl EventHistory {
 
     /// Returns whether enough events are kept around this moment to show it without a replay.
     pub(super) fn reaches(&self, at: Micros) -> bool {
-        let (past, future) = (&self.past, &self.future);
+        let past = &self.past;
+        let future = &self.future;
         let is_past = |event: &Event| event.at <= at;
         let before = past.partition_point(is_past) + future.partition_point(is_past);
         let first = past.front().or(future.front()).map_or(u64::MAX, |event| event.seq);

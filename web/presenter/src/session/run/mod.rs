@@ -130,10 +130,12 @@ impl ActiveRun {
     ) -> Option<ActiveRun> {
         let setup = Setup { seed, ..scenario.setup.clone() };
         let mut summaries: BTreeMap<BranchId, BranchSummary> = BTreeMap::new();
-        let observe = |branch, event: &Event| summaries.entry(branch).or_default().observe(event);
-        let branches = self.branches.restore(&setup, saved, events_max, observe)?;
+        let branches = self.branches.restore(&setup, saved, events_max, |branch, event| {
+            summaries.entry(branch).or_default().observe(event);
+        })?;
         let history = EventHistory::of_branches(summaries.into_iter().collect());
-        let (sites, pending) = (self.sites.clone(), Vec::new());
+        let sites = self.sites.clone();
+        let pending = Vec::new();
         Some(ActiveRun { scenario, seed, sites, branches, history, pending, message_log: None, ..*self })
     }
 
@@ -242,9 +244,10 @@ impl ActiveRun {
     /// Moves to a moment, however far away. The events that the history lacks there are then pending.
     pub(super) fn jump(&mut self, at: Micros) {
         let timeline = self.branches.timeline_mut();
-        match self.history.reaches(at) {
-            true => timeline.seek(at, &mut self.pending),
-            false => timeline.revisit(at, &mut self.pending),
+        if self.history.reaches(at) {
+            timeline.seek(at, &mut self.pending);
+        } else {
+            timeline.revisit(at, &mut self.pending);
         }
     }
 

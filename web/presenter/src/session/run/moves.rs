@@ -21,7 +21,9 @@ impl ActiveRun {
     /// Opens a run by hand before its first move. The moves become the user's own, so that Undo takes one back, and a new
     /// one replaces those after it. `None` for any other scenario.
     pub(super) fn by_hand(scenario: &Scenario, setup: Setup) -> Option<ActiveRun> {
-        let (start, steps, mut events) = (by_hand::start(scenario)?, scenario.moments(), Vec::<Event>::new());
+        let start = by_hand::start(scenario)?;
+        let steps = scenario.moments();
+        let mut events = Vec::<Event>::new();
         if steps.iter().map(|(at, _)| *at).fold(start, Ord::max) > REPLAY_MAX {
             return None;
         }
@@ -39,7 +41,8 @@ impl ActiveRun {
     /// Lets the moves begin at the present moment, if the scenario is one by hand and nobody has let it run.
     pub(in crate::session) fn with_moves(mut self) -> ActiveRun {
         if by_hand::start(&self.scenario).is_some() && by_hand::is_for_moves(self.world()) {
-            (self.began_by_hand, self.earliest) = (true, self.now());
+            self.began_by_hand = true;
+            self.earliest = self.now();
         }
         self
     }
@@ -54,17 +57,23 @@ impl ActiveRun {
         self.now() + MOVES_SPAN <= REPLAY_MAX
     }
 
-    /// The past and future moves. What is done while it runs is no move.
+    /// The past and future moves. A move is all steps of one moment.
+    ///
+    /// After the move *Let it run*, steps are ordinary actions and no moves, until one makes the run wait again.
     pub fn moves(&self) -> Vec<&MoveSteps> {
         let journal = if self.began_by_hand { self.timeline().journal() } else { &[] };
         let own = &journal[journal.partition_point(|(at, _)| *at <= self.earliest)..];
-        let mut runs = false;
-        let is_move = |steps: &&MoveSteps| {
-            let is_move = !runs || steps[0].1 == by_hand::WAIT;
-            runs = !is_move || steps.iter().any(|(_, it)| *it == by_hand::let_it_run());
-            is_move
-        };
-        own.chunk_by(|one, next| one.0 == next.0).filter(is_move).collect()
+        let mut moves = Vec::new();
+        let mut runs_freely = false;
+        for steps in own.chunk_by(|(at, _), (next_at, _)| at == next_at) {
+            let (_, first_command) = &steps[0];
+            if runs_freely && *first_command != by_hand::WAIT {
+                continue;
+            }
+            runs_freely = steps.iter().any(|(_, command)| *command == by_hand::let_it_run());
+            moves.push(steps);
+        }
+        moves
     }
 
     /// The number of moves that have begun.

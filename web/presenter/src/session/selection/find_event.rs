@@ -19,7 +19,8 @@ pub(super) fn find_event(
     from: Option<u64>,
     is_wanted: impl Fn(&Event) -> bool,
 ) -> Option<(Micros, u64)> {
-    let (started_at, known_until) = (player.run.now(), player.run.timeline().end());
+    let started_at = player.run.now();
+    let known_until = player.run.timeline().end();
     let count = player.run.event_count();
     player.without_notices(|player| {
         let found = match direction {
@@ -39,10 +40,10 @@ pub(super) fn find_event(
 }
 
 fn next(player: &mut Player, first: u64, is_wanted: &impl Fn(&Event) -> bool) -> Option<(Micros, u64)> {
-    let is_it = |event: &&Event| event.seq >= first && is_wanted(event);
+    let is_match = |event: &&Event| event.seq >= first && is_wanted(event);
     let until = player.run.now() + SEARCH_SPAN;
     loop {
-        if let Some(event) = player.run.past().events.iter().chain(player.run.future()).find(is_it) {
+        if let Some(event) = player.run.past().events.iter().chain(player.run.future()).find(is_match) {
             return Some((event.at, event.seq));
         }
         let here = player.run.now();
@@ -52,24 +53,24 @@ fn next(player: &mut Player, first: u64, is_wanted: &impl Fn(&Event) -> bool) ->
         // The run has reached the limit of the search, or the end of its recording.
         if player.run.now() == here {
             // Only the events that are kept for the whole branch are left to search.
-            return player.run.branch_milestones().iter().find(is_it).map(|event| (event.at, event.seq));
+            return player.run.branch_milestones().iter().find(is_match).map(|event| (event.at, event.seq));
         }
     }
 }
 
 fn previous(player: &mut Player, before: u64, is_wanted: &impl Fn(&Event) -> bool) -> Option<(Micros, u64)> {
-    let is_it = |event: &&Event| event.seq < before && is_wanted(event);
+    let is_match = |event: &&Event| event.seq < before && is_wanted(event);
     let since = Micros(player.run.now().0.saturating_sub(SEARCH_SPAN.0));
     loop {
         let past = player.run.past();
-        if let Some(event) = past.events.iter().rev().find(is_it) {
+        if let Some(event) = past.events.iter().rev().find(is_match) {
             return Some((event.at, event.seq));
         }
         // Moving to the first kept event fills in the events before it. Of the distant past, only important events
         // are kept.
         let Some(first) = past.events.front().filter(|event| event.seq > 0 && event.at > since) else {
-            let recent = past.important.milestones().rev().find(is_it);
-            let of_branch = player.run.branch_milestones().iter().rev().find(is_it);
+            let recent = past.important.milestones().rev().find(is_match);
+            let of_branch = player.run.branch_milestones().iter().rev().find(is_match);
             let found = recent.into_iter().chain(of_branch).max_by_key(|event| event.seq)?;
             return Some((found.at, found.seq));
         };

@@ -1,6 +1,6 @@
 //! Finds the event that last changed a field of a node.
 
-use mini_raft_core::raft::{Body, Fact, HardState, Message, NodeId, RoleName};
+use mini_raft_core::raft::{Body, Fact, HardState, Message, NodeId, RoleName, Term};
 use mini_raft_core::sim::{Endpoint, Event, EventKind, NetworkPayload, World};
 
 use crate::history::past_events::Past;
@@ -14,14 +14,10 @@ pub(super) fn last_change<'a>(world: &World, past: Past<'a>, field: NodeField) -
     let HardState { current_term, voted_for, .. } = machine.disk().hard_state();
     let (current_term, voted_for) =
         machine.node().map_or((current_term, voted_for), |node| (node.current_term(), node.voted_for()));
-    let first_of_term = || {
-        let in_term = |event: &&Event| matches!(event.kind, EventKind::Fact(Fact::RoleChanged { term, .. }) if term == current_term);
-        past.important.changes(id).filter(in_term).last()
-    };
     match field.name {
-        FieldName::CurrentTerm => first_of_term(),
+        FieldName::CurrentTerm => first_of_term(past, id, current_term),
         FieldName::VotedFor => match voted_for {
-            None => first_of_term(),
+            None => first_of_term(past, id, current_term),
             Some(own) if own == id => past.last_on(id, |kind| {
                 matches!(kind, EventKind::Fact(Fact::RoleChanged { to: RoleName::Candidate, term, .. })
                     if *term == current_term)
@@ -48,6 +44,17 @@ pub(super) fn last_change<'a>(world: &World, past: Past<'a>, field: NodeField) -
             past.last_on(id, |kind| advances_match(kind, NodeId(follower)) || becomes_leader(kind))
         }
     }
+}
+
+/// Returns the change of role with which a node has entered this term.
+fn first_of_term(past: Past<'_>, id: NodeId, wanted: Term) -> Option<&Event> {
+    let newest_first = past.important.changes(id);
+    newest_first
+        .filter(|event| match event.kind {
+            EventKind::Fact(Fact::RoleChanged { term, .. }) => term == wanted,
+            _ => false,
+        })
+        .last()
 }
 
 fn becomes_leader(kind: &EventKind) -> bool {

@@ -46,7 +46,8 @@ impl SelectionState {
     /// Calls `look` with the remembered events. If an event is selected and playback is paused, these include the next
     /// known events, because the selected event may have led to them.
     pub fn with_known_events<T>(&self, player: &Player, look: impl FnOnce(Past<'_>) -> T) -> T {
-        let (past, future) = (player.run.past(), player.run.future());
+        let past = player.run.past();
+        let future = player.run.future();
         if player.is_playing() || future.is_empty() || !matches!(self.current, Selection::Event(_)) {
             return look(past);
         }
@@ -109,10 +110,10 @@ impl SelectionState {
             selection => selection,
         };
         self.is_menu_open = matches!(self.current, Selection::Node(_));
-        match self.current {
-            Selection::Message(_) => player.playback.pause_for_message(),
-            _ if player.playback.is_paused_for_message() => player.set_playing(true),
-            _ => {}
+        if matches!(self.current, Selection::Message(_)) {
+            player.playback.pause_for_message();
+        } else if player.playback.is_paused_for_message() {
+            player.set_playing(true);
         }
     }
 
@@ -126,7 +127,8 @@ impl SelectionState {
             // This is no fault of the user, so it is not shown as a refusal.
             player.notices.clear_refusal();
             let title = text::moments::nothing_happens(direction);
-            return player.notices.show_until_play(NoticeView::short(Tone::Plain, title));
+            player.notices.show_until_play(NoticeView::short(Tone::Plain, title));
+            return;
         };
         if let Some(sentence) = player.run.past().event(event).map(text::event) {
             player.notices.show_pause_reason(NoticeView::short(Tone::Moment, text::capital(sentence)));
@@ -154,8 +156,9 @@ impl SelectionState {
     /// Returns the selected event if the run is at its moment.
     pub(super) fn event_here(&self, run: &ActiveRun) -> Option<u64> {
         let Selection::Event(event) = self.current else { return None };
-        let is_here = |known: &&Event| known.at == run.now() || known.seq + 1 == run.event_count();
-        run.past().event(event).filter(is_here).map(|known| known.seq)
+        let known = run.past().event(event)?;
+        let is_here = known.at == run.now() || known.seq + 1 == run.event_count();
+        is_here.then_some(known.seq)
     }
 
     /// Selects an object, so that the user can go back. For an event in the known future, moves to its moment.
@@ -241,13 +244,16 @@ impl SelectionState {
         player: &mut Player,
         find: fn(&SelectionState, &Player) -> Option<u64>,
     ) -> Option<u64> {
-        if let known @ Some(_) = find(self, player) {
-            return known;
+        if let Some(found) = find(self, player) {
+            return Some(found);
         }
         let Selection::Event(event) = self.current else { return None };
         let past = player.run.past();
         let first = past.events.front().map_or(0, |event| event.seq);
-        let at = past.important.event(event).filter(|_| event < first)?.at;
+        if event >= first {
+            return None;
+        }
+        let at = past.important.event(event)?.at;
         let here = player.run.now();
         player.seek(at);
         let found = find(self, player);

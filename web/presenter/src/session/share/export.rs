@@ -22,6 +22,7 @@ pub(super) fn trace(scenario: &Scenario) -> String {
 
 /// Turns a name into a part of a file or function name. `gap` replaces everything other than letters and digits.
 pub(super) fn slug(name: &str, gap: char) -> String {
+    const LENGTH_MAX: usize = 60;
     let mut slug = String::new();
     for char in name.chars() {
         if char.is_ascii_alphanumeric() {
@@ -30,7 +31,7 @@ pub(super) fn slug(name: &str, gap: char) -> String {
             slug.push(gap);
         }
     }
-    slug.truncate(60);
+    slug.truncate(LENGTH_MAX);
     slug.trim_end_matches(gap).to_owned()
 }
 
@@ -84,6 +85,7 @@ struct ShiViz {
 }
 
 impl ShiViz {
+    /// Writes an event with the vector clock of its host. A delivery first merges the clock of the message.
     fn add(&mut self, event: &Event) {
         let host = match &event.kind {
             EventKind::Send { from, .. } => from.clone(),
@@ -124,7 +126,9 @@ impl ShiViz {
         self.hosts.push((host, name));
         let count = self.hosts.len();
         self.clocks.push(Vec::new());
-        self.clocks.iter_mut().for_each(|clock| clock.resize(count, 0));
+        for clock in &mut self.clocks {
+            clock.resize(count, 0);
+        }
         count - 1
     }
 
@@ -139,8 +143,14 @@ impl ShiViz {
 
 /// Returns the name of a host without spaces, which ShiViz does not allow, and without quotes.
 fn host_name(host: &Endpoint) -> String {
-    let is_plain = |char: char| !char.is_whitespace() && !steers(char) && !matches!(char, '"' | '\\');
-    host.to_string().chars().map(|char| if is_plain(char) { char } else { '_' }).collect()
+    host.to_string()
+        .chars()
+        .map(|character| if fits_host_name(character) { character } else { '_' })
+        .collect()
+}
+
+fn fits_host_name(character: char) -> bool {
+    !character.is_whitespace() && !steers(character) && !matches!(character, '"' | '\\')
 }
 
 fn one_line(text: &str) -> String {

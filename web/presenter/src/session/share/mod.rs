@@ -57,7 +57,10 @@ impl ShareView {
             // A file is the same in every language.
             ShareMsg::Save(format) => match i18n::in_english(|| file(&player.run, format)) {
                 Some(file) => outbox.download = Some(file),
-                None => (self.error, self.error_detail) = (text::share::TOO_MANY_EVENTS.to_string(), None),
+                None => {
+                    self.error = text::share::TOO_MANY_EVENTS.to_string();
+                    self.error_detail = None;
+                }
             },
             // Mistakes are shown beside the text, and the present run continues.
             ShareMsg::RunScript(script) => match Scenario::from_json(&script) {
@@ -87,8 +90,9 @@ impl ShareView {
             (Ok(_), Ok(link)) => share.fragment = fragment::link(&link, moment),
         }
         // The link to an unchanged counterexample opens its explanation, too.
-        if let Some(case) =
-            counterexamples.case_of(run).filter(|case| !case.link.is_empty() && !run.was_changed())
+        if let Some(case) = counterexamples.case_of(run)
+            && !case.link.is_empty()
+            && !run.was_changed()
         {
             share.fragment = format!("#break={}&t={}", case.link, moment.0);
         }
@@ -135,6 +139,7 @@ fn file(run: &ActiveRun, format: FileFormat) -> Option<Download> {
             (".jsonl", "application/jsonl", trace(&scenario))
         }
     };
-    let name = Some(slug(&scenario.name, '-')).filter(|name| !name.is_empty());
-    Some(Download { name: name.unwrap_or_else(|| "run".to_owned()) + ending, kind, text })
+    let slug = slug(&scenario.name, '-');
+    let stem = if slug.is_empty() { "run" } else { &slug };
+    Some(Download { name: format!("{stem}{ending}"), kind, text })
 }

@@ -29,18 +29,23 @@ impl PageSession {
     /// Returns the link to what is on the screen: the step of a lesson, a common question, or else the moment of the run
     /// at the last refresh of the share dialog. Empty if no link can hold it.
     pub fn link_to_screen(&self) -> String {
-        match self.message_log() {
-            // Other message logs come from a file, or from a server on this computer.
-            Some(log) if log.file.link == EXAMPLE_LOG => Subject::link(self),
-            _ if self.shows_lesson() => self.course.link(),
-            _ if self.faq_entry().is_some() => Subject::link(self),
-            _ => self.share.fragment.clone(),
+        // Other message logs come from a file, or from a server on this computer.
+        if self.message_log().is_some_and(|log| log.file.link == EXAMPLE_LOG) {
+            return Subject::link(self);
+        }
+        if self.shows_lesson() {
+            self.course.link()
+        } else if self.faq_entry().is_some() {
+            Subject::link(self)
+        } else {
+            self.share.fragment.clone()
         }
     }
 
     /// Returns the file that opens what is on the screen, in its view.
     pub fn page_file(&self, is_on_projector: bool) -> PageFile {
-        let (lesson, mut link) = (self.course.lesson_of(self.run()), self.link_to_screen());
+        let lesson = self.course.lesson_of(self.run());
+        let mut link = self.link_to_screen();
         if !link.is_empty() && lesson.is_none() {
             link += &format!("&view={}", self.view().name());
         }
