@@ -3,7 +3,7 @@
 
 use leptos::prelude::*;
 use mini_raft_course::parts::{Part, Parts};
-use mini_raft_presenter::graphics::plane::Rectangle;
+use mini_raft_presenter::graphics::plane::{Point, Rectangle};
 use mini_raft_presenter::msg::Selection;
 use mini_raft_presenter::panels::stage::labels::{LABELS_MAX, Labels};
 use mini_raft_presenter::panels::stage::shapes::{PILL_HEIGHT, pill_width, reach};
@@ -15,14 +15,16 @@ use mini_raft_presenter::stage_layout::messages_in_flight::{
 };
 use web_sys::Element;
 
-use super::canvas::Canvas;
+use super::canvas::{Canvas, Sprite};
 use super::messages::{LAYER, MessageElement};
 use crate::browser::{media_matches, prefers_reduced_motion};
 
-/// While no pointer is over the stage, the invisible elements of flying messages follow their pictures in batches: so many
-/// elements, once in so many frames. Moving hundreds at once would take the browser half of a frame.
+/// While no pointer is over the stage, the invisible elements of flying messages follow their pictures in batches of this
+/// size. Moving hundreds at once would take the browser half of a frame.
 const BATCH: usize = 24;
 const FRAMES_BETWEEN_BATCHES: u64 = 8;
+/// A frame number that no element has.
+const NO_FRAME: u64 = u64::MAX;
 
 /// Places everything that moves on the stage.
 #[derive(Default)]
@@ -65,10 +67,11 @@ impl Animation {
 
     /// Sets the parts that are shown and highlighted, and reads the colours of the page again in the next frame.
     pub fn restyle(&mut self, parts: Parts, highlighted: Parts) {
-        (self.parts, self.highlighted) = (parts, highlighted);
+        self.parts = parts;
+        self.highlighted = highlighted;
         self.has_touch = media_matches("(any-pointer: coarse)");
         self.canvas = None;
-        self.free_all_but(u64::MAX);
+        self.free_all_but(NO_FRAME);
     }
 
     /// Shows everything at its present position.
@@ -77,78 +80,103 @@ impl Animation {
             Selection::Message(id) => Some(id),
             _ => None,
         };
-        let (geometry, moves) = (&session.player.stage.geometry, session.player.is_playing());
+        let geometry = &session.player.stage.geometry;
+        let is_playing = session.player.is_playing();
         self.is_lesson = session.course.open().is_some();
         self.begin_picture(geometry);
-        if let Some(canvas) = self.canvas.as_ref().filter(|_| self.parts.has(Part::Timers)) {
-            canvas.draw_timers(
-                geometry,
-                timers(session.world()).filter(|it| geometry.shows(RouteEnd::Node(it.node))),
-            );
+        if let Some(canvas) = &self.canvas
+            && self.parts.has(Part::Timers)
+        {
+            let visible = timers(session.world()).filter(|timer| geometry.shows(RouteEnd::Node(timer.node)));
+            canvas.draw_timers(geometry, visible);
         }
-        self.place(session.player.stage.placed(), geometry, moves, selected, |id| {
+        self.place(session.player.stage.placed(), geometry, is_playing, selected, |id| {
             session.player.stage.message_style(session.run(), id)
         });
     }
 
-    /// Moves every message to its position. `face_of` returns the appearance of a message that has no element yet.
+    /// Moves every message to its position. `style_of` returns the appearance of a message that has no element yet.
+    ///
+    /// Each message exists twice: as a picture on the canvas, which is drawn in every frame, and as an invisible SVG
+    /// element that the user can press, which moves only when it must.
     pub(super) fn place(
         &mut self,
         flights: &[PlacedFlight],
         geometry: &Geometry,
-        moves: bool,
+        is_playing: bool,
         selected: Option<u64>,
-        face_of: impl Fn(u64) -> Option<MessageStyle>,
+        style_of: impl Fn(u64) -> Option<MessageStyle>,
     ) {
         let Some(layer) = self.layer() else { return };
-        self.assign_elements(&layer, flights, face_of);
-        let _ = layer.class_list().toggle_with_force("moving", moves);
+        self.assign_elements(&layer, flights, style_of);
+        let _ = layer.class_list().toggle_with_force("moving", is_playing);
         // To move an element makes the browser lay out and paint the page. So while the run plays, only those follow
         // their pictures that style/stage/messages.css lets the user press.
         let are_all_targets = self.parts.has(Part::Laboratory);
         let are_labels_targets = self.is_lesson && self.parts.has(Part::MessageActions);
         let may_be_pressed = self.has_touch || layer.matches(".stage-svg:hover *").unwrap_or(true);
-        let batch = (self.frame.is_multiple_of(FRAMES_BETWEEN_BATCHES)).then(|| {
-            (self.frame / FRAMES_BETWEEN_BATCHES) as usize % self.shown.len().div_ceil(BATCH).max(1)
-        });
+        let batch = self.due_batch();
         let with_words = self.shown.iter().filter_map(|shown| shown.style.as_ref()?.words.as_ref()).count();
+        let are_words_few = with_words <= LABELS_MAX;
         let mut labels = Labels::new(geometry, self.taken.get_value());
         let scale = geometry.text_scale();
-        let (mut pills, mut on_top) = (Vec::new(), Vec::new());
+        let mut pills = Vec::new();
+        let mut on_top = Vec::new();
         for flight in flights {
             let Ok(slot) = self.find(flight.id) else { continue };
             let shown = &mut self.shown[slot];
             let Some(style) = &shown.style else { continue };
-            let decided = if flight.is_quiet { Some(false) } else { shown.has_label.filter(|_| moves) };
+            // A moving message keeps its label, or stays without one.
+            let decided = if flight.is_quiet {
+                Some(false)
+            } else if is_playing {
+                shown.has_label
+            } else {
+                None
+            };
+            let mut label = None;
             // To measure the words of hundreds of marks would slow down every frame.
-            let words = decided.unwrap_or(with_words <= LABELS_MAX).then(|| pill(style, self.parts, scale));
-            let label = words.flatten().and_then(|(pill, size)| {
+            if decided.unwrap_or(are_words_few)
+                && let Some((pill, size)) = pill(style, self.parts, scale)
+            {
                 // A snapshot is so rare that nobody knows its mark.
                 let is_rare = style.shape == MessageShape::Snapshot && flight.cut.is_none();
-                if decided.is_none() && !is_rare && !labels.has_room(flight, size) {
-                    return None;
+                if decided.is_some() || is_rare || labels.has_room(flight, size) {
+                    let mut at = labels.place(flight, size, is_playing);
+                    if at.is_none() && is_rare {
+                        at = labels.place(flight, size, true);
+                    }
+                    label = at.map(|at| (pill, at));
                 }
-                let at = labels.place(flight, size, moves);
-                Some((pill, if is_rare { at.or_else(|| labels.place(flight, size, true))? } else { at? }))
-            });
-            let (has_label, hue) = (label.is_some(), style.hue);
+            }
+            let has_label = label.is_some();
+            let hue = style.hue;
             shown.has_label = Some(has_label);
-            let (shape, at) = label.unwrap_or_else(|| {
-                let size = || 2.0 * reach(&style.shape) * scale;
-                (style.shape.clone(), if moves { flight.at } else { labels.place_mark(flight, size()) })
-            });
+            let (shape, at) = match label {
+                Some(label) => label,
+                None if is_playing => (style.shape.clone(), flight.at),
+                None => {
+                    let diameter = 2.0 * reach(&style.shape) * scale;
+                    (style.shape.clone(), labels.place_mark(flight, diameter))
+                }
+            };
+
             let is_selected = selected == Some(flight.id);
-            let changes =
-                [shown.sprite.is_none(), shown.reshape(shape), shown.mark(flight.motion, is_selected)];
+            let is_unpainted = shown.sprite.is_none();
+            let has_new_shape = shown.reshape(shape);
+            let has_new_state = shown.mark(flight.motion, is_selected);
+            let has_changed = is_unpainted || has_new_shape || has_new_state;
             let is_target =
                 are_all_targets || (are_labels_targets && has_label) || flight.motion != Motion::Flying;
             let follows = is_target && (may_be_pressed || batch == Some(slot / BATCH));
-            if changes.contains(&true) || !moves || is_selected || follows {
+            if has_changed || !is_playing || is_selected || follows {
                 shown.place(at, scale);
             }
-            let Some(canvas) = self.canvas.as_mut().filter(|_| flight.motion != Motion::Lost) else {
+
+            if flight.motion == Motion::Lost {
                 continue;
-            };
+            }
+            let Some(canvas) = &mut self.canvas else { continue };
             if shown.sprite.is_none() {
                 shown.sprite =
                     shown.shape.as_ref().and_then(|shape| canvas.sprite(&shown.element, shape, hue));
@@ -167,11 +195,31 @@ impl Animation {
                 canvas.draw(sprite, at);
             }
         }
-        // A message passes behind the words of the stage, unless the user has selected or held it.
-        if let Some(canvas) = &self.canvas {
-            pills.iter().for_each(|(sprite, at)| canvas.draw(sprite, *at));
-            self.taken.read_value().iter().for_each(|area| canvas.erase(area));
-            on_top.iter().for_each(|(sprite, at)| canvas.draw(sprite, *at));
+        self.draw_upper_layers(&pills, &on_top);
+    }
+
+    /// Returns the number of the batch whose elements move in this frame, if any. The batches take turns.
+    fn due_batch(&self) -> Option<usize> {
+        if !self.frame.is_multiple_of(FRAMES_BETWEEN_BATCHES) {
+            return None;
+        }
+        let turn = (self.frame / FRAMES_BETWEEN_BATCHES) as usize;
+        let batch_count = self.shown.len().div_ceil(BATCH).max(1);
+        Some(turn % batch_count)
+    }
+
+    /// Draws the labels over the marks. Both pass behind the words of the stage. The messages in `on_top`, which the user
+    /// has selected or held, cover everything.
+    fn draw_upper_layers(&self, pills: &[(Sprite, Point)], on_top: &[(Sprite, Point)]) {
+        let Some(canvas) = &self.canvas else { return };
+        for (sprite, at) in pills {
+            canvas.draw(sprite, *at);
+        }
+        for area in self.taken.read_value().iter() {
+            canvas.erase(area);
+        }
+        for (sprite, at) in on_top {
+            canvas.draw(sprite, *at);
         }
     }
 
@@ -180,7 +228,7 @@ impl Animation {
         &mut self,
         layer: &Element,
         flights: &[PlacedFlight],
-        face_of: impl Fn(u64) -> Option<MessageStyle>,
+        style_of: impl Fn(u64) -> Option<MessageStyle>,
     ) {
         self.frame += 1;
         for flight in flights {
@@ -191,16 +239,18 @@ impl Animation {
         self.free_all_but(self.frame);
         for flight in flights {
             let Err(slot) = self.find(flight.id) else { continue };
-            let is_shown =
-                |face: &MessageStyle| self.parts.has(Part::Heartbeats) || !face.shape.is_heartbeat();
-            let Some(face) = face_of(flight.id).filter(is_shown) else { continue };
-            let mut shown = self.free_for(&face.shape).unwrap_or_else(|| MessageElement::new(layer));
+            let Some(style) = style_of(flight.id) else { continue };
+            if style.shape.is_heartbeat() && !self.parts.has(Part::Heartbeats) {
+                continue;
+            }
+            let mut shown = self.free_for(&style.shape).unwrap_or_else(|| MessageElement::new(layer));
             shown.frame = self.frame;
-            shown.show(flight.id, face);
+            shown.show(flight.id, style);
             self.shown.insert(slot, shown);
         }
     }
 
+    /// Clears the canvas for a new frame. Looks the canvas up again if the page has replaced it.
     fn begin_picture(&mut self, geometry: &Geometry) {
         if !self.canvas.as_ref().is_some_and(Canvas::is_connected) {
             self.canvas = Canvas::find();
@@ -209,7 +259,9 @@ impl Animation {
                 let _ = layer.class_list().toggle_with_force("glows", self.highlighted.has(Part::Heartbeats));
             }
         }
-        if self.canvas.as_mut().is_some_and(|canvas| canvas.begin(geometry, geometry.text_scale())) {
+        let Some(canvas) = &mut self.canvas else { return };
+        let are_sprites_outdated = canvas.begin(geometry, geometry.text_scale());
+        if are_sprites_outdated {
             for shown in &mut self.shown {
                 shown.sprite = None;
             }
@@ -221,6 +273,7 @@ impl Animation {
         self.shown.binary_search_by_key(&id, |shown| shown.id)
     }
 
+    /// Hides the elements whose messages were not in flight in this frame, and keeps them for reuse.
     fn free_all_but(&mut self, frame: u64) {
         for shown in self.shown.extract_if(.., |shown| shown.frame != frame) {
             shown.hide();

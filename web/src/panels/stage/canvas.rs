@@ -18,11 +18,14 @@ use super::sprite::{Surface, paint};
 /// The id of the canvas element.
 pub(super) const CANVAS: &str = "animation";
 /// The radius and the width of a timer's ring, in the units of a node's drawing.
-const TIMER_RADIUS: f64 = 51.5;
+pub(super) const TIMER_RADIUS: f64 = 51.5;
 const TIMER_WIDTH: f64 = 5.0;
 /// The length and the width of the trail behind a label, before scaling.
 const TRAIL_LENGTH: f64 = 18.0;
 const TRAIL_WIDTH: f64 = 4.0;
+const TRAIL_OPACITY: f64 = 0.45;
+/// The opacity of a message that nobody will get.
+const FAINT_OPACITY: f64 = 0.35;
 /// Maximum number of cached pictures of messages. The messages of clients contain text, so their pictures differ.
 const SPRITES_MAX: usize = 300;
 
@@ -71,7 +74,8 @@ impl Canvas {
         if (density, scale) == (self.density, self.scale) {
             return false;
         }
-        (self.density, self.scale) = (density, scale);
+        self.density = density;
+        self.scale = scale;
         self.colours = (0..=HUES).map(|hue| colour_of_hue(element, hue)).collect();
         self.sprites.clear();
         true
@@ -99,14 +103,14 @@ impl Canvas {
 
     /// Draws a message. At whole pixels the browser merely copies the picture, which takes half the time.
     pub(super) fn draw(&self, sprite: &Sprite, at: Point) {
-        let corner = |middle: f64, size: u32| (middle * self.density - f64::from(size) / 2.0).round();
-        let (x, y) = (corner(at.x, sprite.width()), corner(at.y, sprite.height()));
+        let x = (at.x * self.density - f64::from(sprite.width()) / 2.0).round();
+        let y = (at.y * self.density - f64::from(sprite.height()) / 2.0).round();
         let _ = self.surface.context.draw_image_with_html_canvas_element(sprite, x, y);
     }
 
     /// Draws a message that nobody will get.
     pub(super) fn draw_faintly(&self, sprite: &Sprite, at: Point) {
-        self.surface.context.set_global_alpha(0.35);
+        self.surface.context.set_global_alpha(FAINT_OPACITY);
         self.draw(sprite, at);
         self.surface.context.set_global_alpha(1.0);
     }
@@ -121,8 +125,9 @@ impl Canvas {
         hue: Option<u8>,
     ) {
         let half_width = f64::from(label.width()) / self.density / 2.0;
-        let edge = (half_width / heading.x.abs()).min(PILL_HEIGHT * self.scale / 2.0 / heading.y.abs());
-        let end = at.moved(heading, -edge - TRAIL_LENGTH * self.scale);
+        let half_height = PILL_HEIGHT * self.scale / 2.0;
+        let centre_to_edge = (half_width / heading.x.abs()).min(half_height / heading.y.abs());
+        let end = at.moved(heading, -centre_to_edge - TRAIL_LENGTH * self.scale);
         if (0..geometry.nodes).any(|node| end.distance(geometry.node(node)) < geometry.node_reach()) {
             return;
         }
@@ -130,7 +135,7 @@ impl Canvas {
         context.begin_path();
         context.move_to(at.x * self.density, at.y * self.density);
         context.line_to(end.x * self.density, end.y * self.density);
-        context.set_global_alpha(0.45);
+        context.set_global_alpha(TRAIL_OPACITY);
         self.stroke(hue.unwrap_or(HUES), TRAIL_WIDTH * self.scale);
         context.set_global_alpha(1.0);
     }
@@ -140,8 +145,9 @@ impl Canvas {
         let radius = TIMER_RADIUS * geometry.scale * self.density;
         for timer in timers {
             let Some(hue) = timer.hue else { continue };
-            // The last of a ring is on the left, where no power button hides it.
-            let (at, start) = (geometry.node(timer.node), -FRAC_PI_2 - TAU * timer.left);
+            // The ring shrinks clockwise towards the top, so its last piece is on the left, where no power button hides it.
+            let at = geometry.node(timer.node);
+            let start = -FRAC_PI_2 - TAU * timer.left;
             context.begin_path();
             let _ = context.arc(at.x * self.density, at.y * self.density, radius, start, -FRAC_PI_2);
             self.stroke(hue, TIMER_WIDTH * geometry.scale);
@@ -151,7 +157,7 @@ impl Canvas {
     /// Erases an area, so that what lies below the canvas can be read.
     pub(super) fn erase(&self, area: &Rectangle) {
         let [x, y, width, height] =
-            [area.centre.x, area.centre.y, area.width, area.height].map(|it| it * self.density);
+            [area.centre.x, area.centre.y, area.width, area.height].map(|length| length * self.density);
         self.surface.context.clear_rect(x - width / 2.0, y - height / 2.0, width, height);
     }
 

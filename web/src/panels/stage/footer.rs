@@ -17,8 +17,10 @@ use crate::ui::{CloseButton, around, explained, meanings};
 /// The note, the legend and the cluster's buttons.
 #[component]
 pub fn Footer() -> impl IntoView {
-    let (stage, draws) = (use_shared().stage, use_shared().draws);
-    let (dispatcher, rules_open) = (use_dispatcher(), use_preferences().rules_open);
+    let stage = use_shared().stage;
+    let draws = use_shared().draws;
+    let dispatcher = use_dispatcher();
+    let rules_open = use_preferences().rules_open;
     let forbids = move |msg: &ClusterMsg| !stage.read().source.forbids(msg).is_empty();
     let shared = use_shared();
     let is_simple = move || !shared.shows(Part::Laboratory);
@@ -37,7 +39,7 @@ pub fn Footer() -> impl IntoView {
         browser::focus(".stage-svg");
     };
     // Translators: these buttons are narrow on a phone. Keep them short.
-    let draw = move || match (draws.get(), is_simple()) {
+    let draw_label = move || match (draws.get(), is_simple()) {
         (true, _) => t!("Draw a line now"),
         (false, true) => t!("Draw a split"),
         (false, false) => t!("Partition the network"),
@@ -69,12 +71,12 @@ pub fn Footer() -> impl IntoView {
                 <button
                     class="draw"
                     type="button"
-                    title=move || meanings(draw())
+                    title=move || meanings(draw_label())
                     data-on=move || draws.get().to_string()
                     hidden=move || !may_split()
                     on:click=move |_| draws.update(|on| *on = !*on)
                 >
-                    {draw}
+                    {draw_label}
                 </button>
                 <button
                     class="heal-all"
@@ -111,21 +113,22 @@ fn Legend() -> impl IntoView {
         (MessageShape::VoteReply { pre_vote: false, granted: true }, t!("noun" => "vote")),
         (MessageShape::VoteRequest { pre_vote: true }, "PreVote"),
     ];
-    let item = |(shape, meaning): (MessageShape, &'static str)| {
-        view! {
-            <li>
-                <svg viewBox="-14 -11 28 22" width="28" height="22" aria-hidden="true">
-                    <g class="message" data-hue="1" inner_html=draw(&shape)></g>
-                </svg>
-                {explained(meaning)}
-            </li>
-        }
-    };
     view! {
         <ul class="legend" id="legend" popover="auto" aria-label=t!("Legend") tabindex="-1" autofocus>
-            {shapes.map(item)}
+            {shapes.map(legend_item)}
             <li>{t!("colour = term")}</li>
             <li class="legend-close"><CloseButton popover="legend"/></li>
         </ul>
+    }
+}
+
+fn legend_item((shape, meaning): (MessageShape, &'static str)) -> impl IntoView {
+    view! {
+        <li>
+            <svg viewBox="-14 -11 28 22" width="28" height="22" aria-hidden="true">
+                <g class="message" data-hue="1" inner_html=draw(&shape)></g>
+            </svg>
+            {explained(meaning)}
+        </li>
     }
 }

@@ -17,6 +17,14 @@ use crate::ui::{For, Press, node_name, pressable, shows_focus};
 
 /// The width of the area beside the line in which a click hits a lane, in CSS pixels.
 const HIT_WIDTH: f64 = 12.0;
+/// On a small stage, the lines get no thinner than at this scale.
+const SCALE_MIN: f64 = 0.8;
+/// The gaps that an arrow leaves on its lane, in CSS pixels: before its shaft, after its shaft, and after its tip.
+const SHAFT_START_GAP: f64 = 4.0;
+const SHAFT_END_GAP: f64 = 12.0;
+const TIP_GAP: f64 = 3.0;
+/// The head of an arrow, as a path that begins at its tip.
+const ARROW_HEAD: &str = "l-12 4.5v-9z";
 
 /// How many directions of a link are cut.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -58,9 +66,14 @@ pub(super) fn Lanes(view: Signal<LinksView>) -> impl IntoView {
         event.prevent_default();
         event.stop_propagation();
         // Only the laboratory does something with a single direction.
-        let directions = if untrack(|| shared.shows(Part::Laboratory)) { 2 } else { 1 };
-        let of_link = |(a, b)| [(a, b), (b, a)].into_iter().take(directions);
-        let lanes: Vec<(u32, u32)> = links.get_untracked().into_iter().flat_map(of_link).collect();
+        let has_both_directions = untrack(|| shared.shows(Part::Laboratory));
+        let mut lanes = Vec::new();
+        for (a, b) in links.get_untracked() {
+            lanes.push((a, b));
+            if has_both_directions {
+                lanes.push((b, a));
+            }
+        }
         let here = lanes.iter().position(|lane| *lane == focused.get_untracked()).unwrap_or(0);
         let there = (here as isize + step).rem_euclid(lanes.len().max(1) as isize) as usize;
         if let Some((from, to)) = lanes.get(there) {
@@ -74,7 +87,7 @@ pub(super) fn Lanes(view: Signal<LinksView>) -> impl IntoView {
             role="group"
             aria-label=t!("Links")
             aria-hidden=move || (!shared.shows(Part::Cuts)).then_some("true")
-            style=("--scale", move || format!("{:.2}", view.read().geometry.scale.max(0.8)))
+            style=("--scale", move || format!("{:.2}", view.read().geometry.scale.max(SCALE_MIN)))
             on:keydown=on_key
         >
             <For each=move || links.get() key=|link| *link let((a, b))>
@@ -113,7 +126,9 @@ fn Lane(
     from: u32,
     to: u32,
 ) -> impl IntoView {
-    let (dispatcher, inspect, shared) = (use_dispatcher(), use_inspect(), use_shared());
+    let dispatcher = use_dispatcher();
+    let inspect = use_inspect();
+    let shared = use_shared();
     let lane = Memo::new(move |_| find(&view.read(), from, to));
     let is_cut = move || lane.get().is_some_and(|lane| lane.cut);
     let is_broken = move || lane.get().is_some_and(|lane| lane.is_broken);
@@ -132,7 +147,7 @@ fn Lane(
         move || format!("translate({:.1} 0) rotate({:.2})", way.read().from.distance(cut()), -angle());
     // Each lane draws half of a single line. An arrow goes all the way.
     let line = move || match cuts.get() {
-        Cuts::One => format!("M4 0H{:.1}", length() - 12.0),
+        Cuts::One => format!("M{SHAFT_START_GAP:.0} 0H{:.1}", length() - SHAFT_END_GAP),
         _ => format!("M{:.1} 0H0", length() / 2.0),
     };
     let state = move || match (is_cut(), is_broken()) {
@@ -155,15 +170,17 @@ fn Lane(
         if !untrack(|| shared.shows(Part::Cuts)) {
             return;
         }
-        dispatcher.send(match (press.with_shift, untrack(is_cut)) {
-            (true, true) => ClusterMsg::Heal { from, to },
-            (true, false) => ClusterMsg::Cut { from, to },
-            (false, _) if cuts.get_untracked() == Cuts::None => ClusterMsg::CutBoth(from, to),
-            (false, _) => ClusterMsg::HealBoth(from, to),
-        });
+        let msg = if press.with_shift {
+            if untrack(is_cut) { ClusterMsg::Heal { from, to } } else { ClusterMsg::Cut { from, to } }
+        } else if cuts.get_untracked() == Cuts::None {
+            ClusterMsg::CutBoth(from, to)
+        } else {
+            ClusterMsg::HealBoth(from, to)
+        };
+        dispatcher.send(msg);
         dispatcher.select(if has_inspector() { Selection::Link { from, to } } else { Selection::Nothing });
     };
-    let look = move |event: MouseEvent| {
+    let show_settings = move |event: MouseEvent| {
         if has_inspector() {
             event.prevent_default();
             inspect(Selection::Link { from, to });
@@ -186,12 +203,12 @@ fn Lane(
             aria-label=label
             use:pressable=toggle
             on:focus=move |_| focused.set((from, to))
-            on:contextmenu=look
+            on:contextmenu=show_settings
         >
             {leptos::svg::title().child(move || if cuts.get() == Cuts::None { t!("Click to cut this link") } else { t!("Click to heal this link") })}
             <rect class="lane-hit" width=move || format!("{:.1}", length()) height=HIT_WIDTH rx="3"></rect>
             <path class="lane-line" d=line></path>
-            <path class="lane-arrow" d=move || format!("M{:.1} 0l-12 4.5v-9z", length() - 3.0)></path>
+            <path class="lane-arrow" d=move || format!("M{:.1} 0{ARROW_HEAD}", length() - TIP_GAP)></path>
             <path class="lane-cross" d="M-6 -6l12 12m0 -12l-12 12" transform=upright></path>
         </g>
     }

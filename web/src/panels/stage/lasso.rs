@@ -31,8 +31,10 @@ impl Lasso {
 
     pub(super) fn begin(self, event: &PointerEvent) {
         let may_draw = event.is_primary() && (event.pointer_type() != "touch" || self.draws.get_untracked());
-        let target = target_of(event).filter(|target| target.tag_name() == "svg" && may_draw);
-        if let Some(target) = target {
+        if may_draw
+            && let Some(target) = target_of(event)
+            && target.tag_name() == "svg"
+        {
             // This fails if the pointer is already gone, and then nothing is drawn.
             let _ = target.set_pointer_capture(event.pointer_id());
             self.drawn.set(vec![position_in_handler(event)]);
@@ -60,8 +62,12 @@ impl Lasso {
 
     /// Returns the line so far, as the `d` attribute of a path.
     pub(super) fn path(self) -> String {
-        let step = |(position, at)| if position == 0 { format!("M{at}") } else { format!("L{at}") };
-        self.drawn.get().into_iter().enumerate().map(step).collect()
+        let mut path = String::new();
+        for point in self.drawn.get() {
+            let command = if path.is_empty() { 'M' } else { 'L' };
+            path += &format!("{command}{point}");
+        }
+        path
     }
 }
 
@@ -69,21 +75,29 @@ impl Lasso {
 /// does not divide the nodes.
 fn enclosed_nodes(geometry: &Geometry, path: &[Point]) -> Vec<u32> {
     let (Some(from), Some(to)) = (path.first(), path.last()) else { return Vec::new() };
-    let divides = |side: &Vec<u32>| !side.is_empty() && side.len() < geometry.nodes as usize;
-    let those = |is_in: &dyn Fn(Point) -> bool| -> Vec<u32> {
-        (0..geometry.nodes).filter(|node| is_in(geometry.node(*node))).collect()
-    };
-    let within = those(&|at| is_within(path, at));
-    if divides(&within) {
+    if let Some(within) = divide(geometry, &|at| is_within(path, at)) {
         return within;
     }
-    let (x, y) = (to.x - from.x, to.y - from.y);
-    let least = LINE_MIN * geometry.width.min(geometry.height);
-    let beyond = those(&|at| x * (at.y - from.y) > y * (at.x - from.x));
-    if x * x + y * y >= least * least && divides(&beyond) { beyond } else { Vec::new() }
+    let dx = to.x - from.x;
+    let dy = to.y - from.y;
+    let length_min = LINE_MIN * geometry.width.min(geometry.height);
+    if dx * dx + dy * dy < length_min * length_min {
+        return Vec::new();
+    }
+    // The sign of the cross product says on which side of the line a point lies.
+    divide(geometry, &|at| dx * (at.y - from.y) > dy * (at.x - from.x)).unwrap_or_default()
+}
+
+/// Returns the nodes whose positions pass the test, unless all or none do.
+fn divide(geometry: &Geometry, is_inside: &dyn Fn(Point) -> bool) -> Option<Vec<u32>> {
+    let side: Vec<u32> = (0..geometry.nodes).filter(|node| is_inside(geometry.node(*node))).collect();
+    let divides = !side.is_empty() && side.len() < geometry.nodes as usize;
+    divides.then_some(side)
 }
 
 /// Returns whether a point is inside a loop. The two ends of the path are joined.
+///
+/// A point is inside if a ray from it to the right crosses the loop an odd number of times.
 fn is_within(path: &[Point], at: Point) -> bool {
     let mut within = false;
     let mut before = path[path.len() - 1];

@@ -22,6 +22,8 @@ const HEIGHT: f64 = 100.0;
 const AWAY: f64 = 30.0;
 /// Minimum distance between the card and the edge of the stage.
 const EDGE: f64 = 6.0;
+/// The longest delay that the user can add to a message.
+const DELAY_MS_MAX: u32 = 60_000;
 
 /// The card of the selected message, if there is one. All messages share one card element, so that its buttons keep the
 /// focus when the selection changes.
@@ -37,13 +39,18 @@ pub(super) fn MessageCard(message: Signal<Option<MessageView>>, stage: Signal<St
 
 #[component]
 fn Card(message: Signal<MessageView>, stage: Signal<StageView>) -> impl IntoView {
-    let (dispatcher, inspect, shared) = (use_dispatcher(), use_inspect(), use_shared());
+    let dispatcher = use_dispatcher();
+    let inspect = use_inspect();
+    let shared = use_shared();
     let position = Memo::new(move |_| beside(message.read().at, &stage.read().geometry));
     // Play names the message as the paper does. The lessons do not introduce those names.
     let view = use_preferences().view;
-    let title = Memo::new(move |_| match view.get() == PageView::Learn && !shared.shows(Part::Laboratory) {
-        true => format!("“{}”", message.read().words),
-        false => message.read().title.clone(),
+    let title = Memo::new(move |_| {
+        if view.get() == PageView::Learn && !shared.shows(Part::Laboratory) {
+            format!("“{}”", message.read().words)
+        } else {
+            message.read().title.clone()
+        }
     });
     // The card disappears after this call, and the focused element with it. The stage then catches the focus.
     on_cleanup(|| spawn_local(async { catch_focus(".stage-svg") }));
@@ -100,7 +107,7 @@ fn Delay(message: Signal<MessageView>) -> impl IntoView {
     // The delay is sent at every keystroke, so that it is up to date when a button is clicked next.
     let change = move |event| {
         if let Ok(ms) = event_target_value(&event).parse::<u32>() {
-            dispatcher.send(ViewMsg::DelayBy(ms.clamp(1, 60_000)));
+            dispatcher.send(ViewMsg::DelayBy(ms.clamp(1, DELAY_MS_MAX)));
         }
     };
     view! {
@@ -109,7 +116,7 @@ fn Delay(message: Signal<MessageView>) -> impl IntoView {
             <input
                 type="number"
                 min="1"
-                max="60000"
+                max=DELAY_MS_MAX
                 aria-label=t!("Delay in milliseconds")
                 prop:value=move || delay_ms.get().to_string()
                 on:input=change
@@ -126,14 +133,16 @@ fn Action(message: Signal<MessageView>, key: char) -> impl IntoView {
         message.read().items.iter().find(|item| item.key == key).cloned()
     });
     let enabled = move || item.read().as_ref().is_some_and(|item| item.enabled);
-    let choose = move |event: MouseEvent| match item.get_untracked() {
-        // A click by keyboard has the detail 0. The keyboard then stays with this message, or moves to the next one.
-        Some(_) if event.detail() == 0 => dispatcher.send(Msg::MenuKey { key, focused: None }),
-        Some(item) => {
+    let choose = move |event: MouseEvent| {
+        let Some(item) = item.get_untracked() else { return };
+        let by_keyboard = event.detail() == 0;
+        if by_keyboard {
+            // The keyboard stays with this message, or moves to the next one.
+            dispatcher.send(Msg::MenuKey { key, focused: None });
+        } else {
             dispatcher.send(item.msg);
             dispatcher.select(Selection::Nothing);
         }
-        None => {}
     };
     view! {
         <button type="button" aria-keyshortcuts=key.to_string() disabled=move || !enabled() on:click=choose>

@@ -21,23 +21,19 @@ const SVG: &str = "http://www.w3.org/2000/svg";
 /// The group that contains the messages. A press on a message selects it.
 #[component]
 pub(super) fn Messages() -> impl IntoView {
-    let (dispatcher, shared) = (use_dispatcher(), use_shared());
+    let dispatcher = use_dispatcher();
+    let shared = use_shared();
     // The message under a finger. It may have arrived by the time the finger is lifted.
     let touched = StoredValue::new(None);
     let press = move |event: &Event| {
-        let under = || -> Option<u64> {
-            let message = target_of(event)?.closest("[data-message]").ok()??;
-            message.get_attribute("data-message")?.parse().ok()
-        };
-        let id = match (event.type_().as_str(), is_press(event)) {
-            ("pointerup", true) => touched.get_value(),
-            (_, true) => under(),
-            ("pointerdown", false) => {
-                touched.set_value(under());
-                None
+        let kind = event.type_();
+        if !is_press(event) {
+            if kind == "pointerdown" {
+                touched.set_value(message_under(event));
             }
-            _ => None,
-        };
+            return;
+        }
+        let id = if kind == "pointerup" { touched.get_value() } else { message_under(event) };
         if let Some(id) = id {
             dispatcher.select(Selection::Message(id));
         }
@@ -53,6 +49,12 @@ pub(super) fn Messages() -> impl IntoView {
             on:click=move |event| press(&event)
         ></g>
     }
+}
+
+/// Returns the id of the message that is the target of this event.
+fn message_under(event: &Event) -> Option<u64> {
+    let message = target_of(event)?.closest("[data-message]").ok()??;
+    message.get_attribute("data-message")?.parse().ok()
 }
 
 /// The element of a message, and what it shows at present.
@@ -97,24 +99,25 @@ impl MessageElement {
         }
     }
 
-    pub(super) fn show(&mut self, id: u64, face: MessageStyle) {
+    pub(super) fn show(&mut self, id: u64, style: MessageStyle) {
         self.id = id;
-        (self.has_label, self.sprite) = (None, None);
-        set_attribute(&self.element, "data-hue", face.hue.map(|hue| hue.to_string()).as_deref());
+        self.has_label = None;
+        self.sprite = None;
+        set_attribute(&self.element, "data-hue", style.hue.map(|hue| hue.to_string()).as_deref());
         for (name, value) in [
             ("data-message", id.to_string().as_str()),
-            ("data-kind", face.kind),
-            ("data-from", &face.from),
-            ("data-to", &face.to),
-            ("aria-label", &face.label),
+            ("data-kind", style.kind),
+            ("data-from", &style.from),
+            ("data-to", &style.to),
+            ("aria-label", &style.label),
             ("data-motion", motion_name(Motion::Flying)),
         ] {
             set_attribute(&self.element, name, Some(value));
         }
         self.motion = Motion::Flying;
         set_attribute(&self.element, "display", None);
-        self.set_text("title", &face.label);
-        self.style = Some(face);
+        self.set_text("title", &style.label);
+        self.style = Some(style);
     }
 
     /// Gives the element this shape. Returns whether it had another one.
@@ -130,7 +133,8 @@ impl MessageElement {
             // The tooltip has the name from the paper.
             self.set_text("title", &style.label);
         }
-        (self.shape, self.sprite) = (Some(shape), None);
+        self.shape = Some(shape);
+        self.sprite = None;
         true
     }
 
@@ -152,16 +156,17 @@ impl MessageElement {
 
     /// Shows the motion of the message, and whether it is selected. Returns whether either has changed.
     pub(super) fn mark(&mut self, motion: Motion, selected: bool) -> bool {
-        let (moves, chosen) = (self.motion != motion, self.selected != selected);
-        if moves {
+        let has_new_motion = self.motion != motion;
+        let has_new_selection = self.selected != selected;
+        if has_new_motion {
             self.motion = motion;
             set_attribute(&self.element, "data-motion", Some(motion_name(motion)));
         }
-        if chosen {
+        if has_new_selection {
             self.selected = selected;
             set_attribute(&self.element, "data-selected", Some(if selected { "true" } else { "false" }));
         }
-        moves || chosen
+        has_new_motion || has_new_selection
     }
 
     pub(super) fn hide(&self) {

@@ -51,10 +51,12 @@ use crate::ui::{is_press, named, target_of, watch_size};
 /// The stage with its hints and menus.
 #[component]
 pub fn Stage() -> impl IntoView {
-    let (run, dispatcher) = (use_run(), use_dispatcher());
+    let run = use_run();
+    let dispatcher = use_dispatcher();
     let shared = use_shared();
     let stage = deduplicated(move || shared.stage.get());
-    let (scene, draws) = (shared.scene, shared.draws);
+    let scene = shared.scene;
+    let draws = shared.draws;
     let refusal =
         run.view(Refresh::Event, |session| session.player.notices.refusal().unwrap_or_default().to_owned());
     let refusal_language =
@@ -66,7 +68,8 @@ pub fn Stage() -> impl IntoView {
     });
     // Whether the menu takes the focus. It does so only if it was opened by keyboard.
     let focus_menu = RwSignal::new(false);
-    let (waiting, open) = (run.view(Refresh::Event, waiting_links), OpenMenu::default());
+    let waiting = run.view(Refresh::Event, waiting_links);
+    let open = OpenMenu::default();
     effect(move || {
         if draws.get() && !stage.read().source.forbids(&ClusterMsg::Partition(Vec::new())).is_empty() {
             draws.set(false);
@@ -97,7 +100,8 @@ fn Drawing(
     waiting: Memo<Vec<WaitingLink>>,
     open: OpenMenu,
 ) -> impl IntoView {
-    let (dispatcher, shared) = (use_dispatcher(), use_shared());
+    let dispatcher = use_dispatcher();
+    let shared = use_shared();
     let lasso = Lasso::new(stage, draws);
     let links = deduplicated(move || links_view(&stage.read()));
     let badges = Memo::new(move |_| {

@@ -39,17 +39,22 @@ fn Menu(
     stage: Signal<StageView>,
     focus_menu: RwSignal<bool>,
 ) -> impl IntoView {
-    let (dispatcher, shared) = (use_dispatcher(), use_shared());
+    let dispatcher = use_dispatcher();
+    let shared = use_shared();
     let shows_all = RwSignal::new(false);
     let known = Memo::new(move |_| -> Vec<MenuItem> {
         menu.get().items.into_iter().filter(|item| shared.shows(item.part())).collect()
     });
     // An item stays once it is shown. Otherwise, another could move under the pointer just before a click.
     let shown = Memo::new(move |before: Option<&Vec<MenuItem>>| -> Vec<MenuItem> {
-        let was_shown =
-            |item: &MenuItem| before.is_some_and(|items| items.iter().any(|it| it.key == item.key));
-        let (all, needed) = (shows_all.get(), shared.highlight.with(|it| it.parts.union(it.needed)));
-        known.get().into_iter().filter(|item| all || is_common(item, needed) || was_shown(item)).collect()
+        let shows_all = shows_all.get();
+        let needed = shared.highlight.with(|highlight| highlight.parts.union(highlight.needed));
+        let mut items = known.get();
+        items.retain(|item| {
+            let was_shown = before.into_iter().flatten().any(|earlier| earlier.key == item.key);
+            shows_all || is_common(item, needed) || was_shown
+        });
+        items
     });
     let has_more =
         Memo::new(move |_| known.read().iter().any(|item| item.applies && !shown.read().contains(item)));
@@ -57,18 +62,20 @@ fn Menu(
     let geometry = deduplicated(move || stage.read().geometry.clone());
     // Outside the laboratory, an item explains itself in a second line, unless only the lower menu fits on the stage.
     let placement = Memo::new(move |_| {
-        let with = |is_explained| {
+        let layout_for = |is_explained| {
             menu_layout(&geometry.get(), node, count.get(), item_size(&shown.read(), is_explained))
         };
         let is_simple = !shared.shows(Part::Laboratory);
-        let explained = if is_simple { with(true) } else { None };
-        let layout = explained.or_else(|| with(false));
+        let explained = if is_simple { layout_for(true) } else { None };
+        let layout = explained.or_else(|| layout_for(false));
         (layout, is_simple && layout == explained)
     });
     let layout = Memo::new(move |_| placement.get().0);
+    let is_explained = move || placement.get().1;
     let view = node_signal(stage, node);
     let state = Memo::new(move |_| {
-        let (view, parts) = (view.read(), shared.parts.get());
+        let view = view.read();
+        let parts = shared.parts.get();
         let words = state_word(&view, parts).map(str::to_owned).into_iter().chain(term_words(&view, parts));
         clauses(words)
     });
@@ -90,7 +97,8 @@ fn Menu(
             "Escape" => {
                 event.stop_propagation();
                 dispatcher.select(Selection::Nothing);
-                return focus_node(node);
+                focus_node(node);
+                return;
             }
             _ => return,
         };
@@ -110,12 +118,12 @@ fn Menu(
             role="group"
             aria-label=move || tr!("What to do to {server}", server = menu.read().title)
             hidden=move || count.get() == 0
-            data-explained=move || placement.get().1.then_some("")
+            data-explained=move || is_explained().then_some("")
             data-docked=move || layout.read().is_none().to_string()
-            style:left=move || layout.get().map(|it| format!("{:.0}px", it.area.centre.x - it.area.width / 2.0))
-            style:top=move || layout.get().map(|it| format!("{:.0}px", it.area.centre.y - it.area.height / 2.0))
-            style=("--columns", move || layout.get().map_or(1, |it| it.columns).to_string())
-            style=("--item", move || layout.get().map(|it| format!("{}px", it.item_width)))
+            style:left=move || layout.get().map(|layout| format!("{:.0}px", layout.area.centre.x - layout.area.width / 2.0))
+            style:top=move || layout.get().map(|layout| format!("{:.0}px", layout.area.centre.y - layout.area.height / 2.0))
+            style=("--columns", move || layout.get().map_or(1, |layout| layout.columns).to_string())
+            style=("--item", move || layout.get().map(|layout| format!("{}px", layout.item_width)))
             on:keydown=on_key
         >
             <h2><b translate="no">{node_name(node)}</b> <span>{move || explained(state.get())}</span></h2>
@@ -139,7 +147,9 @@ fn is_common(item: &MenuItem, needed: Parts) -> bool {
 /// A menu item: the name of its action, its plain words, and its key.
 #[component]
 fn Item(node: u32, menu: Signal<MenuView>, item: MenuItem) -> impl IntoView {
-    let (dispatcher, shared, part) = (use_dispatcher(), use_shared(), item.part());
+    let dispatcher = use_dispatcher();
+    let shared = use_shared();
+    let part = item.part();
     let plain_words = item.plain_words();
     let words = item.second_line().to_owned();
     let MenuItem { name, key, msg, why_not, .. } = item;

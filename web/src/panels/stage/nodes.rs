@@ -20,11 +20,16 @@ use mini_raft_presenter::panels::what_if::view::Chance;
 use mini_raft_presenter::stage_layout::geometry::{Geometry, RouteEnd};
 use mini_raft_presenter::text::server::{OLD_LEADER, short_term};
 
+use super::canvas::TIMER_RADIUS;
 use crate::state::{Refresh, deduplicated, use_dispatcher, use_run, use_shared};
 use crate::ui::{For, Press, named, pressable};
 
 /// Minimum scale at which a node has room for three lines.
 const TINY: f64 = 0.52;
+/// The radii of a node's circles, in the units of its drawing.
+const HALO_RADIUS: i32 = 59;
+const BODY_RADIUS: i32 = 49;
+const DISK_RADIUS: i32 = 46;
 
 /// All nodes. `focus_menu` is set to true when a menu is opened by keyboard.
 #[component]
@@ -41,7 +46,9 @@ pub(super) fn Nodes(
         format!("translate({}) scale({:.3})", geometry.node(node), geometry.scale)
     };
     let is_aside = move |node| !geometry.read().shows(RouteEnd::Node(node));
-    let is_quiet = move |node| shared.highlight.with(|it| !it.nodes.is_empty() && !it.nodes.contains(&node));
+    let recedes = move |node| {
+        shared.highlight.with(|highlight| !highlight.nodes.is_empty() && !highlight.nodes.contains(&node))
+    };
     let timers = use_run()
         .view(Refresh::Text, |session| timer_sentences(session.world(), session.player.is_playing()));
     view! {
@@ -56,14 +63,17 @@ pub(super) fn Nodes(
                     let view = node_signal(stage, node);
                     let face = Memo::new(move |_| scene.read().faces.get(node as usize).cloned().unwrap_or_default());
                     let timer = Memo::new(move |_| {
-                        (shared.shows(Part::Timers) && !is_aside(node)).then(|| timers.read().get(node as usize)?.as_deref().map(named))?
+                        if !shared.shows(Part::Timers) || is_aside(node) {
+                            return None;
+                        }
+                        timers.read().get(node as usize)?.as_deref().map(named)
                     });
                     view! {
-                        <g transform=move || transform(node) class:bystander=move || is_aside(node) class:receded=move || is_quiet(node)>
+                        <g transform=move || transform(node) class:bystander=move || is_aside(node) class:receded=move || recedes(node)>
                             <Button view face node focus_menu/>
                             <Words view face node geometry/>
                             // The ring itself is on the canvas, which a screen reader cannot see.
-                            <circle r={51.5} fill="none" role=move || timer.read().as_ref().map(|_| "img") aria-label=move || timer.get()></circle>
+                            <circle r=TIMER_RADIUS fill="none" role=move || timer.read().as_ref().map(|_| "img") aria-label=move || timer.get()></circle>
                         </g>
                     }
                 }
@@ -79,18 +89,23 @@ pub(super) fn node_signal(stage: Signal<StageView>, node: u32) -> Signal<NodeVie
 
 /// Returns the word for a node's state, or `None` if that would be a role that has not been introduced.
 pub(super) fn state_word(view: &NodeView, parts: Parts) -> Option<&'static str> {
-    match view.state {
-        NodeState::Down | NodeState::Unheard | NodeState::Paused | NodeState::Silent => Some(view.word()),
-        _ if !parts.has(Part::Roles) => None,
-        NodeState::PreCandidate if !parts.has(Part::PreCandidates) => Some(NodeState::Candidate.word()),
-        _ => Some(view.word()),
+    let is_role =
+        !matches!(view.state, NodeState::Down | NodeState::Unheard | NodeState::Paused | NodeState::Silent);
+    if is_role && !parts.has(Part::Roles) {
+        return None;
     }
+    if view.state == NodeState::PreCandidate && !parts.has(Part::PreCandidates) {
+        return Some(NodeState::Candidate.word());
+    }
+    Some(view.word())
 }
 
 /// Returns the entry of the glossary that explains [`state_word`].
 fn glossary_id(view: &NodeView, parts: Parts) -> Option<&'static str> {
+    if !parts.has(Part::Roles) {
+        return None;
+    }
     match (view.state, view.shown_member()) {
-        _ if !parts.has(Part::Roles) => None,
         (NodeState::Leader, _) => Some("leader"),
         (NodeState::PreCandidate, _) if parts.has(Part::PreCandidates) => Some("pre-candidate"),
         (NodeState::Candidate | NodeState::PreCandidate, _) => Some("candidate"),
@@ -107,7 +122,8 @@ pub(super) fn term_words(view: &NodeView, parts: Parts) -> Option<String> {
 
 #[component]
 fn Button(view: Signal<NodeView>, face: Memo<Face>, node: u32, focus_menu: RwSignal<bool>) -> impl IntoView {
-    let (dispatcher, shared) = (use_dispatcher(), use_shared());
+    let dispatcher = use_dispatcher();
+    let shared = use_shared();
     let note =
         Memo::new(move |_| shared.what_if.read().nodes.get(node as usize).cloned().unwrap_or_default());
     let select = move |press: Press| {
@@ -157,13 +173,13 @@ fn Button(view: Signal<NodeView>, face: Memo<Face>, node: u32, focus_menu: RwSig
             use:pressable=select
         >
             {leptos::svg::title().child(meaning)}
-            // The braces keep Leptos from treating a circle as constant, which would put it into an additional group.
-            <circle class="node-halo" r={59}></circle>
-            <circle class="node-track" r={51.5}></circle>
-            <circle class="node-body" r={49}></circle>
-            <circle class="node-hatch" r={49}></circle>
-            <circle class="node-disk" r={46}></circle>
+            <circle class="node-halo" r=HALO_RADIUS></circle>
+            <circle class="node-track" r=TIMER_RADIUS></circle>
+            <circle class="node-body" r=BODY_RADIUS></circle>
+            <circle class="node-hatch" r=BODY_RADIUS></circle>
+            <circle class="node-disk" r=DISK_RADIUS></circle>
             <path class="node-crown" d=CROWN></path>
+            // The braces keep Leptos from treating a path as constant, which would put it into an additional group.
             <path class="node-bars" d={"M-4.5 -37v13M4.5 -37v13"}></path>
             <path class="node-mute" d={"M-7 -30a7 7 0 1 0 14 0a7 7 0 1 0 -14 0M-5 -25L5 -35"}></path>
         </g>
@@ -176,9 +192,9 @@ fn Button(view: Signal<NodeView>, face: Memo<Face>, node: u32, focus_menu: RwSig
 fn Words(view: Signal<NodeView>, face: Memo<Face>, node: u32, geometry: Signal<Geometry>) -> impl IntoView {
     let shared = use_shared();
     let word = Memo::new(move |_| {
-        // Otherwise its badge says so.
-        let is_old =
-            face.with(|it| it.is_deposed && !it.counts.is_empty()) && view.read().state == NodeState::Leader;
+        // A badge usually names a deposed leader. While the badge shows counts, this word does.
+        let is_old = face.with(|face| face.is_deposed && !face.counts.is_empty())
+            && view.read().state == NodeState::Leader;
         if is_old { Some(OLD_LEADER.get()) } else { state_word(&view.read(), shared.parts.get()) }
     });
     let has_value = Memo::new(move |_| face.read().value.is_some());
@@ -191,8 +207,6 @@ fn Words(view: Signal<NodeView>, face: Memo<Face>, node: u32, geometry: Signal<G
     let name = move || fitted_name(&shared.names.read().node(node));
     let is_role_inferred = Memo::new(move |_| view.read().is_role_inferred);
     let is_term_inferred = Memo::new(move |_| view.read().is_term_inferred);
-    let slant = |is_inferred: Memo<bool>| move || is_inferred.get().then_some("italic");
-    let mark = |is_inferred: Memo<bool>| move || is_inferred.get().then_some("?");
     let value = move |value: ValueView| {
         view! {
             <text
@@ -210,15 +224,15 @@ fn Words(view: Signal<NodeView>, face: Memo<Face>, node: u32, geometry: Signal<G
     };
     let role = move || {
         view! {
-            <tspan class="node-word" class:highlighted=is_highlighted(Part::Roles) font-style=slant(is_role_inferred)>
-                {move || word.get()} {mark(is_role_inferred)}
+            <tspan class="node-word" class:highlighted=is_highlighted(Part::Roles) font-style=italic_if(is_role_inferred)>
+                {move || word.get()} {question_mark_if(is_role_inferred)}
             </tspan>
         }
     };
     let term_span = move || {
         view! {
-            <tspan class="node-term" class:highlighted=is_highlighted(Part::Terms) font-style=slant(is_term_inferred)>
-                {move || term.get()} {mark(is_term_inferred)}
+            <tspan class="node-term" class:highlighted=is_highlighted(Part::Terms) font-style=italic_if(is_term_inferred)>
+                {move || term.get()} {question_mark_if(is_term_inferred)}
             </tspan>
         }
     };
@@ -230,8 +244,13 @@ fn Words(view: Signal<NodeView>, face: Memo<Face>, node: u32, geometry: Signal<G
     let middle_scale = move || word.get().map(|word| format!("{:.2} 1", role_scale(word, font())));
     let dot = move || term.read().is_some().then_some(" · ");
     let last_scale = move || {
-        let role = word.get().filter(|_| has_role_below());
-        let words = String::from_iter([role, role.and(dot()), term.get().as_deref()].into_iter().flatten());
+        let role = word.get();
+        let separator = dot().unwrap_or_default();
+        let term = term.get().unwrap_or_default();
+        let words = match role {
+            Some(role) if has_role_below() => format!("{role}{separator}{term}"),
+            _ => term,
+        };
         format!("{:.2} 1", last_line_scale(&words, font()))
     };
     view! {
@@ -251,4 +270,12 @@ fn Words(view: Signal<NodeView>, face: Memo<Face>, node: u32, geometry: Signal<G
             </Show>
         </g>
     }
+}
+
+fn italic_if(is_inferred: Memo<bool>) -> impl Fn() -> Option<&'static str> + Copy {
+    move || is_inferred.get().then_some("italic")
+}
+
+fn question_mark_if(is_inferred: Memo<bool>) -> impl Fn() -> Option<&'static str> + Copy {
+    move || is_inferred.get().then_some("?")
 }

@@ -17,15 +17,14 @@ use crate::ui::{For, node_name};
 pub(super) fn PowerButtons(stage: Signal<StageView>) -> impl IntoView {
     let geometry = deduplicated(move || stage.read().geometry.clone());
     let count = deduplicated(move || stage.read().nodes.len() as u32);
-    let percent = |part: f64, whole: f64| format!("{:.2}%", 100.0 * part / whole);
     let button = move |node: u32| {
         let view = node_signal(stage, node);
         view! {
             <div
                 class="power-place"
                 hidden=move || !geometry.read().shows(RouteEnd::Node(node))
-                style:left=move || geometry.with(|it| percent(it.power_button(node).centre.x, it.width))
-                style:top=move || geometry.with(|it| percent(it.power_button(node).centre.y, it.height))
+                style:left=move || geometry.with(|geometry| percent(geometry.power_button(node).centre.x, geometry.width))
+                style:top=move || geometry.with(|geometry| percent(geometry.power_button(node).centre.y, geometry.height))
                 style=("--size", move || format!("{:.1}px", geometry.read().power_button(node).width))
             >
                 <Power stage view node/>
@@ -33,16 +32,21 @@ pub(super) fn PowerButtons(stage: Signal<StageView>) -> impl IntoView {
         }
     };
     view! {
-        <div class="power-buttons" style:aspect-ratio=move || geometry.with(|it| format!("{} / {}", it.width, it.height))>
+        <div class="power-buttons" style:aspect-ratio=move || geometry.with(|geometry| format!("{} / {}", geometry.width, geometry.height))>
             <For each=move || 0..count.get() key=|node| *node children=button/>
         </div>
     }
 }
 
+fn percent(part: f64, whole: f64) -> String {
+    format!("{:.2}%", 100.0 * part / whole)
+}
+
 /// The button that crashes or restarts a node. It is hidden in a kind of run that cannot do that.
 #[component]
 fn Power(stage: Signal<StageView>, view: Signal<NodeView>, node: u32) -> impl IntoView {
-    let (dispatcher, shared) = (use_dispatcher(), use_shared());
+    let dispatcher = use_dispatcher();
+    let shared = use_shared();
     let is_off = Memo::new(move |_| view.read().state == NodeState::Down);
     let msg = move || if is_off.get() { ClusterMsg::Restart(node) } else { ClusterMsg::Crash(node) };
     let name = move || {

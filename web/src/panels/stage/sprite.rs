@@ -45,13 +45,16 @@ pub(super) fn paint(message: &Element, reach: f64, zoom: f64) -> Option<HtmlCanv
     Some(surface.element)
 }
 
+/// Paints one `<text>` or `<path>` of a shape in its computed style.
 fn paint_part(context: &CanvasRenderingContext2d, part: &Element, reach: f64) -> Option<()> {
     let style = window().get_computed_style(part).ok()??;
-    let value = |name| style.get_property_value(name).unwrap_or_default();
-    let (fill, stroke) = (value("fill"), value("stroke"));
+    let property = |name| style.get_property_value(name).unwrap_or_default();
+    let fill = property("fill");
+    let stroke = property("stroke");
     context.set_fill_style_str(&fill);
     if part.tag_name() == "text" {
-        context.set_font(&[value("font-weight"), value("font-size"), value("font-family")].join(" "));
+        context
+            .set_font(&[property("font-weight"), property("font-size"), property("font-family")].join(" "));
         let y = number(&part.get_attribute("y")?)?;
         // A wide font is condensed, so that the words stay inside their shape.
         let width = 2.0 * (reach - PILL_PADDING);
@@ -63,10 +66,10 @@ fn paint_part(context: &CanvasRenderingContext2d, part: &Element, reach: f64) ->
     }
     if stroke != "none" {
         context.set_stroke_style_str(&stroke);
-        context.set_line_width(number(&value("stroke-width"))?);
-        context.set_line_cap(&value("stroke-linecap"));
-        context.set_line_join(&value("stroke-linejoin"));
-        let dashes = value("stroke-dasharray");
+        context.set_line_width(number(&property("stroke-width"))?);
+        context.set_line_cap(&property("stroke-linecap"));
+        context.set_line_join(&property("stroke-linejoin"));
+        let dashes = property("stroke-dasharray");
         let dashes: Array = dashes.split([',', ' ']).filter_map(number).map(JsValue::from).collect();
         context.set_line_dash(&dashes).ok()?;
         context.stroke_with_path(&path);

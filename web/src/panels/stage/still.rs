@@ -27,8 +27,8 @@ pub fn StillStage(
     let badges = badges(&scene, &stage.nodes, &WhatIfView::default(), Parts::of(&[]));
     let Drawing { background, badges, taken } = drawing(&scene, &badges);
     let stacks = Signal::stored(stacks(&waiting, &stage.geometry, &taken));
-    let (links, size) = (Signal::stored(links_view(&stage)), (stage.geometry.width, stage.geometry.height));
-    let view_box = |(width, height): (f64, f64)| format!("0 0 {width:.0} {height:.0}");
+    let links = Signal::stored(links_view(&stage));
+    let size = (stage.geometry.width, stage.geometry.height);
     view! {
         <svg class="stage-svg" viewBox=view_box(size)>
             <Pictures pictures=Signal::stored(background)/>
@@ -39,4 +39,8 @@ pub fn StillStage(
         </svg>
         <svg class="slide-logs" viewBox=view_box(logs.size)><Pictures pictures=Signal::stored(logs.pictures)/></svg>
     }
+}
+
+fn view_box((width, height): (f64, f64)) -> String {
+    format!("0 0 {width:.0} {height:.0}")
 }

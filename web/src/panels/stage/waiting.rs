@@ -13,76 +13,51 @@ use crate::browser;
 use crate::state::{effect, use_dispatcher, use_shared};
 use crate::ui::{For, Press, pressable};
 
+/// The distance of an arrow from the right end of its frame, as a fraction of the frame's height.
+const ARROW_INSET: f64 = 0.55;
+/// How far the words move left to make room for an arrow, as a fraction of the frame's height.
+const WORDS_SHIFT: f64 = 0.34;
+/// The height of a frame whose arrow is not scaled.
+const UNSCALED_HEIGHT: f64 = 24.0;
+
 /// The name of the link whose menu is open, and the place of its button.
 pub(super) type OpenMenu = RwSignal<Option<(String, Point)>>;
 
+/// For each link with waiting messages: a pill for each message that has room, and the button of the link's menu.
 #[component]
 pub(super) fn Waiting(stacks: Signal<Vec<Stack>>, open: OpenMenu) -> impl IntoView {
     let dispatcher = use_dispatcher();
-    let goes_on = focus_after_move();
+    let begin_move = focus_after_move();
+    let deliver = move |id: u64, press: Press| {
+        begin_move(press.by_keyboard);
+        open.set(None);
+        dispatcher.send(ClusterMsg::Release(id));
+        browser::catch_focus(".stage-svg");
+    };
     let stack = move |Stack { link, form, pills, menu: (words, area), angle, font, .. }| {
-        let (is_alone, has_only_dots) = (pills.is_empty(), pills.len() == link.messages.len());
-        let pill = |(message, area): (WaitingMessage, Rectangle)| {
-            let WaitingMessage { id, style, words, is_latest, .. } = message;
-            let deliver = move |press: Press| {
-                goes_on(press.by_keyboard);
-                open.set(None);
-                dispatcher.send(ClusterMsg::Release(id));
-                browser::catch_focus(".stage-svg");
-            };
-            view! {
-                <g
-                    role="button"
-                    tabindex="0"
-                    aria-label=tr!("{message}, {link}: deliver", message = words, link = link.name)
-                    data-message=id
-                    data-kind=style.kind
-                    data-from=style.from
-                    data-to=style.to
-                    data-motion="held"
-                    data-hue=style.hue
-                    data-latest=is_latest.then_some("")
-                    use:pressable=deliver
-                >
-                    {leptos::svg::title().child(style.label)}
-                    {face(words.clone(), area, Some(angle))}
-                </g>
-            }
-        };
+        let is_alone = pills.is_empty();
+        let has_only_dots = pills.len() == link.messages.len();
         let menu = StoredValue::new((link.name.clone(), area.centre));
-        let is_open = move || open.read().as_ref().is_some_and(|it| it.0 == menu.read_value().0);
+        let is_open = move || open.read().as_ref().is_some_and(|(name, _)| *name == menu.read_value().0);
         let toggle = move |_: Press| open.set((!untrack(is_open)).then(|| menu.get_value()));
         // Scripts find every message, also one for which the button of the menu stands.
         let stacked = link.messages[..link.messages.len() - pills.len()].iter().cloned();
-        let stacked = stacked.map(|WaitingMessage { id, style, .. }| {
-            view! {
-                <rect
-                    x={area.centre.x - area.width / 2.0}
-                    y={area.centre.y - area.height / 2.0}
-                    width=area.width
-                    height=area.height
-                    data-message=id
-                    data-kind=style.kind
-                    data-from=style.from
-                    data-to=style.to
-                    data-motion="held"
-                ></rect>
-            }
-        });
-        let stacked = stacked.collect_view();
-        let latest = link.messages.last().filter(|_| is_alone);
+        let stacked = stacked.map(|message| stacked_message(message, area)).collect_view();
+        // Without pills, the button of the menu looks like the last message.
+        let latest = if is_alone { link.messages.last() } else { None };
+        let pills = pills.into_iter().map(|(message, area)| pill(message, area, angle, &link, deliver));
         view! {
             <g font-size=font>
                 <path class="waiting-way" d=line(link.lane.from, link.lane.to)></path>
-                {pills.into_iter().map(pill).collect_view()}
+                {pills.collect_view()}
                 <g
                     role="button"
                     tabindex="0"
                     aria-label=tr!("{message}, {link}: all that waits", message = words, link = link.name)
                     class:waiting-dots=has_only_dots
                     aria-expanded=move || is_open().to_string()
-                    data-hue=latest.and_then(|it| it.style.hue)
-                    data-latest=latest.filter(|it| it.is_latest).map(|_| "")
+                    data-hue=latest.and_then(|message| message.style.hue)
+                    data-latest=latest.filter(|message| message.is_latest).map(|_| "")
                     use:pressable=toggle
                 >
                     {face(words.clone(), area, (form == Form::Word).then_some(angle))}
@@ -91,18 +66,69 @@ pub(super) fn Waiting(stacks: Signal<Vec<Stack>>, open: OpenMenu) -> impl IntoVi
             </g>
         }
     };
-    let key = |it: &Stack| {
-        let messages =
-            Vec::from_iter(it.link.messages.iter().map(|it| (it.id, it.is_latest, it.words.clone())));
-        (it.link.name.clone(), messages, format!("{} {:.1}", it.area.centre, it.area.width))
-    };
-    view! { <g class="waiting" translate="no"><For each=move || stacks.get() key=key children=stack/></g> }
+    view! { <g class="waiting" translate="no"><For each=move || stacks.get() key=stack_key children=stack/></g> }
+}
+
+/// Returns what must change for a stack to be drawn again.
+fn stack_key(stack: &Stack) -> (String, Vec<(u64, bool, String)>, String) {
+    let messages =
+        stack.link.messages.iter().map(|message| (message.id, message.is_latest, message.words.clone()));
+    let place = format!("{} {:.1}", stack.area.centre, stack.area.width);
+    (stack.link.name.clone(), messages.collect(), place)
+}
+
+/// A waiting message as a button that delivers it.
+fn pill<F: Fn(u64, Press) + Copy + Send + 'static>(
+    message: WaitingMessage,
+    area: Rectangle,
+    angle: f64,
+    link: &WaitingLink,
+    on_press: F,
+) -> impl IntoView + use<F> {
+    let WaitingMessage { id, style, words, is_latest, .. } = message;
+    let deliver = move |press: Press| on_press(id, press);
+    view! {
+        <g
+            role="button"
+            tabindex="0"
+            aria-label=tr!("{message}, {link}: deliver", message = words, link = link.name)
+            data-message=id
+            data-kind=style.kind
+            data-from=style.from
+            data-to=style.to
+            data-motion="held"
+            data-hue=style.hue
+            data-latest=is_latest.then_some("")
+            use:pressable=deliver
+        >
+            {leptos::svg::title().child(style.label)}
+            {face(words.clone(), area, Some(angle))}
+        </g>
+    }
+}
+
+/// The element of a message that has no pill. It lies on the button of the menu.
+fn stacked_message(WaitingMessage { id, style, .. }: WaitingMessage, area: Rectangle) -> impl IntoView {
+    view! {
+        <rect
+            x={area.centre.x - area.width / 2.0}
+            y={area.centre.y - area.height / 2.0}
+            width=area.width
+            height=area.height
+            data-message=id
+            data-kind=style.kind
+            data-from=style.from
+            data-to=style.to
+            data-motion="held"
+        ></rect>
+    }
 }
 
 /// Returns a function to call when a move begins. If a key has made the move, the focus goes on once it has ended: to the
 /// answer, or else to the oldest message that waits, or else to a server.
 fn focus_after_move() -> impl Fn(bool) + Copy + Send + Sync {
-    let (view, follows) = (use_shared().by_hand, StoredValue::new(false));
+    let view = use_shared().by_hand;
+    let follows = StoredValue::new(false);
     effect(move || {
         if view.read().waits && follows.get_value() {
             follows.set_value(false);
@@ -120,11 +146,11 @@ fn focus_after_move() -> impl Fn(bool) + Copy + Send + Sync {
 /// Draws words in a frame, with an arrow in this direction after them.
 fn face(words: String, Rectangle { centre, width, height }: Rectangle, angle: Option<f64>) -> AnyView {
     let arrow = angle.map(|angle| {
-        let at = Point { x: centre.x + width / 2.0 - 0.55 * height, ..centre };
-        let transform = format!("translate({at}) rotate({angle:.0}) scale({:.2})", height / 24.0);
+        let at = Point { x: centre.x + width / 2.0 - ARROW_INSET * height, ..centre };
+        let transform = format!("translate({at}) rotate({angle:.0}) scale({:.2})", height / UNSCALED_HEIGHT);
         view! { <path d="M-6 0H6M1 -4.5L6 0L1 4.5" transform=transform></path> }
     });
-    let x = centre.x - if angle.is_some() { 0.34 * height } else { 0.0 };
+    let x = centre.x - if angle.is_some() { WORDS_SHIFT * height } else { 0.0 };
     view! {
         <rect x={centre.x - width / 2.0} y={centre.y - height / 2.0} width=width height=height rx={height / 2.0}></rect>
         <text x=x y=centre.y>{words}</text>
@@ -147,7 +173,7 @@ pub(super) fn WaitingMenu(
         stage.with(|_| ());
         open.set(None);
     });
-    let goes_on = focus_after_move();
+    let begin_move = focus_after_move();
     let close = move || {
         open.set(None);
         browser::focus(".stage-svg");
@@ -155,7 +181,7 @@ pub(super) fn WaitingMenu(
     let row = move |WaitingMessage { id, words, style, .. }| {
         let action = |name: &'static str, msg: ClusterMsg| {
             let choose = move |click: MouseEvent| {
-                goes_on(click.detail() == 0);
+                begin_move(click.detail() == 0);
                 dispatcher.send(msg.clone());
                 close();
             };
