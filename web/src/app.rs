@@ -68,7 +68,9 @@ fn mount(node: RwSignal<Option<ServingNode>>) {
         let view = view_of_address().unwrap_or(prefs.view.get_untracked());
         prefs.view.set(view);
         let run = RunHandle::new(PageSession::in_view(view, prefs.speed.get_untracked()));
-        if let Some(watch) = connection.connect_msg().filter(|_| !address_names_a_run()) {
+        if let Some(watch) = connection.connect_msg()
+            && !address_names_a_run()
+        {
             run.update(|session| session.update(watch));
         }
         keep_progress(run, prefs);
@@ -118,7 +120,8 @@ fn Page(news: RwSignal<String>) -> impl IntoView {
 fn Panels(news: RwSignal<String>) -> impl IntoView {
     // The last announcement may be in another language.
     news.set(String::new());
-    let (shared, Preferences { view, embedded: is_embedded, .. }) = (use_shared(), use_preferences());
+    let shared = use_shared();
+    let Preferences { view, embedded: is_embedded, .. } = use_preferences();
     let has_moves = move || shared.is_by_hand.get();
     let panels = move || if shared.shows(Part::Laboratory) { "all" } else { "few" };
     let subject =
@@ -179,18 +182,24 @@ fn Cards() -> impl IntoView {
 /// The stage, the words below it, and the logs beside it. They have the same places in every view.
 #[component]
 fn Run() -> impl IntoView {
-    let (shared, view) = (use_shared(), use_preferences().view);
+    let shared = use_shared();
+    let view = use_preferences().view;
     let has_all = move || shared.shows(Part::Laboratory);
     let figure = use_run().view(Refresh::Event, figure);
     let has_case = use_run().steady_view(|session| session.counterexample().is_some());
-    let words = move || match view.get() {
-        _ if shared.shows_message_log() => Some(Line().into_any()),
-        PageView::Play if shared.is_by_hand.get() => Some(MoveCaption().into_any()),
-        PageView::Laboratory if shared.is_by_hand.get() => Some((Intro(), MoveNote()).into_any()),
-        PageView::Play if !has_case.get() => Some(Caption().into_any()),
-        PageView::Laboratory if !has_case.get() => Some(Intro().into_any()),
-        PageView::Learn if shared.faq_entry.read().is_some() => Some(Caption().into_any()),
-        _ => None,
+    let words = move || {
+        let view = view.get();
+        if shared.shows_message_log() {
+            return Some(Line().into_any());
+        }
+        match view {
+            PageView::Play if shared.is_by_hand.get() => Some(MoveCaption().into_any()),
+            PageView::Laboratory if shared.is_by_hand.get() => Some((Intro(), MoveNote()).into_any()),
+            PageView::Play if !has_case.get() => Some(Caption().into_any()),
+            PageView::Laboratory if !has_case.get() => Some(Intro().into_any()),
+            PageView::Learn if shared.faq_entry.read().is_some() => Some(Caption().into_any()),
+            _ => None,
+        }
     };
     view! {
         <div class="run" inert=move || figure.get() == Some(QuestionFigure::Logs)>
@@ -214,7 +223,8 @@ fn Run() -> impl IntoView {
 
 /// Shows the view of the session. On a projector, Play takes the place of the laboratory.
 fn follow_view(run: RunHandle, prefs: Preferences) {
-    let (of_session, shared) = (run.view(Refresh::Event, PageSession::view), use_shared());
+    let of_session = run.view(Refresh::Event, PageSession::view);
+    let shared = use_shared();
     effect(move || {
         let view = match of_session.get() {
             PageView::Laboratory if prefs.projector.get() && !shared.shows_message_log() => PageView::Play,
@@ -256,13 +266,15 @@ fn view_of_address() -> Option<PageView> {
 
 /// Whether the page's URL names a run. The page of a node then shows that run instead of its cluster.
 fn address_names_a_run() -> bool {
-    fragment::parse(&browser::fragment())
-        .is_some_and(|it| it.is_ok_and(|it| it.scenario.or(it.logs).or(it.messages).or(it.faq).is_some()))
+    let address = browser::fragment();
+    let Some(Ok(link)) = fragment::parse(&address) else { return false };
+    link.scenario.is_some() || link.logs.is_some() || link.messages.is_some() || link.faq.is_some()
 }
 
 /// Opens the files that the user chooses or drops while the panels are visible.
 fn open_files(is_visible: Memo<bool>) {
-    let (dispatcher, prefs) = (use_dispatcher(), use_preferences());
+    let dispatcher = use_dispatcher();
+    let prefs = use_preferences();
     browser::on_file(move |name, text| {
         if is_visible.get_untracked() {
             // These dialogs have the buttons for files, and would cover the result.

@@ -125,7 +125,9 @@ impl FrameScheduler {
     fn draw(self: &Rc<Self>, now_ms: f64) {
         self.is_requested.set(false);
         let (next, due) = self.run.update(|session| self.frame_loop.borrow_mut().frame(session, now_ms));
-        due.into_iter().for_each(|pace| self.run.refresh(pace));
+        for pace in due {
+            self.run.refresh(pace);
+        }
         if next == NextFrame::Frame {
             self.request();
         }
@@ -177,29 +179,7 @@ impl FrameLoop {
             session.player.backfill();
         }
         self.navigation.update_session(session, msgs);
-        if let Some(Download { name, kind, text }) = session.outbox.download.take() {
-            browser::download(&name, kind, &text);
-        }
-        match session.outbox.worker_task.take() {
-            Some(WorkerTask::Start(request)) => self.worker = WebWorker::start(&request, self.dispatcher),
-            Some(WorkerTask::Stop) => self.worker = None,
-            None => {}
-        }
-        if let Some(text) = session.outbox.typed_logs.take() {
-            if !text.is_empty() {
-                self.prefs.typed_logs.set(text);
-            }
-            self.prefs.typed_logs_open.set(true);
-        }
-        if std::mem::take(&mut session.outbox.opens_faq) {
-            self.prefs.faq_open.set(true);
-        }
-        if let Some(key) = session.outbox.message_log.take() {
-            browser::fetch_message_log(key, self.dispatcher);
-        }
-        for request in session.outbox.requests.drain(..) {
-            self.connection.ask(request);
-        }
+        self.handle_outbox(session);
         if self.watches != session.live.is_watched() {
             self.watches = !self.watches;
             self.connection.watch(self.watches);
@@ -228,15 +208,47 @@ impl FrameLoop {
         let plays = session.player.is_playing();
         // A pause has no length here, so that the run does not catch up with it.
         self.last_frame_ms = plays.then_some(now_ms);
-        let next = match plays || session.is_reading() {
-            _ if document().hidden() => NextFrame::Idle,
-            _ if session.player.stage.is_gliding() => NextFrame::Frame,
-            true => NextFrame::Frame,
-            false if session.player.has_expiring() || text_waits || announcements_wait => NextFrame::Soon,
-            false if session.player.needs_backfill() => NextFrame::Soon,
-            false => NextFrame::Idle,
+        let next = if document().hidden() {
+            NextFrame::Idle
+        } else if plays || session.is_reading() || session.player.stage.is_gliding() {
+            NextFrame::Frame
+        } else if session.player.has_expiring()
+            || text_waits
+            || announcements_wait
+            || session.player.needs_backfill()
+        {
+            NextFrame::Soon
+        } else {
+            NextFrame::Idle
         };
         (next, due)
+    }
+
+    /// Does what the session has asked of the browser.
+    fn handle_outbox(&mut self, session: &mut PageSession) {
+        if let Some(Download { name, kind, text }) = session.outbox.download.take() {
+            browser::download(&name, kind, &text);
+        }
+        match session.outbox.worker_task.take() {
+            Some(WorkerTask::Start(request)) => self.worker = WebWorker::start(&request, self.dispatcher),
+            Some(WorkerTask::Stop) => self.worker = None,
+            None => {}
+        }
+        if let Some(text) = session.outbox.typed_logs.take() {
+            if !text.is_empty() {
+                self.prefs.typed_logs.set(text);
+            }
+            self.prefs.typed_logs_open.set(true);
+        }
+        if std::mem::take(&mut session.outbox.opens_faq) {
+            self.prefs.faq_open.set(true);
+        }
+        if let Some(key) = session.outbox.message_log.take() {
+            browser::fetch_message_log(key, self.dispatcher);
+        }
+        for request in session.outbox.requests.drain(..) {
+            self.connection.ask(request);
+        }
     }
 
     /// Returns which views need an update now, and whether [`Refresh::Text`] views need one later.
@@ -262,7 +274,8 @@ impl FrameLoop {
         if session.player.is_playing() && (!has_text_waited || now_ms - self.text_ms < TEXT_MS) {
             return (due, true);
         }
-        (self.text_revision, self.text_ms) = (revision, now_ms);
+        self.text_revision = revision;
+        self.text_ms = now_ms;
         due.push(Refresh::Text);
         (due, false)
     }
@@ -281,15 +294,16 @@ impl FrameLoop {
             return false;
         }
         // Commits happen all the time in a healthy cluster, so the latest waits until there is no other news.
-        if now_ms - self.announced_ms < if has_news { ANNOUNCEMENTS_MS } else { COMMITS_MS } {
+        let interval_ms = if has_news { ANNOUNCEMENTS_MS } else { COMMITS_MS };
+        if now_ms - self.announced_ms < interval_ms {
             return true;
         }
         if !has_news {
             self.announcements.extend(session.player.announcer.take_committed());
         }
         self.announced_ms = now_ms;
-        let late = self.announcements.len().saturating_sub(ANNOUNCEMENTS_MAX);
-        let sentences = self.announcements.split_off(late);
+        let outdated = self.announcements.len().saturating_sub(ANNOUNCEMENTS_MAX);
+        let sentences = self.announcements.split_off(outdated);
         self.announcements.clear();
         self.news.set(session.names().in_text(&sentences.join(" ")));
         false

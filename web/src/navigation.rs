@@ -161,7 +161,9 @@ impl Navigation {
         let mut entry = self.entry.borrow_mut();
         let Some(entry) = entry.as_mut() else { return };
         entry.has_changes = false;
-        entry.is_pending &= !session.run().branches().can_undo();
+        if session.run().branches().can_undo() {
+            entry.is_pending = false;
+        }
         if entry.is_pending {
             return;
         }
@@ -182,8 +184,11 @@ impl Navigation {
 
     /// Saves the bookmark after [`SAVE_DELAY`], because a tab that crashes has no time to save.
     fn schedule_save(&self) {
-        self.entry.borrow_mut().iter_mut().for_each(|entry| entry.has_changes = true);
-        if !self.is_save_scheduled.replace(true) {
+        if let Some(entry) = self.entry.borrow_mut().as_mut() {
+            entry.has_changes = true;
+        }
+        let was_scheduled = self.is_save_scheduled.replace(true);
+        if !was_scheduled {
             let navigation = self.clone();
             let save = move || {
                 navigation.is_save_scheduled.set(false);
@@ -194,7 +199,8 @@ impl Navigation {
     }
 
     fn enter(&self, id: String, session: &PageSession, is_pending: bool) {
-        let (subject, run_id) = (Subject::of(session), session.run().id());
+        let subject = Subject::of(session);
+        let run_id = session.run().id();
         self.entry.replace(Some(Entry {
             id,
             subject,
@@ -212,7 +218,9 @@ impl Navigation {
             return bookmark.restore(session);
         }
         // If the node wants a token first, the page watches after the user has signed in.
-        if let Some(watch) = self.connection.connect_msg().filter(|_| !session.live.is_watched()) {
+        if let Some(watch) = self.connection.connect_msg()
+            && !session.live.is_watched()
+        {
             session.update(watch);
         }
         true

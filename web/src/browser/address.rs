@@ -49,9 +49,14 @@ pub fn link_language(tag: Option<&str>) {
 /// Calls `chosen` with the language of each link that the user follows. Back and Forward change no language.
 pub fn follow_linked_language(chosen: impl Fn(String) + 'static) {
     let follow = move |_| {
-        let named = fragment_and_language().1.filter(|_| entry_id().is_none());
+        // Back and Forward lead to entries that have an id already.
+        let is_new_entry = entry_id().is_none();
+        let (_, language) = fragment_and_language();
+        let named = if is_new_entry { language } else { None };
         link_language(named.clone().or_else(linked_language).as_deref());
-        named.into_iter().for_each(&chosen);
+        if let Some(language) = named {
+            chosen(language);
+        }
     };
     listen(&window(), "popstate", Box::new(follow));
 }
@@ -92,7 +97,8 @@ pub fn push_entry(link: &str) -> String {
     if is_in_frame() {
         return replace_entry(link);
     }
-    let (id, url) = (new_entry_id(), url(&with_layout(&fragment(), link)));
+    let id = new_entry_id();
+    let url = url(&with_layout(&fragment(), link));
     let _ = window()
         .history()
         .and_then(|history| history.push_state_with_url(&id.as_str().into(), "", Some(&url)));
@@ -101,7 +107,8 @@ pub fn push_entry(link: &str) -> String {
 
 /// Replaces the current history entry by one with this link, and returns its id.
 pub fn replace_entry(link: &str) -> String {
-    let (id, url) = (new_entry_id(), url(&with_layout(&fragment(), link)));
+    let id = new_entry_id();
+    let url = url(&with_layout(&fragment(), link));
     let _ = window()
         .history()
         .and_then(|history| history.replace_state_with_url(&id.as_str().into(), "", Some(&url)));

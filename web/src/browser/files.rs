@@ -61,7 +61,9 @@ fn check_size(bytes: u64) -> Result<(), String> {
     if bytes <= FILE_BYTES_MAX {
         return Ok(());
     }
-    let (size, limit) = (bytes.div_ceil(1 << 20), FILE_BYTES_MAX >> 20);
+    const MIB: u64 = 1 << 20;
+    let size = bytes.div_ceil(MIB);
+    let limit = FILE_BYTES_MAX / MIB;
     Err(format!(
         "it is too large: it has {size} MiB, and the page opens at most {limit} MiB; record a shorter time"
     ))
@@ -77,8 +79,11 @@ fn text_of(bytes: &[u8]) -> Result<String, String> {
         }
     }
     // A trace that was cut short may end in the middle of a character.
-    let cut = str::from_utf8(bytes).err().filter(|error| error.error_len().is_none());
-    from_utf8(&bytes[..cut.map_or(bytes.len(), |error| error.valid_up_to())]).map(str::to_owned)
+    let end = match str::from_utf8(bytes) {
+        Err(error) if error.error_len().is_none() => error.valid_up_to(),
+        _ => bytes.len(),
+    };
+    from_utf8(&bytes[..end]).map(str::to_owned)
 }
 
 /// Saves a text as a file. `kind` is its media type.

@@ -26,7 +26,11 @@ pub fn focus_once_drawn(selector: &'static str) {
 
 /// Like [`focus_once_drawn`], with the first of these selectors that matches an element then.
 pub fn focus_first_once_drawn(selectors: &'static [&'static str]) {
-    once_drawn(Box::new(move || selectors.iter().copied().find(|it| find(it).is_some()).map_or((), focus)));
+    once_drawn(Box::new(move || {
+        if let Some(selector) = selectors.iter().find(|selector| find(selector).is_some()) {
+            focus(selector);
+        }
+    }));
 }
 
 /// Moves the focus to the first element that matches the selector, if the `Msg`s sent so far remove the element that
@@ -49,7 +53,8 @@ pub fn focus_beside(menu: &Element, step: i32) {
     let menu = menu.clone();
     // Delayed, because a new menu cannot get the focus before it is part of the page.
     queue_microtask(move || {
-        let (items, focused) = (find_all(&menu, "button:not(:disabled)"), document().active_element());
+        let items = find_all(&menu, "button:not(:disabled)");
+        let focused = document().active_element();
         let here = items.iter().position(|item| focused.as_ref() == Some(item));
         let next = here.map_or(0, |here| (here as i32 + step).rem_euclid(items.len() as i32));
         if let Some(item) = items.get(next as usize) {
@@ -98,15 +103,13 @@ thread_local! {
 /// From now on, marks controls that get the focus by a click with `data-pointed`. On these, the space bar plays and
 /// pauses the run, as everywhere else. Also closes a popover that the focus leaves.
 pub fn follow_focus() {
-    let window = window();
-    let on = |name, handle: fn(Event)| listen(&window, name, Box::new(handle));
-    on("pointerdown", |event| {
+    on_window("pointerdown", |event| {
         MEANS.set(Some(InputDevice::Pointer));
         if let Some(control) = element_of(&event).and_then(|target| target.closest(CONTROLS).ok()?) {
             mark(&control, InputDevice::Pointer);
         }
     });
-    on("click", |_| {
+    on_window("click", |_| {
         // Delayed, because a click on a label focuses its field only after all listeners have run.
         let later = delay(0);
         spawn_local(async {
@@ -114,20 +117,24 @@ pub fn follow_focus() {
             MEANS.set(None);
         });
     });
-    on("keydown", |_| MEANS.set(Some(InputDevice::Keyboard)));
-    on("blur", |event| {
+    on_window("keydown", |_| MEANS.set(Some(InputDevice::Keyboard)));
+    on_window("blur", |event| {
         // The window itself has lost the focus.
         if event.target() == event.current_target() {
             MEANS.set(None);
         }
     });
-    on("focusin", |event| {
+    on_window("focusin", |event| {
         let Some(focused) = element_of(&event) else { return };
         if let Some(means) = MEANS.get() {
             mark(&focused, means);
         }
         close_popover_beside(&focused);
     });
+}
+
+fn on_window(event_name: &'static str, handle: fn(Event)) {
+    listen(&window(), event_name, Box::new(handle));
 }
 
 fn mark(control: &Element, means: InputDevice) {

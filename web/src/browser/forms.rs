@@ -16,13 +16,18 @@ pub fn submit_forms() {
     window_event_listener(ev::click, |click| {
         let Some(form) = submitted_by(&click) else { return };
         click.prevent_default();
-        if let Some(submit) = Event::new("submit").ok().filter(|_| form.report_validity()) {
+        if let Ok(submit) = Event::new("submit")
+            && form.report_validity()
+        {
             let _ = form.dispatch_event(&submit);
         }
     });
 }
 
 fn submitted_by(click: &MouseEvent) -> Option<HtmlFormElement> {
+    if click.default_prevented() {
+        return None;
+    }
     let button = click.target()?.dyn_ref::<Element>()?.closest("button[type=submit]").ok()??;
-    button.unchecked_into::<HtmlButtonElement>().form().filter(|_| !click.default_prevented())
+    button.unchecked_into::<HtmlButtonElement>().form()
 }

@@ -56,22 +56,24 @@ pub async fn save_picture(
     for _ in 0..FRAMES_TO_DRAW {
         Promise::new(&mut |fulfil, _| drop(window().request_animation_frame(&fulfil))).await?;
     }
-    let is_shown = |drawing: &HtmlElement| drawing.get_bounding_client_rect().height() > 0.0;
     let page = find("body").ok_or("no body")?;
     let drawing =
         find_all(&page, selector).into_iter().find(is_shown).ok_or("the drawing is not on the page")?;
     let overlay: Option<HtmlCanvasElement> =
         find(&format!("{selector} ~ canvas")).map(JsCast::unchecked_into);
     let size = drawing.get_bounding_client_rect();
-    let drawings: Vec<HtmlElement> =
-        [drawing].into_iter().chain(beside.into_iter().flat_map(|it| find_all(&page, it))).collect();
-    let (mut svg, whole) = as_svg(&drawings, size.height())?;
+    let mut drawings = vec![drawing];
+    if let Some(beside) = beside {
+        drawings.extend(find_all(&page, beside));
+    }
+    let (mut svg, total_width) = as_svg(&drawings, size.height())?;
     let content = match format {
-        PictureFormat::Png => as_png(&svg, whole, overlay, &size).await?,
+        PictureFormat::Png => as_png(&svg, total_width, overlay, &size).await?,
         PictureFormat::Svg => {
             // It is added as text, because the page's Content-Security-Policy would block the element.
             if let Some((overlay, end)) = overlay.zip(svg.rfind("</svg>")) {
-                let (url, width) = (overlay.to_data_url()?, size.width());
+                let url = overlay.to_data_url()?;
+                let width = size.width();
                 svg.insert_str(end, &format!(r#"<image width="{width}" height="100%" href="{url}"/>"#));
             }
             blob(SVG_TYPE, &svg)?
@@ -80,11 +82,17 @@ pub async fn save_picture(
     save(&format!("{name}.{}", format.ending()), &content)
 }
 
+fn is_shown(drawing: &HtmlElement) -> bool {
+    drawing.get_bounding_client_rect().height() > 0.0
+}
+
 /// Returns one SVG of this height with the drawings side by side, and its width.
 fn as_svg(drawings: &[HtmlElement], height: f64) -> Result<(String, f64), JsValue> {
-    let (mut content, mut left) = (String::new(), 0.0);
+    let mut content = String::new();
+    let mut left = 0.0;
     for drawing in drawings {
-        let (size, copy) = (drawing.get_bounding_client_rect(), styled_copy(drawing)?);
+        let size = drawing.get_bounding_client_rect();
+        let copy = styled_copy(drawing)?;
         let width = size.width() * height / size.height();
         for (name, value) in [("x", left), ("width", width), ("height", height)] {
             copy.set_attribute(name, &value.to_string())?;
@@ -115,7 +123,8 @@ fn styled_copy(drawing: &Element) -> Result<Element, JsValue> {
     let copy: Element = drawing.clone_node_with_deep(true)?.unchecked_into();
     for (part, copied) in find_all(drawing, "*").iter().zip(find_all(&copy, "*")) {
         // The page's Content-Security-Policy blocks a `style` attribute, but not this.
-        let (from, to) = (style_of(part)?, copied.style());
+        let from = style_of(part)?;
+        let to = copied.style();
         for name in STYLES.split(' ') {
             let value = from.get_property_value(name)?;
             // Some browsers compute no `transform` from the attribute, and their `none` would override it.
@@ -134,24 +143,33 @@ async fn as_png(
     overlay: Option<HtmlCanvasElement>,
     size: &DomRect,
 ) -> Result<Blob, JsValue> {
-    let [width, covered, height] = [width, size.width(), size.height()].map(|it| (it * PNG_SCALE).floor());
+    let [width, covered_width, height] =
+        [width, size.width(), size.height()].map(|length| (length * PNG_SCALE).floor());
     let canvas: HtmlCanvasElement = document().create_element("canvas")?.unchecked_into();
     canvas.set_width(width as u32);
     canvas.set_height(height as u32);
-    let pen: CanvasRenderingContext2d = canvas.get_context("2d")?.ok_or("no canvas")?.unchecked_into();
+    let context: CanvasRenderingContext2d = canvas.get_context("2d")?.ok_or("no canvas")?.unchecked_into();
     // The overlay is copied first, because a playing run moves on while the drawing is decoded.
     if let Some(overlay) = overlay {
         // Like the drawing, it keeps its proportions.
-        let (across, down) = (f64::from(overlay.width()), f64::from(overlay.height()));
-        let scale = (covered / across).min(height / down);
-        let (x, y) = ((covered - across * scale) / 2.0, (height - down * scale) / 2.0);
-        pen.draw_image_with_html_canvas_element_and_dw_and_dh(&overlay, x, y, across * scale, down * scale)?;
+        let own_width = f64::from(overlay.width());
+        let own_height = f64::from(overlay.height());
+        let scale = (covered_width / own_width).min(height / own_height);
+        let (x, y) = ((covered_width - own_width * scale) / 2.0, (height - own_height * scale) / 2.0);
+        context.draw_image_with_html_canvas_element_and_dw_and_dh(
+            &overlay,
+            x,
+            y,
+            own_width * scale,
+            own_height * scale,
+        )?;
     }
-    let (image, url) = (HtmlImageElement::new()?, Url::create_object_url_with_blob(&blob(SVG_TYPE, svg)?)?);
+    let image = HtmlImageElement::new()?;
+    let url = Url::create_object_url_with_blob(&blob(SVG_TYPE, svg)?)?;
     image.set_src(&url);
     image.decode().await?;
-    pen.set_global_composite_operation("destination-over")?;
-    pen.draw_image_with_html_image_element_and_dw_and_dh(&image, 0.0, 0.0, width, height)?;
+    context.set_global_composite_operation("destination-over")?;
+    context.draw_image_with_html_image_element_and_dw_and_dh(&image, 0.0, 0.0, width, height)?;
     Url::revoke_object_url(&url)?;
     Promise::new(&mut |fulfil, _| drop(canvas.to_blob(&fulfil))).await?.dyn_into()
 }

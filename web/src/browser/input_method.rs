@@ -11,13 +11,12 @@ const PROCESSED: u32 = 229;
 
 /// Keeps the keys of a composition, such as Enter and Escape, from all key handlers that are added after this call.
 pub fn leave_keys_to_input_method() {
-    let stop = |event: Event| {
-        if event
-            .dyn_ref()
-            .is_some_and(|key: &KeyboardEvent| key.is_composing() || key.key_code() == PROCESSED)
-        {
-            event.stop_immediate_propagation();
-        }
-    };
-    listen(&window(), "keydown", Box::new(stop));
+    listen(&window(), "keydown", Box::new(stop_if_composing));
+}
+
+fn stop_if_composing(event: Event) {
+    let Some(key) = event.dyn_ref::<KeyboardEvent>() else { return };
+    if key.is_composing() || key.key_code() == PROCESSED {
+        event.stop_immediate_propagation();
+    }
 }

@@ -43,7 +43,9 @@ pub fn store_in_tab(name: &str, value: &str) -> bool {
             }
             return false;
         };
-        evicted.extend(take(&oldest).map(|text| (oldest, text)));
+        if let Some(text) = take(&oldest) {
+            evicted.push((oldest, text));
+        }
     }
     true
 }

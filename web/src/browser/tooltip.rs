@@ -27,9 +27,8 @@ const GAP: f64 = 4.0;
 
 /// Opens and closes the tooltip for as long as the page is open.
 pub fn explain_terms() {
-    let on = |name, handle: fn(&Event)| listen(&window(), name, Box::new(move |event| handle(&event)));
     // Not `pointerover`: a text that appears under a resting pointer must not open the tooltip.
-    on("pointermove", |event| {
+    on_window("pointermove", |event| {
         let is_mouse = event.dyn_ref().is_some_and(|event: &PointerEvent| event.pointer_type() != "touch");
         match around(event, TERM) {
             Some(term) if is_mouse => open(&term),
@@ -40,20 +39,23 @@ pub fn explain_terms() {
         }
     });
     for name in ["pointerup", "focusin"] {
-        on(name, |event| around(event, TERM).map_or_else(close, |term| open(&term)));
+        on_window(name, |event| match around(event, TERM) {
+            Some(term) => open(&term),
+            None => close(),
+        });
     }
-    on("click", |event| {
+    on_window("click", |event| {
         // A label would pass the click on to its control.
         if around(event, "label [data-glossary]").is_some() {
             event.prevent_default();
         }
     });
-    on("focusout", |event| {
+    on_window("focusout", |event| {
         if around(event, OPEN_TERM).is_some() {
             close();
         }
     });
-    on("keydown", |event| {
+    on_window("keydown", |event| {
         let is_escape = event.dyn_ref().is_some_and(|event: &KeyboardEvent| event.key() == "Escape");
         if is_escape && find(TOOLTIP).is_some() {
             // The dialog or the menu behind the tooltip stays open.
@@ -62,6 +64,10 @@ pub fn explain_terms() {
             close();
         }
     });
+}
+
+fn on_window(event_name: &'static str, handle: fn(&Event)) {
+    listen(&window(), event_name, Box::new(move |event| handle(&event)));
 }
 
 /// Whether the user reads about a term inside this element, or has moved the keyboard's focus to one.
@@ -83,7 +89,8 @@ fn open(term: &Element) {
         return;
     }
     close();
-    let (Some(meaning), Ok(tooltip)) = (meaning_of(term), document().create_element("div")) else { return };
+    let Some(meaning) = meaning_of(term) else { return };
+    let Ok(tooltip) = document().create_element("div") else { return };
     let tooltip: HtmlElement = tooltip.unchecked_into();
     // As a popover, it lies above everything, and no panel cuts it off.
     for (name, value) in [("class", "tooltip"), ("role", "tooltip"), ("popover", "manual")] {
@@ -119,7 +126,8 @@ fn follow(term: Element, tooltip: HtmlElement, meaning: String) {
     }
     let word = area_on_screen(&term);
     if word.width() == 0.0 || meaning_of(&term).as_ref() != Some(&meaning) {
-        return close();
+        close();
+        return;
     }
     let size = tooltip.get_bounding_client_rect();
     let page_width = document().document_element().map_or(0, |page| page.client_width());

@@ -12,10 +12,12 @@ pub fn is_in_frame() -> bool {
 /// Returns the area of an element in the window. Under CSS `zoom`, as on a projector, WebKit before October 2025 and
 /// Chromium before 128 report it without the magnification.
 pub(super) fn area_on_screen(element: &Element) -> DomRect {
-    let (area, zoom) = (element.get_bounding_client_rect(), zoom_of(element));
+    let area = element.get_bounding_client_rect();
+    let zoom = zoom_of(element);
     // This width is never magnified.
     let own = element.dyn_ref().map(|element: &HtmlElement| f64::from(element.offset_width()));
-    if own.is_some_and(|own| (area.width() - own).abs() < (area.width() - own * zoom).abs()) {
+    let lacks_zoom = own.is_some_and(|own| (area.width() - own).abs() < (area.width() - own * zoom).abs());
+    if lacks_zoom {
         area.set_x(area.x() * zoom);
         area.set_y(area.y() * zoom);
         area.set_width(area.width() * zoom);
@@ -29,30 +31,61 @@ pub fn reveal(element: &Element) {
     if !is_in_frame() {
         let nearest = ScrollIntoViewOptions::new();
         nearest.set_block(ScrollLogicalPosition::Nearest);
-        return element.scroll_into_view_with_scroll_into_view_options(&nearest);
+        element.scroll_into_view_with_scroll_into_view_options(&nearest);
+        return;
     }
-    let margin = |side: &str| number(element, &format!("scroll-margin-{side}")).unwrap_or(0.0);
     for scroller in ancestors(element).skip(1) {
-        let (area, zoom) = (area_on_screen(element), zoom_of(&scroller));
+        let area = area_on_screen(element);
+        let zoom = zoom_of(&scroller);
         let is_root = Some(&scroller) == document().document_element().as_ref();
         let corner = if is_root { DomRect::new().unwrap_or(area.clone()) } else { area_on_screen(&scroller) };
-        let distance = |start: f64, end: f64, room: i32, [before, after]: [&str; 2]| {
-            let padding = |side: &str| {
-                let padding = computed(&scroller, &format!("scroll-padding-{side}")).unwrap_or_default();
-                let unit = if padding.ends_with('%') { f64::from(room) / 100.0 } else { 1.0 };
-                unit * padding.trim_end_matches(['%', 'p', 'x']).parse().unwrap_or(0.0)
-            };
-            let start = start / zoom - margin(before) - padding(before);
-            let beyond = end / zoom + margin(after) + padding(after) - f64::from(room);
-            // The start of an element matters more than its end.
-            beyond.max(0.0).min(start)
-        };
         let (x, y) = (area.x() - corner.x(), area.y() - corner.y());
+        let horizontal = Extent {
+            start: x / zoom,
+            end: (x + area.width()) / zoom,
+            room: f64::from(scroller.client_width()),
+            sides: ["left", "right"],
+        };
+        let vertical = Extent {
+            start: y / zoom,
+            end: (y + area.height()) / zoom,
+            room: f64::from(scroller.client_height()),
+            sides: ["top", "bottom"],
+        };
         scroller.scroll_by_with_x_and_y(
-            distance(x, x + area.width(), scroller.client_width(), ["left", "right"]),
-            distance(y, y + area.height(), scroller.client_height(), ["top", "bottom"]),
+            scroll_distance(element, &scroller, horizontal),
+            scroll_distance(element, &scroller, vertical),
         );
     }
+}
+
+/// Where an element lies along one axis of a scrolling ancestor, which shows the pixels from 0 to `room`.
+struct Extent {
+    start: f64,
+    end: f64,
+    room: f64,
+    /// What CSS calls the two ends of the axis.
+    sides: [&'static str; 2],
+}
+
+/// Returns how far `scroller` must scroll along one axis to show the element. A negative distance scrolls back.
+fn scroll_distance(element: &Element, scroller: &Element, extent: Extent) -> f64 {
+    let Extent { start, end, room, sides: [before, after] } = extent;
+    let start = start - scroll_margin(element, before) - scroll_padding(scroller, before, room);
+    let beyond = end + scroll_margin(element, after) + scroll_padding(scroller, after, room) - room;
+    // The start of an element matters more than its end.
+    beyond.max(0.0).min(start)
+}
+
+fn scroll_margin(element: &Element, side: &str) -> f64 {
+    number(element, &format!("scroll-margin-{side}")).unwrap_or(0.0)
+}
+
+/// Returns the padding in pixels. A percentage refers to `room`.
+fn scroll_padding(scroller: &Element, side: &str, room: f64) -> f64 {
+    let padding = computed(scroller, &format!("scroll-padding-{side}")).unwrap_or_default();
+    let unit = if padding.ends_with('%') { room / 100.0 } else { 1.0 };
+    unit * padding.trim_end_matches(['%', 'p', 'x']).parse().unwrap_or(0.0)
 }
 
 /// Returns the element and all that contain it, from the inside out.

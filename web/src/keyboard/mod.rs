@@ -13,7 +13,7 @@ use wasm_bindgen::JsCast;
 use web_sys::KeyboardEvent;
 
 use crate::browser;
-use crate::state::{SharedViews, tab, use_dispatcher, use_preferences, use_shared};
+use crate::state::{Dispatcher, Preferences, SharedViews, tab, use_dispatcher, use_preferences, use_shared};
 use crate::ui::{focus_by_digit, target_of};
 
 /// Selects controls that the space bar would activate, and that got the focus from a click.
@@ -22,7 +22,8 @@ const CLICK_FOCUSED: &str =
 
 /// Handles key presses for as long as the page is open.
 pub fn listen() {
-    let SharedViews { stage, is_asked, parts, began_by_hand, is_by_hand, .. } = use_shared();
+    let shared = use_shared();
+    let SharedViews { stage, parts, began_by_hand, is_by_hand, .. } = shared;
     let dispatcher = use_dispatcher();
     let prefs = use_preferences();
     end_black_screen_by_pointer(prefs.blank);
@@ -32,10 +33,13 @@ pub fn listen() {
         if prefs.blank.get_untracked() {
             // Any key ends the black screen, and has no other effect.
             event.prevent_default();
-            return prefs.blank.set(false);
+            prefs.blank.set(false);
+            return;
         }
         let in_dialog = document().query_selector("dialog[open]").is_ok_and(|open| open.is_some());
-        if let Some(msg) = undo_or_redo(&event).filter(|_| !in_dialog) {
+        if let Some(msg) = undo_or_redo(&event)
+            && !in_dialog
+        {
             event.prevent_default();
             dispatcher.send(msg);
             return;
@@ -44,8 +48,9 @@ pub fn listen() {
         let closes_help = key == "?" && prefs.help_open.get_untracked();
         let is_off = is_sign(&key) && !prefs.letters.get_untracked();
         // After a move, the focus is in the logs or in the form, and the remote must work all the same.
-        let turns_move = began_by_hand.get_untracked() && key.starts_with("Page") && !event.ctrl_key();
-        let is_needed_by_target = !turns_move && is_needed_by_target(&event);
+        let steps_through_moves =
+            began_by_hand.get_untracked() && key.starts_with("Page") && !event.ctrl_key();
+        let is_needed_by_target = !steps_through_moves && is_needed_by_target(&event);
         if !is_needed_by_target && is_in_menu(&event) && (is_navigation_key(&key) || is_sign(&key)) {
             // In the closed menu of scenarios, each of these keys would load another scenario, and the run would be
             // lost.
@@ -59,17 +64,20 @@ pub fn listen() {
         if key == "ArrowDown" && focused.is_some() {
             // Moves the focus into the node's menu, if it is open.
             event.prevent_default();
-            return browser::focus(".node-menu button:not(:disabled)");
+            browser::focus(".node-menu button:not(:disabled)");
+            return;
         }
         let shows_moves = is_by_hand.get_untracked() && prefs.view.get_untracked() == PageView::Play;
+        let uses_remote = steps_through_moves || prefs.projector.get_untracked();
         let of_remote = match key.as_str() {
             // A single step would end the waiting, and only the laboratory is for that.
             "ArrowRight" if shows_moves => action_of_remote("PageDown"),
             "ArrowLeft" if shows_moves => action_of_remote("PageUp"),
-            _ => action_of_remote(&key).filter(|_| turns_move || prefs.projector.get_untracked()),
+            key if uses_remote => action_of_remote(key),
+            _ => None,
         };
-        let Some(msg) = of_remote.or_else(|| action_of_key(&key, nodes, focused)) else { return };
-        let is_hidden = msg.needed_part().is_some_and(|part| !parts.get_untracked().has(part));
+        let Some(action) = of_remote.or_else(|| action_of_key(&key, nodes, focused)) else { return };
+        let is_hidden = action.needed_part().is_some_and(|part| !parts.get_untracked().has(part));
         if is_hidden && prefs.view.get_untracked() == PageView::Learn {
             return;
         }
@@ -79,48 +87,53 @@ pub fn listen() {
             // The browser closes a popover on Escape only if the event is not prevented.
             event.prevent_default();
         }
-        match msg {
-            KeyAction::Send(msg) => {
-                // The focus follows the selection, so that the next letter and the next Tab start from there.
-                match msg {
-                    Msg::Selection(SelectionMsg::Select(Selection::Node(node))) => focus_by_digit(node),
-                    // The menu closes, and its items with it.
-                    Msg::MenuKey { .. } => browser::catch_focus(".stage-svg"),
-                    Msg::Selection(SelectionMsg::StepMessage(_)) => {
-                        browser::focus_once_drawn(".message-card:not(:focus-within)")
-                    }
-                    _ => {}
-                }
-                dispatcher.send(msg);
-            }
-            // The session says why it is too early.
-            KeyAction::Toggle(_) | KeyAction::Odds if is_asked.get_untracked() => {
-                dispatcher.send(OddsMsg::Start);
-            }
-            KeyAction::Toggle(overlay) => prefs.overlays.update(|shown| *shown = shown.toggled(overlay)),
-            KeyAction::Breakpoints => {
-                prefs.suspend_projector();
-                if !parts.get_untracked().has(Part::Laboratory) {
-                    dispatcher.send(Msg::SwitchView(PageView::Laboratory));
-                }
-                prefs.tab.set(tab::EVENTS.to_owned());
-                browser::focus_once_drawn(".breaks summary");
-            }
-            KeyAction::Projector => prefs.projector.update(|on| *on = !*on),
-            KeyAction::Blank => {
-                prefs.blank.set(true);
-                dispatcher.send(PlaybackMsg::Pause);
-            }
-            KeyAction::Rules => prefs.rules_open.set(true),
-            KeyAction::Odds => prefs.odds_open.set(true),
-            KeyAction::ToggleHelp => prefs.help_open.set(!prefs.help_open.get_untracked()),
-            KeyAction::Faster(steps) => {
-                let speed = speed_at(step_of(prefs.speed.get_untracked()).saturating_add_signed(steps));
-                prefs.speed.set(speed);
-                dispatcher.send(PlaybackMsg::SetSpeed(speed));
-            }
-        }
+        perform(action, shared, prefs, dispatcher);
     });
+}
+
+fn perform(action: KeyAction, shared: SharedViews, prefs: Preferences, dispatcher: Dispatcher) {
+    let SharedViews { is_asked, parts, .. } = shared;
+    match action {
+        KeyAction::Send(msg) => {
+            // The focus follows the selection, so that the next letter and the next Tab start from there.
+            match msg {
+                Msg::Selection(SelectionMsg::Select(Selection::Node(node))) => focus_by_digit(node),
+                // The menu closes, and its items with it.
+                Msg::MenuKey { .. } => browser::catch_focus(".stage-svg"),
+                Msg::Selection(SelectionMsg::StepMessage(_)) => {
+                    browser::focus_once_drawn(".message-card:not(:focus-within)")
+                }
+                _ => {}
+            }
+            dispatcher.send(msg);
+        }
+        // The session says why it is too early.
+        KeyAction::Toggle(_) | KeyAction::Odds if is_asked.get_untracked() => {
+            dispatcher.send(OddsMsg::Start);
+        }
+        KeyAction::Toggle(overlay) => prefs.overlays.update(|shown| *shown = shown.toggled(overlay)),
+        KeyAction::Breakpoints => {
+            prefs.suspend_projector();
+            if !parts.get_untracked().has(Part::Laboratory) {
+                dispatcher.send(Msg::SwitchView(PageView::Laboratory));
+            }
+            prefs.tab.set(tab::EVENTS.to_owned());
+            browser::focus_once_drawn(".breaks summary");
+        }
+        KeyAction::Projector => prefs.projector.update(|on| *on = !*on),
+        KeyAction::Blank => {
+            prefs.blank.set(true);
+            dispatcher.send(PlaybackMsg::Pause);
+        }
+        KeyAction::Rules => prefs.rules_open.set(true),
+        KeyAction::Odds => prefs.odds_open.set(true),
+        KeyAction::ToggleHelp => prefs.help_open.set(!prefs.help_open.get_untracked()),
+        KeyAction::Faster(steps) => {
+            let speed = speed_at(step_of(prefs.speed.get_untracked()).saturating_add_signed(steps));
+            prefs.speed.set(speed);
+            dispatcher.send(PlaybackMsg::SetSpeed(speed));
+        }
+    }
 }
 
 /// Ends the black screen on a click or a tap, which has no other effect.
@@ -186,25 +199,25 @@ fn is_needed_by_target(event: &KeyboardEvent) -> bool {
         return true;
     }
     let Some(target) = target_of(event) else { return false };
-    let is = |selector: &str| target.closest(selector).ok().flatten().is_some();
+    let is_in = |selector: &str| target.closest(selector).ok().flatten().is_some();
     let key = event.key();
-    let turns = is_navigation_key(&key);
+    let navigates = is_navigation_key(&key);
     // Outside dialogs, the space bar does not activate a control that got the focus from a click; see
     // `browser::follow_focus`.
-    if key == " " && target.matches(CLICK_FOCUSED).unwrap_or(false) && !is("dialog") {
+    if key == " " && target.matches(CLICK_FOCUSED).unwrap_or(false) && !is_in("dialog") {
         return false;
     }
-    if is("input[type=range]") {
-        return turns;
+    if is_in("input[type=range]") {
+        return navigates;
     }
     if is_in_menu(event) {
         return matches!(key.as_str(), " " | "Enter");
     }
-    if is("input, textarea, select, [contenteditable]") {
+    if is_in("input, textarea, select, [contenteditable]") {
         return key != "Escape";
     }
-    // Space and Enter activate buttons. The other keys move through tabs, tables, and everything that scrolls.
-    (is("button, a, summary, [role=button][data-focus=keyboard], [role=tab]")
-        && matches!(key.as_str(), " " | "Enter"))
-        || (turns && is("[role=tablist], [role=grid], [data-scrolls]"))
+    let presses_button = matches!(key.as_str(), " " | "Enter")
+        && is_in("button, a, summary, [role=button][data-focus=keyboard], [role=tab]");
+    let moves_within = navigates && is_in("[role=tablist], [role=grid], [data-scrolls]");
+    presses_button || moves_within
 }

@@ -31,9 +31,12 @@ impl OpenDrawer {
 
     /// Closes the drawer, unless this click is on something that one uses several times.
     pub fn close_after_click(self, click: &Event) {
-        let stays =
-            |it: web_sys::Element| it.closest(".drawer-open, .requests, .playback, .timeline").ok()?;
-        if self.0.get_untracked().is_some() && target_of(click).and_then(stays).is_none() {
+        if self.0.get_untracked().is_none() {
+            return;
+        }
+        let keeps_open = ".drawer-open, .requests, .playback, .timeline";
+        let control = target_of(click).and_then(|target| target.closest(keeps_open).ok().flatten());
+        if control.is_none() {
             self.0.set(None);
         }
     }
@@ -52,7 +55,8 @@ impl OpenDrawer {
 pub fn DrawerButtons(open: OpenDrawer) -> impl IntoView {
     let shared = use_shared();
     let is_open = move |drawer| move || (open.0.get() == Some(drawer)).to_string();
-    let toggle = move |drawer| open.0.update(|open| *open = Some(drawer).filter(|_| *open != Some(drawer)));
+    let toggle =
+        move |drawer| open.0.update(|open| *open = if *open == Some(drawer) { None } else { Some(drawer) });
     let toggle_form = move |_| {
         toggle(Drawer::Form);
         // A field would bring up the phone's keyboard, which most requests do not need.
@@ -61,7 +65,7 @@ pub fn DrawerButtons(open: OpenDrawer) -> impl IntoView {
         }
     };
     let introduces_form = move || {
-        [Part::Requests, Part::Reads, Part::RequestOptions].into_iter().any(|it| shared.highlights(it))
+        [Part::Requests, Part::Reads, Part::RequestOptions].into_iter().any(|part| shared.highlights(part))
     };
     view! {
         <button

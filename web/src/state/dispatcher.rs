@@ -33,8 +33,8 @@ impl Dispatcher {
         let msg = msg.into();
         self.queue.update_value(|queue| {
             // A pointer can move several times in a frame. Only the last position counts.
-            if let (Msg::Playback(PlaybackMsg::Seek { .. }), Some(Msg::Playback(PlaybackMsg::Seek { .. }))) =
-                (&msg, queue.last())
+            if matches!(msg, Msg::Playback(PlaybackMsg::Seek { .. }))
+                && matches!(queue.last(), Some(Msg::Playback(PlaybackMsg::Seek { .. })))
             {
                 queue.pop();
             }

@@ -26,13 +26,14 @@ pub struct LanguageChoice {
 impl LanguageChoice {
     /// Begins with the language of the loading screen, and follows later links.
     pub fn new(run: RunHandle, dispatcher: Dispatcher) -> LanguageChoice {
-        let (shown, linked) = (browser::language(), browser::linked_language());
+        let shown = browser::language();
+        let linked = browser::linked_language();
         let is_missing = linked.as_ref().is_some_and(|tag| browser::own_tag(tag).as_ref() != Some(&shown));
         if is_missing {
             dispatcher.send(Msg::LanguageMissing);
         }
-        let chosen = linked.filter(|_| !is_missing).or_else(|| Storage::Local.get(STORED));
-        let is_made = RwSignal::new(chosen.is_some() || shown != ENGLISH);
+        let is_chosen = (linked.is_some() && !is_missing) || Storage::Local.get(STORED).is_some();
+        let is_made = RwSignal::new(is_chosen || shown != ENGLISH);
         let choice = LanguageChoice {
             shown: RwSignal::new(shown),
             awaited: RwSignal::new(None),
@@ -67,7 +68,8 @@ impl LanguageChoice {
             }
             self.awaited.set(None);
             if needs_catalogue && catalogue.is_none() {
-                return self.dispatcher.send(Msg::LanguageMissing);
+                self.dispatcher.send(Msg::LanguageMissing);
+                return;
             }
             if is_new {
                 // At once: the dispatcher would deliver it in the new language.

@@ -90,8 +90,14 @@ pub struct RequestFields {
 impl Default for RequestFields {
     fn default() -> RequestFields {
         let [key, value, expected] = ["city", "Oslo", ""].map(|first| RwSignal::new(first.to_owned()));
-        let (operation, to, once) = Default::default();
-        RequestFields { operation, key, value, expected, to, once }
+        RequestFields {
+            operation: RwSignal::default(),
+            key,
+            value,
+            expected,
+            to: RwSignal::default(),
+            once: RwSignal::default(),
+        }
     }
 }
 

@@ -11,7 +11,8 @@ const NAME: &str = "lessons";
 
 /// Reads the stored progress, and from now on merges each change of this tab or another one.
 pub fn keep_progress(run: RunHandle, prefs: Preferences) {
-    let (is_stored, is_persistent) = (RwSignal::new(true), RwSignal::new(false));
+    let is_stored = RwSignal::new(true);
+    let is_persistent = RwSignal::new(false);
     let has_asked = StoredValue::new(false);
     spawn_local(async move {
         if browser::is_storage_persistent().await {

@@ -96,7 +96,9 @@ impl RunHandle {
 
     /// Updates all views, because the language has changed.
     pub(super) fn reword(self) {
-        [self.language, self.frame, self.event, self.text].iter().for_each(Trigger::notify);
+        for trigger in [self.language, self.frame, self.event, self.text] {
+            trigger.notify();
+        }
     }
 
     fn trigger(self, pace: Refresh) -> Trigger {

@@ -111,36 +111,47 @@ pub struct ScenarioView {
 impl SharedViews {
     /// Creates the views from the run.
     pub fn new(run: RunHandle, prefs: Preferences) -> SharedViews {
-        let causes = run.view(Refresh::Event, |session| match session.selection.current() {
-            _ if session.message_log().is_some() => proof_causes(session),
-            Selection::Event(event) => causes_view(session.past(), event),
-            _ => CausesView::default(),
+        let causes = run.view(Refresh::Event, |session| {
+            if session.message_log().is_some() {
+                return proof_causes(session);
+            }
+            match session.selection.current() {
+                Selection::Event(event) => causes_view(session.past(), event),
+                _ => CausesView::default(),
+            }
         });
         let of_lesson = run.steady_view(|session| session.course.parts());
         let names = run.steady_view(PageSession::names);
         let is_by_hand = run.steady_view(|session| session.run().is_by_hand());
         let faq_entry = run.steady_view(PageSession::faq_entry);
-        let parts = Memo::new(move |_| match (of_lesson.get(), prefs.view.get()) {
-            _ if names.read().are_of_log() => Parts::ALL.without(Parts::of(NOT_OF_LOG)),
-            (Some(parts), _) if is_by_hand.get() && !parts.has(Part::Laboratory) => {
-                parts.without(Parts::of(NOT_BY_HAND))
+        let parts = Memo::new(move |_| {
+            let of_lesson = of_lesson.get();
+            let view = prefs.view.get();
+            if names.read().are_of_log() {
+                return Parts::ALL.without(Parts::of(NOT_OF_LOG));
             }
-            (Some(parts), _) => parts,
-            (None, PageView::Play) if is_by_hand.get() => {
-                Parts::of(PLAY).with(Part::WhatIf).with(Part::RequestOptions).without(Parts::of(NOT_BY_HAND))
+            match (of_lesson, view) {
+                (Some(parts), _) if is_by_hand.get() && !parts.has(Part::Laboratory) => {
+                    parts.without(Parts::of(NOT_BY_HAND))
+                }
+                (Some(parts), _) => parts,
+                (None, PageView::Play) if is_by_hand.get() => Parts::of(PLAY)
+                    .with(Part::WhatIf)
+                    .with(Part::RequestOptions)
+                    .without(Parts::of(NOT_BY_HAND)),
+                (None, PageView::Play) if prefs.projector.get() => Parts::of(PLAY).with(Part::WhatIf),
+                (None, PageView::Learn) if faq_entry.read().is_some() => {
+                    Parts::of(PLAY).with(Part::Indexes).with(Part::PreCandidates)
+                }
+                (None, PageView::Play | PageView::Learn) => Parts::of(PLAY),
+                (None, PageView::Laboratory) => Parts::ALL,
             }
-            (None, PageView::Play) if prefs.projector.get() => Parts::of(PLAY).with(Part::WhatIf),
-            (None, PageView::Learn) if faq_entry.read().is_some() => {
-                Parts::of(PLAY).with(Part::Indexes).with(Part::PreCandidates)
-            }
-            (None, PageView::Play | PageView::Learn) => Parts::of(PLAY),
-            (None, PageView::Laboratory) => Parts::ALL,
         });
         let is_asked = run.steady_view(PageSession::has_open_question);
         let overlays = Memo::new(move |_| shown_overlays(prefs.overlays.get(), parts.get(), is_asked.get()));
         let what_if = run.view(Refresh::Event, move |session| what_if_view(session.world(), overlays.get()));
         // The description of a run depends on its steps.
-        let steps = |session: &PageSession| {
+        let steps_key = |session: &PageSession| {
             let branches = session.run().branches();
             (session.run().id(), branches.current().id, branches.timeline().journal().len())
         };
@@ -152,7 +163,7 @@ impl SharedViews {
         SharedViews {
             scene: deduplicated(move || scene.get()),
             draws: RwSignal::new(false),
-            scenario: run.view_of(steps, scenario_view),
+            scenario: run.view_of(steps_key, scenario_view),
             stage: run.view(Refresh::Event, PageSession::stage),
             stage_words: StoredValue::default(),
             names,
@@ -166,7 +177,7 @@ impl SharedViews {
             timeline: run.view(Refresh::Frame, timeline),
             has_form: run.steady_view(|session| session.course.offers_form()),
             are_logs_the_subject: run.steady_view(are_logs_the_subject),
-            are_disks_the_subject: run.view_of(steps, are_disks_the_subject),
+            are_disks_the_subject: run.view_of(steps_key, are_disks_the_subject),
             has_more_data: run
                 .view(Refresh::Event, move |session| parts.get().has(Part::Data) && hides_data(session)),
             parts,

@@ -24,7 +24,8 @@ pub fn CopyField(
         // So that screen readers announce the same result again.
         status.set(String::new());
         // The task does not know whether the field is in an English part.
-        let (done, refused) = (t!("Copied."), t!("Press Ctrl+C (⌘C) to copy it."));
+        let done = t!("Copied.");
+        let refused = t!("Press Ctrl+C (⌘C) to copy it.");
         spawn_local(async move {
             let result = if browser::copy(&field).await { done } else { refused };
             status.try_set(result.to_owned());

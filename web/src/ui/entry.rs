@@ -18,12 +18,15 @@ pub fn Entry(
     // A jump in time changes every entry. An effect for each attribute would take most of the time of the jump.
     Effect::new(move |before: Option<Vec<Attribute>>| {
         let Some(element) = element.get() else { return Vec::new() };
-        let (before, mut attributes) = (before.unwrap_or_default(), view.read().attributes());
+        let before = before.unwrap_or_default();
+        let mut attributes = view.read().attributes();
         attributes.extend(tags(&view.read()));
         for (position, (name, value)) in attributes.iter().enumerate() {
+            if before.get(position) == attributes.get(position) {
+                continue;
+            }
             // These fail only for an invalid name.
             let _ = match value {
-                _ if before.get(position) == attributes.get(position) => Ok(()),
                 Some(value) => element.set_attribute(name, value),
                 None => element.remove_attribute(name),
             };
@@ -66,14 +69,15 @@ pub fn Terms(
     #[prop(into)]
     terms: String,
 ) -> impl IntoView {
-    let entry = |term: &str| {
-        let view = match term.parse() {
-            Ok(term) => EntryView::new(term, Mark::Plain),
-            Err(_) => EntryView { label: term.into(), ..EntryView::default() },
-        };
-        view! { <Entry view/> }
+    view! { <span class="entries">{terms.split(' ').map(entry_of_term).collect_view()}</span> }.into_any()
+}
+
+fn entry_of_term(term: &str) -> impl IntoView + use<> {
+    let view = match term.parse() {
+        Ok(term) => EntryView::new(term, Mark::Plain),
+        Err(_) => EntryView { label: term.into(), ..EntryView::default() },
     };
-    view! { <span class="entries">{terms.split(' ').map(entry).collect_view()}</span> }.into_any()
+    view! { <Entry view/> }
 }
 
 /// The items of a legend for the entries of a server's log.

@@ -18,27 +18,27 @@ pub struct Press {
 
 /// Turns an SVG element into a button, as in `<g use:pressable=press>`.
 pub fn pressable(element: Element, press: impl Fn(Press) + Copy + 'static) {
-    let on = |name: &'static str, handle: Box<dyn Fn(Event)>| {
-        let handle = Closure::wrap(handle).into_js_value();
-        // This fails only if the listener is not a function.
-        let _ = element.add_event_listener_with_callback(name, handle.unchecked_ref());
+    let on_click = move |event: Event| {
+        let with_shift = event.dyn_ref().is_some_and(MouseEvent::shift_key);
+        press(Press { by_keyboard: false, with_shift });
     };
-    let with_shift = |click: &Event| click.dyn_ref().is_some_and(MouseEvent::shift_key);
-    on("click", Box::new(move |event| press(Press { by_keyboard: false, with_shift: with_shift(&event) })));
-    on(
-        "keydown",
-        Box::new(move |event| {
-            if presses(event.unchecked_ref()) {
-                event.prevent_default();
-                event.stop_propagation();
-                press(Press {
-                    by_keyboard: true,
-                    with_shift: event.unchecked_ref::<KeyboardEvent>().shift_key(),
-                });
-            }
-        }),
-    );
-    on("focus", Box::new(|event| note_focus(&event)));
+    let on_key = move |event: Event| {
+        let key: &KeyboardEvent = event.unchecked_ref();
+        if presses(key) {
+            event.prevent_default();
+            event.stop_propagation();
+            press(Press { by_keyboard: true, with_shift: key.shift_key() });
+        }
+    };
+    add_listener(&element, "click", Box::new(on_click));
+    add_listener(&element, "keydown", Box::new(on_key));
+    add_listener(&element, "focus", Box::new(|event| note_focus(&event)));
+}
+
+fn add_listener(element: &Element, name: &str, handle: Box<dyn Fn(Event)>) {
+    let handle = Closure::wrap(handle).into_js_value();
+    // This fails only if the listener is not a function.
+    let _ = element.add_event_listener_with_callback(name, handle.unchecked_ref());
 }
 
 /// Records on an element that gets the focus whether the keyboard moved the focus there. It must do so now: after any

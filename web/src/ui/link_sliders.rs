@@ -26,19 +26,25 @@ pub fn LinkSliders(
     values: Signal<[f64; 4]>,
 ) -> impl IntoView {
     let dispatcher = use_dispatcher();
-    let slider = |(position, (name, scale)): (usize, (Phrase, SliderScale))| {
+    let sliders = SLIDERS.into_iter().enumerate().map(|(position, (name, scale))| {
         let change = move |value: f64| {
-            let [least, most, ..] = values.get_untracked();
-            let update = NetworkUpdate { link, ..NetworkUpdate::default() };
-            dispatcher.send(ClusterMsg::Network(match position {
-                // If the minimum passes the maximum, or the other way round, both get the new value.
-                0 => NetworkUpdate { latency_ms: Some((value, most.max(value))), ..update },
-                1 => NetworkUpdate { latency_ms: Some((least.min(value), value)), ..update },
-                2 => NetworkUpdate { loss: Some(value), ..update },
-                _ => NetworkUpdate { duplicate: Some(value), ..update },
-            }));
+            let update = slider_update(position, value, values.get_untracked());
+            dispatcher.send(ClusterMsg::Network(NetworkUpdate { link, ..update }));
         };
         view! { <Slider name=name.get() scale value=Signal::derive(move || values.read()[position]) on_change=change/> }
-    };
-    SLIDERS.into_iter().enumerate().map(slider).collect_view()
+    });
+    sliders.collect_view()
+}
+
+/// Returns what changes when the slider at this position in [`SLIDERS`] moves to `value`.
+fn slider_update(position: usize, value: f64, current: [f64; 4]) -> NetworkUpdate {
+    let [least, most, ..] = current;
+    let update = NetworkUpdate::default();
+    match position {
+        // If the minimum passes the maximum, or the other way round, both get the new value.
+        0 => NetworkUpdate { latency_ms: Some((value, most.max(value))), ..update },
+        1 => NetworkUpdate { latency_ms: Some((least.min(value), value)), ..update },
+        2 => NetworkUpdate { loss: Some(value), ..update },
+        _ => NetworkUpdate { duplicate: Some(value), ..update },
+    }
 }

@@ -11,7 +11,8 @@ use crate::browser;
 /// The button that saves the page as one file, and how that went.
 #[component]
 pub fn SaveOneFile(file: Signal<PageFile>, is_primary: bool) -> impl IntoView {
-    let (status, is_busy) = (RwSignal::new(String::new()), RwSignal::new(false));
+    let status = RwSignal::new(String::new());
+    let is_busy = RwSignal::new(false);
     let save = move |_| {
         if is_busy.get_untracked() {
             return;
@@ -20,8 +21,8 @@ pub fn SaveOneFile(file: Signal<PageFile>, is_primary: bool) -> impl IntoView {
         status.set(text::share::PACKING.to_string());
         let PageFile { name, title, link } = file.get_untracked();
         // The task does not know whether the button is in an English part.
-        let (done, failed) =
-            (text::share::saved_as(&name, browser::is_in_frame()), text::share::PARTS_MISSING.to_string());
+        let done = text::share::saved_as(&name, browser::is_in_frame());
+        let failed = text::share::PARTS_MISSING.to_string();
         spawn_local(async move {
             let result = browser::save_page(&name, &title, &link).await;
             // The dialog may be closed meanwhile.

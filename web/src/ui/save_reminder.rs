@@ -10,7 +10,8 @@ use crate::state::{use_dispatcher, use_preferences};
 /// storage after seven days without a visit.
 #[component]
 pub fn SaveReminder() -> impl IntoView {
-    let (dispatcher, is_at_risk) = (use_dispatcher(), use_preferences().progress_at_risk);
+    let dispatcher = use_dispatcher();
+    let is_at_risk = use_preferences().progress_at_risk;
     let save = move |_| dispatcher.send(CourseMsg::Save);
     view! {
         <Show when=move || is_at_risk.get()>

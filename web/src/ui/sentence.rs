@@ -59,9 +59,13 @@ fn literals_and_terms(text: &str) -> Vec<Mark> {
             continue;
         }
         let position = marks.partition_point(|(other, _)| other.end <= range.start);
-        match marks.get_mut(position).filter(|(other, _)| other.start < range.end) {
+        let overlapping = marks.get_mut(position).filter(|(other, _)| other.start < range.end);
+        match overlapping {
             None => marks.insert(position, (range, Some(definition))),
-            Some(code) if code.0 == range && is_code(&text[range.clone()]) => code.1 = Some(definition),
+            // A name from the code, such as `match_index`, is both a literal and a term.
+            Some((literal, term)) if *literal == range && is_code(&text[range.clone()]) => {
+                *term = Some(definition)
+            }
             // A user's key or value may be spelled like a term.
             Some(_) => {}
         }

@@ -48,8 +48,8 @@ pub fn once_node_is_known(then: fn(RwSignal<Option<ServingNode>>)) {
     let Some(request) = FIRST_REQUEST.with(Option::clone) else { return };
     // Leptos can run tasks only after it has mounted something.
     spawn_local(async move {
-        let patience = delay((request.sent_ms() + DETECT_TIMEOUT_MS - now_ms()) as i32);
-        let in_time = Promise::race(&Array::of2(&request.response(), &patience)).await;
+        let timeout = delay((request.sent_ms() + DETECT_TIMEOUT_MS - now_ms()) as i32);
+        let in_time = Promise::race(&Array::of2(&request.response(), &timeout)).await;
         let node = RwSignal::new(response_of(in_time).as_ref().and_then(node_of));
         then(node);
 

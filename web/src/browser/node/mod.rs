@@ -47,7 +47,8 @@ pub enum SignInError {
 impl Connection {
     /// Creates a connection that sends all it receives as `Msg`s. It requests nothing yet.
     pub fn new(node: RwSignal<Option<ServingNode>>, dispatcher: Dispatcher) -> Connection {
-        let (is_locked, stream) = (RwSignal::new(false), StoredValue::new_local(Stream::default()));
+        let is_locked = RwSignal::new(false);
+        let stream = StoredValue::new_local(Stream::default());
         let connection = Connection { node, is_locked, stream, dispatcher };
         connection.resume_when_visible();
         connection
@@ -63,7 +64,8 @@ impl Connection {
     /// Sends a request to the node. Its result arrives as a `Msg`.
     pub fn ask(self, request: ClusterRequest) {
         spawn_local(async move {
-            let (number, began_ms) = (request.number, now_ms());
+            let number = request.number;
+            let began_ms = now_ms();
             let reply = match execute(&request).await {
                 Some(HttpAnswer { status, by, index, text, .. }) => {
                     let took_us = ((now_ms() - began_ms) * 1_000.0).round() as u64;

@@ -75,11 +75,14 @@ impl Connection {
         if stream.lag.is_too_late(&lines, Date::now() as i64) {
             drop(stream);
             // The page skips what it has missed, and continues with the present.
-            return self.watch(true);
+            self.watch(true);
+            return;
         }
         stream.last_event_id = message.last_event_id();
         stream.backlog = if document().hidden() { stream.backlog + 1 } else { 0 };
-        if let Some(source) = stream.source.as_ref().filter(|_| stream.backlog > BACKLOG_MAX) {
+        if stream.backlog > BACKLOG_MAX
+            && let Some(source) = &stream.source
+        {
             source.close();
         }
         self.set_locked(false);
@@ -97,7 +100,7 @@ impl Connection {
             let needs_token = was_answered
                 && fetch("v1/status", &options("HEAD", None))
                     .await
-                    .is_some_and(|it| it.status == UNAUTHORIZED);
+                    .is_some_and(|answer| answer.status == UNAUTHORIZED);
             if !needs_token {
                 let _ = delay(RETRY_MS).await;
             }

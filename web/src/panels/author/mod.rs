@@ -69,14 +69,10 @@ fn Contents() -> impl IntoView {
     let contents = move || {
         let only_asks = only_asks.get();
         let suggestions = if only_asks { for_question.get_untracked() } else { for_task.clone() };
-        let obstacle = match only_asks {
-            _ if suggestions.is_too_long => TOO_LONG,
-            true if suggestions.answers.is_empty() => NO_QUESTION,
-            false if suggestions.steps.is_empty() => FIRST,
-            false if suggestions.goals.is_empty() => PLAY_ON,
-            _ => return view! { <Form suggestions/> }.into_any(),
-        };
-        view! { <p>{obstacle}</p> }.into_any()
+        match obstacle(&suggestions, only_asks) {
+            Some(obstacle) => view! { <p>{obstacle}</p> }.into_any(),
+            None => view! { <Form suggestions/> }.into_any(),
+        }
     };
     view! {
         <div class="help-scroll" tabindex="0" data-scrolls="">
@@ -87,6 +83,21 @@ fn Contents() -> impl IntoView {
             </div>
             {contents}
         </div>
+    }
+}
+
+/// Returns why the run cannot become a lesson of this kind, if it cannot.
+fn obstacle(suggestions: &Suggestions, only_asks: bool) -> Option<&'static str> {
+    if suggestions.is_too_long {
+        Some(TOO_LONG)
+    } else if only_asks {
+        suggestions.answers.is_empty().then_some(NO_QUESTION)
+    } else if suggestions.steps.is_empty() {
+        Some(FIRST)
+    } else if suggestions.goals.is_empty() {
+        Some(PLAY_ON)
+    } else {
+        None
     }
 }
 
@@ -102,7 +113,8 @@ fn Form(suggestions: Suggestions) -> impl IntoView {
     // Typing does not play the run again.
     let chosen = Memo::new(move |_| {
         let form = form.read();
-        let (answer, goal) = (form.answer.clone(), form.goal.clone());
+        let answer = form.answer.clone();
+        let goal = form.goal.clone();
         let fits = suggestions.read_value().misfits(&form).is_empty();
         fits.then(|| LessonForm { only_asks, answer, goal, ..LessonForm::sample() })
     });
@@ -185,7 +197,9 @@ fn ChoiceField(
 /// What is missing, or the finished lesson.
 #[component]
 fn Finished(suggestions: StoredValue<Suggestions>, form: RwSignal<LessonForm>) -> impl IntoView {
-    let (run, dispatcher, open) = (use_run(), use_dispatcher(), use_preferences().author_open);
+    let run = use_run();
+    let dispatcher = use_dispatcher();
+    let open = use_preferences().author_open;
     let draft = run.view(Refresh::Event, move |session| {
         let misfits = suggestions.read_value().misfits(&form.read());
         if misfits.is_empty() { lesson_draft(session.run(), &form.read()) } else { (String::new(), misfits) }

@@ -24,11 +24,13 @@ pub fn ByHandButton() -> impl IntoView {
 
 #[component]
 pub fn MoveCaption() -> impl IntoView {
-    let (dispatcher, view) = (use_dispatcher(), use_shared().by_hand);
+    let dispatcher = use_dispatcher();
+    let view = use_shared().by_hand;
     let caption = Memo::new(move |_| view.read().caption.clone());
     let hint = Memo::new(move |_| {
         let view = view.read();
-        (if view.remark.is_empty() { view.hint.clone() } else { view.remark.clone() }, view.offer.clone())
+        let words = if view.remark.is_empty() { &view.hint } else { &view.remark };
+        (words.clone(), view.offer.clone())
     });
     let offer = move |(name, wanted): (String, Move)| {
         let make = move |_| {
@@ -60,23 +62,26 @@ pub fn CheckedBox(checked: Checklist) -> impl IntoView {
 
 /// The lines of Figure 2, with the one in bold that has decided.
 pub fn checked_lines(Checklist { lines, deciding, .. }: Checklist) -> AnyView {
-    let line = |(position, Line { rule, values, sign }): (usize, Line)| {
-        let [name, picture, spoken] = sign.words();
-        let values = (!values.is_empty()).then(|| view! { " " <span>{sentence(values)}</span> });
-        view! {
-            <li data-sign=name aria-current=(position == deciding).then_some("true")>
-                <i role="img" aria-label=spoken>{picture}</i><div>{rule}{values}</div>
-            </li>
-        }
-    };
-    view! { <ol class="checked-lines">{lines.into_iter().enumerate().map(line).collect_view()}</ol> }
-        .into_any()
+    let lines =
+        lines.into_iter().enumerate().map(|(position, line)| checked_line(line, position == deciding));
+    view! { <ol class="checked-lines">{lines.collect_view()}</ol> }.into_any()
+}
+
+fn checked_line(Line { rule, values, sign }: Line, is_deciding: bool) -> impl IntoView {
+    let [name, picture, spoken] = sign.words();
+    let values = (!values.is_empty()).then(|| view! { " " <span>{sentence(values)}</span> });
+    view! {
+        <li data-sign=name aria-current=is_deciding.then_some("true")>
+            <i role="img" aria-label=spoken>{picture}</i><div>{rule}{values}</div>
+        </li>
+    }
 }
 
 /// The caption in the laboratory, whose logs have no places.
 #[component]
 pub fn MoveNote() -> impl IntoView {
-    let (dispatcher, view) = (use_dispatcher(), use_shared().by_hand);
+    let dispatcher = use_dispatcher();
+    let view = use_shared().by_hand;
     let to_play = move |_| {
         dispatcher.send(Msg::SwitchView(PageView::Play));
         browser::focus_once_drawn(".stage-svg");
@@ -93,12 +98,15 @@ pub fn MoveNote() -> impl IntoView {
 /// The moves, in place of the timeline. A click goes to the end of one.
 #[component]
 pub fn Moves() -> impl IntoView {
-    let (dispatcher, view) = (use_dispatcher(), use_shared().by_hand);
+    let dispatcher = use_dispatcher();
+    let view = use_shared().by_hand;
     let current = Memo::new(move |_| view.read().current);
     let item = move |(position, name): (usize, String)| {
         let button = NodeRef::<leptos::html::Button>::new();
         effect(move || {
-            if let Some(button) = button.get().filter(|_| current.get() == position) {
+            if let Some(button) = button.get()
+                && current.get() == position
+            {
                 scroll_into_view(button.into());
             }
         });
@@ -146,9 +154,11 @@ pub fn Moves() -> impl IntoView {
 
 /// The places and the marks in the log of a server. `column` returns the column of the grid for an index that is drawn.
 pub fn places(node: u32, column: impl Fn(u64) -> Option<u64> + Copy + Send + Sync + 'static) -> AnyView {
-    let (dispatcher, view) = (use_dispatcher(), use_shared().by_hand);
-    let own =
-        move || view.get().places.into_iter().filter(move |it| it.node == node && column(it.index).is_some());
+    let dispatcher = use_dispatcher();
+    let view = use_shared().by_hand;
+    let own = move || {
+        view.get().places.into_iter().filter(move |place| place.node == node && column(place.index).is_some())
+    };
     let button = move |Place { index, is_taken, makes, label, .. }| {
         let words =
             if matches!(makes, Move::Append { .. }) { t!("add an entry") } else { t!("copy up to here") };
@@ -157,12 +167,12 @@ pub fn places(node: u32, column: impl Fn(u64) -> Option<u64> + Copy + Send + Syn
             browser::catch_focus(".simple-scroll");
         };
         view! {
-            <span class="place" role="gridcell" data-taken=is_taken style:grid-column=move || column(index).map(|it| format!("{it} / span 1"))>
+            <span class="place" role="gridcell" data-taken=is_taken style:grid-column=move || column(index).map(|line| format!("{line} / span 1"))>
                 <button type="button" aria-label=move || named(&label) data-words=words on:click=make></button>
             </span>
         }
     };
-    let marks = move || view.get().marks.into_iter().filter(move |it| it.node == node);
+    let marks = move || view.get().marks.into_iter().filter(move |mark| mark.node == node);
     let mark = move |LogMark { index, words, .. }| {
         let arrow = move || {
             let line = column(index)?;
@@ -173,7 +183,7 @@ pub fn places(node: u32, column: impl Fn(u64) -> Option<u64> + Copy + Send + Syn
         view! { {arrow}<span class="log-mark" role="gridcell">{sentence(words)}</span> }
     };
     view! {
-        <For each=own key=|it| (it.index, it.is_taken, it.label.clone()) children=button/>
+        <For each=own key=|place| (place.index, place.is_taken, place.label.clone()) children=button/>
         <For each=marks key=Clone::clone children=mark/>
     }
     .into_any()

@@ -22,11 +22,13 @@ pub fn Caption() -> impl IntoView {
     let element = NodeRef::<html::P>::new();
     let narrator = StoredValue::new_local(Narrator::default());
     // A line may be read while nothing happens in the run.
-    let (line_read, timer) = (Trigger::new(), StoredValue::new_local(None::<Timeout>));
+    let line_read = Trigger::new();
+    let timer = StoredValue::new_local(None::<Timeout>);
     let view = use_run().view(Refresh::Event, move |session| {
         line_read.track();
         let is_held = element.get_untracked().is_some_and(|caption| browser::is_term_in_use(&caption));
-        let (mut narrator, now_ms) = (narrator.write_value(), browser::now_ms());
+        let mut narrator = narrator.write_value();
+        let now_ms = browser::now_ms();
         let line = narrator.update(session, now_ms, is_held);
         let wait_ms = narrator.unread_ms(now_ms).or(is_held.then_some(HELD_MS));
         timer.set_value(wait_ms.map(|ms| Timeout::new(ms.ceil() as u32, move || line_read.notify())));

@@ -40,9 +40,13 @@ fn BadgeAndList(#[prop(into)] view: Signal<ChecksView>) -> impl IntoView {
     Effect::new(move |held: Option<bool>| {
         let holds = holds();
         let is_shown = *open.read_untracked() == tab::DIAGRAM || view.read_untracked().is_explained;
-        if held.unwrap_or(true) && !holds && !is_shown {
+        if held.unwrap_or(true)
+            && !holds
+            && !is_shown
+            && let Some(list) = list.get_untracked()
+        {
             // This fails only if the list is already open.
-            let _ = list.get_untracked().map(|list| list.show_popover());
+            let _ = list.show_popover();
         }
         holds
     });
@@ -92,7 +96,8 @@ fn BadgeAndList(#[prop(into)] view: Signal<ChecksView>) -> impl IntoView {
 
 #[component]
 fn Violation(violation: ViolationView) -> impl IntoView {
-    let (inspect, dispatcher) = (use_inspect(), use_dispatcher());
+    let inspect = use_inspect();
+    let dispatcher = use_dispatcher();
     let ViolationView { event, at_us, property, detail } = violation;
     let see = move |_| {
         inspect(Selection::Event(event));

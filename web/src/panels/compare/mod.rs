@@ -146,19 +146,7 @@ fn logs(view: &CompareView) -> impl IntoView + use<> {
 fn log(view: &CompareView, pair: &NodePair, side: usize) -> impl IntoView + use<> {
     let name = (side == 0)
         .then(|| view! { <th translate="no" rowspan="2" scope="rowgroup">{node_name(pair.node)}</th> });
-    let cell = |index| {
-        let log = pair.rows[side].as_ref();
-        let entry = log.and_then(|log| Some((log, log.cells.iter().find(|cell| cell.index == index)?)));
-        let entry = entry.map(|(log, entry)| view! { <Entry view=log.reach.draw(entry)/> });
-        let is_in_snapshot = entry.is_none() && log.is_some_and(|log| index <= log.snapshot);
-        view! {
-            <td data-first=(pair.differs_at == Some(index)).then_some("true")>
-                {entry}
-                {is_in_snapshot.then_some("snapshot")}
-            </td>
-        }
-    };
-    let cells = (view.shown.0..view.shown.1).map(cell).collect_view();
+    let cells = (view.shown.0..view.shown.1).map(|index| log_cell(pair, side, index)).collect_view();
     let differs = (pair.roles[0] != pair.roles[1]).then_some("true");
     view! {
        <tr data-side=SIDES[side]>
@@ -167,6 +155,19 @@ fn log(view: &CompareView, pair: &NodePair, side: usize) -> impl IntoView + use<
            <td class="compare-role" data-differs=differs>{pair.roles[side].clone()}</td>
            {cells}
        </tr>
+    }
+}
+
+fn log_cell(pair: &NodePair, side: usize, index: u64) -> impl IntoView + use<> {
+    let log = pair.rows[side].as_ref();
+    let entry = log.and_then(|log| Some((log, log.cells.iter().find(|cell| cell.index == index)?)));
+    let entry = entry.map(|(log, entry)| view! { <Entry view=log.reach.draw(entry)/> });
+    let is_in_snapshot = entry.is_none() && log.is_some_and(|log| index <= log.snapshot);
+    view! {
+        <td data-first=(pair.differs_at == Some(index)).then_some("true")>
+            {entry}
+            {is_in_snapshot.then_some("snapshot")}
+        </td>
     }
 }
 
@@ -187,24 +188,31 @@ fn keys(view: &CompareView) -> impl IntoView + use<> {
 
 fn key(pair: &KeyPair) -> impl IntoView + use<> {
     let first = pair.differs_on();
-    let cell = |(position, values): (usize, &[Option<Arc<str>>; 2])| {
-        let [ours, theirs] = values.clone().map(|value| value.unwrap_or_else(|| "–".into()));
-        let differs = ours != theirs;
-        let values = if differs {
-            view! {
-                <span><small>{SIDES[0]}</small>{ours}</span>
-                <span><small>{SIDES[1]}</small>{theirs}</span>
-            }
-            .into_any()
-        } else {
-            ours.into_any()
-        };
-        view! {
-            <td data-first=(first == Some(position)).then_some("true") data-differs=differs.then_some("true")>
-                {values}
-            </td>
-        }
-    };
-    let cells = pair.values.iter().enumerate().map(cell).collect_view();
+    let cells = pair
+        .values
+        .iter()
+        .enumerate()
+        .map(|(position, values)| value_cell(values, first == Some(position)))
+        .collect_view();
     view! { <tr translate="no"><th scope="row">{pair.key.clone()}</th>{cells}</tr> }
+}
+
+/// A key's value on one node. If the two branches differ there, it shows both values.
+fn value_cell(values: &[Option<Arc<str>>; 2], is_first_difference: bool) -> impl IntoView + use<> {
+    let [ours, theirs] = values.clone().map(|value| value.unwrap_or_else(|| "–".into()));
+    let differs = ours != theirs;
+    let values = if differs {
+        view! {
+            <span><small>{SIDES[0]}</small>{ours}</span>
+            <span><small>{SIDES[1]}</small>{theirs}</span>
+        }
+        .into_any()
+    } else {
+        ours.into_any()
+    };
+    view! {
+        <td data-first=is_first_difference.then_some("true") data-differs=differs.then_some("true")>
+            {values}
+        </td>
+    }
 }

@@ -11,7 +11,8 @@ use crate::ui::sentence;
 /// Shows which node the page connects to. If the node does not answer, a button opens a simulation instead.
 #[component]
 pub fn Connecting() -> impl IntoView {
-    let (run, dispatcher) = (use_run(), use_dispatcher());
+    let run = use_run();
+    let dispatcher = use_dispatcher();
     let node = run.view(Refresh::Event, |session| {
         session.live.awaited_node(session.run()).unwrap_or_default().to_owned()
     });

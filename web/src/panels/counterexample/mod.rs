@@ -81,15 +81,16 @@ fn Card(card: ExplanationCardView) -> impl IntoView {
     let dispatcher = use_dispatcher();
     let ExplanationCardView { title, at, lines, begins_in_english, show_msg } = card;
     let go = move |_| dispatcher.send(show_msg.clone());
-    let line = |(position, line): (usize, String)| {
-        view! { <span lang=(begins_in_english && position == 0).then_some("en")>{sentence(line)}</span> }
-    };
+    let lines = lines.into_iter().enumerate().map(|(position, line)| {
+        let is_english = begins_in_english && position == 0;
+        view! { <span lang=is_english.then_some("en")>{sentence(line)}</span> }
+    });
     view! {
         <li>
             <button type="button" on:click=go>
                 <b>{sentence(title)}</b>
                 <small>{at}</small>
-                {lines.into_iter().enumerate().map(line).collect_view()}
+                {lines.collect_view()}
             </button>
             {begins_in_english.then(EnglishNote)}
         </li>
@@ -133,13 +134,14 @@ fn Buttons(view: Signal<CounterexampleView>) -> impl IntoView {
 fn Search(search: Signal<SearchView>) -> impl IntoView {
     let send = use_send();
     let now = || window().performance().map_or(0.0, |clock| clock.now());
-    let (began_ms, first) = (now(), search.read_untracked().runs);
+    let began_ms = now();
+    let runs_before = search.read_untracked().runs;
     let status = Memo::new(move |_| search.read().status.clone());
     // The numbers change many times a second, so they stand outside the live region.
     let progress = move || {
         let SearchView { runs, is_running, .. } = *search.read();
         let seconds = (now() - began_ms) / 1_000.0;
-        let rate = (runs - first.min(runs)) as f64 / seconds.max(0.1);
+        let rate = runs.saturating_sub(runs_before) as f64 / seconds.max(0.1);
         is_running.then(|| {
             (
                 " ",

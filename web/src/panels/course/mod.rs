@@ -23,10 +23,15 @@ pub fn Course() -> impl IntoView {
 
 #[component]
 fn Contents() -> impl IntoView {
-    let (dispatcher, view) = (use_dispatcher(), use_run().view(Refresh::Event, course_view));
+    let dispatcher = use_dispatcher();
+    let view = use_run().view(Refresh::Event, course_view);
     let items = Memo::new(move |_| view.read().items.clone());
     let open = use_open_lesson();
-    let next = move |_| view.read_untracked().next.into_iter().for_each(open);
+    let next = move |_| {
+        if let Some(unit) = view.read_untracked().next {
+            open(unit);
+        }
+    };
     let practice = move |_| open(Unit::Practice(view.read_untracked().practice));
     let decide = move |_| open(Unit::Decision(view.read_untracked().decision));
     view! {
@@ -89,7 +94,8 @@ fn Item(item: UnitView) -> impl IntoView {
 
 /// Returns a function that opens a lesson or a question and closes the dialog.
 pub(super) fn use_open_lesson() -> impl Fn(Unit) + Copy + 'static {
-    let (dispatcher, prefs) = (use_dispatcher(), use_preferences());
+    let dispatcher = use_dispatcher();
+    let prefs = use_preferences();
     move |unit| {
         dispatcher.send(CourseMsg::Open(unit));
         prefs.course_open.set(false);

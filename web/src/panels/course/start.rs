@@ -15,13 +15,19 @@ const FIRST_LESSON: Phrase = phrase!("first lesson: 4 minutes");
 /// The button that opens the next lesson.
 #[component]
 pub fn LearnButton() -> impl IntoView {
-    let (run, open) = (use_run(), use_open_lesson());
+    let run = use_run();
+    let open = use_open_lesson();
     // Nothing reads this before the click, so Play starts without reading the lessons.
     let next = run.view(Refresh::Event, |session| course_view(session).next);
     let is_begun = run.view(Refresh::Event, |session| session.course.is_begun());
+    let open_next = move |_| {
+        if let Some(unit) = next.get_untracked() {
+            open(unit);
+        }
+    };
     view! {
         <p class="learn-more">
-            <button type="button" on:click=move |_| next.get_untracked().into_iter().for_each(open)>
+            <button type="button" on:click=open_next>
                 {t!("Learn how it works")}
             </button>
             <span>{move || if is_begun.get() { t!("go on where you stopped") } else { FIRST_LESSON.get() }}</span>
@@ -32,11 +38,17 @@ pub fn LearnButton() -> impl IntoView {
 /// Offers the next lesson while neither a lesson nor an answer is open. It leaves the run alone, so a click on Learn loses nothing.
 #[component]
 pub fn CourseStart() -> impl IntoView {
-    let (run, open, course_open) = (use_run(), use_open_lesson(), use_preferences().course_open);
+    let run = use_run();
+    let open = use_open_lesson();
+    let course_open = use_preferences().course_open;
     let is_shown =
         run.view(Refresh::Event, |session| session.course.open().is_none() && session.faq_entry().is_none());
     let view = run.view(Refresh::Event, course_view);
-    let next = move |_| view.read_untracked().next.into_iter().for_each(open);
+    let next = move |_| {
+        if let Some(unit) = view.read_untracked().next {
+            open(unit);
+        }
+    };
     let title = move || {
         let view = view.read();
         view.items.iter().find(|item| Some(item.unit) == view.next).map(|item| item.title.clone())

@@ -22,7 +22,8 @@ pub fn Decide(
         [AnswerPart::Decision(decision)] => case.controls_of(decision),
         _ => (None, Vec::new()),
     };
-    let (chosen, marked) = (RwSignal::new(chosen), RwSignal::new(marked));
+    let chosen = RwSignal::new(chosen);
+    let marked = RwSignal::new(marked);
     let with_marks = case.choice_with_marks();
     let stored = StoredValue::new(case.clone());
     let choose = move |position: usize| {
@@ -36,9 +37,14 @@ pub fn Decide(
     let mark = Callback::new(move |(index, is_marked): (u64, bool)| {
         marked.update(|marked| {
             marked.retain(|other| *other != index);
-            marked.extend(is_marked.then_some(index));
+            if is_marked {
+                marked.push(index);
+            }
         });
-        with_marks.into_iter().for_each(choose);
+        // Marking an entry also selects the choice that removes entries.
+        if let Some(position) = with_marks {
+            choose(position);
+        }
     });
     let choice = move |(position, ChoiceView { label, .. }): (usize, ChoiceView)| {
         view! {
@@ -80,14 +86,6 @@ pub fn Figure(
 type Marks = (RwSignal<Vec<u64>>, Callback<(u64, bool)>);
 
 fn figure(case: CaseView, marks: Option<Marks>) -> AnyView {
-    let follower = |FollowerView { name, match_index, is_sender }| {
-        view! {
-            <div class="decision-follower" role="img" aria-label=format!("{name}: match_index {match_index}") data-sender=is_sender>
-                <span translate="no">{named(name.as_str())}</span>
-                <i data-empty=match_index == 0 style:grid-column=format!("2 / span {}", match_index.max(1))>{match_index}</i>
-            </div>
-        }
-    };
     view! {
         <div class="decision" style=("--columns", case.columns.to_string())>
             <div class="decision-indexes">
@@ -102,34 +100,46 @@ fn figure(case: CaseView, marks: Option<Marks>) -> AnyView {
     .into_any()
 }
 
+/// A follower's `match_index`, as a bar.
+fn follower(FollowerView { name, match_index, is_sender }: FollowerView) -> impl IntoView {
+    view! {
+        <div class="decision-follower" role="img" aria-label=format!("{name}: match_index {match_index}") data-sender=is_sender>
+            <span translate="no">{named(name.as_str())}</span>
+            <i data-empty=match_index == 0 style:grid-column=format!("2 / span {}", match_index.max(1))>{match_index}</i>
+        </div>
+    }
+}
+
 fn row(RowView { name, label, cells }: RowView, marks: Option<Marks>) -> AnyView {
-    let cell = |CellView { index, term, look }| {
-        let column = (index + 1).to_string();
-        let Some((marked, mark)) = marks else {
-            return view! { <span data-cell="" style:grid-column=column><Entry view=EntryView::new(term, look)/></span> }.into_any();
-        };
-        let entry =
-            move || EntryView::new(term, if marked.read().contains(&index) { Mark::Removed } else { look });
-        let label = tr!("Remove entry {index} of term {term}");
-        view! {
-            <label data-cell="" style:grid-column=column>
-                <Entry view=Signal::derive(entry)/>
-                <input
-                    type="checkbox"
-                    autocomplete="off"
-                    aria-label=label
-                    prop:checked=move || marked.read().contains(&index)
-                    on:change=move |event| mark.run((index, event_target_checked(&event)))
-                />
-            </label>
-        }
-        .into_any()
-    };
     view! {
         <div role=if marks.is_some() { "group" } else { "img" } aria-label=named(&label)>
             <span>{sentence(name)}</span>
-            {cells.into_iter().map(cell).collect_view()}
+            {cells.into_iter().map(|cell| entry_cell(cell, marks)).collect_view()}
         </div>
+    }
+    .into_any()
+}
+
+/// An entry. With `marks`, it has a checkbox that marks it as removed.
+fn entry_cell(CellView { index, term, look }: CellView, marks: Option<Marks>) -> AnyView {
+    let column = (index + 1).to_string();
+    let Some((marked, mark)) = marks else {
+        return view! { <span data-cell="" style:grid-column=column><Entry view=EntryView::new(term, look)/></span> }.into_any();
+    };
+    let entry =
+        move || EntryView::new(term, if marked.read().contains(&index) { Mark::Removed } else { look });
+    let label = tr!("Remove entry {index} of term {term}");
+    view! {
+        <label data-cell="" style:grid-column=column>
+            <Entry view=Signal::derive(entry)/>
+            <input
+                type="checkbox"
+                autocomplete="off"
+                aria-label=label
+                prop:checked=move || marked.read().contains(&index)
+                on:change=move |event| mark.run((index, event_target_checked(&event)))
+            />
+        </label>
     }
     .into_any()
 }

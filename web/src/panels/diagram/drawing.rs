@@ -23,14 +23,20 @@ use crate::ui::{For, Paths, watch_size};
 const BAND_PX: f64 = 6.0;
 /// Minimum height of a band with a label.
 const WORDS_PX: f64 = 15.0;
+/// The gap between a band and its label, and the distance from the band's top to the label's baseline.
+const WORDS_GAP_PX: f64 = 3.0;
+const WORDS_BASELINE_PX: f64 = 11.0;
+/// The height of the digits of a time.
+const DIGITS_PX: f64 = 7.0;
 
 #[component]
 pub(super) fn Drawing(state: DiagramState) -> impl IntoView {
     let DiagramState { view, layout, size, hover, .. } = state;
     let highlighted = Memo::new(move |_| view.read().highlighted());
     let now = move || {
-        let (layout, now_us) = (layout.read(), view.read().now_us);
-        line(Point { x: 0.0, y: layout.y(now_us) }, Point { x: layout.width, y: layout.y(now_us) })
+        let layout = layout.read();
+        let now_us = view.read().now_us;
+        line_across(&layout, layout.y(now_us))
     };
     let chosen = move || selected(&view.read(), &layout.read()).and_then(way);
     view! {
@@ -132,9 +138,20 @@ fn way(hit: Hit) -> Option<String> {
 /// label.
 fn times(layout: &DiagramLayout) -> Vec<(String, String, String)> {
     // A label at the very top would be half hidden by the names.
-    let ticks = layout.ticks().into_iter().filter(|(_, y)| *y > layout.top() + 7.0);
-    let across = |y| line(Point { x: 0.0, y }, Point { x: layout.width, y });
-    ticks.map(|(at_us, y)| (across(y), format!("{:.1}", y + 3.5), moment(Micros(at_us)))).collect()
+    let ticks = layout.ticks().into_iter().filter(|(_, y)| *y > layout.top() + DIGITS_PX);
+    ticks
+        .map(|(at_us, y)| {
+            (line_across(layout, y), format!("{:.1}", y + DIGITS_PX / 2.0), moment(Micros(at_us)))
+        })
+        .collect()
+}
+
+fn line_across(layout: &DiagramLayout, y: f64) -> String {
+    line(Point { x: 0.0, y }, Point { x: layout.width, y })
+}
+
+fn line_down(layout: &DiagramLayout, x: f64) -> String {
+    line(Point { x, y: layout.top() }, Point { x, y: layout.height })
 }
 
 /// Returns the numbers of a proof's steps, each with its `transform`.
@@ -144,36 +161,45 @@ fn steps(view: &DiagramView, layout: &DiagramLayout) -> Vec<(String, usize)> {
 
 /// Returns the lines of the nodes and clients.
 fn lines(view: &DiagramView, layout: &DiagramLayout) -> Vec<String> {
-    let down = |x| line(Point { x, y: layout.top() }, Point { x, y: layout.height });
-    view.lines.iter().map(|(of, _)| down(layout.x(*of))).collect()
+    view.lines.iter().map(|(lifeline, _)| line_down(layout, layout.x(*lifeline))).collect()
 }
 
 /// Returns the horizontal position and the name of each line.
 fn names(view: &DiagramView, layout: &DiagramLayout) -> Vec<(String, String)> {
-    let short = |name| if layout.is_narrow() { strings::short_line(name) } else { name };
-    view.lines.iter().map(|(of, name)| (format!("{:.1}", layout.x(*of)), short(name).to_owned())).collect()
+    let mut names = Vec::with_capacity(view.lines.len());
+    for (lifeline, name) in &view.lines {
+        let name = if layout.is_narrow() { strings::short_line(name) } else { name };
+        names.push((format!("{:.1}", layout.x(*lifeline)), name.to_owned()));
+    }
+    names
 }
 
 /// Returns the bands, which show each node's state over time: the state, the hue of the term, and the rectangle.
 fn bands(view: &DiagramView, layout: &DiagramLayout) -> Vec<(&'static str, Option<u8>, [String; 4])> {
-    let drawn = |band: &Band| {
-        let x = layout.x(Lifeline::Node(band.node)) - BAND_PX;
-        let (top, bottom) = (layout.y(band.from_us).max(layout.top()), layout.y(band.to_us));
-        let position = [x, top, 2.0 * BAND_PX, (bottom - top).max(0.0)].map(|number| format!("{number:.1}"));
-        (band.state.name(), hue(band.term), position)
-    };
-    view.bands.iter().map(drawn).collect()
+    view.bands.iter().map(|band| (band.state.name(), hue(band.term), band_rectangle(band, layout))).collect()
+}
+
+/// Returns the `x`, `y`, `width` and `height` of a band.
+fn band_rectangle(band: &Band, layout: &DiagramLayout) -> [String; 4] {
+    let x = layout.x(Lifeline::Node(band.node)) - BAND_PX;
+    let top = layout.y(band.from_us).max(layout.top());
+    let bottom = layout.y(band.to_us);
+    [x, top, 2.0 * BAND_PX, (bottom - top).max(0.0)].map(|number| format!("{number:.1}"))
 }
 
 /// Returns a label beside the start of each band that is high enough: the hue, the position, and as much text as fits.
 fn band_words(view: &DiagramView, layout: &DiagramLayout) -> Vec<(Option<u8>, String, String, String)> {
-    let words = |band: &Band| {
+    let mut labels = Vec::new();
+    for band in &view.bands {
         let line = Lifeline::Node(band.node);
         let top = layout.y(band.from_us).max(layout.top());
-        let whole = format!("t{} {}", band.term, band.state.name());
-        let text = if layout.has_room(line, &whole) { whole } else { format!("t{}", band.term) };
-        let [x, y] = [layout.x(line) + BAND_PX + 3.0, top + 11.0].map(|number| format!("{number:.1}"));
-        (layout.y(band.to_us) - top >= WORDS_PX).then_some((hue(band.term), x, y, text))
-    };
-    view.bands.iter().filter_map(words).collect()
+        if layout.y(band.to_us) - top >= WORDS_PX {
+            let whole = format!("t{} {}", band.term, band.state.name());
+            let text = if layout.has_room(line, &whole) { whole } else { format!("t{}", band.term) };
+            let x = format!("{:.1}", layout.x(line) + BAND_PX + WORDS_GAP_PX);
+            let y = format!("{:.1}", top + WORDS_BASELINE_PX);
+            labels.push((hue(band.term), x, y, text));
+        }
+    }
+    labels
 }

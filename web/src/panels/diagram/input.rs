@@ -62,7 +62,8 @@ impl DiagramState {
             self.zoom_from(factor, self.part_at(middle - top), span, false);
         } else if let Some((from, end_us)) = pointer.pressed {
             let to = on_screen(event);
-            let (right, down) = (to.x - from.x, to.y - from.y);
+            let right = to.x - from.x;
+            let down = to.y - from.y;
             pointer.has_dragged |= right.abs() + down.abs() > DRAG_PX;
             if pointer.has_dragged {
                 self.show_until(end_us as f64 - down * self.layout.read().us_of_px());
@@ -126,13 +127,16 @@ impl DiagramState {
     /// Zooms around `part`, a fraction of the span in view. Without it, zooms around the selected item if that is in
     /// view, else around the present while the diagram follows it, else around the middle.
     fn zoom(self, factor: f64, part: Option<f64>) {
-        let (view, layout) = (self.view.read(), self.layout.read());
-        let chosen = || selected(&view, &layout).map(|hit| hit.at.y);
-        let in_view = |y: &f64| (layout.top()..=layout.height).contains(y);
-        let part = part.or_else(|| chosen().filter(in_view).map(|y| self.part_at(y)));
+        let view = self.view.read();
+        let layout = self.layout.read();
+        let part = part.or_else(|| {
+            let y = selected(&view, &layout)?.at.y;
+            let is_in_view = (layout.top()..=layout.height).contains(&y);
+            is_in_view.then(|| self.part_at(y))
+        });
         let follows = view.follows && part.is_none();
-        let (from, to) = (view.from_us as f64, view.to_us as f64);
-        self.zoom_from(factor, part.unwrap_or(0.5), (from, to), follows);
+        let span = (view.from_us as f64, view.to_us as f64);
+        self.zoom_from(factor, part.unwrap_or(0.5), span, follows);
     }
 
     /// Shows a span that is `factor` times as long as the given one. The moment at `part`, a fraction of the given

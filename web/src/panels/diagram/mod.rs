@@ -39,8 +39,9 @@ fn Panel(#[prop(into)] view: Signal<DiagramView>) -> impl IntoView {
         let (width, height) = size.get();
         DiagramLayout::new(&view.read(), width, height)
     });
-    let (hover, pointer, dispatcher) =
-        (RwSignal::new(None), StoredValue::new(PointerState::default()), use_dispatcher());
+    let hover = RwSignal::new(None);
+    let pointer = StoredValue::new(PointerState::default());
+    let dispatcher = use_dispatcher();
     let state = DiagramState { view, layout, size, hover, pointer, dispatcher };
     let text = Memo::new(move |_| {
         let view = view.read();
@@ -74,7 +75,8 @@ fn PrintedPage(position: usize) -> impl IntoView {
     let view: Signal<DiagramView> =
         use_run().view(Refresh::Event, move |session| on_paper(session, position)).into();
     let layout = Memo::new(move |_| DiagramLayout::new(&view.read(), PAPER_PX.0, PAPER_PX.1));
-    let (size, hover) = (RwSignal::new(PAPER_PX), RwSignal::new(None));
+    let size = RwSignal::new(PAPER_PX);
+    let hover = RwSignal::new(None);
     let state = DiagramState {
         view,
         layout,

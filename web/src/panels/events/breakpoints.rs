@@ -30,18 +30,21 @@ pub(super) fn Breakpoints(#[prop(into)] points: Signal<Vec<Breakpoint>>) -> impl
 #[component]
 fn Row(points: Signal<Vec<Breakpoint>>, point: Breakpoint) -> impl IntoView {
     let dispatcher = use_dispatcher();
-    let is_it = move |other: &Breakpoint| is_same(other, &point);
     let toggle = move |_| {
         let mut all = points.get_untracked();
-        all.iter_mut().filter(|other| is_it(other)).for_each(|point| point.on = !point.on);
+        for other in &mut all {
+            if is_same(other, &point) {
+                other.on = !other.on;
+            }
+        }
         dispatcher.send(PlaybackMsg::SetBreakpoints(all));
     };
     let remove = move |_| {
         let mut all = points.get_untracked();
-        all.retain(|other| !is_it(other));
+        all.retain(|other| !is_same(other, &point));
         dispatcher.send(PlaybackMsg::SetBreakpoints(all));
     };
-    let is_on = move || points.read().iter().any(|other| is_it(other) && other.on);
+    let is_on = move || points.read().iter().any(|other| is_same(other, &point) && other.on);
     let name = label(&point);
     view! {
         <li>
@@ -57,14 +60,15 @@ fn Row(points: Signal<Vec<Breakpoint>>, point: Breakpoint) -> impl IntoView {
 #[component]
 fn Add(points: Signal<Vec<Breakpoint>>) -> impl IntoView {
     let dispatcher = use_dispatcher();
-    let (when, node) = (RwSignal::new(BreakCondition::Leads), RwSignal::new(None::<u32>));
+    let when = RwSignal::new(BreakCondition::Leads);
+    let node = RwSignal::new(None::<u32>);
     let choose_when = move |event| {
         let position: usize = event_target_value(&event).parse().unwrap_or(0);
         when.set(WHEN[position].0);
     };
     let add = move |_| {
         let when = when.get_untracked();
-        let node = node.get_untracked().filter(|_| when != BreakCondition::Broken);
+        let node = if when == BreakCondition::Broken { None } else { node.get_untracked() };
         let point = Breakpoint { when, node, on: true };
         let mut all = points.get_untracked();
         all.retain(|other| !is_same(other, &point));

@@ -39,7 +39,8 @@ fn Filter() -> impl IntoView {
     let filter = use_run().view(Refresh::Event, |session| session.view_options.event_filter);
     let choose_about = move |event| {
         let slug = event_target_value(&event);
-        let about = ABOUT.iter().find(|(_, other, _)| *other == slug).map_or(EventsAbout::All, |it| it.0);
+        let about =
+            ABOUT.iter().find(|(_, other, _)| *other == slug).map_or(EventsAbout::All, |(about, ..)| *about);
         dispatcher.send(ViewMsg::FilterEvents(EventFilter { about, ..filter.get_untracked() }));
     };
     let choose_node = move |event| {
@@ -95,7 +96,9 @@ fn Latest(#[prop(into)] lines: Signal<Vec<EventLine>>) -> impl IntoView {
 
 #[component]
 fn Line(line: EventLine) -> impl IntoView {
-    let (dispatcher, inspect, causes) = (use_dispatcher(), use_inspect(), use_shared().causes);
+    let dispatcher = use_dispatcher();
+    let inspect = use_inspect();
+    let causes = use_shared().causes;
     let EventLine { event, at_us, term, tone, text } = line;
     let open = move |_| {
         dispatcher.send(SelectionMsg::JumpToEvent { at_us, event });

@@ -16,7 +16,8 @@ use crate::ui::{For, named, sentence};
 #[component]
 pub(super) fn Steps() -> impl IntoView {
     let view = use_run().view(Refresh::Text, steps);
-    let (stage, dispatcher) = (use_shared().stage, use_dispatcher());
+    let stage = use_shared().stage;
+    let dispatcher = use_dispatcher();
     let summary = move || match view.read().count {
         0 => "Nothing is done in this run".to_owned(),
         count => format!("What is done in this run: {}", plural(count as u64, "step", "steps")),

@@ -12,7 +12,9 @@ use crate::state::{Refresh, use_dispatcher, use_run};
 /// The card, if the run has experiments. Screen readers hear each success, and what to do next.
 #[component]
 pub fn Experiment() -> impl IntoView {
-    let (run, open, dispatcher) = (use_run(), use_open_lesson(), use_dispatcher());
+    let run = use_run();
+    let open = use_open_lesson();
+    let dispatcher = use_dispatcher();
     let card = run.view(Refresh::Text, experiment_view);
     let view = Memo::new(move |_| card.get().unwrap_or_default());
     let success = Memo::new(move |_| view.read().success);
@@ -27,9 +29,12 @@ pub fn Experiment() -> impl IntoView {
         if click.detail() > 1 {
             return;
         }
-        match view.get_untracked().step.button {
-            Some((_, msgs)) => msgs.into_iter().for_each(|msg| dispatcher.send(msg)),
-            None => lesson.get_untracked().into_iter().for_each(open),
+        if let Some((_, msgs)) = view.get_untracked().step.button {
+            for msg in msgs {
+                dispatcher.send(msg);
+            }
+        } else if let Some(lesson) = lesson.get_untracked() {
+            open(lesson);
         }
         // The button disappears while there is only something to watch.
         browser::catch_focus(".experiment");

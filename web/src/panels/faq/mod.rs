@@ -25,10 +25,14 @@ pub fn Faq() -> impl IntoView {
 
 #[component]
 fn Contents() -> impl IntoView {
-    let (query, search, open) = (RwSignal::new(String::new()), Search::default(), use_open_answer());
+    let query = RwSignal::new(String::new());
+    let search = Search::default();
+    let open = use_open_answer();
     let found = Memo::new(move |_| search.find(&query.read()));
     let open_best = move |event: KeyboardEvent| {
-        if let Some(best) = found.get_untracked().first().filter(|_| event.key() == "Enter") {
+        if let Some(best) = found.get_untracked().first()
+            && event.key() == "Enter"
+        {
             // The key must not press the button to which the focus returns.
             event.prevent_default();
             open(best);
@@ -40,15 +44,15 @@ fn Contents() -> impl IntoView {
         count => trn!("1 question fits.", "{count} questions fit.", count),
     };
     let list = move |entries: Vec<&'static Entry>| {
-        let item = |entry: &'static Entry| {
+        let items = entries.into_iter().map(|entry| {
             view! { <li><button type="button" on:click=move |_| open(entry)>{sentence(translate(&entry.ask))}</button></li> }
-        };
-        view! { <ul>{entries.into_iter().map(item).collect_view()}</ul> }.into_any()
+        });
+        view! { <ul>{items.collect_view()}</ul> }.into_any()
     };
     let all = move || {
         let asked = headings().iter().filter(|heading| !heading.questions.is_empty());
         asked
-            .map(|it| view! { <h3>{translate(&it.title)}</h3>{list(it.questions.iter().collect())} })
+            .map(|heading| view! { <h3>{translate(&heading.title)}</h3>{list(heading.questions.iter().collect())} })
             .collect_view()
     };
     let term = move || {
@@ -84,7 +88,9 @@ fn Contents() -> impl IntoView {
 /// A question and its answer, and the ways on from there.
 #[component]
 pub fn Answer(entry: &'static Entry) -> impl IntoView {
-    let (dispatcher, open, open_lesson) = (use_dispatcher(), use_open_answer(), use_open_lesson());
+    let dispatcher = use_dispatcher();
+    let open = use_open_answer();
+    let open_lesson = use_open_lesson();
     let close = move |_| {
         dispatcher.send(LibraryMsg::LoadPlayScenario);
         browser::focus_once_drawn(".course-start .primary");
@@ -120,7 +126,8 @@ pub fn TakeOverButton() -> impl IntoView {
 
 /// Returns a function that closes the dialog, shows an answer and plays its run.
 fn use_open_answer() -> impl Fn(&'static Entry) + Copy + Send + Sync + 'static {
-    let (dispatcher, is_open) = (use_dispatcher(), use_preferences().faq_open);
+    let dispatcher = use_dispatcher();
+    let is_open = use_preferences().faq_open;
     move |entry| {
         dispatcher.send(Msg::OpenLink(fragment::faq_link(&entry.id)));
         is_open.set(false);

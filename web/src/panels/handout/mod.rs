@@ -24,7 +24,8 @@ pub fn Handout() -> impl IntoView {
         on_cleanup(move || listener.remove());
     }
     // A handout shows the logs of the world. A message log has none, and typed logs are others: both print as they are.
-    let (shared, is_typing) = (use_shared(), use_preferences().typed_logs_open);
+    let shared = use_shared();
+    let is_typing = use_preferences().typed_logs_open;
     view! { <Show when=move || prints.get() && !shared.shows_message_log() && !is_typing.get()><Sheets/></Show> }
 }
 
@@ -36,34 +37,42 @@ fn Sheets() -> impl IntoView {
         return Moment().into_any();
     }
     let count = slides.len() - 1;
-    let slide = |(number, Slide { words, stage, scene, waiting, logs }): (usize, Slide)| {
-        let marks = words
-            .marks
-            .iter()
-            .map(|it| tr!("{server}: {remark}", server = node_name(it.node)(), remark = it.words));
-        // The lines of a delivery take the place of the note.
-        let note = if words.checked.is_none() { note(&scene, f64::INFINITY) } else { Vec::new() };
-        let note =
-            note.iter().map(|it| view! { <p>{sentence(text::sentences(it.written()))}</p> }).collect_view();
-        view! {
-            <section class="slide">
-                <h1>{sentence(&words.moves[words.current])} <small>{number} " / " {count}</small></h1>
-                <StillStage stage scene waiting logs/>
-                <ul>{marks.map(|mark| view! { <li>{sentence(mark)}</li> }).collect_view()}</ul>
-                <aside>{note}</aside>
-                {words.checked.map(|checked| view! { <CheckedBox checked/> })}
-                <p>{sentence(words.caption)} " " <small>{sentence(words.remark)}</small></p>
-            </section>
-        }
-    };
-    view! { <article class="handout">{slides.into_iter().enumerate().map(slide).collect_view()}</article> }
-        .into_any()
+    let pages = slides.into_iter().enumerate().map(|(number, slide)| slide_page(slide, number, count));
+    view! { <article class="handout">{pages.collect_view()}</article> }.into_any()
+}
+
+fn slide_page(
+    Slide { words, stage, scene, waiting, logs }: Slide,
+    number: usize,
+    count: usize,
+) -> impl IntoView {
+    let marks = words
+        .marks
+        .iter()
+        .map(|mark| tr!("{server}: {remark}", server = node_name(mark.node)(), remark = mark.words));
+    // The lines of a delivery take the place of the note.
+    let note = if words.checked.is_none() { note(&scene, f64::INFINITY) } else { Vec::new() };
+    let note = note
+        .iter()
+        .map(|report| view! { <p>{sentence(text::sentences(report.written()))}</p> })
+        .collect_view();
+    view! {
+        <section class="slide">
+            <h1>{sentence(&words.moves[words.current])} <small>{number} " / " {count}</small></h1>
+            <StillStage stage scene waiting logs/>
+            <ul>{marks.map(|mark| view! { <li>{sentence(mark)}</li> }).collect_view()}</ul>
+            <aside>{note}</aside>
+            {words.checked.map(|checked| view! { <CheckedBox checked/> })}
+            <p>{sentence(words.caption)} " " <small>{sentence(words.remark)}</small></p>
+        </section>
+    }
 }
 
 #[component]
 fn Moment() -> impl IntoView {
     let view = use_run().view(Refresh::Event, handout).get_untracked();
-    let (has_diagram, has_logs) = (view.has_diagram, !view.blocks.is_empty());
+    let has_diagram = view.has_diagram;
+    let has_logs = !view.blocks.is_empty();
     view! {
         <article class="handout">
             <header>
@@ -91,14 +100,14 @@ fn Moment() -> impl IntoView {
 #[component]
 fn Question(question: QuestionView) -> impl IntoView {
     let QuestionView { ask, choices, are_logs, beside, case } = question;
-    let choice =
-        |words: String| view! { <li>{if are_logs { log(&words) } else { named(&words).into_any() }}</li> };
+    let choices =
+        choices.into_iter().map(|words| if are_logs { log(&words) } else { named(&words).into_any() });
     view! {
         <section class="handout-question">
             {case.map(|(words, case)| view! { <p>{named(&words)}</p><Figure case/> })}
             <p>{named(&ask)}</p>
             {beside.map(|terms| view! { <p>{log(&terms)}</p> })}
-            <ul>{choices.into_iter().map(choice).collect_view()}</ul>
+            <ul>{choices.map(|choice| view! { <li>{choice}</li> }).collect_view()}</ul>
         </section>
     }
 }
@@ -111,14 +120,6 @@ fn log(terms: &str) -> AnyView {
 /// A range of indexes in all logs.
 #[component]
 fn Block(block: BlockView) -> impl IntoView {
-    let row = |RowView { name, state, cells }| {
-        view! {
-            <tr>
-                <th scope="row"><span translate="no">{name}</span> " " <small>{state}</small></th>
-                {cells.into_iter().map(cell).collect_view()}
-            </tr>
-        }
-    };
     view! {
         <table>
             <thead>
@@ -129,6 +130,15 @@ fn Block(block: BlockView) -> impl IntoView {
             </thead>
             <tbody>{block.rows.into_iter().map(row).collect_view()}</tbody>
         </table>
+    }
+}
+
+fn row(RowView { name, state, cells }: RowView) -> impl IntoView {
+    view! {
+        <tr>
+            <th scope="row"><span translate="no">{name}</span> " " <small>{state}</small></th>
+            {cells.into_iter().map(cell).collect_view()}
+        </tr>
     }
 }
 

@@ -24,9 +24,6 @@ pub fn Help() -> impl IntoView {
 fn Contents() -> impl IntoView {
     let has_all = use_shared().parts.get_untracked().has(Part::Laboratory);
     let marks = if has_all { LEGEND } else { &[] };
-    let legend = |(what, means): &(Phrase, Phrase)| {
-        view! { <dt>{sentence(what.get())}</dt><dd>{sentence(means.get())}</dd> }
-    };
     view! {
         <div class="help-scroll" tabindex="0" data-scrolls="">
             <p>{ABOUT.get()}</p>
@@ -40,7 +37,7 @@ fn Contents() -> impl IntoView {
                 <ol>{TRY.iter().map(|line| view! { <li>{sentence(line.get())}</li> }).collect_view()}</ol>
             </Show>
             <h3>{t!("What you see")}</h3>
-            <dl class="help-legend">{BASIC_LEGEND.iter().chain(marks).map(legend).collect_view()}</dl>
+            <dl class="help-legend">{BASIC_LEGEND.iter().chain(marks).map(legend_item).collect_view()}</dl>
             <details class="help-more" open=has_all>
                 <summary>{t!("of the keyboard" => "Keys")}</summary>
                 <p>
@@ -57,6 +54,10 @@ fn Contents() -> impl IntoView {
             </details>
         </div>
     }
+}
+
+fn legend_item((what, means): &(Phrase, Phrase)) -> impl IntoView + use<> {
+    view! { <dt>{sentence(what.get())}</dt><dd>{sentence(means.get())}</dd> }
 }
 
 /// The theme and the projector, for which Play and Learn have no buttons in the top bar.

@@ -17,14 +17,7 @@ pub(super) fn Fields(view: Signal<InspectorView>, section: &'static str) -> impl
         let section = view.sections.iter().find(|candidate| candidate.title == section);
         section.map(|section| section.fields.clone()).unwrap_or_default()
     });
-    // A field keeps its elements when others appear before it. A key of the state machine may have another field's name.
-    let keys = move || {
-        let fields = fields.read();
-        let key = |(position, field): (usize, &FieldView)| {
-            (field.name.clone(), fields[..position].iter().filter(|other| other.name == field.name).count())
-        };
-        fields.iter().enumerate().map(key).collect::<Vec<_>>()
-    };
+    let keys = move || field_keys(&fields.read());
     let row = move |(name, repeats): (String, usize)| {
         let own = name.clone();
         let find = move || fields.read().iter().filter(|field| field.name == own).nth(repeats).cloned();
@@ -33,13 +26,27 @@ pub(super) fn Fields(view: Signal<InspectorView>, section: &'static str) -> impl
     view! { <dl><For each=keys key=Clone::clone children=row/></dl> }
 }
 
+/// Identifies each field by its name, and by the number of earlier fields with that name.
+///
+/// So a field keeps its elements when others appear before it. The name alone is not enough, because a key of the state
+/// machine may have another field's name.
+fn field_keys(fields: &[FieldView]) -> Vec<(String, usize)> {
+    let mut keys = Vec::with_capacity(fields.len());
+    for (position, field) in fields.iter().enumerate() {
+        let repeats = fields[..position].iter().filter(|other| other.name == field.name).count();
+        keys.push((field.name.clone(), repeats));
+    }
+    keys
+}
+
 #[component]
 fn FieldRow(view: Signal<InspectorView>, name: String, field: Signal<FieldView>) -> impl IntoView {
     let name = match field.read_untracked().last_change_of {
         Some(field) => {
             // A term inside a button could not have the focus, so the button itself explains it.
             let term = glossary::mentions(&name).first().map(|mention| mention.definition);
-            let (id, meaning) = (term.map(|term| term.id), term.map(glossary::meaning));
+            let id = term.map(|term| term.id);
+            let meaning = term.map(glossary::meaning);
             view! { <FieldButton field attr:data-glossary=id attr:aria-description=meaning>{sentence(name)}</FieldButton> }
                 .into_any()
         }
@@ -48,9 +55,8 @@ fn FieldRow(view: Signal<InspectorView>, name: String, field: Signal<FieldView>)
     };
     let watched = watch(view, move || field.read().value.clone());
     let is_explained = Memo::new(move |_| field.read().is_explained);
-    let value = move || match is_explained.get() {
-        true => explained(&watched.read().value),
-        false => sentence(&watched.read().value),
+    let value = move || {
+        if is_explained.get() { explained(&watched.read().value) } else { sentence(&watched.read().value) }
     };
     view! {
         <dt translate=field.read_untracked().is_key.then_some("no")>{name}</dt>
@@ -97,9 +103,14 @@ where
     T: PartialEq + Send + Sync + 'static,
 {
     Memo::new(move |before: Option<&MarkedValue<T>>| {
-        let (value, jump_count) = (value(), view.read().jump_count);
-        let before = before.filter(|before| before.jump_count == jump_count);
-        let changes = before.map_or(0, |before| before.changes + u64::from(before.value != value));
+        let value = value();
+        let jump_count = view.read().jump_count;
+        let changes = match before {
+            Some(before) if before.jump_count == jump_count => {
+                before.changes + u64::from(before.value != value)
+            }
+            _ => 0,
+        };
         MarkedValue { value, changes, jump_count }
     })
 }
@@ -133,7 +144,7 @@ pub(super) fn Peers(view: Signal<InspectorView>) -> impl IntoView {
 
 #[component]
 fn Peer(view: Signal<InspectorView>, leader: u32, node: u32, row: Signal<PeerRow>) -> impl IntoView {
-    let index = |name, of: fn(&PeerRow) -> u64| {
+    let index_button = |name, of: fn(&PeerRow) -> u64| {
         let index = watch(view, move || of(&row.read()));
         view! {
             <FieldButton field=NodeField { node: leader, name } attr:data-changed=move || index.read().mark()>
@@ -150,9 +161,9 @@ fn Peer(view: Signal<InspectorView>, leader: u32, node: u32, row: Signal<PeerRow
     view! {
         <tr>
             <th translate="no" scope="row">{node_name(node)}</th>
-            <td>{index(FieldName::NextIndex(node), |row| row.next_index)}</td>
+            <td>{index_button(FieldName::NextIndex(node), |row| row.next_index)}</td>
             <td class="peers-match">
-                {index(FieldName::MatchIndex(node), |row| row.match_index)}
+                {index_button(FieldName::MatchIndex(node), |row| row.match_index)}
                 <svg viewBox="0 0 100 3" preserveAspectRatio="none" aria-hidden="true">
                     <rect class="peers-all" width={100} height={3}></rect>
                     <rect class="peers-held" height="3" width=held></rect>

@@ -88,7 +88,8 @@ fn MainQuestion(why: Signal<Why>) -> impl IntoView {
 /// A further question. Its answer is hidden until the user opens it.
 #[component]
 fn Question(view: Signal<InspectorView>, question: String) -> impl IntoView {
-    let (asked, title) = (question.clone(), meanings(&question));
+    let asked = question.clone();
+    let title = meanings(&question);
     let why = Signal::derive(move || {
         view.read().more.iter().find(|why| why.question == asked).cloned().unwrap_or_default()
     });
@@ -104,9 +105,12 @@ fn Question(view: Signal<InspectorView>, question: String) -> impl IntoView {
 #[component]
 fn Explanation(why: Signal<Why>) -> impl IntoView {
     let answer = Memo::new(move |_| why.read().answer.clone());
-    let answer =
-        move || Some(answer.get()).filter(|it| !it.is_empty()).map(|it| view! { <p>{explained(it)}</p> });
-    let (rule, event) = (Memo::new(move |_| why.read().rule), Memo::new(move |_| why.read().event));
+    let answer = move || {
+        let answer = answer.get();
+        (!answer.is_empty()).then(|| view! { <p>{explained(answer)}</p> })
+    };
+    let rule = Memo::new(move |_| why.read().rule);
+    let event = Memo::new(move |_| why.read().event);
     let rule = move || {
         rule.get().map(|rule| {
             view! { <p class="why-rule"><span class="why-section">{rule.section}</span>" "{explained(rule.rule)}</p> }
@@ -126,14 +130,15 @@ fn Chain(view: Signal<InspectorView>) -> impl IntoView {
     let chain = Memo::new(move |_| view.read().chain.clone().unwrap_or_default());
     let steps = move || {
         let chain = chain.read();
-        let step = |(position, step): (usize, &view::RelatedView)| {
+        let mut items = Vec::new();
+        for (position, step) in chain.steps.iter().enumerate() {
             let left_out = chain.left_out.filter(|(after, _)| *after == position);
             let gap = left_out.map(|(_, count)| {
                 view! { <li class="chain-gap">{format!("… and {count} more before that …")}</li> }
             });
-            view! { {gap} <li><EventButton event=step.event text=step.text.clone()/></li> }
-        };
-        chain.steps.iter().enumerate().map(step).collect_view()
+            items.push(view! { {gap} <li><EventButton event=step.event text=step.text.clone()/></li> });
+        }
+        items
     };
     view! {
         <section class="chain" aria-label="How it came about">
@@ -188,7 +193,9 @@ fn Directions(view: Signal<InspectorView>) -> impl IntoView {
         let name = named(&format!("node-{from} → node-{to}"));
         let words = sentence(&name);
         // Translators: The state of a link, after its name: "node-1 → node-2".
-        let (cut, not_cut) = (t!("link" => "is cut"), t!("link" => "is not cut"));
+        let cut = t!("link" => "is cut");
+        // Translators: The state of a link, after its name: "node-1 → node-2".
+        let not_cut = t!("link" => "is not cut");
         view! {
             <div role="group" aria-label=name>
                 <p><b>{words}</b>" "<span>{move || if is_cut.get() { cut } else { not_cut }}</span></p>
@@ -208,7 +215,8 @@ fn cut_or_heal() -> (&'static str, &'static str) {
 /// A button that cuts or heals one direction of a link.
 #[component]
 fn CutButton(from: u32, to: u32, is_cut: Signal<bool>, words: (&'static str, &'static str)) -> impl IntoView {
-    let (dispatcher, (cut, heal)) = (use_dispatcher(), words);
+    let dispatcher = use_dispatcher();
+    let (cut, heal) = words;
     let toggle = move |_| {
         dispatcher.send(if is_cut.get_untracked() {
             ClusterMsg::Heal { from, to }
@@ -223,8 +231,9 @@ fn CutButton(from: u32, to: u32, is_cut: Signal<bool>, words: (&'static str, &'s
 #[component]
 fn Related(view: Signal<InspectorView>) -> impl IntoView {
     let lines = Memo::new(move |_| view.read().related.clone());
-    let line = |line: &view::RelatedView| {
-        view! { <li><small>{line.how.label()}</small><EventButton event=line.event text=line.text.clone()/></li> }
-    };
-    view! { <ul class="related">{move || lines.read().iter().map(line).collect_view()}</ul> }
+    view! { <ul class="related">{move || lines.read().iter().map(related_event).collect_view()}</ul> }
+}
+
+fn related_event(line: &view::RelatedView) -> impl IntoView + use<> {
+    view! { <li><small>{line.how.label()}</small><EventButton event=line.event text=line.text.clone()/></li> }
 }

@@ -27,10 +27,10 @@ pub(super) fn Verdict(answer: AnswerView) -> impl IntoView {
 #[component]
 pub(super) fn Achievement(achievement: AchievementView) -> impl IntoView {
     let AchievementView { lessons, words, is_complete } = achievement;
-    let dot = |is_done: bool| view! { <i class:done=is_done></i> };
+    let dots = lessons.into_iter().map(|is_done| view! { <i class:done=is_done></i> });
     view! {
         <div class="achievement" data-complete=is_complete>
-            <div aria-hidden="true">{lessons.into_iter().map(dot).collect_view()}</div>
+            <div aria-hidden="true">{dots.collect_view()}</div>
             <p>{words}</p>
         </div>
     }
@@ -68,17 +68,18 @@ pub(super) fn Answer(answer: AnswerView) -> impl IntoView {
 
 #[component]
 pub(super) fn Checklist(parts: Vec<PartView>) -> impl IntoView {
-    let part = |PartView { name, state, note }| {
-        let spoken = match state {
-            TaskState::Open => t!("part of a task" => "to do"),
-            TaskState::Done => t!("part of a task" => "done"),
-            TaskState::Failed => t!("part of a task" => "failed"),
-        };
-        item(state.name(), spoken, explained(name).into_any(), sentence(note), false)
-    };
     (!parts.is_empty()).then(|| {
-        view! { <ol class="lesson-list" aria-label=t!("The parts of the task")>{parts.into_iter().map(part).collect_view()}</ol> }
+        view! { <ol class="lesson-list" aria-label=t!("The parts of the task")>{parts.into_iter().map(task_part).collect_view()}</ol> }
     })
+}
+
+fn task_part(PartView { name, state, note }: PartView) -> impl IntoView {
+    let spoken = match state {
+        TaskState::Open => t!("part of a task" => "to do"),
+        TaskState::Done => t!("part of a task" => "done"),
+        TaskState::Failed => t!("part of a task" => "failed"),
+    };
+    item(state.name(), spoken, explained(name).into_any(), sentence(note), false)
 }
 
 fn show(msg: CourseMsg) -> impl IntoView {

@@ -127,43 +127,17 @@ fn Current(view: Memo<LessonView>, pages: Pages) -> impl IntoView {
     let achievement = use_run().view(Refresh::Event, achievement_view);
     let has_details =
         move || question.read().is_some() || answer.read().is_some() || !parts.read().is_empty();
-    let (words, scrolled) = (NodeRef::<html::Div>::new(), NodeRef::<html::Div>::new());
-    // A step begins with its first line. A new hint or verdict comes into sight, on whichever page it stands.
-    Effect::new(move |before: Option<(String, String, Option<TaskState>)>| {
-        let (say, hint, state) = view.with(|it| (it.say.clone(), it.hint.clone(), it.state.state));
-        let (say_before, hint_before, state_before) = before.unwrap_or_default();
-        let is_new = say != say_before || (hint.is_empty() && !hint_before.is_empty());
-        let news = match state {
-            _ if is_new => None,
-            _ if hint != hint_before => Some(".lesson-hint"),
-            Some(TaskState::Done | TaskState::Failed) if state != state_before => Some(".lesson-state"),
-            _ => None,
-        };
-        // The new lines are drawn in the next frame.
-        request_animation_frame(move || match news.and_then(|it| document().query_selector(it).ok()?) {
-            Some(news) => {
-                browser::reveal(&news);
-                pages.reveal(&news);
-            }
-            None if is_new => {
-                let boxes = [words, scrolled].into_iter().filter_map(|it| it.try_get_untracked()?);
-                boxes.for_each(|it| it.set_scroll_top(0));
-                pages.show(0);
-            }
-            None => pages.measure(),
-        });
-        (say, hint, state)
-    });
+    let words = NodeRef::<html::Div>::new();
+    let scrolled = NodeRef::<html::Div>::new();
+    scroll_to_changes(view, pages, [words, scrolled]);
     let follow_focus = move |event: FocusEvent| {
-        target_of(&event)
-            .iter()
-            .filter(|it| !it.has_attribute("data-scrolls"))
-            .for_each(|it| pages.reveal(it))
+        if let Some(target) = target_of(&event)
+            && !target.has_attribute("data-scrolls")
+        {
+            pages.reveal(&target);
+        }
     };
     let resized = move |_, _| pages.measure();
-    let line = |class: &'static str, words: String| {
-        (!words.is_empty()).then(|| view! { <p class=class>{explained(words)}</p> })
-    };
     let judgement = move || {
         let JudgementView { state, words } = state.get();
         let name = state.map_or("", TaskState::name);
@@ -192,6 +166,50 @@ fn Current(view: Memo<LessonView>, pages: Pages) -> impl IntoView {
     }
 }
 
+/// Shows each new step from its first line, and brings a new hint or verdict into sight, on whichever page it stands.
+fn scroll_to_changes(view: Memo<LessonView>, pages: Pages, scrollers: [NodeRef<html::Div>; 2]) {
+    Effect::new(move |before: Option<(String, String, Option<TaskState>)>| {
+        let (say, hint, state) = view.with(|view| (view.say.clone(), view.hint.clone(), view.state.state));
+        let (say_before, hint_before, state_before) = before.unwrap_or_default();
+        let is_new = say != say_before || (hint.is_empty() && !hint_before.is_empty());
+        let has_new_verdict =
+            state != state_before && matches!(state, Some(TaskState::Done | TaskState::Failed));
+        let selector = if is_new {
+            None
+        } else if hint != hint_before {
+            Some(".lesson-hint")
+        } else if has_new_verdict {
+            Some(".lesson-state")
+        } else {
+            None
+        };
+        // The new lines are drawn in the next frame.
+        request_animation_frame(move || {
+            if let Some(selector) = selector
+                && let Ok(Some(changed)) = document().query_selector(selector)
+            {
+                browser::reveal(&changed);
+                pages.reveal(&changed);
+            } else if is_new {
+                for scroller in scrollers {
+                    if let Some(scroller) = scroller.try_get_untracked().flatten() {
+                        scroller.set_scroll_top(0);
+                    }
+                }
+                pages.show(0);
+            } else {
+                pages.measure();
+            }
+        });
+        (say, hint, state)
+    });
+}
+
+/// A paragraph, unless it has no words.
+fn line(class: &'static str, words: String) -> impl IntoView {
+    (!words.is_empty()).then(|| view! { <p class=class>{explained(words)}</p> })
+}
+
 #[component]
 fn StartOver() -> impl IntoView {
     let send = use_send();
@@ -218,7 +236,8 @@ fn ShowMe() -> impl IntoView {
 /// The button that does what the page asks for.
 #[component]
 fn MainButton(view: Memo<LessonView>, pages: Pages) -> impl IntoView {
-    let (send, prefs) = (use_send(), use_preferences());
+    let send = use_send();
+    let prefs = use_preferences();
     let kind = Memo::new(move |_| view.read().button.kind);
     // The student reads all pages of a step before it goes on. In a task, the run comes first.
     let reads_on = Memo::new(move |_| {
@@ -228,21 +247,27 @@ fn MainButton(view: Memo<LessonView>, pages: Pages) -> impl IntoView {
     });
     let name =
         Memo::new(move |_| if reads_on.get() { tr!("Read on") } else { view.read().button.name.clone() });
-    let press = move |event: MouseEvent| match kind.get_untracked() {
-        _ if reads_on.get_untracked() => {
+    let press = move |event: MouseEvent| {
+        if reads_on.get_untracked() {
             event.prevent_default();
             pages.turn(1);
+            return;
         }
-        // A double click on the page before must not answer the question with nothing.
-        ButtonKind::Answer if event.detail() > 1 => event.prevent_default(),
-        ButtonKind::Answer | ButtonKind::Wait => {}
-        ButtonKind::List => prefs.course_open.set(true),
-        ButtonKind::Ending => prefs.ending_open.set(true),
-        ButtonKind::Play | ButtonKind::Pause | ButtonKind::Other => send(CourseMsg::Proceed),
+        match kind.get_untracked() {
+            // A double click on the page before must not answer the question with nothing.
+            ButtonKind::Answer if event.detail() > 1 => event.prevent_default(),
+            ButtonKind::Answer | ButtonKind::Wait => {}
+            ButtonKind::List => prefs.course_open.set(true),
+            ButtonKind::Ending => prefs.ending_open.set(true),
+            ButtonKind::Play | ButtonKind::Pause | ButtonKind::Other => send(CourseMsg::Proceed),
+        }
     };
     let icon = move || {
-        let glyph = match kind.get() {
-            _ if reads_on.get() => return None,
+        let kind = kind.get();
+        if reads_on.get() {
+            return None;
+        }
+        let glyph = match kind {
             ButtonKind::Play => Glyph::Play,
             ButtonKind::Pause => Glyph::Pause,
             ButtonKind::Wait
@@ -271,7 +296,8 @@ fn MainButton(view: Memo<LessonView>, pages: Pages) -> impl IntoView {
 /// The other buttons beside the main one. On a phone, the rare ones wait in a drawer.
 #[component]
 fn Links(view: Memo<LessonView>, pages: Pages) -> impl IntoView {
-    let (send, shared) = (use_send(), use_shared());
+    let send = use_send();
+    let shared = use_shared();
     let turn = move |direction| {
         if direction == Direction::Previous && untrack(|| pages.has_previous()) {
             pages.turn(-1);

@@ -48,7 +48,8 @@ pub(super) fn Question(question: QuestionView) -> impl IntoView {
         browser::focus_once_drawn(MAIN_BUTTON);
     };
     let choice = move |(part, label): (AnswerPart, String)| {
-        let (title, is_marked) = (meanings(&label), said.read_untracked().contains(&part));
+        let title = meanings(&label);
+        let is_marked = said.read_untracked().contains(&part);
         let choose = move |event| {
             said.update(|said| {
                 said.retain(|other| many && *other != part);

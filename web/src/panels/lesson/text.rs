@@ -8,14 +8,16 @@ use crate::ui::{explained_with, named};
 
 /// Shows a text in which an empty line begins a paragraph, and `**` stands around bold words.
 pub fn paragraphs(text: &str) -> AnyView {
-    let paragraph = |text: &str| {
-        let piece = |(text, is_bold): (&str, bool)| {
-            let words = marked(text);
-            if is_bold { view! { <b>{words}</b> }.into_any() } else { words }
-        };
-        view! { <p>{pieces(text).into_iter().map(piece).collect_view()}</p> }
-    };
     text.split("\n\n").filter(|text| !text.is_empty()).map(paragraph).collect_view().into_any()
+}
+
+fn paragraph(text: &str) -> impl IntoView + use<> {
+    view! { <p>{pieces(text).into_iter().map(piece).collect_view()}</p> }
+}
+
+fn piece((text, is_bold): (&str, bool)) -> AnyView {
+    let words = marked(text);
+    if is_bold { view! { <b>{words}</b> }.into_any() } else { words }
 }
 
 /// Shows a text whose servers are marked as they are on the stage.

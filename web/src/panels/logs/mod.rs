@@ -38,7 +38,8 @@ pub fn Logs() -> impl IntoView {
 #[component]
 fn LogStrip(#[prop(into)] view: Signal<LogView>) -> impl IntoView {
     let shared = use_shared();
-    let (prefs, visible_px) = (use_preferences(), RwSignal::new(0.0));
+    let prefs = use_preferences();
+    let visible_px = RwSignal::new(0.0);
     // Nobody can scroll there, so all columns must be visible.
     let must_fit = move || prefs.projector.get() || prefs.embedded.get();
     let axis = move |_: Option<&Axis>| {
@@ -120,7 +121,7 @@ fn Grid(view: Signal<LogView>, scroll: LogScroll) -> impl IntoView {
     scroll.follow_view(content);
     scroll.follow_finding(Memo::new(move |_| view.read().at_issue));
     let resized = move |_, _| {
-        scroll.visible_px.set(scroll.scrolled().1);
+        scroll.visible_px.set(scroll.measured_px());
         if scroll.follows.get_untracked() {
             scroll.show_end();
         }
@@ -128,7 +129,7 @@ fn Grid(view: Signal<LogView>, scroll: LogScroll) -> impl IntoView {
     };
     let scrolled = move |_| {
         // If the width has changed meanwhile, the browser has scrolled, not the user. `resized` is called next.
-        if scroll.scrolled().1 == scroll.visible_px.get_untracked() {
+        if scroll.measured_px() == scroll.visible_px.get_untracked() {
             scroll.report();
         }
     };
@@ -208,10 +209,13 @@ struct LogScroll {
 }
 
 impl LogScroll {
-    /// Returns the scroll position and the visible width.
-    fn scrolled(self) -> (f64, f64) {
-        let scroller = self.scroller.get_untracked();
-        scroller.map_or((0.0, 0.0), |it| (f64::from(it.scroll_left()), f64::from(it.client_width())))
+    fn scrolled_px(self) -> f64 {
+        self.scroller.get_untracked().map_or(0.0, |scroller| f64::from(scroller.scroll_left()))
+    }
+
+    /// Returns the visible width as it is now. `visible_px` has that of the last resize.
+    fn measured_px(self) -> f64 {
+        self.scroller.get_untracked().map_or(0.0, |scroller| f64::from(scroller.client_width()))
     }
 
     fn scroll_to(self, left_px: f64) {
@@ -223,7 +227,8 @@ impl LogScroll {
     /// Tells the session which columns are visible, if that has changed.
     fn report(self) {
         let axis = self.axis.get_untracked();
-        let (scrolled, seen) = self.scrolled();
+        let scrolled = self.scrolled_px();
+        let seen = self.measured_px();
         if seen == 0.0 {
             // The strip is hidden. It keeps its scroll position, so the same columns will be visible when it is shown
             // again.
@@ -233,10 +238,12 @@ impl LogScroll {
         if self.follows.get_untracked() != at_end {
             self.follows.set(at_end);
         }
-        let window = ((!at_end).then(|| axis.first_visible(scrolled)), axis.columns_visible(seen));
+        let first = if at_end { None } else { Some(axis.first_visible(scrolled)) };
+        let columns = axis.columns_visible(seen);
+        let window = (first, columns);
         if self.reported.get_value() != Some(window) {
             self.reported.set_value(Some(window));
-            self.dispatcher.send(ViewMsg::LogWindow { first: window.0, columns: window.1 });
+            self.dispatcher.send(ViewMsg::LogWindow { first, columns });
         }
     }
 
@@ -245,7 +252,8 @@ impl LogScroll {
     }
 
     fn show_entry(self, index: u64) {
-        let (scrolled, seen) = self.scrolled();
+        let scrolled = self.scrolled_px();
+        let seen = self.measured_px();
         self.scroll_to(self.axis.get_untracked().scroll_to(index, scrolled, seen));
     }
 
@@ -257,7 +265,7 @@ impl LogScroll {
             // The content must have its new width first.
             request_animation_frame(move || {
                 if let Some(axis) = self.axis.try_get_untracked() {
-                    self.scroll_to(axis.start.left_px(index) - self.scrolled().1 / 2.0);
+                    self.scroll_to(axis.start.left_px(index) - self.measured_px() / 2.0);
                     self.report();
                 }
             });
@@ -271,7 +279,7 @@ impl LogScroll {
             let axis = self.axis.get();
             let Some(content) = content.get() else { return axis };
             let follows = self.follows.get_untracked();
-            let scrolled = if follows { 0.0 } else { self.scrolled().0 };
+            let scrolled = if follows { 0.0 } else { self.scrolled_px() };
             content.style(("width", px(axis.width_px())));
             content.style(("--column", px(f64::from(axis.start.column_px))));
             // A narrow entry shows only its term.

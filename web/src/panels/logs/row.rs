@@ -111,6 +111,7 @@ fn Frame(first: u64, last: u64, columns: Columns) -> impl IntoView {
 /// entry that is known to match.
 #[component]
 fn Marks(node: u32, progress: Memo<Option<LogProgress>>, columns: Columns) -> impl IntoView {
+    // A mark stands `before_px` to the left of the column `index + after`.
     let mark = |name: &'static str, of: fn(LogProgress) -> u64, after: u64, before_px: f64| {
         let index = move || progress.get().map_or(0, of);
         view! {
@@ -123,5 +124,7 @@ fn Marks(node: u32, progress: Memo<Option<LogProgress>>, columns: Columns) -> im
             ></i>
         }
     };
-    (mark("match", |it| it.match_index, 1, GAP_PX), mark("next", |it| it.next_index, 0, MARK_PX))
+    let match_mark = mark("match", |progress| progress.match_index, 1, GAP_PX);
+    let next_mark = mark("next", |progress| progress.next_index, 0, MARK_PX);
+    (match_mark, next_mark)
 }

@@ -29,19 +29,25 @@ const EDGE_PX: i32 = 24;
 /// The logs of all servers.
 #[component]
 pub fn SimpleLogs() -> impl IntoView {
-    let (shared, inspect) = (use_shared(), use_inspect());
+    let shared = use_shared();
+    let inspect = use_inspect();
     // While the user reads earlier entries, the last column stays the same. Otherwise new entries would move them.
-    let (end, columns) = (RwSignal::new(None), RwSignal::new(COLUMNS));
-    let (strip, width_px) = (NodeRef::<html::Div>::new(), RwSignal::new(0.0));
+    let end = RwSignal::new(None);
+    let columns = RwSignal::new(COLUMNS);
+    let strip = NodeRef::<html::Div>::new();
+    let width_px = RwSignal::new(0.0);
     let view = use_run().view(Refresh::Event, move |session| {
         fitted_log_view(session, end.get(), columns.get(), width_px.get())
     });
     let view = deduplicated(move || view.get());
     let built = Memo::new(move |_| view.read().built);
-    let selected = Memo::new(move |_| view.read().selected.filter(|_| shared.shows(Part::Inspector)));
+    let selected = Memo::new(move |_| {
+        let entry = view.read().selected?;
+        shared.shows(Part::Inspector).then_some(entry)
+    });
     // Unlike the size on the screen, this width is not magnified on a projector.
     let resized =
-        move |_, _| width_px.set(strip.get_untracked().map_or(0.0, |it| f64::from(it.client_width())));
+        move |_, _| width_px.set(strip.get_untracked().map_or(0.0, |strip| f64::from(strip.client_width())));
     // A scenario of the library, such as Figure 8, is about its terms, also on a projector or in an embedded page.
     let is_from_library = use_run().view(Refresh::Event, |session| session.run().library_index.is_some());
     let is_about_terms =
@@ -49,7 +55,8 @@ pub fn SimpleLogs() -> impl IntoView {
     let fit =
         Memo::new(move |_| fit(&view.read(), width_px.get(), is_about_terms() && shared.shows(Part::Terms)));
     let remark = Memo::new(move |_| view.read().remark.clone());
-    let votes = Memo::new(move |_| view.read().votes.as_ref().map(|it| (it.title.clone(), it.width_em())));
+    let votes =
+        Memo::new(move |_| view.read().votes.as_ref().map(|votes| (votes.title.clone(), votes.width_em())));
     let scrolled = move |event: Event| {
         let strip = event_target::<Element>(&event);
         let from_end = -strip.scroll_left();
@@ -67,7 +74,9 @@ pub fn SimpleLogs() -> impl IntoView {
     let select = move |(node, index)| inspect(Selection::Entry { node, index });
     let press = move |event: KeyboardEvent| {
         let entry = next_entry(&view.read_untracked(), &event.key());
-        if let Some((node, index)) = entry.filter(|_| shared.shows(Part::Inspector)) {
+        if let Some((node, index)) = entry
+            && shared.shows(Part::Inspector)
+        {
             event.prevent_default();
             event.stop_propagation();
             select((node, index));
@@ -78,7 +87,9 @@ pub fn SimpleLogs() -> impl IntoView {
         }
     };
     let click = move |event: MouseEvent| {
-        if let Some(entry) = clicked_entry(&event).filter(|_| shared.shows(Part::Inspector)) {
+        if let Some(entry) = clicked_entry(&event)
+            && shared.shows(Part::Inspector)
+        {
             select(entry);
         }
     };

@@ -34,13 +34,17 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, selected: Memo<Option<(u32, 
     let snapshot = Memo::new(move |_| row.read().snapshot);
     let role = Memo::new(move |_| {
         let tag = shared.scene.read().faces.get(node as usize).and_then(|face| face.tag_in_row());
-        let role = without_vote(&row.read())
-            .filter(|_| !shared.is_asked.get())
-            .or_else(|| role_word(node, &shared.stage.read(), shared.parts.get()));
+        let role = match without_vote(&row.read()) {
+            Some(word) if !shared.is_asked.get() => Some(word),
+            _ => role_word(node, &shared.stage.read(), shared.parts.get()),
+        };
         tag.or(role.map(str::to_owned))
     });
     let leads = move || shared.shows(Part::Roles) && is_latest_leader(node, &shared.stage.read());
-    let progress = Memo::new(move |_| row.read().progress.filter(|_| shared.shows(Part::ReplicationMarks)));
+    let progress = Memo::new(move |_| {
+        let progress = row.read().progress?;
+        shared.shows(Part::ReplicationMarks).then_some(progress)
+    });
     let mark = move |name: &'static str, index: u64, from: u64, to: u64| {
         view! {
             <i
@@ -55,12 +59,10 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, selected: Memo<Option<(u32, 
     // A bar runs under the entries up to match_index, and an arrow points at the place of next_index.
     let marks = move |LogProgress { next_index, match_index }| {
         let (first, last) = built.get();
-        (
-            (match_index >= first).then(|| mark("match", match_index, first, match_index.min(last))),
-            (first..=last + 1)
-                .contains(&next_index)
-                .then(|| mark("next", next_index, next_index, next_index)),
-        )
+        let bar = (match_index >= first).then(|| mark("match", match_index, first, match_index.min(last)));
+        let is_next_drawn = (first..=last + 1).contains(&next_index);
+        let arrow = is_next_drawn.then(|| mark("next", next_index, next_index, next_index));
+        (bar, arrow)
     };
     let column = move |index| (built.get().0..=built.get().1).contains(&index).then(|| line_before(index));
     let line_after = move || line_before(row.read().last.min(built.get().1) + 1).to_string();
@@ -117,28 +119,31 @@ fn spoken(note: LogNote) -> Option<AnyView> {
 
 /// The part of a note that stands below the log. It lies in the gap before the next row, so that no other row moves.
 fn below(LogNote { name, below, .. }: LogNote, first: u64) -> AnyView {
-    let place = |other: Compared| {
-        let (from, to) = other.indexes.clone().into_inner();
-        let start = if from < to || to < first { 2 } else { line_before(from, first) };
-        view! { <span style:grid-column=format!("{start} / {}", line_before(to + 1, first))>{compared(other)}</span> }
-    };
     (!below.is_empty())
         .then(|| {
             view! {
                 <div class="simple-below" aria-hidden="true">
                     <div class="simple-name"><small>{sentence(name)}</small></div>
-                    {below.into_iter().map(place).collect_view()}
+                    {below.into_iter().map(|other| in_columns(other, first)).collect_view()}
                 </div>
             }
         })
         .into_any()
 }
 
+/// Puts a compared entry below the columns of its indexes. `first` is the first index that is drawn.
+fn in_columns(other: Compared, first: u64) -> impl IntoView {
+    let (from, to) = other.indexes.clone().into_inner();
+    let start = if from < to || to < first { 2 } else { line_before(from, first) };
+    view! { <span style:grid-column=format!("{start} / {}", line_before(to + 1, first))>{compared(other)}</span> }
+}
+
 fn compared(Compared { entry, agrees, .. }: Compared) -> AnyView {
-    // Some fonts put the stroke of ≠ beside the lines.
-    let sign = |agrees: bool| {
-        let lines = if agrees { "M4 6h8M4 10h8" } else { "M4 6h8M4 10h8M10 3L6 13" };
-        view! { <svg class="log-sign" viewBox="0 0 16 16" data-agrees=agrees.to_string()><path d=lines></path></svg> }
-    };
-    view! { {agrees.map(sign)}<Entry view=entry/> }.into_any()
+    view! { {agrees.map(equality_sign)}<Entry view=entry/> }.into_any()
+}
+
+/// Draws = or ≠. Some fonts put the stroke of ≠ beside the lines.
+fn equality_sign(agrees: bool) -> impl IntoView {
+    let lines = if agrees { "M4 6h8M4 10h8" } else { "M4 6h8M4 10h8M10 3L6 13" };
+    view! { <svg class="log-sign" viewBox="0 0 16 16" data-agrees=agrees.to_string()><path d=lines></path></svg> }
 }

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use mini_raft_presenter::msg::MessageLogMsg;
 use mini_raft_presenter::panels::message_log::view::{ReportView, report_view};
-use mini_raft_presenter::shared::{Finding, Hint};
+use mini_raft_presenter::shared::{Evidence, Finding, Hint};
 use mini_raft_presenter::text::{count, plural};
 
 use crate::browser::with_language;
@@ -26,7 +26,8 @@ fn OfLog() -> impl IntoView {
 fn Report(report: ReportView) -> impl IntoView {
     let ReportView { title, notes, size, findings, hints, unchecked } = report;
     let is_clean = findings.is_empty();
-    let finding = |(position, finding)| view! { <FindingItem position finding/> };
+    let findings =
+        findings.into_iter().enumerate().map(|(position, finding)| view! { <FindingItem position finding/> });
     let hints = (!hints.is_empty()).then(|| {
         view! {
             <details open=is_clean>
@@ -49,7 +50,7 @@ fn Report(report: ReportView) -> impl IntoView {
             <header><h2 id="findings-title">{title}</h2></header>
             <div class="lesson-now" tabindex="0" data-scrolls="">
                 {notes.into_iter().map(|note| view! { <p class="note">{sentence(note)}</p> }).collect_view()}
-                {findings.into_iter().enumerate().map(finding).collect_view()}
+                {findings.collect_view()}
                 {hints}
                 {unchecked}
                 <p class="note">{size} ". Click a message or an entry to see its line."</p>
@@ -65,9 +66,6 @@ fn FindingItem(position: usize, finding: Finding) -> impl IntoView {
         finding;
     let dispatcher = use_dispatcher();
     let is_open = use_run().view(Refresh::Event, move |session| session.view_options.finding == position);
-    let step = |evidence: mini_raft_presenter::shared::Evidence| {
-        view! { <li><LineButton line=evidence.line text=format!("{}.", evidence.text)/></li> }
-    };
     let again = (times > 1).then(|| view! { <p class="note">{count(times)} " lines break this rule."</p> });
     view! {
         <article class="finding" data-rule=rule>
@@ -83,7 +81,7 @@ fn FindingItem(position: usize, finding: Finding) -> impl IntoView {
             </h3>
             <div hidden=move || !is_open.get()>
                 <p>{explained(statement)} " " <span class="note">"(" {section} ")"</span></p>
-                <ol aria-label="Proof">{evidence.into_iter().map(step).collect_view()}</ol>
+                <ol aria-label="Proof">{evidence.into_iter().map(proof_step).collect_view()}</ol>
                 <p><b>"Usual cause: "</b> {sentence(cause)}</p>
                 {again}
                 // In another tab, so that the log stays on the screen.
@@ -94,6 +92,10 @@ fn FindingItem(position: usize, finding: Finding) -> impl IntoView {
             </div>
         </article>
     }
+}
+
+fn proof_step(evidence: Evidence) -> impl IntoView {
+    view! { <li><LineButton line=evidence.line text=format!("{}.", evidence.text)/></li> }
 }
 
 #[component]

@@ -15,7 +15,8 @@ pub fn Line() -> impl IntoView {
 
 #[component]
 fn ShownLine() -> impl IntoView {
-    let (view, dispatcher) = (use_run().view(Refresh::Text, line_view), use_dispatcher());
+    let view = use_run().view(Refresh::Text, line_view);
+    let dispatcher = use_dispatcher();
     let link = move |(label, line): (&'static str, u64)| {
         let go = move |_| {
             dispatcher.send(MessageLogMsg::GoToLine(line));

@@ -39,7 +39,9 @@ fn Card(view: NoticeView) -> impl IntoView {
     let offer = move |Offer { name, msgs: offered }: Offer| {
         let take = move |_| {
             dispatcher.send(Msg::DismissNotice);
-            offered.iter().cloned().for_each(|msg| dispatcher.send(msg));
+            for msg in &offered {
+                dispatcher.send(msg.clone());
+            }
             // The focused button disappears with the notice, so the focus has to move.
             browser::focus_once_drawn(".stage-svg");
         };

@@ -122,7 +122,8 @@ fn Bar(bar: BarView) -> impl IntoView {
 
 /// Returns a function that opens the future with this seed and closes the dialog.
 fn use_open() -> impl Fn(u64) + Copy + 'static {
-    let (dispatcher, prefs) = (use_dispatcher(), use_preferences());
+    let dispatcher = use_dispatcher();
+    let prefs = use_preferences();
     move |seed| {
         dispatcher.send(OddsMsg::Open(seed));
         prefs.odds_open.set(false);

@@ -23,7 +23,8 @@ use crate::ui::{Glyph, Icon};
 /// The playback controls. Play and Learn have only a few.
 #[component]
 pub fn Playback() -> impl IntoView {
-    let (prefs, shared) = (use_preferences(), use_shared());
+    let prefs = use_preferences();
+    let shared = use_shared();
     let clock = use_run().view(Refresh::Frame, clock_view);
     let has_all = move || shared.shows(Part::Laboratory);
     let has_undo = move || {
@@ -47,7 +48,9 @@ pub fn Steps(
     #[prop(into)]
     clock: Signal<ClockView>,
 ) -> impl IntoView {
-    let (dispatcher, shared, projector) = (use_dispatcher(), use_shared(), use_preferences().projector);
+    let dispatcher = use_dispatcher();
+    let shared = use_shared();
+    let projector = use_preferences().projector;
     let plays = Memo::new(move |_| clock.read().playing);
     let has_steps = move || shared.shows(Part::Laboratory) || projector.get();
     let toggle =
@@ -90,7 +93,8 @@ pub fn Steps(
 
 #[component]
 fn Undo() -> impl IntoView {
-    let (dispatcher, timeline) = (use_dispatcher(), use_shared().timeline);
+    let dispatcher = use_dispatcher();
+    let timeline = use_shared().timeline;
     let undo = move |_| {
         dispatcher.send(BranchMsg::Undo);
         // The button loses the focus when nothing is left to undo.
@@ -105,7 +109,8 @@ fn Undo() -> impl IntoView {
 
 #[component]
 fn Restart() -> impl IntoView {
-    let (dispatcher, scenario) = (use_dispatcher(), use_shared().scenario);
+    let dispatcher = use_dispatcher();
+    let scenario = use_shared().scenario;
     let restart = move |_| dispatcher.send(LibraryMsg::Restart { seed: scenario.read_untracked().seed });
     view! {
         <button class="square" type="button" aria-label=t!("Start over") title=t!("Start over") on:click=restart>
@@ -203,14 +208,19 @@ fn GoTo(clock: Signal<ClockView>) -> impl IntoView {
             field.select();
         }
     };
-    let forget_fault = move |_| {
-        field.get_untracked().iter().for_each(|field| field.set_custom_validity(""));
+    let clear_error = move |_| {
+        if let Some(field) = field.get_untracked() {
+            field.set_custom_validity("");
+        }
     };
     let go = move |event: KeyboardEvent| {
         if event.key() == "Escape" {
             browser::focus(".stage-svg");
         }
-        let Some(field) = field.get_untracked().filter(|_| event.key() == "Enter") else { return };
+        if event.key() != "Enter" {
+            return;
+        }
+        let Some(field) = field.get_untracked() else { return };
         event.prevent_default();
         match moments::typed(&field.value()) {
             Some(at) => {
@@ -234,7 +244,7 @@ fn GoTo(clock: Signal<ClockView>) -> impl IntoView {
             title=t!("Type a time to go there")
             node_ref=field
             on:focus=begin
-            on:input=forget_fault
+            on:input=clear_error
             on:keydown=go
         />
     }

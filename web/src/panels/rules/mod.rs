@@ -54,13 +54,15 @@ fn Group(group: RuleGroupView, ticked: RwSignal<Vec<&'static str>>) -> impl Into
 fn Item(item: RuleView, ticked: RwSignal<Vec<&'static str>>) -> impl IntoView {
     let open = use_open();
     let RuleView { name, question, about, section } = item;
-    let (dispatcher, is_open, lecture) =
-        (use_dispatcher(), use_preferences().rules_open, use_shared().by_hand);
+    let dispatcher = use_dispatcher();
+    let is_open = use_preferences().rules_open;
+    let lecture = use_shared().by_hand;
     let is_lecture = use_is_lecture();
     let is_left_out = move || is_lecture() && lecture.read().without.contains(&name);
     let choose = move |_| {
         if !untrack(is_lecture) {
-            return open(&[name]);
+            open(&[name]);
+            return;
         }
         dispatcher.send(ByHandMsg::SwitchRule(name));
         is_open.set(false);
@@ -94,13 +96,15 @@ fn Item(item: RuleView, ticked: RwSignal<Vec<&'static str>>) -> impl IntoView {
 
 /// Returns a function that says whether a chosen rule is left out of the run on the screen.
 fn use_is_lecture() -> impl Fn() -> bool + Copy + Send + Sync + 'static {
-    let (is_by_hand, view) = (use_shared().is_by_hand, use_preferences().view);
+    let is_by_hand = use_shared().is_by_hand;
+    let view = use_preferences().view;
     move || is_by_hand.get() && view.get() == PageView::Play
 }
 
 /// Returns a function that shows a run without these rules and closes the dialog.
 fn use_open() -> impl Fn(&[&'static str]) + Copy + 'static {
-    let (dispatcher, prefs) = (use_dispatcher(), use_preferences());
+    let dispatcher = use_dispatcher();
+    let prefs = use_preferences();
     move |rules| {
         let rules = rules.iter().map(|rule| (*rule).to_owned()).collect();
         dispatcher.send(CounterexampleMsg::Open { rules, harm: false });

@@ -16,7 +16,8 @@ type MenuGroup = (&'static str, Vec<(usize, String)>);
 /// The menu. Choosing a scenario starts it.
 #[component]
 pub fn ScenarioMenu() -> impl IntoView {
-    let (dispatcher, scenario) = (use_dispatcher(), use_shared().scenario);
+    let dispatcher = use_dispatcher();
+    let scenario = use_shared().scenario;
     let groups = Memo::new(move |_| groups(&scenario.read().names));
     let current = Memo::new(move |_| scenario.read().current);
     let option = move |(position, name): (usize, String)| {
@@ -48,17 +49,22 @@ pub fn ScenarioMenu() -> impl IntoView {
 /// Groups the scenarios with these names. One that was opened from outside comes last.
 fn groups(names: &[String]) -> Vec<MenuGroup> {
     let library = library();
-    let named = |position: usize| Some((position, names.get(position)?.clone()));
-    let by_heading = headings().iter().filter(|heading| !heading.library.is_empty()).map(|heading| {
-        let positions = heading
-            .library
-            .iter()
-            .filter_map(|(stem, _)| library.iter().position(|builtin| builtin.stem == *stem));
-        (i18n::translate(&heading.title), positions.filter_map(named).collect::<Vec<_>>())
-    });
-    let opened = (library.len()..names.len())
-        .map(|position| (OPENED.get(), named(position).into_iter().collect::<Vec<_>>()));
-    by_heading.chain(opened).collect()
+    let mut groups = Vec::new();
+    for heading in headings().iter().filter(|heading| !heading.library.is_empty()) {
+        let mut scenarios = Vec::new();
+        for (stem, _) in &heading.library {
+            if let Some(position) = library.iter().position(|builtin| builtin.stem == *stem)
+                && let Some(name) = names.get(position)
+            {
+                scenarios.push((position, name.clone()));
+            }
+        }
+        groups.push((i18n::translate(&heading.title), scenarios));
+    }
+    for (position, name) in names.iter().enumerate().skip(library.len()) {
+        groups.push((OPENED.get(), vec![(position, name.clone())]));
+    }
+    groups
 }
 
 #[cfg(test)]

@@ -90,7 +90,9 @@ fn WatchLive() -> impl IntoView {
     let address = RwSignal::new("127.0.0.1:8000".to_owned());
     let link = NodeRef::<html::A>::new();
     let go = move |event: KeyboardEvent| {
-        if let Some(link) = link.get_untracked().filter(|_| event.key() == "Enter") {
+        if let Some(link) = link.get_untracked()
+            && event.key() == "Enter"
+        {
             link.click();
         }
     };
@@ -118,18 +120,21 @@ fn WatchLive() -> impl IntoView {
 /// Returns the link to a node. `None` if this cannot be a host, perhaps with a port and a scheme.
 fn link_to(typed: &str) -> Option<String> {
     let (scheme, host) = typed.trim().split_once("://").unwrap_or(("http", typed.trim()));
-    let is_of_one = |letter: char| letter.is_ascii_alphanumeric() || ".:-_[]/".contains(letter);
-    let is_address = matches!(scheme, "http" | "https") && !host.is_empty() && host.chars().all(is_of_one);
+    let is_address =
+        matches!(scheme, "http" | "https") && !host.is_empty() && host.chars().all(is_address_character);
     is_address.then(|| format!("{scheme}://{host}"))
+}
+
+fn is_address_character(character: char) -> bool {
+    character.is_ascii_alphanumeric() || ".:-_[]/".contains(character)
 }
 
 #[component]
 fn Library() -> impl IntoView {
     let groups = use_run().view_of(|session| session.run().id(), groups);
-    let group = |group| view! { <Group group/> };
     view! {
         <ul class="library" aria-label="Library">
-            {move || groups.get().into_iter().map(group).collect_view()}
+            {move || groups.get().into_iter().map(|group| view! { <Group group/> }).collect_view()}
         </ul>
     }
 }
@@ -137,11 +142,10 @@ fn Library() -> impl IntoView {
 #[component]
 fn Group(group: ScenarioGroupView) -> impl IntoView {
     let ScenarioGroupView { question, level, cards } = group;
-    let card = |card| view! { <Card card/> };
     view! {
         <li>
             <h3>{explained(question)} " " {(!level.is_empty()).then(|| view! { <small>{level}</small> })}</h3>
-            <ul class="cards" aria-label=question>{cards.into_iter().map(card).collect_view()}</ul>
+            <ul class="cards" aria-label=question>{cards.into_iter().map(|card| view! { <Card card/> }).collect_view()}</ul>
         </li>
     }
 }
@@ -177,7 +181,8 @@ fn Card(card: ScenarioCardView) -> impl IntoView {
 /// The run as a scenario file, which the user can edit. If the page refuses the text, it stays in the field.
 #[component]
 fn Script() -> impl IntoView {
-    let (run, dispatcher) = (use_run(), use_dispatcher());
+    let run = use_run();
+    let dispatcher = use_dispatcher();
     // The session writes the script only after this request.
     dispatcher.send(ShareMsg::Refresh);
     let script = run.view(Refresh::Event, |session| session.share.script.clone());

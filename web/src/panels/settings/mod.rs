@@ -60,17 +60,17 @@ fn SettingsForm(
                 ),
                 error => error.cloned().unwrap_or_default(),
             });
-            let (name, limits) = match only_timers {
-                true if setting.path.ends_with("[0]") => (t!("Election timeout, from"), "ms"),
-                true => (t!("upper end of a range" => "… to"), "ms"),
-                false => (setting.name, setting.limits),
+            let (name, limits) = if !only_timers {
+                (setting.name, setting.limits)
+            } else if setting.path.ends_with("[0]") {
+                (t!("Election timeout, from"), "ms")
+            } else {
+                (t!("upper end of a range" => "… to"), "ms")
             };
             view! { <Field setting name limits position typed field_error/> }
         });
-    let (title, submit) = match only_timers {
-        true => (t!("The length of the timers"), t!("Use this timeout")),
-        false => ("How the run begins", "Begin anew with these"),
-    };
+    let title = if only_timers { t!("The length of the timers") } else { "How the run begins" };
+    let submit = if only_timers { t!("Use this timeout") } else { "Begin anew with these" };
     view! {
         <form class="settings" aria-label=title on:submit=begin>
             <h2>{title}</h2>

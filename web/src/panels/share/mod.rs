@@ -82,20 +82,25 @@ fn Contents() -> impl IntoView {
 
 #[component]
 fn OneFile(is_primary: bool) -> impl IntoView {
-    let (run, projector) = (use_run(), use_preferences().projector);
+    let run = use_run();
+    let projector = use_preferences().projector;
     let file = run.view(Refresh::Event, move |session| session.page_file(projector.get()));
     let shows_lesson = run.view(Refresh::Event, PageSession::shows_lesson);
     let faq_entry = use_shared().faq_entry;
     let usage = t!(
         "Mail it, or offer it as a download in Moodle or Canvas: a preview may not run it. A double-click opens it, without a network."
     );
-    let opens = move || match shows_lesson.get() {
-        _ if file.read().link.is_empty() => {
+    let opens = move || {
+        let shows_lesson = shows_lesson.get();
+        if file.read().link.is_empty() {
             t!("The file cannot hold what is on the screen, so it opens at the start.")
+        } else if shows_lesson {
+            t!("It opens at this step of the lesson, without your progress.")
+        } else if faq_entry.read().is_some() {
+            t!("It opens at this answer.")
+        } else {
+            t!("It opens paused at this moment.")
         }
-        true => t!("It opens at this step of the lesson, without your progress."),
-        false if faq_entry.read().is_some() => t!("It opens at this answer."),
-        false => t!("It opens paused at this moment."),
     };
     view! {
         <section>
@@ -131,11 +136,11 @@ fn Link(#[prop(into)] share: Signal<ShareView>) -> impl IntoView {
     let for_projector = RwSignal::new(projector.get_untracked());
     let link = Memo::new(move |_| {
         let view = match page_view.get() {
-            _ if for_projector.get() => "&projector",
             PageView::Laboratory => "",
             // The link has the run, but not its lesson.
             PageView::Play | PageView::Learn => "&view=play",
         };
+        let view = if for_projector.get() { "&projector" } else { view };
         if has_none() {
             String::new()
         } else {
@@ -144,7 +149,8 @@ fn Link(#[prop(into)] share: Signal<ShareView>) -> impl IntoView {
     });
     let length = move || link.read().len();
     let note = move || {
-        let (moment, count) = (share.read().moment.clone(), text::count(length() as u64));
+        let moment = share.read().moment.clone();
+        let count = text::count(length() as u64);
         trn!(
             "It contains the scenario and all steps, and opens paused at {moment}. Length: 1 character.",
             "It contains the scenario and all steps, and opens paused at {moment}. Length: {count} characters.",
@@ -204,8 +210,10 @@ fn Embed(#[prop(into)] share: Signal<ShareView>, #[prop(into)] screen: Signal<St
 
 /// The height of a frame in which the stage and the logs are seen, in CSS pixels.
 fn embed_height(has_logs: bool, nodes: usize) -> usize {
-    // A row for each log, below the legend.
-    560 + if has_logs { 80 + 30 * nodes } else { 0 }
+    const STAGE_PX: usize = 560;
+    const LEGEND_PX: usize = 80;
+    const LOG_PX: usize = 30;
+    if has_logs { STAGE_PX + LEGEND_PX + LOG_PX * nodes } else { STAGE_PX }
 }
 
 /// The element that shows a link within another page, as wide as its column.
@@ -281,37 +289,48 @@ const DIAGRAM: Picture = Picture { file: "mini-raft-diagram", selector: ".diagra
 
 #[component]
 fn Pictures() -> impl IntoView {
-    let (under_way, error) = (RwSignal::new(0_usize), RwSignal::new(String::new()));
-    let save = |(label, picture, format): (&'static str, Picture, PictureFormat)| {
-        let Picture { file, selector, beside } = picture;
-        let click = move |_| {
-            error.set(String::new());
-            under_way.update(|count| *count += 1);
-            spawn_local(async move {
-                // The dialog may be closed meanwhile.
-                if browser::save_picture(file, selector, beside, format).await.is_err() {
-                    error.try_set(text::share::NOT_SAVED.to_string());
-                }
-                under_way.try_update(|count| *count -= 1);
-            });
-        };
-        view! { <button type="button" on:click=click>{label}</button> }
-    };
+    let under_way = RwSignal::new(0_usize);
+    let error = RwSignal::new(String::new());
     let pictures = [
         (t!("Stage as SVG"), STAGE, PictureFormat::Svg),
         (t!("Stage as PNG"), STAGE, PictureFormat::Png),
         (t!("Diagram as SVG"), DIAGRAM, PictureFormat::Svg),
         (t!("Diagram as PNG"), DIAGRAM, PictureFormat::Png),
     ];
+    let buttons =
+        pictures.map(|(label, picture, format)| save_button(label, picture, format, under_way, error));
     view! {
         <section>
             <h3>{t!("Pictures")}</h3>
-            <p class="files">{pictures.map(save).into_iter().collect_view()}</p>
+            <p class="files">{buttons.into_iter().collect_view()}</p>
             <p class="error" aria-live="assertive">{error}</p>
             // Only one tab of the laboratory has a diagram on the screen.
             <Show when=move || under_way.get() != 0><div class="off-screen" inert><Diagram/><SlideLogs/></div></Show>
         </section>
     }
+}
+
+/// A button that saves a picture. `under_way` counts the pictures that are being saved.
+fn save_button(
+    label: &'static str,
+    picture: Picture,
+    format: PictureFormat,
+    under_way: RwSignal<usize>,
+    error: RwSignal<String>,
+) -> impl IntoView {
+    let Picture { file, selector, beside } = picture;
+    let click = move |_| {
+        error.set(String::new());
+        under_way.update(|count| *count += 1);
+        spawn_local(async move {
+            // The dialog may be closed meanwhile.
+            if browser::save_picture(file, selector, beside, format).await.is_err() {
+                error.try_set(text::share::NOT_SAVED.to_string());
+            }
+            under_way.try_update(|count| *count -= 1);
+        });
+    };
+    view! { <button type="button" on:click=click>{label}</button> }
 }
 
 #[component]
@@ -334,15 +353,14 @@ fn Lesson() -> impl IntoView {
 
 #[component]
 fn Print(has_slides: bool) -> impl IntoView {
-    let [title, button, about] = match has_slides {
-        true => [
+    let [title, button, about] = if has_slides {
+        [
             t!("Slides"),
             t!("Print the slides"),
             t!("One page for each move. Choose “Save as PDF” to get a file."),
-        ],
-        false => {
-            [t!("On paper"), t!("Print a handout"), t!("This moment: its logs, and what the diagram shows")]
-        }
+        ]
+    } else {
+        [t!("On paper"), t!("Print a handout"), t!("This moment: its logs, and what the diagram shows")]
     };
     let error = RwSignal::new(String::new());
     let print = move |_| {

@@ -102,7 +102,8 @@ fn Tabs(open: RwSignal<String>) -> impl IntoView {
     effect(move || {
         let tab = document().get_element_by_id(&tab_id(&open.read()));
         if let (Some(row), Some(tab)) = (row.get(), tab) {
-            let (room, position) = (row.get_bounding_client_rect(), tab.get_bounding_client_rect());
+            let room = row.get_bounding_client_rect();
+            let position = tab.get_bounding_client_rect();
             let left = position.left() - room.left() - (room.width() - position.width()) / 2.0;
             row.set_scroll_left(row.scroll_left() + left as i32);
         }
@@ -118,19 +119,19 @@ fn Tabs(open: RwSignal<String>) -> impl IntoView {
 fn Tab(panel: &'static Panel, open: RwSignal<String>) -> impl IntoView {
     let is_inspector = panel.name == tab::INSPECTOR;
     // The inspector's tab is named after what is selected.
-    let selected = use_run().view(Refresh::Text, move |session| match is_inspector {
-        true => title(session),
-        false => String::new(),
-    });
-    let label = move || match selected.get() {
-        selected if selected.is_empty() => panel.label.to_owned(),
-        selected => selected,
+    let selected = use_run()
+        .view(Refresh::Text, move |session| if is_inspector { title(session) } else { String::new() });
+    let label = move || {
+        let selected = selected.get();
+        if selected.is_empty() { panel.label.to_owned() } else { selected }
     };
     let is_open = move || *open.read() == panel.name;
     let choose = move |_| {
         open.set(panel.name.to_owned());
         // On a phone, the panel begins below the screen.
-        document().get_element_by_id(&panel_id(panel.name)).into_iter().for_each(scroll_into_view);
+        if let Some(element) = document().get_element_by_id(&panel_id(panel.name)) {
+            scroll_into_view(element);
+        }
     };
     view! {
         <button

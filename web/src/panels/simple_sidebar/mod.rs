@@ -22,7 +22,8 @@ use crate::ui::TypeLogsButton;
 /// The column. Parts that a lesson has not introduced are hidden, but keep their `data-` attributes for scripts.
 #[component]
 pub fn SimpleSidebar() -> impl IntoView {
-    let (shared, view) = (use_shared(), use_preferences().view);
+    let shared = use_shared();
+    let view = use_preferences().view;
     // On a phone, the note takes the place of the legend, unless the card introduces a mark of that.
     let has_note = Memo::new(move |_| {
         !shared.highlights(Part::ReplicationMarks) && !note(&shared.scene.read(), 0.0).is_empty()
@@ -44,7 +45,8 @@ pub fn SimpleSidebar() -> impl IntoView {
 /// Says what Raft is. If Play shows another run than its own, it names that run, and leads back.
 #[component]
 fn Headline() -> impl IntoView {
-    let (dispatcher, scenario) = (use_dispatcher(), use_shared().scenario);
+    let dispatcher = use_dispatcher();
+    let scenario = use_shared().scenario;
     let shows_experiments = use_run().view(Refresh::Event, has_experiments);
     let is_by_hand = use_shared().is_by_hand;
     let go_back = move |_| {

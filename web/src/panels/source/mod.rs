@@ -16,14 +16,19 @@ use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
 /// Shows the source in a word. Buttons start to watch a real cluster, or return to its present from an earlier moment.
 #[component]
 pub fn Source() -> impl IntoView {
-    let (view, dispatcher) = (use_run().view(Refresh::Frame, source_view), use_dispatcher());
+    let view = use_run().view(Refresh::Frame, source_view);
+    let dispatcher = use_dispatcher();
     let source = Memo::new(move |_| view.read().source);
     let connection @ Connection { node, is_locked, .. } = use_connection();
     let sign_in_open = use_preferences().sign_in_open;
     let can_return = move || matches!(source.get(), RunSource::Live { now: false, .. });
     let can_watch =
         move || !matches!(source.get(), RunSource::Live { .. }) && !is_locked.get() && node.read().is_some();
-    let watch = move |_| connection.connect_msg().into_iter().for_each(|msg| dispatcher.send(msg));
+    let watch = move |_| {
+        if let Some(msg) = connection.connect_msg() {
+            dispatcher.send(msg);
+        }
+    };
     let fallback_url = Memo::new(move |_| view.read().fallback_url.clone());
     // A `title` has the language of its element, so the children name their own.
     view! {

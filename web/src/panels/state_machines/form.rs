@@ -38,7 +38,8 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
         }
     });
     // A hidden form keeps Set, so that the list is never empty.
-    let is_offered = move |it: &Operation| *it == Operation::Set || shared.shows(Part::of_act(it.name()));
+    let is_offered =
+        move |choice: &Operation| *choice == Operation::Set || shared.shows(Part::of_act(choice.name()));
     let offered = move || Operation::ALL.into_iter().filter(is_offered).collect::<Vec<_>>();
     effect(move || {
         // An earlier lesson may not offer the selected operation.
@@ -51,8 +52,12 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
         .view(Refresh::Event, |session| session.shows_play_scenario().then(|| next_city(session.world())));
     let is_typed = StoredValue::new(false);
     effect(move || {
-        let is_offered = !is_typed.get_value() && CITIES.contains(&value.read_untracked().as_str());
-        if let Some(city) = city.get().filter(|_| is_offered && page_view.get() == PageView::Play) {
+        // Play suggests the next city, but never overwrites what the user has typed.
+        let is_suggestion = !is_typed.get_value() && CITIES.contains(&value.read_untracked().as_str());
+        if let Some(city) = city.get()
+            && is_suggestion
+            && page_view.get() == PageView::Play
+        {
             value.set(city.to_owned());
         }
     });
@@ -62,7 +67,7 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
             [key, value, expected].map(|field| Arc::<str>::from(field.get_untracked()));
         dispatcher.send(ClusterMsg::Request {
             op: operation.get_untracked().with(key, value, expected),
-            to: to.get_untracked().filter(|_| has_options()),
+            to: if has_options() { to.get_untracked() } else { None },
             once: once.get_untracked() && has_options(),
         });
     };
@@ -76,8 +81,8 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
             <label class="request-operation" class:highlighted=move || shared.highlights(Part::Reads)>
                 <span>{t!("Operation")}</span>
                 <select aria-label=t!("Operation") on:change=choose>
-                    <For each=offered key=|it| *it let:it>
-                        <option value=it.name() prop:selected=move || operation.get() == it>{it.label()}</option>
+                    <For each=offered key=|choice| *choice let:choice>
+                        <option value=choice.name() prop:selected=move || operation.get() == choice>{choice.label()}</option>
                     </For>
                 </select>
             </label>

@@ -98,18 +98,21 @@ fn Value(view: Signal<MachinesView>, key: Arc<str>, position: usize) -> impl Int
         let row = view.keys.iter().find(|row| row.key == own);
         row.and_then(|row| row.values.get(position)).cloned().unwrap_or_default()
     });
-    let column =
-        Memo::new(move |_| view.read().nodes.get(position).map(|it| (it.node, it.up)).unwrap_or_default());
+    let column = Memo::new(move |_| {
+        view.read().nodes.get(position).map(|column| (column.node, column.up)).unwrap_or_default()
+    });
+    let node = move || column.get().0;
+    let is_up = move || column.get().1;
     let text = move || value.read().value.clone();
     view! {
         <td
             translate="no"
             data-differs=move || value.read().differs.to_string()
-            data-kv=move || text().map(|_| format!("node-{}:{key}", column.get().0))
-            data-down=move || text().is_none().then(|| (!column.get().1).to_string())
+            data-kv=move || text().map(|_| format!("node-{}:{key}", node()))
+            data-down=move || text().is_none().then(|| (!is_up()).to_string())
             title=text
         >
-            {move || text().unwrap_or_else(|| if column.get().1 { "–" } else { "" }.into())}
+            {move || text().unwrap_or_else(|| if is_up() { "–" } else { "" }.into())}
         </td>
     }
 }

@@ -26,7 +26,6 @@ pub fn SimpleData() -> impl IntoView {
         !shared.shows(Part::Logs) || shared.stage.read().nodes.iter().any(|node| node.selected)
     });
     let is_open = move || !shared.shows(Part::Laboratory) && is_wanted.get() && shared.has_more_data.get();
-    let head = |key: Arc<str>| view! { <th scope="col" translate="no" title=key.clone()>{key.clone()}</th> };
     let row = move |(position, node): (usize, u32)| {
         let is_up = Memo::new(move |_| view.read().nodes.get(position).is_some_and(|column| column.up));
         let note = move || match (is_up.get(), keys.read().is_empty()) {
@@ -62,11 +61,15 @@ pub fn SimpleData() -> impl IntoView {
             aria-label=t!("Data of all servers")
         >
             <table>
-                <thead><tr><td></td><For each=move || keys.get() key=Clone::clone children=head/></tr></thead>
+                <thead><tr><td></td><For each=move || keys.get() key=Clone::clone children=key_heading/></tr></thead>
                 <tbody><For each=rows key=|row| *row children=row/></tbody>
             </table>
         </div>
     }
+}
+
+fn key_heading(key: Arc<str>) -> impl IntoView {
+    view! { <th scope="col" translate="no" title=key.clone()>{key.clone()}</th> }
 }
 
 /// The form that sends a request, and the answer to the last one.

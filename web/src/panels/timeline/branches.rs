@@ -59,9 +59,10 @@ fn Row(view: Memo<TimelineView>, branch: BranchView) -> impl IntoView {
                 on:change=rename
             />
             <span class="note">{move || extent(&own.read())}</span>
-            {match is_present {
-                true => view! { <span class="branches-here">"you are here"</span> }.into_any(),
-                false => view! { <BranchButtons branch name=name.clone()/> }.into_any(),
+            {if is_present {
+                view! { <span class="branches-here">"you are here"</span> }.into_any()
+            } else {
+                view! { <BranchButtons branch name=name.clone()/> }.into_any()
             }}
         </li>
     }
@@ -78,9 +79,12 @@ fn BranchButtons(branch: u32, name: String) -> impl IntoView {
     let compare = Comparison { branch, at_ends: false };
     // Deletion cannot be undone, so it takes two clicks.
     let is_asked = RwSignal::new(false);
-    let delete = move |_| match is_asked.get() {
-        true => send(Msg::Branch(BranchMsg::Delete(branch))),
-        false => is_asked.set(true),
+    let delete = move |_| {
+        if is_asked.get() {
+            send(Msg::Branch(BranchMsg::Delete(branch)));
+        } else {
+            is_asked.set(true);
+        }
     };
     let delete_name = format!("Delete {name}");
     let delete_name =
@@ -112,8 +116,9 @@ fn BranchButtons(branch: u32, name: String) -> impl IntoView {
 /// one.
 fn extent(branch: &BranchView) -> String {
     let end = moment(Micros(branch.to_us));
-    match branch.is_present {
-        true => format!("up to {end}"),
-        false => format!("from {} to {end}", moment(Micros(branch.from_us))),
+    if branch.is_present {
+        format!("up to {end}")
+    } else {
+        format!("from {} to {end}", moment(Micros(branch.from_us)))
     }
 }

@@ -28,7 +28,8 @@ const EDGE_PX: f64 = 160.0;
 
 #[component]
 pub fn Timeline() -> impl IntoView {
-    let (state, shared) = (TimelineState::new(), use_shared());
+    let state = TimelineState::new();
+    let shared = use_shared();
     let view = state.view;
     let others = move || view.read().others().cloned().collect::<Vec<_>>();
     view! {
@@ -93,7 +94,8 @@ impl TimelineState {
     fn zoom(self, factor: f64, around_us: u64) {
         let view = self.view.read_untracked();
         let around = around_us.min(view.end_us) as f64;
-        let (from, to) = (view.from_us as f64, view.to_us as f64);
+        let from = view.from_us as f64;
+        let to = view.to_us as f64;
         let left = (around - (around - from) * factor).max(0.0);
         let window = (left as u64, (left + (to - from) * factor) as u64);
         self.dispatcher.send(ViewMsg::TimelineWindow(window));

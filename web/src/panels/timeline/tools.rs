@@ -10,7 +10,8 @@ use crate::state::{use_dispatcher, use_shared};
 /// Redo, the branches, the jumps, and zoom.
 #[component]
 pub fn TimeTools() -> impl IntoView {
-    let (state, shared) = (TimelineState::new(), use_shared());
+    let state = TimelineState::new();
+    let shared = use_shared();
     let view = state.view;
     let zoom = move |factor| state.zoom(factor, state.now_us.get_untracked());
     view! {

@@ -15,6 +15,8 @@ use crate::ui::{For, Paths, handler_of, named, position_in_handler, watch_size, 
 /// Step of an arrow key, and of Page Up and Page Down, as a fraction of the span in view.
 const STEP: f64 = 0.005;
 const PAGE_STEP: f64 = 0.1;
+/// Minimum length of the line that spans the causes of an event.
+const CAUSES_PX_MIN: f64 = 4.0;
 
 #[component]
 pub(super) fn Track(state: TimelineState) -> impl IntoView {
@@ -75,27 +77,33 @@ fn Drawing(state: TimelineState) -> impl IntoView {
     let causes = shared.causes;
     let is_simple = move || !shared.shows(Part::Laboratory);
     let paths = Memo::new(move |_| paths(&view.read(), width.get()));
-    let labels = Memo::new(move |_| match is_simple() {
-        true => leader_labels(&view.read(), width.get()),
-        false => labels(&view.read(), width.get()),
+    let labels = Memo::new(move |_| {
+        if is_simple() { leader_labels(&view.read(), width.get()) } else { labels(&view.read(), width.get()) }
     });
     let key = |label: &Label| (label.about, format!("{:.1}", label.x), label.text.clone());
     let future = move || {
         let axis = state.axis();
-        let (now, end) = (axis.x(now_us.get()), axis.x(view.read().end_us));
+        let now = axis.x(now_us.get());
+        let end = axis.x(view.read().end_us);
         (end > now).then(|| format!("M{now:.1} 0H{end:.1}V46H{now:.1}Z"))
     };
-    let led_to_it = move || {
-        let (axis, causes) = (state.axis(), causes.read());
-        let (first, last) = causes.span().filter(|_| !causes.events.is_empty())?;
+    let causes_line = move || {
+        let axis = state.axis();
+        let causes = causes.read();
+        if causes.events.is_empty() {
+            return None;
+        }
+        let (first, last) = causes.span()?;
         let left = axis.x(first);
-        Some(format!("M{left:.1} 14.5H{:.1}", axis.x(last).max(left + 4.0)))
+        Some(format!("M{left:.1} 14.5H{:.1}", axis.x(last).max(left + CAUSES_PX_MIN)))
     };
     let now = move || {
         let x = state.axis().x(now_us.get());
-        match is_simple() {
-            true => format!("M{x:.1} 15V37"),
-            false => format!("M{x:.1} 2V46M{x:.1} 46m-5 0a5 5 0 1 0 10 0a5 5 0 1 0 -10 0"),
+        if is_simple() {
+            format!("M{x:.1} 15V37")
+        } else {
+            // A longer line, with a round handle at its lower end.
+            format!("M{x:.1} 2V46M{x:.1} 46m-5 0a5 5 0 1 0 10 0a5 5 0 1 0 -10 0")
         }
     };
     view! {
@@ -109,7 +117,7 @@ fn Drawing(state: TimelineState) -> impl IntoView {
                 </For>
             </g>
             <path class="time-future" d=future></path>
-            <path class="time-causes" d=led_to_it></path>
+            <path class="time-causes" d=causes_line></path>
             <path class="time-now" d=now></path>
         </svg>
     }
@@ -126,8 +134,10 @@ impl TimelineState {
     }
 
     fn press_key(self, event: &KeyboardEvent) {
-        let (view, now_us) = (self.view.read_untracked(), self.now_us.get_untracked());
-        let (span, now) = ((view.to_us - view.from_us) as f64, now_us as f64);
+        let view = self.view.read_untracked();
+        let now_us = self.now_us.get_untracked();
+        let span = (view.to_us - view.from_us) as f64;
+        let now = now_us as f64;
         match event.key().as_str() {
             "ArrowLeft" | "ArrowUp" => self.seek((now - STEP * span) as u64),
             "ArrowRight" | "ArrowDown" => self.seek((now + STEP * span) as u64),

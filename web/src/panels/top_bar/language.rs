@@ -30,19 +30,10 @@ pub(super) fn LanguageMenu() -> impl IntoView {
         }
     };
     let prefs = use_preferences();
-    let dialog = |name: &'static str, open: RwSignal<bool>| {
-        let choose = move |_| {
-            // The dialog gives the focus back when it closes, and the menu is gone by then.
-            browser::focus(".language-open");
-            open.set(true);
-        };
-        view! {
-            <button class="on-phone" type="button" popovertarget="language-menu" popovertargetaction="hide" aria-haspopup="dialog" on:click=choose>
-                {name}
-            </button>
-        }
-    };
-    let others = Vec::from_iter(browser::languages().iter().map(|it| item(it.tag(), it.name(), it.remark())));
+    let others: Vec<_> = browser::languages()
+        .iter()
+        .map(|language| item(language.tag(), language.name(), language.remark()))
+        .collect();
     (!others.is_empty()).then(|| {
         view! {
             <button
@@ -60,8 +51,8 @@ pub(super) fn LanguageMenu() -> impl IntoView {
                     <h2 id="language-menu-title"><span class="off-phone">{t!("Language")}</span><span class="on-phone">{t!("Menu")}</span></h2>
                     <CloseButton popover="language-menu"/>
                 </header>
-                {dialog(t!("Share and save"), prefs.share_open)}
-                {dialog(t!("Help"), prefs.help_open)}
+                {dialog_button(t!("Share and save"), prefs.share_open)}
+                {dialog_button(t!("Help"), prefs.help_open)}
                 <h3 class="on-phone">{t!("Language")}</h3>
                 <ul>{item(ENGLISH.to_owned(), "English".to_owned(), String::new())}{others}</ul>
             </div>
@@ -69,20 +60,42 @@ pub(super) fn LanguageMenu() -> impl IntoView {
     })
 }
 
+/// An item of the phone's menu that opens a dialog.
+fn dialog_button(name: &'static str, open: RwSignal<bool>) -> impl IntoView {
+    let choose = move |_| {
+        // The dialog gives the focus back when it closes, and the menu is gone by then.
+        browser::focus(".language-open");
+        open.set(true);
+    };
+    view! {
+        <button class="on-phone" type="button" popovertarget="language-menu" popovertargetaction="hide" aria-haspopup="dialog" on:click=choose>
+            {name}
+        </button>
+    }
+}
+
 /// One line in the browser's language, until somebody has chosen a language.
 #[component]
 pub(super) fn LanguageOffer() -> impl IntoView {
     let choice = use_context::<LanguageChoice>();
-    let offer = |choice, language: Language| {
-        let (accept, decline) = (choose(choice, &language.tag()), choose(choice, ENGLISH));
-        view! {
-            <p class="language-offer">
-                <button type="button" lang=language.tag() on:click=move |_| accept()>{language.offer()}</button>
-                <button class="square" type="button" aria-label="Keep English" on:click=move |_| decline()>"✕"</button>
-            </p>
+    move || {
+        let choice = choice?;
+        if choice.is_made.get() {
+            return None;
         }
-    };
-    move || Some(offer(choice.filter(|choice| !choice.is_made.get())?, browser::preferred_language()?))
+        Some(offer(choice, browser::preferred_language()?))
+    }
+}
+
+fn offer(choice: LanguageChoice, language: Language) -> impl IntoView {
+    let accept = choose(choice, &language.tag());
+    let decline = choose(choice, ENGLISH);
+    view! {
+        <p class="language-offer">
+            <button type="button" lang=language.tag() on:click=move |_| accept()>{language.offer()}</button>
+            <button class="square" type="button" aria-label="Keep English" on:click=move |_| decline()>"✕"</button>
+        </p>
+    }
 }
 
 fn choose(choice: LanguageChoice, tag: &str) -> impl Fn() + use<> {

@@ -22,7 +22,8 @@ use crate::ui::{Glyph, Icon};
 
 #[component]
 pub fn TopBar() -> impl IntoView {
-    let (prefs, shared) = (use_preferences(), use_shared());
+    let prefs = use_preferences();
+    let shared = use_shared();
     let has_all = move || shared.shows(Part::Laboratory);
     // A lecturer goes from one scenario to the next.
     let has_menu = move || has_all() || (prefs.projector.get() && prefs.view.get() == PageView::Play);
@@ -68,7 +69,8 @@ pub fn TopBar() -> impl IntoView {
 /// The switch between the views. It has links, because scripts find the playback's Play as the button of that name.
 #[component]
 fn ViewSwitch() -> impl IntoView {
-    let (prefs, dispatcher) = (use_preferences(), use_dispatcher());
+    let prefs = use_preferences();
+    let dispatcher = use_dispatcher();
     let link = move |view: PageView| {
         let switch = move |event: MouseEvent| {
             if event.ctrl_key() || event.meta_key() || event.shift_key() {

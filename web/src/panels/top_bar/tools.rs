@@ -21,17 +21,17 @@ pub(super) fn Tools() -> impl IntoView {
 
 #[component]
 fn Menu() -> impl IntoView {
-    let (prefs, shared, dispatcher) = (use_preferences(), use_shared(), use_dispatcher());
+    let prefs = use_preferences();
+    let shared = use_shared();
+    let dispatcher = use_dispatcher();
     let menu = NodeRef::<html::Div>::new();
     let close = move |event: MouseEvent| {
-        if target_of(&event).is_some_and(|it| it.matches("section > button:not([data-repeats])") == Ok(true))
-        {
+        let Some(target) = target_of(&event) else { return };
+        let closes_menu = target.matches("section > button:not([data-repeats])") == Ok(true);
+        if closes_menu && let Some(menu) = menu.get_untracked() {
             // This fails only if the menu is closed already.
-            let _ = menu.get_untracked().map(|menu| menu.hide_popover());
+            let _ = menu.hide_popover();
         }
-    };
-    let dialog = |name: &'static str, open: RwSignal<bool>| {
-        view! { <button type="button" aria-haspopup="dialog" on:click=move |_| open.set(true)>{name}</button> }
     };
     let timers = move |msg: ClusterMsg, name: &'static str, title: &'static str| {
         let sent = msg.clone();
@@ -50,8 +50,8 @@ fn Menu() -> impl IntoView {
             <header><h2>"Tools"</h2><CloseButton popover="tools"/></header>
             <section>
                 <h3>"Run"</h3>
-                {dialog("Library, script and files", prefs.scenarios_open)}
-                {dialog("Lessons", prefs.course_open)}
+                {dialog_button("Library, script and files", prefs.scenarios_open)}
+                {dialog_button("Lessons", prefs.course_open)}
                 <TypeLogsButton/>
                 {timers(ClusterMsg::SplitVote, "Force a split vote", "Let two servers ask for votes at once")}
                 {timers(ClusterMsg::SpreadTimers, "Avoid a split vote", "Move the election timers far apart")}
@@ -70,10 +70,15 @@ fn Menu() -> impl IntoView {
     }
 }
 
+fn dialog_button(name: &'static str, open: RwSignal<bool>) -> impl IntoView {
+    view! { <button type="button" aria-haspopup="dialog" on:click=move |_| open.set(true)>{name}</button> }
+}
+
 /// The field for the seed. An invalid seed is refused, and the run continues.
 #[component]
 pub(super) fn Seed() -> impl IntoView {
-    let (dispatcher, scenario) = (use_dispatcher(), use_shared().scenario);
+    let dispatcher = use_dispatcher();
+    let scenario = use_shared().scenario;
     let typed = RwSignal::new(String::new());
     let is_wrong = RwSignal::new(false);
     let field = NodeRef::<html::Input>::new();

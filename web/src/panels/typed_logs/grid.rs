@@ -92,10 +92,12 @@ fn Cell(server: usize, column: usize, row: Memo<RowView>, editor: Editor) -> imp
     let change = move |change: Change| editor.apply(Edit::Server(server, change));
     let press = move |event: KeyboardEvent| {
         let term = cell.read_untracked().term;
+        let is_shortcut = event.ctrl_key() || event.meta_key() || event.alt_key();
         let term = match event.key().as_str() {
             "ArrowUp" => Some(term + 1),
             "ArrowDown" => Some(term.saturating_sub(1)),
-            key => key.parse().ok().filter(|_| !event.ctrl_key() && !event.meta_key() && !event.alt_key()),
+            digit if !is_shortcut => digit.parse().ok(),
+            _ => None,
         };
         if let Some(term) = term {
             event.prevent_default();

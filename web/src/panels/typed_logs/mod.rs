@@ -125,7 +125,6 @@ fn Reading(view: Memo<TypedView>, editor: Editor) -> impl IntoView {
 #[component]
 fn Existence(view: Memo<TypedView>, editor: Editor) -> impl IntoView {
     let verdict = Memo::new(move |_| view.read().verdict.clone());
-    let lines = |lines: &[String]| lines.iter().map(|line| view! { <li>{line.clone()}</li> }).collect_view();
     let enlarge = move || {
         let size = verdict.read().possible_among?;
         let grow = move |_| {
@@ -139,10 +138,10 @@ fn Existence(view: Memo<TypedView>, editor: Editor) -> impl IntoView {
         <section data-exists=move || verdict.read().name>
             <h3>"Can these logs exist?"</h3>
             <p role="status"><b>{move || verdict.read().answer}</b>" "{move || verdict.read().reason.clone()}</p>
-            <ul class="typed-reasons">{move || lines(&verdict.read().details)}</ul>
+            <ul class="typed-reasons">{move || list_items(&verdict.read().details)}</ul>
             <details hidden=move || verdict.read().history.is_empty()>
                 <summary>"The history, term by term"</summary>
-                <ul class="typed-reasons">{move || lines(&verdict.read().history)}</ul>
+                <ul class="typed-reasons">{move || list_items(&verdict.read().history)}</ul>
             </details>
             <p class="files" hidden=move || view.read().candidates.is_empty()>
                 <PlayButton start=Start::Logs editor/>
@@ -154,9 +153,14 @@ fn Existence(view: Memo<TypedView>, editor: Editor) -> impl IntoView {
     }
 }
 
+fn list_items(lines: &[String]) -> impl IntoView + use<> {
+    lines.iter().map(|line| view! { <li>{line.clone()}</li> }).collect_view()
+}
+
 #[component]
 fn PlayButton(start: Start, editor: Editor) -> impl IntoView {
-    let (dispatcher, open) = (use_dispatcher(), use_preferences().typed_logs_open);
+    let dispatcher = use_dispatcher();
+    let open = use_preferences().typed_logs_open;
     let play = move |_| {
         dispatcher.send(match scenario(&editor.text.read_untracked(), start) {
             Some(scenario) => Msg::OpenScenario(Box::new(scenario)),
@@ -175,18 +179,7 @@ fn PlayButton(start: Start, editor: Editor) -> impl IntoView {
 
 #[component]
 fn Outlook(view: Memo<TypedView>) -> impl IntoView {
-    let candidates = move || {
-        let row = |candidate: &view::CandidateView| {
-            view! {
-                <tr data-could-win=candidate.could_win.to_string()>
-                    <th scope="row" translate="no">{candidate.name.clone()}</th>
-                    <td>{candidate.answer}</td>
-                    <td>{candidate.votes.clone()}</td>
-                </tr>
-            }
-        };
-        view.read().candidates.iter().map(row).collect_view()
-    };
+    let candidates = move || view.read().candidates.iter().map(candidate_row).collect_view();
     let is_hidden = move || view.read().candidates.is_empty();
     view! {
         <section hidden=is_hidden>
@@ -198,6 +191,16 @@ fn Outlook(view: Memo<TypedView>) -> impl IntoView {
             <h3>"Which entries are safe?"</h3>
             <p>{move || view.read().safety.clone()}</p>
         </section>
+    }
+}
+
+fn candidate_row(candidate: &view::CandidateView) -> impl IntoView + use<> {
+    view! {
+        <tr data-could-win=candidate.could_win.to_string()>
+            <th scope="row" translate="no">{candidate.name.clone()}</th>
+            <td>{candidate.answer}</td>
+            <td>{candidate.votes.clone()}</td>
+        </tr>
     }
 }
 

@@ -15,7 +15,8 @@ use crate::ui::{CloseButton, meanings};
 /// A button, and the list of switches that it opens.
 #[component]
 pub fn WhatIf() -> impl IntoView {
-    let (prefs, is_asked) = (use_preferences(), use_shared().is_asked);
+    let prefs = use_preferences();
+    let is_asked = use_shared().is_asked;
     let is_on = move || !prefs.overlays.get().letters().is_empty();
     view! {
         <button
