@@ -10,20 +10,16 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use anyhow::{Context, Result, bail};
-use wasm_bindgen_cli_support::Bindgen;
 
+use crate::bindings::{PROGRAM, add_wasm};
 use crate::compress::compress_all;
 use crate::effort::Effort;
-use crate::files::{create_empty, fingerprint, read, write, write_named};
+use crate::files::{create_empty, read, write, write_named};
 use crate::finish::finish;
 use crate::html::{Tag, replace, tags};
 use crate::{languages, rustflags};
 
-/// The name of the page's program.
-const PROGRAM: &str = "mini-raft-web";
 const TARGET: &str = "wasm32-unknown-unknown";
-/// The version of wasm-opt in `scripts/tools/package.json`. Older ones may lack the options that `index.html` names.
-const WASM_OPT_VERSION_MIN: u32 = 132;
 
 impl Effort {
     /// Cargo's profile for the program, which `Cargo.toml` defines.
@@ -147,72 +143,11 @@ fn follow(tag: &Tag, root: &Path, folder: &Path, program: &Path, effort: Effort)
     }
 }
 
-/// Puts the program into the folder, with the JavaScript that wasm-bindgen generates for it.
-fn add_wasm(tag: &Tag, folder: &Path, program: &Path, effort: Effort) -> Result<()> {
-    let optimises = effort == Effort::Full && has_wasm_opt();
-    let mut bindgen = Bindgen::new();
-    // wasm-opt sorts the functions by their names, and then removes these.
-    bindgen
-        .input_path(program)
-        .web(true)?
-        .typescript(false)
-        .remove_name_section(!optimises)
-        .generate(folder)?;
-    let (script, wasm) = (folder.join(format!("{PROGRAM}.js")), folder.join(format!("{PROGRAM}_bg.wasm")));
-    if optimises {
-        optimise(&wasm, tag)?;
-    }
-    let name = format!("{PROGRAM}-{}", fingerprint(&fs::read(&wasm)?));
-    fs::rename(script, folder.join(format!("{name}.js")))?;
-    fs::rename(wasm, folder.join(format!("{name}_bg.wasm")))?;
-    Ok(())
-}
-
-/// Whether a usable wasm-opt is installed. Without it, the page works, but is larger.
-fn has_wasm_opt() -> bool {
-    let output = Command::new("wasm-opt").arg("--version").output();
-    let is_usable = output.is_ok_and(|output| is_recent(&String::from_utf8_lossy(&output.stdout)));
-    if !is_usable {
-        println!(
-            "no wasm-opt {WASM_OPT_VERSION_MIN} or later on the PATH: the page is larger than it could be"
-        );
-    }
-    is_usable
-}
-
-/// Whether this output of `wasm-opt --version` names a version that can optimise the page.
-fn is_recent(output: &str) -> bool {
-    let version = output.split_whitespace().find_map(|word| word.parse::<u32>().ok());
-    version.is_some_and(|version| version >= WASM_OPT_VERSION_MIN)
-}
-
-/// Runs wasm-opt with the same options as trunk.
-fn optimise(wasm: &Path, tag: &Tag) -> Result<()> {
-    let level = tag.attribute("data-wasm-opt").unwrap_or_default();
-    let options = tag.attribute("data-wasm-opt-params").unwrap_or_default().split_whitespace();
-    let mut command = Command::new("wasm-opt");
-    command.arg(format!("-O{level}")).args(options).arg(wasm).arg("-o").arg(wasm);
-    let status = command.status().context("wasm-opt does not start")?;
-    if !status.success() {
-        bail!("wasm-opt failed: {status}");
-    }
-    Ok(())
-}
-
 #[cfg(test)]
 mod tests {
     use std::{env, fs, process};
 
-    use super::{is_recent, target_folder};
-
-    #[test]
-    fn an_old_or_broken_wasm_opt_is_not_used() {
-        assert!(is_recent("wasm-opt version 132 (version_132)\n"));
-        assert!(is_recent("wasm-opt version 140\n"));
-        // That of Debian 12.
-        assert!(!is_recent("wasm-opt version 108\n"));
-        assert!(!is_recent(""));
-    }
+    use super::target_folder;
 
     #[test]
     fn the_target_folder_is_the_one_in_cargos_configuration() {

@@ -80,7 +80,8 @@ fn write_offline_worker(root: &Path, folder: &Path) -> Result<()> {
     files.retain(|file| !file.ends_with(PICTURE));
     files.sort();
     let mut contents = Vec::new();
-    let (mut names, mut languages) = (Vec::new(), Vec::new());
+    let mut names = Vec::new();
+    let mut languages = Vec::new();
     for file in &files {
         let content = fs::read(file)?;
         let name = file.strip_prefix(folder)?.to_str().context("a file's name is not UTF-8")?;

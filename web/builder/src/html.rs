@@ -20,9 +20,11 @@ impl<'a> Tag<'a> {
     pub(crate) fn attribute(&self, name: &str) -> Option<&'a str> {
         let mut rest = self.text.trim_end_matches('>').trim_end_matches('/');
         // Skip the element's name.
-        rest = rest.trim_start_matches(|sign: char| !sign.is_whitespace()).trim_start();
+        rest = rest.trim_start_matches(|character: char| !character.is_whitespace()).trim_start();
         while !rest.is_empty() {
-            let end = rest.find(|sign: char| sign == '=' || sign.is_whitespace()).unwrap_or(rest.len());
+            let end = rest
+                .find(|character: char| character == '=' || character.is_whitespace())
+                .unwrap_or(rest.len());
             let found = &rest[..end];
             rest = &rest[end..];
             let mut value = "";

@@ -11,6 +11,8 @@
 //! ```
 
 #[cfg(feature = "build")]
+mod bindings;
+#[cfg(feature = "build")]
 mod build;
 mod compress;
 mod effort;

@@ -48,30 +48,46 @@ pub(crate) fn add_program(root: &Path, folder: &Path) -> Result<()> {
 /// Lists what `web/assets/one-file.js` puts into a saved file, as JSON. A page without HTTPS cannot compute hashes, so
 /// they come from here.
 fn parts(html: &str, program: &str, start: &str, folder: &Path) -> Result<String> {
-    let name_of = |url: &str| url.rsplit('/').next().unwrap_or_default().to_owned();
-    let hash_of = |name: &str| {
-        fs::read(folder.join(name)).map(integrity).with_context(|| format!("the page lacks {name}"))
-    };
-    let sheets = tags(html, "link").into_iter().filter(|link| link.attribute("rel") == Some("stylesheet"));
-    let (own, scripts): (Vec<String>, Vec<String>) = tags(html, "script")
-        .iter()
-        .filter_map(|script| script.attribute("src").map(name_of))
-        .partition(|name| name.starts_with("one-file"));
-    let parts = sheets
-        .filter_map(|link| Some(("style", name_of(link.attribute("href")?))))
-        .chain(
-            scripts
-                .into_iter()
-                .map(|name| (if name.starts_with("worker") { "worker" } else { "script" }, name)),
-        )
-        .chain([("bindings", format!("{program}.js")), ("program", format!("{program}{WASM_ENDING}"))])
-        .map(|(role, name)| {
-            Ok(format!(r#"{{"role":"{role}","url":"./{name}","hash":"{}"}}"#, hash_of(&name)?))
-        });
-    Ok(format!(
-        r#"{{"startHash":"{}","ownHash":"{}","parts":[{}]}}"#,
-        integrity(start),
-        hash_of(own.first().context("index.html has lost one-file.js")?)?,
-        parts.collect::<Result<Vec<_>>>()?.join(",")
-    ))
+    let mut parts = Vec::new();
+    for link in tags(html, "link") {
+        if link.attribute("rel") == Some("stylesheet")
+            && let Some(url) = link.attribute("href")
+        {
+            parts.push(part(folder, "style", file_name(url))?);
+        }
+    }
+    let mut own_script = None;
+    for script in tags(html, "script") {
+        let Some(url) = script.attribute("src") else { continue };
+        let name = file_name(url);
+        if name.starts_with("one-file") {
+            own_script = Some(name);
+        } else if name.starts_with("worker") {
+            parts.push(part(folder, "worker", name)?);
+        } else {
+            parts.push(part(folder, "script", name)?);
+        }
+    }
+    parts.push(part(folder, "bindings", &format!("{program}.js"))?);
+    parts.push(part(folder, "program", &format!("{program}{WASM_ENDING}"))?);
+
+    let start_hash = integrity(start);
+    let own_hash = hash_of(folder, own_script.context("index.html has lost one-file.js")?)?;
+    let parts = parts.join(",");
+    Ok(format!(r#"{{"startHash":"{start_hash}","ownHash":"{own_hash}","parts":[{parts}]}}"#))
+}
+
+/// Describes one file of the page as a JSON object.
+fn part(folder: &Path, role: &str, name: &str) -> Result<String> {
+    let hash = hash_of(folder, name)?;
+    Ok(format!(r#"{{"role":"{role}","url":"./{name}","hash":"{hash}"}}"#))
+}
+
+fn hash_of(folder: &Path, name: &str) -> Result<String> {
+    let content = fs::read(folder.join(name)).with_context(|| format!("the page lacks {name}"))?;
+    Ok(integrity(content))
+}
+
+fn file_name(url: &str) -> &str {
+    url.rsplit('/').next().unwrap_or_default()
 }

@@ -25,14 +25,18 @@ pub(crate) fn add_style(root: &Path, folder: &Path) -> Result<()> {
 
 /// Returns the rules of all sheets in this folder. Those of the panels come in alphabetical order.
 fn joined(style: &Path) -> Result<String> {
-    let (first, last) = (FIRST.map(|name| style.join(name)), LAST.map(|name| style.join(name)));
+    let first = FIRST.map(|name| style.join(name));
+    let last = LAST.map(|name| style.join(name));
     let mut panels = files_in(style)?;
     panels.retain(|file| file.extension() == Some("css".as_ref()));
     panels.retain(|sheet| !first.contains(sheet) && !last.contains(sheet));
     // As text, `stage.css` comes before `stage/menu.css`, which builds on it.
     panels.sort_by(|one, other| one.as_os_str().cmp(other.as_os_str()));
-    let sheets = first.iter().chain(&panels).chain(&last);
-    with_layouts(&sheets.map(|sheet| Ok(compact(&read(sheet)?))).collect::<Result<String>>()?)
+    let mut css = String::new();
+    for sheet in first.iter().chain(&panels).chain(&last) {
+        css += &compact(&read(sheet)?);
+    }
+    with_layouts(&css)
 }
 
 /// Replaces the name of each layout by its query. Browsers do not know the standard's `@custom-media` yet.
@@ -58,9 +62,12 @@ fn with_layouts(css: &str) -> Result<String> {
 /// Returns a style sheet without its comments, its indentation and its empty lines.
 fn compact(css: &str) -> String {
     let mut parts = css.split("/*");
-    let first = parts.next().unwrap_or_default();
-    let rules: String =
-        [first].into_iter().chain(parts.filter_map(|part| Some(part.split_once("*/")?.1))).collect();
+    let mut rules = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
+        if let Some((_comment, after)) = part.split_once("*/") {
+            rules += after;
+        }
+    }
     rules.lines().map(str::trim).filter(|line| !line.is_empty()).flat_map(|line| [line, "\n"]).collect()
 }
 

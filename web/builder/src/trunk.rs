@@ -1,5 +1,6 @@
 //! The hook that trunk runs after each build: see `Trunk.toml`.
 
+use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 
@@ -18,8 +19,6 @@ const DEFAULT_OUTPUT: &str = "target/trunk";
 
 /// Completes the page that trunk has built. A debug build gets only its scripts and its style sheet.
 pub(crate) fn post_build(root: &Path) -> Result<()> {
-    let variable =
-        |name| env::var_os(name).with_context(|| format!("{name} is not set: only trunk runs this hook"));
     if let Some((name, flags)) = rustflags::completed(|name| env::var(name).ok()) {
         println!(
             "{name} replaces the flags in .cargo/config.toml, so the page is larger: set it to {flags:?}"
@@ -33,6 +32,11 @@ pub(crate) fn post_build(root: &Path) -> Result<()> {
     finish(root, &page)?;
     compress_all(&page, Effort::Full)?;
     publish(root, &page, variable("TRUNK_DIST_DIR")?.as_ref())
+}
+
+/// Reads an environment variable that trunk sets for its hooks.
+fn variable(name: &str) -> Result<OsString> {
+    env::var_os(name).with_context(|| format!("{name} is not set: only trunk runs this hook"))
 }
 
 /// Copies the page of a plain `trunk build --release` to `dist/`, where the server and the tests look for it.
