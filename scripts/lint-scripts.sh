@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Checks the shell scripts with bash and shellcheck, the JavaScript with node, the Python with ruff, the Go with gofmt and
 # go vet, the YAML files with yamllint, the workflows with actionlint, and the Dockerfile with hadolint. If a tool is not
-# installed, its check is skipped with a message, or fails with MINI_RAFT_NO_SKIPS=1. Also checks that the version is new.
+# installed, its check is skipped with a message, or fails with MINI_RAFT_NO_SKIPS=1. Also checks that the version is new,
+# and that tests/features is complete.
 set -euo pipefail
 
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -18,6 +19,19 @@ has() {
 version=$(sed -n 's/^version = "\(.*\)"$/\1/p' Cargo.toml)
 if grep -q "^releases=(.*=${version}[ )]" scripts/update-test.sh; then
     echo "a release in scripts/update-test.sh has the version $version already: raise it in Cargo.toml" >&2
+    exit 1
+fi
+
+# Prints each dependency of these packages and their tests, with its features.
+features_of() {
+    cargo tree --locked --prefix none --format '{p} {f}' "$@" | sed 's/ (\*)$//' | sort -u
+}
+
+compiled_again=$(comm -13 <(features_of) <(features_of -p mini-raft-presenter))
+if [ -n "$compiled_again" ]; then
+    echo "\`cargo test\` gives these crates more features than the presenter's tests do, so they compile twice." >&2
+    echo "Add the missing features to tests/features/Cargo.toml:" >&2
+    echo "$compiled_again" >&2
     exit 1
 fi
 
