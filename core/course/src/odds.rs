@@ -7,9 +7,9 @@ use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{Index, Term};
 use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::{Command, Event, EventKind, World};
+use mini_raft_sim::servers::{reaches, voting_node};
 
 use crate::moves::by_hand::END_WAITING;
-use crate::what_if::reach::{reaches, voting_node};
 
 /// Returns the commands with which a future begins. They also end a wait, during which nothing would happen.
 #[doc(hidden)] // For the page only; not promised.

@@ -9,12 +9,12 @@ use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::{ClientSetup, Command, Machine, Mix, Setup, Target, World};
 use mini_raft_sim::kv::ClientId;
 use mini_raft_sim::scenario::{Scenario, Step};
+use mini_raft_sim::servers::{log_of, running};
 use mini_raft_sim::swarm;
 
 use crate::lesson::guide::Guide;
 use crate::lesson::{Lesson, Mark, Prediction, Question, StartingPoint};
 use crate::what_if::ballot::ballot;
-use crate::what_if::logs::{log_of, running};
 use crate::what_if::risk::{Risk, risk};
 use crate::what_if::safety::safe_up_to;
 

@@ -14,13 +14,13 @@ use mini_raft_sim::cluster::event::MessageKind;
 use mini_raft_sim::cluster::{Command, Event, Machine, Setup, Target};
 use mini_raft_sim::kv::{ClientId, Op};
 use mini_raft_sim::scenario::{Scenario, Step};
+use mini_raft_sim::servers::log_of;
 
 use crate::decision::situation::Situation;
 use crate::decision::{Case, Consequence, Content};
 use crate::lesson::guide::Guide;
 use crate::lesson::{Lesson, Prediction, Question, StartingPoint};
 use crate::parts::{Part, Parts};
-use crate::what_if::logs::log_of;
 
 const NODES: u32 = 5;
 /// The number of leaders after which a run is given up.

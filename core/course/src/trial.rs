@@ -6,8 +6,7 @@ use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::command::MessageFilter;
 use mini_raft_sim::cluster::{Command, Event, Flight, NetworkPayload, World};
 use mini_raft_sim::scenario::Step;
-
-use crate::what_if::logs::log_of;
+use mini_raft_sim::servers::log_of;
 
 /// Maximum number of events in a run of a lesson. The page plays such a run at once, and the lesson may come from anybody.
 pub(crate) const EVENTS_MAX: usize = 300_000;

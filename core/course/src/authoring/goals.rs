@@ -6,10 +6,10 @@ use mini_raft_protocol::{EntryId, Index};
 use mini_raft_sim::cluster::{Command, Target, World};
 use mini_raft_sim::kv::Op;
 use mini_raft_sim::scenario::{Check, EntryIs, LeaderIs, Step};
+use mini_raft_sim::servers::log_of;
 
 use super::{Outline, Suggestion, json};
 use crate::moves::by_hand::{WAIT, fixed_key_moments, is_for_moves, next_rest};
-use crate::what_if::logs::log_of;
 
 /// A condition, after its description.
 type Goal = (String, Check);

@@ -8,12 +8,12 @@ use mini_raft_protocol::{Body, Entry, Node, NodeId, RoleName, Rule, Switchable, 
 use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::{Command, Machine, NetworkPayload, Status, Target, World};
 use mini_raft_sim::scenario::{Scenario, Step};
+use mini_raft_sim::servers::{log_of, running};
 
 use super::harm::{Harm, harm, wins};
 use super::{Case, Content, Decision};
 use crate::moves::election::{leads, round_trip};
 use crate::trial::Trial;
-use crate::what_if::logs::{log_of, running};
 
 /// The time in which the replies to a message arrive.
 const REPLIES: Micros = Micros::from_millis(15);

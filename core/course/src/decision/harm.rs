@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{Entry, Fact, Index, NodeId, Payload, RoleName, Term};
 use mini_raft_sim::cluster::{Event, EventKind};
+use mini_raft_sim::servers::log_of;
 
 use super::{Case, Content, Decision};
 use crate::trial::Trial;
-use crate::what_if::logs::log_of;
 
 /// What goes wrong in a run.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -10,11 +10,11 @@ use mini_raft_protocol::{Entry, EntryId, Fact, Index, NodeId, RoleName, Rule, Te
 use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::{Command, Event, EventKind, Machine};
 use mini_raft_sim::scenario::{Scenario, Step};
+use mini_raft_sim::servers::log_of;
 
 use crate::decision::{Case, Consequence, Content, Decision, Harm};
 use crate::lesson::{Lesson, RightAnswer, sheets};
 use crate::syllabus::{Syllabus, Unit};
-use crate::what_if::logs::log_of;
 
 static CASES: LazyLock<Vec<(u64, Lesson, Case)>> = LazyLock::new(|| {
     #[allow(clippy::disallowed_methods, reason = "it changes how many cases are tested, and none of them")]

@@ -5,11 +5,11 @@ use mini_raft_protocol::{EntryId, Index, NodeId, Term};
 use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::{Command, Machine, Target, World};
 use mini_raft_sim::scenario::Step;
+use mini_raft_sim::servers::log_of;
 use serde::{Deserialize, Serialize};
 
 use super::{Lesson, Question};
 use crate::trial::Trial;
-use crate::what_if::logs::log_of;
 use crate::what_if::risk::{Risk, risk};
 use crate::what_if::safety::safe_up_to;
 use crate::what_if::witness::{change_leader, lose};

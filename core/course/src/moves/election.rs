@@ -4,10 +4,10 @@ use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{Body, Message, NodeId, RoleName};
 use mini_raft_sim::cluster::command::NetworkChange;
 use mini_raft_sim::cluster::{Command, Machine, NetworkPayload, Status, World};
+use mini_raft_sim::servers::works;
 
 use crate::trial::Trial;
 use crate::what_if::ballot::ballot;
-use crate::what_if::reach::works;
 
 /// Number of times in a row that a node asks for votes. If its term is old, it loses the first time.
 pub(crate) const TRIES: usize = 2;

@@ -18,6 +18,7 @@ use mini_raft_protocol::{Body, EntryId, Index, Node, NodeId, RoleName, Switchabl
 use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::{Command, Machine, NetworkPayload, World};
 use mini_raft_sim::kv::{ClientId, Op};
+use mini_raft_sim::servers::{are_connected, log_of, reaches, running};
 
 use self::by_hand::{GAP, WAIT, span_max};
 use self::election::leads;
@@ -26,8 +27,6 @@ pub use self::small::{SmallMove, unanswered_client};
 pub use self::split_vote::split_vote;
 use crate::trial::Trial;
 use crate::what_if::ballot::{Ballot, ballot};
-use crate::what_if::logs::{log_of, running};
-use crate::what_if::reach::{are_connected, reaches};
 
 /// From this moment on, every move makes the world wait. A client would soon give up otherwise.
 const TIMERS_RUN_UNTIL: Micros = Micros::from_millis(9_000);

@@ -6,11 +6,11 @@ use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::command::{MessageFilter, TimerMove};
 use mini_raft_sim::cluster::event::MessageKind;
 use mini_raft_sim::cluster::{Command, NetworkPayload, World};
+use mini_raft_sim::servers::running;
 
 use super::election::round_trip;
 use crate::trial::{Trial, only};
 use crate::what_if::ballot::{Ballot, ballot};
-use crate::what_if::logs::running;
 
 /// Number of moments that are tried within the longest election timeout.
 const MOMENTS: u64 = 30;

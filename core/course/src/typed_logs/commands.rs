@@ -7,9 +7,9 @@ use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::{Command, Target};
 use mini_raft_sim::kv::Op;
 use mini_raft_sim::scenario::{Scenario, limits};
+use mini_raft_sim::servers::log_of;
 
 use super::Reading;
-use crate::what_if::logs::log_of;
 
 /// A typed command that a run cannot keep.
 #[derive(Clone, Debug, PartialEq, Eq)]

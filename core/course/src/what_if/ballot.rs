@@ -11,8 +11,7 @@ use mini_raft_protocol::{
 };
 use mini_raft_sim::cluster::{Machine, NetworkPayload, Status, World};
 use mini_raft_sim::safe_entries::is_elected;
-
-use super::reach::{are_connected, works};
+use mini_raft_sim::servers::{are_connected, works};
 
 /// The result of a node's candidacy, if it requested votes now and nothing else changed.
 #[derive(Clone, Debug, PartialEq, Eq)]

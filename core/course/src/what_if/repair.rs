@@ -3,9 +3,9 @@
 use mini_raft_protocol::NodeId;
 use mini_raft_sim::cluster::command::LinkTargets;
 use mini_raft_sim::cluster::{Command, Machine, Status, World};
+use mini_raft_sim::servers::reaches_majority;
 
 use super::ballot::{Ballot, ballot};
-use super::reach::reaches_majority;
 
 /// Returns the commands that bring all servers back. There are none if nothing has failed.
 pub fn repair_all(world: &World) -> Vec<Command> {

@@ -3,8 +3,8 @@
 use mini_raft_protocol::{EntryId, NodeId, Rule};
 use mini_raft_sim::cluster::{Machine, World};
 use mini_raft_sim::safe_entries::{is_elected, is_up_to_date};
+use mini_raft_sim::servers::{configuration_of, has_lost_disk, is_committed, log_of};
 
-use super::logs::{configuration_of, has_lost_disk, is_committed, log_of};
 use super::safety::{is_durability_guaranteed, keeps_promises, safe_up_to};
 
 /// Whether an entry can still be lost.

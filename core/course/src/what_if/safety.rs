@@ -3,8 +3,7 @@
 use mini_raft_protocol::Index;
 use mini_raft_sim::cluster::World;
 use mini_raft_sim::safe_entries::proven_safe;
-
-use super::logs::{committed_up_to, log_of};
+use mini_raft_sim::servers::{committed_up_to, log_of};
 
 /// Returns the last safe index in the log of each node, by id. For a crashed node, this is the log on its disk.
 pub fn safe_up_to(world: &World) -> Vec<Index> {

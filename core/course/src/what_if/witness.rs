@@ -4,8 +4,8 @@
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{EntryId, NodeId, RoleName};
 use mini_raft_sim::cluster::{Command, Machine, Status, World};
+use mini_raft_sim::servers::running;
 
-use super::logs::running;
 use super::risk::lacks;
 use crate::moves::by_hand::END_WAITING;
 use crate::moves::election::{TRIES, could_win, end_loss, restart, round_trip, speed_up};

@@ -112,7 +112,7 @@ impl<'a> Screen<'a> {
     }
 
     fn runs(&self, node: NodeId) -> bool {
-        super::election::voting_node(self.session.world(), node).is_some()
+        mini_raft_sim::servers::voting_node(self.session.world(), node).is_some()
     }
 
     /// Returns what the last row of marks in a server's badge counts.

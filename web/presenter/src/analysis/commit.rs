@@ -4,10 +4,9 @@ use mini_raft_core::raft::{
     AppendOutcome, Body, Entry, EntryId, Index, Message, Node, NodeId, Rule, Rules, Switchable, Term,
 };
 use mini_raft_core::sim::{Machine, NetworkPayload, Status, World};
-use mini_raft_course::what_if::logs::{is_committed, log_of, running};
-use mini_raft_course::what_if::reach::works;
 use mini_raft_course::what_if::repair::{Back, win_once_back};
 use mini_raft_course::what_if::risk::{Risk, risk};
+use mini_raft_sim::servers::{is_committed, log_of, running, works};
 
 use super::tally::{Count, Quorum, counts_of};
 

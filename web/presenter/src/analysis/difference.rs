@@ -2,10 +2,9 @@
 
 use mini_raft_core::raft::NodeId;
 use mini_raft_core::sim::{Machine, World};
-use mini_raft_course::what_if::logs::log_of;
 use mini_raft_course::what_if::safety::keeps_promises;
+use mini_raft_sim::servers::{log_of, reaches};
 
-use super::election::reaches;
 use super::role::is_deposed;
 use super::servers;
 

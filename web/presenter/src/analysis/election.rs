@@ -6,8 +6,7 @@ use mini_raft_core::raft::{Node, NodeId, RoleName, Switchable};
 use mini_raft_core::sim::{Machine, Status, World};
 use mini_raft_core::time::Micros;
 use mini_raft_course::what_if::ballot::{Ballot, Eligibility, ballot};
-pub use mini_raft_course::what_if::logs::{configuration_of, has_lost_disk};
-pub use mini_raft_course::what_if::reach::{reaches, reaches_majority, voting_node, works};
+use mini_raft_sim::servers::{configuration_of, has_lost_disk, reaches, voting_node};
 
 /// Returns the ballot of the node that is most likely to be elected. `None` if no node can stand for election.
 pub fn best_ballot(world: &World) -> Option<Ballot> {

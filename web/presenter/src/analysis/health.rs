@@ -1,9 +1,10 @@
 //! The states of a cluster, summed up in one verdict.
 
 use mini_raft_core::raft::NodeId;
+use mini_raft_sim::servers::reaches;
 
 use super::Analysis;
-use super::election::{SlowNetwork, reaches};
+use super::election::SlowNetwork;
 use super::states::State;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -3,11 +3,10 @@
 use mini_raft_core::raft::NodeId;
 use mini_raft_core::sim::{Status, World};
 use mini_raft_course::what_if::ballot::Ballot;
+use mini_raft_sim::servers::has_lost_disk;
 
 use super::Analysis;
-use super::election::{
-    SlowNetwork, best_ballot, candidates, has_lost_disk, lost_too_many_disks, slow_network,
-};
+use super::election::{SlowNetwork, best_ballot, candidates, lost_too_many_disks, slow_network};
 use super::votes::Votes;
 
 /// The prospect of a cluster without a leader.

@@ -4,8 +4,7 @@ use std::collections::BTreeSet;
 
 use mini_raft_core::raft::{EntryId, Fact, Index, Node, NodeId, RoleName};
 use mini_raft_core::sim::{DropReason, Endpoint, Event, EventKind, Flight};
-use mini_raft_course::what_if::logs::{log_of, running};
-use mini_raft_course::what_if::reach::reaches;
+use mini_raft_sim::servers::{log_of, reaches, running};
 
 use super::Analysis;
 use super::checked::KnownCopies;

@@ -2,10 +2,10 @@
 
 use mini_raft_core::raft::{Entry, EntryId, Fact, Index, NodeId, RoleName, Term, VoteRefusal};
 use mini_raft_core::sim::{Event, EventKind, Machine, World};
-use mini_raft_course::what_if::logs::log_of;
 use mini_raft_course::what_if::repair::Back;
 use mini_raft_course::what_if::risk::Risk;
 use mini_raft_course::what_if::safety::keeps_promises;
+use mini_raft_sim::servers::log_of;
 
 use super::commit::fate;
 use super::membership::{MemberKind, member};

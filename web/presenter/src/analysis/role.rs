@@ -2,9 +2,9 @@
 
 use mini_raft_core::raft::{Fact, Node, NodeId, RoleName, RoleReason, Switchable};
 use mini_raft_core::sim::{Event, EventKind, Machine, Status, World};
+use mini_raft_sim::servers::works;
 
 use super::Analysis;
-use super::election::works;
 
 /// The state of a server, and the event that led to it.
 #[derive(Clone, Copy, Debug)]

@@ -3,8 +3,8 @@
 use mini_raft_core::raft::{Configuration, Node, NodeId, RoleName, Rule, Rules, Switchable};
 use mini_raft_core::sim::World;
 use mini_raft_course::what_if::ballot::ballot;
+use mini_raft_sim::servers::{configuration_of, reaches, voting_node};
 
-use super::election::{configuration_of, reaches, voting_node};
 use super::role::is_deposed;
 use super::tally::Subject;
 use super::{Analysis, servers};

@@ -3,13 +3,10 @@
 use mini_raft_core::kv::Op;
 use mini_raft_core::raft::{Node, NodeId, RoleName, Rule, Switchable, Term};
 use mini_raft_core::sim::{Machine, Status, World};
-use mini_raft_course::what_if::reach::{has_broken_link, works};
+use mini_raft_sim::servers::{has_broken_link, has_lost_disk, reaches, reaches_majority, voting_node, works};
 
 use super::data::op_of;
-use super::election::{
-    SlowNetwork, can_elect, candidates, has_lost_disk, lost_too_many_disks, reaches, reaches_majority,
-    slow_network, voting_node,
-};
+use super::election::{SlowNetwork, can_elect, candidates, lost_too_many_disks, slow_network};
 use super::poll::vote_of;
 use super::sides::joint_configuration;
 use super::tally::Quorum;

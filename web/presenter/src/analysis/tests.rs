@@ -8,8 +8,8 @@ use mini_raft_core::raft::{EntryId, Index, NodeId, RoleName};
 use mini_raft_core::rng::Rng;
 use mini_raft_core::sim::EventKind;
 use mini_raft_course::what_if::ballot::ballot;
-use mini_raft_course::what_if::logs::log_of;
 use mini_raft_course::what_if::risk::{Risk, risk};
+use mini_raft_sim::servers::log_of;
 
 use super::commit::{Commit, commit_of, replica};
 use super::leaderless::Outlook;

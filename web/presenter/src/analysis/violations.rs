@@ -4,7 +4,7 @@ use mini_raft_core::check::Property;
 use mini_raft_core::raft::{EntryId, NodeId, RoleName, Term};
 use mini_raft_core::sim::EventKind;
 use mini_raft_core::sim::event::Violation;
-use mini_raft_course::what_if::logs::log_of;
+use mini_raft_sim::servers::log_of;
 
 use super::logs::LogNews;
 use super::{Analysis, servers};

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use mini_raft_core::raft::{EntryId, Index, Log, Payload};
 use mini_raft_core::sim::World;
-use mini_raft_course::what_if::logs::{committed_up_to, log_of};
+use mini_raft_sim::servers::{committed_up_to, log_of};
 
 use crate::analysis::data::has_only_term;
 use crate::analysis::membership::{MemberKind, member};

@@ -2,7 +2,7 @@
 
 use mini_raft_core::raft::NodeId;
 use mini_raft_core::sim::{Machine, Status, World};
-use mini_raft_course::what_if::reach;
+use mini_raft_sim::servers;
 
 use super::run_source::RunSource;
 use crate::analysis::membership::{MemberKind, member};
@@ -126,7 +126,7 @@ fn lanes(world: &World, selection: Selection) -> Vec<LaneView> {
             from,
             to,
             cut,
-            is_broken: !reach::works(world, NodeId(from), NodeId(to)),
+            is_broken: !servers::works(world, NodeId(from), NodeId(to)),
             selected: selection == Selection::Link { from, to },
         })
         .collect()

@@ -2,7 +2,7 @@
 
 use mini_raft_core::raft::{Entry, EntryId, Fact, Index, Node, NodeId, RoleName, Switchable};
 use mini_raft_core::sim::{Event, EventKind, Machine, World};
-use mini_raft_course::what_if::logs::{committed_up_to, is_committed, log_of};
+use mini_raft_sim::servers::{committed_up_to, is_committed, log_of};
 
 use super::causes::{cause_of, contributing_events, cut_of, effects};
 use super::past_events::Past;

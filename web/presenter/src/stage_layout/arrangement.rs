@@ -2,7 +2,7 @@
 
 use mini_raft_core::raft::NodeId;
 use mini_raft_core::sim::World;
-use mini_raft_course::what_if::reach;
+use mini_raft_sim::servers;
 
 /// Which servers belong together.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -71,15 +71,15 @@ pub(super) fn gaps(seating: &[NodeId], group: &[NodeId]) -> impl Iterator<Item =
 }
 
 fn partition(world: &World) -> Option<Arrangement> {
-    if !reach::has_broken_link(world) {
+    if !servers::has_broken_link(world) {
         return None;
     }
-    let groups = reach::groups(world);
+    let groups = servers::groups(world);
     let group_of = |id| groups.iter().position(|group| group.contains(&id));
     let has_link_across = world
         .network()
         .links()
-        .any(|(from, to, _)| group_of(from) != group_of(to) && reach::works(world, from, to));
+        .any(|(from, to, _)| group_of(from) != group_of(to) && servers::works(world, from, to));
     if groups.len() < 2 || has_link_across {
         return None;
     }

@@ -2,7 +2,7 @@
 
 use mini_raft_core::raft::NodeId;
 use mini_raft_core::sim::World;
-use mini_raft_course::what_if::reach::{groups, has_broken_link, voting_node};
+use mini_raft_sim::servers::{groups, has_broken_link, voting_node};
 
 fn is_split(world: &World) -> bool {
     has_broken_link(world) && groups(world).len() > 1

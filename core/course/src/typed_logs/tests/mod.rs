@@ -9,9 +9,9 @@ mod styles;
 use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::EventKind::{Skipped, Violation};
 use mini_raft_sim::cluster::Machine;
+use mini_raft_sim::servers::log_of;
 
 use super::*;
-use crate::what_if::logs::log_of;
 
 fn read(text: &str) -> TypedLogs {
     TypedLogs::read(text).unwrap_or_else(|error| panic!("{text:?}: {error}")).logs

@@ -8,11 +8,11 @@ use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::{Command, Event, EventKind, Initial, Machine, Setup, Target};
 use mini_raft_sim::kv::{ClientId, Op};
 use mini_raft_sim::scenario::builtin;
+use mini_raft_sim::servers::running;
 use mini_raft_sim::swarm;
 
 use super::*;
 use crate::trial::Trial;
-use crate::what_if::logs::running;
 use crate::what_if::witness::lose;
 
 /// The entries that were called safe, by index: the term of each, and the term of its anchor. A leader of an earlier

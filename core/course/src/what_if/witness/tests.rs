@@ -6,14 +6,13 @@ use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::command::NetworkChange;
 use mini_raft_sim::cluster::{Initial, Setup, Target};
 use mini_raft_sim::kv::{ClientId, Op};
+use mini_raft_sim::servers::{log_of, reaches_majority};
 use mini_raft_sweep::short_or_full;
 
 use super::*;
 use crate::lesson::{Mark, Question, RightAnswer};
 use crate::moves::election::leads;
 use crate::practice;
-use crate::what_if::logs::log_of;
-use crate::what_if::reach::reaches_majority;
 use crate::what_if::risk::{Risk, risk};
 use crate::what_if::safety::is_durability_guaranteed;
 

@@ -6,7 +6,7 @@ use mini_raft_core::sim::command::MessageFilter;
 use mini_raft_core::sim::{Command, Endpoint, Flight, Machine, Target, World};
 use mini_raft_course::moves::{Move, SmallMove, unanswered_client};
 use mini_raft_course::what_if::ballot::ballot;
-use mini_raft_course::what_if::logs::log_of;
+use mini_raft_sim::servers::log_of;
 
 use crate::analysis::Analysis;
 use crate::analysis::commit::{fate, holders};

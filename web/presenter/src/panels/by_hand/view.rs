@@ -4,7 +4,7 @@ use mini_raft_core::raft::{NodeId, RoleName};
 use mini_raft_core::sim::event::MessageKind;
 use mini_raft_core::sim::{Flight, Machine, World};
 use mini_raft_course::moves::{Move, leader_for};
-use mini_raft_course::what_if::logs::log_of;
+use mini_raft_sim::servers::log_of;
 
 use super::caption::{Ended, before_first_move, under_way};
 use crate::analysis::logs::LogNews;

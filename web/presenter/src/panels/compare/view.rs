@@ -5,7 +5,7 @@ use std::sync::Arc;
 use mini_raft_core::check::Checks;
 use mini_raft_core::raft::{Index, Log, NodeId};
 use mini_raft_core::sim::{Machine, Status, World};
-use mini_raft_course::what_if::logs::log_of;
+use mini_raft_sim::servers::log_of;
 
 use crate::analysis::data::all_keys;
 use crate::cluster_view::log::{LogRow, log_rows};

@@ -7,10 +7,9 @@ use mini_raft_core::kv::Op;
 use mini_raft_core::raft::{EntryId, Node, NodeId, RoleName, Switchable};
 use mini_raft_core::sim::{Client, Machine, Status, World};
 use mini_raft_course::experiments::{CLIENTS, Experiment, Results, SERVERS, Write};
-use mini_raft_course::what_if::reach::{groups, has_broken_link};
+use mini_raft_sim::servers::{groups, has_broken_link, has_lost_disk, reaches_majority, voting_node};
 
 use super::view::next_city;
-use crate::analysis::election::{has_lost_disk, reaches_majority, voting_node};
 use crate::analysis::states::State;
 use crate::msg::{ClusterMsg, LibraryMsg, Msg};
 use crate::session::{PageSession, free_client};

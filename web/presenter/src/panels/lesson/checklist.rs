@@ -7,7 +7,7 @@ use mini_raft_core::scenario::Check;
 use mini_raft_core::sim::World;
 use mini_raft_course::attempt::checklist::{Requirement, Status};
 use mini_raft_course::attempt::{Attempt, Page};
-use mini_raft_course::what_if::reach::reaches_majority;
+use mini_raft_sim::servers::reaches_majority;
 
 use super::request::Request;
 use super::strings;

@@ -7,7 +7,7 @@ use std::ops::RangeInclusive;
 
 use mini_raft_core::raft::{Entry, EntryId, Index, NodeId};
 use mini_raft_core::sim::{Machine, World};
-use mini_raft_course::what_if::logs::log_of;
+use mini_raft_sim::servers::log_of;
 
 use super::cell::LogCellView;
 use crate::analysis::Analysis;

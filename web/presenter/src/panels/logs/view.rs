@@ -7,7 +7,7 @@ use mini_raft_core::raft::{NodeId, Payload, RoleName};
 use mini_raft_core::sim::{Machine, World};
 use mini_raft_course::attempt::Page;
 use mini_raft_course::parts::Part;
-use mini_raft_course::what_if::logs::log_of;
+use mini_raft_sim::servers::log_of;
 
 use super::axis::{Axis, AxisStart, COLUMN_PX};
 use super::fit::fit;
@@ -270,7 +270,7 @@ pub fn entry_of(data_log: &str) -> Option<(u32, u64)> {
 mod tests {
     use mini_raft_core::raft::Index;
     use mini_raft_core::sim::{Command, Target};
-    use mini_raft_course::what_if::logs::running;
+    use mini_raft_sim::servers::running;
 
     use super::*;
     use crate::cluster_view::log::CellState;

@@ -3,6 +3,7 @@
 use mini_raft_core::raft::{Node, NodeId, RoleName, Switchable};
 use mini_raft_core::sim::Machine;
 use mini_raft_course::parts::Part;
+use mini_raft_sim::servers::{has_lost_disk, reaches_majority};
 
 use super::badge::Tag;
 use super::figure::Tone;
@@ -11,7 +12,6 @@ use super::scene::Moment;
 use super::tally::{self, entry_name, tally};
 use super::values::{ValueView, value_view};
 use crate::analysis::data::{Agreement, Repeat};
-use crate::analysis::election::{has_lost_disk, reaches_majority};
 use crate::analysis::logs::LogNews;
 use crate::analysis::role::{is_deposed, is_leaving};
 use crate::analysis::sides::joint_configuration;

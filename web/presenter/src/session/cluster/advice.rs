@@ -7,7 +7,7 @@ use mini_raft_core::sim::{Command, EventKind, Machine, Status, World};
 use mini_raft_core::time::Micros;
 use mini_raft_course::moves::split_vote;
 use mini_raft_course::what_if::ballot::ballot;
-use mini_raft_course::what_if::reach::reaches_majority;
+use mini_raft_sim::servers::reaches_majority;
 
 use crate::analysis::election::{best_ballot, can_elect};
 use crate::msg::{ClusterMsg, Msg};

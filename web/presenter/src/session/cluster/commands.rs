@@ -6,7 +6,7 @@ use mini_raft_core::scenario::limits;
 use mini_raft_core::sim::command::{LinkTargets, MessageFilter, NetworkChange, TimerMove};
 use mini_raft_core::sim::{Command, Target, World};
 use mini_raft_core::time::Micros;
-use mini_raft_course::what_if::reach;
+use mini_raft_sim::servers;
 
 use crate::msg::{ClusterMsg, MemberChange, NetworkUpdate, YOU};
 use crate::{t, text, trn};
@@ -145,7 +145,7 @@ fn others(world: &World, node: u32) -> impl Iterator<Item = Target> {
 
 /// Returns the command that divides each group of connected nodes: into those on this side, and the others.
 fn partition(side: &[u32], world: &World) -> Command {
-    let parts = reach::groups(world).into_iter().flat_map(|group| {
+    let parts = servers::groups(world).into_iter().flat_map(|group| {
         let (these, others): (Vec<u32>, Vec<u32>) =
             group.iter().map(|id| id.0).partition(|node| side.contains(node));
         [these, others]

@@ -7,7 +7,7 @@ use mini_raft_core::raft::{Index, NodeId};
 use mini_raft_core::sim::{Machine, World};
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::{BranchId, Timeline};
-use mini_raft_course::what_if::logs::running;
+use mini_raft_sim::servers::running;
 
 pub use self::worker_protocol::{FUTURES, Futures, simulate_futures};
 use self::worker_protocol::{read_output, request};

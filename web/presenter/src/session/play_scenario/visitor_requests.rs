@@ -6,7 +6,7 @@ use mini_raft_core::sim::{Client, Command, World};
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::{Branches, Timeline};
 use mini_raft_course::experiments::CLIENTS;
-use mini_raft_course::what_if::reach::{reaches_majority, voting_node};
+use mini_raft_sim::servers::{reaches_majority, voting_node};
 
 use crate::session::ActiveRun;
 

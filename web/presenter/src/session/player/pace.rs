@@ -8,10 +8,9 @@ use mini_raft_core::raft::{Body, Entry, Node, Payload, RoleName, Switchable};
 use mini_raft_core::sim::{Client, DropReason, Flight, NetworkPayload, World};
 use mini_raft_core::time::Micros;
 use mini_raft_course::moves::by_hand::LATENCY;
-use mini_raft_course::what_if::reach::are_connected;
+use mini_raft_sim::servers::{are_connected, reaches, reaches_majority, voting_node};
 
 use super::Player;
-use crate::analysis::election::{reaches, reaches_majority, voting_node};
 use crate::analysis::servers;
 use crate::msg::YOU;
 use crate::session::run::ActiveRun;

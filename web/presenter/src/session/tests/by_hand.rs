@@ -6,8 +6,8 @@ use mini_raft_course::attempt::Page;
 use mini_raft_course::authoring::LessonForm;
 use mini_raft_course::moves::Move;
 use mini_raft_course::parts::Parts;
-use mini_raft_course::what_if::logs::log_of;
 use mini_raft_course::what_if::risk::{Risk, risk};
+use mini_raft_sim::servers::log_of;
 
 use super::*;
 use crate::msg::{BranchMsg, ByHandMsg, CourseMsg, ShareMsg};

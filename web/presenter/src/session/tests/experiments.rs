@@ -4,7 +4,7 @@ use mini_raft_core::raft::{EntryId, Fact, Log, RoleName};
 use mini_raft_core::rng::Rng;
 use mini_raft_core::sim::{Client, Command, EventKind, Machine, World};
 use mini_raft_course::experiments::{CLIENTS, Experiment};
-use mini_raft_course::what_if::reach::{are_connected, has_broken_link, reaches_majority};
+use mini_raft_sim::servers::{are_connected, has_broken_link, reaches_majority};
 
 use super::bookmarks::reloaded;
 use super::first_minute::{after, crash_leader, watch};

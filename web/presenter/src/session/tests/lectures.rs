@@ -5,7 +5,7 @@ use mini_raft_course::authoring::LessonForm;
 use mini_raft_course::moves::by_hand::{GAP, next_rest};
 use mini_raft_course::moves::{Move, SmallMove};
 use mini_raft_course::parts::Parts;
-use mini_raft_course::what_if::logs::log_of;
+use mini_raft_sim::servers::log_of;
 
 use super::by_hand::{TO_C, after, at_c, caption, logs, make, opened, wait};
 use super::*;

@@ -1,6 +1,6 @@
 //! Cutting links, and dividing the cluster into groups.
 
-use mini_raft_course::what_if::reach;
+use mini_raft_sim::servers;
 
 use super::*;
 
@@ -14,7 +14,7 @@ fn a_second_line_adds_a_group() {
     session.update(ClusterMsg::Partition(vec![0, 1]));
     session.update(ClusterMsg::Partition(vec![2, 3]));
     let numbers =
-        reach::groups(session.world()).into_iter().map(|group| group.iter().map(|id| id.0).collect());
+        servers::groups(session.world()).into_iter().map(|group| group.iter().map(|id| id.0).collect());
     assert_eq!(numbers.collect::<Vec<Vec<u32>>>(), [vec![0, 1], vec![2, 3], vec![4]]);
 }
 

@@ -13,7 +13,7 @@ use mini_raft_core::sim::{
 use mini_raft_course::decision::Delivery;
 use mini_raft_course::moves::by_hand::{GAP, next_rest};
 use mini_raft_course::moves::{Move, Refusal, SmallMove};
-use mini_raft_course::what_if::logs::log_of;
+use mini_raft_sim::servers::log_of;
 use mini_raft_sweep::short_or_full;
 
 use super::by_hand::after;

@@ -1,6 +1,6 @@
 //! Tests of links to typed logs.
 
-use mini_raft_course::what_if::logs::log_of;
+use mini_raft_sim::servers::log_of;
 
 use super::*;
 

@@ -5,7 +5,7 @@ use mini_raft_core::raft::{Index, NodeId};
 use mini_raft_core::rng::Rng;
 use mini_raft_core::sim::{Command, World};
 use mini_raft_course::moves::{Move, SmallMove};
-use mini_raft_course::what_if::logs::{configuration_of, log_of};
+use mini_raft_sim::servers::{configuration_of, log_of};
 
 use crate::msg::{ByHandMsg, ClusterMsg, MemberChange, Msg, PlaybackMsg};
 use crate::panels::typed_logs::view::{Start, scenario};

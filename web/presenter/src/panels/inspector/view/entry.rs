@@ -3,8 +3,8 @@
 use mini_raft_core::kv::KvCommand;
 use mini_raft_core::raft::{Clause, Entry, EntryId, Index, Node, NodeId, Payload, Switchable, Term};
 use mini_raft_core::sim::World;
-use mini_raft_course::what_if::logs::log_of;
 use mini_raft_course::what_if::safety::is_durability_guaranteed;
+use mini_raft_sim::servers::log_of;
 
 use super::{FieldView, InspectorView, Section, Why, what_if};
 use crate::analysis::commit::{Commit, Copies, NotCounted, Replica, commit_of, replica};

@@ -2,7 +2,7 @@
 
 use mini_raft_core::raft::{Index, NodeId, RoleName};
 use mini_raft_core::sim::{Status, World};
-use mini_raft_course::what_if::logs::log_of;
+use mini_raft_sim::servers::log_of;
 
 use super::{Why, campaign, entry};
 use crate::analysis::Analysis;

@@ -1,7 +1,14 @@
-//! What a server has, whether it runs or is down.
+//! Basic queries about the servers of a world: what each has, whether it runs or is down, and whom it reaches.
+
+mod committed;
+mod reach;
 
 use mini_raft_protocol::{Configuration, Log, Node, Payload, Rule, Switchable, Term};
 
+pub use self::committed::{committed_up_to, is_committed};
+pub use self::reach::{
+    are_connected, groups, has_broken_link, reaches, reaches_majority, voting_node, works,
+};
 use crate::cluster::{Machine, World};
 
 /// Returns the log in memory, or the log on disk if the machine has crashed.

@@ -1,8 +1,9 @@
-//! The logs of a world, and what is committed in them.
+//! Which entries in the servers' logs are committed.
 
 use mini_raft_protocol::{EntryId, Index, Log};
-use mini_raft_sim::cluster::World;
-pub use mini_raft_sim::servers::{configuration_of, has_lost_disk, log_of, running};
+
+use super::{log_of, running};
+use crate::cluster::World;
 
 /// Returns whether this entry is committed. Some node must know of the commit, or have known of it before it crashed.
 pub fn is_committed(world: &World, id: EntryId) -> bool {

@@ -1,7 +1,8 @@
 //! Who reaches whom. A link that loses every message is as broken as one that is cut.
 
 use mini_raft_protocol::{Node, NodeId, Switchable};
-use mini_raft_sim::cluster::{Machine, Status, World};
+
+use crate::cluster::{Machine, Status, World};
 
 /// Whether the link from one node to another delivers any messages.
 pub fn works(world: &World, from: NodeId, to: NodeId) -> bool {
