@@ -16,7 +16,7 @@ pub const SERVERS: usize = 5;
 /// The clients that send the visitor's requests. A client has one request at a time, so a guest helps while it waits.
 pub const CLIENTS: [&str; 4] = ["you", "guest", "guest2", "guest3"];
 /// A request has waited in vain after this time. In Play, a majority would have answered by then.
-const IN_VAIN: Micros = Micros::from_millis(330);
+const STALLED_AFTER: Micros = Micros::from_millis(330);
 
 /// Something to try with a cluster. Each is named with its result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -142,8 +142,9 @@ impl Results {
     }
 
     /// Whether a client has by now waited in vain for this write, because too few servers run.
-    pub fn waits_in_vain(&self, write: &Write, now: Micros) -> bool {
-        write.is_awaited && self.too_few_since.is_some_and(|since| now >= since.max(write.sent_at) + IN_VAIN)
+    pub fn is_stalled_by_outage(&self, write: &Write, now: Micros) -> bool {
+        write.is_awaited
+            && self.too_few_since.is_some_and(|since| now >= since.max(write.sent_at) + STALLED_AFTER)
     }
 
     /// Whether such an event can change the results. Most cannot, and then the results need not be copied.
@@ -326,7 +327,8 @@ impl Results {
         self.stopped.remove(&node);
         if self.stopped.len() <= SERVERS / 2 {
             for position in 0..self.writes.len() {
-                self.writes[position].has_outlasted_outage |= self.waits_in_vain(&self.writes[position], now);
+                self.writes[position].has_outlasted_outage |=
+                    self.is_stalled_by_outage(&self.writes[position], now);
             }
             self.too_few_since = None;
         }

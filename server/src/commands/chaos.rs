@@ -10,7 +10,7 @@ use mini_raft_cli::shell::shell_word;
 use mini_raft_harness::chaos::nemesis::{can_cut_links, restore};
 use mini_raft_harness::chaos::run::{ChaosProgress, sweep};
 use mini_raft_harness::chaos::{ChaosFaultKind, ChaosPlan, ChaosReport, run as run_plan};
-use mini_raft_harness::cluster::{ClusterShape, LocalCluster, Started, flags_must_be_right};
+use mini_raft_harness::cluster::{ClusterShape, LocalCluster, Started, validate_flags};
 
 use crate::access::TokenFile;
 use crate::commands::start::this_program;
@@ -97,7 +97,7 @@ fn run_on_temporary_cluster(args: &Args, seed: u64) -> anyhow::Result<ChaosRepor
     let dir = tempfile::tempdir()?;
     let mut flags = vec!["--enable-chaos".to_owned()];
     flags.extend(args.token.node_flags());
-    flags_must_be_right(&flags)?;
+    validate_flags(&flags)?;
     let shape = ClusterShape { nodes: Some(5), base_port: Some(0), flags };
     let mut cluster = LocalCluster::open_or_create(&dir.path().join("cluster"), &shape, &this_program()?)?;
     let result = runtime::block_on(async {

@@ -8,7 +8,7 @@ use anyhow::{Context, ensure};
 use mini_raft_cli::duration;
 use mini_raft_cli::shell::shell_word;
 use mini_raft_harness::cluster::{
-    ClusterShape, LocalCluster, Started, TOKEN_FLAG, ca_file, flags_must_be_right, token_flag,
+    ClusterShape, LocalCluster, Started, TOKEN_FLAG, ca_file, token_flag, validate_flags,
 };
 use mini_raft_node::platform::os;
 use mini_raft_node::storage::{Inspection, ProblemKind};
@@ -111,8 +111,8 @@ pub(crate) struct StopArgs {
 }
 
 pub(crate) fn start(args: &StartArgs) -> anyhow::Result<ExitCode> {
-    flags_must_be_right(&args.flags)?;
-    flags_must_be_right(&args.client_token_file.iter().map(|file| token_flag(file)).collect::<Vec<_>>())?;
+    validate_flags(&args.flags)?;
+    validate_flags(&args.client_token_file.iter().map(|file| token_flag(file)).collect::<Vec<_>>())?;
     or_failed(try_to_start(args))
 }
 

@@ -127,7 +127,7 @@ impl SharedViews {
         let parts = Memo::new(move |_| {
             let of_lesson = of_lesson.get();
             let view = prefs.view.get();
-            if names.read().are_of_log() {
+            if names.read().are_from_message_log() {
                 return Parts::ALL.without(Parts::of(NOT_OF_LOG));
             }
             match (of_lesson, view) {
@@ -193,7 +193,7 @@ impl SharedViews {
 
     /// Whether the page shows a message log.
     pub fn shows_message_log(self) -> bool {
-        self.names.read().are_of_log()
+        self.names.read().are_from_message_log()
     }
 
     /// Whether the card of a lesson introduces this part.

@@ -23,7 +23,7 @@ const OF_FILES: [&str; 3] = ["--config", TOKEN, "--inject-disk-faults"];
 ///
 /// # Errors
 /// Lists everything that is wrong with the flags.
-pub fn must_be_right(flags: &[String]) -> anyhow::Result<()> {
+pub fn validate_flags(flags: &[String]) -> anyhow::Result<()> {
     if flags.is_empty() {
         return Ok(());
     }
@@ -123,7 +123,7 @@ mod tests {
     use super::*;
 
     fn wrong(flags: &[&str]) -> String {
-        must_be_right(&owned(flags)).map_or_else(|error| error.to_string(), |()| String::new())
+        validate_flags(&owned(flags)).map_or_else(|error| error.to_string(), |()| String::new())
     }
 
     fn owned(flags: &[&str]) -> Vec<String> {

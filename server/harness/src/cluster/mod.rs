@@ -41,7 +41,7 @@ const TOKEN_VARIABLE: &str = "MINI_RAFT_CLIENT_TOKEN_FILE";
 const QUOTA_VARIABLE: &str = "MINI_RAFT_QUOTA";
 
 pub use certificates::ca_file;
-pub use flags::{TOKEN as TOKEN_FLAG, must_be_right as flags_must_be_right, token_flag, token_in};
+pub use flags::{TOKEN as TOKEN_FLAG, token_flag, token_in, validate_flags};
 pub use start::{ClusterShape, Failed, Started};
 pub use stop::Stopped;
 

@@ -150,7 +150,7 @@ fn indexes_stay_exact_in_javascript_after_any_number_of_recoveries() {
 fn survivor(voters: &[NodeId], forgetful: Option<Incarnation>) -> (tempfile::TempDir, Storage) {
     let dir = tempfile::tempdir().expect("a directory");
     let (mut storage, _) = open(dir.path(), "old").expect("it is made");
-    storage.born(voters).expect("it is written");
+    storage.confirm_first_disk(voters).expect("it is written");
     let delete = StoreOp::Delete { key: "a", condition: Condition::None };
     let delete = StoreCommand { at_ms: 0, request: None, op: delete }.encode();
     let commands = [put("a", b"1", None), put("b", b"2", None), put("c", &[3; 2000], None), delete];

@@ -26,7 +26,7 @@ pub use connections::{Connecting, Listener, Pipe, Socket, connect};
 pub use connector::Connector;
 pub(crate) use outgoing::limit_outgoing_connections;
 pub use threads::{
-    JobQueue, Jobs, Worker, pause_thread, spawn_blocking, spawn_thread, start_worker, work_of_disk,
+    JobQueue, Jobs, Worker, pause_thread, simulated_disk_delay, spawn_blocking, spawn_thread, start_worker,
 };
 
 /// A simulated machine, as the one process that runs on it sees it.

@@ -69,7 +69,7 @@ enum Receiver<J> {
 }
 
 /// Starts a thread that does this work. The work may wait only for its [`JobQueue`], with [`pause_thread`] and with
-/// [`work_of_disk`]: on a real thread, these block it.
+/// [`simulated_disk_delay`]: on a real thread, these block it.
 ///
 /// # Errors
 /// When there is no thread for it.
@@ -159,7 +159,7 @@ pub async fn pause_thread(duration: Duration) {
 }
 
 /// Waits for the disk of a simulated machine. A real disk takes its time while it is used.
-pub async fn work_of_disk() {
+pub async fn simulated_disk_delay() {
     let span = machine().map(|machine| machine.disk_span());
     if let Some(span) = span {
         sleep(span).await;

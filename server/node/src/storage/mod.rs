@@ -134,9 +134,9 @@ pub struct Recovered {
     pub persistent: Persistent,
     /// Whether nothing was ever written here: the disk is new, or the earlier one was lost.
     pub fresh: bool,
-    /// Whether [`Storage::born`] was called on this disk.
+    /// Whether [`Storage::confirm_first_disk`] was called on this disk.
     pub born: bool,
-    /// The voters that were given to [`Storage::born`] or [`Storage::found`].
+    /// The voters that were given to [`Storage::confirm_first_disk`] or [`Storage::record_first_voters`].
     pub first_voters: Vec<NodeId>,
     pub disk_id: u64,
     /// What was given to [`Storage::record_contradiction`]; `None` if nothing was.
@@ -325,13 +325,13 @@ impl Storage {
     ///
     /// `first_voters` are the voters with which the cluster began. The node may later hear of a list with further
     /// voters, and must not count majorities by that one.
-    pub fn born(&mut self, first_voters: &[NodeId]) -> Result<(), WriteError> {
+    pub fn confirm_first_disk(&mut self, first_voters: &[NodeId]) -> Result<(), WriteError> {
         self.begin(first_voters, true)
     }
 
     /// Records, durably, that the node takes part in a cluster that began with these voters. Too few peers have
-    /// answered yet to be certain that the node had no earlier disk; [`born`](Self::born) follows when they have.
-    pub fn found(&mut self, first_voters: &[NodeId]) -> Result<(), WriteError> {
+    /// answered yet to be certain that the node had no earlier disk; [`confirm_first_disk`](Self::confirm_first_disk) follows when they have.
+    pub fn record_first_voters(&mut self, first_voters: &[NodeId]) -> Result<(), WriteError> {
         self.begin(first_voters, false)
     }
 

@@ -130,7 +130,10 @@ pub(crate) fn make_recovered(
         entries: Arc::new([]),
     };
     storage.save_lineage(lineage).map_err(FileError::from)?;
-    let written = storage.write(&[write]).and_then(|()| storage.born(&voters)).and_then(|()| storage.close());
+    let written = storage
+        .write(&[write])
+        .and_then(|()| storage.confirm_first_disk(&voters))
+        .and_then(|()| storage.close());
     written.map_err(FileError::from)?;
     let unmarked = files.remove(RECOVERING).and_then(|()| files.sync_dir(""));
     Ok(unmarked.map_err(FileError::with(&*files, RECOVERING, "removing"))?)

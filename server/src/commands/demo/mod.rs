@@ -14,7 +14,7 @@ use std::time::Duration;
 use anyhow::Context;
 use cluster::DemoCluster;
 use mini_raft_cli::process::Signal;
-use mini_raft_harness::cluster::{ClusterShape, LocalCluster, flags_must_be_right};
+use mini_raft_harness::cluster::{ClusterShape, LocalCluster, validate_flags};
 use narrator::{DemoPace, Narrator};
 use tempfile::TempDir;
 
@@ -71,7 +71,7 @@ impl TemporaryCluster {
     fn new(base_port: u16, flags: Vec<String>) -> anyhow::Result<TemporaryCluster> {
         let dir = tempfile::Builder::new().prefix("mini-raft-demo-").tempdir();
         let dir = dir.context("cannot make a directory for the cluster")?;
-        flags_must_be_right(&flags)?;
+        validate_flags(&flags)?;
         let shape = ClusterShape { nodes: Some(5), base_port: Some(base_port), flags };
         let cluster = LocalCluster::open_or_create(&dir.path().join("cluster"), &shape, &this_program()?)?;
         Ok(TemporaryCluster { cluster, _dir: dir })

@@ -267,7 +267,7 @@ fn an_empty_disk_is_fresh_and_its_bootstrap_is_remembered() {
         (recovered.fresh, recovered.born)
     };
     assert_eq!(life(|_| {}), (true, false));
-    assert_eq!(life(|storage| storage.born(&[]).expect("it is written")), (true, false));
+    assert_eq!(life(|storage| storage.confirm_first_disk(&[]).expect("it is written")), (true, false));
     assert_eq!(life(|storage| storage.write(&[command(1, 1, b"")]).expect("it is written")), (true, true));
     assert_eq!(life(|_| {}), (false, true));
 }

@@ -82,7 +82,7 @@ pub(crate) fn apply(storage: &mut Storage, step: &Step) -> Result<(), WriteError
             permit.write(snapshot.clone()).map(|draft| storage.adopt(draft))
         }
         Step::Tidy => storage.tidy(),
-        Step::Born => storage.born(&[]),
+        Step::Born => storage.confirm_first_disk(&[]),
         Step::Peer(peer, disk_id) => storage.remember_peer_disk(*peer, *disk_id),
     }
 }

@@ -27,7 +27,7 @@ const KEYS: u64 = 1_000;
 fn write_log(dir: &Path, cluster: &str, node: NodeId, voters: &[NodeId]) {
     let identity = DirectoryOwner { cluster: cluster.to_owned(), node };
     let (mut storage, _) = Storage::open(dir, &identity, StorageOptions::default()).expect("a directory");
-    storage.born(voters).expect("it is written");
+    storage.confirm_first_disk(voters).expect("it is written");
     let entry = |index: u64| {
         let (key, value) = (format!("key-{}", index % KEYS), index.to_string());
         let op = StoreOp::Put { key: &key, value: value.as_bytes(), condition: Condition::None };

@@ -127,7 +127,7 @@ impl<'a> Screen<'a> {
 
     fn compare_votes(&mut self, node: NodeId) {
         let (words, Some(count)) = self.report(node) else { return };
-        let (yes, no, needed) = (count.those(Answer::Yes), count.those(Answer::No), count.needed);
+        let (yes, no, needed) = (count.voters_with(Answer::Yes), count.voters_with(Answer::No), count.needed);
         let subject = self.subject(node).filter(|_| count.of == Voters::All);
         let (named, in_lesson) =
             (format!("({})", text::names(&yes)), self.answers(Selection::Node(node.0), true));
@@ -177,7 +177,7 @@ impl<'a> Screen<'a> {
         if !is_open || world.leader() != Some(node) || self.session.run().is_by_hand() {
             return;
         }
-        let (yes, index) = (count.those(Answer::Yes), self.logs.rows[node.0 as usize].reach.known + 1);
+        let (yes, index) = (count.voters_with(Answer::Yes), self.logs.rows[node.0 as usize].reach.known + 1);
         let entry = world.leading().and_then(|leader| leader.log().get(Index(index))).expect("it is open");
         if count.of == Voters::All && matches!(commit_of(world, entry.id()), Commit::Counting(_)) {
             let answer = self.answers(Selection::Entry { node: node.0, index }, false);

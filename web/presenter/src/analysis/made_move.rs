@@ -48,7 +48,7 @@ impl Made<'_> {
             return Made::LetRun;
         }
         // A large move, such as a whole election, also decides which messages arrive.
-        let is_large = commands().any(steers);
+        let is_large = commands().any(controls_delivery);
         let main = commands().find(|command| is_main(command)).unwrap_or(&steps[0].1);
         match main {
             Command::Timeout { node } if is_large => Made::Elect(*node),
@@ -87,10 +87,10 @@ impl Made<'_> {
 
 /// Whether a command is what the teacher has asked for. The others only decide which messages arrive.
 pub(crate) fn is_main(command: &Command) -> bool {
-    *command != WAIT && !steers(command)
+    *command != WAIT && !controls_delivery(command)
 }
 
-fn steers(command: &Command) -> bool {
+fn controls_delivery(command: &Command) -> bool {
     matches!(command, Command::Delay { .. } | Command::Drop(MessageFilter { id: None, .. }))
         || matches!(command, Command::Hold(MessageFilter { kind: Some(_), id: None, .. }))
 }

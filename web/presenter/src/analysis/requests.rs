@@ -45,7 +45,7 @@ pub enum Progress<'a> {
     Waits,
     AsksAgain,
     /// Nothing is on its way for the client, and its server is down or its last message was lost.
-    WaitsInVain,
+    AttemptLost,
     Ended(&'a Result<Outcome, ClientError>),
 }
 
@@ -65,7 +65,7 @@ impl<'a> Analysis<'a> {
         let server = (operation.awaiting && self.world.record().is_none()).then_some(operation.to);
         let progress = match server {
             None if !operation.awaiting => Progress::LooksForLeader,
-            Some(to) if self.is_attempt_lost(client, to) => Progress::WaitsInVain,
+            Some(to) if self.is_attempt_lost(client, to) => Progress::AttemptLost,
             Some(_) if operation.attempts > 1 => Progress::AsksAgain,
             _ => Progress::Waits,
         };

@@ -88,7 +88,7 @@ impl Count {
 
     /// Returns the number of answers that count.
     pub fn yes(&self) -> usize {
-        self.those(Answer::Yes).len()
+        self.voters_with(Answer::Yes).len()
     }
 
     pub fn is_enough(&self) -> bool {
@@ -100,7 +100,7 @@ impl Count {
         2 * self.yes() > self.answers.len()
     }
 
-    pub fn those(&self, answer: Answer) -> Vec<NodeId> {
+    pub fn voters_with(&self, answer: Answer) -> Vec<NodeId> {
         self.answers.iter().filter(|(_, given)| *given == answer).map(|(voter, _)| *voter).collect()
     }
 }
@@ -229,7 +229,7 @@ pub(super) fn has_answered(leader: &Node<Switchable>, voter: NodeId, round: u64)
 
 /// Returns the number of different voters whose answers count.
 pub fn total(counts: &[Count]) -> usize {
-    let voters: BTreeSet<NodeId> = counts.iter().flat_map(|count| count.those(Answer::Yes)).collect();
+    let voters: BTreeSet<NodeId> = counts.iter().flat_map(|count| count.voters_with(Answer::Yes)).collect();
     voters.len()
 }
 

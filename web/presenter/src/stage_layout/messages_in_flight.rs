@@ -267,7 +267,7 @@ fn shape(world: &World, payload: &NetworkPayload) -> MessageShape {
 
 /// Whether this reply confirms more entries than its leader knows of. A reply does not say which request it answers.
 fn is_news(world: &World, reply: &Message, match_index: Index) -> bool {
-    if Names::for_scripts(world).are_of_log() {
+    if Names::for_scripts(world).are_from_message_log() {
         // What the leader knows is unknown there. Only the reply to a request with entries has an index.
         return match_index > Index::ZERO;
     }

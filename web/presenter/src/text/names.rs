@@ -51,7 +51,7 @@ impl Names {
     }
 
     /// Whether the names are those of a message log.
-    pub fn are_of_log(&self) -> bool {
+    pub fn are_from_message_log(&self) -> bool {
         self.of_log.is_some()
     }
 

@@ -15,10 +15,10 @@ pub fn progress(of: &UserRequest) -> String {
         (Progress::LooksForLeader, _) => tr!("looks for a leader, {took} so far"),
         (Progress::Waits, Some(server)) => tr!("sent to {server}, {took} so far"),
         (Progress::AsksAgain, Some(server)) => tr!("sent again to {server}, {took} so far"),
-        (Progress::WaitsInVain, Some(server)) => {
+        (Progress::AttemptLost, Some(server)) => {
             tr!("sent to {server}, but no answer is on its way, {took} so far")
         }
-        (Progress::Waits | Progress::AsksAgain | Progress::WaitsInVain, None) => {
+        (Progress::Waits | Progress::AsksAgain | Progress::AttemptLost, None) => {
             tr!("waits for an answer")
         }
         (Progress::Ended(Ok(returned)), _) => answered(op, returned, of),

@@ -35,11 +35,11 @@ pub fn spoken(count: &Count) -> String {
     // Translators: A screen reader says this after a count such as "2 of 5 voters".
     let needed = tr!("{needed} needed", needed = count.needed);
     let mut all = vec![share_of(count), needed];
-    let refused = count.those(Answer::No);
+    let refused = count.voters_with(Answer::No);
     if !refused.is_empty() {
         all.push(tr!("refused by {voters}", voters = names(&refused)));
     }
-    let uncounted = count.those(Answer::Uncounted);
+    let uncounted = count.voters_with(Answer::Uncounted);
     if !uncounted.is_empty() {
         all.push(tr!("not counting {voters}", voters = names(&uncounted)));
     }

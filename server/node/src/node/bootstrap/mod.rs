@@ -106,7 +106,7 @@ pub(super) async fn run(
                 "this node has lost its disk: it only learns until it is admitted anew, with `mini-raft members --add NODE`"
             );
             if !recorded.is_empty() {
-                disk.found(Vec::new()).await;
+                disk.record_first_voters(Vec::new()).await;
             }
             // The core writes the loss to disk. If the node restarts before that, it asks its peers again.
             identities.comes_back_without_its_disk();
@@ -114,13 +114,13 @@ pub(super) async fn run(
         }
         Start::WithoutVote => {
             if !recorded.is_empty() {
-                disk.found(Vec::new()).await;
+                disk.record_first_voters(Vec::new()).await;
             }
             identities.comes_back_without_its_disk();
             return Bootstrap::WithoutVote;
         }
         Start::OnProbation { voters, witnesses } => {
-            disk.found(voters.clone()).await;
+            disk.record_first_voters(voters.clone()).await;
             identities.begin_probation(settings.id, voters.clone(), witnesses);
             return Bootstrap::FirstDisk { first_voters: voters };
         }
@@ -136,7 +136,7 @@ pub(super) async fn run(
             Vec::new()
         }
     };
-    disk.born(first_voters.clone()).await;
+    disk.confirm_first_disk(first_voters.clone()).await;
     Bootstrap::FirstDisk { first_voters }
 }
 

@@ -241,7 +241,7 @@ impl DiskIdentities {
             HelloVerdict::Passed(first_voters) => {
                 let disk = own.disk.clone();
                 // This runs in the background, so that a full or slow disk does not keep the node from connecting.
-                tokio::spawn(async move { disk.born(first_voters).await });
+                tokio::spawn(async move { disk.confirm_first_disk(first_voters).await });
             }
             HelloVerdict::Failed => {
                 let why = format!(

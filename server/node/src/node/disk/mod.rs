@@ -13,7 +13,7 @@ use mini_raft_protocol::{NodeId, Write, WriteId};
 use tokio::sync::oneshot;
 use tokio::time::Instant;
 
-use crate::platform::{self, JobQueue, Jobs, pause_thread, start_worker, work_of_disk};
+use crate::platform::{self, JobQueue, Jobs, pause_thread, simulated_disk_delay, start_worker};
 use crate::storage::{Contradiction, KnownAddresses, Lineage, SnapshotDraft, Storage, WriteError};
 
 /// Idle time after which the storage notes how far the log reaches. A busy client's next write comes long before that,
@@ -190,12 +190,12 @@ impl DiskHandle {
 
     /// Records durably that this disk takes part in a cluster that began with these voters, and that it is certain to
     /// be the node's first.
-    pub(super) async fn born(&self, first_voters: Vec<NodeId>) {
+    pub(super) async fn confirm_first_disk(&self, first_voters: Vec<NodeId>) {
         self.begin(first_voters, true).await;
     }
 
-    /// Like [`born`](Self::born), but it is not certain yet that this disk is the node's first.
-    pub(super) async fn found(&self, first_voters: Vec<NodeId>) {
+    /// Like [`confirm_first_disk`](Self::confirm_first_disk), but it is not certain yet that this disk is the node's first.
+    pub(super) async fn record_first_voters(&self, first_voters: Vec<NodeId>) {
         self.begin(first_voters, false).await;
     }
 
@@ -305,9 +305,9 @@ impl<F: Fn(WriteId) + Send> DiskWorker<F> {
                 }
                 Some(Job::Born { first_voters, certain, answer }) => {
                     if certain {
-                        self.durably(|storage| storage.born(&first_voters)).await?;
+                        self.durably(|storage| storage.confirm_first_disk(&first_voters)).await?;
                     } else {
-                        self.durably(|storage| storage.found(&first_voters)).await?;
+                        self.durably(|storage| storage.record_first_voters(&first_voters)).await?;
                     }
                     let _ = answer.send(());
                 }
@@ -383,9 +383,9 @@ impl<F: Fn(WriteId) + Send> DiskWorker<F> {
     ) -> Result<(), Closed> {
         loop {
             let began = self.gauge.begin();
-            work_of_disk().await;
+            simulated_disk_delay().await;
             let result = write(&mut self.storage);
-            work_of_disk().await;
+            simulated_disk_delay().await;
             self.gauge.end(began);
             match result {
                 Ok(()) => {

@@ -124,7 +124,7 @@ impl Situation<'_> {
         let leader = self.world.leader().and_then(|id| voting_node(self.world, id));
         let writes: Vec<&Write> =
             self.results.writes().iter().filter(|write| self.may_commit(write, leader)).collect();
-        if writes.iter().any(|write| self.results.waits_in_vain(write, self.world.now())) {
+        if writes.iter().any(|write| self.results.is_stalled_by_outage(write, self.world.now())) {
             let third = self.stopped().find(|machine| !has_lost_disk(self.world, machine));
             offer(
                 t!("No answer yet. What if a server comes back?"),

@@ -123,7 +123,7 @@ fn what_if_tags(what_if: &WhatIfView, node: u32) -> Vec<Tag> {
 
 /// Returns how much of its log the selected server has committed. A crashed one has lost its commit index.
 fn commit_words(view: &NodeView) -> Option<String> {
-    if view.names.are_of_log() {
+    if view.names.are_from_message_log() {
         // In a message log, only the messages of a leader show its commit index.
         return (view.commit_index > 0).then(|| tr!("commit {index}", index = view.commit_index));
     }
@@ -219,7 +219,7 @@ fn draw_count(count: &Count, y: f64, room: f64, figures: &mut Vec<Figure>) -> f6
     let indent = if label.is_empty() { 0.0 } else { LABEL_WIDTH };
     let dot_width = ((room - indent - THRESHOLD_WIDTH) / voters as f64).min(DOT_WIDTH_MAX);
     if dot_width < DOT_WIDTH_MIN {
-        let digits = format!("{label} {}/{voters}", count.those(Answer::Yes).len());
+        let digits = format!("{label} {}/{voters}", count.voters_with(Answer::Yes).len());
         return draw_words(digits.trim_start(), y, room, figures);
     }
     let width = indent + dot_width * voters as f64 + THRESHOLD_WIDTH;

@@ -88,7 +88,7 @@ fn lines(moment: &Moment, client: &Client, request: &Request) -> Vec<(String, To
     {
         lines.push((tr!("answered by {server}"), Tone::Quiet));
     }
-    if request.progress == Progress::WaitsInVain {
+    if request.progress == Progress::AttemptLost {
         let next =
             if moment.analysis.world.waits() { tr!("can ask again") } else { tr!("waits for its timeout") };
         lines.push((next, Tone::Quiet));
@@ -105,10 +105,10 @@ fn lines(moment: &Moment, client: &Client, request: &Request) -> Vec<(String, To
 fn status(request: &Request, server: Option<&str>) -> (String, Tone) {
     let (words, tone) = match (request.progress, server) {
         (Progress::LooksForLeader, _) => (tr!("looking for a leader"), Tone::Quiet),
-        (Progress::WaitsInVain, Some(server)) => (tr!("no answer from {server}"), Tone::Bad),
+        (Progress::AttemptLost, Some(server)) => (tr!("no answer from {server}"), Tone::Bad),
         (Progress::AsksAgain, Some(server)) => (tr!("asks again: {server}"), Tone::Notable),
         (Progress::Waits, Some(server)) => (tr!("waits for {server}"), Tone::Quiet),
-        (Progress::Waits | Progress::AsksAgain | Progress::WaitsInVain, None) => {
+        (Progress::Waits | Progress::AsksAgain | Progress::AttemptLost, None) => {
             (tr!("waiting …"), Tone::Quiet)
         }
         (Progress::Ended(Ok(Outcome::Value(Some(value)))), _) => (fitted(value, VALUE_WIDTH_MAX), Tone::Good),

@@ -70,7 +70,7 @@ pub(super) fn sentences(moment: &Moment, node: &Node<Switchable>, tally: &Tally)
 
 /// Returns the voters who gave this answer, in order. One that is in both sets of a joint configuration appears once.
 fn voters_with(tally: &Tally, answer: Answer) -> Vec<NodeId> {
-    let voters: BTreeSet<NodeId> = tally.counts.iter().flat_map(|count| count.those(answer)).collect();
+    let voters: BTreeSet<NodeId> = tally.counts.iter().flat_map(|count| count.voters_with(answer)).collect();
     voters.into_iter().collect()
 }
 

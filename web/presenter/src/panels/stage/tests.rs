@@ -256,7 +256,7 @@ fn the_count_stops_at_the_majority_even_if_more_answers_arrive_with_it() {
     let mut session = playing(&scenario, 1.0);
     let counts = (300..400).filter_map(|ms| {
         run_to(&mut session, ms);
-        Some(scene(&session, Parts::ALL).faces[0].counts.first()?.those(Answer::Yes).len())
+        Some(scene(&session, Parts::ALL).faces[0].counts.first()?.voters_with(Answer::Yes).len())
     });
     assert_eq!(counts.max(), Some(3));
 }

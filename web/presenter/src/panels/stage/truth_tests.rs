@@ -79,7 +79,7 @@ fn is_true(witness: &Witness, id: NodeId, tally: &Tally) -> bool {
         (count.answers.len(), count.needed) == (voters.len(), voters.len() / 2 + 1)
             && count.answers.iter().all(|(voter, _)| voters.contains(voter))
     };
-    let is_enough = tally.counts.iter().all(|count| count.those(Answer::Yes).len() >= count.needed);
+    let is_enough = tally.counts.iter().all(|count| count.voters_with(Answer::Yes).len() >= count.needed);
     let at = |index| witness.entry_at(server.last, index);
     tally.counts.len() == sets.len()
         && tally.counts.iter().zip(&sets).all(is_of)
