@@ -59,6 +59,8 @@ pub fn start() {
     });
 }
 
+/// Creates the session and the contexts that all panels use, starts the frame loop, and shows the page. `node` is the
+/// node of a real cluster that serves the page, if one does.
 fn mount(node: RwSignal<Option<ServingNode>>) {
     mount_to_body(move || {
         let prefs = Preferences::load();
@@ -80,37 +82,41 @@ fn mount(node: RwSignal<Option<ServingNode>>) {
         provide_context(run);
         provide_context(LanguageChoice::new(run, dispatcher));
         provide_context(SharedViews::new(run, prefs));
+        // The loading screen has played a recording of the run's beginning. The run goes on from there.
         let played_ms = browser::end_loading();
         run.update(|session| session.catch_up_with_animation(played_ms));
-        let news = RwSignal::new(String::new());
-        frame_loop::start(run, dispatcher, prefs, connection, news);
+        let announcement = RwSignal::new(String::new());
+        frame_loop::start(run, dispatcher, prefs, connection, announcement);
         follow_layout(prefs);
         follow_view(run, prefs);
         browser::follow_focus();
         browser::explain_terms();
         browser::submit_forms();
         keyboard::listen();
-        view! { <Page news/> }
+        view! { <Page news=announcement/> }
     });
 }
 
 /// The whole page. Its components word their labels once, so it makes them anew for another language.
+///
+/// While the page waits for the first events of a real cluster, it shows only that it is connecting. If the node wants
+/// a token first, the panels appear anyway, because the dialog for the token is one of them.
 #[component]
 fn Page(news: RwSignal<String>) -> impl IntoView {
-    let is_awaited =
+    let is_connecting =
         use_run().view(Refresh::Event, |session| session.live.awaited_node(session.run()).is_some());
-    let is_locked = use_connection().is_locked;
+    let needs_token = use_connection().is_locked;
     // Once the page is visible, it stays. Otherwise a click could hit something that has just replaced its target.
-    let is_known = Memo::new(move |before: Option<&bool>| {
-        let is_known = !is_awaited.get() || is_locked.get();
-        is_known || before == Some(&true)
+    let shows_panels = Memo::new(move |before: Option<&bool>| {
+        let shows_panels = !is_connecting.get() || needs_token.get();
+        shows_panels || before == Some(&true)
     });
-    open_files(is_known);
+    open_files(shows_panels);
     provide_context(UnsentAnswer::default());
     let language = expect_context::<LanguageChoice>().shown;
     view! {
         <For each=move || [language.get()] key=String::clone let:_>
-            <Show when=move || is_known.get() fallback=Connecting><Panels news/></Show>
+            <Show when=move || shows_panels.get() fallback=Connecting><Panels news/></Show>
         </For>
     }
 }
@@ -221,7 +227,10 @@ fn Run() -> impl IntoView {
     }
 }
 
-/// Shows the view of the session. On a projector, Play takes the place of the laboratory.
+/// Keeps the view on the screen (Play, Learn or the laboratory) equal to that of the session.
+///
+/// The laboratory has no layout for projectors, so Play takes its place there, except for a message log. If the user
+/// has left that layout to visit the laboratory, it returns afterwards.
 fn follow_view(run: RunHandle, prefs: Preferences) {
     let of_session = run.view(Refresh::Event, PageSession::view);
     let shared = use_shared();

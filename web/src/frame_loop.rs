@@ -61,16 +61,16 @@ pub fn start(
     });
     let frames =
         Rc::new(FrameScheduler { run, frame_loop, is_requested: Cell::default(), timer: Cell::default() });
-    let wake = frames.clone();
-    dispatcher.on_send(move || wake.request());
-    let wake = frames.clone();
-    window_event_listener_untyped("visibilitychange", move |_| wake.request());
-    let wake = frames.clone();
+    let scheduler = frames.clone();
+    dispatcher.on_send(move || scheduler.request());
+    let scheduler = frames.clone();
+    window_event_listener_untyped("visibilitychange", move |_| scheduler.request());
+    let scheduler = frames.clone();
     let shared = use_shared();
     let restyle = move || {
         let (parts, highlighted) = untrack(|| (shared.parts.get(), shared.highlight.read().parts));
-        wake.frame_loop.borrow_mut().animation.restyle(parts, highlighted);
-        wake.request();
+        scheduler.frame_loop.borrow_mut().animation.restyle(parts, highlighted);
+        scheduler.request();
     };
     restyle();
     on_style(prefs, restyle);
@@ -122,6 +122,7 @@ impl FrameScheduler {
         }
     }
 
+    /// Runs one frame, updates the views that are due, and schedules the next frame.
     fn draw(self: &Rc<Self>, now_ms: f64) {
         self.is_requested.set(false);
         let (next, due) = self.run.update(|session| self.frame_loop.borrow_mut().frame(session, now_ms));
@@ -175,6 +176,7 @@ impl FrameLoop {
             }
         }
         let msgs = self.dispatcher.take();
+        // After a jump in time, the diagram lacks a part of the past. A frame without input has time to fill it in.
         if msgs.is_empty() && session.player.needs_backfill() {
             session.player.backfill();
         }
@@ -184,20 +186,21 @@ impl FrameLoop {
             self.watches = !self.watches;
             self.connection.watch(self.watches);
         }
-        let is_free = session.run().is_free_play();
-        if self.prefs.free_play.get_untracked() != is_free {
-            self.prefs.free_play.set(is_free);
+        let is_free_play = session.run().is_free_play();
+        if self.prefs.free_play.get_untracked() != is_free_play {
+            self.prefs.free_play.set(is_free_play);
         }
         if let Some(speed) = session.player.playback.take_speed_for_slider() {
             self.prefs.speed.set(speed);
         }
-        let span_ms = (now_ms - self.last_frame_ms.unwrap_or(now_ms)).clamp(0.0, FRAME_MS_MAX);
+        let elapsed_ms = (now_ms - self.last_frame_ms.unwrap_or(now_ms)).clamp(0.0, FRAME_MS_MAX);
         let clock = window().performance();
         let started_ms = clock.as_ref().map_or(0.0, web_sys::Performance::now);
         let out_of_time = || clock.as_ref().is_some_and(|clock| clock.now() - started_ms > ADVANCE_MS_MAX);
         session.read_recording(out_of_time);
         self.navigation.follow_session(session);
-        session.advance(span_ms, out_of_time);
+        session.advance(elapsed_ms, out_of_time);
+        // Old notices and faded messages disappear, and the servers move towards their places on the stage.
         session.player.expire(now_ms);
         session.arrange(now_ms, &movement);
         let (due, text_waits) = self.due(session, now_ms);
@@ -206,7 +209,7 @@ impl FrameLoop {
         self.animation.show(session);
 
         let plays = session.player.is_playing();
-        // A pause has no length here, so that the run does not catch up with it.
+        // A paused run forgets the time of this frame, so that it does not catch up with the pause when it plays again.
         self.last_frame_ms = plays.then_some(now_ms);
         let next = if document().hidden() {
             NextFrame::Idle
@@ -235,6 +238,7 @@ impl FrameLoop {
             None => {}
         }
         if let Some(text) = session.outbox.typed_logs.take() {
+            // Without a text, the dialog opens with what the user has typed last.
             if !text.is_empty() {
                 self.prefs.typed_logs.set(text);
             }
@@ -252,6 +256,9 @@ impl FrameLoop {
     }
 
     /// Returns which views need an update now, and whether [`Refresh::Text`] views need one later.
+    ///
+    /// The session's revision changes whenever more has changed than the time. Graphics follow a new revision at once.
+    /// While the run plays, the clock otherwise waits for [`CLOCK_MS`], and text for [`TEXT_MS`].
     fn due(&mut self, session: &PageSession, now_ms: f64) -> (Vec<Refresh>, bool) {
         let mut due = Vec::new();
         let revision = Some(session.player.revision);

@@ -84,10 +84,13 @@ impl Navigation {
         if !is_restored {
             let link = browser::fragment();
             let is_link = fragment::parse(&link).is_some();
+            // Back or Forward has led to an entry with neither a bookmark nor a link, so it shows what the plain
+            // address does.
             if was_visited && !is_first && !is_link {
                 session.load_first_scenario();
             }
             session.update(Msg::OpenLink(link));
+            // A link has not opened its run if that still takes time, or if the page shows an error.
             let is_busy = session.counterexamples.is_searching() || session.is_reading();
             is_pending = is_link && (is_busy || session.player.notices.current().tone == Tone::Bad);
             if was_visited && !is_pending && Storage::Tab.is_allowed() {
@@ -103,7 +106,7 @@ impl Navigation {
 
     /// Passes the messages of a frame to the session. Saves the run before it can be replaced, and other changes later.
     pub(crate) fn update_session(&self, session: &mut PageSession, msgs: Vec<Msg>) {
-        // These replace the run whenever they are done.
+        // The reading of a file and the search for a counterexample replace the run when they end, in any frame.
         if session.is_reading() || session.counterexamples.is_searching() {
             self.save_changes(session);
         }
@@ -117,7 +120,8 @@ impl Navigation {
             if !matches!(msg, Msg::WorkerOutput(_)) {
                 self.schedule_save();
             }
-            // Back could not restore a recording.
+            // Another view gets its own history entry, except in a recording, which Back could not restore. An entry
+            // whose link has not opened a run yet is left as it is.
             if matches!(msg, Msg::SwitchView(view) if view != session.view())
                 && !session.run().is_recording()
                 && let Some(entry) = self.entry.borrow_mut().as_mut()
@@ -144,7 +148,8 @@ impl Navigation {
         if old_run_id == entry.run_id && is_same_kind && !entry.has_switched_view {
             return;
         }
-        // The run that a cluster replaces already has the entry before that of the cluster.
+        // If the session keeps the old run for the user to return to, Back should lead there too. But the run that a
+        // cluster replaces already has the entry before that of the cluster.
         let keeps_old_run =
             session.player.previous_run_id() == Some(old_run_id) && entry.subject != Subject::Cluster;
         if keeps_old_run || entry.has_switched_view || Subject::of(session) != entry.subject {
@@ -156,7 +161,10 @@ impl Navigation {
         }
     }
 
-    /// Stores the bookmark of the entry that the session shows.
+    /// Stores the bookmark of the entry that the session shows, and warns once if the storage refuses it.
+    ///
+    /// A pending entry, whose link has not opened its run, gets no bookmark, so that a reload tries the link again.
+    /// That ends as soon as the user has changed the run on the screen.
     fn save(&self, session: &PageSession) {
         let mut entry = self.entry.borrow_mut();
         let Some(entry) = entry.as_mut() else { return };
@@ -198,6 +206,8 @@ impl Navigation {
         }
     }
 
+    /// Makes the history entry with this id the one that the session shows, and saves its bookmark. `is_pending` says
+    /// that its link has not opened its run.
     fn enter(&self, id: String, session: &PageSession, is_pending: bool) {
         let subject = Subject::of(session);
         let run_id = session.run().id();
@@ -213,6 +223,7 @@ impl Navigation {
         self.save(session);
     }
 
+    /// Shows what a bookmark holds, and returns whether that has worked. For a real cluster, the page connects again.
     fn restore(&self, bookmark: &Bookmark, session: &mut PageSession) -> bool {
         if !matches!(bookmark, Bookmark::Cluster) {
             return bookmark.restore(session);

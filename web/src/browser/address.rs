@@ -53,6 +53,7 @@ pub fn follow_linked_language(chosen: impl Fn(String) + 'static) {
         let is_new_entry = entry_id().is_none();
         let (_, language) = fragment_and_language();
         let named = if is_new_entry { language } else { None };
+        // A URL that brings no new language gets the one that the page's URL had before.
         link_language(named.clone().or_else(linked_language).as_deref());
         if let Some(language) = named {
             chosen(language);

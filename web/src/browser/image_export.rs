@@ -53,6 +53,7 @@ pub async fn save_picture(
     beside: Option<&str>,
     format: PictureFormat,
 ) -> Result<(), JsValue> {
+    // The caller may have only just added the drawing to the page.
     for _ in 0..FRAMES_TO_DRAW {
         Promise::new(&mut |fulfil, _| drop(window().request_animation_frame(&fulfil))).await?;
     }
@@ -70,7 +71,8 @@ pub async fn save_picture(
     let content = match format {
         PictureFormat::Png => as_png(&svg, total_width, overlay, &size).await?,
         PictureFormat::Svg => {
-            // It is added as text, because the page's Content-Security-Policy would block the element.
+            // The canvas is added to the SVG's text, because the page's Content-Security-Policy would block an
+            // `<image>` element.
             if let Some((overlay, end)) = overlay.zip(svg.rfind("</svg>")) {
                 let url = overlay.to_data_url()?;
                 let width = size.width();
@@ -122,7 +124,7 @@ fn style_of(element: &Element) -> Result<CssStyleDeclaration, JsValue> {
 fn styled_copy(drawing: &Element) -> Result<Element, JsValue> {
     let copy: Element = drawing.clone_node_with_deep(true)?.unchecked_into();
     for (part, copied) in find_all(drawing, "*").iter().zip(find_all(&copy, "*")) {
-        // The page's Content-Security-Policy blocks a `style` attribute, but not this.
+        // The page's Content-Security-Policy blocks a `style` attribute, but allows `set_property`.
         let from = style_of(part)?;
         let to = copied.style();
         for name in STYLES.split(' ') {
@@ -136,7 +138,8 @@ fn styled_copy(drawing: &Element) -> Result<Element, JsValue> {
     Ok(copy)
 }
 
-/// Paints an SVG of this width. `size` is that of its first drawing, over which the overlay lies.
+/// Paints an SVG of this width as a PNG. `overlay` is a canvas that lies over the SVG's first drawing, and `size` is
+/// the size of that drawing.
 async fn as_png(
     svg: &str,
     width: f64,
@@ -168,6 +171,7 @@ async fn as_png(
     let url = Url::create_object_url_with_blob(&blob(SVG_TYPE, svg)?)?;
     image.set_src(&url);
     image.decode().await?;
+    // This puts the drawing behind the overlay.
     context.set_global_composite_operation("destination-over")?;
     context.draw_image_with_html_image_element_and_dw_and_dh(&image, 0.0, 0.0, width, height)?;
     Url::revoke_object_url(&url)?;

@@ -37,7 +37,7 @@ pub fn store_in_tab(name: &str, value: &str) -> bool {
     let mut evicted: Vec<(String, String)> = Vec::new();
     while !Storage::Tab.set(name, value) {
         let Some(oldest) = oldest_first.next() else {
-            // Other pages of the same host have filled the storage.
+            // The value does not fit even without any bookmarks, so the evicted ones are put back.
             for (name, text) in &evicted {
                 Storage::Tab.set(name, text);
             }

@@ -30,28 +30,30 @@ pub fn explain_terms() {
     // Not `pointerover`: a text that appears under a resting pointer must not open the tooltip.
     on_window("pointermove", |event| {
         let is_mouse = event.dyn_ref().is_some_and(|event: &PointerEvent| event.pointer_type() != "touch");
-        match around(event, TERM) {
+        match closest_to_target(event, TERM) {
             Some(term) if is_mouse => open(&term),
             // The pointer may be on its way to the tooltip.
-            None if around(event, TOOLTIP).or_else(|| around(event, ANCHOR)).is_some() => {}
+            None if closest_to_target(event, TOOLTIP)
+                .or_else(|| closest_to_target(event, ANCHOR))
+                .is_some() => {}
             None if is_mouse && !is_opened_by_keyboard() => close(),
             _ => {}
         }
     });
     for name in ["pointerup", "focusin"] {
-        on_window(name, |event| match around(event, TERM) {
+        on_window(name, |event| match closest_to_target(event, TERM) {
             Some(term) => open(&term),
             None => close(),
         });
     }
     on_window("click", |event| {
         // A label would pass the click on to its control.
-        if around(event, "label [data-glossary]").is_some() {
+        if closest_to_target(event, "label [data-glossary]").is_some() {
             event.prevent_default();
         }
     });
     on_window("focusout", |event| {
-        if around(event, OPEN_TERM).is_some() {
+        if closest_to_target(event, OPEN_TERM).is_some() {
             close();
         }
     });
@@ -76,7 +78,7 @@ pub fn is_term_in_use(within: &Element) -> bool {
 }
 
 /// Returns the event's target or its nearest ancestor that matches the selector.
-fn around(event: &Event, selector: &str) -> Option<Element> {
+fn closest_to_target(event: &Event, selector: &str) -> Option<Element> {
     event.target()?.dyn_ref::<Element>()?.closest(selector).ok()?
 }
 
@@ -84,6 +86,7 @@ fn is_opened_by_keyboard() -> bool {
     find("[data-explaining]:focus-visible").is_some()
 }
 
+/// Shows the tooltip of a term of the glossary, in place of any other.
 fn open(term: &Element) {
     if term.has_attribute(OPEN) {
         return;
@@ -129,6 +132,8 @@ fn follow(term: Element, tooltip: HtmlElement, meaning: String) {
         close();
         return;
     }
+    // The tooltip is centred on the term, but stays inside the window. It stands above the text if it fits there, and
+    // else below.
     let size = tooltip.get_bounding_client_rect();
     let page_width = document().document_element().map_or(0, |page| page.client_width());
     let centred = word.left() + (word.width() - size.width()) / 2.0;

@@ -91,8 +91,9 @@ pub fn listen() {
     });
 }
 
+/// Does what a shortcut stands for: sends its `Msg`, or changes a preference.
 fn perform(action: KeyAction, shared: SharedViews, prefs: Preferences, dispatcher: Dispatcher) {
-    let SharedViews { is_asked, parts, .. } = shared;
+    let SharedViews { is_asked: has_open_question, parts, .. } = shared;
     match action {
         KeyAction::Send(msg) => {
             // The focus follows the selection, so that the next letter and the next Tab start from there.
@@ -107,12 +108,14 @@ fn perform(action: KeyAction, shared: SharedViews, prefs: Preferences, dispatche
             }
             dispatcher.send(msg);
         }
-        // The session says why it is too early.
-        KeyAction::Toggle(_) | KeyAction::Odds if is_asked.get_untracked() => {
+        // Overlays and odds could give away the answer to a lesson's question. The session refuses this `Msg` then, and
+        // tells the user why.
+        KeyAction::Toggle(_) | KeyAction::Odds if has_open_question.get_untracked() => {
             dispatcher.send(OddsMsg::Start);
         }
         KeyAction::Toggle(overlay) => prefs.overlays.update(|shown| *shown = shown.toggled(overlay)),
         KeyAction::Breakpoints => {
+            // The list of break-points is in the laboratory's tab of events.
             prefs.suspend_projector();
             if !parts.get_untracked().has(Part::Laboratory) {
                 dispatcher.send(Msg::SwitchView(PageView::Laboratory));
@@ -151,8 +154,9 @@ fn end_black_screen_by_pointer(blank: RwSignal<bool>) {
 
 /// Returns the `Msg` for Ctrl+Z, Ctrl+Shift+Z and Ctrl+Y. `None` in text fields, which have an undo of their own.
 fn undo_or_redo(event: &KeyboardEvent) -> Option<Msg> {
-    let types = target_of(event)?.closest("input:not([type=range]), textarea").ok().flatten().is_some();
-    if types || event.alt_key() || !(event.ctrl_key() || event.meta_key()) {
+    let is_in_text_field =
+        target_of(event)?.closest("input:not([type=range]), textarea").ok().flatten().is_some();
+    if is_in_text_field || event.alt_key() || !(event.ctrl_key() || event.meta_key()) {
         return None;
     }
     match typed(event).as_str() {
@@ -210,6 +214,7 @@ fn is_needed_by_target(event: &KeyboardEvent) -> bool {
     if is_in("input[type=range]") {
         return navigates;
     }
+    // The closed menu of scenarios needs only the keys that open it.
     if is_in_menu(event) {
         return matches!(key.as_str(), " " | "Enter");
     }

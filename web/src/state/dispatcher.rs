@@ -29,6 +29,7 @@ impl Dispatcher {
         self.wake.set_value(Box::new(wake));
     }
 
+    /// Queues a `Msg` for the next frame, and requests that frame.
     pub fn send(self, msg: impl Into<Msg>) {
         let msg = msg.into();
         self.queue.update_value(|queue| {

@@ -28,6 +28,7 @@ impl LanguageChoice {
     pub fn new(run: RunHandle, dispatcher: Dispatcher) -> LanguageChoice {
         let shown = browser::language();
         let linked = browser::linked_language();
+        // The link names a language that the page does not have, or that has failed to load.
         let is_missing = linked.as_ref().is_some_and(|tag| browser::own_tag(tag).as_ref() != Some(&shown));
         if is_missing {
             dispatcher.send(Msg::LanguageMissing);
@@ -51,11 +52,14 @@ impl LanguageChoice {
     pub fn choose(self, tag: String) {
         self.switch(tag, |tag| {
             // Without a storage, the address keeps the language for a reload.
-            browser::link_language(Some(tag).filter(|tag| !Storage::Local.set(STORED, tag)));
+            let is_stored = Storage::Local.set(STORED, tag);
+            browser::link_language(if is_stored { None } else { Some(tag) });
             browser::focus_once_drawn(".language-open");
         });
     }
 
+    /// Downloads the translations of a language if necessary, shows the page in it, and calls `then` with its tag. If
+    /// the download fails, the language stays, and the user is told.
     fn switch(self, tag: String, then: fn(&str)) {
         self.awaited.set(Some(tag.clone()));
         spawn_local(async move {
@@ -72,7 +76,8 @@ impl LanguageChoice {
                 return;
             }
             if is_new {
-                // At once: the dispatcher would deliver it in the new language.
+                // The session must get this `Msg` while the old language is still set, so it bypasses the dispatcher's
+                // queue.
                 self.run.update(|session| session.update(Msg::LeaveLanguage));
                 browser::set_language(&tag, catalogue);
                 self.run.reword();

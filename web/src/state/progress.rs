@@ -10,6 +10,9 @@ use crate::browser::{self, Storage};
 const NAME: &str = "lessons";
 
 /// Reads the stored progress, and from now on merges each change of this tab or another one.
+///
+/// It also asks the browser never to delete the storage. Until the browser has agreed, or if storing fails, the
+/// student's results count as at risk.
 pub fn keep_progress(run: RunHandle, prefs: Preferences) {
     let is_stored = RwSignal::new(true);
     let is_persistent = RwSignal::new(false);
@@ -30,7 +33,7 @@ pub fn keep_progress(run: RunHandle, prefs: Preferences) {
         if let Some(merged) = run.update(|session| session.course.sync(&stored)) {
             is_stored.set(Storage::Local.set(NAME, &merged));
         }
-        // A tab in the background gets no frames, which would do this.
+        // The frame loop usually updates the views, but a tab in the background gets no frames.
         run.refresh(Refresh::Event);
         run.refresh(Refresh::Text);
     };

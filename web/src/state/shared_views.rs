@@ -33,9 +33,9 @@ pub struct SharedViews {
     pub names: Memo<Names>,
     /// Whether the run waits after each move.
     pub is_by_hand: Memo<bool>,
-    /// Whether it did so at first.
+    /// Whether the run opened as one by hand, even if it now plays by itself.
     pub began_by_hand: Memo<bool>,
-    /// Its moves.
+    /// The moves of a run by hand.
     pub by_hand: Memo<ByHandView>,
     /// The causes of the selected event; in a message log, the proof of the finding.
     pub causes: Signal<CausesView>,
@@ -124,6 +124,8 @@ impl SharedViews {
         let names = run.steady_view(PageSession::names);
         let is_by_hand = run.steady_view(|session| session.run().is_by_hand());
         let faq_entry = run.steady_view(PageSession::faq_entry);
+        // A message log has fixed parts. Otherwise the open lesson decides which parts the page shows, or else the
+        // view.
         let parts = Memo::new(move |_| {
             let of_lesson = of_lesson.get();
             let view = prefs.view.get();
@@ -155,6 +157,7 @@ impl SharedViews {
             let branches = session.run().branches();
             (session.run().id(), branches.current().id, branches.timeline().journal().len())
         };
+        // Time alone can change the scene, as when a lease runs out. Reading `tick` computes it again then.
         let tick = run.view(Refresh::Frame, tick);
         let scene = run.view(Refresh::Event, move |session| {
             tick.with(|_| ());

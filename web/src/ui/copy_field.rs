@@ -23,7 +23,7 @@ pub fn CopyField(
         let Some(field) = field.get_untracked() else { return };
         // So that screen readers announce the same result again.
         status.set(String::new());
-        // The task does not know whether the field is in an English part.
+        // The words are translated here, because the task below cannot see whether the field is inside `InEnglish`.
         let done = t!("Copied.");
         let refused = t!("Press Ctrl+C (⌘C) to copy it.");
         spawn_local(async move {

@@ -15,7 +15,8 @@ pub fn Entry(
     view: Signal<EntryView>,
 ) -> impl IntoView {
     let element = NodeRef::<html::Span>::new();
-    // A jump in time changes every entry. An effect for each attribute would take most of the time of the jump.
+    // One effect sets all attributes that have changed. A jump in time changes every entry, and an effect for each
+    // attribute would take most of the time of the jump.
     Effect::new(move |before: Option<Vec<Attribute>>| {
         let Some(element) = element.get() else { return Vec::new() };
         let before = before.unwrap_or_default();

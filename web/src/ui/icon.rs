@@ -24,7 +24,7 @@ pub enum Glyph {
 /// An icon in the colour of the surrounding text. Screen readers ignore it, so its button needs a name.
 #[component]
 pub fn Icon(glyph: Glyph) -> impl IntoView {
-    let (fill, path) = match glyph {
+    let (is_filled, path) = match glyph {
         Glyph::Play => (true, "M5 3l9 5-9 5z"),
         Glyph::Pause => (true, "M4 3h3v10H4zM9 3h3v10H9z"),
         Glyph::StepForward => (true, "M3 3l7 5-7 5zM11 3h2v10h-2z"),
@@ -38,7 +38,7 @@ pub fn Icon(glyph: Glyph) -> impl IntoView {
         ),
     };
     view! {
-        <svg class="icon" class:icon-fill=fill viewBox="0 0 16 16" width="16" height="16" aria-hidden="true">
+        <svg class="icon" class:icon-fill=is_filled viewBox="0 0 16 16" width="16" height="16" aria-hidden="true">
             <path d=path fill-rule="evenodd"></path>
         </svg>
     }

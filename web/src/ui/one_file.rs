@@ -20,7 +20,7 @@ pub fn SaveOneFile(file: Signal<PageFile>, is_primary: bool) -> impl IntoView {
         is_busy.set(true);
         status.set(text::share::PACKING.to_string());
         let PageFile { name, title, link } = file.get_untracked();
-        // The task does not know whether the button is in an English part.
+        // The words are translated here, because the task below cannot see whether the button is inside `InEnglish`.
         let done = text::share::saved_as(&name, browser::is_in_frame());
         let failed = text::share::PARTS_MISSING.to_string();
         spawn_local(async move {

@@ -51,7 +51,8 @@ pub fn around(message: &'static str, element: impl IntoView + 'static) -> AnyVie
 /// The bytes of a literal, or those of a term and its definition.
 type Mark = (Range<usize>, Option<&'static Definition>);
 
-/// Returns the literals of a text and the first use of each term, in order.
+/// Returns where a text has literals (names, keys, values and code), and where it first uses each term of the glossary,
+/// in the order of the text.
 fn literals_and_terms(text: &str) -> Vec<Mark> {
     let mut marks: Vec<Mark> = literals(text).into_iter().map(|range| (range, None)).collect();
     for glossary::Mention { range, definition } in glossary::mentions(text) {
@@ -89,6 +90,8 @@ fn untranslated(words: String) -> AnyView {
     view! { <span translate="no" class:long-literal=is_long>{move || named(&words)}</span> }.into_any()
 }
 
+/// Shows a text with an element for each of the `marks`, which are sorted and do not overlap. A term of the glossary
+/// gets its tooltip, and `literal` shows each name, key, value or piece of code.
 fn marked(text: &str, marks: Vec<Mark>, literal: &dyn Fn(String) -> AnyView) -> AnyView {
     let mut parts = Vec::new();
     let mut end = 0;

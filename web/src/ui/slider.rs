@@ -18,6 +18,7 @@ const POSITIONS: u32 = 100;
 const LATENCY_MS_MAX: f64 = 500.0;
 
 impl SliderScale {
+    /// Returns the value at a position of the slider. A latency grows with the square of the position: 50 is 125 ms.
     pub fn value_at(self, position: f64) -> f64 {
         let share = (position / f64::from(POSITIONS)).clamp(0.0, 1.0);
         match self {

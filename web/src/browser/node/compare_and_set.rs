@@ -43,7 +43,8 @@ pub(super) async fn compare_and_set(
         let answer =
             send(CasStep::Replace { etag: before.etag.unwrap_or_else(|| NO_ETAG.to_owned()) }).await?;
         tries += 1;
-        // Otherwise another client has written since, perhaps the same value.
+        // A failed precondition means that another client has written since the read. It may have written the expected
+        // value again, so the loop compares once more.
         if answer.status != PRECONDITION_FAILED || tries == TRIES_MAX {
             return Some(answer);
         }

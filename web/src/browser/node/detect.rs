@@ -55,6 +55,7 @@ pub fn once_node_is_known(then: fn(RwSignal<Option<ServingNode>>)) {
 
         let Some(response) = response_of(request.response().await) else { return };
         node.set(node_of(&response));
+        // The service worker has answered from its cache, so the headers may be outdated.
         if response.status() == FROM_CACHE {
             let options = options("HEAD", None);
             options.set_cache(RequestCache::NoStore);

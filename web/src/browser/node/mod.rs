@@ -71,7 +71,7 @@ impl Connection {
                     let took_us = ((now_ms() - began_ms) * 1_000.0).round() as u64;
                     ClusterReply { number, status, by, index, took_us, text }
                 }
-                // Perhaps this request has crashed the node.
+                // No response has arrived, perhaps because this very request has crashed the node.
                 None => ClusterReply { number, ..ClusterReply::default() },
             };
             if reply.status == UNAUTHORIZED {
@@ -98,6 +98,7 @@ impl Connection {
             return Err(detail.map_or(SignInError::NoAnswer, SignInError::Refused));
         }
         self.set_locked(false);
+        // If the page watches the cluster, its stream was refused without the cookie.
         if self.source().is_some() {
             self.open_stream();
         }
@@ -117,7 +118,8 @@ pub fn use_connection() -> Connection {
     expect_context::<Connection>()
 }
 
-/// Returns the answer that decides a request. `None` if there is none.
+/// Sends a request, and returns the response, if one arrives. A request with an expected value is a compare-and-set,
+/// which may take several HTTP requests.
 async fn execute(request: &ClusterRequest) -> Option<HttpAnswer> {
     let Some(expected) = &request.expected else {
         return send(request, (request.method == "POST").then_some(("content-type", "application/json")))

@@ -69,6 +69,8 @@ impl Connection {
         }
     }
 
+    /// Passes the lines of one message of the stream on to the session. Opens the stream anew if the page has fallen
+    /// behind, and closes it if a hidden page has collected too many messages.
     fn receive(self, message: &MessageEvent) {
         let lines = message.data().as_string().unwrap_or_default();
         let mut stream = self.stream.write_value();
@@ -92,12 +94,14 @@ impl Connection {
     /// After an error, reports that the connection is lost. Then asks for a token, or tries again.
     fn recover(self) {
         let Some(source) = self.source() else { return };
-        let was_answered = source.ready_state() == EventSource::CLOSED;
+        // The browser closes a source if the server has refused it. After a network error, it would reconnect.
+        let was_refused = source.ready_state() == EventSource::CLOSED;
         source.close();
+        // An empty text tells the session that the connection is lost.
         self.dispatcher.send(LiveMsg::Lines(String::new()));
         spawn_local(async move {
             // The browser does not reveal the status of a refused stream, so this sends another request.
-            let needs_token = was_answered
+            let needs_token = was_refused
                 && fetch("v1/status", &options("HEAD", None))
                     .await
                     .is_some_and(|answer| answer.status == UNAUTHORIZED);

@@ -52,6 +52,8 @@ pub fn Author() -> impl IntoView {
     }
 }
 
+/// The choice between a lesson that only asks a question and one that also has a task. Below it stands the form, or the
+/// reason why this run cannot become such a lesson.
 #[component]
 fn Contents() -> impl IntoView {
     // The run stands still while the dialog is open, and finding the goals takes a while.
@@ -62,7 +64,7 @@ fn Contents() -> impl IntoView {
     let form = use_preferences().author_form;
     form.update(|form| form.only_asks = for_task.goals.is_empty());
     let only_asks = Memo::new(move |_| form.read().only_asks);
-    let kind = move |name: &'static str, value: bool| {
+    let kind_option = move |name: &'static str, value: bool| {
         let choose = move |_| form.update(|form| form.only_asks = value);
         view! { <label><input type="radio" name="author-kind" prop:checked=move || only_asks.get() == value on:change=choose/> {name}</label> }
     };
@@ -78,8 +80,8 @@ fn Contents() -> impl IntoView {
         <div class="help-scroll" tabindex="0" data-scrolls="">
             <EnglishNote/>
             <div class="author-kind" role="radiogroup" aria-label="Kind of lesson">
-                {kind("Only a question", true)}
-                {kind("A question and a task", false)}
+                {kind_option("Only a question", true)}
+                {kind_option("A question and a task", false)}
             </div>
             {contents}
         </div>
@@ -101,16 +103,19 @@ fn obstacle(suggestions: &Suggestions, only_asks: bool) -> Option<&'static str> 
     }
 }
 
+/// The teacher's form. `suggestions` has what the run offers: the steps of the solution, and the possible goals and
+/// answers. Without steps, the lesson only asks a question.
 #[component]
 fn Form(suggestions: Suggestions) -> impl IntoView {
     let Suggestions { steps, goals, answers, .. } = suggestions.clone();
     // The texts stay from the last time. What was chosen then may not fit the run any more.
     let form = use_preferences().author_form;
     let only_asks = steps.is_empty();
-    let is_at_risk = use_preferences().author_form_at_risk;
+    let is_unstored = use_preferences().author_form_at_risk;
     form.update(|form| suggestions.fit(form));
     let suggestions = StoredValue::new(suggestions);
-    // Typing does not play the run again.
+    // Finding the right answer plays the run. So it gets the teacher's two choices with sample texts, and typing does
+    // not play the run again.
     let chosen = Memo::new(move |_| {
         let form = form.read();
         let answer = form.answer.clone();
@@ -118,7 +123,7 @@ fn Form(suggestions: Suggestions) -> impl IntoView {
         let fits = suggestions.read_value().misfits(&form).is_empty();
         fits.then(|| LessonForm { only_asks, answer, goal, ..LessonForm::sample() })
     });
-    let key = use_run().view(Refresh::Event, move |session| {
+    let right_answer = use_run().view(Refresh::Event, move |session| {
         let key = chosen.get().and_then(|form| lesson_key(session.run(), &form));
         key.map(|key| format!("The right answer: {key}")).unwrap_or_default()
     });
@@ -136,7 +141,7 @@ fn Form(suggestions: Suggestions) -> impl IntoView {
             })}
             <TextField name=label::ASK rows=2 form of={|form| &mut form.ask}/>
             <ChoiceField name=label::ANSWER choices=answers suggestions form of={|form| &mut form.answer}/>
-            <p class="author-key" role="status">{move || named(&key.read())}</p>
+            <p class="author-key" role="status">{move || named(&right_answer.read())}</p>
             <TextField name=label::BECAUSE rows=2 form of={|form| &mut form.because}/>
             {(!only_asks).then(|| view! {
                 <TextField name=label::SAY rows=2 form of={|form| &mut form.say}/>
@@ -145,7 +150,7 @@ fn Form(suggestions: Suggestions) -> impl IntoView {
                 <TextField name=label::IDEA rows=2 form of={|form| &mut form.idea}/>
             })}
         </div>
-        <p class="note" role="status" hidden=move || !is_at_risk.get()>{NOT_STORED}</p>
+        <p class="note" role="status" hidden=move || !is_unstored.get()>{NOT_STORED}</p>
         <Finished suggestions form/>
     }
 }
@@ -164,6 +169,8 @@ fn TextField(name: &'static str, rows: u32, form: RwSignal<LessonForm>, of: Form
     }
 }
 
+/// A list in which the teacher chooses the answer or the goal. `of` selects the field of the form, which holds the
+/// choice as JSON.
 #[component]
 fn ChoiceField(
     name: &'static str,
@@ -200,6 +207,8 @@ fn Finished(suggestions: StoredValue<Suggestions>, form: RwSignal<LessonForm>) -
     let run = use_run();
     let dispatcher = use_dispatcher();
     let open = use_preferences().author_open;
+    // The text of the lesson's file, and its mistakes. A misfit is a chosen answer or goal that this run does not
+    // offer.
     let draft = run.view(Refresh::Event, move |session| {
         let misfits = suggestions.read_value().misfits(&form.read());
         if misfits.is_empty() { lesson_draft(session.run(), &form.read()) } else { (String::new(), misfits) }

@@ -22,6 +22,7 @@ pub fn ByHandButton() -> impl IntoView {
     view! { <button class="by-hand-open" type="button" title=title on:click=begin>{t!("Teach by hand")}</button> }
 }
 
+/// The caption of a run by hand. Below it stands a remark, or else a hint, with a button for the move that it suggests.
 #[component]
 pub fn MoveCaption() -> impl IntoView {
     let dispatcher = use_dispatcher();
@@ -32,7 +33,7 @@ pub fn MoveCaption() -> impl IntoView {
         let words = if view.remark.is_empty() { &view.hint } else { &view.remark };
         (words.clone(), view.offer.clone())
     });
-    let offer = move |(name, wanted): (String, Move)| {
+    let suggested_move_button = move |(name, wanted): (String, Move)| {
         let make = move |_| {
             dispatcher.send(ByHandMsg::Make(wanted.clone()));
             browser::catch_focus(".stage-svg");
@@ -42,7 +43,7 @@ pub fn MoveCaption() -> impl IntoView {
     view! {
         <div class="caption">
             <p role="status">{move || sentence(caption.get())}</p>
-            <div class="move-hint">{move || sentence(hint.get().0)} {move || hint.get().1.map(offer)}</div>
+            <div class="move-hint">{move || sentence(hint.get().0)} {move || hint.get().1.map(suggested_move_button)}</div>
         </div>
     }
 }
@@ -77,7 +78,7 @@ fn checked_line(Line { rule, values, sign }: Line, is_deciding: bool) -> impl In
     }
 }
 
-/// The caption in the laboratory, whose logs have no places.
+/// The caption of a run by hand in the laboratory. A click in its logs makes no move, so a button leads to Play.
 #[component]
 pub fn MoveNote() -> impl IntoView {
     let dispatcher = use_dispatcher();
@@ -152,11 +153,14 @@ pub fn Moves() -> impl IntoView {
     }
 }
 
-/// The places and the marks in the log of a server. `column` returns the column of the grid for an index that is drawn.
+/// What a run by hand adds to the log of a server. A place is a button at an index, which adds an entry there or copies
+/// entries up to there. A mark is a few words after the log, with an arrow at an index.
+///
+/// `column` returns the column of the grid for an index that is drawn.
 pub fn places(node: u32, column: impl Fn(u64) -> Option<u64> + Copy + Send + Sync + 'static) -> AnyView {
     let dispatcher = use_dispatcher();
     let view = use_shared().by_hand;
-    let own = move || {
+    let visible_places = move || {
         view.get().places.into_iter().filter(move |place| place.node == node && column(place.index).is_some())
     };
     let button = move |Place { index, is_taken, makes, label, .. }| {
@@ -183,7 +187,7 @@ pub fn places(node: u32, column: impl Fn(u64) -> Option<u64> + Copy + Send + Syn
         view! { {arrow}<span class="log-mark" role="gridcell">{sentence(words)}</span> }
     };
     view! {
-        <For each=own key=|place| (place.index, place.is_taken, place.label.clone()) children=button/>
+        <For each=visible_places key=|place| (place.index, place.is_taken, place.label.clone()) children=button/>
         <For each=marks key=Clone::clone children=mark/>
     }
     .into_any()

@@ -17,20 +17,23 @@ use crate::ui::{explained_with, is_long, named};
 /// How often the caption looks whether the user still reads about one of its terms, in milliseconds.
 const HELD_MS: f64 = 250.0;
 
+/// The caption. A statement stays long enough to be read, and for as long as the user reads about one of its terms. The
+/// caption of a common question takes its place.
 #[component]
 pub fn Caption() -> impl IntoView {
     let element = NodeRef::<html::P>::new();
     let narrator = StoredValue::new_local(Narrator::default());
-    // A line may be read while nothing happens in the run.
+    // The time to read a statement may end while nothing happens in the run, so a timer updates the caption then.
     let line_read = Trigger::new();
     let timer = StoredValue::new_local(None::<Timeout>);
     let view = use_run().view(Refresh::Event, move |session| {
         line_read.track();
-        let is_held = element.get_untracked().is_some_and(|caption| browser::is_term_in_use(&caption));
+        let is_reading_term =
+            element.get_untracked().is_some_and(|caption| browser::is_term_in_use(&caption));
         let mut narrator = narrator.write_value();
         let now_ms = browser::now_ms();
-        let line = narrator.update(session, now_ms, is_held);
-        let wait_ms = narrator.unread_ms(now_ms).or(is_held.then_some(HELD_MS));
+        let line = narrator.update(session, now_ms, is_reading_term);
+        let wait_ms = narrator.unread_ms(now_ms).or(is_reading_term.then_some(HELD_MS));
         timer.set_value(wait_ms.map(|ms| Timeout::new(ms.ceil() as u32, move || line_read.notify())));
         match session.faq_caption() {
             Some(caption) => caption_with(caption.to_owned(), caption, session.world()),

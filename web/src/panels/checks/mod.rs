@@ -21,6 +21,8 @@ pub fn Checks() -> impl IntoView {
     view! { <BadgeAndList view=use_run().view(Refresh::Event, checks_view)/> }
 }
 
+/// The badge that says whether all safety properties hold, and the popover with the violations and the properties.
+/// Outside the laboratory, the badge has plain words.
 #[component]
 fn BadgeAndList(#[prop(into)] view: Signal<ChecksView>) -> impl IntoView {
     let holds = move || view.read().violations == 0;
@@ -32,17 +34,19 @@ fn BadgeAndList(#[prop(into)] view: Signal<ChecksView>) -> impl IntoView {
         (false, true) => tr!("{checks} of safety hold", checks = words()),
         (false, false) => tr!("Safety is broken: {violations}", violations = words()),
     };
-    let why = Memo::new(move |_| if is_simple() { view.read().why_harmless.clone() } else { String::new() });
+    let why_harmless =
+        Memo::new(move |_| if is_simple() { view.read().why_harmless.clone() } else { String::new() });
     let list = NodeRef::<html::Div>::new();
-    let open = use_preferences().tab;
+    let open_tab = use_preferences().tab;
     // The first violation opens the list, so that the user does not have to look for it. The list stays closed if the
     // diagram, or the card of a counterexample or of a lesson, shows the violation: it would cover them.
-    Effect::new(move |held: Option<bool>| {
+    Effect::new(move |held_before: Option<bool>| {
         let holds = holds();
-        let is_shown = *open.read_untracked() == tab::DIAGRAM || view.read_untracked().is_explained;
-        if held.unwrap_or(true)
+        let is_shown_elsewhere =
+            *open_tab.read_untracked() == tab::DIAGRAM || view.read_untracked().is_explained;
+        if held_before.unwrap_or(true)
             && !holds
-            && !is_shown
+            && !is_shown_elsewhere
             && let Some(list) = list.get_untracked()
         {
             // This fails only if the list is already open.
@@ -64,7 +68,7 @@ fn BadgeAndList(#[prop(into)] view: Signal<ChecksView>) -> impl IntoView {
             <span aria-hidden="true">{move || sign(Some(holds()))}</span>
             <span>{words}</span>
         </button>
-        <p class="checks-why" hidden=move || why.read().is_empty()>{move || explained(why.get())}</p>
+        <p class="checks-why" hidden=move || why_harmless.read().is_empty()>{move || explained(why_harmless.get())}</p>
         <div
             class="checks-list"
             id="checks-list"
@@ -94,6 +98,7 @@ fn BadgeAndList(#[prop(into)] view: Signal<ChecksView>) -> impl IntoView {
     }
 }
 
+/// A broken property, with a button that closes the list and shows the event that broke it.
 #[component]
 fn Violation(violation: ViolationView) -> impl IntoView {
     let inspect = use_inspect();
@@ -124,6 +129,7 @@ fn Violation(violation: ViolationView) -> impl IntoView {
     }
 }
 
+/// A safety property in the list. `holds` is `None` if the page cannot judge it.
 fn property(&(property, holds): &(Property, Option<bool>)) -> impl IntoView + use<> {
     let state = match holds {
         None => t!("law of Raft" => "not judged"),

@@ -28,6 +28,7 @@ pub fn Compare() -> impl IntoView {
     view! { <InEnglish><Dialog/></InEnglish> }
 }
 
+/// The comparison, with buttons that step through both branches. Closing it ends the comparison in the session.
 #[component]
 fn Dialog() -> impl IntoView {
     let dispatcher = use_dispatcher();
@@ -88,13 +89,14 @@ fn WhenButton(name: &'static str, at_ends: bool, view: Memo<Option<CompareView>>
     }
 }
 
+/// The two branches' names, the first difference between their logs, and the tables of logs and of keys.
 fn contents(view: &CompareView) -> impl IntoView + use<> {
     let first = view.first.as_ref();
     let position = first.map(|first| format!("node-{}:{}", first.node, first.index));
     view! {
         <div>
             <dl class="compare-sides">
-                {view.sides.iter().zip(SIDES).map(|(of, sign)| side(of, sign)).collect_view()}
+                {view.sides.iter().zip(SIDES).map(|(of, letter)| side(of, letter)).collect_view()}
             </dl>
             <p class="compare-first" data-first-difference=position>{explained(about(first))}</p>
             <h3>{explained("Logs")}</h3>
@@ -116,10 +118,11 @@ fn about(first: Option<&Difference>) -> String {
     }
 }
 
-fn side(SideView { name, at, leader, broken }: &SideView, sign: &'static str) -> impl IntoView + use<> {
+/// The name and the state of one branch. `letter` is its label, A or B.
+fn side(SideView { name, at, leader, broken }: &SideView, letter: &'static str) -> impl IntoView + use<> {
     view! {
         <div>
-            <dt>{sign}</dt>
+            <dt>{letter}</dt>
             <dd>
                 <b>{sentence(name)}</b>
                 {explained(format!("{at}, {leader}"))}
@@ -129,6 +132,7 @@ fn side(SideView { name, at, leader, broken }: &SideView, sign: &'static str) ->
     }
 }
 
+/// The table of logs: a column for each index, and two rows for each node, one for each branch.
 fn logs(view: &CompareView) -> impl IntoView + use<> {
     let heads = (view.shown.0..view.shown.1).map(|index| view! { <th scope="col">{index}</th> });
     let rows = view.nodes.iter().flat_map(|pair| [0, 1].map(|side| log(view, pair, side)));
@@ -142,7 +146,8 @@ fn logs(view: &CompareView) -> impl IntoView + use<> {
     }
 }
 
-/// Returns the row with a node's log in one of the two branches.
+/// Returns the row with a node's log in one branch: `side` is 0 for A and 1 for B. The node's name stands in the first
+/// row, and spans both.
 fn log(view: &CompareView, pair: &NodePair, side: usize) -> impl IntoView + use<> {
     let name = (side == 0)
         .then(|| view! { <th translate="no" rowspan="2" scope="rowgroup">{node_name(pair.node)}</th> });
@@ -158,6 +163,8 @@ fn log(view: &CompareView, pair: &NodePair, side: usize) -> impl IntoView + use<
     }
 }
 
+/// The cell at an index of a node's log in one branch: the entry, the word "snapshot", or nothing. It is marked if the
+/// two branches first differ there.
 fn log_cell(pair: &NodePair, side: usize, index: u64) -> impl IntoView + use<> {
     let log = pair.rows[side].as_ref();
     let entry = log.and_then(|log| Some((log, log.cells.iter().find(|cell| cell.index == index)?)));
@@ -171,6 +178,7 @@ fn log_cell(pair: &NodePair, side: usize, index: u64) -> impl IntoView + use<> {
     }
 }
 
+/// The table of the state machines: a row for each key, and a column for each node.
 fn keys(view: &CompareView) -> impl IntoView + use<> {
     let nodes =
         view.nodes.iter().map(|pair| view! { <th translate="no" scope="col">{node_name(pair.node)}</th> });

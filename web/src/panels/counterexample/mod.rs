@@ -130,8 +130,12 @@ fn Buttons(view: Signal<CounterexampleView>) -> impl IntoView {
     }
 }
 
+/// The status of the search for another run that goes wrong: how many runs it has tried, how fast, and a button to
+/// stop.
 #[component]
 fn Search(search: Signal<SearchView>) -> impl IntoView {
+    // Keeps the rate finite at the very start.
+    const SECONDS_MIN: f64 = 0.1;
     let send = use_send();
     let now = || window().performance().map_or(0.0, |clock| clock.now());
     let began_ms = now();
@@ -141,7 +145,7 @@ fn Search(search: Signal<SearchView>) -> impl IntoView {
     let progress = move || {
         let SearchView { runs, is_running, .. } = *search.read();
         let seconds = (now() - began_ms) / 1_000.0;
-        let rate = runs.saturating_sub(runs_before) as f64 / seconds.max(0.1);
+        let rate = runs.saturating_sub(runs_before) as f64 / seconds.max(SECONDS_MIN);
         is_running.then(|| {
             (
                 " ",

@@ -21,7 +21,7 @@ pub fn Ending() -> impl IntoView {
 #[component]
 fn Contents() -> impl IntoView {
     let prefs = use_preferences();
-    let known = [
+    let takeaways = [
         t!("A majority elects the leader, and each term has at most one."),
         t!("A leader commits an entry of its own term once a majority has it on disk."),
         t!("Voters compare logs, so every new leader has all committed entries."),
@@ -34,7 +34,7 @@ fn Contents() -> impl IntoView {
     };
     view! {
         <div class="help-scroll" tabindex="0" data-scrolls="">
-            <ol>{known.map(|line| view! { <li>{line}</li> })}</ol>
+            <ol>{takeaways.map(|line| view! { <li>{line}</li> })}</ol>
             <h3>{t!("Where to go from here")}</h3>
             <ul class="onward">
                 <li>

@@ -21,13 +21,14 @@ pub fn Course() -> impl IntoView {
     view! { <Modal name="course" title=t!("Learn Raft") open><Contents/></Modal><Ending/> }
 }
 
+/// The list of lessons, the ways to practise, and the buttons that save and open the progress.
 #[component]
 fn Contents() -> impl IntoView {
     let dispatcher = use_dispatcher();
     let view = use_run().view(Refresh::Event, course_view);
     let items = Memo::new(move |_| view.read().items.clone());
     let open = use_open_lesson();
-    let next = move |_| {
+    let open_next = move |_| {
         if let Some(unit) = view.read_untracked().next {
             open(unit);
         }
@@ -39,7 +40,7 @@ fn Contents() -> impl IntoView {
             <p>{t!("Each lesson takes a few minutes. You try something, predict what will happen, watch it, and then solve a \
                      task. The cluster itself decides whether you have solved it, so every way that leads there is right.")}</p>
             <p class="files">
-                <button class="primary" type="button" on:click=next>{move || view.read().continue_label.clone()}</button>
+                <button class="primary" type="button" on:click=open_next>{move || view.read().continue_label.clone()}</button>
                 <span class="note">{move || view.read().summary.clone()}</span>
             </p>
             <p class="files">
@@ -76,6 +77,7 @@ fn Contents() -> impl IntoView {
     }
 }
 
+/// A lesson or a sheet of questions in the list, with its duration and the student's progress. A click opens it.
 #[component]
 fn Item(item: UnitView) -> impl IntoView {
     let open = use_open_lesson();

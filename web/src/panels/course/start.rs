@@ -44,7 +44,7 @@ pub fn CourseStart() -> impl IntoView {
     let is_shown =
         run.view(Refresh::Event, |session| session.course.open().is_none() && session.faq_entry().is_none());
     let view = run.view(Refresh::Event, course_view);
-    let next = move |_| {
+    let open_next = move |_| {
         if let Some(unit) = view.read_untracked().next {
             open(unit);
         }
@@ -53,6 +53,7 @@ pub fn CourseStart() -> impl IntoView {
         let view = view.read();
         view.items.iter().find(|item| Some(item.unit) == view.next).map(|item| item.title.clone())
     };
+    // The title is bold, so the translated sentence is cut where the title goes.
     let (before_title, after_title) = t!("Next: {title}").split_once("{title}").unwrap_or_default();
     view! {
         <Show when=move || is_shown.get()>
@@ -65,7 +66,7 @@ pub fn CourseStart() -> impl IntoView {
                     <p>{before_title}<b>{title}</b>{after_title}" "<span class="note">{move || view.read().summary.clone()}</span></p>
                 </div>
                 <footer>
-                    <button class="primary" type="button" on:click=next>{move || view.read().continue_label.clone()}</button>
+                    <button class="primary" type="button" on:click=open_next>{move || view.read().continue_label.clone()}</button>
                     <FaqButton/>
                     <div class="lesson-links">
                         <button class="link" type="button" aria-haspopup="dialog" on:click=move |_| course_open.set(true)>

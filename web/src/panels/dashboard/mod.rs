@@ -27,8 +27,10 @@ pub fn Dashboard() -> impl IntoView {
     }
 }
 
+/// The health of the cluster, the number of nodes in each role, and a table of the nodes.
 #[component]
 fn Cluster(#[prop(into)] view: Signal<Overview>) -> impl IntoView {
+    // The value for the style sheet, the headline, and its explanation.
     let health = move || health_words(view.read().health);
     view! {
         <section>
@@ -87,6 +89,7 @@ fn Tile(name: &'static str, view: Signal<Overview>, of: fn(&Overview) -> usize) 
     }
 }
 
+/// A row of the table of nodes. A click on the name opens the inspector.
 #[component]
 fn Node(row: Signal<NodeRow>) -> impl IntoView {
     let inspect = use_inspect();
@@ -122,9 +125,10 @@ fn LastMinute(#[prop(into)] view: Signal<MetricsTable>) -> impl IntoView {
     }
 }
 
+/// One metric: its value, a bar, and a sparkline of its history.
 #[component]
 fn Metric(row: Signal<MetricRow>) -> impl IntoView {
-    let bar = move || format!("{:.1}", 100.0 * row.read().bar.unwrap_or(0.0));
+    let bar_percent = move || format!("{:.1}", 100.0 * row.read().bar.unwrap_or(0.0));
     view! {
         <li class="metric">
             <span>{move || row.read().name}</span>
@@ -133,7 +137,7 @@ fn Metric(row: Signal<MetricRow>) -> impl IntoView {
             <svg class="metric-bar" viewBox="0 0 100 4" preserveAspectRatio="none" aria-hidden="true">
                 // The braces matter: Leptos would put an element with only literal attributes into an additional group.
                 <rect class="metric-all" width={100} height={4}></rect>
-                <rect class="metric-part" height="4" width=bar></rect>
+                <rect class="metric-part" height="4" width=bar_percent></rect>
             </svg>
             <svg class="metric-spark" viewBox="0 0 100 20" preserveAspectRatio="none" aria-hidden="true">
                 <polyline points=move || row.read().spark.clone()></polyline>

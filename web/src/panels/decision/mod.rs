@@ -10,6 +10,9 @@ use super::by_hand::checked_lines;
 use crate::ui::{Entry, Term, named, sentence};
 
 /// The figure, the question, and the possible answers.
+///
+/// The student picks one choice. For the choice that accepts entries, the student also marks the entries of the log
+/// that the server removes.
 #[component]
 pub fn Decide(
     /// The case before the decision.
@@ -18,17 +21,18 @@ pub fn Decide(
     said: RwSignal<Vec<AnswerPart>>,
     children: Children,
 ) -> impl IntoView {
+    // The controls begin with the answer that the student has given before, if any.
     let (chosen, marked) = match &said.read_untracked()[..] {
         [AnswerPart::Decision(decision)] => case.controls_of(decision),
         _ => (None, Vec::new()),
     };
     let chosen = RwSignal::new(chosen);
     let marked = RwSignal::new(marked);
-    let with_marks = case.choice_with_marks();
+    let accepting_choice = case.choice_with_marks();
     let stored = StoredValue::new(case.clone());
     let choose = move |position: usize| {
         chosen.set(Some(position));
-        if Some(position) != with_marks {
+        if Some(position) != accepting_choice {
             marked.set(Vec::new());
         }
         let decision = stored.read_value().answer(position, &marked.read_untracked());
@@ -42,7 +46,7 @@ pub fn Decide(
             }
         });
         // Marking an entry also selects the choice that removes entries.
-        if let Some(position) = with_marks {
+        if let Some(position) = accepting_choice {
             choose(position);
         }
     });
@@ -64,8 +68,8 @@ pub fn Decide(
     let choices = case.choices.iter().cloned().enumerate().map(choice).collect_view();
     let group = if case.followers.is_empty() { t!("Your decision") } else { t!("Your new commit index") };
     view! {
-        {figure(case, with_marks.map(|_| (marked, mark)))}
-        <div class="decision-ask">{children()} {with_marks.map(|_| view! { <p>{t!("If you accept, mark the entries you remove.")}</p> })}</div>
+        {figure(case, accepting_choice.map(|_| (marked, mark)))}
+        <div class="decision-ask">{children()} {accepting_choice.map(|_| view! { <p>{t!("If you accept, mark the entries you remove.")}</p> })}</div>
         <div class="decision-choices" role="radiogroup" aria-label=group>{choices}</div>
     }
 }
@@ -85,6 +89,8 @@ pub fn Figure(
 /// The marked indexes, and what marks or unmarks one.
 type Marks = (RwSignal<Vec<u64>>, Callback<(u64, bool)>);
 
+/// Draws a case: the indexes, the server's log, the entries of the message, and a bar for each follower. With `marks`,
+/// the student can mark entries of the log as removed.
 fn figure(case: CaseView, marks: Option<Marks>) -> AnyView {
     view! {
         <div class="decision" style=("--columns", case.columns.to_string())>
@@ -122,6 +128,7 @@ fn row(RowView { name, label, cells }: RowView, marks: Option<Marks>) -> AnyView
 
 /// An entry. With `marks`, it has a checkbox that marks it as removed.
 fn entry_cell(CellView { index, term, look }: CellView, marks: Option<Marks>) -> AnyView {
+    // The first column of the grid has the name of the row.
     let column = (index + 1).to_string();
     let Some((marked, mark)) = marks else {
         return view! { <span data-cell="" style:grid-column=column><Entry view=EntryView::new(term, look)/></span> }.into_any();

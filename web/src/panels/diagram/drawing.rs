@@ -29,16 +29,18 @@ const WORDS_BASELINE_PX: f64 = 11.0;
 /// The height of the digits of a time.
 const DIGITS_PX: f64 = 7.0;
 
+/// The diagram as SVG, from back to front. Each node and client has a vertical line. Bands on a node's line show its
+/// state, arrows are messages, and bars are the calls of clients.
 #[component]
 pub(super) fn Drawing(state: DiagramState) -> impl IntoView {
     let DiagramState { view, layout, size, hover, .. } = state;
     let highlighted = Memo::new(move |_| view.read().highlighted());
-    let now = move || {
+    let now_line = move || {
         let layout = layout.read();
         let now_us = view.read().now_us;
         line_across(&layout, layout.y(now_us))
     };
-    let chosen = move || selected(&view.read(), &layout.read()).and_then(way);
+    let selected_line = move || selected(&view.read(), &layout.read()).and_then(line_of);
     view! {
         <svg
             class="diagram-sheet"
@@ -111,9 +113,9 @@ pub(super) fn Drawing(state: DiagramState) -> impl IntoView {
                     <text x=x y="16">{name}</text>
                 </For>
             </g>
-            <path class="diagram-now" d=now></path>
-            <path class="diagram-chosen" d=chosen></path>
-            <path class="diagram-hover" d=move || hover.get().and_then(way)></path>
+            <path class="diagram-now" d=now_line></path>
+            <path class="diagram-chosen" d=selected_line></path>
+            <path class="diagram-hover" d=move || hover.get().and_then(line_of)></path>
         </svg>
     }
 }
@@ -130,7 +132,7 @@ fn Layer(
     view! { <g class=class><Paths paths/></g> }
 }
 
-fn way(hit: Hit) -> Option<String> {
+fn line_of(hit: Hit) -> Option<String> {
     hit.line.map(|(from, to)| line(from, to))
 }
 

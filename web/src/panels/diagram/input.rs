@@ -31,6 +31,7 @@ pub(super) struct PointerState {
 }
 
 impl DiagramState {
+    /// Zooms around the pointer for a pinch or with Ctrl. Otherwise the wheel moves the diagram in time.
     pub(super) fn turn_wheel(self, event: &WheelEvent) {
         let turn = wheel_turn(event);
         if turn.is_pinch {
@@ -54,12 +55,15 @@ impl DiagramState {
         });
     }
 
+    /// Handles a move of the pointer. Two fingers zoom, one pressed pointer drags the diagram in time, and otherwise
+    /// the item under the pointer is highlighted.
     pub(super) fn drag(self, event: &PointerEvent) {
         let mut pointer = self.pointer.get_value();
         if let Some((factor, middle, span)) = pointer.pinch.move_to(event) {
             pointer.has_dragged = true;
             let top = handler_of(event).get_bounding_client_rect().top();
-            self.zoom_from(factor, self.part_at(middle - top), span, false);
+            let follows_present = false;
+            self.zoom_from(factor, self.part_at(middle - top), span, follows_present);
         } else if let Some((from, end_us)) = pointer.pressed {
             let to = on_screen(event);
             let right = to.x - from.x;
@@ -89,18 +93,20 @@ impl DiagramState {
         }
     }
 
+    /// Up and down move in time, plus and minus zoom, and left and right go to the previous and the next item.
     pub(super) fn press_key(self, event: &KeyboardEvent) {
         let (from_us, to_us) = self.span();
-        let part = PAN * (to_us - from_us) as f64;
+        let step_us = PAN * (to_us - from_us) as f64;
         match event.key().as_str() {
-            "ArrowUp" | "PageUp" => self.pan(-part),
-            "ArrowDown" | "PageDown" => self.pan(part),
+            "ArrowUp" | "PageUp" => self.pan(-step_us),
+            "ArrowDown" | "PageDown" => self.pan(step_us),
             "+" | "=" => self.zoom_in(),
             "-" => self.zoom_out(),
             "Home" => self.show_until(0.0),
             "End" => self.follow(),
             key @ ("ArrowLeft" | "ArrowRight") => {
-                if let Some(moment) = neighbour(&self.view.read(), key == "ArrowRight") {
+                let is_forward = key == "ArrowRight";
+                if let Some(moment) = neighbour(&self.view.read(), is_forward) {
                     self.jump(moment);
                 }
             }

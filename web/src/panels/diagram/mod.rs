@@ -19,6 +19,8 @@ use crate::ui::{InEnglish, explained};
 
 /// The width and the height of the diagram on paper. `style/handout.css` has the same size, which fits A4 and Letter.
 const PAPER_PX: (f64, f64) = (680.0, 900.0);
+/// The size that the diagram assumes until the browser has measured it.
+const UNMEASURED_PX: (f64, f64) = (360.0, 420.0);
 
 #[component]
 pub fn Diagram() -> impl IntoView {
@@ -32,9 +34,11 @@ fn OfRun() -> impl IntoView {
     view! { <Panel view/> }
 }
 
+/// The diagram with its buttons. The line below describes the item under the pointer, or else the selected one, or else
+/// how to read the diagram.
 #[component]
 fn Panel(#[prop(into)] view: Signal<DiagramView>) -> impl IntoView {
-    let size = RwSignal::new((360.0, 420.0));
+    let size = RwSignal::new(UNMEASURED_PX);
     let layout = Memo::new(move |_| {
         let (width, height) = size.get();
         DiagramLayout::new(&view.read(), width, height)
@@ -70,6 +74,7 @@ pub fn PrintedDiagram() -> impl IntoView {
     (0..count).map(|position| view! { <InEnglish><PrintedPage position/></InEnglish> }).collect_view()
 }
 
+/// One sheet of the printed diagram. `position` counts the sheets from 0.
 #[component]
 fn PrintedPage(position: usize) -> impl IntoView {
     let view: Signal<DiagramView> =

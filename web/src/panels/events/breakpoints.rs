@@ -27,6 +27,7 @@ pub(super) fn Breakpoints(#[prop(into)] points: Signal<Vec<Breakpoint>>) -> impl
     }
 }
 
+/// One break-point, with a checkbox that switches it on or off, and a button that removes it.
 #[component]
 fn Row(points: Signal<Vec<Breakpoint>>, point: Breakpoint) -> impl IntoView {
     let dispatcher = use_dispatcher();
@@ -57,6 +58,7 @@ fn Row(points: Signal<Vec<Breakpoint>>, point: Breakpoint) -> impl IntoView {
     }
 }
 
+/// The controls that add a break-point: a node, and what must happen to it. An equal break-point is replaced.
 #[component]
 fn Add(points: Signal<Vec<Breakpoint>>) -> impl IntoView {
     let dispatcher = use_dispatcher();
@@ -68,6 +70,7 @@ fn Add(points: Signal<Vec<Breakpoint>>) -> impl IntoView {
     };
     let add = move |_| {
         let when = when.get_untracked();
+        // A broken safety property belongs to the whole cluster, not to one node.
         let node = if when == BreakCondition::Broken { None } else { node.get_untracked() };
         let point = Breakpoint { when, node, on: true };
         let mut all = points.get_untracked();
@@ -75,8 +78,8 @@ fn Add(points: Signal<Vec<Breakpoint>>) -> impl IntoView {
         all.push(point);
         dispatcher.send(PlaybackMsg::SetBreakpoints(all));
     };
-    let whens = WHEN.into_iter().enumerate().map(|(position, (own, words))| {
-        view! { <option value=position prop:selected=move || when.get() == own>{words}</option> }
+    let condition_options = WHEN.into_iter().enumerate().map(|(position, (condition, words))| {
+        view! { <option value=position prop:selected=move || when.get() == condition>{words}</option> }
     });
     view! {
         <div class="events-filter">
@@ -87,7 +90,7 @@ fn Add(points: Signal<Vec<Breakpoint>>) -> impl IntoView {
             >
                 <NodeOptions all="any node" chosen=node.into()/>
             </select>
-            <select aria-label="What" on:change=choose_when>{whens.collect_view()}</select>
+            <select aria-label="What" on:change=choose_when>{condition_options.collect_view()}</select>
             <button type="button" on:click=add>"Add"</button>
         </div>
     }

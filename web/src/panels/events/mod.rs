@@ -94,6 +94,7 @@ fn Latest(#[prop(into)] lines: Signal<Vec<EventLine>>) -> impl IntoView {
     }
 }
 
+/// One event in the list. A click goes to its moment, and opens it in the inspector.
 #[component]
 fn Line(line: EventLine) -> impl IntoView {
     let dispatcher = use_dispatcher();

@@ -43,6 +43,7 @@ pub(super) fn Steps() -> impl IntoView {
     }
 }
 
+/// One step, with a button that goes to its moment, and one that leaves it out.
 #[component]
 fn Step(view: Memo<StepsView>, step: StepLine) -> impl IntoView {
     let dispatcher = use_dispatcher();
@@ -53,14 +54,15 @@ fn Step(view: Memo<StepsView>, step: StepLine) -> impl IntoView {
         browser::focus(".segments .primary");
     };
     let is_past = move || (position < view.read().past).to_string();
-    let is_unknown = move || position >= view.read().known;
+    // The user can go only to moments that the run has already reached.
+    let is_unreached = move || position >= view.read().known;
     let name = named(&format!("Leave out: {text}"));
     view! {
         <li data-past=is_past>
             <button
                 class="link"
                 type="button"
-                disabled=is_unknown
+                disabled=is_unreached
                 on:click=move |_| dispatcher.send(PlaybackMsg::Seek { at_us })
             >
                 {moment(Micros(at_us))}

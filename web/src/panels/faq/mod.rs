@@ -23,6 +23,8 @@ pub fn Faq() -> impl IntoView {
     view! { <Modal name="faq" title=t!("Common questions") open><Contents/></Modal> }
 }
 
+/// The search field and the questions that fit, or all questions if none does. Enter opens the best one. If the query
+/// names a term of the glossary, its definition is shown too.
 #[component]
 fn Contents() -> impl IntoView {
     let query = RwSignal::new(String::new());
@@ -49,9 +51,9 @@ fn Contents() -> impl IntoView {
         });
         view! { <ul>{items.collect_view()}</ul> }.into_any()
     };
-    let all = move || {
-        let asked = headings().iter().filter(|heading| !heading.questions.is_empty());
-        asked
+    let all_questions = move || {
+        let with_questions = headings().iter().filter(|heading| !heading.questions.is_empty());
+        with_questions
             .map(|heading| view! { <h3>{translate(&heading.title)}</h3>{list(heading.questions.iter().collect())} })
             .collect_view()
     };
@@ -80,7 +82,7 @@ fn Contents() -> impl IntoView {
         <div class="help-scroll faq-list">
             {move || (!found.read().is_empty()).then(|| list(found.get()))}
             {term}
-            {move || found.read().is_empty().then(all)}
+            {move || found.read().is_empty().then(all_questions)}
         </div>
     }
 }

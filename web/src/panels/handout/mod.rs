@@ -23,12 +23,14 @@ pub fn Handout() -> impl IntoView {
         let listener = window_event_listener_untyped(event, move |_| prints.set(is_printing));
         on_cleanup(move || listener.remove());
     }
-    // A handout shows the logs of the world. A message log has none, and typed logs are others: both print as they are.
+    // A handout shows the logs of the run. A message log has none, and the dialog for typed logs shows other logs, so
+    // in both cases the browser prints the page itself.
     let shared = use_shared();
     let is_typing = use_preferences().typed_logs_open;
     view! { <Show when=move || prints.get() && !shared.shows_message_log() && !is_typing.get()><Sheets/></Show> }
 }
 
+/// The slides of a lecture by hand, or else the handout of the present moment.
 #[component]
 fn Sheets() -> impl IntoView {
     let parts = use_shared().parts.get_untracked();
@@ -36,11 +38,13 @@ fn Sheets() -> impl IntoView {
     if slides.is_empty() {
         return Moment().into_any();
     }
+    // Slide 0 shows the start, and each other slide one move.
     let count = slides.len() - 1;
     let pages = slides.into_iter().enumerate().map(|(number, slide)| slide_page(slide, number, count));
     view! { <article class="handout">{pages.collect_view()}</article> }.into_any()
 }
 
+/// The slide of move `number` of `count`: the stage, the logs, and what the page says about that move.
 fn slide_page(
     Slide { words, stage, scene, waiting, logs }: Slide,
     number: usize,
@@ -50,7 +54,8 @@ fn slide_page(
         .marks
         .iter()
         .map(|mark| tr!("{server}: {remark}", server = node_name(mark.node)(), remark = mark.words));
-    // The lines of a delivery take the place of the note.
+    // If the move has delivered a message, the list of what its receiver has checked replaces the note. On paper, the
+    // note may have any length.
     let note = if words.checked.is_none() { note(&scene, f64::INFINITY) } else { Vec::new() };
     let note = note
         .iter()
@@ -68,6 +73,7 @@ fn slide_page(
     }
 }
 
+/// The handout of the present moment: the open question, the logs and the diagram, as far as the run has them.
 #[component]
 fn Moment() -> impl IntoView {
     let view = use_run().view(Refresh::Event, handout).get_untracked();

@@ -22,8 +22,8 @@ pub fn Help() -> impl IntoView {
 /// The help for the laboratory, or a shorter one for Play and Learn.
 #[component]
 fn Contents() -> impl IntoView {
-    let has_all = use_shared().parts.get_untracked().has(Part::Laboratory);
-    let marks = if has_all { LEGEND } else { &[] };
+    let is_laboratory = use_shared().parts.get_untracked().has(Part::Laboratory);
+    let laboratory_legend = if is_laboratory { LEGEND } else { &[] };
     view! {
         <div class="help-scroll" tabindex="0" data-scrolls="">
             <p>{ABOUT.get()}</p>
@@ -32,13 +32,13 @@ fn Contents() -> impl IntoView {
                 <span class="note">{t!("Short answers, most with a run that shows them.")}</span>
             </p>
             <Display/>
-            <Show when=move || has_all>
+            <Show when=move || is_laboratory>
                 <h3>{t!("Try this")}</h3>
                 <ol>{TRY.iter().map(|line| view! { <li>{sentence(line.get())}</li> }).collect_view()}</ol>
             </Show>
             <h3>{t!("What you see")}</h3>
-            <dl class="help-legend">{BASIC_LEGEND.iter().chain(marks).map(legend_item).collect_view()}</dl>
-            <details class="help-more" open=has_all>
+            <dl class="help-legend">{BASIC_LEGEND.iter().chain(laboratory_legend).map(legend_item).collect_view()}</dl>
+            <details class="help-more" open=is_laboratory>
                 <summary>{t!("of the keyboard" => "Keys")}</summary>
                 <p>
                     <label>

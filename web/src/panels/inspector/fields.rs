@@ -10,6 +10,7 @@ use mini_raft_presenter::text::glossary;
 use crate::state::use_dispatcher;
 use crate::ui::{For, Term, explained, node_name, sentence};
 
+/// The fields of the inspector's section with this title.
 #[component]
 pub(super) fn Fields(view: Signal<InspectorView>, section: &'static str) -> impl IntoView {
     let fields = Memo::new(move |_| {
@@ -19,8 +20,9 @@ pub(super) fn Fields(view: Signal<InspectorView>, section: &'static str) -> impl
     });
     let keys = move || field_keys(&fields.read());
     let row = move |(name, repeats): (String, usize)| {
-        let own = name.clone();
-        let find = move || fields.read().iter().filter(|field| field.name == own).nth(repeats).cloned();
+        let wanted_name = name.clone();
+        let find =
+            move || fields.read().iter().filter(|field| field.name == wanted_name).nth(repeats).cloned();
         view! { <FieldRow view name field=Signal::derive(move || find().unwrap_or_default())/> }
     };
     view! { <dl><For each=keys key=Clone::clone children=row/></dl> }
@@ -39,6 +41,8 @@ fn field_keys(fields: &[FieldView]) -> Vec<(String, usize)> {
     keys
 }
 
+/// The name and the value of a field. If the page can find the event that last changed the field, the name is a button
+/// that leads there.
 #[component]
 fn FieldRow(view: Signal<InspectorView>, name: String, field: Signal<FieldView>) -> impl IntoView {
     let name = match field.read_untracked().last_change_of {
@@ -50,6 +54,7 @@ fn FieldRow(view: Signal<InspectorView>, name: String, field: Signal<FieldView>)
             view! { <FieldButton field attr:data-glossary=id attr:aria-description=meaning>{sentence(name)}</FieldButton> }
                 .into_any()
         }
+        // A key of the state machine is the user's own word, even if it is spelled like a term of the glossary.
         None if field.read_untracked().is_key => sentence(name),
         None => explained(name),
     };
@@ -94,7 +99,8 @@ impl<T> MarkedValue<T> {
     }
 }
 
-/// Follows a value. A jump in time is no change: it would mark almost every field.
+/// Returns a memo of a value that also counts its changes, so that each can be highlighted. A jump in time resets the
+/// count: it would mark almost every field.
 fn watch<T>(
     view: Signal<InspectorView>,
     value: impl Fn() -> T + Send + Sync + 'static,
@@ -142,6 +148,8 @@ pub(super) fn Peers(view: Signal<InspectorView>) -> impl IntoView {
     }
 }
 
+/// The row of the follower `node`: its two indexes, a bar for the part of the leader's log that it holds, and how the
+/// leader sends to it, with the number of messages in flight.
 #[component]
 fn Peer(view: Signal<InspectorView>, leader: u32, node: u32, row: Signal<PeerRow>) -> impl IntoView {
     let index_button = |name, of: fn(&PeerRow) -> u64| {
@@ -152,8 +160,8 @@ fn Peer(view: Signal<InspectorView>, leader: u32, node: u32, row: Signal<PeerRow
             </FieldButton>
         }
     };
-    let part = move |row: &PeerRow| fraction(row.match_index as f64, row.last_index as f64);
-    let held = move || format!("{:.1}", 100.0 * part(&row.read()));
+    let held_fraction = move |row: &PeerRow| fraction(row.match_index as f64, row.last_index as f64);
+    let held_percent = move || format!("{:.1}", 100.0 * held_fraction(&row.read()));
     let sends = move || match &*row.read() {
         PeerRow { mode, inflight: 0, .. } => (*mode).to_owned(),
         PeerRow { mode, inflight, .. } => format!("{mode} · {inflight}"),
@@ -166,7 +174,7 @@ fn Peer(view: Signal<InspectorView>, leader: u32, node: u32, row: Signal<PeerRow
                 {index_button(FieldName::MatchIndex(node), |row| row.match_index)}
                 <svg viewBox="0 0 100 3" preserveAspectRatio="none" aria-hidden="true">
                     <rect class="peers-all" width={100} height={3}></rect>
-                    <rect class="peers-held" height="3" width=held></rect>
+                    <rect class="peers-held" height="3" width=held_percent></rect>
                 </svg>
             </td>
             <td>{sends}</td>

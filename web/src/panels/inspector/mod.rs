@@ -27,6 +27,8 @@ pub fn title(session: &PageSession) -> String {
     view::title(session.world(), session.selection.current())
 }
 
+/// Everything about the selected item: why it is as it is, the controls if it is a link, the chain of its causes,
+/// further questions, its fields, and related events.
 #[component]
 fn Selected(#[prop(into)] view: Signal<InspectorView>) -> impl IntoView {
     let dispatcher = use_dispatcher();
@@ -44,6 +46,7 @@ fn Selected(#[prop(into)] view: Signal<InspectorView>) -> impl IntoView {
     };
     let heading = Memo::new(move |_| view.read().heading.clone());
     let link = Memo::new(move |_| view.read().link.map(|link| (link.from, link.to)));
+    // The buttons for both directions are built anew only when another link is selected.
     let first_direction = Memo::new(move |_| view.read().directions.first().map(|link| (link.from, link.to)));
     view! {
         <div class="inspector" data-hue=move || view.read().term.and_then(hue)>
@@ -132,6 +135,7 @@ fn Chain(view: Signal<InspectorView>) -> impl IntoView {
         let chain = chain.read();
         let mut items = Vec::new();
         for (position, step) in chain.steps.iter().enumerate() {
+            // A long chain omits some steps. A line in their place says how many.
             let left_out = chain.left_out.filter(|(after, _)| *after == position);
             let gap = left_out.map(|(_, count)| {
                 view! { <li class="chain-gap">{format!("… and {count} more before that …")}</li> }

@@ -35,12 +35,14 @@ pub fn Logs() -> impl IntoView {
     view! { <LogStrip view=use_run().view(Refresh::Event, log_view)/> }
 }
 
+/// The laboratory's logs, with their heading and legend. The columns usually have a fixed width and scroll. They shrink
+/// to fit where nobody can scroll, and for short logs that the run is about.
 #[component]
 fn LogStrip(#[prop(into)] view: Signal<LogView>) -> impl IntoView {
     let shared = use_shared();
     let prefs = use_preferences();
     let visible_px = RwSignal::new(0.0);
-    // Nobody can scroll there, so all columns must be visible.
+    // Nobody scrolls on a projector or in an embedded page.
     let must_fit = move || prefs.projector.get() || prefs.embedded.get();
     let axis = move |_: Option<&Axis>| {
         let axis = view.read().axis;
@@ -146,7 +148,9 @@ fn Grid(view: Signal<LogView>, scroll: LogScroll) -> impl IntoView {
             select(entry);
         }
     };
-    let heads = move || {
+    // Only the columns in view have elements. Their keys are their indexes minus `shift`, which changes at a jump so
+    // that the new columns reuse the old elements.
+    let column_keys = move || {
         let BuiltColumns { first, last, shift } = columns.built.get();
         (first..=last).map(move |index| index.wrapping_sub(shift))
     };
@@ -170,7 +174,7 @@ fn Grid(view: Signal<LogView>, scroll: LogScroll) -> impl IntoView {
                 <div class="logs-axis" role="row">
                     <span class="logs-name" role="columnheader"><Term id="index"/></span>
                     <div class="logs-cells" role="presentation" style:left=left>
-                        <For each=heads key=|key| *key let:key><Head key columns/></For>
+                        <For each=column_keys key=|key| *key let:key><Head key columns/></For>
                     </div>
                 </div>
                 <For each=nodes key=|node| *node let:node><Row view node columns/></For>
@@ -227,19 +231,19 @@ impl LogScroll {
     /// Tells the session which columns are visible, if that has changed.
     fn report(self) {
         let axis = self.axis.get_untracked();
-        let scrolled = self.scrolled_px();
-        let seen = self.measured_px();
-        if seen == 0.0 {
+        let scrolled_px = self.scrolled_px();
+        let visible_px = self.measured_px();
+        if visible_px == 0.0 {
             // The strip is hidden. It keeps its scroll position, so the same columns will be visible when it is shown
             // again.
             return;
         }
-        let at_end = axis.is_end_visible(scrolled, seen);
+        let at_end = axis.is_end_visible(scrolled_px, visible_px);
         if self.follows.get_untracked() != at_end {
             self.follows.set(at_end);
         }
-        let first = if at_end { None } else { Some(axis.first_visible(scrolled)) };
-        let columns = axis.columns_visible(seen);
+        let first = if at_end { None } else { Some(axis.first_visible(scrolled_px)) };
+        let columns = axis.columns_visible(visible_px);
         let window = (first, columns);
         if self.reported.get_value() != Some(window) {
             self.reported.set_value(Some(window));
@@ -257,7 +261,8 @@ impl LogScroll {
         self.scroll_to(self.axis.get_untracked().scroll_to(index, scrolled, seen));
     }
 
-    /// Shows the entry that a finding is about, whenever the page goes to that finding.
+    /// Scrolls the index `at_issue` to the middle whenever it changes. It is the entry that a finding, a broken rule in
+    /// a message log, is about.
     fn follow_finding(self, at_issue: Memo<Option<u64>>) {
         effect(move || {
             let Some(index) = at_issue.get() else { return };

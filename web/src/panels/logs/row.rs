@@ -12,6 +12,8 @@ use crate::ui::{Entry, For, named};
 
 /// The width of a mark.
 const MARK_PX: f64 = 3.0;
+/// How far a frame reaches beyond its entries on each side.
+const FRAME_PADDING_PX: f64 = 3.0;
 
 /// The part of the view that determines the positions in all rows and the selected entry. It changes less often than
 /// the whole view.
@@ -22,12 +24,14 @@ pub(super) struct Columns {
     pub(super) selected: Memo<Option<(u32, u64)>>,
 }
 
+/// The name and the log of a node: its snapshot, its entries, frames around the entries that led to the selected event,
+/// and the leader's `match_index` and `next_index` for it.
 #[component]
 pub(super) fn Row(view: Signal<LogView>, node: u32, columns: Columns) -> impl IntoView {
     let shared = use_shared();
     let row =
         Memo::new(move |_| view.read().rows.iter().find(|row| row.node == node).cloned().unwrap_or_default());
-    let safe = Memo::new(move |_| shared.what_if.read().safe.get(node as usize).copied());
+    let last_safe_index = Memo::new(move |_| shared.what_if.read().safe.get(node as usize).copied());
     let causes = Memo::new(move |_| {
         let causes = shared.causes.read();
         let own = causes.entries.iter().filter(|(whose, ..)| *whose == node);
@@ -38,7 +42,7 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, columns: Columns) -> impl In
     let without_vote = Memo::new(move |_| without_vote(&row.read()));
     let is_leader = move || (view.read().leader == Some(node)).to_string();
     let cells = Memo::new(move |_| {
-        cell_views(&row.read(), safe.get(), columns.selected.get(), columns.built.get().shift)
+        cell_views(&row.read(), last_safe_index.get(), columns.selected.get(), columns.built.get().shift)
     });
     let first = move || row.read().cells.first().map_or(0, |cell| cell.index);
     view! {
@@ -75,6 +79,7 @@ fn Snapshot(last: Memo<u64>, columns: Columns) -> impl IntoView {
     }
 }
 
+/// The entries of one log. Each keeps its element for as long as its key is among the cells.
 #[component]
 pub(super) fn Cells(cells: Memo<Vec<LogCellView>>) -> impl IntoView {
     let shared = use_shared();
@@ -101,8 +106,8 @@ fn Frame(first: u64, last: u64, columns: Columns) -> impl IntoView {
         <i
             class="logs-lit"
             role="presentation"
-            style:left=move || px(left(first) - 3.0)
-            style:width=move || px((left(last + 1) - left(first) - GAP_PX + 6.0).max(0.0))
+            style:left=move || px(left(first) - FRAME_PADDING_PX)
+            style:width=move || px((left(last + 1) - left(first) - GAP_PX + 2.0 * FRAME_PADDING_PX).max(0.0))
         ></i>
     }
 }

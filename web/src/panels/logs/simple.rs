@@ -25,8 +25,15 @@ use crate::ui::{For, Term, around, known_as, ram, sentence, watch_size};
 const COLUMNS: u64 = 40;
 /// Distance from an edge within which the strip counts as scrolled to it, in CSS pixels.
 const EDGE_PX: i32 = 24;
+/// The columns before the entries: one for the names, and one for the snapshots.
+const LEADING_COLUMNS: usize = 2;
+/// With more logs than this, the rows are lower on a phone.
+const FEW_LOGS_MAX: usize = 5;
 
 /// The logs of all servers.
+///
+/// Only the last columns have elements: `built` is their first and their last index. More are added when the user
+/// scrolls to the first one.
 #[component]
 pub fn SimpleLogs() -> impl IntoView {
     let shared = use_shared();
@@ -59,6 +66,7 @@ pub fn SimpleLogs() -> impl IntoView {
         Memo::new(move |_| view.read().votes.as_ref().map(|votes| (votes.title.clone(), votes.width_em())));
     let scrolled = move |event: Event| {
         let strip = event_target::<Element>(&event);
+        // The scroll position is 0 at the right edge, and negative to the left of it.
         let from_end = -strip.scroll_left();
         if from_end < EDGE_PX {
             end.set(None);
@@ -67,7 +75,8 @@ pub fn SimpleLogs() -> impl IntoView {
         }
         let (first, last) = built.get_untracked();
         end.set(Some(last));
-        if strip.scroll_width() - strip.client_width() - from_end < EDGE_PX {
+        let from_start = strip.scroll_width() - strip.client_width() - from_end;
+        if from_start < EDGE_PX {
             columns.set((last + 1).saturating_sub(first) + COLUMNS);
         }
     };
@@ -126,8 +135,8 @@ pub fn SimpleLogs() -> impl IntoView {
                 <div
                     class="simple-grid"
                     role="presentation"
-                    data-many=move || { view.read().rows.len() > 5 }
-                    style=("--columns", move || (indexes().count() + 2).to_string())
+                    data-many=move || { view.read().rows.len() > FEW_LOGS_MAX }
+                    style=("--columns", move || (indexes().count() + LEADING_COLUMNS).to_string())
                     style=("--logs", move || view.read().rows.len().to_string())
                     style=("--votes", move || votes.get().map(|(_, width)| format!("{width:.1}em")))
                     style=("--fit", move || format!("{:.1}px", fit.get().font_px))
@@ -142,7 +151,7 @@ pub fn SimpleLogs() -> impl IntoView {
                     <For each=nodes key=|node| *node let:node><Row view node selected/></For>
                 </div>
             </div>
-            <Key view/>
+            <Legend view/>
             <p class="simple-remark" aria-hidden="true">{move || sentence(remark.get())}</p>
         </div>
     }
@@ -150,37 +159,37 @@ pub fn SimpleLogs() -> impl IntoView {
 
 /// Says in plain words what the marks of an entry mean. An item is visible only while a log has its mark.
 #[component]
-fn Key(view: Signal<LogView>) -> impl IntoView {
+fn Legend(view: Signal<LogView>) -> impl IntoView {
     let shared = use_shared();
     let hides_safety = move || !shared.overlays.get().shows(Overlay::Entries);
     let hides_terms = move || !shared.shows(Part::Terms);
-    // Given entries have no words either, and are no sign of a new leader.
-    let has_given = move || view.read().rows.iter().any(|row| row.reach.only_terms > 0);
+    // Entries that were given only by their terms show no command, like a no-op, but are no sign of a new leader.
+    let has_term_only_entries = move || view.read().rows.iter().any(|row| row.reach.only_terms > 0);
     // The samples have the colour of an entry, because grey is that of a snapshot.
     let hue =
         move || hue(view.read().rows.iter().find_map(|row| row.cells.first()).map_or(1, |cell| cell.term));
-    let unless = move |has: fn(&LogRow) -> bool| move || !view.read().rows.iter().any(has);
+    let no_row_has = move |has: fn(&LogRow) -> bool| move || !view.read().rows.iter().any(has);
     view! {
         <ul class="simple-key" aria-label=t!("How an entry is drawn")>
-            <li data-unused=unless(|row| row.last > 0)>
+            <li data-unused=no_row_has(|row| row.last > 0)>
                 <i class="entry" data-hue=hue data-look="committed"></i><span>{move || known_as(committed_word(shared.parts.get()))}</span>
                 <i class="entry" data-hue=hue data-look="open"></i>{t!("legend" => "not yet")}
             </li>
-            <li data-key="no-op" hidden=has_given data-unused=unless(|row| row.cells.iter().any(|cell| cell.is_noop))>
+            <li data-key="no-op" hidden=has_term_only_entries data-unused=no_row_has(|row| row.cells.iter().any(|cell| cell.is_noop))>
                 <i class="crown"></i><Term id="no-op">{t!("a new leader")}</Term>
             </li>
             // Translators: an item of a legend. {term} is "term 2".
-            <li data-key="term" hidden=hides_terms data-unused=unless(|row| !row.cells.is_empty())>{around(t!("t2:{term}"), view! { <Term id="term">{tr!("term {term}", term = 2)}</Term> })}</li>
+            <li data-key="term" hidden=hides_terms data-unused=no_row_has(|row| !row.cells.is_empty())>{around(t!("t2:{term}"), view! { <Term id="term">{tr!("term {term}", term = 2)}</Term> })}</li>
             <li hidden=hides_safety><i class="entry" data-safe="yes"></i>{t!("safe")}<i class="entry" data-safe="no"></i>{t!("could be lost")}</li>
             <li
                 translate="no"
                 class:highlighted=move || shared.highlights(Part::ReplicationMarks)
                 hidden=move || !shared.shows(Part::ReplicationMarks)
-                data-unused=unless(|row| row.progress.is_some())
+                data-unused=no_row_has(|row| row.progress.is_some())
             >
                 <i class="simple-match"></i><Term id="match-index"/><i class="simple-next"></i><Term id="next-index"/>
             </li>
-            <li data-key="unsynced" hidden=move || !shared.are_disks_the_subject.get() data-unused=unless(|row| row.reach.durable < row.last)>
+            <li data-key="unsynced" hidden=move || !shared.are_disks_the_subject.get() data-unused=no_row_has(|row| row.reach.durable < row.last)>
                 <i class="entry" data-unsynced="" data-tag=ram()></i><Term id="sync">{t!("not on disk yet")}</Term>
             </li>
         </ul>

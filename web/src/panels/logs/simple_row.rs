@@ -16,22 +16,33 @@ use crate::panels::by_hand::places;
 use crate::state::use_shared;
 use crate::ui::{Entry, node_name, sentence};
 
+/// The lines of the CSS grid at which the snapshots and the entries begin. The names have the first column.
+const SNAPSHOT_LINE: u64 = 2;
+const FIRST_ENTRY_LINE: u64 = 3;
+
+/// One row of the grid: a server's name and role, its snapshot and entries, the leader's indexes for it, and its vote.
+/// `selected` is the node and the index of the selected entry.
 #[component]
 pub(super) fn Row(view: Signal<LogView>, node: u32, selected: Memo<Option<(u32, u64)>>) -> impl IntoView {
     let shared = use_shared();
     let row = Memo::new(move |_| view.read().rows.get(node as usize).cloned().unwrap_or_default());
     let note = Memo::new(move |_| view.read().notes.get(node as usize).cloned().unwrap_or_default());
     let vote = Memo::new(move |_| view.read().votes.as_ref()?.cells.get(node as usize).cloned());
+    // The first and the last index that are drawn.
     let built = Memo::new(move |_| view.read().built);
     let line_before = move |index: u64| line_before(index, built.get().0);
-    let safe = Memo::new(move |_| shared.what_if.read().safe.get(node as usize).copied());
+    let last_safe_index = Memo::new(move |_| shared.what_if.read().safe.get(node as usize).copied());
     let cells = Memo::new(move |_| {
-        let mut cells = cell_views(&row.read(), safe.get(), selected.get(), 0);
+        // Here the key of a cell is its index.
+        let key_shift = 0;
+        let mut cells = cell_views(&row.read(), last_safe_index.get(), selected.get(), key_shift);
         let note = note.read();
         cells.iter_mut().for_each(|cell| note.mark(cell));
         cells
     });
     let snapshot = Memo::new(move |_| row.read().snapshot);
+    // The words beside the name: tags that have no room in the server's badge on the stage; or else that it has no
+    // vote, unless a lesson's question is open; or else its role.
     let role = Memo::new(move |_| {
         let tag = shared.scene.read().faces.get(node as usize).and_then(|face| face.tag_in_row());
         let role = match without_vote(&row.read()) {
@@ -100,9 +111,9 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, selected: Memo<Option<(u32, 
     }
 }
 
-/// Returns the line of the grid at the left of an index. The names have the first column, and the snapshots the second.
+/// Returns the line of the grid at the left of an index. `first` is the first index that is drawn.
 fn line_before(index: u64, first: u64) -> u64 {
-    index.saturating_sub(first) + 3
+    index.saturating_sub(first) + FIRST_ENTRY_LINE
 }
 
 fn vote_cell(cell: VoteCell) -> AnyView {
@@ -134,7 +145,8 @@ fn below(LogNote { name, below, .. }: LogNote, first: u64) -> AnyView {
 /// Puts a compared entry below the columns of its indexes. `first` is the first index that is drawn.
 fn in_columns(other: Compared, first: u64) -> impl IntoView {
     let (from, to) = other.indexes.clone().into_inner();
-    let start = if from < to || to < first { 2 } else { line_before(from, first) };
+    let is_snapshot = from < to || to < first;
+    let start = if is_snapshot { SNAPSHOT_LINE } else { line_before(from, first) };
     view! { <span style:grid-column=format!("{start} / {}", line_before(to + 1, first))>{compared(other)}</span> }
 }
 

@@ -22,6 +22,7 @@ fn OfLog() -> impl IntoView {
     move || report.get().map(|report| view! { <Report report/> })
 }
 
+/// The result of the audit. If no rule is broken, the hints and the list of what could not be checked are open.
 #[component]
 fn Report(report: ReportView) -> impl IntoView {
     let ReportView { title, notes, size, findings, hints, unchecked } = report;
@@ -66,7 +67,8 @@ fn FindingItem(position: usize, finding: Finding) -> impl IntoView {
         finding;
     let dispatcher = use_dispatcher();
     let is_open = use_run().view(Refresh::Event, move |session| session.view_options.finding == position);
-    let again = (times > 1).then(|| view! { <p class="note">{count(times)} " lines break this rule."</p> });
+    let repeats_note =
+        (times > 1).then(|| view! { <p class="note">{count(times)} " lines break this rule."</p> });
     view! {
         <article class="finding" data-rule=rule>
             <h3>
@@ -83,7 +85,7 @@ fn FindingItem(position: usize, finding: Finding) -> impl IntoView {
                 <p>{explained(statement)} " " <span class="note">"(" {section} ")"</span></p>
                 <ol aria-label="Proof">{evidence.into_iter().map(proof_step).collect_view()}</ol>
                 <p><b>"Usual cause: "</b> {sentence(cause)}</p>
-                {again}
+                {repeats_note}
                 // In another tab, so that the log stays on the screen.
                 <p class="finding-links">
                     <a href=with_language(&format!("#lesson={lesson}")) target="_blank">"Lesson " {lesson} " ↗"</a>

@@ -13,6 +13,7 @@ pub fn Line() -> impl IntoView {
     view! { <InEnglish><ShownLine/></InEnglish> }
 }
 
+/// The line of the log that the page is at. The links lead to other lines about the same message.
 #[component]
 fn ShownLine() -> impl IntoView {
     let view = use_run().view(Refresh::Text, line_view);

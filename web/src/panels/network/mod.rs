@@ -14,6 +14,7 @@ use crate::browser;
 use crate::state::{Refresh, use_dispatcher, use_run};
 use crate::ui::{LinkSliders, Term, explained, sentence};
 
+/// The panel. Only a simulation has sliders and settings, and a recording cannot get another node.
 #[component]
 pub fn Network() -> impl IntoView {
     let run = use_run();

@@ -19,6 +19,9 @@ const WIDTH: f64 = 300.0;
 const HEIGHT: f64 = 64.0;
 /// The minimum height of a bar, so that a single future of a thousand is visible.
 const BAR_MIN: f64 = 2.0;
+/// The gap between two bars, and the minimum width of one.
+const BAR_GAP: f64 = 1.0;
+const BAR_WIDTH_MIN: f64 = 1.0;
 
 /// The dialog. It is open while `prefs.odds_open` is true. The simulation of futures starts when the dialog opens,
 /// and stops when it closes.
@@ -39,6 +42,7 @@ fn Simulation() -> impl IntoView {
     view! { <Futures view=use_run().view(Refresh::Event, odds)/> }
 }
 
+/// The progress of the simulation of futures, a button that stops or repeats it, and the charts of the results so far.
 #[component]
 fn Futures(#[prop(into)] view: Signal<OddsView>) -> impl IntoView {
     let dispatcher = use_dispatcher();
@@ -68,6 +72,7 @@ fn Futures(#[prop(into)] view: Signal<OddsView>) -> impl IntoView {
     }
 }
 
+/// A histogram of one result over all futures. Each pick is a button that opens one future as a branch.
 #[component]
 fn Chart(chart: ChartView) -> impl IntoView {
     let ChartView { name, title, summary, bars, ends: [least, most], picks } = chart;
@@ -106,12 +111,14 @@ fn Chart(chart: ChartView) -> impl IntoView {
     }
 }
 
+/// A bar of a histogram, whose place and size are given as fractions of the chart. A click opens one of its futures.
 #[component]
 fn Bar(bar: BarView) -> impl IntoView {
     let open = use_open();
     let BarView { left, width, height, label, seed, .. } = bar;
     let height = (height * HEIGHT).max(BAR_MIN);
-    let position = [left * WIDTH + 0.5, HEIGHT - height, (width * WIDTH - 1.0).max(1.0), height];
+    let width = (width * WIDTH - BAR_GAP).max(BAR_WIDTH_MIN);
+    let position = [left * WIDTH + BAR_GAP / 2.0, HEIGHT - height, width, height];
     let [x, y, width, height] = position.map(|number| format!("{number:.1}"));
     view! {
         <rect data-seed=seed x=x y=y width=width height=height on:click=move |_| open(seed)>

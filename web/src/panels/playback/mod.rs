@@ -26,9 +26,10 @@ pub fn Playback() -> impl IntoView {
     let prefs = use_preferences();
     let shared = use_shared();
     let clock = use_run().view(Refresh::Frame, clock_view);
-    let has_all = move || shared.shows(Part::Laboratory);
+    let is_laboratory = move || shared.shows(Part::Laboratory);
     let has_undo = move || {
-        (has_all() || shared.began_by_hand.get() || prefs.projector.get()) && !shared.shows_message_log()
+        (is_laboratory() || shared.began_by_hand.get() || prefs.projector.get())
+            && !shared.shows_message_log()
     };
     view! {
         <div class="playback" role="group" aria-label=t!("Playback")>
@@ -36,7 +37,7 @@ pub fn Playback() -> impl IntoView {
             <Show when=move || prefs.view.get() == PageView::Play><Restart/></Show>
             <Show when=has_undo><Undo/></Show>
             <Speed/>
-            <Show when=has_all fallback=move || view! { <HiddenClock clock/> }><Clock clock/></Show>
+            <Show when=is_laboratory fallback=move || view! { <HiddenClock clock/> }><Clock clock/></Show>
         </div>
     }
 }
@@ -131,6 +132,7 @@ pub fn FullPage() -> impl IntoView {
     view! { <a class="full-page" href=move || link.get() target="_blank" rel="noopener">{t!("Full page ↗")}</a> }
 }
 
+/// The slider for the playback speed. Its positions are numbered steps, each of which stands for a speed.
 #[component]
 fn Speed() -> impl IntoView {
     let dispatcher = use_dispatcher();
@@ -202,7 +204,7 @@ fn HiddenClock(#[prop(into)] clock: Signal<ClockView>) -> impl IntoView {
 fn GoTo(clock: Signal<ClockView>) -> impl IntoView {
     let dispatcher = use_dispatcher();
     let field = NodeRef::<html::Input>::new();
-    let begin = move |_| {
+    let fill_with_now = move |_| {
         if let Some(field) = field.get_untracked() {
             field.set_value(&moment(Micros(clock.read_untracked().time_us)));
             field.select();
@@ -213,7 +215,7 @@ fn GoTo(clock: Signal<ClockView>) -> impl IntoView {
             field.set_custom_validity("");
         }
     };
-    let go = move |event: KeyboardEvent| {
+    let on_key = move |event: KeyboardEvent| {
         if event.key() == "Escape" {
             browser::focus(".stage-svg");
         }
@@ -243,9 +245,9 @@ fn GoTo(clock: Signal<ClockView>) -> impl IntoView {
             aria-label=t!("Go to this time")
             title=t!("Type a time to go there")
             node_ref=field
-            on:focus=begin
+            on:focus=fill_with_now
             on:input=clear_error
-            on:keydown=go
+            on:keydown=on_key
         />
     }
 }

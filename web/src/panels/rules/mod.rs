@@ -16,6 +16,7 @@ pub fn Rules() -> impl IntoView {
     view! { <Modal name="rules" title=t!("Break it") open=use_preferences().rules_open><Contents/></Modal> }
 }
 
+/// The rules in their groups, and a button that searches for a run that goes wrong without all the ticked ones.
 #[component]
 fn Contents() -> impl IntoView {
     let ticked = RwSignal::new(Vec::<&'static str>::new());
@@ -50,22 +51,24 @@ fn Group(group: RuleGroupView, ticked: RwSignal<Vec<&'static str>>) -> impl Into
     }
 }
 
+/// One rule. A click shows a run that goes wrong without it. In a lecture by hand, the click instead switches the rule
+/// off or on in the run on the screen. The checkbox collects rules to leave out together.
 #[component]
 fn Item(item: RuleView, ticked: RwSignal<Vec<&'static str>>) -> impl IntoView {
-    let open = use_open();
+    let open_counterexample = use_open();
     let RuleView { name, question, about, section } = item;
     let dispatcher = use_dispatcher();
-    let is_open = use_preferences().rules_open;
+    let is_dialog_open = use_preferences().rules_open;
     let lecture = use_shared().by_hand;
     let is_lecture = use_is_lecture();
     let is_left_out = move || is_lecture() && lecture.read().without.contains(&name);
     let choose = move |_| {
         if !untrack(is_lecture) {
-            open(&[name]);
+            open_counterexample(&[name]);
             return;
         }
         dispatcher.send(ByHandMsg::SwitchRule(name));
-        is_open.set(false);
+        is_dialog_open.set(false);
         browser::focus_once_drawn(".stage-svg");
     };
     let tick = move |event| {
@@ -86,7 +89,7 @@ fn Item(item: RuleView, ticked: RwSignal<Vec<&'static str>>) -> impl IntoView {
                 <Show when=is_left_out><b class="left-out">{t!("Left out now. Click to put it back.")}</b></Show>
             </button>
             <Show when=is_lecture>
-                <button type="button" class="example" aria-description=question on:click=move |_| open(&[name])>
+                <button type="button" class="example" aria-description=question on:click=move |_| open_counterexample(&[name])>
                     {t!("Example")}
                 </button>
             </Show>
@@ -94,7 +97,7 @@ fn Item(item: RuleView, ticked: RwSignal<Vec<&'static str>>) -> impl IntoView {
     }
 }
 
-/// Returns a function that says whether a chosen rule is left out of the run on the screen.
+/// Returns a function that says whether Play shows a lecture by hand. A chosen rule is then left out of that run.
 fn use_is_lecture() -> impl Fn() -> bool + Copy + Send + Sync + 'static {
     let is_by_hand = use_shared().is_by_hand;
     let view = use_preferences().view;

@@ -46,7 +46,8 @@ pub fn ScenarioMenu() -> impl IntoView {
     }
 }
 
-/// Groups the scenarios with these names. One that was opened from outside comes last.
+/// Groups the scenarios by the question that they answer. `names` has those of the library in its order, and then that
+/// of a scenario that was opened from outside, which gets a last group of its own.
 fn groups(names: &[String]) -> Vec<MenuGroup> {
     let library = library();
     let mut groups = Vec::new();

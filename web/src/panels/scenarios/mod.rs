@@ -84,7 +84,7 @@ fn OwnRaft() -> impl IntoView {
     }
 }
 
-/// The way to the page of a real node.
+/// A field for the address of a real node, and a link to the page that this node serves.
 #[component]
 fn WatchLive() -> impl IntoView {
     let address = RwSignal::new("127.0.0.1:8000".to_owned());
@@ -150,6 +150,7 @@ fn Group(group: ScenarioGroupView) -> impl IntoView {
     }
 }
 
+/// A scenario of the library, with a small picture of its cluster. A click starts it.
 #[component]
 fn Card(card: ScenarioCardView) -> impl IntoView {
     let dispatcher = use_dispatcher();

@@ -30,6 +30,9 @@ pub fn TimerSettings() -> impl IntoView {
 }
 
 /// The form. Submitting it starts a new run. Until then, the current run does not change.
+///
+/// With `only_timers`, it has just the two ends of the election timeout. That form is for lessons, so it is translated;
+/// the whole form is English.
 #[component]
 fn SettingsForm(
     #[prop(into)] view: Signal<SettingsView>,
@@ -63,6 +66,7 @@ fn SettingsForm(
             let (name, limits) = if !only_timers {
                 (setting.name, setting.limits)
             } else if setting.path.ends_with("[0]") {
+                // The timeout is a range, and the path of its lower end ends with `[0]`.
                 (t!("Election timeout, from"), "ms")
             } else {
                 (t!("upper end of a range" => "… to"), "ms")
@@ -82,12 +86,13 @@ fn SettingsForm(
     }
 }
 
-/// The rules of Raft, each of which can be left out. The names of those that are follow the other settings in `typed`.
+/// A checkbox for each rule of Raft. `typed` holds a value for each of [`SETTINGS`], and after these the names of the
+/// rules that are left out.
 #[component]
 fn Rules(typed: RwSignal<Vec<String>>) -> impl IntoView {
-    let count = Memo::new(move |_| typed.read().len().saturating_sub(SETTINGS.len()));
+    let left_out_count = Memo::new(move |_| typed.read().len().saturating_sub(SETTINGS.len()));
     let is_open = RwSignal::new(false);
-    let summary = move || match count.get() {
+    let summary = move || match left_out_count.get() {
         0 => "All rules of Raft are kept".to_owned(),
         some => format!("{} of Raft left out", plural(some as u64, "rule", "rules")),
     };

@@ -34,6 +34,7 @@ pub fn Share() -> impl IntoView {
     view! { <Modal name="share" title=t!("Share and save this run") open><Contents/></Modal> }
 }
 
+/// All ways to share the run. Links, embedding, files of the run and lessons need a simulation.
 #[component]
 fn Contents() -> impl IntoView {
     use_dispatcher().send(Msg::Share(ShareMsg::Refresh));
@@ -46,6 +47,7 @@ fn Contents() -> impl IntoView {
     let has_slides = run.view(Refresh::Event, has_slides);
     let detail =
         move || share.read().error_detail.clone().map(|detail| view! { " " <span lang="en">{detail}</span> });
+    // If others cannot open this page's address, as on localhost, a file helps them more than a link.
     let is_file_first = !works_for_others(&browser::address());
     view! {
         <div class="help-scroll" tabindex="0" data-scrolls="">
@@ -80,6 +82,7 @@ fn Contents() -> impl IntoView {
     }
 }
 
+/// The section that saves the whole page as one HTML file, and says what that file will show when it is opened.
 #[component]
 fn OneFile(is_primary: bool) -> impl IntoView {
     let run = use_run();
@@ -90,7 +93,7 @@ fn OneFile(is_primary: bool) -> impl IntoView {
     let usage = t!(
         "Mail it, or offer it as a download in Moodle or Canvas: a preview may not run it. A double-click opens it, without a network."
     );
-    let opens = move || {
+    let where_it_opens = move || {
         let shows_lesson = shows_lesson.get();
         if file.read().link.is_empty() {
             t!("The file cannot hold what is on the screen, so it opens at the start.")
@@ -105,13 +108,14 @@ fn OneFile(is_primary: bool) -> impl IntoView {
     view! {
         <section>
             <h3>{t!("The whole page as one file")}</h3>
-            <p>{move || text::sentences([usage, opens()])}</p>
+            <p>{move || text::sentences([usage, where_it_opens()])}</p>
             <SaveOneFile file=file.into() is_primary/>
         </section>
     }
 }
 
-/// The link to a moment has only the run of a lesson or an answer, without its words.
+/// A link to the step of a lesson, or to the answer, that is on the screen. `screen` is its fragment. The link to a
+/// moment would have only their run, without their words.
 #[component]
 fn CardLink(
     title: &'static str,
@@ -129,9 +133,10 @@ fn CardLink(
     }
 }
 
+/// The link to this moment of the run, with a warning if it is too long for chat programs.
 #[component]
 fn Link(#[prop(into)] share: Signal<ShareView>) -> impl IntoView {
-    let has_none = move || share.read().fragment.is_empty();
+    let has_no_link = move || share.read().fragment.is_empty();
     let Preferences { projector, view: page_view, .. } = use_preferences();
     let for_projector = RwSignal::new(projector.get_untracked());
     let link = Memo::new(move |_| {
@@ -141,7 +146,7 @@ fn Link(#[prop(into)] share: Signal<ShareView>) -> impl IntoView {
             PageView::Play | PageView::Learn => "&view=play",
         };
         let view = if for_projector.get() { "&projector" } else { view };
-        if has_none() {
+        if has_no_link() {
             String::new()
         } else {
             browser::address() + &browser::with_language(&(share.read().fragment.clone() + view))
@@ -160,7 +165,7 @@ fn Link(#[prop(into)] share: Signal<ShareView>) -> impl IntoView {
     view! {
         <section>
             <h3>{t!("Link to this moment")}</h3>
-            <div hidden=has_none>
+            <div hidden=has_no_link>
                 <LocalLinkWarning/>
                 <CopyField name=t!("web address" => "Link") button=t!("Copy link") rows=2 text=link.into()/>
                 <p class="files choices">
@@ -175,27 +180,34 @@ fn Link(#[prop(into)] share: Signal<ShareView>) -> impl IntoView {
     }
 }
 
+/// The code of an `<iframe>` that shows what is on the screen, with checkboxes for its panels. `screen` is the fragment
+/// of the link.
 #[component]
 fn Embed(#[prop(into)] share: Signal<ShareView>, #[prop(into)] screen: Signal<String>) -> impl IntoView {
-    let shown = [true, false, false].map(RwSignal::new);
+    let shows_logs = RwSignal::new(true);
+    let shows_side_panel = RwSignal::new(false);
+    let shows_top_bar = RwSignal::new(false);
+    let shown = [shows_logs, shows_side_panel, shows_top_bar];
     // The embedded run does not play at first, so that readers see the moment that was shared.
     let plays = RwSignal::new(false);
     let code = move || {
+        // The first panel is the stage, which is always shown.
         let panels = PANELS[1..].iter().zip(shown).filter(|(_, shown)| shown.get()).map(|(panel, _)| *panel);
-        let height = embed_height(shown[0].get(), share.read().nodes);
+        let height = embed_height(shows_logs.get(), share.read().nodes);
         embed_code(&browser::address(), &browser::with_language(&screen.read()), panels, plays.get(), height)
     };
-    let prefs = PANEL_NAMES.into_iter().zip(shown).map(|(name, on)| view! { <Checkbox name=name.get() on/> });
-    let is_of_node = use_connection().node.read_untracked().is_some();
+    let checkboxes =
+        PANEL_NAMES.into_iter().zip(shown).map(|(name, on)| view! { <Checkbox name=name.get() on/> });
+    let is_served_by_node = use_connection().node.read_untracked().is_some();
     view! {
         <section hidden=move || screen.read().is_empty()>
             <h3>{t!("Within another page")}</h3>
             <p class="files choices">
                 <span>{t!("Show, beside the stage:")}</span>
-                {prefs.collect_view()}
+                {checkboxes.collect_view()}
                 <Checkbox name=t!("play at once") on=plays/>
             </p>
-            {is_of_node.then(|| view! {
+            {is_served_by_node.then(|| view! {
                 <p class="note">
                     {t!("Other pages cannot embed the page of a node. Embed the page of a static site instead.")}
                 </p>
@@ -287,6 +299,8 @@ const STAGE: Picture =
     Picture { file: "mini-raft-stage", selector: ".stage-svg", beside: Some(".slide-logs") };
 const DIAGRAM: Picture = Picture { file: "mini-raft-diagram", selector: ".diagram-sheet", beside: None };
 
+/// The buttons that save the stage or the diagram as a picture. A picture is copied from the page, so the diagram and
+/// the logs are drawn off the screen while one is being saved.
 #[component]
 fn Pictures() -> impl IntoView {
     let under_way = RwSignal::new(0_usize);
@@ -351,6 +365,7 @@ fn Lesson() -> impl IntoView {
     }
 }
 
+/// The button that prints the slides of a lecture by hand, or else a handout.
 #[component]
 fn Print(has_slides: bool) -> impl IntoView {
     let [title, button, about] = if has_slides {
@@ -369,7 +384,7 @@ fn Print(has_slides: bool) -> impl IntoView {
         if let Ok(event) = web_sys::Event::new("beforeprint") {
             let _ = window().dispatch_event(&event);
         }
-        let ask = move || {
+        let open_print_dialog = move || {
             // A frame that may not open dialogs ignores the call, without an error.
             if browser::is_in_frame() {
                 error.try_set(tr!("If no dialog for printing opens, open the full page and print there."));
@@ -378,7 +393,7 @@ fn Print(has_slides: bool) -> impl IntoView {
                 error.try_set(tr!("The browser refuses to print."));
             }
         };
-        set_timeout(ask, std::time::Duration::ZERO);
+        set_timeout(open_print_dialog, std::time::Duration::ZERO);
     };
     view! {
         <section>

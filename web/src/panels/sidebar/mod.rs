@@ -38,6 +38,8 @@ pub fn Sidebar() -> impl IntoView {
     view! { <InEnglish><Panels/></InEnglish> }
 }
 
+/// The tabs, and a container for each panel, of which only the open one has content. The servers' data follows, unless
+/// its own tab is open.
 #[component]
 fn Panels() -> impl IntoView {
     let Preferences { tab: open, embedded: is_embedded, .. } = use_preferences();
@@ -80,6 +82,7 @@ fn Panels() -> impl IntoView {
     }
 }
 
+/// The row of tabs. `open` is the name of the open panel. The arrow keys, Home and End open another one.
 #[component]
 fn Tabs(open: RwSignal<String>) -> impl IntoView {
     let on_key = move |event: KeyboardEvent| {
@@ -104,8 +107,8 @@ fn Tabs(open: RwSignal<String>) -> impl IntoView {
         if let (Some(row), Some(tab)) = (row.get(), tab) {
             let room = row.get_bounding_client_rect();
             let position = tab.get_bounding_client_rect();
-            let left = position.left() - room.left() - (room.width() - position.width()) / 2.0;
-            row.set_scroll_left(row.scroll_left() + left as i32);
+            let off_centre_px = position.left() - room.left() - (room.width() - position.width()) / 2.0;
+            row.set_scroll_left(row.scroll_left() + off_centre_px as i32);
         }
     });
     view! {

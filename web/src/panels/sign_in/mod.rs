@@ -23,6 +23,7 @@ pub fn SignIn() -> impl IntoView {
     }
 }
 
+/// The form that sends the token to the node, and shows why it was refused.
 #[component]
 fn TokenForm() -> impl IntoView {
     let connection = use_connection();

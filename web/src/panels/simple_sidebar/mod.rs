@@ -24,7 +24,8 @@ use crate::ui::TypeLogsButton;
 pub fn SimpleSidebar() -> impl IntoView {
     let shared = use_shared();
     let view = use_preferences().view;
-    // On a phone, the note takes the place of the legend, unless the card introduces a mark of that.
+    // On a phone, the stage's note replaces the legend of the logs, unless the lesson introduces the marks that this
+    // legend explains. Even with no room, `note` returns a report if there is one.
     let has_note = Memo::new(move |_| {
         !shared.highlights(Part::ReplicationMarks) && !note(&shared.scene.read(), 0.0).is_empty()
     });
@@ -55,7 +56,7 @@ fn Headline() -> impl IntoView {
         browser::focus_once_drawn(".stage-svg");
     };
     let name = move || scenario.with(|scenario| scenario.names[scenario.current].clone());
-    let other = move || {
+    let other_run = move || {
         view! {
             <h2>{name}</h2>
             <p class="other-run">
@@ -67,7 +68,7 @@ fn Headline() -> impl IntoView {
     };
     view! {
         <header class="headline">
-            <Show when=move || shows_experiments.get() fallback=other>
+            <Show when=move || shows_experiments.get() fallback=other_run>
                 <h2>{t!("Raft keeps five servers in agreement.")}</h2>
                 <p>{t!("It is the consensus algorithm inside etcd, Consul and CockroachDB.")}</p>
             </Show>

@@ -21,7 +21,8 @@ pub fn Source() -> impl IntoView {
     let source = Memo::new(move |_| view.read().source);
     let connection @ Connection { node, is_locked, .. } = use_connection();
     let sign_in_open = use_preferences().sign_in_open;
-    let can_return = move || matches!(source.get(), RunSource::Live { now: false, .. });
+    // `now` is false while the user looks at the past of a real cluster.
+    let can_return_to_now = move || matches!(source.get(), RunSource::Live { now: false, .. });
     let can_watch =
         move || !matches!(source.get(), RunSource::Live { .. }) && !is_locked.get() && node.read().is_some();
     let watch = move |_| {
@@ -40,7 +41,7 @@ pub fn Source() -> impl IntoView {
             title=move || view.read().about.clone()
         >
             <b lang=language() role="status">{move || view.read().words}</b>
-            <Show when=can_return>
+            <Show when=can_return_to_now>
                 <button lang=language() type="button" on:click=move |_| dispatcher.send(PlaybackMsg::SkipAhead)>{t!("Now")}</button>
             </Show>
             <Show when=can_watch>

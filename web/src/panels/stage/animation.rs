@@ -46,7 +46,8 @@ pub struct Animation {
     taken: StoredValue<Vec<Rectangle>>,
 }
 
-/// Returns how the servers may get to other places now.
+/// Returns how the servers move when the layout gives them new places. They wait while the mouse points at something
+/// that would move away under it.
 pub fn movement() -> Movement {
     let pointed_at = ".ring :is(.node, .link-line, .power, .message, .popover):hover";
     // After a touch, an element stays hovered although no finger is there.
@@ -99,6 +100,9 @@ impl Animation {
     ///
     /// Each message exists twice: as a picture on the canvas, which is drawn in every frame, and as an invisible SVG
     /// element that the user can press, which moves only when it must.
+    ///
+    /// A message is drawn as a label, which is a pill with its words, if there is room for that. Otherwise it is a
+    /// mark: a small shape without words.
     pub(super) fn place(
         &mut self,
         flights: &[PlacedFlight],
@@ -126,8 +130,9 @@ impl Animation {
             let Ok(slot) = self.find(flight.id) else { continue };
             let shown = &mut self.shown[slot];
             let Some(style) = &shown.style else { continue };
-            // A moving message keeps its label, or stays without one.
-            let decided = if flight.is_quiet {
+            // A message to a server that is down has no label. A moving message keeps its label, or stays without one.
+            // `None` leaves it to the room that there is.
+            let must_have_label = if flight.is_quiet {
                 Some(false)
             } else if is_playing {
                 shown.has_label
@@ -136,15 +141,17 @@ impl Animation {
             };
             let mut label = None;
             // To measure the words of hundreds of marks would slow down every frame.
-            if decided.unwrap_or(are_words_few)
+            if must_have_label.unwrap_or(are_words_few)
                 && let Some((pill, size)) = pill(style, self.parts, scale)
             {
                 // A snapshot is so rare that nobody knows its mark.
                 let is_rare = style.shape == MessageShape::Snapshot && flight.cut.is_none();
-                if decided.is_some() || is_rare || labels.has_room(flight, size) {
+                if must_have_label.is_some() || is_rare || labels.has_room(flight, size) {
                     let mut at = labels.place(flight, size, is_playing);
                     if at.is_none() && is_rare {
-                        at = labels.place(flight, size, true);
+                        // A label that is placed like a moving one may overlap other words.
+                        let may_overlap = true;
+                        at = labels.place(flight, size, may_overlap);
                     }
                     label = at.map(|at| (pill, at));
                 }
@@ -161,6 +168,7 @@ impl Animation {
                 }
             };
 
+            // The invisible element.
             let is_selected = selected == Some(flight.id);
             let is_unpainted = shown.sprite.is_none();
             let has_new_shape = shown.reshape(shape);
@@ -168,11 +176,12 @@ impl Animation {
             let has_changed = is_unpainted || has_new_shape || has_new_state;
             let is_target =
                 are_all_targets || (are_labels_targets && has_label) || flight.motion != Motion::Flying;
-            let follows = is_target && (may_be_pressed || batch == Some(slot / BATCH));
-            if has_changed || !is_playing || is_selected || follows {
+            let follows_picture = is_target && (may_be_pressed || batch == Some(slot / BATCH));
+            if has_changed || !is_playing || is_selected || follows_picture {
                 shown.place(at, scale);
             }
 
+            // The picture on the canvas.
             if flight.motion == Motion::Lost {
                 continue;
             }
@@ -254,7 +263,8 @@ impl Animation {
     fn begin_picture(&mut self, geometry: &Geometry) {
         if !self.canvas.as_ref().is_some_and(Canvas::is_connected) {
             self.canvas = Canvas::find();
-            // This is no signal: the class must be there before the pictures of the messages are painted.
+            // The class is set directly, not by a signal: it must be there before the pictures of the messages are
+            // painted.
             if let Some(layer) = self.layer() {
                 let _ = layer.class_list().toggle_with_force("glows", self.highlighted.has(Part::Heartbeats));
             }

@@ -60,8 +60,8 @@ impl Canvas {
         self.surface.element.is_connected()
     }
 
-    /// Begins a frame. Returns whether the sizes have changed since the last frame, so that earlier pictures of
-    /// messages are outdated.
+    /// Begins a frame: fits the canvas to the stage, and clears it. Returns whether the scale or the screen's pixel
+    /// density has changed, so that earlier pictures of messages are outdated.
     pub(super) fn begin(&mut self, geometry: &Geometry, scale: f64) -> bool {
         let Surface { element, context } = &self.surface;
         let density = window().device_pixel_ratio();
@@ -88,8 +88,10 @@ impl Canvas {
         shape: &MessageShape,
         hue: Option<u8>,
     ) -> Option<Sprite> {
-        if let Some((.., sprite)) =
-            self.sprites.iter().find(|(other, tint, _)| *tint == hue && other == shape)
+        if let Some((.., sprite)) = self
+            .sprites
+            .iter()
+            .find(|(cached_shape, cached_hue, _)| *cached_hue == hue && cached_shape == shape)
         {
             return Some(sprite.clone());
         }
@@ -126,6 +128,7 @@ impl Canvas {
     ) {
         let half_width = f64::from(label.width()) / self.density / 2.0;
         let half_height = PILL_HEIGHT * self.scale / 2.0;
+        // The trail leaves the label through its side, or through its top or bottom, whichever it reaches first.
         let centre_to_edge = (half_width / heading.x.abs()).min(half_height / heading.y.abs());
         let end = at.moved(heading, -centre_to_edge - TRAIL_LENGTH * self.scale);
         if (0..geometry.nodes).any(|node| end.distance(geometry.node(node)) < geometry.node_reach()) {
@@ -140,6 +143,7 @@ impl Canvas {
         context.set_global_alpha(1.0);
     }
 
+    /// Draws each election timer as an arc around its server. `timer.left` is the fraction of the timeout that remains.
     pub(super) fn draw_timers(&self, geometry: &Geometry, timers: impl Iterator<Item = TimerRing>) {
         let context = &self.surface.context;
         let radius = TIMER_RADIUS * geometry.scale * self.density;

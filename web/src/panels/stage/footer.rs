@@ -14,17 +14,21 @@ use crate::panels::what_if::WhatIf;
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run, use_shared};
 use crate::ui::{CloseButton, around, explained, meanings};
 
-/// The note, the legend and the cluster's buttons.
+/// The note, the legend, and the buttons that act on the whole cluster.
+///
+/// There are two ways to a partition. *Split the network* cuts off a minority with the leader at once. *Draw a split*
+/// lets the user draw the line with a finger.
 #[component]
 pub fn Footer() -> impl IntoView {
     let stage = use_shared().stage;
-    let draws = use_shared().draws;
+    let is_drawing = use_shared().draws;
     let dispatcher = use_dispatcher();
     let rules_open = use_preferences().rules_open;
-    let forbids = move |msg: &ClusterMsg| !stage.read().source.forbids(msg).is_empty();
+    // A recording or a real cluster does not allow every action. `forbids` returns the reason, or an empty text.
+    let is_impossible = move |msg: &ClusterMsg| !stage.read().source.forbids(msg).is_empty();
     let shared = use_shared();
     let is_simple = move || !shared.shows(Part::Laboratory);
-    let is_whole = Memo::new(move |_| !stage.read().lanes.iter().any(|lane| lane.cut));
+    let has_no_cuts = Memo::new(move |_| !stage.read().lanes.iter().any(|lane| lane.cut));
     let heal = move |_| {
         dispatcher.send(ClusterMsg::HealAll);
         // The button disappears when nothing is left to heal, and would lose the focus.
@@ -32,18 +36,20 @@ pub fn Footer() -> impl IntoView {
     };
     let view = use_preferences().view;
     let is_play = move || view.get() == PageView::Play;
-    let may_split = move || !forbids(&ClusterMsg::Partition(Vec::new())) && shared.shows(Part::Cuts);
-    let side = use_run().view(Refresh::Event, |session| small_side(session.world()));
+    let may_split = move || !is_impossible(&ClusterMsg::Partition(Vec::new())) && shared.shows(Part::Cuts);
+    let minority = use_run().view(Refresh::Event, |session| small_side(session.world()));
     let split = move |_| {
-        dispatcher.send(ClusterMsg::Partition(side.get_untracked()));
+        dispatcher.send(ClusterMsg::Partition(minority.get_untracked()));
         browser::focus(".stage-svg");
     };
     // Translators: these buttons are narrow on a phone. Keep them short.
-    let draw_label = move || match (draws.get(), is_simple()) {
+    let draw_button_label = move || match (is_drawing.get(), is_simple()) {
         (true, _) => t!("Draw a line now"),
         (false, true) => t!("Draw a split"),
         (false, false) => t!("Partition the network"),
     };
+    // The glossary's explanations of the terms in the label.
+    let draw_button_tooltip = move || meanings(draw_button_label());
     view! {
         <div class="stage-foot" data-experiments=move || shared.shows(Part::WhatIf)>
             <Note/>
@@ -63,7 +69,7 @@ pub fn Footer() -> impl IntoView {
                 <button
                     class="split"
                     type="button"
-                    hidden=move || !is_play() || !may_split() || side.read().is_empty()
+                    hidden=move || !is_play() || !may_split() || minority.read().is_empty()
                     on:click=split
                 >
                     {t!("Split the network")}
@@ -71,18 +77,18 @@ pub fn Footer() -> impl IntoView {
                 <button
                     class="draw"
                     type="button"
-                    title=move || meanings(draw_label())
-                    data-on=move || draws.get().to_string()
+                    title=draw_button_tooltip
+                    data-on=move || is_drawing.get().to_string()
                     hidden=move || !may_split()
-                    on:click=move |_| draws.update(|on| *on = !*on)
+                    on:click=move |_| is_drawing.update(|on| *on = !*on)
                 >
-                    {draw_label}
+                    {draw_button_label}
                 </button>
                 <button
                     class="heal-all"
                     type="button"
                     hidden=move || {
-                        forbids(&ClusterMsg::HealAll) || !shared.shows(Part::Cuts) || is_whole.get()
+                        is_impossible(&ClusterMsg::HealAll) || !shared.shows(Part::Cuts) || has_no_cuts.get()
                     }
                     on:click=heal
                 >

@@ -60,6 +60,7 @@ pub(super) fn Lanes(view: Signal<LinksView>) -> impl IntoView {
             "ArrowLeft" | "ArrowUp" => -1,
             _ => return,
         };
+        // After a click on a link, the arrow keys still step through the run.
         if !shows_focus(&event) {
             return;
         }
@@ -97,6 +98,7 @@ pub(super) fn Lanes(view: Signal<LinksView>) -> impl IntoView {
     }
 }
 
+/// The link between the nodes `a` and `b`, as two lanes. It is hidden if the stage does not draw both in full.
 #[component]
 fn Link(view: Signal<LinksView>, focused: RwSignal<(u32, u32)>, a: u32, b: u32) -> impl IntoView {
     let is_cut = move |from, to| find(&view.read(), from, to).is_some_and(|lane| lane.cut);
@@ -105,19 +107,20 @@ fn Link(view: Signal<LinksView>, focused: RwSignal<(u32, u32)>, a: u32, b: u32) 
         (true, true) => Cuts::Both,
         _ => Cuts::One,
     });
-    let is_idle = move || view.read().down.iter().any(|node| [a, b].contains(node)).then_some("true");
+    let has_end_down = move || view.read().down.iter().any(|node| [a, b].contains(node)).then_some("true");
     let display =
         move || [a, b].iter().any(|end| !view.read().geometry.shows(RouteEnd::Node(*end))).then_some("none");
-    let is_apart = move || view.read().geometry.are_apart(a, b).then_some("true");
+    let crosses_partition = move || view.read().geometry.are_apart(a, b).then_some("true");
     view! {
-        <g class="link-line" display=display data-apart=is_apart data-cuts=move || cuts.get().name() data-idle=is_idle>
+        <g class="link-line" display=display data-apart=crosses_partition data-cuts=move || cuts.get().name() data-idle=has_end_down>
             <Lane view focused cuts from=a to=b/>
             <Lane view focused cuts from=b to=a/>
         </g>
     }
 }
 
-/// A click cuts or heals the whole link; with Shift, only this direction. A right click shows its settings.
+/// One direction of a link. A click cuts or heals the whole link; with Shift, only this direction. A right click shows
+/// its settings.
 #[component]
 fn Lane(
     view: Signal<LinksView>,
@@ -133,18 +136,20 @@ fn Lane(
     let is_cut = move || lane.get().is_some_and(|lane| lane.cut);
     let is_broken = move || lane.get().is_some_and(|lane| lane.is_broken);
     let is_selected = move || lane.get().is_some_and(|lane| lane.selected);
-    let way = Memo::new(move |_| view.read().geometry.lane(RouteEnd::Node(from), RouteEnd::Node(to)));
+    let segment = Memo::new(move |_| view.read().geometry.lane(RouteEnd::Node(from), RouteEnd::Node(to)));
     // The lane is drawn from left to right, and then turned.
     let angle = move || {
-        let heading = way.read().heading();
+        let heading = segment.read().heading();
         heading.y.atan2(heading.x).to_degrees()
     };
-    let transform = move || format!("{} rotate({:.2})", translate(way.read().from), angle());
-    let length = move || way.read().length();
-    let cut = move || view.read().geometry.cut((RouteEnd::Node(from), RouteEnd::Node(to)), &way.read());
+    let transform = move || format!("{} rotate({:.2})", translate(segment.read().from), angle());
+    let length = move || segment.read().length();
+    let cross_position =
+        move || view.read().geometry.cut((RouteEnd::Node(from), RouteEnd::Node(to)), &segment.read());
     // The cross is turned back, so that it never looks like a plus.
-    let upright =
-        move || format!("translate({:.1} 0) rotate({:.2})", way.read().from.distance(cut()), -angle());
+    let cross_transform = move || {
+        format!("translate({:.1} 0) rotate({:.2})", segment.read().from.distance(cross_position()), -angle())
+    };
     // Each lane draws half of a single line. An arrow goes all the way.
     let line = move || match cuts.get() {
         Cuts::One => format!("M{SHAFT_START_GAP:.0} 0H{:.1}", length() - SHAFT_END_GAP),
@@ -209,7 +214,7 @@ fn Lane(
             <rect class="lane-hit" width=move || format!("{:.1}", length()) height=HIT_WIDTH rx="3"></rect>
             <path class="lane-line" d=line></path>
             <path class="lane-arrow" d=move || format!("M{:.1} 0{ARROW_HEAD}", length() - TIP_GAP)></path>
-            <path class="lane-cross" d="M-6 -6l12 12m0 -12l-12 12" transform=upright></path>
+            <path class="lane-cross" d="M-6 -6l12 12m0 -12l-12 12" transform=cross_transform></path>
         </g>
     }
 }

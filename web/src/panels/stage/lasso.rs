@@ -29,6 +29,7 @@ impl Lasso {
         Lasso { stage, draws, drawn: RwSignal::default(), dispatcher: use_dispatcher() }
     }
 
+    /// Begins a line if the pointer goes down on the stage's background, which is the `<svg>` itself.
     pub(super) fn begin(self, event: &PointerEvent) {
         let may_draw = event.is_primary() && (event.pointer_type() != "touch" || self.draws.get_untracked());
         if may_draw

@@ -37,6 +37,7 @@ pub(super) fn MessageCard(message: Signal<Option<MessageView>>, stage: Signal<St
     }
 }
 
+/// The card beside the selected message: its name, its sender and receiver, and what the user can do to it.
 #[component]
 fn Card(message: Signal<MessageView>, stage: Signal<StageView>) -> impl IntoView {
     let dispatcher = use_dispatcher();
@@ -126,6 +127,7 @@ fn Delay(message: Signal<MessageView>) -> impl IntoView {
     }
 }
 
+/// The button for the action on the message that has this shortcut key.
 #[component]
 fn Action(message: Signal<MessageView>, key: char) -> impl IntoView {
     let dispatcher = use_dispatcher();
@@ -135,6 +137,7 @@ fn Action(message: Signal<MessageView>, key: char) -> impl IntoView {
     let enabled = move || item.read().as_ref().is_some_and(|item| item.enabled);
     let choose = move |event: MouseEvent| {
         let Some(item) = item.get_untracked() else { return };
+        // `detail` counts the clicks of a pointer, so it is 0 for a key.
         let by_keyboard = event.detail() == 0;
         if by_keyboard {
             // The keyboard stays with this message, or moves to the next one.

@@ -27,6 +27,7 @@ pub(super) fn Messages() -> impl IntoView {
     let touched = StoredValue::new(None);
     let press = move |event: &Event| {
         let kind = event.type_();
+        // A mouse presses when its button goes down, but a finger only when it is lifted.
         if !is_press(event) {
             if kind == "pointerdown" {
                 touched.set_value(message_under(event));
@@ -78,6 +79,7 @@ pub(super) struct MessageElement {
 }
 
 impl MessageElement {
+    /// Adds an empty element to the group of the messages. [`Self::show`] gives it a message.
     pub(super) fn new(layer: &Element) -> MessageElement {
         let element = document().create_element_ns(Some(SVG), "g").expect("the name of an element");
         for (name, value) in [("class", "message"), ("role", "button"), ("tabindex", "-1")] {
@@ -99,6 +101,7 @@ impl MessageElement {
         }
     }
 
+    /// Makes this element, which may have been that of another message, stand for the message with this id.
     pub(super) fn show(&mut self, id: u64, style: MessageStyle) {
         self.id = id;
         self.has_label = None;

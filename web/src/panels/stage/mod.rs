@@ -91,6 +91,11 @@ pub fn Stage() -> impl IntoView {
     }
 }
 
+/// The stage's SVG, from back to front. A press on its background clears the selection, and may begin the line of a
+/// partition.
+///
+/// `draws` says whether a finger draws that line. `waiting` has the messages that wait in a run by hand, and `open` the
+/// link whose menu of such messages is open.
 #[component]
 fn Drawing(
     stage: Signal<StageView>,
@@ -109,18 +114,19 @@ fn Drawing(
     });
     let drawing = Memo::new(move |_| drawing(&scene.read(), &badges.read()));
     effect(move || {
+        // The animation keeps the labels of messages off the areas that have words already.
         shared.stage_words.set_value(drawing.read().taken.clone());
         // In a paused run, the labels of messages would otherwise stay where they are.
         dispatcher.wake();
     });
     let stacks = Memo::new(move |_| stacks(&waiting.read(), &scene.read().geometry, &drawing.read().taken));
-    let clear = move |event: &Event| {
+    let clear_selection = move |event: &Event| {
         if is_press(event) && target_of(event).is_some_and(|target| target.tag_name() == "svg") {
             dispatcher.select(Selection::Nothing);
             open.set(None);
         }
     };
-    let size = move || {
+    let view_box = move || {
         let geometry = &links.read().geometry;
         format!("0 0 {:.0} {:.0}", geometry.width, geometry.height)
     };
@@ -130,18 +136,18 @@ fn Drawing(
             role="group"
             aria-label=t!("Cluster")
             tabindex="-1"
-            viewBox=size
+            viewBox=view_box
             data-introduces-clients=move || shared.highlights(Part::Clients).then_some("")
             data-draws=move || draws.get().to_string()
             on:pointerdown=move |event| {
-                clear(&event);
+                clear_selection(&event);
                 if untrack(|| shared.shows(Part::Cuts)) {
                     lasso.begin(&event);
                 }
             }
             on:pointermove=move |event| lasso.extend(&event)
             on:pointerup=move |event| {
-                clear(&event);
+                clear_selection(&event);
                 lasso.end();
             }
             on:pointercancel=move |_| lasso.cancel()

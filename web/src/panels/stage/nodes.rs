@@ -45,7 +45,9 @@ pub(super) fn Nodes(
         let geometry = geometry.get();
         format!("translate({}) scale({:.3})", geometry.node(node), geometry.scale)
     };
-    let is_aside = move |node| !geometry.read().shows(RouteEnd::Node(node));
+    // While the stage is about two nodes, the others have only a body and a name.
+    let is_bystander = move |node| !geometry.read().shows(RouteEnd::Node(node));
+    // While a lesson highlights some nodes, the others recede.
     let recedes = move |node| {
         shared.highlight.with(|highlight| !highlight.nodes.is_empty() && !highlight.nodes.contains(&node))
     };
@@ -63,13 +65,13 @@ pub(super) fn Nodes(
                     let view = node_signal(stage, node);
                     let face = Memo::new(move |_| scene.read().faces.get(node as usize).cloned().unwrap_or_default());
                     let timer = Memo::new(move |_| {
-                        if !shared.shows(Part::Timers) || is_aside(node) {
+                        if !shared.shows(Part::Timers) || is_bystander(node) {
                             return None;
                         }
                         timers.read().get(node as usize)?.as_deref().map(named)
                     });
                     view! {
-                        <g transform=move || transform(node) class:bystander=move || is_aside(node) class:receded=move || recedes(node)>
+                        <g transform=move || transform(node) class:bystander=move || is_bystander(node) class:receded=move || recedes(node)>
                             <Button view face node focus_menu/>
                             <Words view face node geometry/>
                             // The ring itself is on the canvas, which a screen reader cannot see.
@@ -120,26 +122,30 @@ pub(super) fn term_words(view: &NodeView, parts: Parts) -> Option<String> {
     (parts.has(Part::Terms) && view.state != NodeState::Unheard).then(|| term_label(view.term))
 }
 
+/// The shapes of a node, as a button that selects it. The style sheet shows or hides each shape by the `data-`
+/// attributes. `face` has what the stage says about the node besides its role and term.
 #[component]
 fn Button(view: Signal<NodeView>, face: Memo<Face>, node: u32, focus_menu: RwSignal<bool>) -> impl IntoView {
     let dispatcher = use_dispatcher();
     let shared = use_shared();
-    let note =
+    let what_if =
         Memo::new(move |_| shared.what_if.read().nodes.get(node as usize).cloned().unwrap_or_default());
     let select = move |press: Press| {
         focus_menu.set(press.by_keyboard);
         dispatcher.select(Selection::Node(node));
     };
     let role = Memo::new(move |_| glossary_id(&view.read(), shared.parts.get()));
-    let meaning = move || {
+    let tooltip = move || {
         let role = role
             .get()
             .and_then(glossary::definition)
             .map(|definition| i18n::translate(definition.meaning).to_owned());
         face.read().sentence().into_iter().chain(role).collect::<Vec<_>>().join("\n")
     };
-    let would_lose = move || note.read().loss.as_ref().map(|loss| loss.any.to_string());
+    let would_lose = move || what_if.read().loss.as_ref().map(|loss| loss.any.to_string());
     let is_cause = move || shared.causes.read().spans.contains_key(&node).then_some("true");
+    // A lesson highlights the nodes that it names. If it names none and introduces the timers, it highlights all nodes
+    // with a timer.
     let is_highlighted = move || {
         let highlight = shared.highlight.read();
         highlight.nodes.contains(&node)
@@ -162,17 +168,17 @@ fn Button(view: Signal<NodeView>, face: Memo<Face>, node: u32, focus_menu: RwSig
             data-disk=move || (view.read().waits_for_disk && shared.shows(Part::Laboratory)).to_string()
             data-timer=move || view.read().has_timer.to_string()
             data-votes=move || (view.read().member == MemberKind::Voter).to_string()
-            aria-label=move || view.read().label() + &note.read().spoken()
+            aria-label=move || view.read().label() + &what_if.read().spoken()
             aria-description=move || face.read().sentence()
             data-deposed=move || face.read().is_deposed.then_some("true")
             data-wrong=move || face.read().is_wrong.then_some("true")
-            data-could-win=move || note.read().chance.map(Chance::name)
+            data-could-win=move || what_if.read().chance.map(Chance::name)
             data-would-lose=would_lose
             aria-pressed=move || view.read().selected.to_string()
             data-cause=is_cause
             use:pressable=select
         >
-            {leptos::svg::title().child(meaning)}
+            {leptos::svg::title().child(tooltip)}
             <circle class="node-halo" r=HALO_RADIUS></circle>
             <circle class="node-track" r=TIMER_RADIUS></circle>
             <circle class="node-body" r=BODY_RADIUS></circle>
@@ -188,11 +194,15 @@ fn Button(view: Signal<NodeView>, face: Memo<Face>, node: u32, focus_menu: RwSig
 
 /// The text of a node: its name, its value, its role and its term. It is not
 /// in the button, because a button's text must be part of its accessible name, which says the same in other words.
+///
+/// There are up to three lines. The name is on top. The middle has the value, or else the role. The last line has the
+/// term, and in a large node with a value also the role.
 #[component]
 fn Words(view: Signal<NodeView>, face: Memo<Face>, node: u32, geometry: Signal<Geometry>) -> impl IntoView {
     let shared = use_shared();
     let word = Memo::new(move |_| {
-        // A badge usually names a deposed leader. While the badge shows counts, this word does.
+        // The badge beside a deposed leader usually calls it that. While the badge has rows of dots instead, the word
+        // for the role does.
         let is_old = face.with(|face| face.is_deposed && !face.counts.is_empty())
             && view.read().state == NodeState::Leader;
         if is_old { Some(OLD_LEADER.get()) } else { state_word(&view.read(), shared.parts.get()) }
@@ -204,7 +214,9 @@ fn Words(view: Signal<NodeView>, face: Memo<Face>, node: u32, geometry: Signal<G
         Some(if is_large() && !has_value.get() { words } else { short_term(view.read().term) })
     });
     let is_highlighted = move |part| move || shared.highlights(part);
+    // The name, and the width to which its letters are narrowed if it is long.
     let name = move || fitted_name(&shared.names.read().node(node));
+    // In a message log, the role and the term may be inferred instead of proven.
     let is_role_inferred = Memo::new(move |_| view.read().is_role_inferred);
     let is_term_inferred = Memo::new(move |_| view.read().is_term_inferred);
     let value = move |value: ValueView| {

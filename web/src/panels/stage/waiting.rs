@@ -34,9 +34,10 @@ pub(super) fn Waiting(stacks: Signal<Vec<Stack>>, open: OpenMenu) -> impl IntoVi
         dispatcher.send(ClusterMsg::Release(id));
         browser::catch_focus(".stage-svg");
     };
+    // A stack is what one link shows. Its latest messages are pills, and its button stands for all the others.
     let stack = move |Stack { link, form, pills, menu: (words, area), angle, font, .. }| {
-        let is_alone = pills.is_empty();
-        let has_only_dots = pills.len() == link.messages.len();
+        let has_no_pills = pills.is_empty();
+        let all_have_pills = pills.len() == link.messages.len();
         let menu = StoredValue::new((link.name.clone(), area.centre));
         let is_open = move || open.read().as_ref().is_some_and(|(name, _)| *name == menu.read_value().0);
         let toggle = move |_: Press| open.set((!untrack(is_open)).then(|| menu.get_value()));
@@ -44,7 +45,7 @@ pub(super) fn Waiting(stacks: Signal<Vec<Stack>>, open: OpenMenu) -> impl IntoVi
         let stacked = link.messages[..link.messages.len() - pills.len()].iter().cloned();
         let stacked = stacked.map(|message| stacked_message(message, area)).collect_view();
         // Without pills, the button of the menu looks like the last message.
-        let latest = if is_alone { link.messages.last() } else { None };
+        let latest = if has_no_pills { link.messages.last() } else { None };
         let pills = pills.into_iter().map(|(message, area)| pill(message, area, angle, &link, deliver));
         view! {
             <g font-size=font>
@@ -54,13 +55,13 @@ pub(super) fn Waiting(stacks: Signal<Vec<Stack>>, open: OpenMenu) -> impl IntoVi
                     role="button"
                     tabindex="0"
                     aria-label=tr!("{message}, {link}: all that waits", message = words, link = link.name)
-                    class:waiting-dots=has_only_dots
+                    class:waiting-dots=all_have_pills
                     aria-expanded=move || is_open().to_string()
                     data-hue=latest.and_then(|message| message.style.hue)
                     data-latest=latest.filter(|message| message.is_latest).map(|_| "")
                     use:pressable=toggle
                 >
-                    {face(words.clone(), area, (form == Form::Word).then_some(angle))}
+                    {framed_words(words.clone(), area, (form == Form::Word).then_some(angle))}
                     {stacked}
                 </g>
             </g>
@@ -102,7 +103,7 @@ fn pill<F: Fn(u64, Press) + Copy + Send + 'static>(
             use:pressable=deliver
         >
             {leptos::svg::title().child(style.label)}
-            {face(words.clone(), area, Some(angle))}
+            {framed_words(words.clone(), area, Some(angle))}
         </g>
     }
 }
@@ -128,10 +129,11 @@ fn stacked_message(WaitingMessage { id, style, .. }: WaitingMessage, area: Recta
 /// answer, or else to the oldest message that waits, or else to a server.
 fn focus_after_move() -> impl Fn(bool) + Copy + Send + Sync {
     let view = use_shared().by_hand;
-    let follows = StoredValue::new(false);
+    let was_by_keyboard = StoredValue::new(false);
     effect(move || {
-        if view.read().waits && follows.get_value() {
-            follows.set_value(false);
+        // The run waits again once the move has ended.
+        if view.read().waits && was_by_keyboard.get_value() {
+            was_by_keyboard.set_value(false);
             browser::focus_first_once_drawn(&[
                 ".waiting [data-latest]",
                 ".waiting [role=button]",
@@ -140,11 +142,15 @@ fn focus_after_move() -> impl Fn(bool) + Copy + Send + Sync {
             ]);
         }
     });
-    move |by_keyboard| follows.set_value(by_keyboard)
+    move |by_keyboard| was_by_keyboard.set_value(by_keyboard)
 }
 
 /// Draws words in a frame, with an arrow in this direction after them.
-fn face(words: String, Rectangle { centre, width, height }: Rectangle, angle: Option<f64>) -> AnyView {
+fn framed_words(
+    words: String,
+    Rectangle { centre, width, height }: Rectangle,
+    angle: Option<f64>,
+) -> AnyView {
     let arrow = angle.map(|angle| {
         let at = Point { x: centre.x + width / 2.0 - ARROW_INSET * height, ..centre };
         let transform = format!("translate({at}) rotate({angle:.0}) scale({:.2})", height / UNSCALED_HEIGHT);
@@ -168,7 +174,7 @@ pub(super) fn WaitingMenu(
 ) -> impl IntoView {
     let dispatcher = use_dispatcher();
     effect(move || {
-        // After any move, the menu would be about another moment.
+        // Reading both signals makes the menu close after any move, because it would be about another moment.
         links.with(|_| ());
         stage.with(|_| ());
         open.set(None);
@@ -181,7 +187,8 @@ pub(super) fn WaitingMenu(
     let row = move |WaitingMessage { id, words, style, .. }| {
         let action = |name: &'static str, msg: ClusterMsg| {
             let choose = move |click: MouseEvent| {
-                begin_move(click.detail() == 0);
+                let by_keyboard = click.detail() == 0;
+                begin_move(by_keyboard);
                 dispatcher.send(msg.clone());
                 close();
             };

@@ -29,6 +29,7 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
             to.set(None);
         }
     });
+    // In a lesson, the form begins with the key and the value that the lesson stores next.
     let next_write = use_run().view(Refresh::Event, |session| session.course.next_write());
     effect(move || {
         if let Some([next_key, next_value]) = next_write.get() {
@@ -73,14 +74,14 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
     };
     let takes_value = move || operation.get().takes_value();
     let takes_expected = move || operation.get() == Operation::Cas;
-    let choose =
+    let choose_operation =
         move |event| operation.set(Operation::named(&event_target_value(&event)).unwrap_or_default());
-    let ask = move |event| to.set(event_target_value(&event).parse().ok());
+    let choose_node = move |event| to.set(event_target_value(&event).parse().ok());
     view! {
         <form class="request" aria-label=t!("Send a request") on:submit=send>
             <label class="request-operation" class:highlighted=move || shared.highlights(Part::Reads)>
                 <span>{t!("Operation")}</span>
-                <select aria-label=t!("Operation") on:change=choose>
+                <select aria-label=t!("Operation") on:change=choose_operation>
                     <For each=offered key=|choice| *choice let:choice>
                         <option value=choice.name() prop:selected=move || operation.get() == choice>{choice.label()}</option>
                     </For>
@@ -119,7 +120,7 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
             >
                 <label class="request-to">
                     <span>{t!("field for a server" => "Ask")}</span>
-                    <select aria-label=t!("field for a server" => "Ask") on:change=ask>
+                    <select aria-label=t!("field for a server" => "Ask") on:change=choose_node>
                         <option value="leader" prop:selected=move || to.get().is_none()>{t!("the leader")}</option>
                         <For each=move || nodes.get() key=|node| *node let:node>
                             <option translate="no" value=node prop:selected=move || to.get() == Some(node)>

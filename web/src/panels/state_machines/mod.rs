@@ -76,6 +76,7 @@ fn Head(view: Signal<MachinesView>, node: u32) -> impl IntoView {
     }
 }
 
+/// A key, and its value on each node.
 #[component]
 fn Row(view: Signal<MachinesView>, key: Arc<str>) -> impl IntoView {
     let name = key.clone();
@@ -89,13 +90,14 @@ fn Row(view: Signal<MachinesView>, key: Arc<str>) -> impl IntoView {
     }
 }
 
-/// The value of a key in the column at this place.
+/// The value of a key on the node in this column. A dash means that the node lacks the key. For a node that is down and
+/// has no value, the cell is empty.
 #[component]
 fn Value(view: Signal<MachinesView>, key: Arc<str>, position: usize) -> impl IntoView {
-    let own = key.clone();
+    let wanted_key = key.clone();
     let value = Memo::new(move |_| {
         let view = view.read();
-        let row = view.keys.iter().find(|row| row.key == own);
+        let row = view.keys.iter().find(|row| row.key == wanted_key);
         row.and_then(|row| row.values.get(position)).cloned().unwrap_or_default()
     });
     let column = Memo::new(move |_| {

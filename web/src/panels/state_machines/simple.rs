@@ -79,7 +79,7 @@ pub fn RequestForm() -> impl IntoView {
     let view = use_run().view(Refresh::Text, state_view);
     let last =
         Memo::new(move |_| view.read().requests.first().map(|last| (last.state, last.in_plain_words())));
-    // The verdict of the checks stands at the end of this line.
+    // The verdict of the safety checks stands at the end of the answer's line, so the style sheet needs its width.
     let verdict_width = || format!("{:.1}em", text_width(ChecksView::default().verdict()));
     let answer = move || {
         view! {

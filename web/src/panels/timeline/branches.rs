@@ -36,14 +36,15 @@ pub(super) fn Branches(view: Memo<TimelineView>) -> impl IntoView {
     }
 }
 
+/// A branch in the list: its editable name, its span of time, and its actions unless it is the present one.
 #[component]
 fn Row(view: Memo<TimelineView>, branch: BranchView) -> impl IntoView {
     let dispatcher = use_dispatcher();
     let BranchView { branch, name, is_present, .. } = branch;
-    let own = Memo::new(move |_| {
+    let latest = Memo::new(move |_| {
         view.read().branches.iter().find(|other| other.branch == branch).cloned().unwrap_or_default()
     });
-    let custom_name = Memo::new(move |_| own.read().custom_name.clone());
+    let custom_name = Memo::new(move |_| latest.read().custom_name.clone());
     let rename = move |event| {
         dispatcher.send(BranchMsg::Rename { branch, name: event_target_value(&event) });
         browser::catch_focus(LIST);
@@ -58,7 +59,7 @@ fn Row(view: Memo<TimelineView>, branch: BranchView) -> impl IntoView {
                 prop:value=custom_name
                 on:change=rename
             />
-            <span class="note">{move || extent(&own.read())}</span>
+            <span class="note">{move || extent(&latest.read())}</span>
             {if is_present {
                 view! { <span class="branches-here">"you are here"</span> }.into_any()
             } else {
@@ -78,17 +79,18 @@ fn BranchButtons(branch: u32, name: String) -> impl IntoView {
     };
     let compare = Comparison { branch, at_ends: false };
     // Deletion cannot be undone, so it takes two clicks.
-    let is_asked = RwSignal::new(false);
+    let awaits_confirmation = RwSignal::new(false);
     let delete = move |_| {
-        if is_asked.get() {
+        if awaits_confirmation.get() {
             send(Msg::Branch(BranchMsg::Delete(branch)));
         } else {
-            is_asked.set(true);
+            awaits_confirmation.set(true);
         }
     };
     let delete_name = format!("Delete {name}");
-    let delete_name =
-        move || if is_asked.get() { format!("{delete_name}: for good") } else { delete_name.clone() };
+    let delete_name = move || {
+        if awaits_confirmation.get() { format!("{delete_name}: for good") } else { delete_name.clone() }
+    };
     view! {
         <span class="branches-actions">
             <button
@@ -106,7 +108,7 @@ fn BranchButtons(branch: u32, name: String) -> impl IntoView {
                 "Compare"
             </button>
             <button type="button" aria-label=delete_name on:click=delete>
-                {move || if is_asked.get() { "For good?" } else { "Delete" }}
+                {move || if awaits_confirmation.get() { "For good?" } else { "Delete" }}
             </button>
         </span>
     }

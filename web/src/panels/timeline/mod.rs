@@ -25,13 +25,16 @@ const ZOOM: f64 = 1.5;
 /// Minimum distance between the end of a branch's bar and the right edge for a name after the bar. With less room, the
 /// name is on the bar.
 const EDGE_PX: f64 = 160.0;
+/// Minimum length of a branch's bar.
+const BAR_PX_MIN: f64 = 6.0;
 
+/// The slider over the run, and below it a bar for each other branch.
 #[component]
 pub fn Timeline() -> impl IntoView {
     let state = TimelineState::new();
     let shared = use_shared();
     let view = state.view;
-    let others = move || view.read().others().cloned().collect::<Vec<_>>();
+    let other_branches = move || view.read().others().cloned().collect::<Vec<_>>();
     view! {
         <section
             class="timeline"
@@ -47,7 +50,7 @@ pub fn Timeline() -> impl IntoView {
             <div>
                 <Track state/>
                 <div class="time-branches">
-                    <For each=others key=Clone::clone let:branch><Bar state branch/></For>
+                    <For each=other_branches key=Clone::clone let:branch><Bar state branch/></For>
                 </div>
             </div>
         </section>
@@ -108,7 +111,7 @@ fn Bar(state: TimelineState, branch: BranchView) -> impl IntoView {
     let BranchView { branch, name, label, from_us, to_us, .. } = branch;
     let ends = Memo::new(move |_| [from_us, to_us].map(|at_us| state.axis().x(at_us)));
     let is_at_edge = move || (ends.get()[1] > state.width.get() - EDGE_PX).then_some("true");
-    let length = move || format!("{:.1}px", (ends.get()[1] - ends.get()[0]).max(6.0));
+    let length = move || format!("{:.1}px", (ends.get()[1] - ends.get()[0]).max(BAR_PX_MIN));
     let title = tr!("Return to the branch {name}", name = label);
     view! {
         <button

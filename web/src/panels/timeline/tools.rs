@@ -39,6 +39,7 @@ pub fn TimeTools() -> impl IntoView {
     }
 }
 
+/// An item of the menu that sends a `Msg`, with its shortcut `key`. With `repeats`, the menu stays open after a click.
 #[component]
 fn Tool(
     name: &'static str,

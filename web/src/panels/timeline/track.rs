@@ -17,7 +17,12 @@ const STEP: f64 = 0.005;
 const PAGE_STEP: f64 = 0.1;
 /// Minimum length of the line that spans the causes of an event.
 const CAUSES_PX_MIN: f64 = 4.0;
+/// Heights in the drawing, in pixels from its top: its lower end, and the line that spans the causes.
+const BOTTOM_Y: u32 = 46;
+const CAUSES_Y: f64 = 14.5;
 
+/// The timeline's slider. A press or a drag goes to the moment under the pointer. The wheel zooms, or pans if it turns
+/// sideways.
 #[component]
 pub(super) fn Track(state: TimelineState) -> impl IntoView {
     let TimelineState { view, now_us, width, .. } = state;
@@ -41,7 +46,7 @@ pub(super) fn Track(state: TimelineState) -> impl IntoView {
             (right, _) => state.pan(right),
         }
     };
-    let position = move || {
+    let spoken_position = move || {
         let now_us = now_us.get();
         text::branches::time_and_leader(now_us, view.read().leader_at(now_us), &view.read().names)
     };
@@ -55,9 +60,9 @@ pub(super) fn Track(state: TimelineState) -> impl IntoView {
             aria-valuemin="0"
             aria-valuemax=move || (view.read().end_us / 1_000).to_string()
             aria-valuenow=move || (now_us.get() / 1_000).to_string()
-            aria-valuetext=position
+            aria-valuetext=spoken_position
             data-scrolls=""
-            use:watch_size=move |now, _| width.set(now)
+            use:watch_size=move |new_width, _| width.set(new_width)
             on:pointerdown=press
             on:pointermove=drag
             on:pointerup=move |_| is_dragged.set(false)
@@ -70,6 +75,8 @@ pub(super) fn Track(state: TimelineState) -> impl IntoView {
     }
 }
 
+/// The history of the run as SVG. Over it lie a rectangle from the present to the end, a line from the first to the
+/// last cause of the selected event, and a line at the present.
 #[component]
 fn Drawing(state: TimelineState) -> impl IntoView {
     let TimelineState { view, now_us, width, .. } = state;
@@ -85,7 +92,7 @@ fn Drawing(state: TimelineState) -> impl IntoView {
         let axis = state.axis();
         let now = axis.x(now_us.get());
         let end = axis.x(view.read().end_us);
-        (end > now).then(|| format!("M{now:.1} 0H{end:.1}V46H{now:.1}Z"))
+        (end > now).then(|| format!("M{now:.1} 0H{end:.1}V{BOTTOM_Y}H{now:.1}Z"))
     };
     let causes_line = move || {
         let axis = state.axis();
@@ -95,7 +102,7 @@ fn Drawing(state: TimelineState) -> impl IntoView {
         }
         let (first, last) = causes.span()?;
         let left = axis.x(first);
-        Some(format!("M{left:.1} 14.5H{:.1}", axis.x(last).max(left + CAUSES_PX_MIN)))
+        Some(format!("M{left:.1} {CAUSES_Y:.1}H{:.1}", axis.x(last).max(left + CAUSES_PX_MIN)))
     };
     let now = move || {
         let x = state.axis().x(now_us.get());
@@ -103,7 +110,7 @@ fn Drawing(state: TimelineState) -> impl IntoView {
             format!("M{x:.1} 15V37")
         } else {
             // A longer line, with a round handle at its lower end.
-            format!("M{x:.1} 2V46M{x:.1} 46m-5 0a5 5 0 1 0 10 0a5 5 0 1 0 -10 0")
+            format!("M{x:.1} 2V{BOTTOM_Y}M{x:.1} {BOTTOM_Y}m-5 0a5 5 0 1 0 10 0a5 5 0 1 0 -10 0")
         }
     };
     view! {

@@ -19,6 +19,7 @@ pub(super) fn Tools() -> impl IntoView {
     view! { <InEnglish><Menu/></InEnglish> }
 }
 
+/// The button *Tools* and its popover. A click on an item closes it, unless the item has `data-repeats`.
 #[component]
 fn Menu() -> impl IntoView {
     let prefs = use_preferences();
@@ -33,7 +34,9 @@ fn Menu() -> impl IntoView {
             let _ = menu.hide_popover();
         }
     };
-    let timers = move |msg: ClusterMsg, name: &'static str, title: &'static str| {
+    // A button that changes the election timers. Its tooltip also explains the terms in its name. It is hidden if the
+    // run, such as a recording, gives a reason against the action.
+    let timer_button = move |msg: ClusterMsg, name: &'static str, title: &'static str| {
         let sent = msg.clone();
         let title = format!("{title}.\n{}", meanings(name).unwrap_or_default());
         let hidden =
@@ -53,8 +56,8 @@ fn Menu() -> impl IntoView {
                 {dialog_button("Library, script and files", prefs.scenarios_open)}
                 {dialog_button("Lessons", prefs.course_open)}
                 <TypeLogsButton/>
-                {timers(ClusterMsg::SplitVote, "Force a split vote", "Let two servers ask for votes at once")}
-                {timers(ClusterMsg::SpreadTimers, "Avoid a split vote", "Move the election timers far apart")}
+                {timer_button(ClusterMsg::SplitVote, "Force a split vote", "Let two servers ask for votes at once")}
+                {timer_button(ClusterMsg::SpreadTimers, "Avoid a split vote", "Move the election timers far apart")}
                 <Seed/>
             </section>
             <section><h3>"Time"</h3><TimeTools/></section>

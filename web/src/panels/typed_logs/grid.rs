@@ -48,6 +48,7 @@ pub(super) fn Grid(view: Memo<TypedView>, editor: Editor) -> impl IntoView {
     }
 }
 
+/// The log of one server, with buttons that add an entry, remove the last one, and mark the server as down.
 #[component]
 fn Row(server: usize, view: Memo<TypedView>, editor: Editor) -> impl IntoView {
     let row = Memo::new(move |_| view.read().rows.get(server).cloned().unwrap_or_default());
@@ -55,7 +56,7 @@ fn Row(server: usize, view: Memo<TypedView>, editor: Editor) -> impl IntoView {
     let length = Memo::new(move |_| row.read().cells.len());
     let label = move |action: &'static str| move || format!("{}: {action}", row.read().name);
     // Tab skips the entries. The arrow keys reach them.
-    let walk = move |event: KeyboardEvent| {
+    let move_focus = move |event: KeyboardEvent| {
         let step = match event.key().as_str() {
             "ArrowLeft" => -1,
             "ArrowRight" => 1,
@@ -65,7 +66,7 @@ fn Row(server: usize, view: Memo<TypedView>, editor: Editor) -> impl IntoView {
         browser::focus_beside(&handler_of(&event), step);
     };
     view! {
-        <div class="typed-row" role="group" aria-label=move || row.read().name.clone() data-down=move || row.read().is_down.to_string() on:keydown=walk>
+        <div class="typed-row" role="group" aria-label=move || row.read().name.clone() data-down=move || row.read().is_down.to_string() on:keydown=move_focus>
             <span class="typed-name" translate="no">{move || row.read().name.clone()}</span>
             <span class="entries">
                 <For each=move || 0..length.get() key=|column| *column children=move |column| view! { <Cell server column row editor/> }/>
@@ -86,6 +87,8 @@ fn Row(server: usize, view: Memo<TypedView>, editor: Editor) -> impl IntoView {
     }
 }
 
+/// An entry as a button that changes its term. A click raises it, the up and down arrows change it by one, and a digit
+/// sets it.
 #[component]
 fn Cell(server: usize, column: usize, row: Memo<RowView>, editor: Editor) -> impl IntoView {
     let cell = Memo::new(move |_| row.read().cells.get(column).cloned().unwrap_or_default());

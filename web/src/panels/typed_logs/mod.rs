@@ -18,6 +18,10 @@ use crate::browser;
 use crate::state::{is_small_window, use_dispatcher, use_preferences};
 use crate::ui::{CopyField, EnglishNote, InEnglish, LocalLinkWarning, Modal, SaveOneFile};
 
+/// The text field grows with its text between these numbers of lines.
+const ROWS_MIN: usize = 4;
+const ROWS_MAX: usize = 10;
+
 /// The dialog, open while `prefs.typed_logs_open` is true.
 #[component]
 pub fn TypedLogs() -> impl IntoView {
@@ -55,6 +59,7 @@ impl Editor {
     }
 }
 
+/// The text field, the logs as the page reads them, and what follows from them. It pauses the run behind the dialog.
 #[component]
 fn Contents() -> impl IntoView {
     use_dispatcher().send(Msg::Playback(PlaybackMsg::Pause));
@@ -78,7 +83,7 @@ fn Contents() -> impl IntoView {
                 <label for="typed-text">{strings::HOW}</label>
                 <textarea
                     id="typed-text"
-                    rows=move || editor.text.read().split('\n').count().clamp(4, 10)
+                    rows=move || editor.text.read().split('\n').count().clamp(ROWS_MIN, ROWS_MAX)
                     spellcheck="false"
                     autocapitalize="off"
                     autocomplete="off"
@@ -106,6 +111,7 @@ fn Contents() -> impl IntoView {
     }
 }
 
+/// Notes on how the page has understood the text. If it could mean something else, a button rewrites it that way.
 #[component]
 fn Reading(view: Memo<TypedView>, editor: Editor) -> impl IntoView {
     // A screen reader should hear a note when it changes, and not with each key.
@@ -122,6 +128,8 @@ fn Reading(view: Memo<TypedView>, editor: Editor) -> impl IntoView {
     move || notes.get().into_iter().map(note).collect_view()
 }
 
+/// Says whether Raft can produce these logs, why, and by which history. If only a larger cluster can, a button adds the
+/// servers.
 #[component]
 fn Existence(view: Memo<TypedView>, editor: Editor) -> impl IntoView {
     let verdict = Memo::new(move |_| view.read().verdict.clone());
@@ -157,6 +165,8 @@ fn list_items(lines: &[String]) -> impl IntoView + use<> {
     lines.iter().map(|line| view! { <li>{line.clone()}</li> }).collect_view()
 }
 
+/// A button that closes the dialog and starts a run: with the typed logs, or with empty logs and the history that leads
+/// to them.
 #[component]
 fn PlayButton(start: Start, editor: Editor) -> impl IntoView {
     let dispatcher = use_dispatcher();
@@ -177,6 +187,7 @@ fn PlayButton(start: Start, editor: Editor) -> impl IntoView {
     view! { <button class=class type="button" on:click=play>{name}</button> }
 }
 
+/// Says which servers could win an election with these logs, and which entries are safe.
 #[component]
 fn Outlook(view: Memo<TypedView>) -> impl IntoView {
     let candidates = move || view.read().candidates.iter().map(candidate_row).collect_view();

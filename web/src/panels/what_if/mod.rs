@@ -16,7 +16,8 @@ use crate::ui::{CloseButton, meanings};
 #[component]
 pub fn WhatIf() -> impl IntoView {
     let prefs = use_preferences();
-    let is_asked = use_shared().is_asked;
+    // While a lesson waits for an answer, the overlays could give it away.
+    let has_open_question = use_shared().is_asked;
     let is_on = move || !prefs.overlays.get().letters().is_empty();
     view! {
         <button
@@ -24,8 +25,8 @@ pub fn WhatIf() -> impl IntoView {
             type="button"
             popovertarget="what-if"
             data-on=move || is_on().to_string()
-            disabled=move || is_asked.get()
-            title=move || is_asked.get().then_some(ANSWER_FIRST.get())
+            disabled=move || has_open_question.get()
+            title=move || has_open_question.get().then_some(ANSWER_FIRST.get())
         >
             {t!("What if …")}
         </button>
