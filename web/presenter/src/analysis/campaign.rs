@@ -55,6 +55,7 @@ pub enum Reply {
 impl<'a> Analysis<'a> {
     /// Returns the last campaign of a node. `None` if the node won it, or if none is remembered.
     pub fn last_campaign(self, node: &Node<Switchable>) -> Option<Campaign<'a>> {
+        // The changes come newest first, so the end of a campaign is found before its beginning.
         let mut ended = None;
         for event in self.past.important.changes(node.id()) {
             let (pre_vote, term) = match event.kind {
@@ -62,7 +63,7 @@ impl<'a> Analysis<'a> {
                 EventKind::Fact(Fact::RoleChanged { to: RoleName::PreCandidate, term, .. }) => {
                     (true, term.next())
                 }
-                // A recording may have a gap before a `Sight`, in which the node won.
+                // A `Sight` is a real node's report of its whole state. It may follow a gap in which the node won.
                 EventKind::Fact(Fact::RoleChanged { to: RoleName::Leader, .. }) | EventKind::Sight { .. } => {
                     break;
                 }
@@ -82,6 +83,8 @@ impl<'a> Analysis<'a> {
 }
 
 impl<'a> Campaign<'a> {
+    /// Returns whom the server asked in its last round, and what became of each request. `None` if the events of that
+    /// round are no longer remembered.
     fn last_round(&self, past: Past<'a>) -> Option<Round<'a>> {
         let began = self.start_of_last_round(past);
         let first = past.events.binary_search_by_key(&began.seq, |event| event.seq).ok()?;
@@ -99,6 +102,7 @@ impl<'a> Campaign<'a> {
                 _ => {}
             }
         }
+        // This adds the server itself, which counts its own vote without a request.
         asked.extend(&counted);
         asked.sort_unstable();
         asked.dedup();

@@ -158,7 +158,7 @@ pub fn commit_of(world: &World, id: EntryId) -> Commit {
             Commit::NotWithLeader { leader: leader.id(), term: leader.current_term() }
         }
         Some(leader) if status(world, leader.id()) == Status::Paused => Commit::LeaderPaused(leader.id()),
-        Some(leader) => Commit::Counting(count(world, leader, id)),
+        Some(leader) => Commit::Counting(count_copies(world, leader, id)),
     }
 }
 
@@ -246,10 +246,11 @@ fn status(world: &World, id: NodeId) -> Status {
 }
 
 /// Returns how far a leader is from committing an entry of its log.
-fn count(world: &World, leader: &Node<Switchable>, id: EntryId) -> Copies {
+fn count_copies(world: &World, leader: &Node<Switchable>, id: EntryId) -> Copies {
     let counts_old_terms = world.setup().without.contains(&Rule::CommitOnlyCurrentTerm);
     let first_of_own_term =
         leader.log().iter_from(id.index).find(|entry| entry.term == leader.current_term());
+    // An entry of an earlier term is committed only together with one of the leader's own term (§5.4.2).
     let awaited = if counts_old_terms { id } else { first_of_own_term.map_or(id, Entry::id) };
     let is_counted =
         |voter: &NodeId| confirmation(world, leader, *voter, awaited.index) == Confirmation::Counted;
@@ -276,7 +277,9 @@ fn count(world: &World, leader: &Node<Switchable>, id: EntryId) -> Copies {
     }
 }
 
+/// Returns why a leader does not count this voter for an entry: the first obstacle on the way there and back.
 fn not_counted(world: &World, leader: &Node<Switchable>, voter: NodeId, id: EntryId) -> NotCounted {
+    // A leader has its own entry, so it can only be waiting for its disk.
     if voter == leader.id() {
         return NotCounted::InMemory;
     }

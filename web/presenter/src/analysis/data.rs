@@ -48,6 +48,7 @@ impl Analysis<'_> {
         if let Some(other) = self.opponent(machine, key) {
             return Some(Agreement::Disagrees(other));
         }
+        // A server that is down has `None`, which is less than any index.
         let newest =
             self.world.machines().iter().max_by_key(|other| other.node().map(|node| node.last_applied()))?;
         let is_behind = applied < newest.node()?.last_applied() && differ(self.world, machine, newest, key);
@@ -55,6 +56,8 @@ impl Analysis<'_> {
     }
 
     /// Returns a server with another value that has applied as many entries, or different ones.
+    ///
+    /// Such a server contradicts this one, and is not merely ahead or behind. That takes a violated safety property.
     pub fn opponent(self, machine: &Machine, key: &str) -> Option<NodeId> {
         if !self.is_broken() {
             return None;
@@ -112,6 +115,8 @@ pub fn command(entry: &Entry) -> Option<KvCommand> {
 }
 
 /// Returns a server's value, if it is known whether it has one. A recording that begins late may lack keys.
+///
+/// The result is `None` if that is unknown, and `Some(None)` if the key is not set.
 pub fn value(world: &World, machine: &Machine, key: &str) -> Option<Option<Arc<str>>> {
     let value = machine.kv()?.get(key);
     let is_complete = world.record().is_none() || machine.node()?.log().first_index() == Index(1);

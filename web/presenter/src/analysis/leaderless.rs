@@ -62,6 +62,7 @@ impl Analysis<'_> {
     }
 }
 
+/// Collects the faults that keep the cluster from electing a leader. `best` is the ballot with the most votes.
 fn stuck(world: &World, best: Option<Ballot>) -> Stuck {
     let mut down = Vec::new();
     let mut paused = Vec::new();

@@ -25,7 +25,8 @@ impl Analysis<'_> {
         // A span of true time lasts `span * rate` by the server's own clock.
         let rates = self.rates(machine.id());
         let true_age = convert(own_age, rates.iter().map(|(span, rate)| (span * rate, 1.0 / rate)));
-        let has_drifted = (true_age - own_age).abs() > 1.0;
+        const ROUNDING_US: f64 = 1.0;
+        let has_drifted = (true_age - own_age).abs() > ROUNDING_US;
 
         let others =
             self.world.machines().iter().filter(|other| other.id() != machine.id() && other.node().is_some());

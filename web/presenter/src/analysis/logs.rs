@@ -64,7 +64,8 @@ impl LogNews {
 }
 
 impl<'a> Analysis<'a> {
-    /// Returns what has lately happened to each log.
+    /// Returns what has lately happened to each log, in the order of the servers. A lost disk replaces any other news.
+    /// Votes are left out unless the logs matter in their election.
     pub fn log_events(self) -> Vec<Option<LogNews>> {
         let world = self.world;
         let mut news = self.replay_log_events();
@@ -140,7 +141,7 @@ impl<'a> Analysis<'a> {
                         news.take_if(|news| matches!(news, LogNews::Matched { .. }));
                     }
                 }
-                EventKind::Fact(fact) => observe(own, fact),
+                EventKind::Fact(fact) => update_news(own, fact),
                 _ => {}
             }
         }
@@ -172,6 +173,7 @@ impl<'a> Analysis<'a> {
     /// Returns the entries from `first` on that a server had before the event `seq`, as far as the page remembers them.
     pub fn entries_before(self, seq: u64, node: NodeId, first: Index) -> Vec<Entry> {
         let Analysis { world, past, .. } = self;
+        // Replay the server's appends. Its initial log is a valid start only if no event is forgotten.
         let is_complete = past.events.front().is_some_and(|event| event.seq == 0);
         let mut log = if is_complete { world.setup().initial.entries(node) } else { Vec::new() };
         log.retain(|entry| entry.index >= first);
@@ -218,13 +220,14 @@ fn endangered_entry(world: &World) -> Option<[(NodeId, LogNews); 2]> {
 
 /// Updates the news of a log with a fact of its server. Refusals of the same leader add up; other news replaces the
 /// old.
-fn observe(news: &mut Option<LogNews>, fact: &Fact) {
+fn update_news(news: &mut Option<LogNews>, fact: &Fact) {
     *news = match *fact {
         Fact::AppendRefused { leader, prev_log, .. } => {
             let mut tries = match news.take() {
                 Some(LogNews::Refused { leader: same, tries }) if same == leader => tries,
                 _ => Vec::new(),
             };
+            // A leader tries ever lower indexes. If it starts again higher up, the tries from there down are dropped.
             tries.retain(|earlier| earlier.index > prev_log.index);
             tries.push(prev_log);
             Some(LogNews::Refused { leader, tries })
@@ -264,7 +267,8 @@ fn is_current(news: &LogNews, machine: &Machine, world: &World) -> bool {
         }
         LogNews::Refused { leader, ref tries } => {
             let compacted = world.machine(leader).map(|leader| log_of(leader).snapshot_id().index);
-            tries.iter().all(|entry| Some(entry.index) > compacted)
+            // The refused entries are the leader's, so its snapshot must not have replaced them.
+            compacted.is_none_or(|compacted| tries.iter().all(|entry| entry.index > compacted))
         }
         LogNews::Matched { at, .. } => log.get(at.index).is_some(),
         LogNews::Replaced { first, .. } => log.get(first.index).is_some(),

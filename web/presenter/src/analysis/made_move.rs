@@ -35,6 +35,7 @@ impl Made<'_> {
     /// Recognises a move by its commands. `steps` must not be empty.
     pub(crate) fn of(steps: &[(Micros, Command)]) -> Made<'_> {
         let commands = || steps.iter().map(|(_, command)| command);
+        // A copy lets its AppendEntries through with a `Delay`, whose filter names both servers.
         let copy = commands().find_map(|command| match command {
             Command::Delay { filter, .. } if filter.kind == Some(MessageKind::AppendEntries) => {
                 Some(Made::Copy { from: filter.from?, to: filter.to? })
@@ -52,6 +53,7 @@ impl Made<'_> {
         let main = commands().find(|command| is_main(command)).unwrap_or(&steps[0].1);
         match main {
             Command::Timeout { node } if is_large => Made::Elect(*node),
+            // A heartbeat ends with its `Timeout`. An election timeout has one more command, to tell them apart.
             Command::Timeout { node } if commands().next_back() == Some(main) => Made::Heartbeat(*node),
             Command::Timeout { node } => Made::TimeOut(*node),
             Command::Request { to, once: true, .. } => Made::Append(*to),

@@ -20,6 +20,7 @@ pub enum MemberKind {
 /// Returns the membership of a node, according to the leader's configuration, or to its own while nobody leads.
 pub(crate) fn member(world: &World, id: NodeId) -> MemberKind {
     let node = world.machine(id).and_then(Machine::node);
+    // What the node is if it turns out to be a voter. `forgets` says that it has lost its disk.
     let voter = match node.and_then(Node::forgets) {
         Some(_) => MemberKind::Forgetful,
         None => MemberKind::Voter,

@@ -228,6 +228,7 @@ fn news(event: &Event, world: &World, past: Past) -> Option<News> {
     })
 }
 
+/// Returns the news in a fact that `node` has reported in `term`, if it has any.
 fn of_fact(fact: &Fact, node: NodeId, term: Term, world: &World) -> Option<News> {
     Some(match *fact {
         Fact::RoleChanged { term, why: RoleReason::ElectionWon { votes, .. }, .. } => {
@@ -277,6 +278,7 @@ fn of_commit(leader: NodeId, from: Index, last: EntryId, world: &World) -> Optio
     })
 }
 
+/// Returns the news in a fault or a change of members, if it has any. `event` is the one that reports the command.
 fn of_command(command: &Command, event: &Event, world: &World, past: Past) -> Option<News> {
     Some(match command {
         Command::Cut { .. } => match one_link(&changed_links(event, past, cut_link)) {
@@ -287,6 +289,7 @@ fn of_command(command: &Command, event: &Event, world: &World, past: Past) -> Op
             let link = one_link(&changed_links(event, past, healed_link));
             News::Healed { link: link.map(|link| (link.from, link.to)) }
         }
+        // A partition with all servers in one group cuts nothing.
         Command::Partition { groups } if groups.iter().any(|group| group.len() == world.machines().len()) => {
             News::Healed { link: None }
         }

@@ -79,7 +79,8 @@ impl Analysis<'_> {
             return true;
         }
         let Some(leader) = self.world.leading() else { return false };
-        let has_committed = leader.log().term_at(leader.commit_index()) >= Some(leader.current_term());
+        let committed_term = leader.log().term_at(leader.commit_index());
+        let has_committed = committed_term.is_some_and(|term| term >= leader.current_term());
         !has_committed && self.vote_tally(leader).is_some()
     }
 }

@@ -120,6 +120,7 @@ impl<'a> Analysis<'a> {
         false
     }
 
+    /// Returns the last request that this client has ended, as long as that is news.
     fn ended_request(self, own: &Client) -> Option<Request<'a>> {
         let mut latest_first = self.past.important.milestones().rev();
         let event = latest_first
@@ -135,6 +136,7 @@ impl<'a> Analysis<'a> {
     fn ended_by(self, event: &'a Event) -> Option<Request<'a>> {
         let EventKind::Return { op, result, served_by, .. } = &event.kind else { return None };
         let flaw = if self.violations(Property::Linearizability).any(|(seq, _)| *seq == event.seq) {
+            // If all servers have applied the same commands once each, a wrong read can only be a stale one.
             let is_old = matches!(op, Op::Get { .. })
                 && self.checks.status(Property::ExactlyOnce).holds()
                 && self.checks.status(Property::StateMachineSafety).holds();

@@ -107,6 +107,7 @@ pub fn following(world: &World, machine: &Machine) -> Option<Following> {
     })
 }
 
+/// Returns why a follower no longer hears this leader. `None` if it does, or if nothing is known of the leader.
 fn silence(world: &World, follower: &Node<Switchable>, leader: NodeId) -> Option<Silence> {
     let machine = known(world, leader)?;
     Some(match machine.node() {

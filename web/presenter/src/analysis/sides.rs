@@ -31,6 +31,7 @@ impl Analysis<'_> {
     /// Returns the side of a partition that has these servers. `None` if all have crashed.
     pub fn side(self, ids: &[NodeId]) -> Option<Side> {
         let world = self.world;
+        // The side's most up-to-date log says who the voters are.
         let newest = ids.iter().filter_map(|id| self.node(*id)).max_by_key(|node| node.log().last())?;
         let configuration = configuration_of(world, world.machine(newest.id())?);
         let voters = configuration.voters();
@@ -39,6 +40,7 @@ impl Analysis<'_> {
         Some(Side { share, power: self.power(ids) })
     }
 
+    /// Returns whether the side with these servers can commit or elect a leader.
     fn power(self, ids: &[NodeId]) -> Power {
         let world = self.world;
         let voting = ids.iter().filter_map(|id| voting_node(world, *id));

@@ -220,6 +220,7 @@ fn election(analysis: Analysis, leader: Option<&Server>) -> Option<State> {
     Some(if can_one_win { State::Rivals { nodes, term } } else { State::SplitVote { nodes, term } })
 }
 
+/// Returns the state of an election with a single candidate: its votes so far, or that too many have refused it.
 fn candidacy(analysis: Analysis, candidate: &Server) -> State {
     let node = candidate.id();
     let can_still_win =

@@ -160,7 +160,8 @@ impl Analysis<'_> {
             && logs.all(|log| log.get(entry.index).map(Entry::id) == Some(entry))
     }
 
-    /// Leaves out the answers that came after the commit, so that the majority is seen even if they came with it.
+    /// Returns the copies with which a leader has just committed, if it has. Answers that came after the commit are
+    /// left out, so that the tally shows the majority that decided.
     fn commit_tally(self, leader: &Node<Switchable>) -> Option<Tally> {
         let holders = self.latest_facts(leader.id()).find_map(|fact| match fact {
             Fact::Committed { holders, .. } => Some(holders),
@@ -191,6 +192,7 @@ impl Analysis<'_> {
         })?;
         let counts = counts_of(node, None, &|voter| {
             let has_confirmed = voter == node.id() || confirmed_by.contains(&voter);
+            // Every follower has answered round 0, so this only asks whether the voter still counts.
             has_confirmed && has_answered(node, voter, 0)
         });
         // Since then, it may have stepped down, or a voter may have lost its disk.

@@ -44,6 +44,9 @@ impl<'a> Analysis<'a> {
     }
 
     /// Returns the part of a server in a broken promise, if it has one.
+    ///
+    /// Two leaders of one term come first, then a present leader that lacks a committed entry, because the stage can
+    /// still show both sides of these. Any other violation is only named.
     pub fn offence(self, id: NodeId) -> Option<Offence> {
         if !self.is_broken() {
             return None;

@@ -125,7 +125,7 @@ pub fn would_miss(ballot: &Ballot) -> Missing {
 /// Whether a server was no voter any more when it won. It voted for itself then, but that did not count (thesis 4.2.2).
 pub(super) fn won_as_outsider(leader: &Node<Switchable>) -> bool {
     !leader.configuration().is_voter(leader.id())
-        && leader.log().term_at(leader.configuration_index()) < Some(leader.current_term())
+        && leader.log().term_at(leader.configuration_index()).is_none_or(|term| term < leader.current_term())
 }
 
 fn by_reason<T: Copy>(votes: &[(NodeId, T)], reason: fn(T) -> Option<NoVote>) -> Missing {

@@ -114,6 +114,7 @@ pub fn msg_of_key(items: &[MenuItem], key: char) -> Option<ClusterMsg> {
     items.iter().find(|item| item.enabled && item.key == key).map(|item| item.msg.clone())
 }
 
+/// Returns all actions on a node, in the order of its menu. Those that make no sense now are there, but disabled.
 fn items(stage: &StageView, view: &NodeView) -> Vec<MenuItem> {
     let node = view.node;
     let down = view.state == NodeState::Down;
@@ -133,6 +134,8 @@ fn items(stage: &StageView, view: &NodeView) -> Vec<MenuItem> {
     let has_leader = leads || another_leads;
     let [first_change, second_change] = member_changes(view.member)
         .map(|(name, key, change)| item(name, key, ClusterMsg::Member { node, change }, has_leader));
+    // The items for the clock and the disk switch between the fault and the usual state.
+    let is_always_possible = true;
     let rate = if view.has_wrong_clock { 1.0 } else { FAST_CLOCK };
     let sync_ms = (!view.is_slow).then_some(SLOW_SYNC_MS);
     vec![
@@ -150,13 +153,13 @@ fn items(stage: &StageView, view: &NodeView) -> Vec<MenuItem> {
             if view.has_wrong_clock { t!("True clock") } else { t!("Fast clock") },
             'K',
             ClusterMsg::Clock { node, rate },
-            true,
+            is_always_possible,
         ),
         item(
             if view.is_slow { t!("Usual disk") } else { t!("Slow disk") },
             'O',
             ClusterMsg::Disk { node, sync_ms },
-            true,
+            is_always_possible,
         ),
         first_change,
         second_change,

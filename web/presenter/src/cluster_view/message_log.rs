@@ -39,6 +39,7 @@ impl MessageLog {
         self.entries(node, at, &(index..index + 1)).first()?.line
     }
 
+    /// Returns what the messages up to this moment show of a server's log, within these indexes.
     fn row(&self, node: u32, at: Micros, indexes: &Range<u64>) -> LogRow {
         let state = self.server(node, at);
         let entries = self.entries(node, at, indexes);

@@ -100,8 +100,10 @@ impl NodeView {
     }
 }
 
+/// Builds the nodes and the lanes of a world, and marks the selected one.
 pub fn stage_view(world: &World, geometry: Geometry, selection: Selection, source: RunSource) -> StageView {
     let lanes = lanes(world, selection);
+    let is_record = !matches!(source, RunSource::Simulation | RunSource::MessageLog);
     StageView {
         nodes: world
             .machines()
@@ -110,7 +112,7 @@ pub fn stage_view(world: &World, geometry: Geometry, selection: Selection, sourc
                 selected: selection == Selection::Node(machine.id().0),
                 has_wrong_clock: machine.clock_rate() != 1.0,
                 is_slow: machine.disk().sync_range() != world.setup().disk.sync,
-                ..node_view(world, machine, !matches!(source, RunSource::Simulation | RunSource::MessageLog))
+                ..node_view(world, machine, is_record)
             })
             .collect(),
         source,

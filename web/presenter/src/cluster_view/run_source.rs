@@ -34,7 +34,7 @@ impl RunSource {
 
     /// Returns why this action is impossible, or an empty text if it is possible.
     pub fn forbids(self, msg: &ClusterMsg) -> &'static str {
-        let without_chaos = match self {
+        let why_no_faults = match self {
             RunSource::Simulation => return "",
             RunSource::Recording | RunSource::MessageLog => return text::record::READ_ONLY.get(),
             RunSource::Live { now: false, .. } => return text::live::PAST.get(),
@@ -55,7 +55,7 @@ impl RunSource {
             | ClusterMsg::CutBoth(..)
             | ClusterMsg::HealBoth(..)
             | ClusterMsg::HealAll
-            | ClusterMsg::Partition(_) => without_chaos,
+            | ClusterMsg::Partition(_) => why_no_faults,
             ClusterMsg::Restart(_) => text::live::NO_RESTART.get(),
             ClusterMsg::Resume(_) => text::live::NO_RESUME.get(),
             ClusterMsg::Drop(_)

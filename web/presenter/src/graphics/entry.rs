@@ -74,6 +74,7 @@ impl EntryView {
         }
     }
 
+    /// Returns the attributes of the entry's element. A flag is an empty attribute if it is set, and absent otherwise.
     pub fn attributes(&self) -> Vec<Attribute> {
         let mut attributes = vec![
             ("data-hue", hue(self.term).map(|hue| hue.to_string())),

@@ -48,6 +48,7 @@ pub fn fitted(words: &str, width: f64) -> String {
     format!("{}…{}", heads.last().unwrap_or_default(), tails.last().unwrap_or_default())
 }
 
+/// Estimates the width of a bold character, in multiples of the font's size.
 fn letter_width(letter: char) -> f64 {
     match letter {
         ' ' | 'i' | 'j' | 'l' | 'I' | '.' | ',' | ':' | ';' => 0.33,
@@ -63,7 +64,7 @@ fn letter_width(letter: char) -> f64 {
 
 /// Whether a letter or a sign fills a square, as those of Chinese do.
 pub fn is_wide(letter: char) -> bool {
-    letter.width() > Some(1)
+    letter.width().is_some_and(|columns| columns > 1)
 }
 
 #[cfg(test)]

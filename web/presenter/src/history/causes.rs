@@ -73,6 +73,7 @@ impl CausesView {
     }
 }
 
+/// Follows the main causes of an event back to where they began, or as far as they are remembered.
 pub fn chain<'a>(past: Past<'a>, event: &'a Event) -> Chain<'a> {
     let mut events = vec![event];
     let mut last = event;
@@ -188,8 +189,8 @@ pub fn contributing_events<'a>(past: Past<'a>, event: &Event) -> Vec<&'a Event> 
     let mut contributors: Vec<&Event> = cause_of(past, event).into_iter().collect();
     let further: Vec<&Event> = match (&event.kind, event.node) {
         (EventKind::Fact(Fact::RoleChanged { why, .. }), Some(node)) => match why {
-            RoleReason::PreVoteWon { .. } => votes(past, node, event.seq, true),
-            RoleReason::ElectionWon { .. } => votes(past, node, event.seq, false),
+            RoleReason::PreVoteWon { .. } => votes(past, node, event.seq, RoleName::PreCandidate),
+            RoleReason::ElectionWon { .. } => votes(past, node, event.seq, RoleName::Candidate),
             _ => Vec::new(),
         },
         (EventKind::Fact(Fact::Committed { to, holders, .. }), _) => {
@@ -229,6 +230,7 @@ pub fn effects<'a>(past: Past<'a>, event: &Event, most: usize) -> Vec<&'a Event>
     later.filter(|later| is_effect_of(past, later, event)).take(most).collect()
 }
 
+/// Whether `event` is a direct cause of `later`: its main cause, or one of the [`contributing_events`].
 fn is_effect_of(past: Past, later: &Event, event: &Event) -> bool {
     let main_cause = cause_of(past, later);
     if main_cause.is_some_and(|cause| cause.seq == event.seq) {
@@ -299,13 +301,14 @@ fn cuts(done: &Command, from: NodeId, to: NodeId) -> bool {
     }
 }
 
-/// Returns the votes that a node has counted in this campaign, the latest first.
-fn votes(past: Past<'_>, node: NodeId, seq: u64, pre: bool) -> Vec<&Event> {
+/// Returns the votes that a node has counted before the event `seq`, since it took this role, the latest first. Those
+/// of a pre-candidate are pre-votes.
+fn votes(past: Past<'_>, node: NodeId, seq: u64, role: RoleName) -> Vec<&Event> {
     let before = past.on_node(node).rev().skip_while(|event| event.seq >= seq);
-    let began = if pre { RoleName::PreCandidate } else { RoleName::Candidate };
+    let pre = role == RoleName::PreCandidate;
     before
         .take_while(|event| {
-            !matches!(&event.kind, EventKind::Fact(Fact::RoleChanged { to, .. }) if *to == began)
+            !matches!(&event.kind, EventKind::Fact(Fact::RoleChanged { to, .. }) if *to == role)
         })
         .filter(|event| {
             matches!(&event.kind, EventKind::Fact(Fact::VoteCounted { pre_vote, .. }) if *pre_vote == pre)
@@ -314,6 +317,8 @@ fn votes(past: Past<'_>, node: NodeId, seq: u64, pre: bool) -> Vec<&Event> {
 }
 
 /// Returns the earlier events of the same step, the latest first.
+///
+/// A step is all that one node does in response to one input, such as a message or a timer.
 fn step_before<'a>(past: Past<'a>, event: &Event) -> impl Iterator<Item = &'a Event> {
     let Event { cause, node, .. } = *event;
     // A step directly follows its cause, at the same time.

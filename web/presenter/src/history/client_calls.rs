@@ -71,7 +71,7 @@ impl Calls {
         &self.clients
     }
 
-    /// Processes an event. Events come in order.
+    /// Records the start or the end of an operation, or that its result is not linearizable. Events come in order.
     pub fn observe(&mut self, event: &Event) {
         let at = EventTime::of(event);
         match &event.kind {

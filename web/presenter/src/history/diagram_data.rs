@@ -107,15 +107,16 @@ impl EventTime {
 }
 
 impl DiagramData {
-    /// Processes an event. Events come in order.
+    /// Records what the diagram draws of an event: a message, a node's new state, or a mark. Events come in order.
     pub fn observe(&mut self, event: &Event) {
         self.calls.observe(event);
         match &event.kind {
             EventKind::Send { message, from, to, payload } => {
-                self.begin(event, *message, (from, to), payload)
+                self.add_message(event, *message, (from, to), payload)
             }
-            EventKind::Deliver { message, .. } => self.end(event, *message, false),
-            EventKind::Drop { message, .. } => self.end(event, *message, true),
+            EventKind::Deliver { message, .. } | EventKind::Drop { message, .. } => {
+                self.end_message(event, *message)
+            }
             EventKind::Violation(found) => {
                 for node in &found.nodes {
                     self.add_mark(event, *node, MarkKind::Broken);
@@ -124,7 +125,7 @@ impl DiagramData {
             kind => {
                 if let Some(node) = event.node {
                     self.note_state(event, node, kind);
-                    self.mark(event, node, kind);
+                    self.note_mark(event, node, kind);
                 }
             }
         }
@@ -175,7 +176,13 @@ impl DiagramData {
         &self.calls
     }
 
-    fn begin(&mut self, event: &Event, id: u64, ends: (&Endpoint, &Endpoint), payload: &NetworkPayload) {
+    fn add_message(
+        &mut self,
+        event: &Event,
+        id: u64,
+        ends: (&Endpoint, &Endpoint),
+        payload: &NetworkPayload,
+    ) {
         let message = SentMessage {
             id,
             from: self.line(ends.0),
@@ -193,11 +200,11 @@ impl DiagramData {
         }
     }
 
-    fn end(&mut self, event: &Event, id: u64, lost: bool) {
+    fn end_message(&mut self, event: &Event, id: u64) {
         let Some(position) = self.position_of(id) else { return };
         let message = &mut self.messages[position];
         message.end = Some(EventTime::of(event));
-        message.lost = lost;
+        message.lost = matches!(event.kind, EventKind::Drop { .. });
         self.longest = self.longest.max(Micros(event.at.0 - message.sent.at_us));
     }
 
@@ -212,6 +219,7 @@ impl DiagramData {
         self.messages.binary_search_by_key(&id, |message| message.id).ok()
     }
 
+    /// Records the new state of a node, if this event gives it one.
     fn note_state(&mut self, event: &Event, node: NodeId, kind: &EventKind) {
         let state = match kind {
             EventKind::Fact(Fact::RoleChanged { to, .. }) => NodeState::from(*to),
@@ -232,7 +240,7 @@ impl DiagramData {
         running.unwrap_or(NodeState::Follower)
     }
 
-    fn mark(&mut self, event: &Event, node: NodeId, kind: &EventKind) {
+    fn note_mark(&mut self, event: &Event, node: NodeId, kind: &EventKind) {
         let what = match kind {
             EventKind::Fact(Fact::ElectionTimedOut { .. }) => MarkKind::TimedOut,
             EventKind::Fact(Fact::Committed { .. }) => MarkKind::Committed,

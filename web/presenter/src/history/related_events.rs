@@ -100,6 +100,7 @@ fn entry_events(past: Past<'_>, id: EntryId, is_committed: bool) -> Vec<Related<
     related.take(ENTRY_EVENTS_MAX).collect()
 }
 
+/// Returns what an event did to this entry, if anything. `is_committed` says whether the entry is committed by now.
 fn relation_to_entry(event: &Event, id: EntryId, is_committed: bool) -> Option<Relation> {
     match &event.kind {
         EventKind::Append { entries } => {
@@ -114,6 +115,7 @@ fn relation_to_entry(event: &Event, id: EntryId, is_committed: bool) -> Option<R
         EventKind::Fact(Fact::Committed { from, to, .. }) if is_committed && event.term >= id.term => {
             (from.next()..=*to).contains(&id.index).then_some(Relation::Committed)
         }
+        // `ours` is the first removed entry. Terms never decrease in a log, so none of an earlier term was removed.
         EventKind::Fact(Fact::ConflictRemoved { ours, last, .. }) if ours.term <= id.term => {
             (ours.index..=*last).contains(&id.index).then_some(Relation::Removed)
         }

@@ -46,6 +46,14 @@ pub struct Leadership {
     paused: bool,
 }
 
+/// How a leadership ends.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Ending {
+    Final,
+    /// It goes on when the leader resumes.
+    Pause,
+}
+
 /// Events of one kind that are so close together that the timeline shows a single mark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TimelineMark {
@@ -95,15 +103,15 @@ impl TimelineSummary {
             return;
         }
         self.next = event.seq + 1;
-        self.reach(event);
-        self.leadership(event);
+        self.add_bins_until(event);
+        self.update_leaderships(event);
         if let EventKind::Fact(Fact::Committed { .. }) = event.kind
             && let Some(bin) = self.bins.last_mut()
         {
             bin.commits += 1;
         }
         if let Some(kind) = kind_of(&event.kind) {
-            self.mark(kind, event);
+            self.add_mark(kind, event);
         }
     }
 
@@ -145,9 +153,9 @@ impl TimelineSummary {
     }
 
     /// Adds bins up to this event.
-    fn reach(&mut self, event: &Event) {
+    fn add_bins_until(&mut self, event: &Event) {
         while event.at.0 / self.bin.0 >= BINS_MAX as u64 {
-            self.widen();
+            self.double_bin_length();
         }
         let count = (event.at.0 / self.bin.0) as usize + 1;
         if self.bins.len() < count {
@@ -155,7 +163,8 @@ impl TimelineSummary {
         }
     }
 
-    fn widen(&mut self) {
+    /// Merges each pair of bins, and the marks that then share a bin.
+    fn double_bin_length(&mut self) {
         self.bin = Micros(2 * self.bin.0);
         self.bins = self
             .bins
@@ -166,25 +175,26 @@ impl TimelineSummary {
         self.marks.dedup_by(|later, earlier| is_one_mark(earlier, later, bin));
     }
 
-    fn mark(&mut self, kind: TimelineMarkKind, event: &Event) {
+    fn add_mark(&mut self, kind: TimelineMarkKind, event: &Event) {
         let mark = TimelineMark { kind, at: event.at, node: event.node.map(|node| node.0) };
         if !self.marks.last().is_some_and(|last| is_one_mark(last, &mark, self.bin.0)) {
             self.marks.push(mark);
         }
     }
 
-    fn leadership(&mut self, event: &Event) {
+    /// Begins or ends a leadership, if this event does. A pause interrupts one until the leader resumes.
+    fn update_leaderships(&mut self, event: &Event) {
         let Some(NodeId(node)) = event.node else { return };
         match &event.kind {
             EventKind::Fact(Fact::RoleChanged { to: RoleName::Leader, .. }) => {
-                self.end_leadership(None, event.at, false);
+                self.end_leadership(None, event.at, Ending::Final);
                 self.begin_leadership(node, event.term.0, event.at);
             }
             EventKind::Sight { node: seen, .. } => self.observe_state(node, seen, event.at),
             EventKind::Fact(Fact::RoleChanged { .. }) | EventKind::Crash { .. } => {
-                self.end_leadership(Some(node), event.at, false);
+                self.end_leadership(Some(node), event.at, Ending::Final);
             }
-            EventKind::Pause => self.end_leadership(Some(node), event.at, true),
+            EventKind::Pause => self.end_leadership(Some(node), event.at, Ending::Pause),
             EventKind::Resume => {
                 let last = self.leaderships.last().copied();
                 if let Some(last) = last.filter(|last| last.node == node && last.paused) {
@@ -199,7 +209,7 @@ impl TimelineSummary {
     /// lost this role, unnoticed.
     fn observe_state(&mut self, node: u32, seen: &Sight, at: Micros) {
         if seen.role != RoleName::Leader {
-            self.end_leadership(Some(node), at, false);
+            self.end_leadership(Some(node), at, Ending::Final);
             return;
         }
         let term = seen.hard_state.current_term.0;
@@ -207,7 +217,7 @@ impl TimelineSummary {
         let is_known = last.is_some_and(|last| (last.node, last.term) == (node, term));
         let is_outdated = last.is_some_and(|last| last.term > term);
         if !is_known && !is_outdated {
-            self.end_leadership(None, at, false);
+            self.end_leadership(None, at, Ending::Final);
             self.begin_leadership(node, term, at);
         }
     }
@@ -220,7 +230,8 @@ impl TimelineSummary {
     }
 
     /// Ends the latest leadership, unless `of` names another node than its leader.
-    fn end_leadership(&mut self, of: Option<u32>, at: Micros, paused: bool) {
+    fn end_leadership(&mut self, of: Option<u32>, at: Micros, ending: Ending) {
+        let paused = ending == Ending::Pause;
         let Some(last) = self.leaderships.last_mut() else { return };
         if of.is_some_and(|node| node != last.node) {
             return;

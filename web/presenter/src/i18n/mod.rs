@@ -145,7 +145,8 @@ fn placeholder_names<'a>(originals: &[&'a str]) -> Vec<&'a str> {
     names
 }
 
-/// Chinese sets a name or a number off with spaces. These go if the value is in Chinese too.
+/// Appends words to a text, without spaces between two Chinese or Japanese characters. A translation has spaces around
+/// its placeholders, which suit only a value in Latin letters or digits.
 fn append(text: &mut String, mut words: &str) {
     let before = text.trim_end_matches(' ');
     let after = words.trim_start_matches(' ');

@@ -3,6 +3,8 @@
 use std::net::IpAddr;
 
 /// Whether a link to this address, as the browser writes it, can lead to the page on another computer.
+///
+/// It cannot if it is a file, or if its host is this computer: `localhost`, `127.0.0.1`, `[::1]` or `0.0.0.0`.
 pub fn works_for_others(address: &str) -> bool {
     let Some(("http" | "https", rest)) = address.split_once("://") else { return false };
     let authority = rest.split(['/', '?']).next().unwrap_or_default();

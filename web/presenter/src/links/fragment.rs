@@ -162,6 +162,7 @@ fn is_meant_for_page(part: &str) -> bool {
     part.contains('=') || ["embed", "projector", "lesson", "faq"].iter().any(|name| part.starts_with(name))
 }
 
+/// Parses the `name=value` pairs between the `&`s, and checks that they fit together. An error names the wrong part.
 fn parts(text: &str) -> Result<Fragment<'_>, String> {
     let mut fragment = Fragment::default();
     for part in text.split('&') {
@@ -220,6 +221,7 @@ fn parts(text: &str) -> Result<Fragment<'_>, String> {
     if fragment.step > 0 && fragment.own.is_none() {
         return Err("step: only for own; a step of the course is written as in lesson=3.2".to_owned());
     }
+    // An encoded scenario begins with its version and a dot, as in `1.…`. A name in the library has no dot.
     if let Some((name, _)) = fragment.scripted_requests.map(ScriptedRequests::part)
         && !fragment.scenario.is_some_and(|link| link.contains('.'))
     {

@@ -148,6 +148,7 @@ pub fn message_of(event: &Event) -> Option<usize> {
     }
 }
 
+/// Finds for each message the event that sent it, its deliveries or its loss, and its first answer.
 fn routes(history: &History) -> Vec<Route> {
     let mut routes = vec![Route::default(); history.messages.len()];
     for (position, event) in history.events.iter().enumerate() {

@@ -63,6 +63,7 @@ impl Conversion {
         let Conversion { log, builder } = self;
         for position in (log.times.len()..log.history.events.len()).take(lines) {
             let t_us = log.history.events[position].t_us.min(MOMENT_US_MAX);
+            // Each line gets a microsecond of its own, so that a moment identifies a line.
             builder.at = Micros(t_us.max(builder.at.0 + 1));
             builder.add_line(log, position);
         }
@@ -89,6 +90,8 @@ struct Builder {
 }
 
 impl Builder {
+    /// Adds the events for the line at this position of the history: the new role or term of its server, what the line
+    /// itself says, and the findings at it.
     fn add_line(&mut self, log: &mut MessageLog, position: usize) {
         let event = &log.history.events[position];
         let audit::Event { line, kind, .. } = *event;
@@ -98,9 +101,12 @@ impl Builder {
         }
         log.times.push(EventTime { at_us: self.at.0, event: self.record.next() });
         match kind {
-            audit::EventKind::Send(message) => self.send(log, message),
-            audit::EventKind::Deliver(message) => self.end(log, message),
-            audit::EventKind::Drop(message) if log.routes[message].deliveries == 0 => self.end(log, message),
+            audit::EventKind::Send(message) => self.start_flights(log, message),
+            audit::EventKind::Deliver(message) => self.end_flight(log, message),
+            // A message that also arrives has flights only for its deliveries, so its drop ends none.
+            audit::EventKind::Drop(message) if log.routes[message].deliveries == 0 => {
+                self.end_flight(log, message)
+            }
             audit::EventKind::Crash(_) => self.add(server, EventKind::Crash { lost: None }),
             audit::EventKind::Restart(node) => {
                 self.states[node].0 = RoleName::Follower;
@@ -148,6 +154,7 @@ impl Builder {
         }
     }
 
+    /// Adds a `Sight`, the event with a node's whole state. It has only the role and the term; the rest is empty.
     fn add_state(&mut self, node: usize) {
         let sight = Sight {
             hard_state: self.hard_state(node),
@@ -170,7 +177,7 @@ impl Builder {
     }
 
     /// Starts a flight for each delivery of a message, or a single one if it never arrives.
-    fn send(&mut self, log: &mut MessageLog, message: usize) {
+    fn start_flights(&mut self, log: &mut MessageLog, message: usize) {
         let Some(peer) = self.message(&log.history, message) else { return };
         let Message { from, to, .. } = peer;
         let payload = Arc::new(NetworkPayload::Peer(peer));
@@ -191,12 +198,12 @@ impl Builder {
         let events = &log.history.events;
         let is_old = events.last().is_some_and(|last| last.t_us - events[route.sent].t_us > LOST_AFTER_US);
         if route.end.is_none() && is_old {
-            self.end(log, message);
+            self.end_flight(log, message);
         }
     }
 
     /// Ends the next flight of a message. It arrives, unless the message never does.
-    fn end(&mut self, log: &MessageLog, message: usize) {
+    fn end_flight(&mut self, log: &MessageLog, message: usize) {
         let Some((flight, payload)) = self.under_way.remove(&message) else { return };
         if log.flights.get(flight as usize + 1) == Some(&message) {
             self.under_way.insert(message, (flight + 1, payload.clone()));
@@ -288,6 +295,8 @@ fn entries(append: audit::Append) -> Arc<[Entry]> {
     indexes.map(|index| Entry { term, index: Index(unsigned(index)), payload: Payload::Noop }).collect()
 }
 
+/// Returns the outcome of a reply. Only the reply to a request with entries gets an index, by which the stage tells it
+/// from the reply to a heartbeat.
 fn append_outcome(request: Option<audit::Message>, success: bool) -> AppendOutcome {
     if !success {
         return AppendOutcome::Failure {

@@ -111,6 +111,8 @@ impl Bookmark {
 }
 
 impl RunBookmark {
+    /// Opens the saved run with its branches, view and speed. `None` if this version cannot read it. A run with too
+    /// many events stays paused where its replay has stopped.
     fn restore(&self, session: &mut PageSession) -> Option<()> {
         let scenario = Scenario::from_json(&self.scenario).ok()?;
         self.open(&scenario, session)?;
@@ -159,6 +161,7 @@ impl Subject {
         match session.course.lesson_of(session.run()).map(|open| open.unit) {
             None => Subject::Scenario(Box::new(session.run().scenario.clone())),
             Some(Unit::Own) => Subject::Course(Unit::Own, session.course.own_file().to_owned()),
+            // The numbers become 0, so that all questions of a series or a sheet compare as equal.
             Some(Unit::Practice(_)) => Subject::Course(Unit::Practice(0), String::new()),
             Some(Unit::Decision(_)) => Subject::Course(Unit::Decision(0), String::new()),
             Some(Unit::Question { sheet, .. }) => {

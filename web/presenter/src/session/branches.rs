@@ -74,6 +74,8 @@ impl Branching {
 }
 
 /// Undoes the last commands, and moves to just before them.
+///
+/// Without such commands, it returns to the previous run or shows a refusal. The result is then `None`.
 fn undo(player: &mut Player) -> Option<Edit> {
     player.notices.clear_refusal();
     player.set_playing(false);
@@ -92,6 +94,7 @@ fn undo(player: &mut Player) -> Option<Edit> {
     None
 }
 
+/// Executes the undone commands again. If there are none, it shows a refusal and returns `None`.
 fn redo(player: &mut Player) -> Option<Edit> {
     player.notices.clear_refusal();
     player.set_playing(false);

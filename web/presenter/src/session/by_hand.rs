@@ -40,8 +40,10 @@ enum LaterMoves {
 }
 
 impl PageSession {
+    /// Begins a run by hand, makes a move in it, goes to one, or lets it run by itself.
     pub(super) fn update_by_hand(&mut self, msg: ByHandMsg) {
         match msg {
+            // A lecture that was let run goes on by hand from here. Any other run is replaced by a new lecture.
             ByHandMsg::Begin if self.run().began_by_hand && !self.run().is_by_hand() => {
                 if self.run().has_time_for_moves() {
                     self.make_move(|_| Ok(resume()));
@@ -64,6 +66,7 @@ impl PageSession {
             }
             ByHandMsg::LetItRun => self.make_move(|run| {
                 let mut commands = vec![let_it_run()];
+                // Messages and timers are held while the lecture goes message by message.
                 if run.world().waits() {
                     commands.push(END_WAITING);
                 }
@@ -84,7 +87,7 @@ impl PageSession {
         let begun = run.moves_begun();
         let is_by_hand = run.is_by_hand();
         let next_move_at = run.moves().get(begun).map(|steps| steps[0].0);
-        let waits = is_by_hand && run.now() >= run.end_of_move();
+        let has_move_ended = is_by_hand && run.now() >= run.end_of_move();
         let is_task_open = || lesson.is_some_and(|open| open.attempt.action(run.present()) == Action::Play);
         match (msg, next_move_at) {
             // Beyond the first and the last move, a remote turns the pages of the lesson.
@@ -92,14 +95,14 @@ impl PageSession {
                 return false;
             }
             (Msg::Playback(StepKeyMoment(Direction::Next)), None) if lesson.is_some() => return false,
-            (Msg::Course(CourseMsg::Proceed), _) if waits && is_task_open() => {
+            (Msg::Course(CourseMsg::Proceed), _) if has_move_ended && is_task_open() => {
                 self.update_by_hand(ByHandMsg::LetItRun)
             }
             (Msg::Playback(StepKeyMoment(Direction::Previous)), _) => {
                 self.go_to_move(begun.saturating_sub(1))
             }
             (Msg::Playback(StepKeyMoment(_)), None) if is_by_hand => self.go_to_move(begun),
-            (Msg::Playback(Play | TogglePlay), _) if !waits => return false,
+            (Msg::Playback(Play | TogglePlay), _) if !has_move_ended => return false,
             (Msg::Playback(StepKeyMoment(_) | Play | TogglePlay), Some(at)) => {
                 self.player.go_to(at);
                 self.player.set_playing(true);
@@ -108,8 +111,10 @@ impl PageSession {
             (Msg::Playback(TogglePlay), None) => {}
             (Msg::Playback(msg @ (Play | SkipAhead)), _) if is_by_hand => {
                 self.update_by_hand(ByHandMsg::LetItRun);
+                // The skip itself is still to be done, by the usual handling.
                 return *msg != SkipAhead;
             }
+            // After a refused move, Undo only removes the refusal.
             (Msg::Branch(BranchMsg::Undo), _) if self.refused_move.is_some() => self.go_to_move(begun),
             (Msg::Branch(step @ (BranchMsg::Undo | BranchMsg::Redo)), _) => {
                 self.branching.update(step.clone(), &mut self.player);
@@ -129,7 +134,8 @@ impl PageSession {
         });
     }
 
-    /// Leaves only moves in the menu of a server.
+    /// Adapts the menu of a server to a run by hand: removes the actions that are no moves, and puts the election, the
+    /// timeout or heartbeat, and a client's retry first.
     pub(super) fn keep_moves(&self, menu: &mut MenuView) {
         let world = self.world();
         menu.items.retain(|item| {
@@ -215,7 +221,8 @@ impl PageSession {
         let commands = plan(past.present())?;
         // A lesson judges only the main command. The others keep messages and timers out of the move.
         if let Some(main) = commands.iter().find(|command| is_main(command))
-            && let Some(why) = in_english(|| self.course.forbids(&player.run, std::slice::from_ref(main)))
+            && let Some(why) =
+                in_english(|| self.course.why_forbidden(&player.run, std::slice::from_ref(main)))
         {
             return Err(Refused::Forbidden(why.to_owned()));
         }
@@ -271,7 +278,7 @@ fn move_of(msg: &ClusterMsg, world: &World) -> Result<Move, Phrase> {
         ClusterMsg::Drop(id) => Move::Small(SmallMove::Lose(id)),
         ClusterMsg::Duplicate(id) => Move::Small(SmallMove::Duplicate(id)),
         ClusterMsg::AskAgain(node) => Move::Small(SmallMove::AskAgain(NodeId(node))),
-        // A write to "the leader" is a short cut until the lecture goes message by message.
+        // A write to "the leader" adds its entry in one move, unless messages wait to be delivered one by one.
         ClusterMsg::Request { ref op, to: None, .. } if !world.waits() && !matches!(op, Op::Get { .. }) => {
             Move::Append { leader: world.leader().ok_or(by_hand::NO_LEADER)?, op: Some(op.clone()) }
         }

@@ -226,6 +226,7 @@ impl PageSession {
         self.propagate();
     }
 
+    /// Hands a message to the part of the session that it is for.
     fn route(&mut self, msg: Msg) {
         let shows_lesson = self.shows_lesson();
         let PageSession { player, outbox, .. } = self;
@@ -352,6 +353,7 @@ impl PageSession {
         }
     }
 
+    /// Lets the other parts follow what `counterexamples` has done. A search takes the only worker from the odds.
     fn on_counterexample(&mut self, outcome: Outcome) {
         match outcome {
             Outcome::Nothing => {}

@@ -84,13 +84,14 @@ impl PageSession {
             Ok(link) => (link.opens_in(), link.lesson.is_some() || link.own.is_some()),
             Err(_) => (None, false),
         };
-        let is_plain = parsed
+        let leaves_view_open = parsed
             .as_ref()
             .is_ok_and(|link| link.scenario.is_some() && link.view.is_none() && link.panels.is_none());
         let opened = self.try_link(parsed);
         match view {
+            // Switching the view could leave the lesson, so this only sets the view that follows it.
             Some(view) if is_lesson => self.chosen_view = view,
-            Some(_) if is_plain && self.run().began_by_hand => self.switch_view(PageView::Play),
+            Some(_) if leaves_view_open && self.run().began_by_hand => self.switch_view(PageView::Play),
             Some(view) => self.switch_view(view),
             None => {}
         }
@@ -108,6 +109,8 @@ impl PageSession {
         Ok(())
     }
 
+    /// Opens the first of these that a link has: a lesson, a common question, a teacher's lesson, a message log, a
+    /// counterexample, typed logs, or a scenario.
     fn try_link(&mut self, parsed: Result<Fragment<'_>, String>) -> Result<(), LinkError> {
         let parsed = parsed?;
         let player = &mut self.player;
@@ -177,6 +180,7 @@ impl PageSession {
     }
 }
 
+/// Decodes the scenario of a link. A link to Play's scenario only counts its client's requests, so these are put back.
 fn scenario_of_link(link: &str, scripted_requests: Option<ScriptedRequests>) -> Result<Scenario, LinkError> {
     let scenario = from_link(link).map_err(|error| match error {
         LinkFault::Scenario(found) => {

@@ -132,7 +132,7 @@ impl PageSession {
         let node = self.selection.node_with_menu()?;
         let mut menu = self.menu_of(node)?;
         for item in &mut menu.items {
-            if let Some(why_not) = self.course.forbids(self.run(), &commands(&item.msg, self.world())) {
+            if let Some(why_not) = self.course.why_forbidden(self.run(), &commands(&item.msg, self.world())) {
                 item.enabled = false;
                 item.why_not = why_not.to_owned();
             }

@@ -152,7 +152,9 @@ pub(super) fn play_recording(
     }
 }
 
+/// Plays the scenario of a simulated trace again, and says whether the file agrees with that run.
 fn open_simulated(name: &str, read: Result<Simulated, Mistakes>, player: &mut Player) {
+    // `stated` is what the last line says of the events before it, and `found` what these really add up to.
     let Simulated { scenario, told: stated, found } = match read {
         Ok(read) => read,
         Err(mistakes) => {
@@ -175,6 +177,7 @@ fn open_simulated(name: &str, read: Result<Simulated, Mistakes>, player: &mut Pl
     ));
 }
 
+/// Plays a recording that has been read, and says so if a part of it is missing.
 fn show_recording(recording: PendingRecording, player: &mut Player) {
     let PendingRecording { name, reader, at, text, .. } = recording;
     let record = reader.record();

@@ -72,11 +72,12 @@ pub(super) fn with_settings(scenario: &Scenario, typed: Vec<String>) -> Result<S
             }
             Ok(other)
         }
-        Err(mistakes) => Err(refused(typed, mistakes)),
+        Err(mistakes) => Err(form_with_errors(typed, mistakes)),
     }
 }
 
-fn refused(values: Vec<String>, mistakes: Mistakes) -> SettingsView {
+/// Returns the form with each mistake beside its field. The first that belongs to no field becomes the general error.
+fn form_with_errors(values: Vec<String>, mistakes: Mistakes) -> SettingsView {
     let mut view =
         SettingsView { values, field_errors: vec![String::new(); SETTINGS.len()], error: String::new() };
     for mistake in mistakes.0 {

@@ -70,6 +70,7 @@ pub(super) fn gaps(seating: &[NodeId], group: &[NodeId]) -> impl Iterator<Item =
     neighbours.filter(|(one, next)| group.contains(one) != group.contains(next))
 }
 
+/// Returns the groups of a split network. `None` if there is only one, or if a link between two works in one direction.
 fn partition(world: &World) -> Option<Arrangement> {
     if !servers::has_broken_link(world) {
         return None;

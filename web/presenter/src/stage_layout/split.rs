@@ -20,6 +20,7 @@ pub fn small_side(world: &World) -> Vec<u32> {
     // Neighbours on the ring keep their seats. Those on its left or its right half have a client's corner on their side.
     let first = if leader > count / 2 { count - size } else { leader.min(1) };
     let mut side: Vec<u32> = (0..count).map(|step| (first + step) % count).collect();
+    // `false` sorts first: the leader, then the servers that cannot vote, then the rest in the order of the ring.
     side.sort_by_key(|node| (*node != leader, voting_node(world, NodeId(*node)).is_some()));
     side.truncate(size as usize);
     side

@@ -44,6 +44,7 @@ pub(crate) fn left_out(rule: Rule) -> String {
     tr!("This rule is left out: {rule}", rule = translate(rule.about()))
 }
 
+/// Returns the short name of a move. In a message's filter, an end without a name is a client.
 pub(crate) fn name(made: Made) -> String {
     match made {
         Made::Elect(node) => tr!("name of a move" => "{node} leads"),
@@ -79,9 +80,11 @@ fn is_answer(kind: MessageKind) -> bool {
     matches!(kind, RequestVoteReply | AppendEntriesReply | InstallSnapshotReply | ReadIndexReply)
 }
 
+/// Says why a move cannot be made.
 pub(crate) fn refusal(refusal: Refusal) -> String {
     match refusal {
         Refusal::Leads(server) => full_stop(&tr!("{server} leads already")),
+        // A ballot has no votes if its server cannot stand for election.
         Refusal::CannotWin(ballot) if ballot.votes.is_empty() => {
             tr!("{node} is down. Restart it first.", node = ballot.node)
         }

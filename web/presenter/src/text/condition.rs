@@ -128,6 +128,7 @@ fn with_status(world: &World, status: Status) -> impl Iterator<Item = &Machine> 
     world.machines().iter().filter(move |machine| machine.status() == status)
 }
 
+/// Says how many logs have the wanted entry now.
 fn present_copies(wanted: &EntryIs, world: &World) -> Option<String> {
     // A check only tells whether exactly `on` logs have the entry, so try each number.
     let count = (0..=world.machines().len() as u64)
@@ -251,6 +252,7 @@ fn client_event(fields: &mut Fields) -> String {
     }
 }
 
+/// Describes an awaited event on a server as a clause, and marks the fields that it mentions.
 fn server_event(fields: &mut Fields) -> String {
     let node = fields.take("node", t!("a server"));
     match fields.event.ev() {

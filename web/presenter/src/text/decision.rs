@@ -30,6 +30,7 @@ pub fn you(case: &Case) -> String {
     sentences([tr!("**You are {server}**, {role} in term {term}.", server = server.id), more])
 }
 
+/// Describes the message on which the student must decide.
 pub fn message(case: &Case) -> String {
     let Case { from, term, .. } = case;
     match &case.content {

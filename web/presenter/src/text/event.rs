@@ -34,6 +34,7 @@ pub(crate) fn brief_event(event: &Event) -> String {
     sentence(event).brief
 }
 
+/// Describes an event in two parts: what happened, and the values behind it, if it has any.
 fn sentence(event: &Event) -> Sentence {
     let node = event.node.map_or_else(|| tr!("The world"), |node| node.to_string());
     match &event.kind {

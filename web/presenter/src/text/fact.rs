@@ -30,20 +30,35 @@ pub(super) fn fact(node: NodeId, fact: &Fact) -> Sentence {
             if *lost_disk { t!("it lost its disk") } else { t!("it has no vote") },
         ),
         Fact::VoteGranted { candidate, campaign_term, pre_vote, ours, theirs } => detailed(
-            vote::answer(node, candidate, *campaign_term, true, *pre_vote),
+            vote::answer(
+                node,
+                candidate,
+                *campaign_term,
+                vote::Answer { is_granted: true, pre_vote: *pre_vote },
+            ),
             tr!(
                 "its own log ends with {ours}, the candidate's with {theirs}",
                 ours = log_end(*ours),
                 theirs = log_end(*theirs)
             ),
         ),
-        Fact::VoteRefused { candidate, campaign_term, pre_vote, why } => {
-            detailed(vote::answer(node, candidate, *campaign_term, false, *pre_vote), vote::reason(why))
-        }
+        Fact::VoteRefused { candidate, campaign_term, pre_vote, why } => detailed(
+            vote::answer(
+                node,
+                candidate,
+                *campaign_term,
+                vote::Answer { is_granted: false, pre_vote: *pre_vote },
+            ),
+            vote::reason(why),
+        ),
         Fact::VoteCounted { voter, pre_vote, votes, needed } => {
-            detailed(vote::received(node, voter, true, *pre_vote), tally(*pre_vote, *votes, *needed))
+            let answer = vote::Answer { is_granted: true, pre_vote: *pre_vote };
+            let tally = if *pre_vote { pre_vote_tally(*votes, *needed) } else { vote_tally(*votes, *needed) };
+            detailed(vote::received(node, voter, answer), tally)
         }
-        Fact::VoteDenied { voter, pre_vote } => plain(vote::received(node, voter, false, *pre_vote)),
+        Fact::VoteDenied { voter, pre_vote } => {
+            plain(vote::received(node, voter, vote::Answer { is_granted: false, pre_vote: *pre_vote }))
+        }
         Fact::StaleTermIgnored { from, message_term, current_term } => detailed(
             tr!("{node} ignores a message of term {message_term} from {from}"),
             tr!("it is in term {current_term} already"),
@@ -216,23 +231,24 @@ pub(super) fn fact(node: NodeId, fact: &Fact) -> Sentence {
     }
 }
 
-fn tally(pre_vote: bool, votes: u32, needed: u32) -> String {
-    if pre_vote {
-        tr!("{votes} would vote for it, and a majority is {needed}")
-    } else {
-        trn!(
-            "it has 1 vote, and a majority is {needed}",
-            "it has {votes} votes, and a majority is {needed}",
-            votes
-        )
-    }
+fn pre_vote_tally(votes: u32, needed: u32) -> String {
+    tr!("{votes} would vote for it, and a majority is {needed}")
 }
 
+fn vote_tally(votes: u32, needed: u32) -> String {
+    trn!(
+        "it has 1 vote, and a majority is {needed}",
+        "it has {votes} votes, and a majority is {needed}",
+        votes
+    )
+}
+
+/// Says why a server has changed its role, as a clause.
 fn reason(why: &RoleReason) -> String {
     match why {
         RoleReason::ElectionTimeout => tr!("its election timer ran out"),
-        RoleReason::PreVoteWon { votes, needed } => tally(true, *votes, *needed),
-        RoleReason::ElectionWon { votes, needed } => tally(false, *votes, *needed),
+        RoleReason::PreVoteWon { votes, needed } => pre_vote_tally(*votes, *needed),
+        RoleReason::ElectionWon { votes, needed } => vote_tally(*votes, *needed),
         RoleReason::HigherTerm { from, term, handed_to: None } => {
             tr!("{from} is in term {term}, which is higher")
         }

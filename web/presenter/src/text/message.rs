@@ -66,9 +66,13 @@ pub fn message(payload: &NetworkPayload) -> String {
 fn peer_name(message: &Message) -> String {
     match &message.body {
         Body::RequestVote(_) => "RequestVote".to_owned(),
-        Body::RequestVoteReply(reply) => vote::reply_name(reply.vote_granted, false).to_owned(),
+        Body::RequestVoteReply(reply) => {
+            vote::reply_name(vote::Answer::to_vote(reply.vote_granted)).to_owned()
+        }
         Body::PreVote(_) => "PreVote".to_owned(),
-        Body::PreVoteReply(reply) => vote::reply_name(reply.vote_granted, true).to_owned(),
+        Body::PreVoteReply(reply) => {
+            vote::reply_name(vote::Answer::to_pre_vote(reply.vote_granted)).to_owned()
+        }
         Body::AppendEntries(append) => match append.entries.len() {
             0 => tr!("heartbeat"),
             count => trn!("AppendEntries with 1 entry", "AppendEntries with {count} entries", count),
@@ -85,6 +89,7 @@ fn peer_name(message: &Message) -> String {
     }
 }
 
+/// Describes a message between two servers in a sentence.
 fn peer(message: &Message) -> String {
     let Message { from, to, .. } = *message;
     match &message.body {
@@ -99,11 +104,14 @@ fn peer(message: &Message) -> String {
             entry = log_end(request.last_log)
         ),
         Body::RequestVoteReply(reply) => {
-            full_stop(&vote::answer(from, to, reply.campaign_term, reply.vote_granted, false))
+            full_stop(&vote::answer(from, to, reply.campaign_term, vote::Answer::to_vote(reply.vote_granted)))
         }
-        Body::PreVoteReply(reply) => {
-            full_stop(&vote::answer(from, to, reply.campaign_term, reply.vote_granted, true))
-        }
+        Body::PreVoteReply(reply) => full_stop(&vote::answer(
+            from,
+            to,
+            reply.campaign_term,
+            vote::Answer::to_pre_vote(reply.vote_granted),
+        )),
         Body::AppendEntries(append) => match (append.entries.first(), append.entries.last()) {
             (Some(first), Some(last)) => tr!(
                 "{from} sends {entries}. The entry before is {entry}.",

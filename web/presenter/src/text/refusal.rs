@@ -51,6 +51,7 @@ pub fn of_command(english: &str) -> String {
     found.map_or(english, |(_, translation)| translation)
 }
 
+/// Returns the simulator's reasons about this server or this message, in the present language and in a fixed order.
 fn command_reasons(server: &str, id: &str) -> [String; 14] {
     [
         tr!("{server} is down already"),

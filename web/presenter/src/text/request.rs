@@ -43,6 +43,7 @@ pub fn progress(of: &UserRequest) -> String {
     }
 }
 
+/// Describes the outcome of an answered request, with the server and the index if they are known.
 fn answered(op: &Op, returned: &Outcome, of: &UserRequest) -> String {
     let key = op.key();
     let took = span(of.took);

@@ -29,6 +29,7 @@ pub fn obstacle(state: &State) -> &'static str {
     }
 }
 
+/// Describes a state of the cluster. It cites a rule of Raft only if Raft keeps its promises in this run.
 pub fn state(state: &State, world: &World) -> String {
     let is_sound = keeps_promises(world);
     match *state {

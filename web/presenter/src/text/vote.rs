@@ -24,6 +24,26 @@ pub const RULE_FOR_LOGS: &str =
 pub const RULE: &str =
     "A candidate must get a majority, and a voter denies its vote if its own log is more up-to-date.";
 
+/// A voter's answer to a request for a vote or a pre-vote.
+#[derive(Clone, Copy)]
+pub(super) struct Answer {
+    pub(super) is_granted: bool,
+    pub(super) pre_vote: bool,
+}
+
+impl Answer {
+    pub(super) const YES: Answer = Answer::to_vote(true);
+    pub(super) const NO: Answer = Answer::to_vote(false);
+
+    pub(super) const fn to_vote(is_granted: bool) -> Answer {
+        Answer { is_granted, pre_vote: false }
+    }
+
+    pub(super) fn to_pre_vote(is_granted: bool) -> Answer {
+        Answer { is_granted, pre_vote: true }
+    }
+}
+
 /// Says what a server has done with its vote, in the column of votes.
 pub fn choice(choice: Choice, names: &Names) -> String {
     match choice {
@@ -117,14 +137,8 @@ pub fn would_refuse(voter: NodeId, why: &VoteRefusal) -> String {
 }
 
 /// Describes a voter's answer as a clause.
-pub(super) fn answer(
-    voter: impl Display,
-    candidate: impl Display,
-    term: Term,
-    is_granted: bool,
-    pre_vote: bool,
-) -> String {
-    match (is_granted, pre_vote) {
+pub(super) fn answer(voter: impl Display, candidate: impl Display, term: Term, answer: Answer) -> String {
+    match (answer.is_granted, answer.pre_vote) {
         (true, false) => tr!("{voter} votes for {candidate} in term {term}"),
         (false, false) => tr!("{voter} does not vote for {candidate} in term {term}"),
         (true, true) => tr!("{voter} would vote for {candidate} in term {term}"),
@@ -132,14 +146,9 @@ pub(super) fn answer(
     }
 }
 
-/// Says what that answer brings the candidate, as a clause.
-pub(super) fn received(
-    candidate: impl Display,
-    voter: impl Display,
-    is_granted: bool,
-    pre_vote: bool,
-) -> String {
-    match (is_granted, pre_vote) {
+/// Says what a voter's answer brings the candidate, as a clause.
+pub(super) fn received(candidate: impl Display, voter: impl Display, answer: Answer) -> String {
+    match (answer.is_granted, answer.pre_vote) {
         (true, false) => tr!("{candidate} counts the vote of {voter}"),
         (false, false) => tr!("{candidate} does not get the vote of {voter}"),
         (true, true) => tr!("{candidate} counts the pre-vote of {voter}"),
@@ -147,9 +156,9 @@ pub(super) fn received(
     }
 }
 
-/// Returns the name of the message with that answer.
-pub(super) fn reply_name(is_granted: bool, pre_vote: bool) -> &'static str {
-    match (is_granted, pre_vote) {
+/// Returns the name of the message with a voter's answer.
+pub(super) fn reply_name(answer: Answer) -> &'static str {
+    match (answer.is_granted, answer.pre_vote) {
         (true, false) => t!("vote granted"),
         (false, false) => t!("vote refused"),
         (true, true) => t!("pre-vote granted"),

@@ -41,7 +41,9 @@ impl Checked {
         let is_accepted = facts.iter().any(|fact| matches!(fact, Fact::AppendAccepted { .. }));
         let is_refused = facts.iter().any(|fact| matches!(fact, Fact::AppendRefused { .. }));
         let is_ignored = !is_accepted && !is_refused;
-        self.term_of_request(delivery, message.term >= before.current_term() || !is_ignored);
+        // In a run without the rule, a follower also handles the request of an old term.
+        let passes_term_check = message.term >= before.current_term() || !is_ignored;
+        self.term_of_request(delivery, passes_term_check);
 
         let previous_line = self.lines.len();
         let theirs = request.prev_log;
@@ -89,6 +91,7 @@ impl Checked {
 }
 
 impl LogChange {
+    /// Compares the follower's log before the delivery with the entries of the request, and with its log afterwards.
     fn of(delivery: &Delivery, request: &AppendEntries) -> LogChange {
         let before = delivery.before.log();
         let after = delivery.after.log();

@@ -87,6 +87,8 @@ impl KnownCopies {
 }
 
 impl Checked {
+    /// Adds the lines for a leader that gets this reply: the term, its role, what it learns of the follower's log, the
+    /// commit rule, and a waiting read. A reply that only counts for the read gets no lines about the log.
     pub(super) fn append_reply(&mut self, delivery: &Delivery, reply: &AppendEntriesReply) {
         let role = delivery.before.role();
         self.term_of_reply(delivery);
@@ -99,7 +101,7 @@ impl Checked {
         if !only_serves_read {
             let confirmed = if let Acknowledgement::More { to, .. } = news { Some(to) } else { None };
             self.add(Check::Commit(CommitCheck::Accepted(news)), Sign::of(confirmed.is_some()));
-            self.commit(delivery, reply, confirmed.unwrap_or_default());
+            self.add_commit_rule(delivery, reply, confirmed.unwrap_or_default());
             self.decided_at = Some(self.deciding());
         }
         // A read does not depend on the lines about the log.
@@ -110,7 +112,7 @@ impl Checked {
     /// an entry onto a majority, and is that entry of the leader's own term?
     ///
     /// Both count in the state before the reply, because a commit may change the voters or end the leadership.
-    fn commit(&mut self, delivery: &Delivery, reply: &AppendEntriesReply, confirmed: Index) {
+    fn add_commit_rule(&mut self, delivery: &Delivery, reply: &AppendEntriesReply, confirmed: Index) {
         let Delivery { message, before, after, .. } = delivery;
         // The copies of a follower that has lost its disk do not count.
         let new_match = reply.forgetful.is_none().then_some((message.from, confirmed));
@@ -149,6 +151,8 @@ fn standing(leader: &Node<Switchable>, entry: EntryId) -> Standing {
     }
 }
 
+/// Returns what the leader has learnt of the follower's log. If neither `match_index` has risen nor `next_index`
+/// fallen, the reply has brought nothing new.
 fn acknowledgement(Delivery { before, facts, .. }: &Delivery, outcome: AppendOutcome) -> Acknowledgement {
     let news = facts.iter().find_map(|fact| match *fact {
         Fact::MatchAdvanced { from, to, .. } => Some(Acknowledgement::More { from, to }),
@@ -181,6 +185,7 @@ fn read_line(
     reply: &AppendEntriesReply,
 ) -> Option<(Check, Sign)> {
     let round = before.round_of_read()?;
+    // Only an answer to the read's round of heartbeats or a later one counts, and none from a lost disk.
     let confirms = reply.round >= round && reply.forgetful.is_none();
     let counts = counts_of(before, None, &|voter| {
         has_answered(before, voter, round) || (confirms && voter == message.from)

@@ -58,7 +58,8 @@ pub(super) struct Arrival<'a> {
 }
 
 impl Arrival<'_> {
-    /// `None` for a message that serves no client.
+    /// Returns the checks for a client's request, for its answer, or for a ReadIndex and its reply. `None` for any
+    /// other message.
     pub(super) fn checked(
         &self,
         from: &Endpoint,
@@ -83,7 +84,8 @@ impl Arrival<'_> {
         Some(checked)
     }
 
-    /// `None` if a leader refuses, as it does while it hands over.
+    /// Returns the one check of a write: whether the server leads. `None` if a leader refuses, as it does while it
+    /// hands over.
     fn write(&self, node: &Node<Switchable>) -> Option<Lines> {
         let role = node.role();
         let term = node.current_term();
@@ -97,6 +99,7 @@ impl Arrival<'_> {
         Some(vec![(RequestCheck::LeadsForWrite { role, term, entry }, Sign::of(entry.is_some()))])
     }
 
+    /// Returns the checks of a client's read. They end after the first if a follower passes the read on to its leader.
     fn read(&self, node: &Node<Switchable>) -> Lines {
         let role = node.role();
         let term = node.current_term();
@@ -112,6 +115,7 @@ impl Arrival<'_> {
         lines
     }
 
+    /// Returns what a server checks when a follower of the term `theirs` asks it for an index to read at.
     fn read_index(&self, node: &Node<Switchable>, theirs: Term) -> Lines {
         let role = node.role();
         let ours = node.current_term();
@@ -128,6 +132,7 @@ impl Arrival<'_> {
     fn as_leader(&self, node: &Node<Switchable>) -> Lines {
         let is_own = node.log().term_at(node.commit_index()) == Some(node.current_term());
         let waits = self.facts().any(|fact| matches!(fact, Fact::ReadWaitsForCommit { .. }));
+        // The answer goes to a follower as a ReadIndexReply, or directly to a client.
         let answers = self.sent().any(|(_, payload)| match payload {
             NetworkPayload::Peer(message) => matches!(message.body, Body::ReadIndexReply(_)),
             _ => true,
@@ -140,6 +145,7 @@ impl Arrival<'_> {
         ]
     }
 
+    /// Returns what a follower checks when it gets the index to read at. `index` is `None` if the leader has refused.
     fn read_index_reply(&self, node: &Node<Switchable>, index: Option<Index>) -> Lines {
         let waits = self.facts().any(|fact| matches!(fact, Fact::ReadWaitsForApply { .. }));
         let answers = self.sent().any(|(_, payload)| match payload {

@@ -40,6 +40,8 @@ pub enum Ballot {
 }
 
 impl Checked {
+    /// Adds a voter's three lines: the term, whether its vote is still free, and whether the candidate's log, which
+    /// ends with `theirs`, is up-to-date.
     pub(super) fn vote_request(&mut self, delivery: &Delivery, theirs: EntryId) {
         let Delivery { message, before, facts, .. } = delivery;
         let term = message.term;
@@ -50,6 +52,7 @@ impl Checked {
         self.term_of_request(delivery, !matches!(refusal, Some(VoteRefusal::StaleTerm { .. })));
 
         let vote = if before.current_term() == term { before.voted_for() } else { None };
+        // A refusal because of the log belongs to the next line, so this one is passed.
         let goes_on = matches!(refusal, None | Some(VoteRefusal::LogNotUpToDate { .. }));
         let sign = Sign::of(goes_on).by_rule(vote.is_none_or(|candidate| candidate == message.from));
         self.add(Check::Vote(VoteCheck::MayVote { voter: message.to, term, vote, refusal }), sign);
@@ -59,6 +62,7 @@ impl Checked {
         self.add(Check::Vote(VoteCheck::UpToDate { terms: Terms::of(delivery), theirs, ours }), sign);
     }
 
+    /// Adds a candidate's four lines: the term, its role, whether the vote is new, and whether it now has a majority.
     pub(super) fn vote_reply(&mut self, delivery: &Delivery, reply: &VoteReply) {
         let Delivery { message, before, after, facts } = delivery;
         let role = before.role();

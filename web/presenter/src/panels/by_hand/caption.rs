@@ -133,10 +133,11 @@ impl Ended<'_> {
     /// Returns what the teacher can do next.
     pub(super) fn hint(&self) -> &'static str {
         let world = self.analysis.world;
+        let goes_message_by_message = world.waits();
         if self.old_entry().is_some_and(|entry| !entry.is_committed) {
             // Translators: "Break it …" is a button.
             t!("With “Break it …”, you can leave this rule out.")
-        } else if !world.waits() {
+        } else if !goes_message_by_message {
             match self.made {
                 // Translators: "Ask" is a field of the form.
                 Made::Append(_) => t!("To send a request as a message, choose a server under “Ask”."),
@@ -231,6 +232,7 @@ fn machine(world: &World, target: Target) -> Option<&Machine> {
     world.machine(world.find(target).ok()?)
 }
 
+/// Says that a server has won or begun an election after its timeout. `None` if it has done neither.
 fn after_timeout(node: Target, state: &Node<Switchable>) -> Option<String> {
     let term = state.current_term();
     match state.role() {

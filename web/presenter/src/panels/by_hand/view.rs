@@ -72,7 +72,9 @@ pub struct Place {
     pub label: String,
 }
 
-/// Returns the view.
+/// Returns the list of moves, the words about the present one, and the moves that a click in the logs can make.
+///
+/// The reason for a refused move replaces the caption, and otherwise the title of a key moment does.
 pub fn by_hand_view(session: &PageSession) -> ByHandView {
     let run = session.run();
     if !run.is_by_hand() {
@@ -106,6 +108,7 @@ pub fn by_hand_view(session: &PageSession) -> ByHandView {
     }
     view.marks = marks(run);
 
+    // The first key moment only marks where the moves begin.
     let mut later_moments = run.scenario.key_moments.iter().skip(1);
     let key_moment = later_moments.find(|moment| moment.at == run.now() && run.is_original_until(moment.at));
     if let Some(why) = session.refused_move() {
@@ -145,7 +148,7 @@ pub(crate) fn adapt_logs(logs: &mut LogView, run: &ActiveRun) {
     logs.marks = marks(run).into_iter().map(|mark| mark.words).collect();
     let made = last_move(run);
     for (node, note) in (0..).map(NodeId).zip(&mut logs.notes) {
-        // A short cut does not show how the leader finds the place at which the logs agree.
+        // A copy in a single move does not show how the leader finds the place at which the logs agree.
         let is_probe = matches!(note.news, Some(LogNews::Refused { .. } | LogNews::Matched { .. }));
         let is_about_move = match made {
             Some(Made::Copy { to, .. }) => to == node.into() && !note.is_vote() && !is_probe,

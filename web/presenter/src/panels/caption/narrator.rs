@@ -44,7 +44,7 @@ pub struct Narrator {
     /// The number of the first event that may still be news.
     news_from: u64,
     /// The states that were shown, and have held since.
-    known: Vec<State>,
+    shown_states: Vec<State>,
     /// The state that stops the cluster.
     obstacle: Option<State>,
 }
@@ -84,7 +84,7 @@ impl Narrator {
     pub fn update(&mut self, session: &PageSession, now_ms: f64, is_held: bool) -> Line {
         let states = session.analysis().states();
         self.update_obstacle(session, &states[0]);
-        self.known.retain(|known| states.iter().any(|state| state.is_like(known)));
+        self.shown_states.retain(|known| states.iter().any(|state| state.is_like(known)));
 
         let position = Position::of(session);
         let is_playing = session.player.is_playing();
@@ -93,7 +93,7 @@ impl Narrator {
             .filter(|before| if is_playing { position.follows(*before) } else { position == *before });
         let (Some(before), Some(line)) = (continues_from, self.line.take()) else {
             // This is the first update, or the run has jumped. The caption starts afresh.
-            self.known.clear();
+            self.shown_states.clear();
             return self.show(at_this_moment(session, &states), position.events, session, now_ms);
         };
         if has_acted(session, before) {
@@ -146,10 +146,13 @@ impl Narrator {
     }
 
     /// Whether a statement that is still true is replaced by the next one now.
+    ///
+    /// It is once it has been read. Something urgent replaces it earlier: a background statement at once, and any other
+    /// after [`SHOWN_MS_MIN`].
     fn gives_way(&self, shown: &Statement, next: &Statement, session: &PageSession, now_ms: f64) -> bool {
         // Only a paced run leaves the time to tell of each write.
         let has_time = session.is_paced() && (shown.is_routine() || matches!(shown, Statement::News(_)));
-        let is_old = next.is_background() || matches!(next, Statement::State(state) if self.is_known(state));
+        let is_old = next.is_background() || matches!(next, Statement::State(state) if self.was_shown(state));
         let is_urgent = !is_old && (has_time || !next.is_routine());
         now_ms >= self.read_at_ms
             || (is_urgent && (shown.is_background() || now_ms >= self.replaceable_at_ms))
@@ -160,19 +163,22 @@ impl Narrator {
         self.read_at_ms = now_ms + NOTICE_MS + reading_ms(&statement.sentence(session.world()));
         self.replaceable_at_ms = now_ms + SHOWN_MS_MIN;
         match &statement {
-            Statement::State(state) if self.is_known(state) => self.read_at_ms = self.replaceable_at_ms,
-            Statement::State(state) => self.known.push(state.clone()),
+            Statement::State(state) if self.was_shown(state) => self.read_at_ms = self.replaceable_at_ms,
+            Statement::State(state) => self.shown_states.push(state.clone()),
             Statement::News(_) => {}
         }
         self.news_from = news_from;
         self.line.insert(Line { statement }).clone()
     }
 
-    fn is_known(&self, state: &State) -> bool {
-        self.known.iter().any(|known| known.is_like(state))
+    fn was_shown(&self, state: &State) -> bool {
+        self.shown_states.iter().any(|known| known.is_like(state))
     }
 
     /// Returns the next statement while the run plays, and the number of the first event that is still news after it.
+    ///
+    /// News that is no routine comes first, then a state that was not shown yet, then routine news, then the main
+    /// state. A deadlock takes the place of all other states, and ends the news so far.
     fn next(&self, session: &PageSession, states: &[State]) -> (Statement, u64) {
         let world = session.world();
         let wait = WAIT_MS_MAX * session.player.playback.speed();
@@ -180,9 +186,9 @@ impl Narrator {
         // Of equally important news, this takes the latest.
         let best =
             all.filter(|(news, _)| is_worth_telling(news, states)).max_by_key(|(news, _)| news.importance());
-        let unknown = states.iter().find(|state| !state.is_routine() && !self.is_known(state));
+        let not_shown_yet = states.iter().find(|state| !state.is_routine() && !self.was_shown(state));
         if let Some((news, seq)) = best
-            && (unknown.is_none() || news.importance() > Importance::Routine)
+            && (not_shown_yet.is_none() || news.importance() > Importance::Routine)
         {
             return (Statement::News(news), seq + 1);
         }
@@ -190,7 +196,7 @@ impl Narrator {
         if main_state.is_deadlock() {
             return (Statement::State(main_state.clone()), world.event_count());
         }
-        (Statement::State(unknown.unwrap_or(main_state).clone()), self.news_from)
+        (Statement::State(not_shown_yet.unwrap_or(main_state).clone()), self.news_from)
     }
 }
 

@@ -71,6 +71,7 @@ impl ChecksView {
     }
 }
 
+/// Returns the results of the checks. While all hold, it also says why the servers' differences do no harm.
 pub fn checks_view(session: &PageSession) -> ChecksView {
     let mut view = checks_view_of(session.run().present().checks());
     view.is_explained =

@@ -181,6 +181,7 @@ fn side(name: &str, world: &World, checks: &Checks) -> SideView {
 fn node_pair(id: NodeId, worlds: [&World; 2]) -> NodePair {
     let differs_at = match worlds.map(|world| world.machine(id).map(log_of)) {
         [Some(ours), Some(theirs)] => first_difference(ours, theirs),
+        // A node that only one branch has differs from its first entry on.
         _ => Some(1),
     };
     let roles = worlds.map(|world| world.machine(id).map(role).unwrap_or_default());

@@ -90,6 +90,7 @@ pub(super) fn behaviour(rule: Rule, node: &str) -> [String; 2] {
 
 /// Says why nobody can be harmed without this rule alone. `None` if somebody can.
 pub(super) fn why_harmless(rule: Rule) -> Option<&'static str> {
+    // Without such a rule, the cluster stops for good (`Liveness`) or for a while (`Pace`).
     if matches!(rule.breaks(), Breaks::Liveness | Breaks::Pace) {
         Some(t!(
             "Nobody gets a wrong answer: this rule only keeps the cluster moving. Other rules keep it safe."

@@ -73,6 +73,7 @@ pub fn counterexample_view(session: &PageSession) -> Option<CounterexampleView> 
             .filter(|case| !case.link.is_empty())
             .map(|case| format!("#break={}", case.link))
             .unwrap_or_default(),
+        // A rule of `Breaks::Pace` only keeps the cluster from being slow.
         is_only_slow: rules.iter().all(|rule| rule.breaks() == Breaks::Pace),
         search: search.map(search_view),
     })

@@ -216,6 +216,7 @@ fn in_words(entries: &[EntryId]) -> String {
     text::enumerated(&names)
 }
 
+/// Returns the answers among which the student chooses. A leader chooses its new commit index.
 fn choices(case: &Case) -> Vec<ChoiceView> {
     match case.content {
         Content::Vote { .. } => {

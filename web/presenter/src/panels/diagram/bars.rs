@@ -44,6 +44,7 @@ pub fn labels(view: &DiagramView, layout: &DiagramLayout) -> Vec<(&'static str, 
     view.calls.iter().filter_map(|call| label(call, view, layout)).collect()
 }
 
+/// Returns the look, the `transform` and the text of one bar's label. `None` if it is out of view or does not fit.
 fn label(call: &Call, view: &DiagramView, layout: &DiagramLayout) -> Option<(&'static str, String, String)> {
     let (from, to) = ends(call, view, layout);
     let text = strings::call_label(call);

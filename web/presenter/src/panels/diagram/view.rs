@@ -146,6 +146,7 @@ pub fn on_paper(session: &PageSession, position: usize) -> DiagramView {
     labelled_diagram(session, window)
 }
 
+/// Builds the diagram with the servers' own names, and with the values that wrong reads should have returned.
 fn labelled_diagram(session: &PageSession, window: DiagramWindow) -> DiagramView {
     let mut view = diagram_of(session.world(), session.past(), window);
     let names = session.names();
@@ -184,6 +185,7 @@ pub(super) fn diagram_of(world: &World, past: Past, window: DiagramWindow) -> Di
     }
 }
 
+/// Returns the lifelines with their names: first the nodes, then the clients.
 fn lines(world: &World, diagram_data: &DiagramData) -> Vec<(Lifeline, String)> {
     let names = Names::for_scripts(world);
     let nodes = (0..world.machines().len() as u32).map(|node| (Lifeline::Node(node), names.node(node)));

@@ -78,6 +78,7 @@ pub(super) fn success(experiment: Experiment) -> &'static str {
 }
 
 impl Situation<'_> {
+    /// Offers to crash the leader, once there is one and enough servers run to elect the next.
     fn crash_leader(&self) -> Step {
         match self.leader {
             // A majority must be left without the leader.

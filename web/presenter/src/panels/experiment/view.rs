@@ -60,7 +60,7 @@ pub fn experiment_view(session: &PageSession) -> Option<ExperimentView> {
         actions.push(Msg::Playback(PlaybackMsg::Play));
     }
     let acted_at = session.run().last_action_at();
-    let news = results.done().iter().filter(|(_, at)| acted_at < Some(*at));
+    let news = results.done().iter().filter(|(_, at)| acted_at.is_none_or(|acted_at| acted_at < *at));
     // The answer to a write follows its commit, and must not hide what that has shown.
     // So this takes the latest result, but that of `Write` only if there is no other.
     let latest = news.max_by_key(|(experiment, _)| *experiment != Experiment::Write);

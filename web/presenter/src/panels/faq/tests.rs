@@ -4,7 +4,7 @@ use mini_raft_course::faq::entries;
 use serde_json::json;
 
 use super::search::Search;
-use super::words::{is_slip, words};
+use super::words::{is_typo, words};
 use crate::i18n::{Catalogue, set_catalogue};
 
 /// So many questions are in sight on a small phone, above its keyboard.
@@ -35,8 +35,8 @@ fn the_forms_and_spellings_of_a_word_have_one_stem() {
 
 #[test]
 fn one_slip_is_forgiven_but_not_two() {
-    assert!(["qourum", "quorm", "quoruum", "quorom", "quoru"].iter().all(|typed| is_slip(typed, "quorum")));
-    assert!(!["qourm", "forum", "quo", ""].iter().any(|typed| is_slip(typed, "quorum")));
+    assert!(["qourum", "quorm", "quoruum", "quorom", "quoru"].iter().all(|typed| is_typo(typed, "quorum")));
+    assert!(!["qourm", "forum", "quo", ""].iter().any(|typed| is_typo(typed, "quorum")));
 }
 
 /// The four taps are Learn, the button of the list, the field, and the question.

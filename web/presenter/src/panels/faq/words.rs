@@ -41,25 +41,48 @@ pub(super) struct Word {
 /// Returns the words of a text without its fillers, and then each pair of them as one word. The pairs let "data centre"
 /// find "datacenter", and a Chinese word rank above its characters.
 pub(super) fn words(text: &str) -> Vec<Word> {
+    let spaced = with_spaces_between_words(text);
+    let meanings = spaced.split_whitespace().map(|word| (word, meaning(word)));
+    let meant: Vec<(&str, &str)> = meanings.filter(|(_, meaning)| !meaning.is_empty()).collect();
+    // Every question is about Raft, so that word counts only in a pair, as in "Multi-Raft".
+    let singles = meant.chunks(1).filter(|single| !matches!(single, [("raft", _)]));
+    let pairs = meant.windows(2);
+    singles.chain(pairs).map(joined).collect()
+}
+
+/// Returns a text in lower case, with spaces in place of punctuation and around each Chinese character.
+fn with_spaces_between_words(text: &str) -> String {
     let mut spaced = String::new();
-    // A Chinese keyboard may write wide letters and digits.
-    let narrow =
-        |sign| if ('！'..='～').contains(&sign) { char::from((sign as u32 - 0xfee0) as u8) } else { sign };
-    for sign in text.chars().map(narrow).flat_map(char::to_lowercase) {
-        match sign {
-            _ if is_east_asian(sign) => spaced.extend([' ', sign, ' ']),
-            _ => spaced.push(if sign.is_alphanumeric() { sign } else { ' ' }),
+    for character in text.chars().map(narrowed).flat_map(char::to_lowercase) {
+        if is_east_asian(character) {
+            spaced.extend([' ', character, ' ']);
+        } else if character.is_alphanumeric() {
+            spaced.push(character);
+        } else {
+            spaced.push(' ');
         }
     }
-    let meanings = spaced.split_whitespace().map(|word| (word, meaning(word)));
-    let meant = Vec::from_iter(meanings.filter(|(_, meaning)| !meaning.is_empty()));
-    let join = |words: &[(&str, &str)]| Word {
+    spaced
+}
+
+/// Turns the wide letters and digits that a Chinese keyboard may write into ASCII.
+fn narrowed(character: char) -> char {
+    const DISTANCE_FROM_ASCII: u32 = 0xfee0;
+    if ('！'..='～').contains(&character) {
+        char::from((character as u32 - DISTANCE_FROM_ASCII) as u8)
+    } else {
+        character
+    }
+}
+
+/// Makes one word of one or two. Each is given by its letters and its [`meaning`].
+fn joined(words: &[(&str, &str)]) -> Word {
+    let meanings: String = words.iter().map(|(_, meaning)| *meaning).collect();
+    Word {
         letters: words.iter().map(|(letters, _)| *letters).collect(),
-        stem: stem(&words.iter().map(|(_, meaning)| *meaning).collect::<String>()),
+        stem: stem(&meanings),
         is_pair: words.len() > 1,
-    };
-    // Every question is about Raft, so that word counts only in a pair, as in "Multi-Raft".
-    meant.chunks(1).filter(|word| word[0].0 != "raft").chain(meant.windows(2)).map(join).collect()
+    }
 }
 
 /// Returns the synonym that stands for this word, nothing for a filler, and otherwise the word itself.
@@ -75,6 +98,8 @@ fn meaning(word: &str) -> &str {
 }
 
 /// Cuts the ending off an English word, and spells the rest in one way. The result need not be a word.
+///
+/// Doubled letters count once, so "commits" and "committed" both become "comit".
 fn stem(mut word: &str) -> String {
     for (ending, rest_min) in [("s", 3), ("ing", 2), ("ed", 2), ("e", 2)] {
         word = word.strip_suffix(ending).filter(|rest| rest.len() >= rest_min).unwrap_or(word);
@@ -85,20 +110,24 @@ fn stem(mut word: &str) -> String {
     {
         stem = stem.replace(spelling, other);
     }
-    let mut letters = Vec::from_iter(stem.chars());
+    let mut letters: Vec<char> = stem.chars().collect();
     letters.dedup_by(|next, letter| next == letter && letter.is_ascii_alphabetic());
     String::from_iter(letters)
 }
 
-/// Whether one slip turns a word into the other: a letter too many, too few or wrong, or two letters swapped.
-pub(super) fn is_slip(typed: &str, meant: &str) -> bool {
-    let (typed, meant) = (typed.as_bytes(), meant.as_bytes());
+/// Whether one typo turns a word into the other: a letter too many, too few or wrong, or two letters swapped.
+pub(super) fn is_typo(typed: &str, meant: &str) -> bool {
+    let typed = typed.as_bytes();
+    let meant = meant.as_bytes();
     let same = typed.iter().zip(meant).take_while(|(one, other)| one == other).count();
+    // Compare what is left from the first difference on.
     match (&typed[same..], &meant[same..]) {
         ([a, b, rest @ ..], [c, d, other @ ..]) if (a, b, rest) == (d, c, other) => true,
         (rest, other) => {
-            let (after, after_other) = (rest.get(1..), other.get(1..));
-            after == after_other || after == Some(other) || Some(rest) == after_other
+            let has_wrong_letter = rest.get(1..) == other.get(1..);
+            let has_extra_letter = rest.get(1..) == Some(other);
+            let lacks_letter = Some(rest) == other.get(1..);
+            has_wrong_letter || has_extra_letter || lacks_letter
         }
     }
 }

@@ -40,6 +40,7 @@ pub fn slides(session: &PageSession, parts: Parts) -> Vec<Slide> {
     for count in 0..=moves {
         lecture.update(ByHandMsg::GoTo(count));
         lecture.arrange(0.0, &|| Movement::Jump);
+        // The move "Let it run" has no end at which the run waits, so it gets no slide.
         if !lecture.run().is_by_hand() {
             continue;
         }

@@ -297,6 +297,7 @@ pub fn inspector_view_of(analysis: Analysis, past: Past, selection: Selection) -
     InspectorView { subject: Subject::Selected(selection), related, ..view }
 }
 
+/// Returns the view that says why the selected item cannot be shown.
 fn missing_view(selection: Selection) -> InspectorView {
     let heading = match selection {
         Selection::Message(_) => t!("It has arrived, or is lost"),

@@ -20,7 +20,7 @@ impl<'c> Request<'c> {
         row.iter().find_map(|(part, _)| Request::of(part.check))
     }
 
-    /// Returns `None` if the check names neither a key nor a value.
+    /// Returns the request that a check asks for. `None` if the check names neither a key nor a value.
     fn of(check: &'c Check) -> Option<Request<'c>> {
         let (keys, values, operations) = match check {
             Check::Applied { key, value: Some(value), .. } => (vec![&**key], vec![&**value], Vec::new()),

@@ -202,7 +202,7 @@ impl QuestionFigure {
     }
 }
 
-/// Returns [`LessonView::figure`].
+/// Returns the logs that the present question brings, if they take the place of the run's logs.
 pub fn figure(session: &PageSession) -> Option<QuestionFigure> {
     let attempt = &session.course.open()?.attempt;
     match (attempt.page(), &attempt.lesson.prediction.answer) {
@@ -272,6 +272,7 @@ fn page_kind(page: Page) -> &'static str {
     }
 }
 
+/// Returns the main text of the card, in which `**` marks bold words.
 fn page_text(open: &OpenLesson, action: Action, session: &PageSession) -> String {
     match (open.attempt.page(), &open.case) {
         (Page::Question, Some(case)) if action == Action::Answer => {
@@ -437,6 +438,7 @@ fn beside(question: &Question) -> String {
     logs.beside.as_deref().map(log).unwrap_or_default()
 }
 
+/// Returns the page after a question: the verdict, the right answer, and each choice with its reason.
 fn answer(open: &OpenLesson, session: &PageSession) -> AnswerView {
     let lesson = &open.attempt.lesson;
     let question = &lesson.prediction.answer;
@@ -474,6 +476,7 @@ fn verdict(open: &OpenLesson) -> (Option<bool>, String) {
     (is_right, strings::verdict(is_right).to_owned())
 }
 
+/// Names the right choices in a sentence. Empty if they are logs or too long: the list of choices then shows them.
 fn right_answer(open: &OpenLesson) -> String {
     /// A longer list of marks is easier to read among the choices, in multiples of the font's size.
     const MARKS_WIDTH_MAX: f64 = 36.0;

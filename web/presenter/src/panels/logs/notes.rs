@@ -117,7 +117,7 @@ fn wrong_index(machine: &Machine, news: &LogNews, own: Option<&LogNews>) -> Opti
     is_involved.then_some(entry.index.0)
 }
 
-/// Finds the repeated requests that a server has skipped.
+/// Adds to each note the indexes of the repeated requests that its server has skipped.
 pub(super) fn mark_skipped(notes: &mut [LogNote], rows: &[LogRow], world: &World) {
     for ((note, row), machine) in notes.iter_mut().zip(rows).zip(world.machines()) {
         for (position, LogCell { index, label, .. }) in row.cells.iter().enumerate() {

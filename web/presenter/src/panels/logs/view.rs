@@ -98,7 +98,8 @@ pub fn simple_log_view(session: &PageSession, end: Option<u64>, columns: u64) ->
 pub fn fitted_log_view(session: &PageSession, end: Option<u64>, columns: u64, width_px: f64) -> LogView {
     let view = simple_log_view(session, end, columns);
     let is_of_course = session.course.lesson_of(session.run()).is_some_and(|open| open.unit != Unit::Own);
-    if is_of_course && session.names().has_request_numbers && fit(&view, width_px, false).scrolls {
+    let may_drop_labels = false;
+    if is_of_course && session.names().has_request_numbers && fit(&view, width_px, may_drop_labels).scrolls {
         return labelled_log_view(session, end, columns, numbered_value_words);
     }
     view
@@ -215,8 +216,8 @@ fn logs_in(
     let mut rows = log_rows(world, from..to, label);
 
     let leader = seen_by.map(NodeId).filter(|id| is_leader(world, *id)).or_else(|| world.leader());
-    let known = leader.and_then(|id| world.machine(id)).and_then(Machine::node);
-    for (id, progress) in known.iter().flat_map(|node| node.progress()) {
+    let leader_node = leader.and_then(|id| world.machine(id)).and_then(Machine::node);
+    for (id, progress) in leader_node.iter().flat_map(|node| node.progress()) {
         if let Some(row) = rows.iter_mut().find(|row| row.node == id.0) {
             row.progress =
                 Some(LogProgress { next_index: progress.next_index.0, match_index: progress.match_index.0 });

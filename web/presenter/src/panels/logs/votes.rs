@@ -70,6 +70,8 @@ pub(super) fn vote_column(session: &PageSession, notes: &[LogNote]) -> Option<Vo
     Some(VoteColumn { title, cells: cells.collect() })
 }
 
+/// Whether the column is shown. Once the student knows of elections, it always is while there are no logs. Beside logs,
+/// it is shown only around an election.
 fn shows_votes(session: &PageSession, notes: &[LogNote], parts: Parts) -> bool {
     if !parts.has(Part::Timers) && !parts.has(Part::Terms) {
         return false;

@@ -85,6 +85,7 @@ pub fn line_view(session: &PageSession) -> LineView {
     }
 }
 
+/// Returns the lines that belong to a message, each with its label: its request, its sending, its end, its answer.
 fn related(log: &MessageLog, message: usize) -> Vec<(&'static str, u64)> {
     let messages = &log.history.messages;
     let end = log.end_of(message).map(|end| match end.kind {

@@ -50,6 +50,8 @@ pub(super) fn commits(values: &[Measurement], futures: &Futures, lost: usize) ->
     format!("{summary} In {} it is lost: another entry takes its place.", of(lost, all))
 }
 
+/// Says for what share of the time half of the futures, and nine of ten, have a leader. `values` are percentages in
+/// ascending order, so nine of ten are at least as high as the one after the first tenth.
 pub(super) fn availability(values: &[Measurement], length: Micros) -> String {
     if values.iter().all(|value| value.amount == 100) {
         return "In every future a leader is at work all the time.".to_owned();

@@ -5,6 +5,7 @@ pub fn speed_words(speed: f64) -> String {
     // Speeds between a half and one are not close to a fraction of this form.
     if speed < 0.55 {
         let slower = 1.0 / speed;
+        // A large denominator is rounded to fives or tens: 1/48 becomes 1/50.
         let unit = match slower {
             100.0.. => 10.0,
             20.0.. => 5.0,

@@ -20,6 +20,7 @@ pub struct SourceView {
     pub fallback_url: String,
 }
 
+/// Names and describes the kind of run: a simulation, a recording, a message log, or a live cluster.
 pub fn source_view(session: &PageSession) -> SourceView {
     let source = session.source();
     let is_lost = session.live.is_lost();

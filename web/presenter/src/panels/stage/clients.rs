@@ -50,6 +50,8 @@ pub(super) fn clients(moment: &Moment) -> Vec<ClientView> {
     clients.map(|(position, client)| client_view(moment, position, client)).collect()
 }
 
+/// Returns the client at this position among the clients, with its request. Words that do not fit beside it become a
+/// report for the note below the logs.
 fn client_view<'a>(moment: &Moment<'a>, position: u32, client: &'a Client) -> ClientView {
     let name = client.id().to_string();
     let mut view = ClientView { name, server: None, lines: Vec::new(), is_wrong: false, report: None };
@@ -61,6 +63,8 @@ fn client_view<'a>(moment: &Moment<'a>, position: u32, client: &'a Client) -> Cl
     view.lines = lines(moment, client, &request);
 
     let has_room = moment.geometry.request_width(position) > 0.0;
+    // The stage draws a line to this server. After a right answer, it stays only beside the words, and while the server
+    // is up.
     if let Some(server) = request.server {
         let is_waiting = client.operation().is_some();
         if is_waiting || view.is_wrong || (has_room && moment.analysis.node(server).is_some()) {
@@ -89,8 +93,8 @@ fn lines(moment: &Moment, client: &Client, request: &Request) -> Vec<(String, To
         lines.push((tr!("answered by {server}"), Tone::Quiet));
     }
     if request.progress == Progress::AttemptLost {
-        let next =
-            if moment.analysis.world.waits() { tr!("can ask again") } else { tr!("waits for its timeout") };
+        let are_timers_stopped = moment.analysis.world.waits();
+        let next = if are_timers_stopped { tr!("can ask again") } else { tr!("waits for its timeout") };
         lines.push((next, Tone::Quiet));
     }
     let count = client.queued();

@@ -49,7 +49,10 @@ impl Labels {
         }
     }
 
-    /// Whether this message can have a label of this size on all of its way.
+    /// Whether a label of this size fits between the nodes, near the message's present position. A message on a cut
+    /// link gets none.
+    ///
+    /// While the run plays, the stage asks only once for each message, which then keeps its shape.
     pub fn has_room(&self, flight: &PlacedFlight, (width, height): (f64, f64)) -> bool {
         if flight.cut.is_some() {
             return false;

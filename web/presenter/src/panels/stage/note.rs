@@ -60,6 +60,7 @@ pub fn note(scene: &Scene, mut room: f64) -> Vec<Report> {
     reports.retain(|report| report.rank >= least);
     reports.truncate(REPORTS_MAX);
 
+    // The first report stays even without room, and so does one that is pointed at or wrong.
     let mut shown = 0;
     for report in &reports {
         room -= text_width(&report.sentences[0]);

@@ -64,6 +64,7 @@ pub fn scene(session: &PageSession, parts: Parts) -> Scene {
     if session.message_log().is_none() {
         scene.faces = faces(&moment, &scene.clients);
     }
+    // The student plays one of two servers, and the stage shows no clients, values or counts.
     if matches!(stage.geometry.arrangement, Arrangement::Pair(..)) {
         scene.clients.clear();
         scene.faces.clear();

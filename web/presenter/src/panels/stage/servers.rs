@@ -133,7 +133,7 @@ fn tags(
         tags.push(Tag::new(format!("≠ {}", moment.names.node(other.0)), Tone::Bad));
     } else if is_deposed {
         tags.push(Tag::old_leader());
-    } else if let Some((words, tone)) = tag(moment, machine, news, agreement) {
+    } else if let Some((words, tone)) = status_tag(moment, machine, news, agreement) {
         tags.push(Tag::new(words, tone));
     }
     if machine.clock_rate() != 1.0 {
@@ -143,7 +143,7 @@ fn tags(
 }
 
 /// Returns the few words on the edge of a server. The first that applies is shown.
-fn tag(
+fn status_tag(
     moment: &Moment,
     machine: &Machine,
     news: Option<LogNews>,

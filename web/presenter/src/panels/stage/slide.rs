@@ -147,6 +147,7 @@ impl Table<'_> {
         for (row, log) in self.logs.iter().enumerate() {
             let y = row_middle(row);
             let Some(entry) = log.picture_at(index) else {
+                // Dots stand for entries that are in a snapshot, or all to the left of the first column.
                 let is_far_behind = index == self.first_index && log.last > 0;
                 if is_far_behind || index <= log.snapshot {
                     self.words.push(centred_text("aside", "…", x, y));

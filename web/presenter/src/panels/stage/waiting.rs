@@ -91,15 +91,16 @@ pub fn waiting_links(session: &PageSession) -> Vec<WaitingLink> {
     let world = session.world();
     let names = session.names();
     let geometry = &session.player.stage.geometry;
-    let began_at = session.run().present().journal().last().map(|(at, _)| *at);
+    let move_began_at = session.run().present().journal().last().map(|(at, _)| *at);
     let mut links: Vec<WaitingLink> = Vec::new();
     for flight in world.flights().filter(|flight| flight.held() && is_for_moves(world)) {
         let Some((from, to)) = ends(world, geometry, &flight.from, &flight.to) else { continue };
         let (words, short) =
             words(flight, &names.shown(&flight.from), plain_words(world, &names, &flight.payload));
         let style = message_style(world, &names, &flight.from, &flight.to, &flight.payload);
-        let message =
-            WaitingMessage { id: flight.id, style, words, short, is_latest: flight.held_at >= began_at };
+        let is_latest =
+            move_began_at.is_none_or(|move_began_at| flight.held_at.is_some_and(|at| at >= move_began_at));
+        let message = WaitingMessage { id: flight.id, style, words, short, is_latest };
         let name = format!("{} → {}", names.shown(&flight.from), names.shown(&flight.to));
         match links.iter_mut().find(|link| link.name == name) {
             Some(link) => link.messages.push(message),

@@ -142,6 +142,7 @@ fn request_view(own: UserRequest) -> RequestView {
     }
 }
 
+/// Returns the values of all state machines, compared with the one that has applied most. It has no requests.
 fn state_view_of(world: &World) -> MachinesView {
     let machines = world.machines();
     let ahead =

@@ -1,4 +1,4 @@
-//! Draws the timeline as paths and labels, for a strip of a given width.
+//! Draws the timeline as paths and labels. Its area on the page is a horizontal strip of a given width.
 
 use super::view::{LeadershipView, TimelineView};
 use crate::graphics::path::PathView;

@@ -118,7 +118,8 @@ fn least_us(session: &PageSession) -> u64 {
     last.map_or(WHOLE_US_MIN, |last| (last + last / 2).min(WHOLE_US_MIN))
 }
 
-/// Builds the part of the view that depends on the strip, for a span in microseconds. `end` is the end of the branch.
+/// Returns a view with the leaderships, marks and commits between two moments. The caller adds the other fields. `end`
+/// is the end of the branch, and so of a leadership that still lasts.
 pub(super) fn timeline_of(
     summary: &TimelineSummary,
     (from_us, to_us): (u64, u64),
@@ -177,6 +178,7 @@ fn whole(end_us: u64, least_us: u64) -> u64 {
     WHOLE_UNIT_US * first_round(&round_numbers, &|units| units * WHOLE_UNIT_US >= end_us)
 }
 
+/// Returns all branches, the oldest first. Each spans the time from where it leaves the present branch to its end.
 fn branch_views(branches: &Branches) -> Vec<BranchView> {
     let present = branches.timeline();
     let english_names = i18n::in_english(|| text::branches::names(branches));

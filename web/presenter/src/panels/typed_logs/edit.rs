@@ -59,7 +59,8 @@ impl Edit {
 }
 
 impl Change {
-    /// Returns `None` if the log has no such entry. `highest` is the term after which `Raise` begins again.
+    /// Changes a server. Returns `None` if its log has no such entry. `highest` is the term after which `Raise` begins
+    /// again.
     fn apply(self, server: &mut Server, highest: u64) -> Option<()> {
         let log = &mut server.log;
         match self {

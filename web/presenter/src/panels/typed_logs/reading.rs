@@ -83,6 +83,7 @@ fn wording(choice: Choice, answer: bool) -> (&'static str, &'static str) {
     }
 }
 
+/// Quotes the parts of the text that were not read, line by line. `None` if there are none.
 fn skipped(parts: &[Skipped]) -> Option<String> {
     if parts.is_empty() {
         return None;

@@ -192,6 +192,7 @@ fn run_of(logs: &TypedLogs, start: Start) -> Option<Scenario> {
     }
 }
 
+/// Returns a row for each server. `outlook` has the fate of each entry; without it, those that break a rule are marked.
 fn rows(logs: &TypedLogs, existence: &Existence, outlook: Option<&Outlook>) -> Vec<RowView> {
     let mut rows = Vec::new();
     for (position, server) in logs.servers.iter().enumerate() {
@@ -228,6 +229,7 @@ fn cell(index: u64, term: u64, fate: Option<Fate>, is_wrong: bool) -> CellView {
     CellView { term, fate, is_wrong, label: format!("entry {index}, term {term}{words}") }
 }
 
+/// Puts into words whether the logs can exist: with a history that leads to them, or with the reason why not.
 fn verdict(existence: &Existence, names: Names<'_>) -> VerdictView {
     let no = VerdictView { name: "no", answer: "No.", ..VerdictView::default() };
     match existence {

@@ -21,7 +21,7 @@ const SOON: Micros = Micros::from_millis(60);
 const MESSAGES: u64 = 4;
 
 /// Returns a notice if this action should start an election, but does not. `commands` carry out the action.
-pub(super) fn on(msg: &ClusterMsg, commands: &[Command], run: &Run) -> Option<NoticeView> {
+pub(super) fn if_no_election_starts(msg: &ClusterMsg, commands: &[Command], run: &Run) -> Option<NoticeView> {
     let ClusterMsg::TimeOut(asked) = *msg else { return None };
     let mut future = run.clone();
     let mut events = Vec::new();

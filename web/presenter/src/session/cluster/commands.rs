@@ -27,15 +27,17 @@ pub(in crate::session) fn commands(msg: &ClusterMsg, world: &World) -> Vec<Comma
         ClusterMsg::Isolate(node) => others(world, node)
             .map(|other| Command::Cut { from: target(node), to: other, both: true })
             .collect(),
-        ClusterMsg::Rejoin(node) => {
-            others(world, node).map(|other| heal(target(node), other, true)).collect()
-        }
+        ClusterMsg::Rejoin(node) => others(world, node)
+            .map(|other| heal(LinkTargets { from: target(node), to: other, both: true }))
+            .collect(),
         ClusterMsg::Cut { from, to } => {
             vec![Command::Cut { from: target(from), to: target(to), both: false }]
         }
-        ClusterMsg::Heal { from, to } => vec![heal(target(from), target(to), false)],
+        ClusterMsg::Heal { from, to } => {
+            vec![heal(LinkTargets { from: target(from), to: target(to), both: false })]
+        }
         ClusterMsg::CutBoth(a, b) => vec![Command::Cut { from: target(a), to: target(b), both: true }],
-        ClusterMsg::HealBoth(a, b) => vec![heal(target(a), target(b), true)],
+        ClusterMsg::HealBoth(a, b) => vec![heal(LinkTargets { from: target(a), to: target(b), both: true })],
         ClusterMsg::HealAll => vec![Command::Heal { link: None }],
         ClusterMsg::SpreadTimers => vec![Command::Timers { how: TimerMove::Spread }],
         // Their commands come from a trial of the run.
@@ -163,8 +165,8 @@ fn millionths(value: f64) -> f64 {
     (value * 1e6).round() / 1e6
 }
 
-fn heal(from: Target, to: Target, both: bool) -> Command {
-    Command::Heal { link: Some(LinkTargets { from, to, both }) }
+fn heal(link: LinkTargets) -> Command {
+    Command::Heal { link: Some(link) }
 }
 
 fn exactly(id: u64) -> MessageFilter {

@@ -62,13 +62,13 @@ impl PageSession {
             }
         }
         let refusal = refused_change(&commands, run.world())
-            .or_else(|| self.course.forbids(run, &commands))
-            .or_else(|| play_scenario::forbids(run, &commands));
+            .or_else(|| self.course.why_forbidden(run, &commands))
+            .or_else(|| play_scenario::why_forbidden(run, &commands));
         if let Some(why) = refusal {
             return Err(why.to_owned());
         }
         let wait_notice = at.filter(|at| *at > run.now()).map(advice::of_wait);
-        let advice = advice::on(msg, &commands, run.present()).or(wait_notice);
+        let advice = advice::if_no_election_starts(msg, &commands, run.present()).or(wait_notice);
         let at = at.or_else(|| play_scenario::end_of_race(run, &commands));
         self.course.stop_demo();
         if let Some(at) = at {

@@ -134,6 +134,7 @@ impl Counterexamples {
         player: &mut Player,
         outbox: &mut Outbox,
     ) -> Result<Outcome, String> {
+        // An encoded scenario begins with the version of its format.
         if link.starts_with("1.") {
             let scenario = from_link(link).map_err(|error| error.to_string())?;
             let aim = stored_english::aim(&scenario);
@@ -156,6 +157,7 @@ impl Counterexamples {
         }
     }
 
+    /// Reads the next part of the worker's output, and shows the counterexample if it has arrived.
     pub(super) fn on_worker_output(
         &mut self,
         part: &str,
@@ -182,7 +184,8 @@ impl Counterexamples {
         let stored = match rules {
             [] => return Outcome::Nothing,
             [rule] => stored(*rule, aim),
-            // A search cannot tell these from a slow cluster.
+            // Without a rule of `Breaks::Pace`, the cluster is only slower, which a random search cannot detect.
+            // So the stored run of the first rule stands for all.
             [first, ..] if rules.iter().all(|rule| rule.breaks() == Breaks::Pace) => stored(*first, aim),
             _ => None,
         };
@@ -214,6 +217,7 @@ impl Counterexamples {
         Some(Outcome::Opened)
     }
 
+    /// Lets the worker search, from the seed at which the last search stopped. A case about other rules is closed.
     fn start_search(&mut self, rules: Vec<Rule>, aim: Aim, outbox: &mut Outbox) -> Outcome {
         if self.case.as_ref().is_some_and(|case| case.rules != rules) {
             self.case = None;
@@ -225,7 +229,8 @@ impl Counterexamples {
     }
 }
 
-/// Goes to the moment before the last event before the property breaks.
+/// Pauses just before the run goes wrong: before the event that causes the violation, or, if the cluster only gets
+/// stuck, a microsecond before that is judged.
 fn go_before(why: &Explanation, player: &mut Player) {
     player.set_playing(false);
     match &why.broken {

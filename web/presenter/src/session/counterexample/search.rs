@@ -54,6 +54,9 @@ impl Search {
 }
 
 /// In the worker: works on the request. Calls `send` with each part of the answer.
+///
+/// A request reads `search law 10000 500 rule-a,rule-b`: the aim, the first seed, the number of runs, and the rules.
+/// The answer has the next seed after each batch. It ends with `none`, or with `found`, the next seed and a scenario.
 pub fn search(request: &str, send: &mut dyn FnMut(&str)) {
     let words: Vec<&str> = request.split(' ').collect();
     let [_, aim, first, count, names] = words[..] else {
@@ -81,6 +84,9 @@ pub fn search(request: &str, send: &mut dyn FnMut(&str)) {
 }
 
 /// In the page: takes a part of the answer. Returns the counterexample if it is there.
+///
+/// A line is a scenario in JSON, `none` after the last run, `!` with an error, or the next seed. `found` before the
+/// seed says that the worker is now making a counterexample small.
 pub(super) fn read_output(output: &str, search: &mut Search) -> Option<Scenario> {
     for line in output.lines() {
         if line.starts_with('{') {

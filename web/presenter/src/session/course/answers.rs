@@ -98,6 +98,7 @@ pub(super) fn checked_choices(
     }
     for choice in &mut choices {
         choice.is_chosen = Some(given.contains(&choice.part));
+        // A question that stands alone has no cards. There, each wrong or missing mark gets a run that shows why.
         if let AnswerPart::Mark(mark) = choice.part
             && lesson.cards.is_empty()
             && choice.is_chosen != Some(choice.is_right)
@@ -179,6 +180,8 @@ fn why_choice(unit: Unit, lesson: &Lesson, choice: &Choice, is_right: bool) -> S
 }
 
 /// Says why a log can exist, or why not.
+///
+/// A log is a list of terms, with 0 for a missing entry. Positions count from 0, and the sentences' indexes from 1.
 fn why_log(logs: &Logs, position: usize) -> String {
     let log = &logs.logs[position];
     let beside = logs.beside.as_deref().unwrap_or_default();
@@ -203,6 +206,7 @@ fn why_log(logs: &Logs, position: usize) -> String {
     }
 }
 
+/// Returns a part of an answer in words. Empty for a choice that the question does not have.
 fn name(unit: Unit, lesson: &Lesson, part: &AnswerPart) -> String {
     match part {
         AnswerPart::Choice(position) => match &lesson.prediction.answer {

@@ -82,7 +82,7 @@ impl Course {
 
     /// Why these commands are not allowed, if this is the run of a task that forbids them. That holds in every view,
     /// because the student can return to the task with this run.
-    pub(super) fn forbids(&self, run: &ActiveRun, commands: &[Command]) -> Option<&str> {
+    pub(super) fn why_forbidden(&self, run: &ActiveRun, commands: &[Command]) -> Option<&str> {
         let open = self.owner_of(run)?;
         open.attempt.forbids(commands).map(|why| open.words(why))
     }
@@ -136,6 +136,7 @@ impl Course {
         text
     }
 
+    /// Handles a message from the card of a lesson. Afterwards, the run is paused if a question waits for its answer.
     pub(super) fn update(&mut self, msg: CourseMsg, player: &mut Player, outbox: &mut Outbox) {
         player.notices.clear_refusal();
         let unit = self.open().map(|open| open.unit);
@@ -150,7 +151,7 @@ impl Course {
                 _ => self.change_open(|open| open.go_to(position, player)),
             },
             CourseMsg::Proceed => self.proceed(player),
-            CourseMsg::Turn(Direction::Next) => self.turn(player),
+            CourseMsg::Turn(Direction::Next) => self.turn_page(player),
             CourseMsg::Turn(Direction::Previous) => match unit.and_then(Unit::previous) {
                 Some(unit) if position == 0 => self.open_unit(unit, None, player),
                 _ => self.change_open(|open| open.go_to(position.saturating_sub(1), player)),
@@ -206,6 +207,7 @@ impl Course {
             match open.demo.as_mut()?.take_step(player.run.now()) {
                 DemoStep::Play { until, speed } => return Some((until, speed / open.usual_speed)),
                 DemoStep::Execute(command) => {
+                    // A step of the demonstration must not count as a change that the student has made.
                     let was_changed = player.run.was_changed();
                     if let Err(why) = player.execute(&[command]) {
                         player.notices.refuse(of_command(&why));
@@ -373,13 +375,13 @@ impl Course {
                 open.select(player);
             }),
             Action::StartOver => self.change_open(|open| open.start_over(player)),
-            Action::Next => self.turn(player),
+            Action::Next => self.turn_page(player),
             Action::Answer => {}
         }
     }
 
     /// Shows the next page, or what comes after the last one.
-    fn turn(&mut self, player: &mut Player) {
+    fn turn_page(&mut self, player: &mut Player) {
         let Some(OpenLesson { unit, attempt, .. }) = self.open() else { return };
         let next = attempt.position() + 1;
         // A question of a sheet that is skipped keeps its answer to itself.
@@ -426,6 +428,7 @@ impl Course {
         if unit == Unit::Own { Some(name_of_own(&self.own_file)) } else { self.syllabus.name(unit) }
     }
 
+    /// Makes this lesson the open one, with the progress that is stored for it.
     fn replace_lesson(&mut self, unit: Unit, lesson: Lesson) {
         let name = self.name(unit);
         let progress = name.as_ref().map(|name| self.syllabus.progress_in(name)).unwrap_or_default();
@@ -458,13 +461,15 @@ impl Course {
         }
     }
 
+    /// Takes over progress that was merged with that of another tab or a file. The open lesson gets its part of it, or
+    /// is closed if that puts the student at another step.
     fn replace_progress(&mut self, progress: Progress) {
         self.syllabus.progress = progress;
         let name = self.open.as_ref().and_then(|open| self.name(open.unit));
         let Some(open) = self.open.as_mut().filter(|open| open.name.is_some()) else { return };
         let mut progress = self.syllabus.progress_in(name.as_deref().unwrap_or_default());
         if open.unit == Unit::Own {
-            // It stays open, because no list leads back to it.
+            // A teacher's lesson stays open at its step, because no list leads back to it.
             progress.at = open.progress().at;
         }
         if name != open.name || progress.at != open.progress().at {

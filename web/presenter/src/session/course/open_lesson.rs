@@ -91,7 +91,7 @@ impl OpenLesson {
             is_just_met: false,
             is_lost: false,
         };
-        open.check_answer();
+        open.reveal_answer_if_due();
         open
     }
 
@@ -141,7 +141,7 @@ impl OpenLesson {
         self.demo = None;
         self.selection = Some(Selection::Nothing);
         if self.right.is_none() {
-            self.check_answer();
+            self.reveal_answer_if_due();
         }
         if !self.owns(&player.run) || self.attempt.needs_new_run(player.run.present()) {
             self.replace_run(player);
@@ -257,7 +257,7 @@ impl OpenLesson {
         // The progress is the same in every language, and earlier releases read these words.
         let words = i18n::in_english(|| in_words(self.unit, lesson, &answer));
         self.attempt.answer(answer, words, &right);
-        self.check_choices(right);
+        self.reveal_answer(right);
     }
 
     /// The student's answer in words. If the question had other choices when it was answered, these are the stored words.
@@ -274,7 +274,7 @@ impl OpenLesson {
     pub(super) fn set_progress(&mut self, progress: LessonProgress) {
         let before = std::mem::replace(&mut self.attempt.state.progress, progress);
         if (&before.said, &before.answer) != (&self.progress().said, &self.progress().answer) {
-            self.check_answer();
+            self.reveal_answer_if_due();
         }
     }
 
@@ -284,7 +284,7 @@ impl OpenLesson {
             state.progress = LessonProgress { at: state.progress.at, ..self.progress().clone() };
         }
         let run = self.attempt.resume(state)?;
-        self.check_answer();
+        self.reveal_answer_if_due();
         self.hand_over(run, player);
         self.set_speed(player);
         Some(())
@@ -392,6 +392,7 @@ impl OpenLesson {
         self.judge(player);
     }
 
+    /// Gives the player a new run, paused, and makes it the lesson's own. The lesson's old run is not kept.
     fn hand_over(&mut self, run: NewRun, player: &mut Player) {
         let handover = Handover {
             drops_old_run: self.owns(&player.run),
@@ -410,13 +411,15 @@ impl OpenLesson {
         self.demo = None;
     }
 
-    fn check_answer(&mut self) {
+    fn reveal_answer_if_due(&mut self) {
         if self.progress().said.is_some() || self.attempt.page() == Page::Answer {
-            self.check_choices(right_answer(&self.attempt.lesson));
+            self.reveal_answer(right_answer(&self.attempt.lesson));
         }
     }
 
-    fn check_choices(&mut self, right: Vec<AnswerPart>) {
+    /// Stores the right answer, from which the choices get their reasons. If the student has decided wrongly as a
+    /// server, it also finds the consequence.
+    fn reveal_answer(&mut self, right: Vec<AnswerPart>) {
         let lesson = &self.attempt.lesson;
         let progress = &self.attempt.state.progress;
         let given = stored_answer(&lesson.prediction.answer, progress, &right);

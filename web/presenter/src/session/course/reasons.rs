@@ -66,6 +66,8 @@ fn reason(question: &Question, world: &World, mark: Mark, is_right: bool) -> Str
     }
 }
 
+/// Says how many votes a server would get, and why they are too few. A ballot without votes is that of a server that
+/// cannot stand for election.
 fn of_ballot(ballot: &Ballot) -> String {
     if ballot.votes.is_empty() {
         return what_if::ballot(ballot);

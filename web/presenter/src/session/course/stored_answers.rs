@@ -41,6 +41,7 @@ fn chosen(said: &str, choices: &[String], from: usize) -> Option<Vec<AnswerPart>
     })
 }
 
+/// Parses a marked server, entry, vote or commit index, such as `entry 3 of term 2`.
 fn mark(said: &str) -> Option<Mark> {
     let words: Vec<&str> = said.split(' ').collect();
     Some(match words[..] {
@@ -56,6 +57,7 @@ fn mark(said: &str) -> Option<Mark> {
     })
 }
 
+/// Parses a decision, such as `accept and remove entries 3 to 5`.
 fn decision(said: &str) -> Option<Decision> {
     let words: Vec<&str> = said.split(' ').collect();
     let removed = match &words[..] {
@@ -68,6 +70,7 @@ fn decision(said: &str) -> Option<Decision> {
             (first.parse::<u8>().ok()?..=last.parse().ok()?).map(|at| Index(at.into())).collect()
         }
         ["accept", "and", "remove", "entry" | "entries", list @ ..] => {
+            // Every second word is an index: `3 and 5 and 6`.
             list.iter().step_by(2).copied().map(index).collect::<Option<_>>()?
         }
         _ => return None,

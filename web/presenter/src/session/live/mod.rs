@@ -209,6 +209,7 @@ impl Feed {
             self.reader.record_mut().forget_before(first);
         }
         let record = Arc::new(self.reader.record().clone());
+        // The first events replace the run on the screen. Later ones extend it.
         if was_empty && record.next() > 0 {
             let follows = player.playback.follows_live;
             let about = text::live::about(&self.node, self.reader.sources().len() as u64);
@@ -228,6 +229,8 @@ impl Feed {
     }
 
     /// Updates the list of gaps. After an interruption, the stream begins again with the line `start`.
+    ///
+    /// A gap ends at `Micros::MAX` until the first event after it has arrived.
     fn update_gaps(&mut self, line: &str) {
         let until = self.reader.record().until();
         if line.contains("\"ev\":\"start\"") && until > Micros::ZERO {

@@ -45,6 +45,12 @@ enum RequestEffect {
     Reported,
 }
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum LinkChange {
+    Cut,
+    Heal,
+}
+
 impl Requests {
     /// Returns the requests that do this to a cluster of so many nodes, or why there are none.
     pub(super) fn start(
@@ -64,17 +70,26 @@ impl Requests {
                     Reported,
                 )]
             }
-            ClusterMsg::Isolate(node) => self.set_links(nodes, true, |from, to| from == *node || to == *node),
-            ClusterMsg::Rejoin(node) => self.set_links(nodes, false, |from, to| from == *node || to == *node),
-            ClusterMsg::Cut { from, to } => self.set_links(nodes, true, |a, b| (a, b) == (*from, *to)),
-            ClusterMsg::Heal { from, to } => self.set_links(nodes, false, |a, b| (a, b) == (*from, *to)),
-            ClusterMsg::HealAll => self.set_links(nodes, false, |_, _| true),
+            ClusterMsg::Isolate(node) => {
+                self.set_links(nodes, LinkChange::Cut, |from, to| from == *node || to == *node)
+            }
+            ClusterMsg::Rejoin(node) => {
+                self.set_links(nodes, LinkChange::Heal, |from, to| from == *node || to == *node)
+            }
+            ClusterMsg::Cut { from, to } => {
+                self.set_links(nodes, LinkChange::Cut, |a, b| (a, b) == (*from, *to))
+            }
+            ClusterMsg::Heal { from, to } => {
+                self.set_links(nodes, LinkChange::Heal, |a, b| (a, b) == (*from, *to))
+            }
+            ClusterMsg::HealAll => self.set_links(nodes, LinkChange::Heal, |_, _| true),
             ClusterMsg::CutBoth(a, b) | ClusterMsg::HealBoth(a, b) => {
-                let cuts = matches!(msg, ClusterMsg::CutBoth(..));
-                self.set_links(nodes, cuts, |from, to| [(*a, *b), (*b, *a)].contains(&(from, to)))
+                let change =
+                    if matches!(msg, ClusterMsg::CutBoth(..)) { LinkChange::Cut } else { LinkChange::Heal };
+                self.set_links(nodes, change, |from, to| [(*a, *b), (*b, *a)].contains(&(from, to)))
             }
             ClusterMsg::Partition(side) => {
-                self.set_links(nodes, true, |a, b| side.contains(&a) != side.contains(&b))
+                self.set_links(nodes, LinkChange::Cut, |a, b| side.contains(&a) != side.contains(&b))
             }
             ClusterMsg::TransferTo(node) => {
                 vec![self.post(to_leader("transfer"), json!({ "to": NodeId(*node) }).to_string(), Reported)]
@@ -131,7 +146,7 @@ impl Requests {
     fn set_links(
         &mut self,
         nodes: u32,
-        cut: bool,
+        change: LinkChange,
         is_meant: impl Fn(u32, u32) -> bool,
     ) -> Vec<ClusterRequest> {
         let mut requests = Vec::new();
@@ -142,8 +157,8 @@ impl Requests {
             }
             let names: Vec<NodeId> = peers.iter().copied().map(NodeId).collect();
             let body = json!({ "peers": names, "direction": "out" }).to_string();
-            let path = to_node(from, if cut { "chaos/cut" } else { "chaos/heal" });
-            let commands = peers.into_iter().map(|to| link_command(from, to, cut)).collect();
+            let path = to_node(from, if change == LinkChange::Cut { "chaos/cut" } else { "chaos/heal" });
+            let commands = peers.into_iter().map(|to| link_command(from, to, change)).collect();
             requests.push(self.post(path, body, RequestEffect::Links(commands)));
         }
         requests
@@ -160,6 +175,7 @@ impl Requests {
         to: Option<u32>,
         feed: &mut Feed,
     ) -> Result<ClusterRequest, &'static str> {
+        // Browsers remove `.` and `..` from the path of a URL.
         if matches!(&**op.key(), "." | "..") {
             return Err(text::UNREACHABLE_KEY.get());
         }
@@ -190,16 +206,18 @@ impl Requests {
 }
 
 /// Returns the command that cuts or heals one direction of a link in a simulation.
-fn link_command(from: u32, to: u32, cut: bool) -> Command {
+fn link_command(from: u32, to: u32, change: LinkChange) -> Command {
     let from = NodeId(from).into();
     let to = NodeId(to).into();
-    if cut {
+    if change == LinkChange::Cut {
         Command::Cut { from, to, both: false }
     } else {
         Command::Heal { link: Some(LinkTargets { from, to, both: false }) }
     }
 }
 
+/// Turns the HTTP response to an operation into its result. After an error, the result is unknown unless the node says
+/// that it has not applied the operation.
 fn result_of(op: &Op, reply: &ClusterReply) -> Result<Outcome, ClientError> {
     match (reply.status, op) {
         (200..300, Op::Get { .. }) => Ok(Outcome::Value(Some(Arc::from(reply.text.as_str())))),

@@ -86,6 +86,7 @@ impl LogLoader {
                 self.stage = waiting;
                 player.notices.show_file_error(name, vec![problem]);
             }
+            // Without a colon the JSON has no field, and `{}` is not taken for a mapping.
             (_, Ok(mapping)) if text.contains(':') => match &player.run.message_log {
                 Some(log) => self.begin(LogFile { link: String::new(), ..log.file.clone() }, mapping),
                 None => player.notices.show_file_error(name, vec![strings::LOG_FIRST.to_owned()]),
@@ -106,6 +107,8 @@ impl LogLoader {
         outbox.message_log = Some(key.to_owned());
     }
 
+    /// Begins to read the log that the page's server has sent for this key, unless the page no longer waits for it.
+    /// `response` is `None` if the request has failed.
     pub(super) fn on_served(&mut self, key: &str, response: Option<String>, player: &mut Player) {
         if !matches!(&self.stage, Stage::Fetching(wanted) if wanted == key) {
             return;
@@ -234,6 +237,7 @@ fn refuse(file: LogFile, error: &ReadError, player: &mut Player) -> Stage {
     if error.needs_mapping { Stage::NeedsMapping(file) } else { Stage::Idle }
 }
 
+/// Returns a run that plays a converted log from its start, with a key moment for each finding.
 fn run_of((log, record): (MessageLog, Record)) -> ActiveRun {
     let key_moments = log
         .report

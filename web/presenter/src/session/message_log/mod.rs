@@ -110,6 +110,7 @@ impl PageSession {
         self.go_to_line(line);
     }
 
+    /// Goes to the line of the finding at this position, and fits the diagram and the speed to its proof.
     fn show_finding(&mut self, position: usize) {
         self.view_options.finding = position;
         let Some(line) = self.finding().map(|finding| finding.line) else { return };

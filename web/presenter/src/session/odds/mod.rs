@@ -67,6 +67,7 @@ impl OddsState {
         }
     }
 
+    /// Pauses, and asks the worker to simulate the futures of the present moment.
     fn start(&mut self, player: &mut Player, selection: Selection, outbox: &mut Outbox) {
         if player.run.is_recording() {
             player.notices.refuse(text::record::NO_FUTURES.get());
@@ -95,6 +96,7 @@ impl OddsState {
         *self = OddsState { futures: Some(futures), origin: Some((past, run.branches().current().id)) };
     }
 
+    /// Plays the future with this seed, from the moment for which the odds were asked.
     fn open_future(&self, seed: u64, player: &mut Player) {
         let Some((past, branch)) = self.origin.clone() else { return };
         player.set_playing(false);

@@ -43,7 +43,7 @@ pub(super) fn request(scenario: &Scenario, futures: &Futures) -> String {
 
 /// Works on a request. Calls `send` with each part of the answer.
 pub fn simulate_futures(request: &str, send: &mut dyn FnMut(&str)) {
-    match odds(request) {
+    match odds_of_request(request) {
         Ok(odds) => {
             let mut text = String::new();
             for seed in 1..=FUTURES {
@@ -69,7 +69,9 @@ pub(super) fn read_output(output: &str, futures: &mut Futures) {
     futures.is_running = (futures.known.len() as u64) < FUTURES;
 }
 
-fn odds(request: &str) -> Result<Odds, String> {
+/// Parses what [`request`] has written, and replays its run up to the moment at which the futures begin. Term 0 stands
+/// for an entry of any term.
+fn odds_of_request(request: &str) -> Result<Odds, String> {
     let (numbers, scenario) = request.split_once('\n').ok_or("no question")?;
     let numbers: Vec<u64> = numbers.split(' ').filter_map(|number| number.parse().ok()).collect();
     let [now, span, index, term] = numbers[..] else { return Err("no question".to_owned()) };
@@ -99,6 +101,7 @@ fn write(future: &Future, text: &mut String) {
     );
 }
 
+/// Parses a line with the six numbers of a future.
 fn read(line: &str) -> Option<Future> {
     let numbers: Vec<u64> = line.split(' ').filter_map(|number| number.parse().ok()).collect();
     let [seed, led_after, led_for, committed_after, is_lost, is_broken] = numbers[..] else { return None };

@@ -10,7 +10,9 @@ use mini_raft_core::scenario::{Scenario, Step};
 use mini_raft_core::sim::{Command, Target};
 use mini_raft_core::time::Micros;
 
-pub(super) use self::scripted_client::{end_of_race, forbids, keep_client_in_step, stop_client_if_needed};
+pub(super) use self::scripted_client::{
+    end_of_race, keep_client_in_step, stop_client_if_needed, why_forbidden,
+};
 pub(crate) use self::visitor_requests::free_client;
 pub(super) use self::visitor_requests::{simplify_open_requests, simplify_request};
 use super::run::ActiveRun;

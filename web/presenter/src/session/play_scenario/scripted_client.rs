@@ -47,7 +47,8 @@ pub(in crate::session) fn keep_client_in_step(
 /// Deletes the branch that an undo has left behind, if the present one has become the same run.
 fn delete_twin(run: &mut ActiveRun) {
     let journal = run.timeline().journal();
-    let twin = run.branches().others().find(|(it, other)| it.name.is_none() && other.journal() == journal);
+    let twin =
+        run.branches().others().find(|(branch, other)| branch.name.is_none() && other.journal() == journal);
     if let Some(id) = twin.map(|(branch, _)| branch.id) {
         run.delete_branch(id);
     }
@@ -80,10 +81,11 @@ pub(in crate::session) fn end_of_race(run: &ActiveRun, commands: &[Command]) -> 
 
 /// Returns why the visitor must wait with these commands: a request that the client has yet to send or to repeat would
 /// overwrite their value. With [`CITIES`], that takes other settings, such as a network that loses messages.
-pub(in crate::session) fn forbids(run: &ActiveRun, commands: &[Command]) -> Option<&'static str> {
+pub(in crate::session) fn why_forbidden(run: &ActiveRun, commands: &[Command]) -> Option<&'static str> {
     let [.., Command::Request { op, .. }] = commands else { return None };
     let client = client(run)?;
     let key = client.operation()?.op.key();
+    // The script of cities never repeats a request, so only one in its queue could come later.
     if matches!(op, Op::Get { .. }) || op.key() != key || (&**key == CITIES.key && client.queued() == 0) {
         return None;
     }

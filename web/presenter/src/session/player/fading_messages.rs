@@ -107,6 +107,8 @@ impl FadingMessages {
         self.shown.is_empty()
     }
 
+    /// Adds the positions of these messages to `placed`. One that has arrived moves along its lane. A lost one stays
+    /// where it was last seen, or else halfway.
     pub(super) fn place(&self, world: &World, geometry: &Geometry, placed: &mut Vec<PlacedFlight>) {
         for message in &self.shown {
             let Some((from, to)) = ends(world, geometry, &message.from, &message.to) else { continue };

@@ -21,6 +21,7 @@ impl Player {
         if self.run.is_by_hand() {
             return Some(self.run.end_of_move());
         }
+        // A lecture that was let run pauses where its moves begin again.
         if let Some(resumed) = self.run.moves().get(self.run.moves_begun()) {
             return Some(resumed[0].0);
         }

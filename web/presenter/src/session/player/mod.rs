@@ -327,6 +327,7 @@ impl Player {
     fn skip_ahead(&mut self) {
         self.set_playing(false);
         let known_until = self.run.timeline().end();
+        // Only new events meet break-points. At the end of the known part, some may share its last microsecond.
         let first_new = if self.run.timeline().is_at_end() { self.run.event_count() } else { u64::MAX };
         if self.run.now() < known_until {
             self.jump_count += 1;
@@ -401,6 +402,7 @@ impl Player {
         self.show_result();
     }
 
+    /// Notes that the run has moved in time, and raises `revision` if the panels have something new to show.
     fn after_move(&mut self) {
         let count = self.run.event_count();
         if self.event_count != count {

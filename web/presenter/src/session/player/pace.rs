@@ -47,6 +47,7 @@ impl Player {
         while self.is_playing() && self.run.now() < end && is_still(self.run.world()) {
             self.play_to(self.run.present().next_at().map_or(end, |next| next.min(end)));
         }
+        // Each message takes `LATENCY`, so this many can still follow one another in the move.
         let messages = (end - self.run.now()).0 as f64 / LATENCY.0 as f64;
         let pace = MOVING * (messages / LAST_MESSAGES).clamp(1.0, LAST_MESSAGES);
         let target = end.min(self.run.now() + self.playback.frame_span(wall_ms * pace, None));
@@ -116,6 +117,7 @@ pub(in crate::session) fn pace_of_task(world: &World, speed: f64) -> f64 {
     } else {
         speed
     };
+    // `fast` is a speed. The pace is the factor that leads to it, and never slows the task down.
     (fast.min(TASK_SEARCHING_SPEED) / speed).max(WATCHING)
 }
 
@@ -147,6 +149,7 @@ fn pace_to_watch(flight: &Flight, world: &World, is_change: fn(&Entry) -> bool) 
     };
     let receiver = voting_node(world, message.to)?;
     let mut uncommitted = receiver.log().iter_from(receiver.commit_index().next());
+    // An AppendEntries matters if it brings a change or commits one, and its reply if it can help to commit one.
     let matters = match &message.body {
         Body::AppendEntries(append) => {
             append.entries.iter().any(is_change)

@@ -92,12 +92,12 @@ impl StageLayout {
         if self.wanted(world) != self.geometry.arrangement {
             let from = self.geometry.clone();
             let movement = movement();
-            let moves =
+            let changes_seats =
                 from.nodes as usize == world.machines().len() && !from.keeps_seats_in(&self.wanted(world));
-            self.is_held = moves && movement == Movement::Hold;
+            self.is_held = changes_seats && movement == Movement::Hold;
             if !self.is_held {
                 self.measure(world);
-                if !moves || movement == Movement::Jump {
+                if !changes_seats || movement == Movement::Jump {
                     return true;
                 }
                 self.glide =

@@ -147,6 +147,7 @@ impl Player {
         std::mem::replace(&mut self.run, run)
     }
 
+    /// Keeps a run that has left the screen, so that the user can return to it: a changed simulation, or a message log.
     fn keep_if_changed(&mut self, run: ActiveRun) {
         // A student opens one log after another, and needs no way back to the last one.
         let is_left_log = run.message_log.is_some() && self.run.message_log.is_none();

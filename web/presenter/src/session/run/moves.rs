@@ -79,7 +79,7 @@ impl ActiveRun {
     /// The number of moves that have begun.
     pub fn moves_begun(&self) -> usize {
         let last = self.present().journal().last().map(|(at, _)| *at);
-        self.moves().partition_point(|steps| Some(steps[0].0) <= last)
+        self.moves().partition_point(|steps| last.is_some_and(|last| steps[0].0 <= last))
     }
 
     /// The moment at which the present move ends, or has ended.

@@ -39,6 +39,8 @@ pub(super) fn find_event(
     })
 }
 
+/// Returns the moment and the number of the first wanted event from number `first` on. Moves the run forward to find
+/// it.
 fn next(player: &mut Player, first: u64, is_wanted: &impl Fn(&Event) -> bool) -> Option<(Micros, u64)> {
     let is_match = |event: &&Event| event.seq >= first && is_wanted(event);
     let until = player.run.now() + SEARCH_SPAN;
@@ -58,6 +60,7 @@ fn next(player: &mut Player, first: u64, is_wanted: &impl Fn(&Event) -> bool) ->
     }
 }
 
+/// Returns the moment and the number of the last wanted event below number `before`. Moves the run back to find it.
 fn previous(player: &mut Player, before: u64, is_wanted: &impl Fn(&Event) -> bool) -> Option<(Micros, u64)> {
     let is_match = |event: &&Event| event.seq < before && is_wanted(event);
     let since = Micros(player.run.now().0.saturating_sub(SEARCH_SPAN.0));

@@ -61,7 +61,7 @@ impl SelectionState {
         self.is_menu_open.then_some(node)
     }
 
-    /// `filter` is that of the list of events.
+    /// Changes the selection. A step to another event skips those that `filter` hides from the list of events.
     pub(super) fn update(&mut self, msg: SelectionMsg, player: &mut Player, filter: EventFilter) {
         match msg {
             SelectionMsg::Select(selection) => self.navigate_to(selection, player),
@@ -189,6 +189,8 @@ impl SelectionState {
         }
     }
 
+    /// Selects the cause or the effect of the selection, the last change of a field, or the previous selection. If
+    /// there is no such event, it tells the user why.
     fn follow(&mut self, follow: Follow, player: &mut Player) {
         player.notices.clear_refusal();
         let found = match follow {

@@ -40,6 +40,7 @@ pub(super) fn slug(name: &str, gap: char) -> String {
 pub(super) fn rust_test(scenario: &Scenario) -> String {
     // The compiler refuses a literal with a character that changes the direction of text.
     let json = escaped_json(&scenario.to_file());
+    // The raw string needs more `#`s than follow any quote in the JSON.
     let mut fence = String::from("#");
     while json.contains(&format!("\"{fence}")) {
         fence.push('#');
@@ -115,6 +116,7 @@ impl ShiViz {
         self.write(position, event);
     }
 
+    /// Returns the position of a host in the vector clocks. A new host is added to all of them, with a unique name.
     fn position_of(&mut self, host: Endpoint) -> usize {
         if let Some(position) = self.hosts.iter().position(|(other, _)| *other == host) {
             return position;

@@ -70,6 +70,7 @@ impl ShareView {
         }
     }
 
+    /// Returns the dialog for a run: its script, and the link to the present moment or the reason why there is none.
     fn of(run: &ActiveRun, library: &Library, counterexamples: &Counterexamples) -> ShareView {
         let (scenario, is_cut) = i18n::in_english(|| scenario_to_share(run));
         let moment = run.now().min(limits::SPAN);

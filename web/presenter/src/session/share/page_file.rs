@@ -52,6 +52,7 @@ impl PageSession {
         if !link.is_empty() && is_on_projector {
             link += "&projector";
         }
+        // The title is translated. The file's name is not, because it keeps only ASCII letters and digits.
         let subject = lesson.map_or(&self.run().scenario.name, |open| &open.attempt.lesson.title);
         let shown = lesson.map_or_else(|| self.run_name(), |open| open.title().to_owned());
         let title = PageFile::new(&shown, link.clone()).title;

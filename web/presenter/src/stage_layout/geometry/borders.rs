@@ -25,6 +25,8 @@ const BADGE_DISTANCE_MIN: f64 = 1.0;
 const BISECTIONS: usize = 9;
 
 impl Geometry {
+    /// Computes the outline of each enclosed side of a partition. Its pieces are borders, except along the stage's
+    /// edge.
     pub(super) fn draw_borders(&mut self, seating: &[NodeId]) {
         let Arrangement::Partition(groups) = &self.arrangement else { return };
         self.outlines = self

@@ -52,6 +52,7 @@ impl Geometry {
         let mut clients: Vec<(u32, &Client)> = (0..).zip(world.clients()).collect();
         // First come those that wait in a corner, then the latest open requests, then the latest ended ones.
         clients.sort_by_key(|&(position, client)| {
+            // `None` is less than any `Some`, so in this reversed order it comes last.
             if !is_manual(client) || is_left_over(client, world.now()) {
                 return Reverse(None);
             }

@@ -8,6 +8,7 @@ use crate::text::labels::full_stop;
 use crate::text::{entries, log_end};
 use crate::{t, tr};
 
+/// Returns the question of a follower's check, the values that it has compared, and the outcome if this check decides.
 pub(super) fn words(check: AppendCheck, sign: Sign, ends @ (leader, follower): Ends) -> Words {
     match check {
         AppendCheck::Previous { theirs, ours, is_ignored } => {
@@ -55,6 +56,7 @@ pub(super) fn words(check: AppendCheck, sign: Sign, ends @ (leader, follower): E
     }
 }
 
+/// Says what an accepted message has done to the follower's log.
 fn changed(change: LogChange, (leader, follower): Ends) -> String {
     let added = change.added.map(range);
     if let Some(removed) = change.removed.map(range) {

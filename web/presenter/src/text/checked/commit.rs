@@ -6,6 +6,7 @@ use crate::text::labels::full_stop;
 use crate::text::{self, entry, sentences, tally};
 use crate::{t, tr};
 
+/// Returns the question of a leader's check, the values that it has compared, and the outcome if this check decides.
 pub(super) fn words(check: &CommitCheck, sign: Sign, ends @ (follower, leader): Ends) -> Words {
     match check {
         CommitCheck::Leads(role) => (
@@ -52,6 +53,7 @@ pub(super) fn words(check: &CommitCheck, sign: Sign, ends @ (follower, leader): 
     }
 }
 
+/// Returns the words for the check whether the follower has accepted more of the log.
 fn accepted(news: Acknowledgement, (follower, leader): Ends) -> Words {
     let values = match news {
         Acknowledgement::More { from, to } => format!("match_index {from} → {to}"),

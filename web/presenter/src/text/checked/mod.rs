@@ -49,6 +49,7 @@ impl Sign {
     }
 }
 
+/// Puts a receiver's checks into words. The outcome is that of the line that has decided.
 pub fn checklist(checked: Checked) -> Checklist {
     let sender = labels::endpoint(&checked.sender);
     let receiver = labels::endpoint(&checked.receiver);
@@ -91,6 +92,7 @@ fn relation<T: Ord + Copy>(left: T, right: T) -> char {
     }
 }
 
+/// Returns the words for the check of a request's term. Its outcome is shown only if the check fails.
 fn term_of_request(Terms { theirs, ours, is_adopted, lost_role }: Terms, (sender, receiver): Ends) -> Words {
     let sign = relation(theirs, ours);
     let values = match lost_role {
@@ -104,6 +106,7 @@ fn term_of_request(Terms { theirs, ours, is_adopted, lost_role }: Terms, (sender
     (t!("Is the term new enough?"), values, outcome)
 }
 
+/// Returns the words for the check of a reply's term. Its outcome is shown only if the terms differ.
 fn term_of_reply(Terms { theirs, ours, is_adopted, lost_role }: Terms, (sender, receiver): Ends) -> Words {
     let values = if theirs > ours && is_adopted {
         tr!("{theirs} > {ours}, so it is a follower in that term")

@@ -8,6 +8,7 @@ use crate::analysis::checked::{RequestCheck, Sign};
 use crate::text::labels::full_stop;
 use crate::{t, text, tr};
 
+/// Returns the question of a check, the values that the receiver has compared, and the outcome if this check decides.
 pub(super) fn words(check: &RequestCheck, sign: Sign, (from, to): Ends) -> Words {
     // The sentences name the receiver by what it is: a server for a request, and a client for an answer.
     let server = to;

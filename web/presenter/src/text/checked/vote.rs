@@ -9,6 +9,7 @@ use crate::text::labels::full_stop;
 use crate::text::{self, tally, vote};
 use crate::{t, tr};
 
+/// Returns the question of a check, the values that the receiver has compared, and the outcome if this check decides.
 pub(super) fn words(check: &VoteCheck, sign: Sign, (sender, receiver): Ends) -> Words {
     let is_request = matches!(check, VoteCheck::MayVote { .. } | VoteCheck::UpToDate { .. });
     let (candidate, voter) = if is_request { (sender, receiver) } else { (receiver, sender) };
@@ -41,7 +42,7 @@ pub(super) fn words(check: &VoteCheck, sign: Sign, (sender, receiver): Ends) -> 
                     "{voter} steps down for term {term}, but refuses {candidate}: its own log is more up-to-date."
                 ),
                 (Sign::Fails, _) => tr!("{voter} refuses {candidate}: its own log is more up-to-date."),
-                _ => full_stop(&vote::answer(voter, candidate, term, true, false)),
+                _ => full_stop(&vote::answer(voter, candidate, term, vote::Answer::YES)),
             };
             let sign = relation(theirs, ours);
             let values = if theirs.term == ours.term {
@@ -60,7 +61,7 @@ pub(super) fn words(check: &VoteCheck, sign: Sign, (sender, receiver): Ends) -> 
             let (values, outcome) = match ballot {
                 Ballot::Counted => (tr!("{voter} says yes"), String::new()),
                 Ballot::Refused => {
-                    (tr!("{voter} says no"), full_stop(&vote::received(candidate, voter, false, false)))
+                    (tr!("{voter} says no"), full_stop(&vote::received(candidate, voter, vote::Answer::NO)))
                 }
                 Ballot::Repeated => (
                     tr!("{voter} is counted already"),
@@ -76,7 +77,7 @@ pub(super) fn words(check: &VoteCheck, sign: Sign, (sender, receiver): Ends) -> 
         VoteCheck::Majority { term, ref counts } => {
             let outcome = match sign {
                 Sign::Fails => text::sentences([
-                    full_stop(&vote::received(candidate, voter, true, false)),
+                    full_stop(&vote::received(candidate, voter, vote::Answer::YES)),
                     tally::lack(counts),
                 ]),
                 _ => tally::won(candidate, term, total(counts)),

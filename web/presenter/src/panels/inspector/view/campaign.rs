@@ -27,7 +27,7 @@ pub(super) fn why_not_leader(votes: &Votes) -> Why {
     } else {
         format!("Why is {node} not the leader yet?")
     };
-    Why::new(question, text::tally::votes(votes), majority(pre_vote))
+    Why::new(question, text::tally::votes(votes), winning_rule(pre_vote))
 }
 
 /// Explains why a campaign failed, by what became of its requests. Returns `None` if the campaign goes on and these are
@@ -48,7 +48,7 @@ pub(super) fn why_not_won(campaign: &Campaign) -> Option<Why> {
     let end = ended.map(|event| format!("Then: {}", text::event(event)));
     let answer = text::sentences([replies].into_iter().chain(end));
     let event = round.as_ref().map_or(began.seq, |round| round.began.seq);
-    Some(Why { event: Some(event), ..Why::new(question, answer, majority(*pre_vote)) })
+    Some(Why { event: Some(event), ..Why::new(question, answer, winning_rule(*pre_vote)) })
 }
 
 /// Says who voted in a round, who refused and why, and which messages did not arrive.
@@ -98,14 +98,13 @@ fn replies(round: &Round, pre_vote: bool) -> String {
 }
 
 /// Returns the rule by which a node wins an election or a pre-vote.
-pub(super) fn majority(pre_vote: bool) -> Clause {
-    // The rule is the same for all numbers.
-    let won = if pre_vote {
-        RoleReason::PreVoteWon { votes: 0, needed: 0 }
-    } else {
-        RoleReason::ElectionWon { votes: 0, needed: 0 }
-    };
-    won.clause()
+fn winning_rule(pre_vote: bool) -> Clause {
+    if pre_vote { RoleReason::PreVoteWon { votes: 0, needed: 0 }.clause() } else { election_rule() }
+}
+
+/// Returns the rule by which a node wins an election. It is the same for all numbers of votes.
+pub(super) fn election_rule() -> Clause {
+    RoleReason::ElectionWon { votes: 0, needed: 0 }.clause()
 }
 
 /// Explains why a follower does not lead. Returns `None` if it only waits for a leader, or if its timer is unknown.

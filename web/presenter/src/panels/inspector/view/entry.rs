@@ -44,7 +44,7 @@ pub(super) fn view(world: &World, node: NodeId, index: Index) -> Option<Inspecto
         heading: format!("On {node}, made in term {}", entry.term),
         term: Some(entry.term.0),
         why: Some(why(world, id, &commit_of(world, id))),
-        sections: vec![about(entry), entry_on_nodes(world, index, Some(id))],
+        sections: vec![entry_section(entry), entry_on_nodes(world, index, Some(id))],
         more: vec![what_if::can_be_lost(world, node, id)],
         ..InspectorView::default()
     })
@@ -221,6 +221,7 @@ fn who_knows(nodes: &[NodeId]) -> String {
     }
 }
 
+/// Returns the view of an entry that the node's snapshot has replaced.
 fn compacted(world: &World, node: NodeId, index: Index) -> InspectorView {
     InspectorView {
         heading: format!("In the snapshot of {node}"),
@@ -234,7 +235,7 @@ fn compacted(world: &World, node: NodeId, index: Index) -> InspectorView {
     }
 }
 
-fn about(entry: &Entry) -> Section {
+fn entry_section(entry: &Entry) -> Section {
     let mut fields = vec![
         FieldView::new("index", entry.index),
         FieldView::of_term("term", entry.term),

@@ -36,7 +36,7 @@ pub(super) fn view(outlook: &Outlook) -> InspectorView {
         Outlook::Election(tallies) => {
             let again = "If nobody gets enough, they ask again once their timers run out.".to_owned();
             let answer = text::sentences(tallies.iter().map(vote_count).chain([again]));
-            ("An election is under way", "Who will lead?", answer, campaign::majority(false))
+            ("An election is under way", "Who will lead?", answer, campaign::election_rule())
         }
         Outlook::Stuck(stuck) => {
             ("Nobody can be elected", "Why can nobody be elected?", why_nobody_can_win(stuck), MAJORITY)
@@ -72,6 +72,7 @@ fn vote_count(tally: &Votes) -> String {
     }
 }
 
+/// Explains how far the best candidate would get, and what the user can mend, unless too many disks are lost.
 fn why_nobody_can_win(stuck: &Stuck) -> String {
     let mut all = match &stuck.best {
         Some(ballot) => best_try(ballot),
@@ -103,6 +104,7 @@ fn best_try(ballot: &Ballot) -> Vec<String> {
     if granted.len() >= needed {
         all.push(text::TWO_MAJORITIES.to_string());
     }
+    // `why_nobody_can_win` names the lost disks in a sentence of their own.
     let refusals = ballot.refused().filter(|(_, why)| *why != VoteRefusal::LostDisk);
     all.extend(refusals.map(|(voter, why)| text::vote::would_refuse(voter, &why)));
     all

@@ -69,8 +69,10 @@ pub(super) fn checked(analysis: Analysis, past: Past, selection: Selection) -> O
         _ => return None,
     };
     let lines = text::checked::checklist(analysis.checked(id)?).lines.into_iter();
-    let fields =
-        lines.map(|line| FieldView::new(line.rule, format!("{} {}", line.sign.words()[1], line.values)));
+    let fields = lines.map(|line| {
+        let [_, symbol, _] = line.sign.words();
+        FieldView::new(line.rule, format!("{symbol} {}", line.values))
+    });
     Some(Section::new("What the receiver checked", "", fields.collect()))
 }
 

@@ -32,14 +32,14 @@ pub(super) fn view(analysis: Analysis, past: Past, id: NodeId) -> Option<Inspect
         Some(node) => {
             view.heading = heading(machine.status(), node);
             view.term = Some(node.current_term().0);
-            view.sections.push(persistent(world, node));
-            view.sections.push(volatile(analysis, node));
+            view.sections.push(persistent_section(world, node));
+            view.sections.push(volatile_section(analysis, node));
             if node.role() == RoleName::Leader {
                 view.peers = peers(node);
                 let section = Section::new("Leader state", "what it knows of the others", Vec::new());
                 view.sections.push(Section { has_peers: true, ..section });
             }
-            view.sections.push(state_machine(machine));
+            view.sections.push(state_machine_section(machine));
             view.more.extend(why_leader(analysis, past, machine));
             view.more.extend(analysis.last_campaign(node).and_then(|last| campaign::why_not_won(&last)));
             view.more
@@ -48,7 +48,7 @@ pub(super) fn view(analysis: Analysis, past: Past, id: NodeId) -> Option<Inspect
             view.more.push(what_if::would_lose(machine));
         }
     }
-    view.sections.push(storage(world, machine));
+    view.sections.push(storage_section(world, machine));
     Some(view)
 }
 
@@ -79,7 +79,7 @@ fn persistent_fields(id: NodeId, term: Term, voted_for: Option<NodeId>, log: &Lo
     ]
 }
 
-fn persistent(world: &World, node: &Node<Switchable>) -> Section {
+fn persistent_section(world: &World, node: &Node<Switchable>) -> Section {
     let mut fields = persistent_fields(node.id(), node.current_term(), node.voted_for(), node.log());
     let synced = node.durable_index().min(node.log().last().index);
     fields.push(FieldView::new("synced to", synced).of_node(node.id(), FieldName::Synced));
@@ -97,7 +97,7 @@ fn persistent(world: &World, node: &Node<Switchable>) -> Section {
     Section::new("Persistent state", "kept on disk", fields)
 }
 
-fn volatile(analysis: Analysis, node: &Node<Switchable>) -> Section {
+fn volatile_section(analysis: Analysis, node: &Node<Switchable>) -> Section {
     let mut fields = vec![
         FieldView { is_explained: true, ..FieldView::new("state", node.role()) }
             .of_node(node.id(), FieldName::State),
@@ -119,6 +119,7 @@ fn volatile(analysis: Analysis, node: &Node<Switchable>) -> Section {
     Section::new("Volatile state", "in memory, lost in a crash", fields)
 }
 
+/// Returns a row for each node to which a leader sends its log.
 fn peers(node: &Node<Switchable>) -> Vec<PeerRow> {
     node.progress()
         .map(|(id, progress)| {
@@ -139,7 +140,7 @@ fn peers(node: &Node<Switchable>) -> Vec<PeerRow> {
         .collect()
 }
 
-fn state_machine(machine: &Machine) -> Section {
+fn state_machine_section(machine: &Machine) -> Section {
     let kv = machine.kv();
     let mut fields: Vec<FieldView> = kv
         .into_iter()
@@ -155,7 +156,8 @@ fn state_machine(machine: &Machine) -> Section {
     Section::new("State machine", "", fields)
 }
 
-fn storage(world: &World, machine: &Machine) -> Section {
+/// Lists the unsynced writes and the snapshot, and then whatever is unusual about this machine.
+fn storage_section(world: &World, machine: &Machine) -> Section {
     let disk = machine.disk();
     let waiting = disk.pending().count();
     let snapshot = match disk.snapshot() {

@@ -32,9 +32,10 @@ pub(super) fn why_in_role(analysis: Analysis, server: NodeId) -> Option<Why> {
             };
             why(tr!("Why is {server} the leader?"), answer)
         }
-        RoleName::Follower => {
-            why(tr!("Why is {server} a follower?"), follows(server, following(analysis.world, machine)?)?)
-        }
+        RoleName::Follower => why(
+            tr!("Why is {server} a follower?"),
+            why_it_follows(server, following(analysis.world, machine)?)?,
+        ),
         RoleName::PreCandidate | RoleName::Candidate => {
             why(tr!("Why has {server} not won?"), text::tally::votes(&analysis.votes(node)))
         }
@@ -45,7 +46,8 @@ fn why_silent(server: NodeId, answer: &str) -> Why {
     why(tr!("Why is {server} silent?"), answer)
 }
 
-fn follows(server: NodeId, following: Following) -> Option<String> {
+/// Says why a server stays a follower. `None` if it is paused or has lost its disk, which other answers explain.
+fn why_it_follows(server: NodeId, following: Following) -> Option<String> {
     Some(match following {
         Following::Paused | Following::LostDisk => return None,
         Following::NoVote => tr!("It has no vote, so it cannot ask to lead."),
