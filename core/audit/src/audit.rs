@@ -159,10 +159,14 @@ impl Audit {
     }
 
     /// Asks for a mapping if a message cannot be read, or if the first finding may rest on a wrong guess.
+    ///
+    /// The guess is about which values of an answer mean yes; see [`Guesses`]. The error carries a draft of the
+    /// mapping.
     fn check_mapping(&mut self) -> Result<(), ReadError> {
         let mut reason = self.first_unreadable.take();
         if let Some(name) = self.guesses.unconfirmed() {
             let verdicts = &mut self.judge.verdicts;
+            // All other hints depend on whether answers say yes or no.
             verdicts.hints.retain(|hint| hint.rule == "silence");
             match verdicts.findings.iter().position(|finding| Gap::Guess.hides_finding(finding)) {
                 Some(0) => {
@@ -201,6 +205,7 @@ impl Audit {
             );
             return Err(ReadError { line: *line, problem, needs_mapping: true });
         }
+        // A log that proves a broken rule is worth a report, whatever it lacks.
         if !verdicts.findings.is_empty() {
             return Ok(());
         }
@@ -232,6 +237,7 @@ impl Audit {
         self.judge.servers() > 0
     }
 
+    /// Reads the lines that these bytes complete, and enforces the limits on the size of the log and of a line.
     fn read_piece(&mut self, piece: &[u8]) -> Result<(), ReadError> {
         self.bytes += piece.len() as u64;
         if self.bytes > LOG_BYTES_MAX {
@@ -252,6 +258,7 @@ impl Audit {
         Ok(())
     }
 
+    /// Parses one line as JSON. The first line that is not blank is the header, and each later one is an event.
     fn read_line(&mut self, bytes: &[u8]) -> Result<(), ReadError> {
         self.now.line += 1;
         let line = self.now.line;
@@ -284,10 +291,12 @@ impl Audit {
         }
     }
 
+    /// Sets up the judge for the servers that the first line lists, and notes what that line rules out checking.
     fn read_header(&mut self, json: &Json<'_>) -> Result<(), String> {
         let header = Header::read(json)?;
         self.judge = Judge::new(header.nodes.len(), header.sessions);
         for name in header.nodes {
+            // This registers the name, so the servers come before all clients.
             self.position(name);
         }
         if header.membership_changes {
@@ -299,22 +308,24 @@ impl Audit {
         Ok(())
     }
 
+    /// Reads one event, and passes it to the judge and the history. Time never goes back, even if that of the log
+    /// does.
     fn read_record(&mut self, json: &Json<'_>) -> Result<(), ReadError> {
         let (t_us, record) = Record::read(json).map_err(|problem| ReadError::at(self.now.line, problem))?;
         let zero_us = *self.zero_us.get_or_insert(if t_us > FIRST_US_MAX { t_us } else { 0 });
         self.now.t_us = self.now.t_us.max(t_us.saturating_sub(zero_us));
         let at = self.now;
         let kind = match record {
-            Record::Send(send) => EventKind::Send(self.send(&send)?),
-            Record::Deliver { id } => EventKind::Deliver(self.message(id)?),
-            Record::Drop { id } => EventKind::Drop(self.message(id)?),
-            Record::Crash(node) => EventKind::Crash(self.server(node)?),
-            Record::Restart(node) => EventKind::Restart(self.server(node)?),
-            Record::Wipe(node) => EventKind::Wipe(self.server(node)?),
-            Record::Pause(node) => EventKind::Pause(self.server(node)?),
-            Record::Resume(node) => EventKind::Resume(self.server(node)?),
+            Record::Send(send) => EventKind::Send(self.judge_send(&send)?),
+            Record::Deliver { id } => EventKind::Deliver(self.position_of_message(id)?),
+            Record::Drop { id } => EventKind::Drop(self.position_of_message(id)?),
+            Record::Crash(node) => EventKind::Crash(self.position_of_server(node)?),
+            Record::Restart(node) => EventKind::Restart(self.position_of_server(node)?),
+            Record::Wipe(node) => EventKind::Wipe(self.position_of_server(node)?),
+            Record::Pause(node) => EventKind::Pause(self.position_of_server(node)?),
+            Record::Resume(node) => EventKind::Resume(self.position_of_server(node)?),
             Record::Apply { node, index, command } => {
-                let node = self.server(node)?;
+                let node = self.position_of_server(node)?;
                 self.judge.apply(at, node, index, command);
                 EventKind::Apply { node, index }
             }
@@ -326,6 +337,7 @@ impl Audit {
             EventKind::Wipe(node) => self.judge.wipe(at, node),
             EventKind::Pause(node) => self.judge.pause(at, node),
             EventKind::Resume(node) => self.judge.resume(at, node),
+            // The judge got sends and applies above, and no rule needs drops.
             EventKind::Send(_) | EventKind::Drop(_) | EventKind::Apply { .. } => {}
         }
         if let Some(history) = &mut self.history {
@@ -335,10 +347,10 @@ impl Audit {
     }
 
     /// Judges a message, and returns its position.
-    fn send(&mut self, send: &Send<'_>) -> Result<usize, ReadError> {
+    fn judge_send(&mut self, send: &Send<'_>) -> Result<usize, ReadError> {
         let at = self.now;
         let position = self.judge.messages.len();
-        let reply_to = send.reply_to.map(|id| self.message(id)).transpose()?;
+        let reply_to = send.reply_to.map(|id| self.position_of_message(id)).transpose()?;
         if let Some(first) = self.ids.insert(send.id, position) {
             let first = self.judge.messages[first].at.line;
             let problem =
@@ -373,6 +385,8 @@ impl Audit {
     }
 
     /// Tells the traffic of clients, which servers may also forward to each other, from the messages of Raft.
+    ///
+    /// Positions from `servers` on are clients. A *gap* is a reason why some rules cannot be checked.
     fn decode<'a>(&mut self, send: &Send<'a>, route: &Route) -> Decoded<'a> {
         let servers = self.judge.servers();
         let link = self.judge.link(route);
@@ -410,7 +424,7 @@ impl Audit {
         position
     }
 
-    fn server(&self, name: &str) -> Result<usize, ReadError> {
+    fn position_of_server(&self, name: &str) -> Result<usize, ReadError> {
         if let Some(&position) = self.positions.get(name)
             && position < self.judge.servers()
         {
@@ -420,7 +434,7 @@ impl Audit {
         Err(ReadError::at(self.now.line, problem))
     }
 
-    fn message(&self, id: i64) -> Result<usize, ReadError> {
+    fn position_of_message(&self, id: i64) -> Result<usize, ReadError> {
         self.ids.get(&id).copied().ok_or_else(|| {
             let problem = format!(
                 "no earlier line sends id {id}; a log must begin when the servers start, and lack no line"

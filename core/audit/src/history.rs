@@ -143,8 +143,8 @@ struct Shown {
     voted_for: Option<usize>,
     commit_index: Option<(i64, Certainty)>,
     last: Option<Position>,
-    /// The entries up to this index are known.
-    known: Option<i64>,
+    /// The server certainly has the entries up to this index. Later ones are inferred, and with `None` all are.
+    certain_up_to: Option<i64>,
 }
 
 impl History {
@@ -173,14 +173,15 @@ impl History {
     /// Returns the entries with these indexes that the lines up to and including `line` show in the log of a server.
     /// It may have more, and may have compacted the first.
     pub fn log(&self, node: usize, line: u64, indexes: Range<i64>) -> Vec<LogEntry> {
-        let Shown { last: Some(last), known, .. } = self.shown(node, line) else { return Vec::new() };
+        let Shown { last: Some(last), certain_up_to, .. } = self.shown(node, line) else { return Vec::new() };
         let start = indexes.start.max(self.first_index());
         let end = indexes.end.min(last.index + 1);
         let mut log = Vec::new();
         for index in start..end {
             let entry = self.logs.entry_at(last, index);
             let (line, command) = entry.and_then(|entry| self.entries.get(&entry).cloned()).unzip();
-            let certainty = if Some(index) <= known { Certainty::Known } else { Certainty::Inferred };
+            let is_certain = certain_up_to.is_some_and(|end| index <= end);
+            let certainty = if is_certain { Certainty::Known } else { Certainty::Inferred };
             let term = entry.map(|entry| entry.term);
             log.push(LogEntry { index, term, command: command.flatten(), line, certainty });
         }
@@ -193,6 +194,7 @@ impl History {
         past.last().map(|(_, shown)| *shown).unwrap_or_default()
     }
 
+    /// Keeps a message of the type `name`, and the command of each entry that it is the first to send.
     pub(crate) fn add_message(&mut self, sent: &Envelope, name: &str, entries: &[Entry<'_>]) {
         let Envelope { at, src, dest, reply_to, ghost, message, .. } = *sent;
         let name = shown(name);
@@ -225,17 +227,24 @@ impl History {
             EventKind::Send(message) if !self.messages[message].ghost => {
                 let sent = &self.messages[message];
                 let request = sent.reply_to.map(|request| self.messages[request].message);
-                after.sent(sent, request, &judge.leader_logs);
+                after.learn_from_sent(sent, request, &judge.leader_logs);
             }
             EventKind::Deliver(message) if !after.is_down => {
-                after.got(self.messages[message].message, &judge.leader_logs)
+                after.learn_from_received(self.messages[message].message, &judge.leader_logs)
             }
             EventKind::Crash(_) | EventKind::Restart(_) => {
                 let is_down = matches!(kind, EventKind::Crash(_));
                 let term = after.term.map(|(term, _)| inferred(term));
                 let role = if is_down { None } else { Some(inferred(Role::Follower)) };
-                after =
-                    Shown { is_down, paused: false, term, role, commit_index: None, known: None, ..after };
+                after = Shown {
+                    is_down,
+                    paused: false,
+                    term,
+                    role,
+                    commit_index: None,
+                    certain_up_to: None,
+                    ..after
+                };
             }
             EventKind::Wipe(_) => after = Shown { is_down: after.is_down, ..Shown::default() },
             EventKind::Pause(_) => after.paused = true,
@@ -254,28 +263,29 @@ impl History {
 
 impl Shown {
     /// Learns from a message that the server sent. If that is an answer, `request` is what it answers.
-    fn sent(&mut self, sent: &Sent, request: Option<Message>, logs: &LeaderLogs) {
+    fn learn_from_sent(&mut self, sent: &Sent, request: Option<Message>, logs: &LeaderLogs) {
         let own_term = sent.message.term();
         let request_term = request.and_then(|request| request.term());
         match (sent.message, request) {
             // A request may have been built long ago.
             (Message::RequestVote(vote), _) if !self.is_past(vote.term) && !self.leads(vote.term) => {
-                self.enter(known(vote.term));
+                self.enter_term(known(vote.term));
                 self.role = Some(known(Role::Candidate));
                 self.voted_for = Some(sent.src);
                 self.last = Some(vote.last_log);
-                self.known = Some(vote.last_log.index);
+                self.certain_up_to = Some(vote.last_log.index);
             }
             (Message::AppendEntries(append), _) if !self.is_past(append.term) => {
-                self.enter(known(append.term));
+                self.enter_term(known(append.term));
                 self.role = Some(known(Role::Leader));
                 self.commit_index = Some(known(append.leader_commit));
-                self.holds(append.last, logs);
+                self.record_entry(append.last, logs);
             }
             (Message::RequestVoteReply { granted, .. }, _) => {
+                // A vote holds for the term of its request, even if the answer has an older term or none.
                 let term = if granted { own_term.max(request_term) } else { own_term };
                 if let Some(term) = term {
-                    self.enter(known(term));
+                    self.enter_term(known(term));
                 }
                 if granted && sent.src != sent.dest {
                     self.role = Some(known(Role::Follower));
@@ -285,11 +295,11 @@ impl Shown {
             (Message::AppendEntriesReply { success, .. }, Some(Message::AppendEntries(append))) => {
                 let term = if success { own_term.or(request_term) } else { own_term };
                 if let Some(term) = term {
-                    self.enter(known(term));
+                    self.enter_term(known(term));
                 }
                 if success {
                     self.role = Some(known(Role::Follower));
-                    self.holds(append.last, logs);
+                    self.record_entry(append.last, logs);
                     let commit = append.leader_commit.min(append.last.index);
                     self.commit_index =
                         Some(inferred(self.commit_index.map_or(commit, |(old, _)| old.max(commit))));
@@ -297,14 +307,15 @@ impl Shown {
                     // The server says that it lacks an entry that it had.
                     let index = append.prev_log.index - 1;
                     self.last = logs.entry_at(append.prev_log, index);
-                    self.known = None;
+                    self.certain_up_to = None;
                 }
             }
             (Message::InstallSnapshotReply { .. }, Some(Message::InstallSnapshot(snapshot))) => {
                 if let Some(term) = own_term {
-                    self.enter(known(term));
+                    self.enter_term(known(term));
                 }
-                if own_term <= request_term && self.last.is_none_or(|last| last < snapshot.last_included) {
+                let is_refused = own_term.is_some_and(|own| request_term.is_none_or(|asked| asked < own));
+                if !is_refused && self.last.is_none_or(|last| last < snapshot.last_included) {
                     self.last = Some(snapshot.last_included);
                 }
             }
@@ -325,21 +336,23 @@ impl Shown {
     }
 
     /// Learns from a message that reached the server, which may not have handled it yet.
-    fn got(&mut self, message: Message, logs: &LeaderLogs) {
+    fn learn_from_received(&mut self, message: Message, logs: &LeaderLogs) {
         let Some(term) = message.term() else { return };
-        let current = self.term.map(|(term, _)| term);
-        if current < Some(term) && !matches!(message, Message::PreVote(_) | Message::PreVoteReply { .. }) {
-            self.enter(inferred(term));
+        let is_new_term = self.term.is_none_or(|(current, _)| current < term);
+        if is_new_term && !matches!(message, Message::PreVote(_) | Message::PreVoteReply { .. }) {
+            self.enter_term(inferred(term));
         }
-        // The leader may replace the entries that it does not have.
-        if current <= Some(term) && matches!(message, Message::AppendEntries(_) | Message::InstallSnapshot(_))
-        {
+        // The leader may replace the entries that it does not have, so only those that both logs share stay certain.
+        if !self.is_past(term) && matches!(message, Message::AppendEntries(_) | Message::InstallSnapshot(_)) {
             let shared = self.last.zip(logs.last(term)).and_then(|(ours, theirs)| logs.shared(ours, theirs));
-            self.known = self.known.min(shared.map(|entry| entry.index));
+            self.certain_up_to = match (self.certain_up_to, shared) {
+                (Some(index), Some(shared)) => Some(index.min(shared.index)),
+                _ => None,
+            };
         }
     }
 
-    fn enter(&mut self, term: (i64, Certainty)) {
+    fn enter_term(&mut self, term: (i64, Certainty)) {
         if self.term.is_none_or(|(current, _)| current != term.0) {
             self.role = Some(inferred(Role::Follower));
             self.voted_for = None;
@@ -348,15 +361,15 @@ impl Shown {
     }
 
     /// Records that the server has this entry. Later entries of the same log stay.
-    fn holds(&mut self, entry: Position, logs: &LeaderLogs) {
+    fn record_entry(&mut self, entry: Position, logs: &LeaderLogs) {
         if !logs.is_entry(entry) {
             return;
         }
         if self.has(entry, logs) {
-            self.known = self.known.max(Some(entry.index));
+            self.certain_up_to = self.certain_up_to.max(Some(entry.index));
         } else {
             self.last = Some(entry);
-            self.known = Some(entry.index);
+            self.certain_up_to = Some(entry.index);
         }
     }
 }

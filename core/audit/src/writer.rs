@@ -46,6 +46,8 @@ impl MessageWriter {
     }
 
     /// Appends the first line to `out`.
+    ///
+    /// It lists all servers, including those that a step of the scenario adds later.
     pub fn start(scenario: &Scenario, out: &mut String) -> MessageWriter {
         let mut servers = scenario.setup.nodes;
         let mut members = "";
@@ -135,6 +137,8 @@ impl MessageWriter {
         Some(unanswered.remove(position).id)
     }
 
+    /// Returns the fields of a message as JSON, without braces. It remembers the type of a client's request, because
+    /// the answer is named after it.
     fn body(&mut self, payload: &NetworkPayload) -> String {
         match payload {
             NetworkPayload::Peer(message) => peer_body(message),
@@ -232,11 +236,13 @@ fn answers(answer: &NetworkPayload, request: &NetworkPayload) -> bool {
     }
 }
 
+/// Returns the fields of a message between servers as JSON, without braces.
 fn peer_body(message: &Message) -> String {
     let mut term = message.term.0;
     let from = message.from;
     let (name, fields) = match &message.body {
         Body::RequestVote(request) | Body::PreVote(request) => {
+            // In a pre-vote, the term of the election is not the sender's own yet.
             term = request.campaign_term.0;
             let name = if matches!(message.body, Body::PreVote(_)) { "pre_vote" } else { "request_vote" };
             let index = request.last_log.index.0;

@@ -2,6 +2,9 @@
 //!
 //! A request is recognised by its fields, and an answer by its request. A field that seems to have another name makes
 //! the message [`Unreadable`]. One that is not written yet, or that may change the meaning of the message, is a [`Gap`].
+//!
+//! A *plain* name is in lower case, without punctuation. The *verdict* of an answer is its yes or no. A message is
+//! *vague* if it may mean less than in Figure 2, so that no rule holds it against its sender.
 
 use super::guesses::{Guesses, Sample, may_name_verdict};
 use super::json::Json;
@@ -125,13 +128,14 @@ pub(crate) fn decode<'a>(
         }
         Some(Message::AppendEntries(_)) => reader.append_reply(),
         Some(Message::InstallSnapshot(_)) => {
-            reader.decoded.details.log_end = reader.highest(INDEX_WORDS);
+            reader.decoded.details.log_end = reader.highest_number_named(INDEX_WORDS);
             Message::InstallSnapshotReply { term: reader.optional_term(names::SNAPSHOT_REPLY_TERM) }
         }
         Some(Message::Other) if mapping.kind(name).is_none() && reader.is_answer() => reader.other(),
         _ => reader.request(),
     };
-    let commit = reader.highest(&["commit"]);
+    // In any kind of message, a leftover field may tell the receiver a commit index.
+    let commit = reader.highest_number_named(&["commit"]);
     reader.decoded.details.commit = reader.decoded.details.commit.max(commit);
     reader.report_missing_fields();
     reader.decoded
@@ -197,11 +201,11 @@ impl<'a> Reader<'a, '_> {
                 if is_of_raft {
                     // The paper has this message; only its request is unknown.
                     self.decoded.gaps.retain(|(gap, _)| *gap != Gap::UnknownMessage);
-                    self.gap(Gap::UnlinkedAnswer, self.name);
+                    self.note_gap(Gap::UnlinkedAnswer, self.name);
                 }
                 message
             }
-            mapped => match mapped.unwrap_or_else(|| self.kind()) {
+            mapped => match mapped.unwrap_or_else(|| self.guess_kind()) {
                 Kind::AppendEntries => Message::AppendEntries(self.append()),
                 Kind::InstallSnapshot => Message::InstallSnapshot(self.snapshot()),
                 Kind::RequestVote | Kind::PreVote => self.vote(mapped),
@@ -218,7 +222,7 @@ impl<'a> Reader<'a, '_> {
     }
 
     /// Guesses the kind of a request from its type and its fields. The surest signs are tried first.
-    fn kind(&self) -> Kind {
+    fn guess_kind(&self) -> Kind {
         let is_named_vote = self.plain.contains("vote");
         let is_named_append = self.plain.contains("appendentr");
         let has_candidate = self.rest.iter().any(|field| field.plain.starts_with("candidate"));
@@ -255,8 +259,8 @@ impl<'a> Reader<'a, '_> {
         let term = self.number(names::VOTE_TERM);
         // Without the fields of a log, only its name tells a request for a vote from a vote.
         let is_request = mapped.is_some() || self.plain.contains("req");
-        let last_log = if is_request && self.is_unwritten(names::LAST_LOG_INDEX) {
-            self.gap(Gap::NoLastLog, "");
+        let last_log = if is_request && self.is_unimplemented(names::LAST_LOG_INDEX) {
+            self.note_gap(Gap::NoLastLog, "");
             Position { term: 0, index: 0 }
         } else {
             self.position(names::LAST_LOG_INDEX, names::LAST_LOG_TERM)
@@ -275,7 +279,7 @@ impl<'a> Reader<'a, '_> {
             None if has_usual_name => return Message::RequestVote(request),
             None => self.name,
         };
-        self.gap(Gap::VagueVote, mark);
+        self.note_gap(Gap::VagueVote, mark);
         self.decoded.details.is_vague = true;
         Message::PreVote(request)
     }
@@ -285,13 +289,16 @@ impl<'a> Reader<'a, '_> {
         (term, self.yes_or_no(names::VOTE_GRANTED, term))
     }
 
+    /// Reads an AppendEntries.
+    ///
+    /// An unfinished program may send one without any field for the log or the commit index. Those then count as 0.
     fn append(&mut self) -> Append {
         let term = self.number(names::APPEND_TERM);
         // Take the commit index first, so that it is not mistaken for a field that describes the log.
         let leader_commit =
             if self.has(names::LEADER_COMMIT) { Some(self.number(names::LEADER_COMMIT)) } else { None };
-        let is_bare = self.is_rest_bare() && !self.has_log_fields();
-        let prev_log = if is_bare {
+        let says_nothing_of_log = self.rest_says_nothing_of_log() && !self.has_log_fields();
+        let prev_log = if says_nothing_of_log {
             Position { term: 0, index: 0 }
         } else {
             self.position(names::PREV_LOG_INDEX, names::PREV_LOG_TERM)
@@ -304,8 +311,8 @@ impl<'a> Reader<'a, '_> {
         }
         let leader_commit = match leader_commit {
             Some(index) => index,
-            None if self.is_unwritten(names::LEADER_COMMIT) => {
-                self.gap(Gap::NoCommitIndex, "");
+            None if self.is_unimplemented(names::LEADER_COMMIT) => {
+                self.note_gap(Gap::NoCommitIndex, "");
                 self.decoded.details.lacks_commit = true;
                 0
             }
@@ -313,8 +320,10 @@ impl<'a> Reader<'a, '_> {
         };
         self.note_hidden_log();
         self.decoded.details.is_vague = entries.is_empty()
-            && (is_bare || self.plain.contains("heartbeat") || self.rest.iter().any(Unread::marks_heartbeat));
-        self.decoded.details.is_numbered = self.highest(SERIAL_WORDS).is_some();
+            && (says_nothing_of_log
+                || self.plain.contains("heartbeat")
+                || self.rest.iter().any(Unread::marks_heartbeat));
+        self.decoded.details.is_numbered = self.highest_number_named(SERIAL_WORDS).is_some();
         Append { term, prev_log, last, leader_commit }
     }
 
@@ -351,16 +360,19 @@ impl<'a> Reader<'a, '_> {
     }
 
     /// Returns whether none of the remaining fields can hold entries, or name one.
-    fn is_rest_bare(&self) -> bool {
+    fn rest_says_nothing_of_log(&self) -> bool {
         !self.mapping.omits_zero && !self.rest.iter().any(Unread::may_describe_log)
     }
 
     /// Returns whether the program has no such field yet, under any name. Students write elections before logs.
-    fn is_unwritten(&self, field: &Field) -> bool {
-        !self.has(field) && self.is_rest_bare()
+    fn is_unimplemented(&self, field: &Field) -> bool {
+        !self.has(field) && self.rest_says_nothing_of_log()
     }
 
     /// Reads the entry at this index, and returns its term.
+    ///
+    /// An entry without a term makes the message unreadable. One that states another index than its place in the
+    /// request, or seems to change the members, is noted as a gap, unless the message has one already.
     fn entry(&mut self, entry: &'a Json<'a>, index: i64) -> Option<i64> {
         let term = self.mapping.find(names::ENTRY_TERM, entry);
         let own_index = self.mapping.find(names::ENTRY_INDEX, entry);
@@ -373,20 +385,21 @@ impl<'a> Reader<'a, '_> {
             return None;
         };
         let has_no_gap_yet = self.decoded.gaps.is_empty();
+        // An index of 0 may be a field that the program leaves unset.
         if let Some((name, own)) = own_index
             && own.number().is_some_and(|own| own != index && own != 0)
             && has_no_gap_yet
         {
-            self.gap(Gap::MisnumberedEntry, name);
+            self.note_gap(Gap::MisnumberedEntry, name);
         }
         // Most entries have nothing but a term, an index and a number.
         let is_plain = entry.fields().len() == 2 + usize::from(own_index.is_some())
             && command.is_some_and(|(_, command)| matches!(command, Json::Integer(_)));
         if !is_plain
             && has_no_gap_yet
-            && let Some(name) = self.changes_members(entry)
+            && let Some(name) = self.sign_of_membership_change(entry)
         {
-            self.gap(Gap::Membership, name);
+            self.note_gap(Gap::Membership, name);
         }
         let command = command.map(|(_, command)| command);
         self.decoded.entries.push(Entry { term, command });
@@ -394,7 +407,7 @@ impl<'a> Reader<'a, '_> {
     }
 
     /// Returns the name or the type in an entry that suggests a change of members.
-    fn changes_members(&self, entry: &'a Json<'a>) -> Option<&'a str> {
+    fn sign_of_membership_change(&self, entry: &'a Json<'a>) -> Option<&'a str> {
         for (name, value) in entry.fields() {
             if self.mapping.ignores(name) {
                 continue;
@@ -410,13 +423,14 @@ impl<'a> Reader<'a, '_> {
             {
                 return Some(text);
             }
-            if let Some(nested) = self.changes_members(value) {
+            if let Some(nested) = self.sign_of_membership_change(value) {
                 return Some(nested);
             }
         }
         None
     }
 
+    /// Reads the answer to an AppendEntries, and puts what it says about the follower's log into the details.
     fn append_reply(&mut self) -> Message {
         let term = self.optional_term(names::APPEND_REPLY_TERM);
         let success = self.yes_or_no(names::SUCCESS, term);
@@ -431,7 +445,7 @@ impl<'a> Reader<'a, '_> {
             .min();
         self.decoded.details = Details {
             is_vague: self.rest.iter().any(|field| field.weakens_answer(success)),
-            log_end: self.highest(INDEX_WORDS).max(match_index),
+            log_end: self.highest_number_named(INDEX_WORDS).max(match_index),
             match_index: match_index.or(end),
             ..Details::default()
         };
@@ -442,7 +456,7 @@ impl<'a> Reader<'a, '_> {
         if let Some((name, entries)) = self.mapping.find(names::ENTRIES, self.body)
             && !entries.is_blank()
         {
-            self.gap(Gap::HiddenLog, name);
+            self.note_gap(Gap::HiddenLog, name);
         }
         let last_included = self.position(names::LAST_INCLUDED_INDEX, names::LAST_INCLUDED_TERM);
         Snapshot { term: self.optional_term(names::SNAPSHOT_TERM), last_included }
@@ -453,12 +467,12 @@ impl<'a> Reader<'a, '_> {
         self.decoded.details.term = self.optional_term(names::APPEND_TERM);
         self.rest.retain(|field| !field.plain.ends_with("id") && field.plain != "code");
         // Every name contains the empty word.
-        self.decoded.details.commit = self.highest(&[""]);
+        self.decoded.details.commit = self.highest_number_named(&[""]);
         if mentions(&self.plain, MEMBERSHIP_WORDS) {
-            self.gap(Gap::Membership, self.name);
+            self.note_gap(Gap::Membership, self.name);
         } else if self.mapping.kind(self.name).is_none() {
             self.note_hidden_log();
-            self.gap(Gap::UnknownMessage, self.name);
+            self.note_gap(Gap::UnknownMessage, self.name);
         }
         Message::Other
     }
@@ -466,7 +480,7 @@ impl<'a> Reader<'a, '_> {
     /// Reports a field without a meaning that may bring entries or a snapshot.
     fn note_hidden_log(&mut self) {
         if let Some(field) = self.rest.iter().find(|field| field.may_bring_log()) {
-            self.gap(Gap::HiddenLog, field.name);
+            self.note_gap(Gap::HiddenLog, field.name);
         }
     }
 
@@ -553,7 +567,9 @@ impl<'a> Reader<'a, '_> {
         }
 
         let asked = self.link.asked();
-        let is_in_term = term <= asked.and_then(|asked| asked.message.term());
+        let request_term = asked.and_then(|asked| asked.message.term());
+        let is_in_term =
+            term.is_none_or(|term| request_term.is_some_and(|request_term| term <= request_term));
         let sample = Sample {
             name: path.unwrap_or(name),
             value,
@@ -608,12 +624,12 @@ impl<'a> Reader<'a, '_> {
     }
 
     /// Returns the highest number in the remaining fields whose names have one of the words.
-    fn highest(&self, words: &[&str]) -> Option<i64> {
+    fn highest_number_named(&self, words: &[&str]) -> Option<i64> {
         let fields = self.rest.iter().filter(|field| mentions(&field.plain, words));
         fields.filter(|field| !field.plain.contains("term")).filter_map(|field| field.value.number()).max()
     }
 
-    fn gap(&mut self, gap: Gap, name: &str) {
+    fn note_gap(&mut self, gap: Gap, name: &str) {
         self.decoded.gaps.push((gap, shown(name)));
     }
 }

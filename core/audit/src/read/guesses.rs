@@ -62,7 +62,11 @@ struct Seen {
 }
 
 impl Guesses {
-    /// Returns whether the answer seems to say yes.
+    /// Returns whether the answer seems to say yes, and updates the evidence for and against the guess about this
+    /// field.
+    ///
+    /// An answer *deserves* a yes if the log shows no reason to refuse its request. Such answers show which value
+    /// means yes.
     pub(super) fn read(&mut self, field: &'static Field, sample: &Sample<'_>) -> bool {
         let guess = self.get_or_insert(field, sample);
         let value = sample.value.to_string();
@@ -72,6 +76,7 @@ impl Guesses {
         }
         let is_yes = guess.yes.as_ref() == Some(&value);
         guess.is_flag &= guess.name == sample.name && matches!(&*value, "true" | "false" | "0" | "1");
+        // A no that the term does not explain shows that the field is about the vote or the log.
         guess.is_decisive |= !is_yes && sample.is_in_term;
         // The term or another field may refuse, while the flag speaks only of the log.
         guess.is_contested |= !sample.is_known && (sample.has_rival || (is_yes && !sample.is_in_term));
@@ -151,21 +156,22 @@ impl Guess {
     fn new(field: &'static Field, first: &Sample<'_>) -> Guess {
         let name = plain(first.name);
         let says_no = mentions(&name, NO_WORDS);
-        let is_telling = says_no || mentions(&name, YES_WORDS);
+        let name_says_yes_or_no = says_no || mentions(&name, YES_WORDS);
         let yes = match first.value {
-            Json::Bool(false) if !is_telling && first.deserves_yes => None,
+            // Under a neutral name such as `Err`, false may well mean yes.
+            Json::Bool(false) if !name_says_yes_or_no && first.deserves_yes => None,
             Json::Bool(_) => Some((!says_no).to_string()),
             // An enum often begins with its value for success.
             Json::Integer(0) if !says_no && first.deserves_yes => None,
             // `VotedFor: 1` names a server.
-            Json::Integer(0 | 1) if is_telling && !name.ends_with("for") => {
+            Json::Integer(0 | 1) if name_says_yes_or_no && !name.ends_with("for") => {
                 Some(u8::from(!says_no).to_string())
             }
             _ => None,
         };
         // Under another name than the usual ones, 0 and 1 may be servers or counts.
         let is_flag = yes.is_some() && (first.is_known || first.value.flag().is_some());
-        let is_decisive = is_telling || first.is_alone;
+        let is_decisive = name_says_yes_or_no || first.is_alone;
         Guess {
             field,
             name: first.name.to_owned(),

@@ -38,6 +38,8 @@ impl Lines {
         if self.encoding.is_some() { &self.rest } else { &self.undecoded }
     }
 
+    /// Converts a chunk to UTF-8. It holds bytes back until the first two of the log have shown the encoding, and
+    /// until a UTF-16 character is complete.
     fn decode<'a>(&mut self, chunk: &'a [u8]) -> Cow<'a, [u8]> {
         if let Some(Encoding::Utf8) = self.encoding {
             return Cow::Borrowed(chunk);

@@ -84,8 +84,12 @@ impl Mapping {
     }
 
     /// Reads the program's names for the fields of one kind of message.
+    ///
+    /// A name is a string, as in `"prev_log_index": "Before"`. The yes or no of an answer may also come with the
+    /// values that mean yes: `"success": {"field": "Err", "yes": [0]}`.
     fn read_section(&mut self, section: &str, names: &Json<'_>) -> Result<(), String> {
         let fields: Vec<&&Field> = FIELDS.iter().filter(|field| field.section == section).collect();
+        // "types" gets here only if it is no object, which is reported below.
         if fields.is_empty() && section != "types" {
             let mut known: Vec<&str> = FIELDS.iter().map(|field| field.section).collect();
             known.dedup();
@@ -123,6 +127,9 @@ impl Mapping {
     }
 
     /// Returns the value of a field, with the name below which `object` holds it.
+    ///
+    /// If the mapping gives a path such as `Prev.Index`, that name is `Prev`. Without a path, the usual names are
+    /// tried.
     pub(super) fn find<'a>(&self, field: &Field, object: &'a Json<'a>) -> Option<(&'a str, &'a Json<'a>)> {
         let Some(path) = self.path(field) else {
             return field
@@ -160,6 +167,7 @@ impl Mapping {
                 Proposal::Unknown => {
                     self.fields.entry(key).or_insert_with(|| BLANK.to_owned());
                 }
+                // If another message had a candidate for this field, the user must name it first.
                 Proposal::Omitted => self.omits_zero |= self.path(field) != Some(BLANK),
             }
         }

@@ -45,6 +45,7 @@ pub(crate) enum Answer {
 const NAMES: [&str; 5] = ["read", "write", "cas", "delete", "append"];
 
 impl Operation {
+    /// Reads a request such as `{"type": "write", "key": 1, "value": 3}`. Returns `None` for any other message.
     pub(crate) fn read(body: &Json<'_>) -> Option<Operation> {
         let name = NAMES.into_iter().find(|name| body.get("type").and_then(Json::text) == Some(name))?;
         let key: Arc<str> = body.get("key")?.to_string().into();
@@ -56,6 +57,7 @@ impl Operation {
                 let op = Op::Set { key, value: stored(value?) };
                 (op, format!("write {} to key {shown_key}", in_words(value)))
             }
+            // The store of the check has no cas that also creates a missing key.
             "cas" if body.get("create_if_not_exists").is_none_or(Json::is_blank) => {
                 let from = body.get("from");
                 let to = body.get("to");

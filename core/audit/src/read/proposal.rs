@@ -24,7 +24,8 @@ pub(super) enum Proposal {
 }
 
 impl Unreadable {
-    /// `unread` are the fields of `object` that have no meaning yet.
+    /// Describes the fields that are `missing` in `object`, and proposes a name for each: by similar words, or else
+    /// by the type of the value. The candidates are `unread`, the fields of `object` that have no meaning yet.
     pub(super) fn new<'a>(
         missing: &[&'static Field],
         object: &Json<'_>,

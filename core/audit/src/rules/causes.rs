@@ -82,23 +82,27 @@ impl<'a> Past<'a> {
                     past.campaign = Some((sent.at.line, vote.last_log));
                 }
                 (Message::AppendEntries(append), _) => past.held.push((sent.at, append.last)),
+                // A refusal with a higher term says nothing about the log. One without a term counts.
                 (Message::AppendEntriesReply { term, success }, Some(request))
                     if success || term <= request.message.term() =>
                 {
-                    past.add(request, Some((sent.at, success)));
+                    past.add_request(request, Some((sent.at, success)));
                 }
                 _ => {}
             }
         }
         for request in messages.iter().filter(|sent| sent.dest == node && !answered.contains(&sent.id)) {
-            past.add(request, None);
+            past.add_request(request, None);
         }
         past.held.retain(|(_, entry)| logs.is_entry(*entry));
         past.requests.sort_by_cached_key(|request| request.delivered.line);
         past
     }
 
-    fn add(&mut self, request: &Envelope, answer: Option<(At, bool)>) {
+    /// Records a delivered AppendEntries, with the time of its answer and whether that is a success.
+    ///
+    /// A request of a term that the server had left already is skipped, unless the server accepted it.
+    fn add_request(&mut self, request: &Envelope, answer: Option<(At, bool)>) {
         let (Message::AppendEntries(append), Some(arrival)) = (request.message, &request.arrival) else {
             return;
         };
@@ -121,10 +125,10 @@ impl<'a> Past<'a> {
         for request in self.delivered_after(since) {
             let Append { prev_log, leader_commit, .. } = request.append;
             if let Some(at) = request.refused()
-&& self.leads_to(prev_log, loss.entry)
+&& self.is_prefix_of(prev_log, loss.entry)
 // What is committed may be in a snapshot.
 && prev_log.index > leader_commit
-&& Some(prev_log) > loss.end
+&& loss.end.is_none_or(|end| prev_log > end)
             {
                 let text = format!(
                     "{name} refused an AppendEntries that follows {prev_log}, as if it had lost that"
@@ -138,7 +142,8 @@ impl<'a> Past<'a> {
     /// Adds the events that can have caused the loss, the likeliest first.
     pub(super) fn explain_loss(&self, loss: &Loss, out: &mut Diagnosis) {
         let name = self.name;
-        // A server may accept a heartbeat without looking, so that clears the crash only if another cause fits.
+        // A crash is a suspect, unless the server seemed to have the entry afterwards and another cause fits.
+        // Seeming to have it is not enough, because a server may accept a heartbeat without looking.
         if let Some(crash) = loss.crash
             && (out.causes.is_empty() || !self.seems_to_hold_after(crash, loss.entry))
         {
@@ -157,7 +162,7 @@ impl<'a> Past<'a> {
     /// Returns whether the server later accepted a request that presupposes the entry.
     fn seems_to_hold_after(&self, at: At, entry: Position) -> bool {
         self.delivered_after(at.line)
-            .any(|request| request.accepted().is_some() && self.leads_to(entry, request.append.prev_log))
+            .any(|request| request.accepted().is_some() && self.is_prefix_of(entry, request.append.prev_log))
     }
 
     /// Returns the requests that the server handled after it last had the entry, and before the loss showed.
@@ -197,7 +202,7 @@ impl<'a> Past<'a> {
     fn suspect_refusal(&self, loss: &Loss, suspects: &[&Received], out: &mut Diagnosis) {
         let Past { name, logs, .. } = self;
         let held = self.held.iter().map(|(_, last)| *last);
-        let Some(longest) = held.filter(|last| self.leads_to(loss.entry, *last)).max() else { return };
+        let Some(longest) = held.filter(|last| self.is_prefix_of(loss.entry, *last)).max() else { return };
         for request in suspects.iter().rev() {
             let prev_log = request.append.prev_log;
             if let Some(at) = request.refused()
@@ -214,6 +219,9 @@ impl<'a> Past<'a> {
     }
 
     /// Looks for an old entry that the lost one should have replaced: the server may never have stored the new one.
+    ///
+    /// That fits if its log ends with the old entry. It also fits if the log may end among the old entries, and the
+    /// server has accepted no request since that presupposes their replacement.
     fn suspect_kept_conflict(&self, loss: &Loss, out: &mut Diagnosis) {
         let logs = self.logs;
         let Some((at, old)) = self.conflicting(loss.entry, loss.since) else { return };
@@ -269,6 +277,7 @@ impl<'a> Past<'a> {
                 self.add_kept_conflict(at, old, out);
             }
         } else if let Some(request) = suspects.iter().max_by_key(|request| request.refused().is_none()) {
+            // This is the last suspect that the server did not refuse, or else the last of all.
             let Append { prev_log, last, leader_commit, .. } = request.append;
             let (cause, flaw) = if fits(request) {
                 (COMMIT_BEYOND_REQUEST, format!("ends at index {}", last.index))
@@ -291,13 +300,13 @@ impl<'a> Past<'a> {
         let last_accepted = self.requests.iter().rfind(|request| {
             request.accepted().is_some()
                 && request.append.entries() > 0
-                && self.leads_to(loss.entry, request.append.last)
+                && self.is_prefix_of(loss.entry, request.append.last)
         });
         if let Some(request) = last_accepted {
             line = line.max(request.delivered.line);
         }
         if let Some((campaign_line, last)) = self.campaign
-            && self.leads_to(loss.entry, last)
+            && self.is_prefix_of(loss.entry, last)
         {
             line = line.max(campaign_line);
         }
@@ -314,7 +323,7 @@ impl<'a> Past<'a> {
     }
 
     /// Returns whether the log that ends with `last` has `entry`.
-    fn leads_to(&self, entry: Position, last: Position) -> bool {
+    fn is_prefix_of(&self, entry: Position, last: Position) -> bool {
         self.logs.shared(entry, last) == Some(entry)
     }
 }

@@ -114,7 +114,7 @@ impl Clients {
     /// Notes a request, an answer to a client, or a forwarded request. Positions from `servers` on are clients.
     pub(super) fn sent(&mut self, message: &Envelope, body: &Json<'_>, servers: usize, out: &mut Verdicts) {
         match message.message {
-            Message::ClientRequest if message.src >= servers => self.asked(message, body, out),
+            Message::ClientRequest if message.src >= servers => self.record_request(message, body, out),
             Message::ClientReply if message.dest >= servers => {
                 let msg_id = body.get("in_reply_to").and_then(Json::number);
                 let by_msg_id = msg_id.and_then(|id| self.by_msg_id.get(&(message.dest, id)).copied());
@@ -134,26 +134,29 @@ impl Clients {
         }
     }
 
+    /// Judges an answer that reaches its client, or notes that a request reaches a server a second time. Positions
+    /// from `servers` on are clients.
     pub(super) fn delivered(&mut self, message: &Envelope, at: At, servers: usize, out: &mut Verdicts) {
         if message.dest >= servers {
             if let Some((attempt, answer)) = self.answers.remove(&message.id) {
-                self.answered(attempt, &answer, message.src, at, out);
+                self.judge_answer(attempt, &answer, message.src, at, out);
             }
         } else if message.delivered.is_some() {
             // The network has duplicated the request, and Raft alone does not keep it from taking effect again.
             let own = self.attempts.get(&message.id).map(|(request, _)| &self.requests[*request].operation);
             if let Some(operation) = own.or(self.forwarded.get(&message.id)).cloned() {
-                self.may_repeat(message.src, operation, at, out);
+                self.add_possible_repeat(message.src, operation, at, out);
             }
         }
     }
 
     /// Records a client's message as a new request, or as a retry if its `msg_id` and operation were sent before.
-    fn asked(&mut self, message: &Envelope, body: &Json<'_>, out: &mut Verdicts) {
+    fn record_request(&mut self, message: &Envelope, body: &Json<'_>, out: &mut Verdicts) {
         let client = message.src;
         let at = message.at;
         let Some(operation) = Operation::read(body) else {
             let name = body.get("type").and_then(Json::text).unwrap_or("the request");
+            // Maelstrom's "init" only tells a server its name and its peers.
             if name != "init" {
                 out.gap(Gap::UnknownOperation, at.line, &shown(name));
             }
@@ -170,12 +173,12 @@ impl Clients {
                 self.requests[request].state = State::Open(attempts.saturating_add(1));
                 if !self.has_sessions {
                     self.requests[request].is_repeated = true;
-                    self.may_repeat(client, operation, at, out);
+                    self.add_possible_repeat(client, operation, at, out);
                 }
                 request
             }
             Some((request, State::Ended)) => {
-                self.may_repeat(client, operation, at, out);
+                self.add_possible_repeat(client, operation, at, out);
                 request
             }
             Some((_, State::Refused)) | None => {
@@ -194,7 +197,7 @@ impl Clients {
     }
 
     /// Judges the answer that a client got to the message `attempt`.
-    fn answered(&mut self, attempt: usize, answer: &Answer, server: usize, at: At, out: &mut Verdicts) {
+    fn judge_answer(&mut self, attempt: usize, answer: &Answer, server: usize, at: At, out: &mut Verdicts) {
         let Some((id, is_refused)) = self.attempts.get_mut(&attempt) else { return };
         let id = *id;
         let request = &mut self.requests[id];
@@ -249,6 +252,9 @@ impl Clients {
     }
 
     /// Explains why no order fits the answer to the request `last`.
+    ///
+    /// The proof cites a *witness*: a few requests that are not linearizable by themselves. If none is found, it
+    /// cites `last` alone.
     fn diagnose(&self, last: usize, names: &[String]) -> Diagnosis {
         let witness = witness::find(&self.requests, last);
         let mut diagnosis = Diagnosis::of(Vec::new());
@@ -284,13 +290,14 @@ impl Clients {
     }
 
     /// Adds a copy of a change that may take effect at any later time, or never.
-    fn may_repeat(&mut self, client: usize, operation: Operation, at: At, out: &mut Verdicts) {
+    fn add_possible_repeat(&mut self, client: usize, operation: Operation, at: At, out: &mut Verdicts) {
         if !matches!(operation.op, Op::Get { .. }) {
             let copy = self.begin(client, operation, at, out);
             self.end(copy, Err(ClientError::Unknown), at, out);
         }
     }
 
+    /// Opens a request, tells the check of linearizability about it, and returns its position.
     fn begin(&mut self, client: usize, operation: Operation, at: At, out: &mut Verdicts) -> usize {
         let id = self.requests.len();
         self.requests.push(Request {

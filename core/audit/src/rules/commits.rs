@@ -95,7 +95,7 @@ impl Commits {
             return;
         }
         let reported = reported_index(answer, term, followers, logs);
-        let Some(index) = confirmed.max(reported) else { return };
+        let Some(index) = confirmed.into_iter().chain(reported).max() else { return };
 
         let servers = self.servers.len();
         let server = &mut self.servers[request.src];
@@ -105,6 +105,7 @@ impl Commits {
             return;
         }
         tally.confirmed.insert(answer.src, (index, at));
+        // With the leader itself, this many followers are a majority.
         tally.by_majority = tally.confirmed_by(servers / 2);
         // §5.4.2: an entry of an older term is safe too if every server has it.
         let is_old = logs.leader_entry(term, tally.by_majority).is_some_and(|entry| entry.term != term);
@@ -113,7 +114,10 @@ impl Commits {
     }
 
     /// Checks that a leader has learnt or counted the commit index that it announces.
-    pub(super) fn requested(&mut self, request: &Envelope, logs: &LeaderLogs, out: &mut Verdicts) {
+    ///
+    /// *Learnt* means that a message told it so, and *counted* that enough followers confirmed the entry to it. If
+    /// neither holds although a majority has the entry, the entry is of an older term (§5.4.2).
+    pub(super) fn check_commit_index(&mut self, request: &Envelope, logs: &LeaderLogs, out: &mut Verdicts) {
         let Message::AppendEntries(Append { term, prev_log, leader_commit, .. }) = request.message else {
             return;
         };

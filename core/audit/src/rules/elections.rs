@@ -56,27 +56,35 @@ impl Elections {
             .map(|(winner, _)| *winner)
     }
 
-    pub(super) fn requested(&mut self, request: &Envelope, crash: Option<At>, out: &mut Verdicts) {
+    /// Checks what a request says of its sender: a candidate has voted for itself, and a leader must have been
+    /// elected.
+    ///
+    /// `crash` is the sender's last crash. A ghost, which was sent by a server that counts as crashed, proves
+    /// nothing.
+    pub(super) fn check_request(&mut self, request: &Envelope, crash: Option<At>, out: &mut Verdicts) {
         if request.ghost {
             return;
         }
         let Envelope { src, at, .. } = *request;
         match (request.message, request.message.term()) {
             (Message::RequestVote(_), Some(term)) => {
-                self.voted(term, Vote { voter: src, candidate: src, at }, crash, out)
+                self.record_vote(term, Vote { voter: src, candidate: src, at }, crash, out)
             }
-            (Message::AppendEntries(_), Some(term)) => self.leads(term, src, "AppendEntries", at, out),
-            (Message::InstallSnapshot(_), Some(term)) => self.leads(term, src, "InstallSnapshot", at, out),
+            (Message::AppendEntries(_), Some(term)) => self.check_leader(term, src, "AppendEntries", at, out),
+            (Message::InstallSnapshot(_), Some(term)) => {
+                self.check_leader(term, src, "InstallSnapshot", at, out)
+            }
             _ => {}
         }
     }
 
-    pub(super) fn answered(&mut self, exchange: &Exchange<'_>, out: &mut Verdicts) {
+    /// Records a granted vote, and checks that it is the voter's only one in that term.
+    pub(super) fn check_answer(&mut self, exchange: &Exchange<'_>, out: &mut Verdicts) {
         let Exchange { request, answer, crash, .. } = exchange;
         if let Message::RequestVote(asked) = request.message
             && exchange.is_accepted()
         {
-            self.voted(
+            self.record_vote(
                 asked.term,
                 Vote { voter: answer.src, candidate: request.src, at: answer.at },
                 *crash,
@@ -85,6 +93,8 @@ impl Elections {
         }
     }
 
+    /// Counts a vote that has reached its candidate. A granted pre-vote counts too if its request is vague, which
+    /// means that it may have asked for a real vote.
     pub(super) fn answer_delivered(&mut self, request: &Envelope, answer: &Envelope, at: At) {
         let term = match (request.message, answer.message) {
             (Message::RequestVote(asked), Message::RequestVoteReply { granted: true, .. }) => asked.term,
@@ -117,7 +127,7 @@ impl Elections {
     }
 
     /// Records a vote, and reports it if the voter chose another candidate in this term before.
-    fn voted(&mut self, term: i64, vote: Vote, crash: Option<At>, out: &mut Verdicts) {
+    fn record_vote(&mut self, term: i64, vote: Vote, crash: Option<At>, out: &mut Verdicts) {
         let Some(earlier) = self.votes[vote.voter].insert(term, vote) else { return };
         let crash = crash.filter(|crash| crash.line > earlier.at.line);
         // A crash may undo a candidate's vote for itself, which it has promised to nobody.
@@ -136,7 +146,7 @@ impl Elections {
     }
 
     /// Checks that a server which acts as the leader of a term was elected, and is the only one.
-    fn leads(&mut self, term: i64, node: usize, rpc: &str, at: At, out: &mut Verdicts) {
+    fn check_leader(&mut self, term: i64, node: usize, rpc: &str, at: At, out: &mut Verdicts) {
         let (first, since) = *self.leaders.entry(term).or_insert((node, at));
         let was_checked = first == node && since != at;
         if was_checked {
@@ -154,6 +164,7 @@ impl Elections {
         }
     }
 
+    /// Reports a server that sent `rpc` as the leader of `term` before the votes of a majority had reached it.
     fn check_majority(&mut self, term: i64, node: usize, rpc: &str, at: At, out: &mut Verdicts) {
         let servers = self.votes.len();
         let grants = self.grants.entry((term, node)).or_default();

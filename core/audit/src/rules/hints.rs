@@ -84,7 +84,7 @@ struct Leadership {
 }
 
 impl Leadership {
-    fn enter(&mut self, term: Option<i64>) {
+    fn enter_term(&mut self, term: Option<i64>) {
         if let Some(term) = term.filter(|term| *term > self.term) {
             *self = Leadership { term, ..Leadership::default() };
         }
@@ -95,14 +95,14 @@ impl Leadership {
     fn announce(&mut self, commit_index: i64, followers_needed: usize, at: At) {
         self.announced = self.announced.max(commit_index);
         // In some programs an empty log ends at index 1.
-        let settled = self.announced.max(1);
-        if self.uncommitted.is_some_and(|(index, _)| index > settled) {
+        let needs_no_commit_up_to = self.announced.max(1);
+        if self.uncommitted.is_some_and(|(index, _)| index > needs_no_commit_up_to) {
             return;
         }
         let by_majority =
             self.confirmed.values().filter(|index| self.holders(**index) >= followers_needed).max();
         self.uncommitted = match by_majority {
-            Some(&index) if index > settled => Some((index, Wait::since(at))),
+            Some(&index) if index > needs_no_commit_up_to => Some((index, Wait::since(at))),
             _ => None,
         };
     }
@@ -123,6 +123,7 @@ struct Silence {
 }
 
 impl Silence {
+    /// Gives a hint about this silence. `hint` is its kind and its usual cause.
     fn report(self, hint: (&'static str, &'static str), out: &mut Verdicts) {
         // A server that is no voter starts no election.
         if !out.has(Gap::Membership) && !out.has(Gap::Wipe) {
@@ -152,7 +153,7 @@ impl Wait {
     }
 
     /// Counts a message, and returns how long the wait has lasted, if that is remarkable.
-    fn count(&mut self, now: At) -> Option<String> {
+    fn count_message(&mut self, now: At) -> Option<String> {
         self.count = self.count.saturating_add(1);
         let span = now.t_us.saturating_sub(self.since.t_us);
         (span >= WAIT_US && self.count >= WAIT_MESSAGES).then(|| seconds(span))
@@ -176,6 +177,8 @@ impl Hints {
         self.servers[node] = Server { is_stopped: true, ..Server::default() };
     }
 
+    /// Ends the log: reports the silences that still last, or else one that ended, and withdraws the hint about
+    /// commits if the program numbers its entries in its own way.
     pub(super) fn end(&mut self, at: At, out: &mut Verdicts) {
         for node in 0..self.servers.len() {
             self.stopped(node, at, out);
@@ -192,16 +195,19 @@ impl Hints {
         self.servers[node] = Server { last_sent: Some(at), ..Server::default() };
     }
 
+    /// Counts a request that reached a running server, and gives a hint if the server has long sent nothing.
     pub(super) fn delivered(&mut self, request: &Envelope, at: At, out: &mut Verdicts) {
         let server = &mut self.servers[request.dest];
         if server.is_stopped {
             return;
         }
+        // Hearing a leader is a good reason to restart the election timer, so the count of refused candidates begins
+        // anew.
         if matches!(request.message, Message::AppendEntries(_) | Message::InstallSnapshot(_)) {
             server.refused.clear();
         }
         let wait = server.unanswered.get_or_insert(Wait::since(at));
-        if let Some(span) = wait.count(at) {
+        if let Some(span) = wait.count_message(at) {
             out.hint(SILENCE, at, request.dest, |name| {
                 let count = wait.count;
                 let line = wait.since.line;
@@ -220,9 +226,11 @@ impl Hints {
     }
 
     /// Records a success that certainly confirms its whole request to the leader of the current term.
+    ///
+    /// If the follower has confirmed more before, the answer is noted as late: it may have lowered `matchIndex`.
     pub(super) fn answer_delivered(&mut self, request: &Envelope, answer: &Envelope, at: At) {
         let leadership = &mut self.servers[answer.dest].leadership;
-        leadership.enter(answer.message.term());
+        leadership.enter_term(answer.message.term());
         if let Message::AppendEntries(Append { term, last, .. }) = request.message
             && let Message::AppendEntriesReply { success: true, .. } = answer.message
             && term == leadership.term
@@ -238,6 +246,8 @@ impl Hints {
         }
     }
 
+    /// Notes that a server has sent a message. That ends its own silence, and may show that others are silent for
+    /// too long.
     pub(super) fn sent(&mut self, message: &Envelope, out: &mut Verdicts) {
         let Envelope { src: node, at, .. } = *message;
         let silence = self.end_silence(node, at);
@@ -246,7 +256,7 @@ impl Hints {
         server.unanswered = None;
         server.last_sent = if server.is_stopped { None } else { Some(at) };
         self.last_sent = at;
-        server.leadership.enter(message.message.term());
+        server.leadership.enter_term(message.message.term());
         match message.message {
             Message::RequestVote(_) | Message::PreVote(_) => {
                 server.refused.clear();
@@ -280,7 +290,7 @@ impl Hints {
         for server in self.servers.iter_mut().filter(|server| !server.is_silent) {
             if server.last_sent.is_some_and(|last| now.t_us - last.t_us > timeout_us) {
                 let wait = server.overdue.get_or_insert(Wait::since(now));
-                server.is_silent = wait.count(now).is_some();
+                server.is_silent = wait.count_message(now).is_some();
             }
         }
     }
@@ -308,7 +318,7 @@ impl Hints {
         // A leader may announce no more to a follower than that has confirmed.
         if let Some((index, wait)) = uncommitted
             && confirmed.get(&request.dest).is_some_and(|held| *index <= append.last.index.min(*held))
-            && let Some(span) = wait.count(at)
+            && let Some(span) = wait.count_message(at)
         {
             out.hint(COMMIT_OVERDUE, at, node, |name| {
                 let late = late.iter().find(|(from, (lower, _))| lower < index && confirmed[from] >= *index);
@@ -334,9 +344,10 @@ impl Hints {
             return;
         }
         let (term, wait) = refused.entry(request.src).or_insert((i64::MIN, Wait::since(answer.at)));
+        // Count each election once, and only if the server entered its term.
         if vote.term > *term && answer.message.term() == Some(vote.term) {
             *term = vote.term;
-            if let Some(span) = wait.count(answer.at) {
+            if let Some(span) = wait.count_message(answer.at) {
                 out.hint(TIMER_RESTARTS, answer.at, answer.src, |name| {
                     format!(
                         "{name} refused one candidate in {} elections, from line {} on. It heard no leader in these \

@@ -72,6 +72,8 @@ impl<'a> Search<'a> {
         Some(Search { messages, node, term, last_request })
     }
 
+    /// Picks the search that fits the broken rule. `reached` is the highest term that the accused server has been
+    /// in.
     fn suspect(&self, finding: &Finding, reached: i64) -> Option<Suspect<'a>> {
         let is_about_terms =
             breaks(finding, &[TERM_NEVER_DECREASES, HIGHER_TERM_ADOPTED, STALE_TERM_REJECTED]);
@@ -90,7 +92,7 @@ impl<'a> Search<'a> {
     fn old_vote(&self) -> Option<Suspect<'a>> {
         let mut since = self.term_entered()?;
         // A server that never asked for votes in this term keeps no count, so the vote must have come just before.
-        if self.last_request.message.term() < Some(self.term) {
+        if self.last_request.message.term().is_none_or(|term| term < self.term) {
             since = since.max(self.last_request.at.line);
         }
         let late = self
@@ -106,7 +108,9 @@ impl<'a> Search<'a> {
             .late_answers(self.term_entered()?, self.term)
             .filter(|late| matches!(late.answer.message, Message::AppendEntriesReply { success: true, .. }))
             .filter(|late| match late.request {
-                Message::AppendEntries(append) if Some(append.last.index) >= index => true,
+                Message::AppendEntries(append) if index.is_none_or(|index| append.last.index >= index) => {
+                    true
+                }
                 // A shorter success fits only if the very next request broke the rule.
                 _ => late.delivered.line > self.last_request.at.line,
             })
@@ -120,7 +124,8 @@ impl<'a> Search<'a> {
             .late_answers(since, reached)
             .filter(|late| {
                 let Some(term) = late.answer.message.term() else { return false };
-                // Such programs show the very term of the answer, or step down for a term above that of the request.
+                // A program with this mistake either shows the very term of the answer, or has stepped down because
+                // that term is above the one of its request.
                 term == self.term || (late.request_term < term && term < self.term)
             })
             .max_by_key(|late| (late.answer.message.term(), Reverse(late.delivered.line)))?;
@@ -143,7 +148,7 @@ impl<'a> Search<'a> {
         self.messages
             .iter()
             .filter(|sent| sent.src == self.node || sent.dest == self.node)
-            .filter(|sent| sent.message.term() >= Some(self.term))
+            .filter(|sent| sent.message.term().is_some_and(|term| term >= self.term))
             .filter_map(|sent| if sent.src == self.node { Some(sent.at) } else { sent.delivered })
             .map(|at| at.line)
             .min()

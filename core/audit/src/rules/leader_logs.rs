@@ -2,6 +2,8 @@
 //!
 //! By Log Matching, all logs form one tree, and a [`Position`] stands for the path to it. The entries of a term follow
 //! each other, so the tree needs only the first entry of each term, and the entry before that.
+//!
+//! The *origin* is the index at which a program lets an empty log end: -1, 0 or 1.
 
 use std::collections::BTreeMap;
 
@@ -113,6 +115,8 @@ impl LeaderLogs {
     }
 
     /// Returns the entry at `index` in the log that ends with `last`, if the requests show it.
+    ///
+    /// It walks back from `last`, one term at a time, until it is in the term that covers `index`.
     pub(crate) fn entry_at(&self, mut last: Position, index: i64) -> Option<Position> {
         for _ in 0..TERMS_WALKED_MAX {
             if index > last.index || !self.is_entry(last) {
@@ -175,6 +179,7 @@ impl LeaderLogs {
             // A candidate may send the length of its log, where a leader sends an index.
             (Message::AppendEntries(append), Some(origin)) => {
                 let Position { term, index } = append.prev_log;
+                // With an empty log, commit index 1 can only name the next entry to commit.
                 let is_next = origin == 0 && append.leader_commit == 1 && !self.is_entry(append.last);
                 if !request.details.lacks_commit {
                     self.commit_is_next.get_or_insert(is_next);
@@ -231,7 +236,7 @@ impl LeaderLogs {
     }
 
     /// Adds a leader's request to the tree of logs, and reports it if it contradicts an earlier one.
-    pub(super) fn requested(&mut self, request: &Envelope, entries: &[Entry<'_>], out: &mut Verdicts) {
+    pub(super) fn add_request(&mut self, request: &Envelope, entries: &[Entry<'_>], out: &mut Verdicts) {
         let (term, first, commit) = match request.message {
             Message::AppendEntries(append) => {
                 (Some(append.term), append.prev_log, Some(append.leader_commit))
@@ -242,6 +247,7 @@ impl LeaderLogs {
         let Some(term) = term else { return };
         let source = Source { leader: request.src, term, at: request.at };
         self.leaders.entry(term).or_insert(Leader { node: request.src, last: None });
+        // A heartbeat of the program's own kind shows who leads, but its fields for the log may be unset.
         if request.details.is_vague {
             return;
         }
@@ -250,6 +256,7 @@ impl LeaderLogs {
             return;
         }
         match learnt {
+            // A message from a server that counts as crashed is never held against it.
             Ok(()) if request.ghost => {}
             Ok(()) => self.check_completeness(source, commit, out),
             Err(Contradiction(earlier, was, is)) => {
@@ -274,6 +281,7 @@ impl LeaderLogs {
         let mut last = first;
         for entry in entries {
             let position = Position { term: entry.term, index: last.index + 1 };
+            // The tree stores only where each term begins.
             if position.term != last.term || !self.is_entry(last) {
                 self.learn_entry(source, position)?;
                 self.learn_first_of_term(source, position, last)?;
@@ -342,7 +350,11 @@ impl LeaderLogs {
         let known = self.terms.entry(entry.term).or_insert(TermEntries { lowest, before: None });
         if entry.index < known.lowest.0 {
             if let Some((before, earlier)) = known.before {
-                return Err(Contradiction(earlier, begins(entry.term, before), format!("had {entry}")));
+                return Err(Contradiction(
+                    earlier,
+                    describe_term_start(entry.term, before),
+                    format!("had {entry}"),
+                ));
             }
             known.lowest = lowest;
         }
@@ -365,11 +377,15 @@ impl LeaderLogs {
         let Some(known) = self.terms.get_mut(&first.term) else { return Ok(()) };
         // Terms never decrease along a log, so this request contradicts itself.
         if before.term > first.term {
-            return Err(Contradiction(source, begins(first.term, before), begins(first.term, before)));
+            return Err(Contradiction(
+                source,
+                describe_term_start(first.term, before),
+                describe_term_start(first.term, before),
+            ));
         }
         let (lowest_index, lowest_source) = known.lowest;
         let (earlier, was) = match known.before {
-            Some((other, earlier)) if other != before => (earlier, begins(first.term, other)),
+            Some((other, earlier)) if other != before => (earlier, describe_term_start(first.term, other)),
             None if lowest_index < first.index => {
                 (lowest_source, format!("had {}", Position { index: lowest_index, ..first }))
             }
@@ -378,7 +394,7 @@ impl LeaderLogs {
                 return Ok(());
             }
         };
-        Err(Contradiction(earlier, was, begins(first.term, before)))
+        Err(Contradiction(earlier, was, describe_term_start(first.term, before)))
     }
 
     /// Checks that a leader has what was last committed in an earlier term (§5.4), and records what it commits itself.
@@ -438,7 +454,7 @@ impl Source {
     }
 }
 
-fn begins(term: i64, before: Position) -> String {
+fn describe_term_start(term: i64, before: Position) -> String {
     match before.term {
         0 => format!("had a log that begins with an entry of term {term}"),
         _ => format!("had the first entry of term {term} right after {before}"),

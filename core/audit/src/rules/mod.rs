@@ -204,10 +204,11 @@ impl Judge {
         // fits every log.
         let deserves_yes = match message {
             Message::RequestVote(vote) | Message::PreVote(vote) => {
-                !self.elections.has_leader() && own_term() < Some(vote.term)
+                !self.elections.has_leader() && own_term().is_none_or(|own| own < vote.term)
             }
             Message::AppendEntries(append) => {
-                append.prev_log.index <= self.leader_logs.origin() && own_term() <= Some(append.term)
+                append.prev_log.index <= self.leader_logs.origin()
+                    && own_term().is_none_or(|own| own <= append.term)
             }
             _ => false,
         };
@@ -241,8 +242,8 @@ impl Judge {
         }
         match (sent.message, reply_to.zip(arrival)) {
             (Message::ClientRequest | Message::ClientReply | Message::Other, _) => {}
-            (_, Some((request, arrival))) => self.answer(&sent, request, arrival),
-            (_, None) => self.request(&sent, decoded),
+            (_, Some((request, arrival))) => self.judge_answer(&sent, request, arrival),
+            (_, None) => self.judge_request(&sent, decoded),
         }
         if src < self.servers() {
             self.cite_late_answers(&sent);
@@ -259,21 +260,23 @@ impl Judge {
         }
     }
 
-    fn request(&mut self, request: &Envelope, decoded: &Decoded<'_>) {
+    /// Passes a request that a server has sent to each group of rules.
+    fn judge_request(&mut self, request: &Envelope, decoded: &Decoded<'_>) {
         let crash = self.processes[request.src].crash;
         let out = &mut self.verdicts;
         self.leader_logs.learn_origin(request, out);
         self.leader_logs.check_numbering(request, &decoded.entries, &self.server_logs, out);
-        self.elections.requested(request, crash, out);
-        self.leader_logs.requested(request, &decoded.entries, out);
+        self.elections.check_request(request, crash, out);
+        self.leader_logs.add_request(request, &decoded.entries, out);
         if !request.ghost {
-            self.terms.requested(request);
-            self.server_logs.requested(request, crash, &self.messages, &self.leader_logs, out);
-            self.commits.requested(request, &self.leader_logs, out);
+            self.terms.record_request(request);
+            self.server_logs.check_request(request, crash, &self.messages, &self.leader_logs, out);
+            self.commits.check_commit_index(request, &self.leader_logs, out);
         }
     }
 
-    fn answer(&mut self, answer: &Envelope, request: usize, arrival: Arrival) {
+    /// Passes an answer that a server has sent to each group of rules. `request` is the position of what it answers.
+    fn judge_answer(&mut self, answer: &Envelope, request: usize, arrival: Arrival) {
         let request = &self.messages[request];
         let logs = &self.leader_logs;
         let out = &mut self.verdicts;
@@ -286,13 +289,14 @@ impl Judge {
                 crash: self.processes[answer.src].crash,
                 messages: &self.messages,
             };
-            self.terms.answered(&exchange, out);
-            self.elections.answered(&exchange, out);
-            self.server_logs.answered(&exchange, self.commits.counted(answer.src), logs, out);
+            self.terms.check_answer(&exchange, out);
+            self.elections.check_answer(&exchange, out);
+            self.server_logs.check_answer(&exchange, self.commits.counted(answer.src), logs, out);
             self.hints.answered(&exchange, out);
         }
     }
 
+    /// Tells each group of rules that the message at position `id` has arrived.
     pub(crate) fn deliver(&mut self, at: At, id: usize) {
         let message = &self.messages[id];
         let out = &mut self.verdicts;

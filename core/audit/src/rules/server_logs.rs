@@ -84,7 +84,8 @@ impl ServerLogs {
         // A server may win a term and append entries without sending anything.
         !logs.is_entry(entry)
             || logs.leader(entry.term).is_none_or(|leader| leader == node)
-            || log.accepted.get(&entry.term).copied().max(log.snapshot_index) >= Some(entry.index)
+            || log.accepted.get(&entry.term).is_some_and(|highest| entry.index <= *highest)
+            || log.snapshot_index.is_some_and(|highest| entry.index <= highest)
             || log.unanswered.iter().any(|(_, append)| may_bring(append, entry, logs))
     }
 
@@ -100,6 +101,8 @@ impl ServerLogs {
                 let newest = log.newest.entry(append.term).or_default();
                 *newest = message.id.max(*newest);
                 log.unanswered.push_back((message.id, append));
+                // The queue is bounded. A request that falls out counts as accepted, so the server may hold its
+                // entries.
                 if log.unanswered.len() > UNANSWERED_MAX
                     && let Some((_, oldest)) = log.unanswered.pop_front()
                 {
@@ -136,6 +139,7 @@ impl ServerLogs {
                 && append.last.index <= logs.origin()
                 && answer.message.term() == Some(append.term)
             {
+                // This heartbeat fits every log and has the right term, so there was no reason to refuse it.
                 self.refuses_heartbeats.get_or_insert(true);
             }
             // A program that never sets `success` for heartbeats may have acted on this one all the same.
@@ -149,7 +153,7 @@ impl ServerLogs {
 
     /// Checks the entry that a request names from its sender's log: the sender must be able to have it, and a
     /// candidate's log must not end before what it must hold.
-    pub(super) fn requested(
+    pub(super) fn check_request(
         &mut self,
         request: &Envelope,
         crash: Option<At>,
@@ -169,7 +173,7 @@ impl ServerLogs {
                 if let Some((entry, confirmed)) = lacking {
                     let action = format!(
                         "asked for votes with {}, so it lacked entry {}",
-                        ending(last, logs),
+                        describe_log(last, logs),
                         entry.index
                     );
                     let loss = Loss { end: Some(last), ..log.loss(entry, confirmed, crash) };
@@ -201,7 +205,7 @@ impl ServerLogs {
     }
 
     /// Judges an answer. The server may have committed up to `counted` as a leader.
-    pub(super) fn answered(
+    pub(super) fn check_answer(
         &mut self,
         exchange: &Exchange<'_>,
         counted: i64,
@@ -209,15 +213,18 @@ impl ServerLogs {
         out: &mut Verdicts,
     ) {
         let Exchange { request, answer, .. } = exchange;
+        // A vague message may mean less than in Figure 2, so it proves nothing about the log.
         if request.details.is_vague || answer.details.is_vague {
             return;
         }
         match request.message {
-            Message::RequestVote(vote) if exchange.is_accepted() => self.granted(exchange, vote, logs, out),
-            Message::AppendEntries(append) if exchange.is_accepted() => {
-                self.accepted(exchange, append, logs, out)
+            Message::RequestVote(vote) if exchange.is_accepted() => {
+                self.check_granted_vote(exchange, vote, logs, out)
             }
-            Message::AppendEntries(append) => self.refused(exchange, append, counted, logs, out),
+            Message::AppendEntries(append) if exchange.is_accepted() => {
+                self.check_success(exchange, append, logs, out)
+            }
+            Message::AppendEntries(append) => self.check_refusal(exchange, append, counted, logs, out),
             _ => {}
         }
     }
@@ -232,7 +239,13 @@ impl ServerLogs {
     }
 
     /// Checks that the candidate's log is at least as up-to-date as what its voter must hold (§5.4.1).
-    fn granted(&self, exchange: &Exchange<'_>, vote: VoteRequest, logs: &LeaderLogs, out: &mut Verdicts) {
+    fn check_granted_vote(
+        &self,
+        exchange: &Exchange<'_>,
+        vote: VoteRequest,
+        logs: &LeaderLogs,
+        out: &mut Verdicts,
+    ) {
         let Exchange { request, answer, crash, messages, .. } = exchange;
         let best = self.servers[answer.src].must_hold(vote.term, logs).max_by_key(|(entry, _)| *entry);
         if let Some((entry, confirmed)) = best
@@ -244,7 +257,10 @@ impl ServerLogs {
                 let candidate = &names[request.src];
                 let mut diagnosis = Diagnosis::of(vec![
                     confirmed.evidence(name),
-                    (request.at, format!("{candidate} asked for votes with {}", ending(vote.last_log, logs))),
+                    (
+                        request.at,
+                        format!("{candidate} asked for votes with {}", describe_log(vote.last_log, logs)),
+                    ),
                     (
                         answer.at,
                         format!("{name} voted for {candidate}, although its own log must reach {entry}"),
@@ -267,7 +283,13 @@ impl ServerLogs {
     }
 
     /// Checks that a follower which accepted a request can have its previous entry, and records what it confirmed.
-    fn accepted(&mut self, exchange: &Exchange<'_>, append: Append, logs: &LeaderLogs, out: &mut Verdicts) {
+    fn check_success(
+        &mut self,
+        exchange: &Exchange<'_>,
+        append: Append,
+        logs: &LeaderLogs,
+        out: &mut Verdicts,
+    ) {
         let Exchange { request, answer, .. } = exchange;
         let Append { term, prev_log, last, .. } = append;
         let node = answer.src;
@@ -283,11 +305,13 @@ impl ServerLogs {
             });
         }
         let log = &mut self.servers[node];
+        // If an entry is missing later, a shorter request is a suspect: the server may have cut its log to that
+        // length.
         for confirmed in log.confirmed.values_mut().rev().take(TERMS_COMPARED).chain(&mut log.sent) {
             confirmed.got_shorter |= last.index < confirmed.entry.index;
         }
         // A success from a later term says nothing about the log of this leader.
-        if answer.message.term() > Some(term) {
+        if answer.message.term().is_some_and(|answer_term| answer_term > term) {
             return;
         }
         if let Some(entry) = logs.entry_at(last, index)
@@ -299,7 +323,7 @@ impl ServerLogs {
     }
 
     /// Judges a refusal. It shows a lost entry only if the server can have had no other reason for it.
-    fn refused(
+    fn check_refusal(
         &self,
         exchange: &Exchange<'_>,
         append: Append,
@@ -318,8 +342,9 @@ impl ServerLogs {
         let compacted = committed.chain(log.commit).chain(log.snapshot_index).fold(counted, i64::max);
         // Some programs refuse a request that has been overtaken, or whose entries they have.
         let is_newest = log.newest.get(&term) == Some(&request.id);
-        let shows_its_age = request.details.is_numbered || Some(append.leader_commit) < log.commit;
-        let is_news = match append.entries() {
+        let shows_its_age =
+            request.details.is_numbered || log.commit.is_some_and(|commit| append.leader_commit < commit);
+        let cannot_pass_for_stale = match append.entries() {
             0 => is_newest && self.refuses_heartbeats != Some(true),
             _ => (is_newest || !shows_its_age) && !self.may_hold(node, last, logs),
         };
@@ -327,7 +352,7 @@ impl ServerLogs {
         let is_installing = log.snapshot_answered > arrival.at.line
             || log.last_snapshot.is_some_and(|(at, _)| at.line > log.snapshot_answered);
         if is_same_term
-            && is_news
+            && cannot_pass_for_stale
             && !is_installing
             && logs.is_entry(prev_log)
             && (compacted + 1..=confirmed.entry.index).contains(&prev_log.index)
@@ -355,6 +380,7 @@ impl ServerLog {
     fn accept(&mut self, append: &Append, logs: &LeaderLogs) {
         self.commit = self.commit.max(Some(append.leader_commit));
         let spans_terms = append.prev_log.term != append.last.term;
+        // Leaders repeat their requests, and one walk through the same terms is enough.
         if spans_terms && !self.counted.insert((append.last, append.prev_log.index)) {
             return;
         }
@@ -449,6 +475,6 @@ fn is_comparable(vote: VoteRequest, logs: &LeaderLogs, out: &Verdicts) -> bool {
         && (logs.is_entry(vote.last_log) || vote.last_log.index <= logs.origin())
 }
 
-fn ending(last: Position, logs: &LeaderLogs) -> String {
+fn describe_log(last: Position, logs: &LeaderLogs) -> String {
     if logs.is_entry(last) { format!("a log that ends with {last}") } else { "an empty log".to_owned() }
 }

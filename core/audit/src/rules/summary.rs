@@ -11,8 +11,9 @@ use crate::report::seconds;
 const REMARKABLE_US: u64 = 2_000_000;
 
 impl Judge {
+    /// Returns the sentences of the summary, for a log that ends at `end`.
     pub(crate) fn summary(&self, end: At) -> Vec<String> {
-        let Some(last) = self.sent().next_back().map(|sent| sent.at) else {
+        let Some(last) = self.sent_by_servers().next_back().map(|sent| sent.at) else {
             return vec!["No server sent a message.".to_owned()];
         };
         let mut sentences = vec![self.leaders()];
@@ -28,17 +29,18 @@ impl Judge {
     }
 
     /// Returns the messages of running servers.
-    fn sent(&self) -> impl DoubleEndedIterator<Item = &Envelope> {
+    fn sent_by_servers(&self) -> impl DoubleEndedIterator<Item = &Envelope> {
         self.messages.iter().filter(|sent| sent.src < self.servers() && !sent.ghost)
     }
 
     fn appends(&self) -> impl DoubleEndedIterator<Item = (&Envelope, Append)> {
-        self.sent().filter_map(|sent| match sent.message {
+        self.sent_by_servers().filter_map(|sent| match sent.message {
             Message::AppendEntries(append) => Some((sent, append)),
             _ => None,
         })
     }
 
+    /// Says how many terms had a leader, who led last, and how many elections failed after that.
     fn leaders(&self) -> String {
         // For each term, its first AppendEntries and the time of its last.
         let mut terms = BTreeMap::new();
@@ -48,7 +50,7 @@ impl Judge {
         }
         let last = terms.last_key_value();
         let mut later = BTreeSet::new();
-        for sent in self.sent() {
+        for sent in self.sent_by_servers() {
             if let Message::RequestVote(vote) | Message::PreVote(vote) = sent.message
                 && last.is_none_or(|(term, _)| vote.term > *term)
             {
@@ -72,6 +74,7 @@ impl Judge {
         text
     }
 
+    /// Says why the log shows no leader. `elections` is the number of terms in which a server asked for votes.
     fn no_leader(&self, elections: usize) -> String {
         if self.verdicts.has(Gap::UnknownMessage) {
             return "No server sent an AppendEntries that the judge recognises.".to_owned();
@@ -91,6 +94,8 @@ impl Judge {
         }
     }
 
+    /// Says how far the entries and the commit index got. Returns `None` if no leader sent anything, or if the
+    /// messages do not show the logs reliably.
     fn replication(&self) -> Option<String> {
         if !self.verdicts.trusts_indexes() || self.verdicts.has(Gap::HiddenLog) {
             return None;
@@ -115,6 +120,7 @@ impl Judge {
         ))
     }
 
+    /// Says which index each server applied last, if the log records applied commands.
     fn applies(&self) -> Option<String> {
         if !self.leader_logs.has_applies() {
             return None;
@@ -131,7 +137,7 @@ impl Judge {
     /// Says whether a server ends the log in silence, or with nothing but refusals.
     fn standstill(&self, node: usize, end: At) -> Option<String> {
         let name = &self.verdicts.names[node];
-        let latest_first = || self.sent().rev().filter(|sent| sent.src == node);
+        let latest_first = || self.sent_by_servers().rev().filter(|sent| sent.src == node);
         let Some(last) = latest_first().next() else { return Some(format!("{name} never sent a message.")) };
         let process = self.processes[node];
         let start = process.start.unwrap_or_default();

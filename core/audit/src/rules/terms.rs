@@ -1,4 +1,6 @@
 //! The rules about terms (§5.1): they never decrease, a higher one is adopted, and an old one is refused.
+//!
+//! The *floor* of a server is the highest term that its messages prove it to have reached.
 
 use std::mem::{Discriminant, discriminant};
 
@@ -40,7 +42,8 @@ impl Terms {
         self.servers[node].current
     }
 
-    pub(super) fn requested(&mut self, request: &Envelope) {
+    /// Raises the term that the sender of a request is known to have reached.
+    pub(super) fn record_request(&mut self, request: &Envelope) {
         // The term of a pre-vote is not the sender's yet.
         if matches!(request.message, Message::PreVote(_)) {
             return;
@@ -54,7 +57,7 @@ impl Terms {
     }
 
     /// Judges the term of an answer, and then raises the term that its sender is known to have reached.
-    pub(super) fn answered(&mut self, exchange: &Exchange<'_>, out: &mut Verdicts) {
+    pub(super) fn check_answer(&mut self, exchange: &Exchange<'_>, out: &mut Verdicts) {
         let Exchange { request, answer, .. } = exchange;
         if matches!(request.message, Message::PreVote(_)) {
             return;

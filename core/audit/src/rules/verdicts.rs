@@ -1,4 +1,6 @@
 //! Collects findings, hints and gaps. It drops a finding whose proof a gap makes unsound.
+//!
+//! A *gap* is something in the log that keeps some rules from being judged, such as a change of members.
 
 use std::collections::BTreeMap;
 
@@ -76,6 +78,8 @@ impl Verdicts {
     }
 
     /// Like [`Verdicts::broken`], for a rule that several mistakes can break.
+    ///
+    /// Only the first violation of a rule is explained by `diagnose`. Later ones are counted.
     pub(super) fn diagnosed(
         &mut self,
         rule: &Rule,
