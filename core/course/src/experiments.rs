@@ -168,6 +168,7 @@ impl Results {
         }
     }
 
+    /// Follows the visitor's writes and the faults, and marks the experiments as done that this event completes.
     fn observe(&mut self, event: &Event) {
         match (&event.kind, event.node) {
             (EventKind::Invoke { client, request, op }, _) if !matches!(op, Op::Get { .. }) => {
@@ -181,13 +182,15 @@ impl Results {
                 });
             }
             (EventKind::Return { result: Ok(Outcome::Done | Outcome::Swapped(true)), served_by, .. }, _) => {
-                self.tick(Experiment::Write, event.at);
+                self.mark_done(Experiment::Write, event.at);
                 if let Some((leader, index)) = *served_by
                     && self.writes.iter().any(|write| self.waits_at_other_leader(write, leader, index))
                 {
-                    self.tick(Experiment::WriteToBothSides, event.at);
+                    self.mark_done(Experiment::WriteToBothSides, event.at);
                 }
             }
+            // The client has stopped waiting without a success. A write that is in a log may still be committed, so
+            // it stays.
             (EventKind::Return { client, request, .. }, _) => {
                 let ended = (client.clone(), *request);
                 for write in &mut self.writes {
@@ -200,7 +203,7 @@ impl Results {
             (EventKind::Fault(command), _) => self.observe_command(command),
             (_, Some(node)) => {
                 if let Some(experiment) = self.observe_server(node, event) {
-                    self.tick(experiment, event.at);
+                    self.mark_done(experiment, event.at);
                 }
             }
             (_, None) => {}
@@ -219,7 +222,8 @@ impl Results {
             && entry.index <= committed
     }
 
-    /// Returns the experiment whose result this event is.
+    /// Updates who leads, who is stopped and where the writes are stored, for an event of this server. Returns the
+    /// experiment that the event completes, if any.
     fn observe_server(&mut self, node: NodeId, event: &Event) -> Option<Experiment> {
         match &event.kind {
             EventKind::Fact(Fact::RoleChanged { to: RoleName::Leader, .. }) => {
@@ -288,6 +292,7 @@ impl Results {
             }
             _ => return,
         };
+        // Before the links change, remember which writes are on the small side of a split.
         for position in 0..self.writes.len() {
             self.writes[position].was_cut_off = self.is_of_minority(&self.writes[position]);
         }
@@ -340,7 +345,7 @@ impl Results {
         self.writes.iter().position(|write| write.request == request)
     }
 
-    fn tick(&mut self, experiment: Experiment, now: Micros) {
+    fn mark_done(&mut self, experiment: Experiment, now: Micros) {
         if !self.is_done(experiment) && !self.has_lost_voter {
             self.done.push((experiment, now));
         }

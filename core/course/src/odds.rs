@@ -89,7 +89,7 @@ impl Odds {
             events.clear();
             run.step(&mut events);
             for event in &events {
-                self.watch(event, now, &mut future);
+                self.record_outcome(event, now, &mut future);
             }
             let led = has_working_leader(run.world());
             match led_since {
@@ -110,7 +110,9 @@ impl Odds {
         future
     }
 
-    fn watch(&self, event: &Event, now: Micros, future: &mut Future) {
+    /// Records in `future` if this event commits or replaces the awaited entry, or is a violation. The future began
+    /// at `now`.
+    fn record_outcome(&self, event: &Event, now: Micros, future: &mut Future) {
         match &event.kind {
             // The leader applies an entry as soon as it is committed.
             EventKind::Apply { entry, .. } if entry.index == self.entry.index => {
@@ -249,7 +251,7 @@ mod tests {
             let mut seen = Future { seed, ..Future::default() };
             events.clear();
             branches.timeline_mut().seek(now + SPAN, &mut events);
-            events.iter().for_each(|event| odds.watch(event, now, &mut seen));
+            events.iter().for_each(|event| odds.record_outcome(event, now, &mut seen));
             let counted = odds.future(seed);
             assert_eq!(
                 (seen.committed_after, seen.is_lost, seen.is_broken),

@@ -85,6 +85,8 @@ fn of_run(kind: PracticeKind, seed: u64) -> Option<Lesson> {
 }
 
 /// Returns a random scenario with the faults of the swarm that a student can see on the stage.
+///
+/// The swarm is the simulator's generator of random tests. Returns `None` if it draws another number of servers.
 fn scenario(kind: PracticeKind, seed: u64) -> Option<Scenario> {
     let mut scenario = swarm::draw(seed);
     if scenario.setup.nodes != NODES {
@@ -175,7 +177,8 @@ fn entries_question(scenario: &Scenario, world: &World, at: Micros) -> Option<Le
     let node = machine.id();
     let first_unsafe = safe[node.0 as usize].next();
     let entry = log_of(machine).get(first_unsafe)?.id();
-    // The question is about logs, not about writes that end within a millisecond.
+    // Some server must be able to remove the entry with the logs as they are. A risk that rests only on an
+    // unfinished write is over too soon to ask about.
     let Risk::Rival(_) = risk(world, node, entry) else { return None };
     let ask = translatable!(
         "Mark the entries of {node} that can still be lost, if other servers crash and come back."
@@ -208,6 +211,8 @@ fn winners(world: &World) -> Vec<NodeId> {
 }
 
 /// Returns the question if it offers entries both before the first right one and from it on.
+///
+/// The entries from `first_right` on are to be marked, so the student must mark some and leave others.
 fn if_nontrivial(
     scenario: &Scenario,
     world: &World,
@@ -229,6 +234,7 @@ fn machines_by_interest(world: &World) -> impl Iterator<Item = &Machine> {
     others.chain(leader.and_then(|leader| world.machine(leader))).filter(|machine| machine.node().is_some())
 }
 
+/// Builds a lesson that consists of one question, about the moment `at` of a scenario with `more` steps added.
 fn lesson(scenario: &Scenario, more: Vec<Step>, at: Micros, answer: Question, ask: Ask) -> Lesson {
     let mut scenario = scenario.clone();
     scenario.steps.retain(|step| step.at <= at);

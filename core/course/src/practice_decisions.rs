@@ -23,6 +23,8 @@ use crate::lesson::{Lesson, Prediction, Question, StartingPoint};
 use crate::parts::{Part, Parts};
 
 const NODES: u32 = 5;
+/// The number of followers that make a majority together with their leader.
+const FOLLOWERS_NEEDED: usize = NODES as usize / 2;
 /// The number of leaders after which a run is given up.
 const LEADERS_MAX: u32 = 5;
 /// The lengths of the student's log: long enough to be compared, and short enough to be read.
@@ -74,6 +76,9 @@ const HARMFUL: [Situation; 9] = [
 ];
 
 /// Returns the case with this number: always the same.
+///
+/// The number picks one of the three decisions in turn. A situation is drawn by weight, and random runs are played
+/// until one has it.
 pub(crate) fn question(number: u64) -> Lesson {
     let mut rng = Rng::new(number);
     let (weights, kind) = match number % 3 {
@@ -107,6 +112,7 @@ struct Search {
 }
 
 impl Search {
+    /// Sets up a run whose election timeouts are so long that only commands start elections.
     fn new(wanted: Situation, kind: MessageKind, seed: u64) -> Search {
         let mut rng = Rng::new(seed);
         let millis = Micros::from_millis;
@@ -128,7 +134,7 @@ impl Search {
     }
 
     fn play(&mut self) -> Outcome {
-        self.wait(10)?;
+        self.play_ms(10)?;
         for round in 0..LEADERS_MAX {
             if let Some((leader, voters)) = self.elect(round)? {
                 self.lead(leader, &voters, round)?;
@@ -138,6 +144,9 @@ impl Search {
     }
 
     /// Lets a server ask some others for their votes. Returns it with these voters, if it wins.
+    ///
+    /// Usually it asks only servers whose logs are not ahead of its own. If a case about a vote is wanted, it may
+    /// ask anybody, so that votes are refused too. In round 0 it asks all; later, a partition keeps the others out.
     fn elect(&mut self, round: u32) -> Outcome<Option<(NodeId, Vec<NodeId>)>> {
         let (asks_anybody, favourite) = match self.wanted {
             Situation::LongerButOlder => {
@@ -158,16 +167,16 @@ impl Search {
             }
         }
         if round > 0 {
-            self.connect(candidate, &voters);
+            self.isolate_with(candidate, &voters);
         }
         // A candidate whose term is behind needs a second try.
         for _ in 0..2 {
             if self.wanted == Situation::AsksAgain {
-                self.try_command(Command::Duplicate(filter(MessageKind::RequestVote, candidate, None)));
+                self.try_command(Command::Duplicate(next_message(MessageKind::RequestVote, candidate, None)));
             }
             self.try_command(Command::Timeout { node });
             for _ in 0..ELECTION_MS {
-                self.wait(1)?;
+                self.play_ms(1)?;
                 if self.leads(candidate) {
                     return ControlFlow::Continue(Some((candidate, voters)));
                 }
@@ -187,37 +196,45 @@ impl Search {
             let others = (0..NODES).map(NodeId).filter(|id| *id != candidate);
             let voters: Vec<NodeId> =
                 others.filter(|id| asks_anybody || log_end(*id) <= log_end(candidate)).collect();
-            if voters.len() >= NODES as usize / 2 && world.leader() != Some(candidate) {
+            if voters.len() >= FOLLOWERS_NEEDED && world.leader() != Some(candidate) {
                 return (candidate, voters);
             }
         }
     }
 
-    /// Lets a new leader reach more or fewer servers, and sends it some requests.
+    /// Plays the term of a new leader: it gets a few requests, while random partitions decide who receives the
+    /// entries.
+    ///
+    /// This makes the logs differ. `round` counts the elections from 0.
     fn lead(&mut self, leader: NodeId, voters: &[NodeId], round: u32) -> Outcome {
         let others: Vec<NodeId> = (0..NODES).map(NodeId).filter(|id| *id != leader).collect();
         let mut followers = voters.to_vec();
         if round > 0 && self.rng.chance(0.5) {
+            // The leader loses its majority right after the election. The first leader is spared this.
             let count = self.rng.between(0, 1);
             followers = self.some_of(voters, count);
-            self.connect(leader, &followers);
+            self.isolate_with(leader, &followers);
         } else if self.rng.chance(0.6) {
-            let span = self.rng.between(25, 70);
-            self.wait(span)?;
+            // The leader gets about one to three round trips to repair the logs of its followers.
+            let pause_ms = self.rng.between(25, 70);
+            self.play_ms(pause_ms)?;
         }
-        // A leader that is cut off gets a long log.
-        let requests = if followers.len() < 2 { self.rng.between(0, 4) } else { self.rng.between(1, 3) };
+        // A leader without a majority may get more requests, which leaves it a long log that is not committed.
+        let lacks_majority = followers.len() < FOLLOWERS_NEEDED;
+        let requests = if lacks_majority { self.rng.between(0, 4) } else { self.rng.between(1, 3) };
         for _ in 0..requests {
+            // Sometimes the partition changes, so that the next entries reach other servers.
             if self.rng.chance(0.3) {
                 let count = self.rng.between(0, 3);
                 followers = self.some_of(&others, count);
-                self.connect(leader, &followers);
+                self.isolate_with(leader, &followers);
             }
+            // This situation needs an AppendEntries that later ones overtake.
             if self.wanted == Situation::LateAndShorter && self.rng.chance(0.6) {
                 let to = self.some_of(&followers, 1).pop();
                 let by = Micros::from_millis(self.rng.between(40, 80));
                 self.try_command(Command::Delay {
-                    filter: filter(MessageKind::AppendEntries, leader, to),
+                    filter: next_message(MessageKind::AppendEntries, leader, to),
                     by,
                 });
             }
@@ -226,28 +243,31 @@ impl Search {
             let client = ClientId::new(&format!("c{}", self.requests));
             let op = Op::Set { key: "x".into(), value: self.requests.to_string().into() };
             self.try_command(Command::Request { client, op, to: leader.into(), once: true });
-            let span = self.rng.between(4, 16);
-            self.wait(span)?;
+            let pause_ms = self.rng.between(4, 16);
+            self.play_ms(pause_ms)?;
         }
-        let span = self.rng.between(15, 70);
-        self.wait(span)
+        // Let the last entries travel before the next election.
+        let pause_ms = self.rng.between(15, 70);
+        self.play_ms(pause_ms)
     }
 
     /// Plays for this number of milliseconds, and ends the search at the first case of the wanted situation.
-    fn wait(&mut self, millis: u64) -> Outcome {
+    fn play_ms(&mut self, millis: u64) -> Outcome {
         let until = self.run.now() + Micros::from_millis(millis);
         let kind = self.kind;
         while let Some(case) =
             Case::next(&mut self.run, until, &|message| may_make_case(message, kind), &mut self.events)
         {
             if case.server.log.len() > *ENTRIES.end() {
+                // The logs have become too long to read, so give this run up.
                 return ControlFlow::Break(None);
             }
             if Situation::of(&case) == Some(self.wanted)
                 && is_worth_asking(&case)
                 && let Some(lesson) = self.lesson(&case)
             {
-                // Without its rule, the run would differ from here on, so a later case could show no harm.
+                // The run ends here even if the case does not fit. Harm is shown by replaying the run without a
+                // rule, and that replay would go another way from this case on.
                 return ControlFlow::Break(self.fits(&lesson, &case).then(|| Box::new(lesson)));
             }
         }
@@ -261,7 +281,8 @@ impl Search {
         let node = case.server.id;
         let journal = self.run.journal();
         let earlier = self.events.iter().rfind(|event| event.node == Some(node) && event.at < case.at);
-        let changed_at = earlier.map(|event| event.at).max(journal.last().map(|(at, _)| *at))?;
+        let last_command_at = journal.last().map(|(at, _)| *at);
+        let changed_at = earlier.map(|event| event.at).into_iter().chain(last_command_at).max()?;
         let millis = changed_at.0.div_ceil(1_000).max((case.at.0 / 1_000).saturating_sub(APPROACH_MS));
         let at = Micros::from_millis(millis);
         if at >= case.at {
@@ -325,7 +346,7 @@ impl Search {
     }
 
     /// Cuts the links between this group and the other servers, and no others.
-    fn connect(&mut self, server: NodeId, with: &[NodeId]) {
+    fn isolate_with(&mut self, server: NodeId, with: &[NodeId]) {
         let (group, rest): (Vec<NodeId>, _) =
             (0..NODES).map(NodeId).partition(|id| *id == server || with.contains(id));
         let groups = [group, rest].map(|group| group.into_iter().map(Target::Node).collect());
@@ -398,6 +419,6 @@ fn is_worth_asking(case: &Case) -> bool {
 }
 
 /// Selects the next such message.
-fn filter(kind: MessageKind, from: NodeId, to: Option<NodeId>) -> MessageFilter {
+fn next_message(kind: MessageKind, from: NodeId, to: Option<NodeId>) -> MessageFilter {
     MessageFilter { kind: Some(kind), from: Some(from.into()), to: to.map(Target::Node), count: 1, id: None }
 }

@@ -131,12 +131,15 @@ impl Syllabus {
     }
 
     /// The parts that a student knows at the beginning of this lesson or question, and that it needs.
+    ///
+    /// Parts are the panels, marks and actions of the page.
     pub fn parts_before(&self, unit: Unit, lesson: &Lesson) -> Parts {
         let known = match unit {
             Unit::Lesson(number) => self.parts_of_first_lessons(number),
             Unit::Question { sheet, .. } => {
                 self.parts_of_first_lessons(self.sheets().get(sheet).map_or(0, |(_, sheet)| sheet.after + 1))
             }
+            // A teacher's lesson that introduces parts itself begins with none. Otherwise its tasks may need any.
             Unit::Own if lesson.guide.introduced() != Parts::default() => Parts::default(),
             Unit::Own if !lesson.tasks.is_empty() => Parts::ALL,
             Unit::Own | Unit::Practice(_) | Unit::Decision(_) => {

@@ -75,7 +75,7 @@ impl Trial {
         let until = self.run.now() + span;
         while !is_reached(self.run.world()) {
             let world = self.run.world();
-            let items = self.run.items();
+            let items_before = self.run.items();
             let under_way = world.flights().filter(|flight| !flight.waiting && flight.lost.is_none());
             let mut commands = Vec::new();
             for flight in under_way {
@@ -86,8 +86,9 @@ impl Trial {
                 }
             }
             self.try_all(commands);
-            // A command first completes the present moment, which may send further messages.
-            if self.run.items() == items && !self.step(until) {
+            // A command first handles all that is due at this moment, which may send further messages. If the count
+            // of handled items has grown, look at those messages before the next step.
+            if self.run.items() == items_before && !self.step(until) {
                 break;
             }
         }

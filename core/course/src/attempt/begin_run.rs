@@ -1,4 +1,7 @@
 //! Begins the run that the current page needs, as if the pages before it had been done.
+//!
+//! A lesson has several runs: its own, one for each *scene* (cards that play in another cluster), and one for each
+//! task. A *judge* watches a run for one condition.
 
 use mini_raft_protocol::time::Micros;
 use mini_raft_sim::checked_run::Run;
@@ -130,7 +133,8 @@ impl Attempt {
             }
             // The answer is about the lesson's own run, whatever the student has done to this one.
             (Page::Answer, _) => true,
-            // Such a question is asked at one exact moment.
+            // A question whose answer or decision has a moment of its own must be asked exactly at the start of its
+            // page.
             (Page::Question, _)
                 if self.proof_at.or(self.case_at).is_some() && run.now() != self.start_time() =>
             {
@@ -157,7 +161,8 @@ impl Attempt {
         false
     }
 
-    /// Returns the times from the start of the present run to the moments for which the student waits.
+    /// Returns how long the student waits, from the start of the current page's run, until each condition comes
+    /// true: that of the task, or those of the cards. Conditions that are true from the start are left out.
     pub fn waits(&self) -> Vec<Micros> {
         let script = self.script();
         let moments: Vec<Micros> = match self.run_of_page() {
@@ -207,11 +212,14 @@ impl Attempt {
         if run.now() != self.start_time() {
             return true;
         }
+        // The student has changed the run if it has a command, beyond those of the scenario, that the lesson does
+        // not plan.
         let planned = start.moments(steps);
         let mut added_steps = run.journal().iter().skip(start.scenario.steps.len());
         added_steps.any(|step @ (at, _)| *at <= start.at || !planned.contains(step))
     }
 
+    /// Returns the run that the current page needs, which need not be the one that was begun last.
     fn run_of_page(&self) -> RunOf {
         let cards = &self.lesson.guide.cards;
         match (self.page(), self.state.run_of) {
@@ -251,6 +259,7 @@ impl Attempt {
 }
 
 impl<'l> Script<'l> {
+    /// Collects the script of one of the lesson's runs. The steps of a task are its solution.
     pub(super) fn of(lesson: &'l Lesson, run: RunOf) -> Script<'l> {
         match run {
             RunOf::Task(task) => {

@@ -41,7 +41,7 @@ impl Attempt {
     /// Looks whether the current card or task is true in the lesson's run. If so, the task is solved. Returns whether
     /// [`Attempt::met_at`] has changed.
     pub fn judge(&mut self, run: &Run) -> bool {
-        // Unlike the standing, this costs nothing.
+        // Ask the judge directly: `standing` would also work out what is still unmet.
         let met_at = self.judge_index().and_then(|index| run.judges().get(index)?.met_at());
         if met_at == self.met_at {
             return false;
@@ -62,7 +62,8 @@ impl Attempt {
         self.met_at
     }
 
-    /// A task has also failed if one of its parts is out of reach.
+    /// Returns whether the condition of the judge at this position is met, open or failed. A task has also failed if
+    /// one of its parts is broken or out of reach.
     fn standing_of(&self, judge: usize, run: &Run) -> Option<Standing> {
         Some(match (run.standing(judge)?, self.state.run_of) {
             (Standing::Open(unmet), RunOf::Task(task))

@@ -30,6 +30,8 @@ pub(super) fn obstacle(check: &Check, world: &World) -> Option<Obstacle> {
     match check {
         Check::Term(term) => is_over(*term, world).then_some(Obstacle::TermIsOver(*term)),
         Check::Event(event) => of_event(event, world),
+        // The check wants an entry of a past term in at least one log. Nobody can create it any more, so a copy must
+        // be left.
         Check::Entry(entry @ EntryIs { term: Some(term), on: 1.., .. }) if is_over(*term, world) => {
             let is_nowhere = Check::Entry(EntryIs { on: 0, times: 1, ..entry.clone() });
             // A crash undoes a removal that is not on disk yet.
@@ -121,6 +123,7 @@ fn may_win(machine: &Machine, term: Term, world: &World) -> bool {
     if candidate.role() != RoleName::Candidate || candidate.current_term() != term {
         return false;
     }
+    // 0 asks for a full majority. A vote counts if it has arrived, is on its way, or can still be given.
     candidate.configuration().decides(0, |voter| {
         candidate.votes_granted().any(|granted| granted == voter)
             || messages_in_flight(world).any(|message| is_vote(message, voter, id))

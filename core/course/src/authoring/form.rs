@@ -121,7 +121,8 @@ impl Suggestions {
         } else if (form.answer.is_empty() || form.topic.is_empty())
             && let Some(first) = self.answers.first()
         {
-            // This is no choice of the author, so the topic stays for a run that offers it.
+            // The first answer is only a default. The topic stays, so that a later run that offers it can restore
+            // the author's choice.
             form.answer.clone_from(&first.json);
         }
     }

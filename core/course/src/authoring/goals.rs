@@ -25,6 +25,7 @@ impl Outline {
                 goals.extend(write_goals(key, value));
             }
         }
+        // In a run by hand, which waits after each move, the logs after the last move make goals too.
         let is_by_hand = !fixed_key_moments(&self.start.scenario).is_empty() && is_for_moves(start.world());
         if is_by_hand && let Some(last) = self.solution.last() {
             let mut after_moves = self.start.play(&self.solution, Vec::new(), last.at)?;

@@ -56,7 +56,7 @@ impl Outline {
         let mut answers = Vec::new();
         for answer in self.answers().into_iter().chain(self.decisions(moment)) {
             form.answer.clone_from(&answer.json);
-            if Lesson::from_json(&self.lesson(&form)).is_ok_and(|lesson| is_worth_asking(&lesson)) {
+            if Lesson::from_json(&self.lesson_json(&form)).is_ok_and(|lesson| is_worth_asking(&lesson)) {
                 answers.push(answer);
             }
         }
@@ -65,7 +65,7 @@ impl Outline {
 
     /// Returns the lesson as a file, and its mistakes, named by the labels of the form and in their order.
     pub fn draft(&self, form: &LessonForm) -> (String, Vec<String>) {
-        let file = self.lesson(form);
+        let file = self.lesson_json(form);
         let mistakes = Lesson::from_json(&file).err().map(|mistakes| mistakes.0).unwrap_or_default();
         // The question follows the last card, so its position is wrong only if a card is.
         let own = mistakes.iter().filter(|mistake| mistake.place != "prediction.before");
@@ -149,7 +149,9 @@ impl Outline {
         )
     }
 
-    /// The first case of each situation in the run with the solution.
+    /// Suggests questions in which the student decides for a server. It plays the solution, and takes the first
+    /// message of each [`Situation`], such as a second request for a vote in a term. `moment` puts a time into
+    /// words.
     fn decisions(&self, moment: &dyn Fn(Micros) -> String) -> Vec<Suggestion> {
         let mut events = Vec::new();
         let mut run =
@@ -181,8 +183,8 @@ impl Outline {
         suggestions
     }
 
-    /// The file of the lesson.
-    fn lesson(&self, form: &LessonForm) -> String {
+    /// Writes the file of the lesson. Without a solution it has only the question, and no cards or task.
+    fn lesson_json(&self, form: &LessonForm) -> String {
         let goal = if form.goal.is_empty() { "{}" } else { &form.goal };
         let answer = if form.answer.is_empty() { yes_or_no(goal) } else { form.answer.clone() };
         let until = self.until.as_millis_f64().to_string();
@@ -206,6 +208,7 @@ impl Outline {
                 ("when", goal.to_owned()),
                 ("hints", json(&lines(&form.hints))),
                 ("solution", json(&self.solution)),
+                // A task must list a wrong attempt. This one does nothing.
                 ("wrong", "[[]]".to_owned()),
                 ("until_ms", until),
             ];

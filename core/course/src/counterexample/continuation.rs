@@ -10,6 +10,9 @@ use mini_raft_sim::cluster::{Command, Target};
 use mini_raft_sim::kv::{ClientId, Op};
 use mini_raft_sim::scenario::{Scenario, Step};
 
+/// The chance of each other node to share the fault of the drawn one.
+const GROUP_CHANCE: f64 = 0.4;
+
 /// The greatest pauses between two moves, in microseconds: none, a sync, a round trip, an election.
 const PAUSES_US: [u64; 5] = [0, 1_000, 10_000, 50_000, 400_000];
 /// How long the healed cluster runs in the end, so that every server applies what is committed.
@@ -20,7 +23,8 @@ pub(super) fn continued(mut scenario: Scenario, seed: u64) -> Scenario {
     let mut rng = Rng::new(seed);
     let nodes: Vec<Target> = (0..scenario.setup.nodes).map(|id| Target::Node(NodeId(id))).collect();
     let mut at = scenario.until;
-    for number in 0..rng.between(4, 14) {
+    let move_count = rng.between(4, 14);
+    for number in 0..move_count {
         let pause_max = PAUSES_US[rng.below(PAUSES_US.len() as u64) as usize];
         at += Micros(1 + rng.between(0, pause_max));
         for command in draw_move(number, &nodes, &mut rng) {
@@ -39,9 +43,10 @@ pub(super) fn continued(mut scenario: Scenario, seed: u64) -> Scenario {
 fn draw_move(number: u64, nodes: &[Target], rng: &mut Rng) -> Vec<Command> {
     let node = nodes[rng.below(nodes.len() as u64) as usize];
     let (some, others): (Vec<Target>, Vec<Target>) =
-        nodes.iter().partition(|other| **other == node || rng.chance(0.4));
+        nodes.iter().partition(|other| **other == node || rng.chance(GROUP_CHANCE));
     let crashes = some.iter().map(|&node| Command::Crash { node });
     let restarts = some.iter().map(|&node| Command::Restart { node });
+    // Each number is equally likely. A quick reboot and a write have two numbers each.
     match rng.below(9) {
         0 => crashes.collect(),
         1 => restarts.collect(),

@@ -64,14 +64,16 @@ impl Explanation {
 
     /// Whether somebody sees the harm: state machines differ, or a client was told something false.
     pub fn is_visible(&self) -> bool {
-        self.broken.as_ref().is_some_and(|event| shows(event, Aim::Harm))
+        self.broken.as_ref().is_some_and(|event| is_violation_for(event, Aim::Harm))
     }
 }
 
 /// Explains why this scenario, which leaves out rules, goes wrong. Returns `None` if it does not.
+///
+/// It goes wrong if a property breaks. With [`Aim::Law`], it also does if expected progress is missing.
 pub fn explain(scenario: &Scenario, aim: Aim) -> Option<Explanation> {
-    let without = play(scenario, scenario.setup.clone(), |event| shows(event, aim));
-    let broken = without.last().filter(|event| shows(event, aim)).cloned();
+    let without = play(scenario, scenario.setup.clone(), |event| is_violation_for(event, aim));
+    let broken = without.last().filter(|event| is_violation_for(event, aim)).cloned();
     let (at, missing) = match &broken {
         Some(broken) => (broken.at, None),
         None if aim == Aim::Harm || scenario.expect.is_empty() => return None,
@@ -88,13 +90,13 @@ pub fn explain(scenario: &Scenario, aim: Aim) -> Option<Explanation> {
         .zip(&with)
         .take_while(|(ours, theirs)| is_same(ours, theirs) && ours.at == theirs.at)
         .count();
-    let (ours, theirs) = match refused(&without[parting..], &with[parting..]) {
+    let (ours, theirs) = match first_opposite_answers(&without[parting..], &with[parting..]) {
         Some((granted, refused)) => (Some(granted), Some(refused)),
         None => first_difference(&without[parting..], &with[parting..]),
     };
     // A cluster that only makes no progress breaks no promise.
     let promise = match ours {
-        Some(ours) if broken.is_some() => promise(&without, ours, &with[parting..]),
+        Some(ours) if broken.is_some() => first_extra_promise(&without, ours, &with[parting..]),
         _ => None,
     };
     Some(Explanation {
@@ -116,7 +118,7 @@ fn unmet_at(scenario: &Scenario, at: Micros) -> Option<Check> {
 }
 
 /// Returns the first vote or acknowledgement that a server gives without the rules, and refuses with them.
-fn refused<'e>(without: &'e [Event], with: &'e [Event]) -> Option<(&'e Event, &'e Event)> {
+fn first_opposite_answers<'e>(without: &'e [Event], with: &'e [Event]) -> Option<(&'e Event, &'e Event)> {
     let parted_at = without.first()?.at;
     without.iter().find_map(|granted| {
         // Events are in the order of time.
@@ -156,6 +158,8 @@ fn are_opposite_answers(granted: &Event, refused: &Event, parted_at: Micros) -> 
 }
 
 /// Returns the first event that only one of the runs has, and what happens in its place in the other one.
+///
+/// Both lists begin where the runs part. The result is the event without the rules, and then the one with them.
 fn first_difference<'e>(without: &'e [Event], with: &'e [Event]) -> (Option<&'e Event>, Option<&'e Event>) {
     match (without.first(), with.first()) {
         (Some(ours), Some(theirs)) if replaces(ours, theirs) => (Some(ours), Some(theirs)),
@@ -175,7 +179,10 @@ fn replaces(one: &Event, other: &Event) -> bool {
 
 /// Returns the first promise that follows from this event and is not made with all rules. If none follows from it,
 /// returns the first such promise after it.
-fn promise<'e>(events: &'e [Event], parting: &Event, with: &[Event]) -> Option<&'e Event> {
+///
+/// A promise is something that others rely on, such as a vote or a commit. `events` is the run without the rules,
+/// `parting` its first event that differs, and `with` the rest of the run with all rules.
+fn first_extra_promise<'e>(events: &'e [Event], parting: &Event, with: &[Event]) -> Option<&'e Event> {
     let root = parting.cause.unwrap_or(parting.seq);
     let later = events.iter().filter(|event| event.seq >= parting.seq && is_promise(event));
     let mut broken =
@@ -195,7 +202,7 @@ fn follows_from(events: &[Event], event: &Event, root: u64) -> bool {
 }
 
 /// Whether this event is a violation that counts for this aim.
-fn shows(event: &Event, aim: Aim) -> bool {
+fn is_violation_for(event: &Event, aim: Aim) -> bool {
     match &event.kind {
         EventKind::Violation(violation) => aim == Aim::Law || is_visible(violation.property),
         _ => false,

@@ -30,6 +30,8 @@ pub fn search(rules: &[Rule], aim: Aim, seed: u64) -> Option<(Scenario, Finding)
         scenario.expect = vec![Expect { at: None, checks: vec![allow_invisible_violations()] }];
     }
     let finding = examine(&scenario, &mut Exercise::default())?;
+    // The failure must be of the kind that one of the rules prevents. A run that is stuck fits a rule without which
+    // the cluster stops (`Liveness`) or is only slower (`Pace`).
     let fitting_kinds = match finding.wrong {
         Wrong::Broken(_) => [Breaks::Safety, Breaks::Client],
         Wrong::Stuck => [Breaks::Liveness, Breaks::Pace],

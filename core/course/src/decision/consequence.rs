@@ -52,12 +52,12 @@ impl Consequence {
         case: &Case,
         is_answer: &dyn Fn(&Decision) -> bool,
     ) -> Option<Consequence> {
-        let right = before(scenario, case);
+        let right = trial_before(scenario, case);
         let mut harmless = None;
         for rule in rules(&case.content) {
             let mut scenario = scenario.clone();
             scenario.setup.without = vec![*rule];
-            let mut wrong = before(&scenario, case);
+            let mut wrong = trial_before(&scenario, case);
             // Without the rule, an earlier decision may differ. What follows then is not about this case.
             if !is_same_state(right.run.world(), wrong.run.world()) {
                 continue;
@@ -69,7 +69,7 @@ impl Consequence {
             let mut consequence =
                 Consequence { rule: *rule, harm: None, crashed: Vec::new(), scenario, decided_at: case.at };
             if let Some((future, harm, at)) = find_harm(&right, &wrong, case, &mistake) {
-                consequence.record(&future.run, harm, at + TAIL);
+                consequence.record_harm(&future.run, harm, at + TAIL);
                 return Some(consequence);
             }
             harmless.get_or_insert(consequence);
@@ -77,7 +77,8 @@ impl Consequence {
         harmless
     }
 
-    fn record(&mut self, future: &Run, harm: Harm, until: Micros) {
+    /// Takes over the harm of this future, its steps up to `until`, and the servers that crash after the decision.
+    fn record_harm(&mut self, future: &Run, harm: Harm, until: Micros) {
         let steps = future.journal().iter().filter(|(at, _)| *at <= until);
         self.scenario.steps = steps.map(|(at, command)| Step { at: *at, command: command.clone() }).collect();
         let crashed = self.scenario.steps.iter().filter_map(|step| match step.command {
@@ -102,7 +103,7 @@ fn rules(content: &Content) -> &'static [Rule] {
 }
 
 /// Plays the scenario up to the last microsecond before the case.
-fn before(scenario: &Scenario, case: &Case) -> Trial {
+fn trial_before(scenario: &Scenario, case: &Case) -> Trial {
     let mut trial = Trial::new(Run::new(scenario.setup.clone(), scenario.moments(), &mut Vec::new()));
     trial.advance(Micros(case.at.0.saturating_sub(1)));
     trial
@@ -147,13 +148,17 @@ fn decide(trial: &mut Trial, case: &Case) -> Option<Decision> {
 /// Returns the first future of the `wrong` run that has a harm, with the harm and its moment.
 ///
 /// First the run just goes on, then all faults are repaired, and then each server in turn becomes the leader.
+///
+/// `right` keeps all rules, and stands just before the decision. `wrong` lacks a rule, and has just decided
+/// `mistake`.
 fn find_harm(right: &Trial, wrong: &Trial, case: &Case, mistake: &Decision) -> Option<(Trial, Harm, Micros)> {
     if case.decision == Decision::GrantVote {
         // A refusal breaks nothing, but may cost an election.
         return lost_election(right, wrong, case);
     }
-    let found = try_future(wrong, case, mistake, &settle)
+    let found = try_future(wrong, case, mistake, &play_on)
         .or_else(|| try_future(wrong, case, mistake, &reconnect_all));
+    // After a wrong vote only its own candidate counts, so no other leader is tried.
     if found.is_some() || matches!(case.content, Content::Vote { .. }) {
         return found;
     }
@@ -186,8 +191,8 @@ fn try_future(
 
 /// Returns the future of the `wrong` run, if the candidate of the case wins its term only in the `right` one.
 fn lost_election(right: &Trial, wrong: &Trial, case: &Case) -> Option<(Trial, Harm, Micros)> {
-    let won_at = candidate_wins_at(&right.future(FUTURE_EVENTS_MAX, &settle)?, case)?;
-    let future = wrong.future(FUTURE_EVENTS_MAX, &settle)?;
+    let won_at = candidate_wins_at(&right.future(FUTURE_EVENTS_MAX, &play_on)?, case)?;
+    let future = wrong.future(FUTURE_EVENTS_MAX, &play_on)?;
     if candidate_wins_at(&future, case).is_some() {
         return None;
     }
@@ -198,7 +203,7 @@ fn candidate_wins_at(future: &Trial, case: &Case) -> Option<Micros> {
     wins(&future.events).find(|win| win.node == case.from && win.term == case.term).map(|win| win.at)
 }
 
-fn settle(trial: &mut Trial) {
+fn play_on(trial: &mut Trial) {
     trial.advance(SETTLING);
 }
 

@@ -75,7 +75,7 @@ impl Situation {
     }
 }
 
-/// `theirs` is the candidate's last entry.
+/// Classifies a granted vote: a repeated one, or by how the logs compare. `theirs` is the candidate's last entry.
 fn of_granted_vote(case: &Case, theirs: EntryId) -> Situation {
     let ours = case.server.last();
     if case.term == case.server.term && case.server.voted_for.is_some() {
@@ -89,7 +89,7 @@ fn of_granted_vote(case: &Case, theirs: EntryId) -> Situation {
     }
 }
 
-/// `theirs` is the candidate's last entry.
+/// Classifies a refused vote by its reason, or returns `None` if it has two. `theirs` is the candidate's last entry.
 fn of_refused_vote(case: &Case, theirs: EntryId) -> Option<Situation> {
     let ours = case.server.last();
     let why = case.delivery.facts.iter().find_map(|fact| match fact {

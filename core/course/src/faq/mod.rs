@@ -131,6 +131,8 @@ impl Entry {
 }
 
 impl Demonstration {
+    /// Builds the run from its own scenario or from the one that it names, with the expectations and the key moment
+    /// of this answer. It goes through JSON, so that the reader of scenarios checks the expectations.
     fn scenario(&self) -> Result<Scenario, String> {
         let mut file = match &self.scenario {
             Some(file) if file.is_object() => file.clone(),

@@ -24,6 +24,9 @@ impl Lesson {
 
     /// A moment at which the message of the case is about to arrive. `None` if its receiver is already waiting for it
     /// when the lesson begins.
+    ///
+    /// The *case* is the message about which the student decides. The moment lies halfway between the last event
+    /// before it and its arrival.
     pub(crate) fn moment_of_case(&self) -> Option<Micros> {
         let case = self.case()?;
         let mut run = self.run();

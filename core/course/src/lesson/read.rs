@@ -103,6 +103,7 @@ fn lone_question(
     })
 }
 
+/// Reads a whole lesson. A file without `idea`, `cards` and `tasks` is a lone question.
 fn read_lesson(object: &Object<'_>) -> Option<Lesson> {
     if ["idea", "cards", "tasks"].into_iter().all(|name| object.given(name).is_none()) {
         return lone_question(object, |bounds, guide| {
@@ -164,6 +165,7 @@ pub(super) fn start(object: &Object<'_>) -> Option<StartingPoint> {
         }
     };
     let at = at?;
+    // The student takes over at `at`, so the scenario loses what it says about the time after that.
     scenario.steps.retain(|step| step.at <= at);
     scenario.key_moments = by_hand::fixed_key_moments(&scenario);
     scenario.expect = Vec::new();
@@ -209,6 +211,7 @@ fn asked(object: &Object<'_>, before: usize, bounds: &Bounds, guide: &mut Guide)
     Some(Prediction { before, ask: ask?, answer: answer?, because })
 }
 
+/// Reads the `answer` of a prediction. The first known field that it has decides the kind of question.
 fn question(field: &Field<'_>, bounds: &Bounds, guide: &mut Guide) -> Option<Question> {
     let object = field.object()?;
     let question = if let Some(field) = object.given("choices") {
@@ -265,6 +268,7 @@ fn choice(field: &Field<'_>, bounds: &Bounds) -> Option<(Choice, Option<String>)
     Some((Choice { say: say?, when: when? }, why))
 }
 
+/// Reads a task. It begins where the lesson does, unless it has a `scenario` of its own.
 fn task(field: &Field<'_>, lesson: &StartingPoint) -> Option<GuidedTask> {
     let object = field.object()?;
     let own_start = if object.given("scenario").is_some() { Some(start(&object)?) } else { None };

@@ -141,6 +141,8 @@ fn page(object: &Object<'_>, run: &PageRun) -> Option<CardPage> {
     Some(CardPage { card: 0, scene: run.scene, say: say?, about, when, button, introduces, select, reveals })
 }
 
+/// Reads what the button of a page selects: `"leader"`, a node such as `"node-1"`, or an entry with `node` and
+/// `index`.
 fn select(field: &Field<'_>, bounds: &Bounds) -> Option<Select> {
     if field.value.as_str() == Some("leader") {
         return Some(Select::Leader);

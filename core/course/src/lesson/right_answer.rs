@@ -42,11 +42,11 @@ impl Lesson {
     /// This plays the run, which takes some milliseconds.
     pub fn answer(&self) -> Option<RightAnswer> {
         match &self.prediction.answer {
-            Question::Choices(choices) => match self.right(choices)[..] {
+            Question::Choices(choices) => match self.true_choices(choices)[..] {
                 [right] => Some(RightAnswer::Choice(right)),
                 _ => None,
             },
-            Question::Several(choices) => Some(RightAnswer::Choices(self.right(choices))),
+            Question::Several(choices) => Some(RightAnswer::Choices(self.true_choices(choices))),
             Question::Logs(logs) => Some(RightAnswer::Choices(
                 (0..logs.logs.len()).filter(|position| logs.can_exist(*position)).collect(),
             )),
@@ -127,8 +127,8 @@ impl Lesson {
         let present = Trial::new(self.when_asked());
         let world = present.run.world();
         let mut marks = self.prediction.answer.marks(world);
-        let is_sound = is_durability_guaranteed(world);
-        if marks.is_empty() && !is_sound {
+        let commits_are_durable = is_durability_guaranteed(world);
+        if marks.is_empty() && !commits_are_durable {
             return Err(format!(
                 "nothing is certain about the entries of {node}: this run breaks a rule or loses a disk"
             ));
@@ -136,7 +136,7 @@ impl Lesson {
         marks.retain(|mark| matches!(mark, Mark::Entry(id) if risk(world, node, *id) != Risk::Safe));
         // It is enough to show that the first can be lost, because the later entries are lost with it.
         let Some(&Mark::Entry(first)) = marks.first() else { return Ok(marks) };
-        let has_rival = is_sound && matches!(risk(world, node, first), Risk::Rival(_));
+        let has_rival = commits_are_durable && matches!(risk(world, node, first), Risk::Rival(_));
         if has_rival || lose(&present, first).is_some() {
             return Ok(marks);
         }
@@ -144,7 +144,7 @@ impl Lesson {
     }
 
     /// The positions of the choices that are true at the end of the run.
-    fn right(&self, choices: &[Choice]) -> Vec<usize> {
+    fn true_choices(&self, choices: &[Choice]) -> Vec<usize> {
         let mut run = self.run();
         run.watch_from(self.start.at, choices.iter().map(|choice| choice.when.clone()).collect());
         run.run_until(self.until, &mut Vec::new());

@@ -47,9 +47,11 @@ impl Question {
             Question::CouldBeLost(node) => {
                 let last = world.machine(*node).map_or(0, |machine| log_of(machine).last().index.0);
                 let safe = safe_up_to(world).get(node.0 as usize).map_or(0, |index| index.0);
+                // If none of the last few entries is safe, offer more, so that the choice can include safe ones.
                 let count = if last < safe + ENTRIES_MAX { ENTRIES_MAX } else { ENTRIES_AT_RISK_MAX };
                 let mut marks = last_entries(world, *node, count);
-                // Neither answer about such an entry could be called wrong.
+                // Leave out entries that are safe only under guarantees which this run lacks. Neither answer would
+                // be wrong for them.
                 marks.retain(
                     |mark| !matches!(mark, Mark::Entry(id) if risk(world, *node, *id) == Risk::NotGuaranteed),
                 );
@@ -100,6 +102,7 @@ impl Lesson {
             }
             (Question::CouldBeLost(node), Mark::Entry(entry)) => {
                 let can_be_lost = risk(trial.run.world(), *node, entry) != Risk::Safe;
+                // Show a future in which the entry is lost, or one in which it survives a change of the leader.
                 let future = if can_be_lost { lose(&trial, entry) } else { change_leader(&trial) };
                 trial = future.unwrap_or(trial);
             }

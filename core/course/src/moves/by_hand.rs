@@ -106,6 +106,7 @@ pub fn next_rest(run: &Run) -> Micros {
         }
         return Micros(future.now().0.next_multiple_of(LATENCY.0));
     }
+    // While timers run, the move ends at the first multiple of the latency at which nothing is under way.
     for tick in ticks(run.now()) {
         future.run_until(tick, &mut Vec::new());
         if is_at_rest(future.world()) {

@@ -30,6 +30,8 @@ impl Trial {
         if self.ask_for_votes(node, is_heard) {
             return true;
         }
+        // If the logs and links allowed a win, something else was in the way, such as a slow network or the old
+        // leader.
         could_win && self.ask_without_obstacles(node, is_heard)
     }
 

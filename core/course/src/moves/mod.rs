@@ -4,6 +4,8 @@
 //! not belong to it. `Trial::make_leader` plays every election, and `Trial::replicate` every copy. The witnesses of
 //! *What if* call them in any run. Runs [`by_hand`] and the histories of typed logs call them in a `rehearsal`, which
 //! gives all commands of a move one time. A [`SmallMove`] loses nothing: its messages wait.
+//!
+//! A world that *waits* holds all messages and timers until a command lets them go.
 
 pub mod by_hand;
 pub(crate) mod election;
@@ -116,7 +118,8 @@ impl Trial {
         }
     }
 
-    /// See [`Move::Elect`].
+    /// Lets a node win the first term that is new to all servers that it reaches. It times out once for each term up
+    /// to that one, and only its last requests for votes arrive.
     fn make_election(&mut self, node: NodeId) -> Result<(), Refusal> {
         if leads(self.run.world(), node) {
             return Err(Refusal::Leads(node));
@@ -138,7 +141,7 @@ impl Trial {
         self.perform(commands, &|trial| trial.make_leader(node, &|request| request.term == term))
     }
 
-    /// See [`Move::Append`].
+    /// Lets a client send a request to this leader, and ends the move when the entry is in the leader's log.
     fn make_append(&mut self, leader: NodeId, op: Option<Op>) -> Result<(), Refusal> {
         let world = self.run.world();
         if !leads(world, leader) {
@@ -151,7 +154,8 @@ impl Trial {
         self.perform(vec![request], &|trial| trial.play(span_max(), &is_client_message, &is_appended))
     }
 
-    /// See [`Move::Copy`].
+    /// Copies entries to a server from the leader that reaches it. A server in a later term deposes that leader
+    /// instead.
     fn make_copy(&mut self, to: NodeId, up_to: Index) -> Result<(), Refusal> {
         let world = self.run.world();
         let leader = leader_for(world, to)?.id();
@@ -190,6 +194,8 @@ impl Trial {
     ) -> bool {
         let term = term_of(self.run.world(), leader);
         let arrives = |world: &World, payload: &NetworkPayload| match payload {
+            // Answers always reach the leader, even those that depose it. Other messages must be from a receiver in
+            // its term.
             NetworkPayload::Peer(message) if message.to == leader => {
                 matches!(message.body, Body::AppendEntriesReply(_) | Body::InstallSnapshotReply(_))
                     || (message.term == term && receives(world, message.from))

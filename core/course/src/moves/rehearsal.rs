@@ -2,6 +2,9 @@
 //!
 //! The move itself then says in advance which of them arrive. So all its commands have one time: they are one step of
 //! Undo, and the journal alone shows where each move begins.
+//!
+//! A *filter* is a command about messages that are yet to be sent, such as "drop the next two AppendEntries". A
+//! world that *waits* holds all messages and timers until a command lets them go.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -23,11 +26,14 @@ use crate::trial::{Trial, only};
 pub(super) const RESTART_TIMERS: Command = Command::Timers { how: TimerMove::Spread };
 
 impl Trial {
-    /// Gives these commands, lets the same messages arrive as `play` does, and waits until the world is at rest. `play`
-    /// returns whether it has reached its goal. After a refusal, nothing has changed.
+    /// Makes a move: gives `commands`, lets only the messages arrive that the move needs, and plays until none is
+    /// under way.
     ///
-    /// `play` runs on a copy, the rehearsal, where it drops messages one by one. This run then gets commands that cause
-    /// the same losses, all at the start of the move.
+    /// It first rehearses in a copy of the run. There `play` drops the unwanted messages one by one, and returns
+    /// whether it has reached the goal. This run then gets filters that cause the same losses, all at the start of
+    /// the move.
+    ///
+    /// After a refusal, nothing has changed. [`Refusal::TooLong`] means that one move is not enough for the goal.
     pub(crate) fn perform(
         &mut self,
         commands: Vec<Command>,
@@ -43,7 +49,8 @@ impl Trial {
         let possible_ends = ticks(rehearsal.run.now());
         let steps_before = rehearsal.steps.len();
         let has_ended = play(&mut rehearsal) && rehearsal.play_to_rest(possible_ends);
-        // Only losses can be ordered in advance, so an election gets no second try.
+        // A filter can repeat a drop, but no other step of `play`, such as a second timeout after a lost election.
+        // Such a step needs a later time, and so a move of its own.
         let only_drops =
             rehearsal.steps[steps_before..].iter().all(|step| matches!(step.command, Command::Drop(_)));
         if !has_ended || !only_drops {
@@ -53,10 +60,11 @@ impl Trial {
         self.advance(GAP);
         self.try_all(commands);
         if rehearsal.events.iter().any(drops_vote_request) {
-            self.try_all(in_advance(&rehearsal.events, MessageKind::RequestVote));
+            self.try_all(filters_to_repeat(&rehearsal.events, MessageKind::RequestVote));
         }
-        // Even if all arrive: these commands keep the move from ending while it waits for a heartbeat.
-        self.try_all(in_advance(&rehearsal.events, MessageKind::AppendEntries));
+        // AppendEntries get filters even if none is dropped. A move lasts until its filters are used up, so they
+        // keep it going until the leader's next heartbeat.
+        self.try_all(filters_to_repeat(&rehearsal.events, MessageKind::AppendEntries));
         self.try_command(RESTART_TIMERS);
         self.advance(next_rest(&self.run) - self.run.now());
         Ok(())
@@ -77,6 +85,7 @@ impl Trial {
         let steps_before = rehearsal.steps.len();
         let is_reached = play(&mut rehearsal);
         rehearsal.play(span_max(), &arrives_after_goal, &|_| false);
+        // Filters can repeat drops and releases. Any other step of `play` would need a move of its own.
         let only_drops_and_releases = rehearsal.steps[steps_before..]
             .iter()
             .all(|step| matches!(step.command, Command::Drop(_) | Command::Release(_)));
@@ -93,11 +102,12 @@ impl Trial {
             InstallSnapshotReply,
         ];
         let mut filters: Vec<Command> =
-            kinds.into_iter().flat_map(|kind| in_advance(&rehearsal.events, kind)).collect();
+            kinds.into_iter().flat_map(|kind| filters_to_repeat(&rehearsal.events, kind)).collect();
+        // The filters so far cover only messages between servers. The client's request would be held too.
         if matches!(commands[..], [Command::Request { .. }]) {
             filters.push(let_through(Some(MessageKind::ClientRequest), 1));
         }
-        filters.extend(answers_in_advance(&rehearsal.events, self.run.world()));
+        filters.extend(filters_for_client_answers(&rehearsal.events, self.run.world()));
         // The filters come first, because a heartbeat or a request leaves at once.
         self.give([filters, commands].concat())
     }
@@ -146,7 +156,7 @@ fn arrives_after_goal(world: &World, payload: &NetworkPayload) -> bool {
 
 /// Returns the commands after which the answers in these events arrive, except those for which the client of a small
 /// move is waiting in this world. No filter names a client, so they go by their order.
-fn answers_in_advance(events: &[Event], world: &World) -> Vec<Command> {
+fn filters_for_client_answers(events: &[Event], world: &World) -> Vec<Command> {
     let mut arrivals = Vec::new();
     for event in events {
         if let EventKind::Send { to: Endpoint::Client(id), .. } = &event.kind {
@@ -184,7 +194,7 @@ fn drops_vote_request(event: &Event) -> bool {
 ///
 /// For example, if a link loses one message, delivers two and loses three, it gets "drop 1" and "delay 2 by zero". The
 /// three are left to the last command, which all links share.
-fn in_advance(events: &[Event], kind: MessageKind) -> Vec<Command> {
+fn filters_to_repeat(events: &[Event], kind: MessageKind) -> Vec<Command> {
     let mut sent: BTreeMap<(NodeId, NodeId), Vec<u64>> = BTreeMap::new();
     let mut delivered = BTreeSet::new();
     for event in events {

@@ -40,6 +40,7 @@ pub fn unanswered_client(world: &World) -> Option<(&ClientId, &Operation)> {
 }
 
 impl Trial {
+    /// Turns a small move into its commands, and gives them.
     pub(super) fn make_small(&mut self, wanted: &SmallMove) -> Result<(), Refusal> {
         let world = self.run.world();
         let commands = match *wanted {

@@ -42,8 +42,8 @@ fn split_now(run: &Run) -> Option<Vec<Command>> {
     let half = strongest.granted().len() / 2;
     for rival in rivals {
         // The rival picks its voters first, because it may have fewer to pick from.
-        let rival_side = side(rival, half, &[strongest.node]);
-        let sides = [side(strongest, half, &rival_side), rival_side];
+        let rival_side = pick_supporters(rival, half, &[strongest.node]);
+        let sides = [pick_supporters(strongest, half, &rival_side), rival_side];
         let commands = commands(world, &sides);
         if is_split(run, &commands, &sides) {
             return Some(commands);
@@ -53,7 +53,7 @@ fn split_now(run: &Run) -> Option<Vec<Command>> {
 }
 
 /// Returns the candidate of a ballot, and then voters for it that are not `taken`, up to `size` servers in all.
-fn side(ballot: &Ballot, size: usize, taken: &[NodeId]) -> Vec<NodeId> {
+fn pick_supporters(ballot: &Ballot, size: usize, taken: &[NodeId]) -> Vec<NodeId> {
     let mut side = vec![ballot.node];
     for voter in ballot.granted() {
         if side.len() < size && voter != ballot.node && !taken.contains(&voter) {

@@ -92,6 +92,7 @@ impl TypedLogs {
             let possible_others = if is_possible { others.collect() } else { Vec::new() };
             return Existence::BreaksRules { broken, possible_others };
         }
+        // Unless the logs alone are impossible, the servers that the text calls leaders must be electable too.
         match self.existence_by_search(&logs) {
             Existence::Yes(_) | Existence::Undecided | Existence::UndecidedTerms
                 if !self.leaders().is_empty() =>
@@ -104,6 +105,7 @@ impl TypedLogs {
 
     /// Searches for a history of `logs`: the typed ones, perhaps with an entry more for each leader.
     pub(super) fn existence_by_search(&self, logs: &[Vec<u64>]) -> Existence {
+        // A majority must have reached the highest term of any entry, or its leader could not have been elected.
         let latest = logs.iter().flatten().copied().max().unwrap_or(0);
         let behind = (0..).zip(&self.servers).filter(|(_, server)| !server.may_have_reached(latest));
         let behind: Vec<NodeId> = behind.map(|(id, _)| NodeId(id)).collect();
@@ -157,6 +159,7 @@ fn is_possible_among(logs: &[Vec<u64>], size: usize) -> bool {
     search(&logs, Overwritten::Never).is_ok()
 }
 
+/// Returns the index in this node's log that an error is about, if it is about an entry.
 fn index_of(error: &InitialError, node: NodeId) -> Option<Index> {
     match error {
         InitialError::TermOutOfRange { index, .. } => *index,

@@ -29,7 +29,10 @@ pub struct Election {
 }
 
 impl History {
-    /// `None` if a server would take part in a term after the current one that is given for it.
+    /// Turns the terms that the search has found into elections, each with its voters and the servers that get
+    /// entries.
+    ///
+    /// Returns `None` if a server would take part in a term after the current one that is given for it.
     pub(super) fn new(typed: &TypedLogs, mut leaderships: Vec<Leadership>) -> Option<History> {
         copy_early(typed, &mut leaderships);
         let servers = typed.servers.len();

@@ -58,6 +58,7 @@ impl TypedLogs {
     }
 }
 
+/// Writes one server's part of a link, such as `b=1,2,down`.
 fn write_server(position: usize, server: &Server) -> String {
     let mut items: Vec<String> = server.log.iter().map(u64::to_string).collect();
     if let Some(term) = server.term {
@@ -74,7 +75,7 @@ fn write_server(position: usize, server: &Server) -> String {
     if name == usual_name(position) || !name.is_ascii() { items } else { format!("{name}={items}") }
 }
 
-/// The name is empty if the server is to get a usual one.
+/// Reads the name before the `=` in a link. The result is empty if the server is to get a usual name, such as `S1`.
 fn read_name(word: &str) -> Result<String, &'static str> {
     if let Some(name) = name_of(word) {
         return Ok(name);

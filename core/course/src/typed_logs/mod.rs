@@ -101,6 +101,8 @@ impl TypedLogs {
         })
     }
 
+    /// Returns a cluster with these logs on its disks. Each server is at least in the highest term of any entry or
+    /// leader.
     fn setup(&self) -> Setup {
         let logs = self.logs();
         let led = self.servers.iter().filter(|server| server.leads()).filter_map(|server| server.term);

@@ -35,6 +35,7 @@ impl TypedLogs {
         Trial::new(Run::new(by_hand::setup(self.servers.len() as u32, initial), Vec::new(), &mut Vec::new()))
     }
 
+    /// Turns the steps that were played in a trial into a scenario, whose description keeps the typed names.
     fn scenario_of(&self, trial: Trial, name: &str, about: &str, key_moments: Vec<KeyMoment>) -> Scenario {
         Scenario {
             name: name.to_owned(),

@@ -19,6 +19,8 @@
 //!
 //! Neither search assumes that a leader appends an entry, or keeps those that it has sent. So a "no" holds for the
 //! paper's Raft and for this one, as long as the members do not change and no disk is lost.
+//!
+//! A *gap* is a range of terms of which no log has an entry.
 
 use std::collections::BTreeMap;
 
@@ -119,7 +121,7 @@ impl Search<'_> {
         let mut undone = Vec::new();
         for (leader, term_of_entries) in path {
             undone.push((leader, term_of_entries, state.lengths.clone()));
-            state = self.before(&state, leader, term_of_entries);
+            state = self.state_before(&state, leader, term_of_entries);
         }
         let mut leaderships = Vec::new();
         let mut term = 0;
@@ -132,6 +134,8 @@ impl Search<'_> {
     }
 
     /// Undoes a term that has entries.
+    ///
+    /// Returns the states before that term, for those of `states` in which its leader can have been elected.
     fn undo_term(&mut self, states: States, term: u64) -> Result<States, Failure> {
         let mut earlier = States::new();
         for (state, path) in states {
@@ -140,9 +144,9 @@ impl Search<'_> {
             let Some(leader) = self.servers().rev().max_by_key(|server| self.last(&state, *server)) else {
                 continue;
             };
-            let before = self.before(&state, leader, Some(term));
+            let before = self.state_before(&state, leader, Some(term));
             if self.wins(&before, self.last(&before, leader)) {
-                keep(&mut earlier, before, [&path[..], &[(leader, Some(term))]].concat());
+                keep_if_shorter(&mut earlier, before, [&path[..], &[(leader, Some(term))]].concat());
             } else {
                 self.note_loss(&before, leader, term);
             }
@@ -162,7 +166,7 @@ impl Search<'_> {
                 for leader in self.servers() {
                     for before in self.elections_without_entries(state, leader, gap)? {
                         let path = [&path[..], &[(leader, None)]].concat();
-                        if keep(&mut states, before.clone(), path.clone()) {
+                        if keep_if_shorter(&mut states, before.clone(), path.clone()) {
                             found.insert(before, path);
                         }
                     }
@@ -195,7 +199,7 @@ impl Search<'_> {
             return Ok(Vec::new());
         }
         self.count_step()?;
-        let mut before = self.before(state, leader, None);
+        let mut before = self.state_before(state, leader, None);
         let end = self.last(state, leader);
         // An election is of no use if its winner copies nothing, and no later election depends on it.
         if before.lengths == state.lengths && state.owed[leader].is_none() {
@@ -223,7 +227,7 @@ impl Search<'_> {
     }
 
     /// Returns the state before this server led. `term` is that of its entries, if any are left.
-    fn before(&self, state: &State, leader: usize, term: Option<u64>) -> State {
+    fn state_before(&self, state: &State, leader: usize, term: Option<u64>) -> State {
         let log = self.log(state, leader);
         let mut before = state.clone();
         for server in self.servers() {
@@ -284,7 +288,7 @@ impl Search<'_> {
 }
 
 /// Adds a state, or a shorter path to it. Returns whether it did.
-fn keep(states: &mut States, state: State, path: Path) -> bool {
+fn keep_if_shorter(states: &mut States, state: State, path: Path) -> bool {
     let is_better = states.get(&state).is_none_or(|known| path.len() < known.len());
     if is_better {
         states.insert(state, path);

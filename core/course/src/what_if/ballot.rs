@@ -82,7 +82,7 @@ impl Ballot {
 /// Returns the result of a node's candidacy.
 pub fn ballot(world: &World, machine: &Machine) -> Ballot {
     let term = next_term(world);
-    let mut ballot = count(world, machine, term);
+    let mut ballot = ballot_in_term(world, machine, term);
     if ballot.standing != Eligibility::Stands {
         return ballot;
     }
@@ -103,7 +103,7 @@ pub fn ballot(world: &World, machine: &Machine) -> Ballot {
     // A node whose term is behind first tries a term in which others may have voted already.
     let own_next = node.current_term().next();
     if ballot.could_win && own_next < term {
-        let first = count(world, machine, own_next);
+        let first = ballot_in_term(world, machine, own_next);
         if !first.could_win {
             ballot.first_try = Some((own_next, first.refused().collect()));
         }
@@ -112,7 +112,7 @@ pub fn ballot(world: &World, machine: &Machine) -> Ballot {
 }
 
 /// Returns the result of a node's candidacy in this term.
-fn count(world: &World, machine: &Machine, term: Term) -> Ballot {
+fn ballot_in_term(world: &World, machine: &Machine, term: Term) -> Ballot {
     let mut ballot = Ballot {
         node: machine.id(),
         standing: eligibility(machine),
@@ -128,10 +128,11 @@ fn count(world: &World, machine: &Machine, term: Term) -> Ballot {
     let configuration = node.configuration();
     let voters = configuration.all_voters().into_iter();
     ballot.votes = voters.map(|voter| (voter, vote(world, node, voter, term))).collect();
-    let short = usize::from(!node.rules().keeps(Rule::ElectionMajority));
-    ballot.needed = configuration.quorum().saturating_sub(short).max(1);
+    // If the rule of the majority is switched off, one vote fewer is enough.
+    let votes_waived = if node.rules().keeps(Rule::ElectionMajority) { 0 } else { 1 };
+    ballot.needed = configuration.quorum().saturating_sub(votes_waived).max(1);
     ballot.could_win =
-        configuration.decides(short, |voter| ballot.votes.contains(&(voter, LikelyVote::Granted)));
+        configuration.decides(votes_waived, |voter| ballot.votes.contains(&(voter, LikelyVote::Granted)));
     ballot
 }
 
@@ -155,6 +156,7 @@ fn next_term(world: &World) -> Term {
     terms.max().unwrap_or(Term::ZERO).next()
 }
 
+/// Returns how a voter would answer this candidate in `term`, or why no answer would come.
 fn vote(world: &World, candidate: &Node<Switchable>, voter: NodeId, term: Term) -> LikelyVote {
     let own = candidate.id();
     let Some(machine) = world.machine(voter) else { return LikelyVote::Down };

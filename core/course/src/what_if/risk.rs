@@ -35,13 +35,17 @@ pub struct Rival {
 }
 
 /// Returns whether this entry of a node's log can still be lost.
+///
+/// A *rival* is a node that lacks the entry and could still be elected. Raft *keeps its promises* unless the run
+/// leaves out a rule or begins in an impossible state.
 pub fn risk(world: &World, node: NodeId, id: EntryId) -> Risk {
     if safe_up_to(world).get(node.0 as usize).is_some_and(|safe| id.index <= *safe) {
         return if keeps_promises(world) { Risk::Safe } else { Risk::NotGuaranteed };
     }
     let is_committed = is_committed(world, id);
-    let is_covered = world.machines().iter().any(|machine| log_of(machine).snapshot_id().index >= id.index);
-    if is_covered && !is_committed && world.committed_term_at(id.index).is_none() {
+    let is_in_a_snapshot =
+        world.machines().iter().any(|machine| log_of(machine).snapshot_id().index >= id.index);
+    if is_in_a_snapshot && !is_committed && world.committed_term_at(id.index).is_none() {
         Risk::Hidden
     } else if let Some(rival) = rival(world, id)
         && (keeps_promises(world) || can_repair(world, rival.node))

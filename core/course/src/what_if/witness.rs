@@ -72,7 +72,7 @@ fn lead(start: &Trial, node: NodeId) -> Option<Trial> {
         return None;
     }
     let mut trial = start.clone();
-    // It may lead an old term, or be deposed before its entries arrive.
+    // The node may need several tries: it may still lead an old term, or be deposed before its entries arrive.
     for _ in 0..=TRIES {
         if !trial.make_leader(node, &|_| true) {
             return None;

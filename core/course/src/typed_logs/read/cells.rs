@@ -61,6 +61,7 @@ impl Delimiter {
     /// Splits a line below a header. Where spaces do not show an empty cell, the alignment does.
     pub(super) fn cells_below(self, header: &Row, line: &[Token]) -> Row {
         let Delimiter::Spaces(_) = self else { return self.cells(line) };
+        // Split at wide gaps if that gives a cell for each head. A line without wide gaps is split at every space.
         let wide = Delimiter::Spaces(Gap::Wide).cells(line);
         let narrow = Delimiter::Spaces(Gap::Space).cells(line);
         if wide.len() == header.len() {

@@ -14,7 +14,7 @@ pub(super) struct Clause<'t> {
     pub(super) facts: Facts<'t>,
 }
 
-/// Splits tokens that begin with a name.
+/// Splits tokens that begin with a name into clauses: `S1 and S2 have 1 1, S3 is down` has two.
 pub(super) fn clauses(mut rest: &[Token]) -> Result<Vec<Clause<'_>>, ReadError> {
     let mut clauses = Vec::new();
     while !rest.is_empty() {
@@ -50,6 +50,7 @@ fn begins_clause(before: &Kind, token: &Token) -> bool {
 
 /// Returns the start of what looks like a log: numbers that no word before or after them explains.
 pub(super) fn stray_log(tokens: &[Token]) -> Option<&Token> {
+    // A title such as `Exercise 3` has no log.
     if tokens.first()?.kind.is_any(words::NUMBERED) && !tokens.iter().any(|token| token.kind.is_name()) {
         return None;
     }

@@ -47,7 +47,7 @@ impl Commands {
     /// Remembers the command of an entry, without a remark at its end.
     pub(super) fn note(&mut self, entry: &Token, command: &[Token]) {
         let command = without_remark(command);
-        if !meaning(command).is_empty() {
+        if !normalized(command).is_empty() {
             self.written.push((entry.position(), command.to_vec()));
         }
     }
@@ -108,18 +108,20 @@ fn without_remark(command: &[Token]) -> &[Token] {
 
 /// Compares two commands up to the end of the shorter one. The rest of the longer one may be a remark.
 fn differ(one: &[Token], other: &[Token]) -> bool {
-    meaning(one).into_iter().zip(meaning(other)).any(|(ours, theirs)| ours != theirs)
+    normalized(one).into_iter().zip(normalized(other)).any(|(ours, theirs)| ours != theirs)
 }
 
 /// Returns what is left of a command without its spelling: `x←3`, `x = 3` and `set x 3` are the same.
-fn meaning(command: &[Token]) -> Vec<String> {
+fn normalized(command: &[Token]) -> Vec<String> {
     let mut parts = Vec::new();
     for token in command {
         if token.kind.is_in(&[words::COMMAND, &["set", "put"]]) {
             continue;
         }
         match &token.kind {
+            // A hyphen within a word is spelling: `no-op` is `noop`.
             Kind::Word(text) | Kind::Number(text) => parts.push(text.replace('-', "")),
+            // `x+1` and `x-1` differ. But a sign alone, such as the dash in an empty cell, is no command.
             Kind::Sign('+' | '-') if command.len() > 1 => parts.push(token.text()),
             _ => {}
         }

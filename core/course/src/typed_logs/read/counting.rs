@@ -5,7 +5,10 @@ use super::notes::{Choice, Notes};
 use super::tokens::{Gap, Kind, Token};
 use crate::typed_logs::Server;
 
-/// Corrects the logs if this pass takes such numbers for no terms. `rows` has the tokens of each log.
+/// Corrects the logs where numbers that count up turn out to be no terms. `rows` has the tokens of each log.
+///
+/// If the rows begin with 1, 2, 3, that column may number the servers, and is then removed. If each row reads `1 2
+/// 3`, these may be indexes. [`Notes::choose`] decides both, given which answer is likelier.
 pub(super) fn reread(servers: &mut [Server], rows: &[&[&Token]], notes: &mut Notes) {
     if first_column_counts_up(servers, rows) {
         let is_set_apart = rows.iter().all(|row| row.get(1).is_none_or(|second| second.gap >= Gap::Wide))

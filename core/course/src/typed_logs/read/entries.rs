@@ -16,7 +16,8 @@ use super::words;
 /// The number of tokens in `x=3`.
 const ASSIGNMENT_LENGTH: usize = 3;
 
-/// Returns the tokens with one token for each such entry.
+/// Replaces each entry that takes several tokens, such as `(1, x=3)` or `2@T1`, by one token. Commands go into the
+/// notes.
 pub(super) fn with_entries(tokens: &[Token], notes: &mut Notes) -> Vec<Token> {
     let mut found: Vec<Token> = Vec::new();
     let mut at = 0;
@@ -42,6 +43,7 @@ pub(super) fn with_entries(tokens: &[Token], notes: &mut Notes) -> Vec<Token> {
         } else if is_assignment(rest)
             && let Some(last) = found.last().filter(|last| !last.is_sign("("))
         {
+            // In `1 x=3`, the command belongs to the token before it.
             notes.skip_command(last, &rest[..ASSIGNMENT_LENGTH]);
             at += ASSIGNMENT_LENGTH;
         } else {
@@ -161,7 +163,8 @@ fn keyed(tokens: &[Token]) -> Option<(Key, u64, usize)> {
     Some((key, number, number_at + 1))
 }
 
-/// A command ends at a comma, or where another field or entry begins.
+/// Returns the number of tokens of the command with which these begin. It ends at a comma, or where another field or
+/// entry begins.
 fn command_length(tokens: &[Token]) -> usize {
     let mut at = group_length(tokens).unwrap_or(1);
     while let Some(token) = tokens.get(at) {

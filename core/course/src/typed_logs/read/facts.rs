@@ -71,7 +71,7 @@ impl<'t> Facts<'t> {
                 }
                 kind if kind.is_any(&["and"]) => {}
                 _ => {
-                    length = facts.phrase(&tokens[..at], &tokens[at..])?;
+                    length = facts.read_phrase(&tokens[..at], &tokens[at..])?;
                     end_of_log = facts.has_log().then_some(token);
                 }
             }
@@ -89,7 +89,7 @@ impl<'t> Facts<'t> {
     }
 
     /// Uses or skips the phrase with which `rest` begins, and returns its length.
-    fn phrase(&mut self, before: &[Token], rest: &'t [Token]) -> Result<usize, ReadError> {
+    fn read_phrase(&mut self, before: &[Token], rest: &'t [Token]) -> Result<usize, ReadError> {
         let (phrase, after) = rest.split_at(phrase_length(rest));
         match Phrase::read(phrase, before.is_empty(), self.has_log()) {
             Ok(said) => {
@@ -147,6 +147,7 @@ impl<'t> Facts<'t> {
         has_one_entry && follows_number && (counts_entries || !has_label)
     }
 
+    /// Adds what a phrase says. It overrides earlier phrases, except that a second current term is an error.
     fn add(&mut self, phrase: Phrase<'t>) -> Result<(), ReadError> {
         self.is_leader =
             phrase.is_leader.or(leads_after(self.is_down == Some(true), phrase.is_down)).or(self.is_leader);
@@ -202,6 +203,8 @@ fn is_product(tokens: &[Token]) -> bool {
     matches!(tokens, [star, factor, ..] if star.is_sign("*") && factor.kind.is_number() && star.gap == factor.gap)
 }
 
+/// Returns the number of tokens of the first phrase, such as `is down` or `term: 3`.
+///
 /// A phrase ends at a comma or a conjunction, before a log or a key, and after the value of a key.
 fn phrase_length(tokens: &[Token]) -> usize {
     for (at, token) in tokens.iter().enumerate().skip(1) {

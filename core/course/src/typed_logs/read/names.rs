@@ -18,7 +18,7 @@ pub(super) fn with_names(plain: &[Token]) -> Vec<Token> {
     while at < plain.len() {
         let previous = found.last().map(|token| &token.kind);
         let rest = &kinds[at..];
-        if let Some(length) = decoration(previous, rest) {
+        if let Some(length) = ignorable_length(previous, rest) {
             at += length;
             continue;
         }
@@ -42,7 +42,7 @@ pub(super) fn with_names(plain: &[Token]) -> Vec<Token> {
         if matched.is_none() && (begins_sentence(previous) || is_key) {
             // `ann (leader):` has a name, and `Old leader:` has none.
             let is_set_apart = plain.get(at + 1).is_some_and(|next| next.gap == Gap::Break);
-            matched = first_name(rest, has_numbered_name, is_set_apart);
+            matched = name_at_start(rest, has_numbered_name, is_set_apart);
         }
         let (kind, length) = matched.unwrap_or_else(|| (rest[0].clone(), 1));
         found.push(joined(kind, &plain[at..at + length]));
@@ -70,7 +70,7 @@ pub(in crate::typed_logs) fn name_of(word: &str) -> Option<String> {
 }
 
 /// Returns the number of tokens that mean nothing: the dash of a list or a sentence, or a noun before a name.
-fn decoration(previous: Option<&Kind>, rest: &[&Kind]) -> Option<usize> {
+fn ignorable_length(previous: Option<&Kind>, rest: &[&Kind]) -> Option<usize> {
     let may_begin_log = matches!(previous, None | Some(Kind::Name(_) | Kind::Item(_)));
     match rest {
         [Kind::Dash, Kind::Word(_), ..] => Some(1),
@@ -208,6 +208,9 @@ pub(in crate::typed_logs) fn is_systematic(name: &str) -> bool {
 }
 
 /// Returns the mark with which an item of a list begins: `1.`, `1)`, `1:`, `(1)`, `a.`.
+///
+/// The mark carries the name that it gives if the list turns out to be one of logs: `S1` for `1.`. The second result
+/// is the number of its tokens.
 fn item(previous: Option<&Kind>, rest: &[&Kind]) -> Option<(Kind, usize)> {
     if !begins_sentence(previous) {
         return None;
@@ -236,7 +239,7 @@ fn item(previous: Option<&Kind>, rest: &[&Kind]) -> Option<(Kind, usize)> {
 ///
 /// `has_numbered_name` is whether the line also has a name such as `S1`, and `is_set_apart` whether a comma or a
 /// parenthesis follows the word.
-fn first_name(rest: &[&Kind], has_numbered_name: bool, is_set_apart: bool) -> Option<(Kind, usize)> {
+fn name_at_start(rest: &[&Kind], has_numbered_name: bool, is_set_apart: bool) -> Option<(Kind, usize)> {
     let has_article = matches!(rest, [the, leader, ..] if the.is_any(&["the"]) && leader.is_any(&["leader"]));
     let start = if has_article { 1 } else { 0 };
     let [kind @ Kind::Word(word), after @ ..] = &rest[start..] else { return None };

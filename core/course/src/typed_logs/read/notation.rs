@@ -22,7 +22,7 @@ pub(super) struct Notation {
 }
 
 impl Notation {
-    /// `indexes` is the row of indexes above the logs, or empty.
+    /// Works out the notation from all logs together. `indexes` is the row of indexes above them, or empty.
     pub(super) fn of(
         logs: &[&[&Token]],
         indexes: &[Token],
@@ -47,6 +47,7 @@ impl Notation {
         mut tokens: &[&Token],
         notes: &mut Notes,
     ) -> Result<(), ReadError> {
+        // The 2 in `1 1 (2)` is likely an entry. In the other reading, it is the current term.
         if server.term.is_none()
             && let Some((number, log)) = number_apart(tokens)
             && !notes.choose(Choice::NumberApartIsEntry, true)
@@ -82,7 +83,8 @@ impl Notation {
                 (Kind::Entry { .. } | Kind::Pair { .. }, _) if has_plain_numbers => {
                     return Err(token.error(DIFFERS));
                 }
-                // Only the opening bracket may stand before a sentinel.
+                // Skip the dummy entry of term 0 with which many programs begin a log. Only a bracket may stand
+                // before it.
                 (Kind::Entry { .. } | Kind::Pair { .. }, _)
                     if log.is_empty() && at < 2 && is_sentinel(token) =>
                 {
@@ -213,7 +215,7 @@ fn is_pair_with(token: &Token, sign: Option<char>) -> bool {
 /// or else which begins nearer to 1.
 fn index_position(logs: &[&[&Token]], notes: &mut Notes) -> usize {
     let is_likely_first = match (distance_from_one(logs, 0), distance_from_one(logs, 1)) {
-        (Some(first), Some(second)) => legend(&notes.skipped).unwrap_or(first < second),
+        (Some(first), Some(second)) => legend_puts_index_first(&notes.skipped).unwrap_or(first < second),
         (Some(_), None) => true,
         (None, _) => false,
     };
@@ -227,6 +229,8 @@ fn distance_from_one(logs: &[&[&Token]], position: usize) -> Option<u64> {
 }
 
 /// Returns the index with which all logs begin, if they have indexes, and checks that these count up.
+///
+/// `position` says which number of a pair is the index: 0 or 1.
 fn first_index(logs: &[&[&Token]], position: Option<usize>) -> Result<Option<u64>, ReadError> {
     let mut real_entries = all_entries(logs).filter(|entry| !is_sentinel(entry));
     let Some(first) = real_entries.find_map(|entry| index_of(entry, position)) else { return Ok(None) };
@@ -242,6 +246,7 @@ fn first_index(logs: &[&[&Token]], position: Option<usize>) -> Result<Option<u64
             }
             let index = index_of(token, position).ok_or_else(|| token.error(DIFFERS))?;
             let expected = first.saturating_add(offset);
+            // With one entry for each server and an index above 1, the text seems to give only the ends of the logs.
             if are_single && index > 1 {
                 return Err(token.error(WHOLE_LOGS));
             } else if index != expected {
@@ -263,8 +268,9 @@ fn index_of(entry: &Token, position: Option<usize>) -> Option<u64> {
     }
 }
 
-/// Returns whether the index is first in a remark such as `(term, index)`.
-fn legend(skipped: &[Token]) -> Option<bool> {
+/// Looks for a legend among the skipped words: `(index, term)` gives true, and `(term, index)` false. `None` without
+/// one.
+fn legend_puts_index_first(skipped: &[Token]) -> Option<bool> {
     for pair in skipped.windows(2) {
         if pair[0].kind.is_any(words::INDEX) && pair[1].kind.is_any(words::TERM) {
             return Some(true);

@@ -80,7 +80,7 @@ fn interpret_signs(tokens: &[Token], notes: &mut Notes) -> Vec<Token> {
                 None
             }
             None if list_close == Some(at) => Some(Kind::Close),
-            None => meaning(&found, &tokens[at..]),
+            None => meaning_of_sign(&found, &tokens[at..]),
         };
         let gap = if follows_separator { Gap::Break } else { token.gap };
         follows_separator = kind.is_none();
@@ -189,7 +189,10 @@ fn is_list(inner: &[Token]) -> bool {
 }
 
 /// Returns what the first token of `rest` means. `None` if it only separates others.
-fn meaning(before: &[Token], rest: &[Token]) -> Option<Kind> {
+///
+/// The neighbours decide: a dash separates the entries of `1-1-2`, but is kept if it stands alone. A token that is
+/// no sign stays as it is.
+fn meaning_of_sign(before: &[Token], rest: &[Token]) -> Option<Kind> {
     let token = &rest[0];
     let last = before.last().map(|last| &last.kind);
     let next = rest.get(1);

@@ -35,6 +35,8 @@ pub(super) fn line_without_header(line: &[Token], notes: &mut Notes) -> Result<V
 fn is_row_of_log(sign: char, first: &[Token], rest: &[Vec<Token>]) -> bool {
     let Some(second) = rest.first() else { return false };
     let has_data = is_blank(second) || count_numbers(second) > 0 || second[0].is_sign("{");
+    // A line without numbers is a title, except for a name with blank cells between bars. After a name such as `S1`,
+    // only a lone comma makes it one.
     let is_title = if Column::of(first) == Some(Column::Server) {
         sign == ',' && matches!(rest, [only] if only.is_empty())
     } else {
@@ -71,6 +73,7 @@ fn read_cells(
         } else {
             interpret(cell, notes)
         };
+        // In `S1 | 1 1 2 | 3`, the 3 may be an entry or the current term.
         if count_numbers(cell) > 1 && rest.iter().any(|other| count_numbers(other) == 1) {
             return Err(cell[0].error(
                 "it is not clear which column has the log. Write a header, as in Server | Log | Term",

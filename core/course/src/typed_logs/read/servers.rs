@@ -34,7 +34,7 @@ pub(super) fn servers(
         unread: Vec::new(),
     };
     for sentence in sentences {
-        reader.sentence(sentence)?;
+        reader.read_sentence(sentence)?;
     }
     reader.finish(indexes)
 }
@@ -95,8 +95,10 @@ impl<'t> Reader<'t> {
     /// Reads a sentence: an opening before the first name, and then a clause for each server or group of servers.
     ///
     /// A sentence that is not understood is skipped as prose, unless it seems to have a log.
-    fn sentence(&mut self, sentence: &'t [Token]) -> Result<(), ReadError> {
-        let Some(first_name) = first_subject(sentence) else { return self.nameless(sentence) };
+    ///
+    /// An opening that states facts about the first server is its *title*, as `Leader` is in `Leader S1: 1 1`.
+    fn read_sentence(&mut self, sentence: &'t [Token]) -> Result<(), ReadError> {
+        let Some(first_name) = first_subject(sentence) else { return self.read_nameless(sentence) };
         self.subjects.clear();
         let (opening, rest) = sentence.split_at(first_name);
         let clauses = match clauses(rest) {
@@ -106,7 +108,7 @@ impl<'t> Reader<'t> {
                 if let Kind::Name(name) = &sentence[0].kind {
                     self.unread.push((name, error));
                 }
-                return self.prose(sentence);
+                return self.skip_prose(sentence);
             }
         };
 
@@ -122,18 +124,18 @@ impl<'t> Reader<'t> {
                 return Err(opening[0].error(ABOUT_WHOM));
             }
             Some(_) => {}
-            None if has_log || gives_only_size(opening) => self.prose(opening)?,
-            None => return self.prose(sentence),
+            None if has_log || gives_only_size(opening) => self.skip_prose(opening)?,
+            None => return self.skip_prose(sentence),
         }
         for clause in clauses {
             // The title belongs to the first clause only.
-            self.clause(clause, title.take())?;
+            self.apply_clause(clause, title.take())?;
         }
         Ok(())
     }
 
     /// Applies the facts of a clause, and of the title before it, to each server that it names.
-    fn clause(&mut self, clause: Clause<'t>, title: Option<Facts<'t>>) -> Result<(), ReadError> {
+    fn apply_clause(&mut self, clause: Clause<'t>, title: Option<Facts<'t>>) -> Result<(), ReadError> {
         let Clause { names, said, facts } = clause;
         let mut subjects = Vec::new();
         for token in names {
@@ -151,6 +153,7 @@ impl<'t> Reader<'t> {
         }
         self.apply(&subjects, &facts, &names[0])?;
 
+        // A clause that ends in a colon, such as `S1:`, is a heading: its log may follow on the next line.
         let heading = said.last().filter(|last| matches!(last.kind, Kind::Label(':' | '=')));
         if heading.is_some() {
             for &subject in &subjects {
@@ -163,7 +166,7 @@ impl<'t> Reader<'t> {
     }
 
     /// Reads a sentence without a name: more about the last server or the leader, logs, or prose.
-    fn nameless(&mut self, tokens: &'t [Token]) -> Result<(), ReadError> {
+    fn read_nameless(&mut self, tokens: &'t [Token]) -> Result<(), ReadError> {
         let first = &tokens[0];
         let logs = without_heading(tokens);
         let facts = Facts::read(logs);
@@ -191,25 +194,25 @@ impl<'t> Reader<'t> {
             matches!(tokens, [number, label, _, ..] if number.kind.is_number() && label.kind.is_label());
         match facts {
             Ok(_) if has_number_as_name => Err(first.error(WHOSE_LOG)),
-            Ok(facts) if facts.has_log() => self.unnamed_logs(logs, first),
+            Ok(facts) if facts.has_log() => self.add_unnamed_logs(logs, first),
             // `Follower:` may have its log on the next line.
             Ok(_) if logs.is_empty() && first.kind.is_any(words::FOLLOWER) => {
                 self.subjects = vec![self.add("", first)?];
                 self.drafts[self.subjects[0]].heading = tokens.last();
                 Ok(())
             }
-            Err(_) if begins_like_log(logs) => self.unnamed_logs(logs, first),
+            Err(_) if begins_like_log(logs) => self.add_unnamed_logs(logs, first),
             Err(error)
                 if first.kind.is_any(words::FOLLOWER) && tokens.iter().any(|token| token.kind.is_label()) =>
             {
                 Err(error)
             }
-            _ => self.prose(tokens),
+            _ => self.skip_prose(tokens),
         }
     }
 
     /// Adds a server without a name for each log in the tokens.
-    fn unnamed_logs(&mut self, tokens: &'t [Token], mention: &'t Token) -> Result<(), ReadError> {
+    fn add_unnamed_logs(&mut self, tokens: &'t [Token], mention: &'t Token) -> Result<(), ReadError> {
         self.subjects.clear();
         for mut log in self.split_logs(tokens, mention) {
             // In `[[1, 1], [1, 2]]`, the first bracket opens the list of all logs.
@@ -263,7 +266,7 @@ impl<'t> Reader<'t> {
     }
 
     /// Skips words that give no log, but takes the size of the cluster from them.
-    fn prose(&mut self, tokens: &'t [Token]) -> Result<(), ReadError> {
+    fn skip_prose(&mut self, tokens: &'t [Token]) -> Result<(), ReadError> {
         if let Some(entry) = stray_log(tokens) {
             // A title above the logs may end in a number: `Homework 3`.
             let is_title = self.drafts.is_empty()
@@ -360,7 +363,8 @@ impl<'t> Reader<'t> {
                 return Err(error.clone());
             }
         }
-        // Odd names are in doubt only if at most half of the servers have one.
+        // An odd name, such as `votes` in `votes: 2`, may be a field and no server. It is in doubt only if at most
+        // half of the servers have one.
         let odd = self.drafts.iter().filter(|draft| draft.has_odd_name()).count();
         if odd > 0 && 2 * odd <= self.drafts.len() && !self.notes.choose(Choice::OddNameIsServer, true) {
             self.drafts.retain(|draft| !draft.has_odd_name());

@@ -58,6 +58,9 @@ impl Table {
     }
 
     /// Tells a header from a title or a log. The first row begins in the column `start`.
+    ///
+    /// `is_above_server` says that this row begins with a name such as `S1`. Unknown heads then count as a sign of a
+    /// table too.
     fn has_header(&self, delimiter: Delimiter, start: usize, is_above_server: bool) -> bool {
         let Some([first, others @ ..]) = self.columns.get(start..) else { return false };
         let has_facts = self.has(Column::Terms) || self.has(Column::LastEntries);
@@ -67,7 +70,7 @@ impl Table {
         }
         let has_unknown = is_above_server && others.contains(&Column::Other);
         match (delimiter, first) {
-            (Delimiter::Spaces(Gap::Space), _) if !self.has_only_counters() => false,
+            (Delimiter::Spaces(Gap::Space), _) if !self.unknown_heads_are_field_names() => false,
             // With only logs below it, the lines can be read without their alignment.
             (Delimiter::Spaces(_), _) if !has_facts && !has_unknown => false,
             (_, Column::Names | Column::Indexes | Column::Untitled) => has_logs || has_facts || has_unknown,
@@ -88,7 +91,7 @@ impl Table {
     }
 
     /// Returns whether each unknown head is a word such as `commitIndex`. Otherwise, the line may be a sentence.
-    fn has_only_counters(&self) -> bool {
+    fn unknown_heads_are_field_names(&self) -> bool {
         let mut heads = self.header.iter().zip(&self.columns);
         heads.all(|(head, column)| *column != Column::Other || head[0].kind.is_any(words::NUMBERED))
     }
