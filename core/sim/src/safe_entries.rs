@@ -42,7 +42,7 @@ pub struct SafePrefix {
 
 /// Returns the safe entries of each node, by id. This does not depend on which entries are known to be committed.
 pub fn proven_safe(world: &World) -> Vec<SafePrefix> {
-    let inputs = SafetyInputs::take(world);
+    let inputs = SafetyInputs::collect_from(world);
     let logs = world.machines().iter().map(log_of);
     let anchors: Vec<(&Log, EntryId)> = logs.clone().map(|log| (log, inputs.anchor_of(log))).collect();
     let mut safe = Vec::new();
@@ -84,9 +84,12 @@ struct SafetyInputs<'a> {
 }
 
 impl<'a> SafetyInputs<'a> {
-    fn take(world: &'a World) -> SafetyInputs<'a> {
+    /// Collects all that could still compete with an entry: the logs as they are or as a crash would leave them,
+    /// those that may grow, and the messages of former leaders.
+    fn collect_from(world: &'a World) -> SafetyInputs<'a> {
         let mut configurations: Vec<Configuration> =
             world.machines().iter().map(|machine| configuration_of(world, machine)).collect();
+        // A server that waits to be added has no voters yet.
         configurations.retain(|configuration| !configuration.voters().is_empty());
         configurations.dedup();
         let logs: Vec<(NodeId, Vec<Log>)> = world.machines().iter().map(logs_of).collect();

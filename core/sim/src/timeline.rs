@@ -3,6 +3,9 @@
 //! A run is a function of its setup and its journal, so any moment can be reached from any earlier one. Checkpoints
 //! (clones of the [`Run`], which share their logs) make that fast. They are close together near the end, where a person
 //! steps back, and further apart before it, so that an hour of simulated time needs little memory.
+//!
+//! An *item* is what one `Run::step` handles: a step of the journal, or an item of the event queue. A *deed* is the
+//! commands that a person gives together.
 
 mod branches;
 #[cfg(test)]
@@ -56,7 +59,7 @@ pub struct Timeline {
     old_interval: u64,
     recent: Vec<Arc<Run>>,
     /// The number of the next event that the caller has not got yet.
-    handed: u64,
+    next_unreported: u64,
     /// A reused buffer for events that the caller does not need.
     scratch: Vec<Event>,
 }
@@ -85,7 +88,7 @@ impl Timeline {
             old: vec![Arc::new(present.clone())],
             old_interval: OLD_INTERVAL_EVENTS,
             recent: Vec::new(),
-            handed: present.world().event_count(),
+            next_unreported: present.world().event_count(),
             scratch: Vec::new(),
             present,
         }
@@ -170,7 +173,7 @@ impl Timeline {
     /// starts from a checkpoint, it returns all events since that checkpoint again.
     pub fn revisit(&mut self, t: Micros, events: &mut Vec<Event>) {
         if self.approach(t) {
-            self.handed = self.event_count();
+            self.next_unreported = self.event_count();
         }
         self.play_to(t, events);
     }
@@ -180,11 +183,11 @@ impl Timeline {
     fn approach(&mut self, t: Micros) -> bool {
         let is_back = t < self.present.now();
         let nearest = self.last_checkpoint(|run| run.now() <= t);
-        let leads_over = is_back || nearest.items() > self.present.items() + SHORT_WAY_ITEMS;
-        if leads_over {
+        let should_jump = is_back || nearest.items() > self.present.items() + SHORT_WAY_ITEMS;
+        if should_jump {
             self.present = Run::clone(nearest).with_steps_of(&self.present);
         }
-        leads_over
+        should_jump
     }
 
     fn play_to(&mut self, t: Micros, events: &mut Vec<Event>) {
@@ -321,7 +324,7 @@ impl Timeline {
         self.give_up_future();
         self.present = run;
         self.end = RunPosition::of(&self.present);
-        self.handed = self.end.events;
+        self.next_unreported = self.end.events;
         Ok(())
     }
 
@@ -332,7 +335,7 @@ impl Timeline {
         self.recent.retain(|run| run.items() <= items);
         self.present.forget_later_actions();
         self.end = RunPosition::of(&self.present);
-        self.handed = self.end.events;
+        self.next_unreported = self.end.events;
     }
 
     /// Adds the past events from number `first` on to `events`, although the caller has already got them. The next new
@@ -347,11 +350,11 @@ impl Timeline {
             events.extend(happened.drain(..).filter(|event| event.seq >= first));
         }
         self.scratch = happened;
-        self.handed = self.event_count();
+        self.next_unreported = self.event_count();
     }
 
     /// Reduces the number of checkpoints, because this run is not on the screen.
-    fn rest(&mut self) {
+    fn thin_while_inactive(&mut self) {
         while self.old.len() > INACTIVE_MAX {
             self.thin();
         }
@@ -366,9 +369,9 @@ impl Timeline {
     fn step(&mut self, events: &mut Vec<Event>) {
         let first = events.len();
         self.present.step(events);
-        let known = events[first..].partition_point(|event| event.seq < self.handed);
+        let known = events[first..].partition_point(|event| event.seq < self.next_unreported);
         events.drain(first..first + known);
-        self.handed = self.handed.max(self.event_count());
+        self.next_unreported = self.next_unreported.max(self.event_count());
         self.extend_end();
         self.take_checkpoint_if_due();
     }

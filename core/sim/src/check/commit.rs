@@ -50,6 +50,7 @@ impl Commits {
         commits.map(|(_, entry)| predecessors.common(log_end, *entry)).max().unwrap_or_default()
     }
 
+    /// Checks a new leader, a commit or an applied entry, and follows which configuration each server uses.
     pub(super) fn observe(
         &mut self,
         event: &Event,
@@ -69,6 +70,7 @@ impl Commits {
                 let before = self.in_use.get(&node).map_or(&self.configuration, |[now, _]| now).clone();
                 self.in_use.insert(node, [configuration.clone(), before]);
             }
+            // A recording of real nodes reports the whole state of this one.
             EventKind::Sight { node: sight, .. } => {
                 let (_, in_use) = &sight.configuration;
                 self.in_use.insert(node, [in_use.clone(), in_use.clone()]);
@@ -155,6 +157,7 @@ impl Commits {
         }
     }
 
+    /// Reports a commit of an entry that is not on the disks of a majority of the leader's configuration.
     fn check_on_majority(
         &self,
         leader: NodeId,
@@ -186,6 +189,8 @@ impl Commits {
     }
 }
 
+/// Reports that the leader of `term` lacks what was committed in the term `earlier`: the entries after the index
+/// `common`, up to `committed`.
 fn report_incomplete_leader(
     leader: NodeId,
     term: Term,

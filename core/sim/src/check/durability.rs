@@ -26,7 +26,7 @@ struct Cuts {
     /// The entries after this index may disappear from the disk.
     kept: Index,
     /// The disk has made all truncations once it has an entry of the present log at this index or later.
-    behind: Index,
+    done_from: Index,
 }
 
 /// The latest votes that were on one server's disk.
@@ -41,6 +41,7 @@ struct Votes {
 const VOTES_REMEMBERED: usize = 128;
 
 impl DurabilityCheck {
+    /// Checks that what a server promises is on its disk, and that no sync or restart loses what must stay.
     pub(super) fn observe(
         &mut self,
         event: &Event,
@@ -54,11 +55,12 @@ impl DurabilityCheck {
         };
         let server = servers.get(node);
         match &event.kind {
-            EventKind::Vote { candidate, term } => self.voted(node, *term, *candidate),
+            EventKind::Vote { candidate, term } => self.record_vote(node, *term, *candidate),
+            // A recording of real nodes reports the whole state of this one.
             EventKind::Sight { node: sight, .. } => {
                 let HardState { current_term, voted_for, .. } = sight.hard_state;
                 if let Some(candidate) = voted_for {
-                    self.voted(node, current_term, candidate);
+                    self.record_vote(node, current_term, candidate);
                 }
                 // The server's earlier votes are unknown.
                 let votes = self.votes.entry(node).or_default();
@@ -68,7 +70,7 @@ impl DurabilityCheck {
                 let NetworkPayload::Peer(message) = &**payload else {
                     return;
                 };
-                self.check_reply(node, *to, message, report);
+                self.check_vote_is_on_disk(node, *to, message, report);
                 // A reply of an earlier term was held back too long, and no longer counts: for this server, that term
                 // has ended.
                 if let Some(index) = acknowledged(&message.body)
@@ -83,10 +85,10 @@ impl DurabilityCheck {
             EventKind::Truncate { from }
                 if commits.committed_by(event.term, server.log_end, predecessors) < *from =>
             {
-                let first = Cuts { kept: from.prev(), behind: *from };
+                let first = Cuts { kept: from.prev(), done_from: *from };
                 let cuts = self.may_lose.entry(node).or_insert(first);
                 cuts.kept = cuts.kept.min(from.prev());
-                cuts.behind = cuts.behind.max(*from);
+                cuts.done_from = cuts.done_from.max(*from);
             }
             EventKind::Sync { last } => {
                 let cuts = self.may_lose.get(&node).copied();
@@ -99,9 +101,11 @@ impl DurabilityCheck {
                     commits.committed(),
                     report,
                 );
+                // Once the disk has caught up with the truncations in memory, they excuse no further loss.
                 let is_of_present_log = predecessors.common(*last, server.log_end) == last.index;
-                let is_behind = cuts.is_some_and(|cuts| is_of_present_log && last.index >= cuts.behind);
-                if is_behind || *last == server.log_end {
+                let has_made_cuts =
+                    cuts.is_some_and(|cuts| is_of_present_log && last.index >= cuts.done_from);
+                if has_made_cuts || *last == server.log_end {
                     self.may_lose.remove(&node);
                 }
             }
@@ -117,7 +121,7 @@ impl DurabilityCheck {
         }
     }
 
-    fn voted(&mut self, voter: NodeId, term: Term, candidate: NodeId) {
+    fn record_vote(&mut self, voter: NodeId, term: Term, candidate: NodeId) {
         let votes = self.votes.entry(voter).or_default();
         votes.by_term.insert(term, candidate);
         if votes.by_term.len() > VOTES_REMEMBERED
@@ -127,7 +131,8 @@ impl DurabilityCheck {
         }
     }
 
-    fn check_reply(
+    /// Reports a message that grants a vote which is not on the voter's disk. Votes too old to be remembered pass.
+    fn check_vote_is_on_disk(
         &self,
         voter: NodeId,
         candidate: NodeId,
@@ -184,6 +189,7 @@ pub(super) fn acknowledged(body: &Body) -> Option<Index> {
     }
 }
 
+/// Reports a server that acknowledges its log up to `index` before its disk has that much.
 fn check_acknowledgement(
     node: NodeId,
     server: &KnownServer,
@@ -203,6 +209,9 @@ fn check_acknowledgement(
 }
 
 /// Checks that committed entries do not disappear from a disk, unless they were truncated before.
+///
+/// After this sync, the log on the disk ends with `last`. `kept` is the last index that a rightful truncation has
+/// left.
 fn check_committed_kept(
     node: NodeId,
     server: &KnownServer,

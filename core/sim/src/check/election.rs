@@ -34,6 +34,7 @@ struct ServerTerms {
 const TERMS_REMEMBERED: usize = 512;
 
 impl Elections {
+    /// Checks the leader or the vote that an event shows, and then that its server's term has not gone back.
     pub(super) fn observe(&mut self, event: &Event, report: &mut EventViolations<'_>) {
         let Some(node) = event.node else {
             return;
@@ -43,6 +44,7 @@ impl Elections {
                 self.check_new_leader(node, *term, report);
                 self.check_vote(node, *term, node, report);
             }
+            // A recording of real nodes reports the whole state of this one.
             EventKind::Sight { node: sight, .. } => {
                 let HardState { current_term, voted_for, .. } = sight.hard_state;
                 if sight.role == RoleName::Leader {
@@ -54,7 +56,7 @@ impl Elections {
             }
             EventKind::Vote { candidate, term } => {
                 self.check_vote(node, *term, *candidate, report);
-                self.promises(node, *term);
+                self.record_promise(node, *term);
             }
             EventKind::Send { to: Endpoint::Node(to), payload, .. } => {
                 let NetworkPayload::Peer(message) = &**payload else {
@@ -63,12 +65,12 @@ impl Elections {
                 match &message.body {
                     Body::RequestVoteReply(reply) if reply.vote_granted => {
                         self.check_vote(node, reply.campaign_term, *to, report);
-                        self.promises(node, reply.campaign_term);
+                        self.record_promise(node, reply.campaign_term);
                     }
                     Body::AppendEntriesReply(_) | Body::InstallSnapshotReply(_)
                         if super::durability::acknowledged(&message.body).is_some() =>
                     {
-                        self.promises(node, message.term);
+                        self.record_promise(node, message.term);
                     }
                     _ => {}
                 }
@@ -81,6 +83,7 @@ impl Elections {
                 self.terms.remove(&node);
                 return;
             }
+            // The server lost its disk and has joined again, so it counts as a new voter.
             EventKind::Fact(Fact::AdmittedAnew { .. }) => self.votes.retain(|(_, voter), _| *voter != node),
             EventKind::Fact(_)
             | EventKind::Append { .. }
@@ -91,9 +94,10 @@ impl Elections {
             // The node may be down at these events, so its term says nothing.
             _ => return,
         }
-        self.is_in(node, event.term, report);
+        self.check_term_monotonic(node, event.term, report);
     }
 
+    /// Records the leader of a term, and reports a second one.
     fn check_new_leader(&mut self, node: NodeId, term: Term, report: &mut EventViolations<'_>) {
         let leader = *self.leaders.entry(term).or_insert(node);
         if leader != node {
@@ -109,6 +113,8 @@ impl Elections {
         }
     }
 
+    /// Records a vote, and reports it if the voter chose another candidate in this term. Forgets the votes of very
+    /// old terms.
     fn check_vote(&mut self, voter: NodeId, term: Term, candidate: NodeId, report: &mut EventViolations<'_>) {
         let first = *self.votes.entry((term, voter)).or_insert(candidate);
         if first != candidate {
@@ -127,12 +133,15 @@ impl Elections {
         }
     }
 
-    fn promises(&mut self, node: NodeId, term: Term) {
+    /// Records that a server has voted or acknowledged entries in this term, so that no crash may take it back
+    /// before it.
+    fn record_promise(&mut self, node: NodeId, term: Term) {
         let terms = self.terms.entry(node).or_default();
         terms.promised = terms.promised.max(term);
     }
 
-    fn is_in(&mut self, node: NodeId, term: Term, report: &mut EventViolations<'_>) {
+    /// Records the current term of a running server, and reports it if it is lower than before.
+    fn check_term_monotonic(&mut self, node: NodeId, term: Term, report: &mut EventViolations<'_>) {
         let terms = self.terms.entry(node).or_default();
         if term < terms.current {
             report.broken(
@@ -145,6 +154,7 @@ impl Elections {
         terms.current = term;
     }
 
+    /// Checks that the term which a server finds on its disk is not below that of its last vote or acknowledgement.
     fn check_restart(&mut self, node: NodeId, found: HardState, report: &mut EventViolations<'_>) {
         let terms = self.terms.entry(node).or_default();
         if found.current_term < terms.promised {

@@ -23,10 +23,11 @@ pub(super) fn observe(
         EventKind::Append { entries } => {
             let before_index = entries.first().map_or(Index::ZERO, |first| first.index.prev());
             let before = predecessors.at(server.log_end, before_index).unwrap_or(server.log_end);
-            append(node, before, entries, predecessors, report);
+            check_and_record(node, before, entries, predecessors, report);
         }
+        // A recording of real nodes reports the whole state of this one.
         EventKind::Sight { node: sight, .. } => {
-            append(node, sight.before, &sight.entries, predecessors, report)
+            check_and_record(node, sight.before, &sight.entries, predecessors, report)
         }
         EventKind::Truncate { .. } | EventKind::Snapshot { .. } => {}
         _ => return,
@@ -34,7 +35,7 @@ pub(super) fn observe(
     // In the step in which a leader steps down, the event of its change of role may come after this one. Its term then
     // shows that it no longer leads.
     if server.leads(event.term)
-        && let Some((index, how)) = loss(server, &event.kind, predecessors)
+        && let Some((index, how)) = removed_entries(server, &event.kind, predecessors)
     {
         report.broken(
             Property::LeaderAppendOnly,
@@ -46,7 +47,11 @@ pub(super) fn observe(
 }
 
 /// Returns the first index that this event removes from a log, and how it does so; `None` if it removes nothing.
-fn loss(server: &KnownServer, kind: &EventKind, predecessors: &Predecessors) -> Option<(Index, String)> {
+fn removed_entries(
+    server: &KnownServer,
+    kind: &EventKind,
+    predecessors: &Predecessors,
+) -> Option<(Index, String)> {
     let end = server.log_end;
     match kind {
         EventKind::Truncate { from } if *from <= end.index => {
@@ -66,8 +71,8 @@ fn loss(server: &KnownServer, kind: &EventKind, predecessors: &Predecessors) -> 
     }
 }
 
-/// Records the entries that follow `before` in a log.
-fn append(
+/// Records the entries that follow `before` in a log, and reports each that contradicts another log.
+fn check_and_record(
     node: NodeId,
     mut before: EntryId,
     entries: &[Entry],

@@ -105,6 +105,7 @@ impl Predecessors {
             if index >= of_term.first {
                 return Some(EntryId { term: end.term, index });
             }
+            // The recording began in the middle of this term, so its earlier entries are unknown.
             if of_term.before.term == end.term {
                 return None;
             }
@@ -135,6 +136,7 @@ impl Predecessors {
                 None if self.began_late => break,
                 None => *later = EntryId::ZERO,
             }
+            // The recording began in the middle of this term. What is unknown counts as the same in both logs.
             if later.term == term {
                 break;
             }

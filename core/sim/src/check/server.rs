@@ -7,6 +7,9 @@ use mini_raft_protocol::{Configuration, Entry, EntryId, Fact, Index, NodeId, Rol
 use super::predecessors::Predecessors;
 use crate::cluster::event::{Event, EventKind, SnapshotOrigin};
 
+/// The value of [`KnownServer::uncut`] while no truncation waits for the disk.
+const NOT_TRUNCATED: Index = Index(u64::MAX);
+
 /// The known state of all servers.
 #[derive(Clone, Debug)]
 pub(super) struct KnownServers {
@@ -90,7 +93,7 @@ impl KnownServer {
         role_term: Term::ZERO,
         log_end: EntryId::ZERO,
         disk_end: EntryId::ZERO,
-        uncut: Index(u64::MAX),
+        uncut: NOT_TRUNCATED,
         wiped_end: EntryId::ZERO,
         commit_index: Index::ZERO,
         last_applied: Index::ZERO,
@@ -102,6 +105,7 @@ impl KnownServer {
         self.role == RoleName::Leader && self.role_term == term
     }
 
+    /// Follows an event of this server. It checks nothing.
     fn update(&mut self, kind: &EventKind, predecessors: &Predecessors) {
         match kind {
             EventKind::Fact(Fact::RoleChanged { to, term, .. }) => {
@@ -125,7 +129,7 @@ impl KnownServer {
             EventKind::Sync { last } => {
                 self.disk_end = *last;
                 if *last == self.log_end {
-                    self.uncut = Index(u64::MAX);
+                    self.uncut = NOT_TRUNCATED;
                 }
             }
             EventKind::Commit { index } => self.commit_index = *index,
@@ -137,6 +141,7 @@ impl KnownServer {
                     self.install(*last_included, predecessors);
                 }
             }
+            // A recording of real nodes reports the whole state of this one.
             EventKind::Sight { node, .. } => {
                 let log_end = node.last_log();
                 let on_disk =
@@ -146,7 +151,7 @@ impl KnownServer {
                     role_term: node.hard_state.current_term,
                     log_end,
                     disk_end: on_disk.unwrap_or(node.before),
-                    uncut: Index(u64::MAX),
+                    uncut: NOT_TRUNCATED,
                     wiped_end: self.wiped_end,
                     commit_index: node.commit_index,
                     last_applied: node.last_applied,
@@ -158,7 +163,7 @@ impl KnownServer {
             EventKind::Restart { last, snapshot_index, .. } => {
                 self.log_end = *last;
                 self.disk_end = *last;
-                self.uncut = Index(u64::MAX);
+                self.uncut = NOT_TRUNCATED;
                 self.commit_index = *snapshot_index;
                 self.last_applied = *snapshot_index;
                 self.snapshot_index = *snapshot_index;

@@ -63,6 +63,7 @@ impl Default for States {
 }
 
 impl States {
+    /// Checks each applied entry and each answer to a client, and follows the digest of each server's state machine.
     pub(super) fn observe(&mut self, event: &Event, report: &mut EventViolations<'_>) {
         let Some(node) = event.node else {
             return;
@@ -79,6 +80,7 @@ impl States {
                     self.check_reply(node, client, *request, outcome, report);
                 }
             }
+            // A recording of real nodes reports the whole state of this one.
             EventKind::Sight { node: sight, .. } => {
                 self.digests.remove(&node);
                 let next = sight.last_applied.next().0;
@@ -115,6 +117,8 @@ impl States {
         report: &mut EventViolations<'_>,
     ) {
         let index = entry.index.0;
+        // After a restart or a snapshot, the server's own digest is unknown. That of the previous index stands in
+        // for it.
         let digest_before = self
             .digests
             .get(&node)
@@ -144,7 +148,7 @@ impl States {
         let Some((property, detail)) = wrong else { return };
         // A state that differs once goes on differing after every entry. That is reported only the first time.
         let is_repetition =
-            had_diverged && is_state_alone(entry, applied) && property == Property::StateMachineSafety;
+            had_diverged && is_same_entry(entry, applied) && property == Property::StateMachineSafety;
         if !is_repetition {
             report.broken(property, detail, [entry.index], BTreeSet::from([applied.by, node]));
         }
@@ -188,6 +192,7 @@ impl States {
             Some((last, outcome)) if *last == request => {
                 (outcome != answered).then(|| format!("the first time it came to \"{outcome}\""))
             }
+            // Only the outcome of a client's last request is remembered, so a late answer cannot be checked.
             Some((last, _)) if *last > request => None,
             _ => Some("it was never applied".to_owned()),
         };
@@ -209,11 +214,14 @@ fn applied_content(entry: &Entry) -> u64 {
 }
 
 /// Returns whether others applied the same entry at this index, so that only the outcome can differ.
-fn is_state_alone(entry: &Entry, applied: &AppliedEntry) -> bool {
+fn is_same_entry(entry: &Entry, applied: &AppliedEntry) -> bool {
     applied.term == entry.term && applied.content == applied_content(entry)
 }
 
 /// Returns the property that this server violates by applying `entry` with this outcome and digest, with the evidence.
+///
+/// `applied` is what the first server did at this index. A repeated request must leave the digest at
+/// `digest_before`.
 fn compare(
     node: NodeId,
     entry: &Entry,

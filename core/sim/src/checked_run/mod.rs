@@ -2,6 +2,8 @@
 //!
 //! This module is beside `cluster`, as are `timeline` and `scenario_runner`: they need checks, traces and scenarios,
 //! which `cluster` must not know.
+//!
+//! A *deed* is the commands that a person gives together. The *journal* lists all commands so far, with their times.
 
 mod pending;
 
@@ -124,7 +126,7 @@ impl Run {
     /// The same for judges that see nothing before this moment.
     pub fn watch_from(&mut self, from: Micros, checks: Vec<Check>) {
         self.judges = checks.into_iter().map(|check| Judge::new(check, from)).collect();
-        self.observe(self.now(), &[]);
+        self.update_judges(self.now(), &[]);
     }
 
     /// The judges, in the order of their checks.
@@ -180,7 +182,7 @@ impl Run {
         };
         let first = events.len();
         self.items += 1;
-        self.observe(next_at, &[]);
+        self.update_judges(next_at, &[]);
         let step = match self.steps.get(self.done) {
             Some((at, _)) if *at == next_at => self.do_step(events),
             _ => {
@@ -199,7 +201,7 @@ impl Run {
             self.step(events);
         }
         self.world.advance_to(t);
-        self.observe(self.now(), &[]);
+        self.update_judges(self.now(), &[]);
     }
 
     /// The last deed of a person so far.
@@ -255,8 +257,11 @@ impl Run {
         self.act(&[command], events)
     }
 
+    /// Carries out one command of the deed with this `number`, and adds it to the journal unless it is refused.
     fn execute(&mut self, command: &Command, number: u64, events: &mut Vec<Event>) -> Result<(), String> {
         let mut at = self.now();
+        // A replay does the steps of a moment before its event queue. That queue has begun, so the command must move
+        // to the next microsecond.
         if self.last_item_at == Some(at) {
             self.run_until(at, events);
             at += Micros(1);
@@ -266,7 +271,7 @@ impl Run {
             self.step(events);
         }
         self.world.advance_to(at);
-        self.observe(at, &[]);
+        self.update_judges(at, &[]);
         let first = events.len();
         self.world.command(command, events)?;
         Arc::make_mut(&mut self.steps).insert(self.done, (at, command.clone()));
@@ -285,7 +290,7 @@ impl Run {
     /// Advances time to `t`. Nothing may be due before.
     pub(crate) fn wait_until(&mut self, t: Micros) {
         self.world.advance_to(t);
-        self.observe(t, &[]);
+        self.update_judges(t, &[]);
     }
 
     /// Returns this run with all steps of `later`, a run that continued from this one, including a person's later
@@ -368,6 +373,7 @@ impl Run {
     /// Passes the events from `first` on to the checks, and adds the violations that they find. `step` is the step that
     /// caused the events, if one did.
     fn check(&mut self, first: usize, step: Option<usize>, events: &mut Vec<Event>) {
+        // A record with names has only the messages of another program. The checks need to see inside the servers.
         if self.world.record().is_some_and(|record| record.names().is_some()) {
             return;
         }
@@ -381,11 +387,11 @@ impl Run {
                 self.world.add_event(Some(cause), EventKind::Violation(violation), events);
             }
         }
-        self.observe(self.now(), &events[first..]);
+        self.update_judges(self.now(), &events[first..]);
     }
 
     /// Shows the judges the world at this moment, after these events.
-    fn observe(&mut self, at: Micros, events: &[Event]) {
+    fn update_judges(&mut self, at: Micros, events: &[Event]) {
         if self.judges.is_empty() {
             return;
         }

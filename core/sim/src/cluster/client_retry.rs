@@ -1,4 +1,6 @@
 //! What clients do: begin operations, follow hints to the leader, wait, retry, and finally give up.
+//!
+//! A world that *waits* holds all messages and timers until a command lets them go; see `waiting.rs`.
 
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{Index, NodeId};
@@ -37,7 +39,7 @@ impl World {
             open.redirects = 0;
             open.once &= queued.once;
             let cause = open.invoked_by;
-            self.attempt(client, queued.to, cause, events);
+            self.send_attempt(client, queued.to, cause, events);
             return;
         }
         self.client_mut(client).queue.push(queued);
@@ -63,7 +65,7 @@ impl World {
     /// Retries an operation after a pause, or after an attempt without an answer.
     pub(super) fn retry(&mut self, client: ClientIndex, events: &mut Vec<Event>) {
         let now = self.now;
-        let nodes = self.servers();
+        let nodes = self.server_count();
         let this = self.client_mut(client);
         this.retry = None;
         let Some(operation) = &mut this.operation else {
@@ -78,6 +80,7 @@ impl World {
         }
         let last = operation.to;
         let invoked_by = operation.invoked_by;
+        // The last server has not answered, so try another.
         if operation.awaiting {
             this.believed_leader = None;
         }
@@ -85,10 +88,13 @@ impl World {
             Some(leader) => leader,
             None => this.random_server_except(last, nodes),
         };
-        self.attempt(client, to, invoked_by, events);
+        self.send_attempt(client, to, invoked_by, events);
     }
 
     /// Handles a server's answer.
+    ///
+    /// A result ends the operation. After a refusal or an unclear answer the client tries again, unless it asks only
+    /// `once`.
     pub(super) fn handle_client_reply(
         &mut self,
         id: &ClientId,
@@ -115,11 +121,12 @@ impl World {
                 operation.may_be_done = true;
                 self.give_up(client, cause, events);
             }
-            // The client's next request opens a session. A request that came without `since` had no effect; any other
-            // may have had one.
+            // The client has no session. A request opens one if it carries this time as `since`. If this request had
+            // no `since`, it had no effect and is sent again. Otherwise it may have been applied before the session
+            // expired.
             ClientAnswer::Done { outcome: Outcome::Expired(now), index } if is_of_last_attempt => {
                 match this.since.replace(*now) {
-                    None => self.attempt(client, from, cause, events),
+                    None => self.send_attempt(client, from, cause, events),
                     Some(_) => {
                         let served_by = Some((from, *index));
                         self.finish(client, Err(ClientError::Unknown), served_by, cause, events);
@@ -144,15 +151,15 @@ impl World {
                 match this.believed_leader {
                     Some(leader) if operation.redirects < REDIRECTS_MAX => {
                         operation.redirects += 1;
-                        self.attempt(client, leader, cause, events);
+                        self.send_attempt(client, leader, cause, events);
                     }
-                    _ => self.schedule_next_operation(client),
+                    _ => self.pause_before_retry(client),
                 }
             }
             ClientAnswer::Unknown if is_of_last_attempt => {
                 operation.may_be_done = true;
                 this.believed_leader = None;
-                self.schedule_next_operation(client);
+                self.pause_before_retry(client);
             }
             ClientAnswer::Unknown => operation.may_be_done = true,
             ClientAnswer::NotLeader { .. } => {}
@@ -172,7 +179,7 @@ impl World {
     /// Begins the next requested operation, or one of the client's schedule that is due, unless one is under way.
     fn begin_next(&mut self, client: ClientIndex, events: &mut Vec<Event>) {
         let now = self.now;
-        let nodes = self.servers();
+        let nodes = self.server_count();
         let waits = self.waits;
         let this = self.client_mut(client);
         if this.operation.is_some() {
@@ -196,6 +203,7 @@ impl World {
         }
     }
 
+    /// Gives an operation its request number, reports its beginning, and sends its first attempt.
     fn begin(&mut self, client: ClientIndex, queued: QueuedOperation, events: &mut Vec<Event>) {
         let QueuedOperation { op, to, once } = queued;
         let this = self.client_mut(client);
@@ -215,11 +223,11 @@ impl World {
             invoked_by,
             once,
         });
-        self.attempt(client, to, invoked_by, events);
+        self.send_attempt(client, to, invoked_by, events);
     }
 
     /// Sends the request of the operation under way to this server.
-    fn attempt(&mut self, client: ClientIndex, to: NodeId, cause: u64, events: &mut Vec<Event>) {
+    fn send_attempt(&mut self, client: ClientIndex, to: NodeId, cause: u64, events: &mut Vec<Event>) {
         let this = self.client_mut(client);
         let id = this.id().clone();
         let Some(operation) = &mut this.operation else {
@@ -254,7 +262,7 @@ impl World {
         self.finish(client, Err(error), None, cause, events);
     }
 
-    fn schedule_next_operation(&mut self, client: ClientIndex) {
+    fn pause_before_retry(&mut self, client: ClientIndex) {
         let this = self.client_mut(client);
         let span = this.backoff();
         if let Some(operation) = &mut this.operation {
@@ -279,6 +287,7 @@ impl World {
         }
     }
 
+    /// Ends the operation under way with this result, reports that, and begins the next one if there is any.
     fn finish(
         &mut self,
         client: ClientIndex,
@@ -318,7 +327,7 @@ impl World {
     }
 
     /// The number of servers, including those that joined later.
-    fn servers(&self) -> u32 {
+    fn server_count(&self) -> u32 {
         self.machines.len() as u32
     }
 

@@ -138,6 +138,7 @@ impl Disk {
         self.pending()
             .filter_map(|write| {
                 let appended = write.entries.first().map(|entry| entry.index);
+                // A pending snapshot that reaches beyond the durable log stands for all entries after that log.
                 let replaced = write.snapshot.as_ref().and_then(|snapshot| {
                     let covered = snapshot.last_included;
                     (covered.index > self.log.last().index).then(|| self.log.last().index.next())
@@ -215,7 +216,7 @@ impl Disk {
             synced.cause = cause;
             let touches_log =
                 write.snapshot.is_some() || write.truncate_from.is_some() || !write.entries.is_empty();
-            if let Some(vote) = self.take(write) {
+            if let Some(vote) = self.make_durable(write) {
                 synced.votes.push((vote, cause));
             }
             if touches_log {
@@ -232,13 +233,13 @@ impl Disk {
         let keep = self.keep;
         while !self.pending.is_empty() && self.survival.chance(keep) {
             let UnsyncedWrite { write, .. } = self.pending.remove(0);
-            votes.extend(self.take(write));
+            votes.extend(self.make_durable(write));
         }
         votes
     }
 
     /// Makes a write durable. Returns the vote in it, if it is a new one.
-    fn take(&mut self, write: Write) -> Option<HardState> {
+    fn make_durable(&mut self, write: Write) -> Option<HardState> {
         let before = self.hard_state;
         self.hard_state = write.hard_state.unwrap_or(before);
         write_into(&mut self.log, &write);
@@ -270,7 +271,7 @@ impl Disk {
     pub(super) fn replay_synced(&mut self, last: EntryId) {
         while self.log.last() != last && !self.pending.is_empty() {
             let UnsyncedWrite { write, .. } = self.pending.remove(0);
-            self.take(write);
+            self.make_durable(write);
         }
     }
 

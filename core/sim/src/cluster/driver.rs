@@ -1,4 +1,6 @@
 //! The driver of a node in the simulator: passes inputs to the node, and carries out its [`Output`] in order.
+//!
+//! A world that *waits* holds all messages and timers until a command lets them go; see `waiting.rs`.
 
 use std::mem;
 
@@ -171,6 +173,8 @@ impl World {
         node.is_some_and(|node| node.last_applied() > node.log().snapshot_id().index)
     }
 
+    /// Takes a snapshot after `snapshot_every` applied entries, unless a follower still needs them. After
+    /// [`LOG_ENTRIES_MAX`] entries, it takes one in any case.
     fn take_snapshot_if_due(&mut self, id: NodeId, cause: Option<u64>, events: &mut Vec<Event>) {
         let every = self.setup.config.snapshot_every;
         // A node stops for good after a failed write.
@@ -215,7 +219,7 @@ impl World {
             let to = Endpoint::Node(message.to);
             self.send(from, to, NetworkPayload::Peer(message), origin, events);
         }
-        let origin = self.settle_snapshot_and_commit(id, before, origin, out, events);
+        let origin = self.handle_snapshot_and_commit(id, before, origin, out, events);
         let applied = self.apply(id, origin, out, events);
         for answer in out.answers.drain(..) {
             self.answer(id, answer, &applied, origin, events);
@@ -224,6 +228,7 @@ impl World {
         self.arm_timer(id);
     }
 
+    /// Hands a write to the disk, and emits the events of its truncation and its new entries.
     fn write(&mut self, id: NodeId, origin: EventOrigin, write: Write, events: &mut Vec<Event>) {
         let mut cause = origin.cause;
         if let Some(from) = write.truncate_from {
@@ -245,7 +250,9 @@ impl World {
 
     /// Emits the events of a new snapshot and a new commit index. Returns the origin for the events of applied entries:
     /// their cause is the commit, if there is one.
-    fn settle_snapshot_and_commit(
+    ///
+    /// A snapshot from the leader also replaces the state machine here.
+    fn handle_snapshot_and_commit(
         &mut self,
         id: NodeId,
         before: CommitAndSnapshot,
@@ -305,6 +312,8 @@ impl World {
     }
 
     /// Sends a client the answer to its request.
+    ///
+    /// `applied` has the outcomes of the commands that this step has applied.
     fn answer(
         &mut self,
         id: NodeId,
@@ -379,6 +388,7 @@ fn restamped(command: &raft::Bytes, now: Micros, rules: &impl Rules) -> Option<r
     Some(command.encode())
 }
 
+/// Turns any refusal into "not the leader", after which a client tries again.
 fn refused(refusal: Refusal) -> ClientAnswer {
     let leader = match refusal {
         Refusal::NotLeader { leader } => leader,

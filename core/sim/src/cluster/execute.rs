@@ -1,4 +1,6 @@
 //! Carries out commands. Targets are resolved first, so that a refused command changes nothing.
+//!
+//! A world that *waits* holds all messages and timers until a command lets them go; see `waiting.rs`.
 
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{HardState, Input, MembershipChange, NodeId, ProposalId, RoleName};
@@ -17,6 +19,8 @@ const CLOCK_RATE_MAX: f64 = 100.0;
 const MACHINES_MAX: usize = 9;
 
 impl World {
+    /// Carries out a command, or returns why it is impossible. Its event has the *resolved* command, in which a
+    /// target such as "the leader" is replaced by the id of that node.
     pub(super) fn execute(&mut self, command: &Command, events: &mut Vec<Event>) -> Result<(), String> {
         match command {
             Command::Crash { node } => {
@@ -42,35 +46,35 @@ impl World {
             Command::Cut { from, to, both } => {
                 let link = self.resolve_link(LinkTargets { from: *from, to: *to, both: *both })?;
                 let resolved = Command::Cut { from: link.0.into(), to: link.1.into(), both: *both };
-                self.set_links(&both_ways(link, *both), true);
-                let cause = self.fault(resolved, None, events);
+                self.cut_links(&both_ways(link, *both));
+                let cause = self.emit_fault(resolved, None, events);
                 self.drop_on_cut_links(cause, events);
                 Ok(())
             }
             Command::Heal { link: None } => {
                 let all: Vec<_> = self.network.links().map(|(from, to, _)| (from, to)).collect();
-                self.set_links(&all, false);
-                self.fault(command.clone(), None, events);
+                self.heal_links(&all);
+                self.emit_fault(command.clone(), None, events);
                 Ok(())
             }
             Command::Heal { link: Some(targets) } => {
                 let link = self.resolve_link(*targets)?;
                 let resolved = LinkTargets { from: link.0.into(), to: link.1.into(), both: targets.both };
-                self.set_links(&both_ways(link, targets.both), false);
-                self.fault(Command::Heal { link: Some(resolved) }, None, events);
+                self.heal_links(&both_ways(link, targets.both));
+                self.emit_fault(Command::Heal { link: Some(resolved) }, None, events);
                 Ok(())
             }
             Command::Partition { groups } => self.partition(groups, events),
             Command::Network { from, to, change } => {
-                let from = self.find_any(*from)?;
-                let to = self.find_any(*to)?;
+                let from = self.find_optional(*from)?;
+                let to = self.find_optional(*to)?;
                 self.network.change(from, to, change);
                 let resolved = Command::Network {
                     from: from.map(Target::Node),
                     to: to.map(Target::Node),
                     change: change.clone(),
                 };
-                self.fault(resolved, None, events);
+                self.emit_fault(resolved, None, events);
                 Ok(())
             }
             Command::Disk { node, sync, fails } => {
@@ -80,7 +84,7 @@ impl World {
                     self.machine_mut(id).disk.set_sync_range(*sync);
                 }
                 let resolved = Command::Disk { node: id.into(), sync: *sync, fails: *fails };
-                self.fault(resolved, Some(id), events);
+                self.emit_fault(resolved, Some(id), events);
                 Ok(())
             }
             Command::Clock { node, rate } => {
@@ -92,7 +96,7 @@ impl World {
                 self.machine_mut(id).set_clock_rate(now, *rate);
                 self.arm_timer(id);
                 let resolved = Command::Clock { node: id.into(), rate: *rate };
-                self.fault(resolved, Some(id), events);
+                self.emit_fault(resolved, Some(id), events);
                 Ok(())
             }
             Command::Timeout { node } => {
@@ -102,7 +106,7 @@ impl World {
             Command::Timers { how } => self.move_timers(*how, events),
             Command::Chance { seed } => {
                 self.reseed(*seed);
-                self.fault(command.clone(), None, events);
+                self.emit_fault(command.clone(), None, events);
                 Ok(())
             }
             Command::Request { client, op, to, once } => {
@@ -135,6 +139,8 @@ impl World {
         }
     }
 
+    /// Ends a server's process, and cancels its timer and its sync. If it was paused, the messages that waited for
+    /// it are lost.
     pub(super) fn crash(&mut self, id: NodeId, events: &mut Vec<Event>) -> Result<(), String> {
         let machine = self.machine_mut(id);
         let Some(EndedProcess { lost, term, waiting }) = machine.end() else {
@@ -154,6 +160,7 @@ impl World {
         Ok(())
     }
 
+    /// Starts a crashed server from its disk.
     fn restart(&mut self, id: NodeId, events: &mut Vec<Event>) -> Result<(), String> {
         let machine = self.machine_mut(id);
         if machine.process.is_some() {
@@ -165,6 +172,8 @@ impl World {
             snapshot_index: machine.disk.log().snapshot_id().index,
         };
         let restarted = self.emit(self.on(id, None), kind, events);
+        // These votes reached the disk, but the last process ended before it emitted their events. The checks need
+        // them.
         let unreported_votes = std::mem::take(&mut self.machine_mut(id).unreported_votes);
         for HardState { current_term, voted_for, .. } in unreported_votes {
             if let Some(candidate) = voted_for {
@@ -199,6 +208,7 @@ impl World {
         Ok(())
     }
 
+    /// Lets a paused process go on, and passes it all that has arrived meanwhile, in order.
     fn resume(&mut self, id: NodeId, events: &mut Vec<Event>) -> Result<(), String> {
         let process = self.machine_mut(id).process.as_mut();
         let Some(waiting) = process.and_then(|process| process.waiting.take()) else {
@@ -216,6 +226,7 @@ impl World {
         Ok(())
     }
 
+    /// Cuts all links between different groups, and repairs those within a group.
     fn partition(&mut self, groups: &[Vec<Target>], events: &mut Vec<Event>) -> Result<(), String> {
         let mut group_of: Vec<Option<usize>> = vec![None; self.machines.len()];
         let mut resolved: Vec<Vec<Target>> = Vec::new();
@@ -237,11 +248,13 @@ impl World {
             // A node in no group is cut off from all others.
             self.network.set_cut(from, to, one.is_none() || one != other);
         }
-        let cause = self.fault(Command::Partition { groups: resolved }, None, events);
+        let cause = self.emit_fault(Command::Partition { groups: resolved }, None, events);
         self.drop_on_cut_links(cause, events);
         Ok(())
     }
 
+    /// Lets a server's election timer run out now. A leader has none; in a world that waits, it sends its heartbeats
+    /// instead.
     fn time_out(&mut self, id: NodeId, events: &mut Vec<Event>) -> Result<(), String> {
         let machine = &self.machines[id.0 as usize];
         let has_timer = machine.node().is_some_and(|node| node.election_timer().is_some());
@@ -256,12 +269,13 @@ impl World {
             return Err(format!("{id} leads, and has no election timer"));
         }
         let local = machine.to_local(self.now);
-        let cause = self.fault(Command::Timeout { node: id.into() }, Some(id), events);
+        let cause = self.emit_fault(Command::Timeout { node: id.into() }, Some(id), events);
         self.drive(id, Input::SetElectionDeadline(local), Some(cause), events);
         self.drive(id, Input::TimerCheck, Some(cause), events);
         Ok(())
     }
 
+    /// Sets the election timers of all running servers, either far apart or to the same moment.
     pub(super) fn move_timers(&mut self, how: TimerMove, events: &mut Vec<Event>) -> Result<(), String> {
         let with_timer: Vec<NodeId> = self
             .machines
@@ -273,7 +287,7 @@ impl World {
         if with_timer.is_empty() {
             return Err("no election timer is running".to_owned());
         }
-        let cause = self.fault(Command::Timers { how }, None, events);
+        let cause = self.emit_fault(Command::Timers { how }, None, events);
         let count = with_timer.len() as u64;
         let (shortest, longest) = self.setup.config.election_timeout;
         let first = self.timers.below(count);
@@ -307,11 +321,12 @@ impl World {
         if !self.runs(leader) {
             return Err(format!("{leader} leads, but is not running"));
         }
-        let cause = self.fault(Command::Transfer { to: to.into() }, Some(leader), events);
+        let cause = self.emit_fault(Command::Transfer { to: to.into() }, Some(leader), events);
         self.drive(leader, Input::TransferLeadership(to), Some(cause), events);
         Ok(())
     }
 
+    /// Asks the leader to change the members. Servers that do not exist yet are created first.
     fn change_members(
         &mut self,
         add: &[Target],
@@ -337,7 +352,7 @@ impl World {
             remove: targets_of(&change.remove),
             learners: targets_of(&change.learners),
         };
-        let cause = self.fault(command, Some(leader), events);
+        let cause = self.emit_fault(command, Some(leader), events);
         while self.machines.len() < machine_count {
             self.add_machine(cause, events);
         }
@@ -387,19 +402,21 @@ impl World {
         if !self.has_applied_since_snapshot(id) {
             return Err(format!("{id} has applied nothing since its last snapshot"));
         }
-        let cause = self.fault(Command::Snapshot { node: id.into() }, Some(id), events);
+        let cause = self.emit_fault(Command::Snapshot { node: id.into() }, Some(id), events);
         self.take_snapshot(id, Some(cause), events);
         Ok(())
     }
 
+    /// Drops, holds, releases, duplicates or delays the messages that a filter selects: one by its id, or several by
+    /// a pattern.
     fn handle_messages(
         &mut self,
         handling: Handling,
         filter: &MessageFilter,
         events: &mut Vec<Event>,
     ) -> Result<(), String> {
-        let from = self.find_any(filter.from)?;
-        let to = self.find_any(filter.to)?;
+        let from = self.find_optional(filter.from)?;
+        let to = self.find_optional(filter.to)?;
         let resolved =
             MessageFilter { from: from.map(Target::Node), to: to.map(Target::Node), ..filter.clone() };
         if let Some(message) = filter.id {
@@ -416,7 +433,7 @@ impl World {
             Handling::Duplicate => Command::Duplicate(resolved),
             Handling::Delay(by) => Command::Delay { filter: resolved, by },
         };
-        let cause = self.fault(command, None, events);
+        let cause = self.emit_fault(command, None, events);
         match filter.id {
             Some(message) => self.handle_one(handling, message, cause, events),
             None => self.handle(handling, pattern, filter.count, cause, events),
@@ -424,12 +441,19 @@ impl World {
         Ok(())
     }
 
-    fn set_links(&mut self, links: &[(NodeId, NodeId)], cut: bool) {
+    fn cut_links(&mut self, links: &[(NodeId, NodeId)]) {
         for (from, to) in links {
-            self.network.set_cut(*from, *to, cut);
+            self.network.set_cut(*from, *to, true);
         }
     }
 
+    fn heal_links(&mut self, links: &[(NodeId, NodeId)]) {
+        for (from, to) in links {
+            self.network.set_cut(*from, *to, false);
+        }
+    }
+
+    /// Drops the messages that are under way on a link that is cut.
     fn drop_on_cut_links(&mut self, cause: u64, events: &mut Vec<Event>) {
         let lost: Vec<u64> = self
             .flights
@@ -448,7 +472,13 @@ impl World {
         }
     }
 
-    pub(super) fn fault(&mut self, resolved: Command, id: Option<NodeId>, events: &mut Vec<Event>) -> u64 {
+    /// Emits the event of a command, on the server `id` if it concerns one. Returns the number of that event.
+    pub(super) fn emit_fault(
+        &mut self,
+        resolved: Command,
+        id: Option<NodeId>,
+        events: &mut Vec<Event>,
+    ) -> u64 {
         let origin = id.map_or_else(EventOrigin::default, |id| self.on(id, None));
         self.emit(origin, EventKind::Fault(resolved), events)
     }
@@ -462,7 +492,7 @@ impl World {
         Ok((from, to))
     }
 
-    fn find_any(&self, target: Option<Target>) -> Result<Option<NodeId>, String> {
+    fn find_optional(&self, target: Option<Target>) -> Result<Option<NodeId>, String> {
         target.map(|target| self.find(target)).transpose()
     }
 

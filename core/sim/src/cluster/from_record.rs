@@ -1,4 +1,7 @@
 //! A world that replays a [`Record`]: its servers take over what the record says, and do nothing by themselves.
+//!
+//! A `Sight` is the whole state of a node, as it has reported it. The `told` methods of a node set its state to what
+//! the record says, without running Raft.
 
 use std::sync::Arc;
 
@@ -132,6 +135,8 @@ impl World {
         Ok(())
     }
 
+    /// Applies a recorded event of one server. Fails if the server is unknown, or the event is impossible in its
+    /// state.
     fn apply_recorded_on(&mut self, id: NodeId, kind: &EventKind) -> Result<(), String> {
         let nodes = self.setup.nodes;
         let Some(machine) = self.machines.get_mut(id.0 as usize) else {
@@ -209,6 +214,7 @@ impl World {
         }
     }
 
+    /// Puts a recorded message on its way. If it has entries, the leader's progress for that follower advances too.
     fn replay_sent(
         &mut self,
         event: &Event,

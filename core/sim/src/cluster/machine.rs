@@ -270,6 +270,8 @@ impl Machine {
         self.disk.lose_pending();
         let term = process.node.current_term();
         let waiting = process.waiting.unwrap_or_default();
+        // Votes may be on the disk without an event: those synced during a pause, and those in the surviving writes.
+        // The restart reports them.
         for input in &waiting {
             if let WaitingInput::Synced(synced) = input {
                 self.unreported_votes.extend(synced.votes.iter().map(|(vote, _)| *vote));

@@ -1,4 +1,6 @@
 //! Messages: how they are sent, lost and delivered, and how commands hold, drop, duplicate or delay them.
+//!
+//! A world that *waits* holds all messages and timers until a command lets them go; see `waiting.rs`.
 
 use std::sync::Arc;
 
@@ -49,6 +51,7 @@ impl World {
     ) {
         let delivery = self.network.draw(&from, &to);
         let now = self.now;
+        // `launch` fills in `id` and `sent_by`.
         let flight = Flight {
             id: 0,
             from,
@@ -68,7 +71,9 @@ impl World {
         if delivery.is_doubled {
             self.duplicate(message, origin, events);
         }
-        let handling = self.next_rule(message);
+        // An earlier command, such as "drop the next two messages", may apply to this one.
+        let handling = self.take_matching_rule(message);
+        // A drop or a delay, even by zero, exempts a message from being held in a world that waits.
         if self.waits && !matches!(handling, Some(Handling::Drop | Handling::Delay(_))) {
             self.let_wait(message);
         }
@@ -329,8 +334,8 @@ impl World {
         }
     }
 
-    /// Takes what the oldest matching order does to this message.
-    fn next_rule(&mut self, message: u64) -> Option<Handling> {
+    /// Returns what the oldest matching rule does to this message, and counts the message against that rule.
+    fn take_matching_rule(&mut self, message: u64) -> Option<Handling> {
         let flight = self.flights.get(&message)?;
         let position = self.message_rules.iter().position(|rule| rule.pattern.matches(flight))?;
         let rule = &mut self.message_rules[position];

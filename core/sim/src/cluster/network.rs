@@ -358,6 +358,7 @@ impl Streams {
         }
     }
 
+    /// Draws the latency of one message on this link, and whether it is lost or duplicated.
     fn draw(&mut self, link: &Link) -> Delivery {
         // At least a microsecond, so that simulated time always advances.
         let latency = self.latency.span(link.latency.0, link.latency.1).max(Micros(1));

@@ -46,7 +46,7 @@ impl World {
     }
 
     pub(super) fn begin_waiting(&mut self, events: &mut Vec<Event>) {
-        self.fault(Command::Hold(MessageFilter::UNLIMITED), None, events);
+        self.emit_fault(Command::Hold(MessageFilter::UNLIMITED), None, events);
         self.waits = true;
         self.message_rules.clear();
         let arriving = self.flights.values().filter(|flight| flight.under_way() && flight.lost.is_none());
@@ -56,15 +56,17 @@ impl World {
         self.arm_all_timers(events);
     }
 
+    /// Releases all messages, and lets the timers run again.
     pub(super) fn end_waiting(&mut self, events: &mut Vec<Event>) {
-        self.fault(Command::Release(MessageFilter::UNLIMITED), None, events);
+        self.emit_fault(Command::Release(MessageFilter::UNLIMITED), None, events);
         if !std::mem::take(&mut self.waits) {
             return;
         }
         for message in self.flights.values().map(|flight| flight.id).collect::<Vec<_>>() {
             self.release(message);
         }
-        // All election timers that are overdue would run out together. It is no mistake if no server has one.
+        // Spread the election timers, or all overdue ones would run out together. This fails only if no server has
+        // one.
         let _ = self.move_timers(TimerMove::Spread, events);
         self.arm_all_timers(events);
     }
@@ -83,7 +85,7 @@ impl World {
 
     /// Puts a leader's clock forward until its heartbeats are due.
     pub(super) fn send_heartbeats(&mut self, leader: NodeId, events: &mut Vec<Event>) {
-        let cause = self.fault(Command::Timeout { node: leader.into() }, Some(leader), events);
+        let cause = self.emit_fault(Command::Timeout { node: leader.into() }, Some(leader), events);
         let interval = self.setup.config.heartbeat;
         self.machine_mut(leader).put_clock_forward(interval);
         self.drive(leader, Input::TimerCheck, Some(cause), events);

@@ -1,4 +1,6 @@
 //! What a judge remembers of each part of its check.
+//!
+//! A part is *settled* once its truth can no longer change, as that of an event which has happened.
 
 use mini_raft_protocol::Fact;
 use mini_raft_protocol::time::Micros;
@@ -74,6 +76,7 @@ impl CheckPart {
         path.iter().try_fold(self, |part, position| part.parts.get(*position))
     }
 
+    /// Judges the part again with what can be seen now, unless it is settled.
     pub(super) fn update(&mut self, check: &Check, view: &Evidence<'_>) {
         if self.truth.is_settled {
             return;

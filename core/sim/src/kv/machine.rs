@@ -137,6 +137,7 @@ impl KvMachine {
             writer.number(session.request);
             writer.outcome(&session.outcome);
         }
+        // The time of the log stays 0 if sessions never expire. The times are then left out.
         if self.time > Micros::ZERO {
             writer.number(self.time.0);
             for session in self.sessions.values() {

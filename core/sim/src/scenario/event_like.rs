@@ -73,6 +73,7 @@ impl EventLike {
         self.fields.iter().all(|(name, wanted)| line.get(name).is_some_and(|field| fits(wanted, field)))
     }
 
+    /// Reads a pattern such as `{"ev": "commit", "index": 2}`. It may have only fields that this kind of event has.
     #[doc(hidden)] // Only for the reader of lessons, so not promised.
     pub fn read(field: &Field<'_>, bounds: &Bounds) -> Option<EventLike> {
         let object = field.object()?;

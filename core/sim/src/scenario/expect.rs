@@ -138,6 +138,8 @@ fn fields<S: Serializer>(checks: &[Check], serializer: S) -> Result<S::Ok, S::Er
     fields.end()
 }
 
+/// Writes a check as a field of the open object. `while` takes two: one for its guard, and that of the guarded
+/// check.
 fn field<M: SerializeMap>(check: &Check, fields: &mut M) -> Result<(), M::Error> {
     #[derive(serde::Serialize)]
     struct Applied<'a> {
@@ -392,10 +394,11 @@ impl EntryIs {
         let first = self.index.unwrap_or(log.first_index());
         let entries =
             log.iter_from(first).take_while(|entry| self.index.is_none_or(|index| index == entry.index));
-        entries.filter(|entry| self.is(entry.term, &entry.payload)).count() as u64 >= self.times
+        entries.filter(|entry| self.matches_entry(entry.term, &entry.payload)).count() as u64 >= self.times
     }
 
-    fn is(&self, term: Term, payload: &Payload) -> bool {
+    /// Whether an entry has the wanted term, key and value, as far as these are given.
+    fn matches_entry(&self, term: Term, payload: &Payload) -> bool {
         if self.term.is_some_and(|wanted| wanted != term) {
             return false;
         }

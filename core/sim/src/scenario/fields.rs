@@ -161,6 +161,7 @@ impl<'v> Field<'v> {
         self.text_within(characters, |text| text.chars().count(), "characters")
     }
 
+    /// Reads a string whose length, as `measure` counts it in `unit`, is in the range. The range begins at 0 or 1.
     fn text_within(
         &self,
         range: RangeInclusive<usize>,

@@ -251,6 +251,7 @@ fn put_number(pieces: &mut Vec<u8>, mut number: usize) {
     pieces.push(number as u8);
 }
 
+/// Undoes `compress`: copies each piece of plain text, and resolves each reference to earlier bytes.
 fn expand(mut pieces: &[u8]) -> Result<Vec<u8>, LinkFault> {
     let mut bytes = DICTIONARY.as_bytes().to_vec();
     let bytes_max = DICTIONARY.len() + TEXT_BYTES_MAX;

@@ -38,7 +38,8 @@ fn whole(object: &Object<'_>) -> Option<Scenario> {
     let nodes = nodes.map_or(limits::NODES, |nodes| nodes as u32);
     let until = object.required("until_ms").millis(ANY_SPAN).unwrap_or(limits::SPAN);
     let steps_field = object.optional("steps");
-    let bounds = Bounds { nodes: if grows(steps_field.value) { limits::NODES } else { nodes }, until };
+    let bounds =
+        Bounds { nodes: if changes_members(steps_field.value) { limits::NODES } else { nodes }, until };
     let setup = setup(object, nodes);
     let steps = read_step::steps(&steps_field, &bounds);
     read_step::refuse_waiting(&steps_field, &setup, &steps);
@@ -71,7 +72,7 @@ fn key_moment(field: &Field<'_>, until: Micros) -> Option<KeyMoment> {
 
 /// Returns whether a step changes the membership. Such a step can create nodes, so the scenario may name every possible
 /// node.
-fn grows(steps: &Value) -> bool {
+fn changes_members(steps: &Value) -> bool {
     let Some(steps) = steps.as_array() else { return false };
     steps.iter().filter_map(|step| step.get("do")).any(|action| action == Action::Members.as_str())
 }
@@ -89,6 +90,7 @@ fn setup(object: &Object<'_>, nodes: u32) -> Setup {
     }
 }
 
+/// Reads the settings of the nodes. One that is missing or wrong keeps its default.
 fn config(field: &Field<'_>) -> Option<NodeSetup> {
     let object = field.object()?;
     let mut config = NodeSetup::default();

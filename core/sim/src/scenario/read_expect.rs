@@ -109,6 +109,7 @@ fn all_of(mut checks: Vec<Check>) -> Check {
     }
 }
 
+/// Reads which nodes must run: their number, or a list of their ids.
 fn running(field: &Field<'_>, bounds: &Bounds) -> Option<RunningAre> {
     if !field.value.is_array() {
         return field.whole(0..=u64::from(bounds.nodes)).map(RunningAre::Count);
@@ -137,6 +138,7 @@ fn entry(field: &Field<'_>) -> Option<EntryIs> {
     Some(EntryIs { index, term, key, value, times, on: on? })
 }
 
+/// Reads who must lead: `true` for anybody, `false` for nobody, or the id of a node.
 fn leader(field: &Field<'_>, bounds: &Bounds) -> Option<LeaderIs> {
     match field.value {
         Value::Bool(true) => return Some(LeaderIs::Someone),

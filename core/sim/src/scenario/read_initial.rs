@@ -40,6 +40,7 @@ pub(super) fn refuse_namesake(field: &Field<'_>, setup: &Setup, steps: &[Step]) 
     }
 }
 
+/// Reads one server's log, term and vote. Without a `term`, it is in that of its last entry.
 fn disk(field: &Field<'_>) -> Option<InitialDisk> {
     if !field.value.is_object() {
         return field.wrong_type(r#"an object such as {"log": [1, 1, 2]}"#);
@@ -60,6 +61,7 @@ fn log(field: &Field<'_>) -> Option<Vec<InitialEntry>> {
     entries.into_iter().collect()
 }
 
+/// Reads an entry: only its term, or an object that also has the key and the value that it sets.
 fn entry(field: &Field<'_>) -> Option<InitialEntry> {
     if field.value.is_number() {
         return Some(InitialEntry { term: entry_term(field)?, set: None });

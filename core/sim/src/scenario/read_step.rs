@@ -174,6 +174,7 @@ impl StepReader<'_, '_> {
         if names_a_link { self.link().map(Some) } else { Some(None) }
     }
 
+    /// Reads the groups of a partition. No node may be named twice.
     fn groups(&self) -> Option<Vec<Vec<Target>>> {
         let nodes = self.bounds.nodes as usize;
         let mut seen = Vec::new();
@@ -256,7 +257,8 @@ impl StepReader<'_, '_> {
     }
 }
 
-/// Refuses the count 0 where it would have no effect.
+/// Refuses `hold` and `release` with the count 0, except under the settings of a run by hand. Only there do they
+/// have a meaning: they stop all messages and timers, and let them go again.
 pub(super) fn refuse_waiting(field: &Field<'_>, setup: &Setup, steps: &[Step]) {
     let waits = steps.iter().any(|step| {
         matches!(

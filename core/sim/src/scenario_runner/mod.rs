@@ -73,6 +73,7 @@ impl Report {
                 failures.push(format!("{} at {}: {unmet}", verdict.place, verdict.at));
             }
         }
+        // A run that passes may have violations that it expects. Those are no failures.
         if !self.ok() {
             for (at, violation) in &self.violations {
                 failures.push(format!("{} broken at {at}: {}", violation.property, violation.detail));
@@ -177,19 +178,19 @@ pub fn play(scenario: &Scenario, mut sink: impl FnMut(&Event)) -> Report {
 
 /// Checks a scenario's expectations in a run that has reached its end. The run's present moment does not matter.
 pub fn judge(scenario: &Scenario, timeline: &Timeline) -> Vec<Verdict> {
-    let mut known = Vec::new();
+    let mut unused_events = Vec::new();
     let mut verdicts = pending(scenario);
     let checks = judged(&verdicts);
     let mut timeline = timeline.clone();
     if !checks.is_empty() {
         // Judges must see the run from its start.
         let setup = timeline.present().world().setup().clone();
-        timeline = Timeline::new(setup, timeline.journal().to_vec(), &mut known);
+        timeline = Timeline::new(setup, timeline.journal().to_vec(), &mut unused_events);
         timeline.watch_for(checks);
     }
     for verdict in &mut verdicts {
-        timeline.seek(verdict.at, &mut known);
-        known.clear();
+        timeline.seek(verdict.at, &mut unused_events);
+        unused_events.clear();
         verdict.result = timeline.present().result(&verdict.check);
     }
     verdicts
@@ -230,6 +231,8 @@ pub fn comes_to(scenario: &Scenario, expected: Summary) -> bool {
 }
 
 /// The scenario's expectations before they are checked.
+///
+/// Each counts as unmet until then. Expected violations are checked at the end, whatever time they have.
 fn pending(scenario: &Scenario) -> Vec<Verdict> {
     let mut verdicts = Vec::new();
     for (number, expect) in scenario.expect.iter().enumerate() {

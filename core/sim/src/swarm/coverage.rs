@@ -30,7 +30,7 @@ impl Exercise {
     /// Counts an event.
     pub fn count(&mut self, event: &Event) {
         self.events += 1;
-        if let Some(name) = fault(&event.kind) {
+        if let Some(name) = fault_name(&event.kind) {
             *self.faults.entry(name).or_default() += 1;
         }
         if let EventKind::Fact(Fact::RoleChanged { from, to, .. }) = &event.kind
@@ -38,7 +38,7 @@ impl Exercise {
         {
             *self.roles.entry(format!("{from} to {to}")).or_default() += 1;
         }
-        if let Some(name) = turn(&event.kind) {
+        if let Some(name) = notable_event_name(&event.kind) {
             *self.turns.entry(name).or_default() += 1;
         }
     }
@@ -71,7 +71,8 @@ impl Exercise {
 
 const DONE: &str = "operation done";
 
-fn fault(kind: &EventKind) -> Option<&'static str> {
+/// Returns the name under which this event counts as a fault, if it is one.
+fn fault_name(kind: &EventKind) -> Option<&'static str> {
     Some(match kind {
         EventKind::Crash { lost: Some(_) } => "crash that loses entries",
         EventKind::Crash { lost: None } => "crash",
@@ -105,7 +106,8 @@ fn is_repair(command: &Command) -> bool {
     }
 }
 
-fn turn(kind: &EventKind) -> Option<&'static str> {
+/// Returns the name under which this event is counted, if it is a rare step of Raft or an answer to a client.
+fn notable_event_name(kind: &EventKind) -> Option<&'static str> {
     Some(match kind {
         EventKind::Fact(fact) => match fact {
             Fact::ConflictRemoved { .. } => "conflict removed",

@@ -133,7 +133,7 @@ impl FaultProfile {
                 config.check_quorum = rng.chance(0.5);
                 // The new leader comes soon, while the old one still answers reads.
                 if rng.chance(0.5) {
-                    quick(setup, rng);
+                    speed_up(setup, rng);
                 }
                 read_often(setup);
             }
@@ -143,11 +143,12 @@ impl FaultProfile {
                 config.lease_drift_percent = Some(one_of(&DRIFTS, rng));
                 // With frequent heartbeats, a leader with a slow clock keeps followers with fast ones.
                 config.heartbeat = Micros(config.election_timeout.0.0 / rng.between(4, 8));
-                quick(setup, rng);
+                speed_up(setup, rng);
                 read_often(setup);
             }
         }
         let config = &mut setup.config;
+        // Leases work only with CheckQuorum.
         if !config.check_quorum {
             config.lease_drift_percent = None;
         }
@@ -155,7 +156,7 @@ impl FaultProfile {
 }
 
 /// Makes elections and commits fast.
-fn quick(setup: &mut Setup, rng: &mut Rng) {
+fn speed_up(setup: &mut Setup, rng: &mut Rng) {
     let timeout = &mut setup.config.election_timeout;
     timeout.1 = timeout.0 + Micros(rng.between(10_000, 60_000));
     setup.network.latency = (Micros(500), Micros(rng.between(1_000, 10_000)));

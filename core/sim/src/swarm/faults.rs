@@ -101,6 +101,7 @@ pub(super) struct FaultPlan {
 }
 
 impl FaultPlan {
+    /// Draws the kinds of faults of a run, the time between them, and how many disks are lost.
     pub(super) fn draw(profile: FaultProfile, setup: &Setup, rng: &mut Rng) -> FaultPlan {
         let kinds = match profile.kinds() {
             [] => FaultPlan::any_kinds(rng),
@@ -108,6 +109,8 @@ impl FaultPlan {
         };
         let rhythm = profile.rhythm(rng);
         let changes_members = changes_members(&kinds);
+        // Of ten runs, seven keep all disks, two lose one if a fixed majority is left without it, and one loses any
+        // number.
         let disks = match rng.below(10) {
             0..=6 => Disks::Kept,
             7 | 8 if setup.nodes >= 3 && !changes_members => Disks::OneLost,
@@ -121,6 +124,7 @@ impl FaultPlan {
     fn most_kinds(base: &[(SwarmFaultKind, u64)], rng: &mut Rng) -> Vec<(SwarmFaultKind, u64)> {
         let mut kinds = Vec::new();
         for (kind, weight) in base {
+            // `KINDS` has a row for each kind except those that repair.
             let undoes = !KINDS.iter().any(|(drawn, ..)| drawn == kind);
             if undoes || rng.chance(0.8) {
                 kinds.push((*kind, weight * rng.between(1, 3)));
@@ -216,11 +220,12 @@ pub(super) fn draw(setup: &Setup, plan: &FaultPlan, end: Micros, rng: &mut Rng) 
             SwarmFaultKind::Ask if asked == ASKED_MAX => {}
             SwarmFaultKind::Ask => {
                 asked += 1;
-                steps.push((at, ask(setup, asked, rng)));
+                steps.push((at, draw_request(setup, asked, rng)));
             }
             SwarmFaultKind::LeaderAway => {
                 steps.extend(leader_away(setup, plan, rng).into_iter().map(|cut| (at, cut)))
             }
+            // Begin an election, and cut off whoever leads while it is under way or just over.
             SwarmFaultKind::LeaderAwayInElection => {
                 let node = any_server(setup, plan, rng);
                 let begin =
@@ -231,7 +236,7 @@ pub(super) fn draw(setup: &Setup, plan: &FaultPlan, end: Micros, rng: &mut Rng) 
                 steps.extend(leader_away(setup, plan, rng).into_iter().map(|cut| (soon, cut)));
             }
             SwarmFaultKind::LeaderAwayInMembershipChange => {
-                steps.push((at, members(setup, plan, rng)));
+                steps.push((at, draw_member_change(setup, plan, rng)));
                 let round_trip = slowest_round_trip(setup);
                 let soon = at + rng.span(Micros::ZERO, round_trip + round_trip);
                 steps.extend(leader_away(setup, plan, rng).into_iter().map(|cut| (soon, cut)));
@@ -246,10 +251,10 @@ pub(super) fn draw(setup: &Setup, plan: &FaultPlan, end: Micros, rng: &mut Rng) 
             kind @ (SwarmFaultKind::Drop | SwarmFaultKind::Hold | SwarmFaultKind::Duplicate) => {
                 if message_faults < message_faults_max {
                     message_faults += 1;
-                    steps.push((at, step(setup, plan, kind, rng)));
+                    steps.push((at, draw_command(setup, plan, kind, rng)));
                 }
             }
-            kind => steps.push((at, step(setup, plan, kind, rng))),
+            kind => steps.push((at, draw_command(setup, plan, kind, rng))),
         }
         at += rng.span(plan.rhythm.0, plan.rhythm.1);
     }
@@ -339,7 +344,8 @@ const STEPS_MAX: usize = limits::STEPS - 100;
 /// Maximum number of drawn requests. The rest of the operations that a scenario may request is for the end of the run.
 const ASKED_MAX: usize = limits::OPERATIONS - 40;
 
-fn step(setup: &Setup, plan: &FaultPlan, kind: SwarmFaultKind, rng: &mut Rng) -> Command {
+/// Draws one command of this kind. It first draws two different targets, whether the kind needs them or not.
+fn draw_command(setup: &Setup, plan: &FaultPlan, kind: SwarmFaultKind, rng: &mut Rng) -> Command {
     let node = any_target(setup, plan, rng);
     let mut other = any_target(setup, plan, rng);
     if node == other {
@@ -357,7 +363,7 @@ fn step(setup: &Setup, plan: &FaultPlan, kind: SwarmFaultKind, rng: &mut Rng) ->
             Command::Heal { link: Some(LinkTargets { from: node, to: other, both: true }) }
         }
         SwarmFaultKind::HealLink | SwarmFaultKind::Heal => Command::Heal { link: None },
-        SwarmFaultKind::Halves => Command::Partition { groups: halves(setup, plan, rng) },
+        SwarmFaultKind::Halves => Command::Partition { groups: draw_partition(setup, plan, rng) },
         SwarmFaultKind::LeaderAway
         | SwarmFaultKind::LeaderAwayInElection
         | SwarmFaultKind::LeaderAwayInMembershipChange => {
@@ -382,18 +388,19 @@ fn step(setup: &Setup, plan: &FaultPlan, kind: SwarmFaultKind, rng: &mut Rng) ->
         }
         SwarmFaultKind::Snapshot => Command::Snapshot { node },
         SwarmFaultKind::Transfer => Command::Transfer { to: node },
-        SwarmFaultKind::Drop => Command::Drop(some_messages(node, other, rng)),
-        SwarmFaultKind::Hold => Command::Hold(some_messages(node, other, rng)),
+        SwarmFaultKind::Drop => Command::Drop(draw_message_filter(node, other, rng)),
+        SwarmFaultKind::Hold => Command::Hold(draw_message_filter(node, other, rng)),
         SwarmFaultKind::Release => {
             Command::Release(MessageFilter { kind: None, from: None, to: None, count: 1_000, id: None })
         }
-        SwarmFaultKind::Duplicate => Command::Duplicate(some_messages(node, other, rng)),
-        SwarmFaultKind::Members => members(setup, plan, rng),
-        SwarmFaultKind::Ask => ask(setup, 1, rng),
+        SwarmFaultKind::Duplicate => Command::Duplicate(draw_message_filter(node, other, rng)),
+        SwarmFaultKind::Members => draw_member_change(setup, plan, rng),
+        SwarmFaultKind::Ask => draw_request(setup, 1, rng),
     }
 }
 
-fn halves(setup: &Setup, plan: &FaultPlan, rng: &mut Rng) -> Vec<Vec<Target>> {
+/// Draws the groups of a partition.
+fn draw_partition(setup: &Setup, plan: &FaultPlan, rng: &mut Rng) -> Vec<Vec<Target>> {
     let servers = plan.servers(setup);
     if servers > 1 && rng.chance(0.5) {
         // The leader, with a few others.
@@ -423,7 +430,9 @@ fn bad_network(rng: &mut Rng) -> NetworkChange {
 }
 
 /// Draws a request of a client that does not know the leader.
-fn ask(setup: &Setup, number: usize, rng: &mut Rng) -> Command {
+///
+/// It is a write or a read. `number` makes the written value unique.
+fn draw_request(setup: &Setup, number: usize, rng: &mut Rng) -> Command {
     let keys = setup.clients.iter().map(|client| client.keys).max().unwrap_or(1);
     let key = key_name(rng.below(u64::from(keys)));
     let client = ClientId::new(&format!("h{}", rng.between(1, 10)));
@@ -439,7 +448,8 @@ fn ask(setup: &Setup, number: usize, rng: &mut Rng) -> Command {
     Command::Request { client, op: Op::Get { key }, to: any_node(setup, rng), once: false }
 }
 
-fn members(setup: &Setup, plan: &FaultPlan, rng: &mut Rng) -> Command {
+/// Draws a change of members: a new set of voters, or up to three servers that are added, removed or made learners.
+fn draw_member_change(setup: &Setup, plan: &FaultPlan, rng: &mut Rng) -> Command {
     let mut add = Vec::new();
     let mut remove = Vec::new();
     let mut learners = Vec::new();
@@ -461,7 +471,8 @@ fn members(setup: &Setup, plan: &FaultPlan, rng: &mut Rng) -> Command {
     Command::Members { add, remove, learners }
 }
 
-fn some_messages(from: Target, to: Target, rng: &mut Rng) -> MessageFilter {
+/// Draws a filter for a few messages. It may be limited to one kind, to the sender `from`, and to the receiver `to`.
+fn draw_message_filter(from: Target, to: Target, rng: &mut Rng) -> MessageFilter {
     let kind = if rng.chance(0.5) { Some(one_of(MessageKind::ALL, rng)) } else { None };
     let of_election = matches!(
         kind,

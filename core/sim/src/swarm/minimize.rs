@@ -71,7 +71,7 @@ impl Minimizer {
         if !finding.is_like(&self.best.finding) {
             return false;
         }
-        if ends_it(finding.wrong) {
+        if can_end_run_at(finding.wrong) {
             scenario.end_at(finding.at);
         }
         self.best = Minimized { scenario, finding, runs: self.best.runs };
@@ -86,7 +86,7 @@ impl Minimizer {
 
     /// Ends the scenario at the violation, since nothing later matters, and drops its expectations.
     fn end_early(&mut self) {
-        if ends_it(self.best.finding.wrong) {
+        if can_end_run_at(self.best.finding.wrong) {
             let at = self.best.finding.at;
             self.best.scenario.end_at(at);
             self.try_change(|scenario| scenario.expect.clear());
@@ -94,24 +94,29 @@ impl Minimizer {
     }
 
     /// The number of steps that may be left out or changed. These come first.
-    fn free_steps(&self) -> usize {
+    fn changeable_step_count(&self) -> usize {
         let steps = &self.best.scenario.steps;
         self.kept_from.map_or(steps.len(), |from| steps.partition_point(|step| step.at < from))
     }
 
+    /// Tries to remove steps in groups, from the last to the first: halves, then quarters, and so on down to single
+    /// steps.
     fn leave_out_steps(&mut self) {
-        let mut size = self.free_steps().div_ceil(2);
+        let mut size = self.changeable_step_count().div_ceil(2);
         while size > 0 {
-            let mut end = self.free_steps();
+            let mut end = self.changeable_step_count();
             while end > 0 {
                 let begin = end.saturating_sub(size);
                 self.try_change(|scenario| drop(scenario.steps.drain(begin..end)));
-                end = begin.min(self.free_steps());
+                // A success may also have ended the scenario earlier, and so removed further steps.
+                end = begin.min(self.changeable_step_count());
             }
             size = if size == 1 { 0 } else { size.div_ceil(2) };
         }
     }
 
+    /// Tries to remove each client. For those that must stay, it tries one key, plainer operations and the default
+    /// interval.
     fn leave_out_clients(&mut self) {
         for position in (0..self.best.scenario.setup.clients.len()).rev() {
             self.try_change(|scenario| drop(scenario.setup.clients.remove(position)));
@@ -135,6 +140,7 @@ impl Minimizer {
         }
     }
 
+    /// Tries the smallest cluster that still fails, and then the default of each setting.
     fn simplify_world(&mut self) {
         for nodes in 1..self.best.scenario.setup.nodes {
             if self.try_change(|scenario| leave_out_nodes(scenario, nodes)) {
@@ -183,17 +189,18 @@ impl Minimizer {
         }
     }
 
+    /// Tries rounder times, for all steps at once and for each alone, and then a simpler command for each step.
     fn simplify_steps(&mut self) {
         // Round the times, for the reader.
-        for grain in [100_000, 10_000, 1_000] {
-            let round = |at: Micros| Micros(at.0 / grain * grain);
-            let free = self.free_steps();
+        for grain_us in [100_000, 10_000, 1_000] {
+            let round = |at: Micros| Micros(at.0 / grain_us * grain_us);
+            let free = self.changeable_step_count();
             self.try_change(|scenario| {
                 for step in &mut scenario.steps[..free] {
                     step.at = round(step.at);
                 }
             });
-            for position in 0..self.free_steps() {
+            for position in 0..self.changeable_step_count() {
                 self.try_change(|scenario| {
                     if let Some(step) = scenario.steps.get_mut(position) {
                         step.at = round(step.at);
@@ -202,7 +209,7 @@ impl Minimizer {
                 });
             }
         }
-        for position in 0..self.free_steps() {
+        for position in 0..self.changeable_step_count() {
             self.try_change(|scenario| {
                 if let Some(step) = scenario.steps.get_mut(position) {
                     simplify(&mut step.command);
@@ -217,7 +224,7 @@ fn has_impossible_start(setup: &Setup) -> bool {
 }
 
 /// Whether the run can end at this problem.
-fn ends_it(wrong: Wrong) -> bool {
+fn can_end_run_at(wrong: Wrong) -> bool {
     matches!(wrong, Wrong::Broken(_) | Wrong::Endless | Wrong::Panic)
 }
 

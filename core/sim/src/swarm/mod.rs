@@ -139,12 +139,12 @@ fn transfer_target(
         Command::Drop(filter) | Command::Hold(filter) => filter.kind == Some(MessageKind::TimeoutNow),
         _ => false,
     });
-    (plan.disks() == Disks::Kept && !may_miss_timeout_now && catch_up(setup, plan)).then_some(successor)
+    (plan.disks() == Disks::Kept && !may_miss_timeout_now && all_catch_up(setup, plan)).then_some(successor)
 }
 
 /// Whether all servers stay in the cluster and catch up in time. With a small window, a server that lost everything may
 /// not.
-fn catch_up(setup: &Setup, plan: &FaultPlan) -> bool {
+fn all_catch_up(setup: &Setup, plan: &FaultPlan) -> bool {
     let window = setup.config.max_entries_per_append * setup.config.max_inflight;
     !plan.changes_members() && window >= WINDOW_MIN
 }
@@ -163,7 +163,7 @@ fn recovery(setup: &Setup, plan: &FaultPlan, successor: Option<NodeId>) -> Vec<E
     let applied = |node| Check::Applied { node, key: key.to_owned(), value: Some(value.to_owned()) };
     let leader = successor.map_or(LeaderIs::Someone, LeaderIs::Node);
     let mut checks = vec![Check::Leader(leader), applied(Target::Leader)];
-    if catch_up(setup, plan) {
+    if all_catch_up(setup, plan) {
         checks.extend((0..setup.nodes).map(|id| applied(Target::Node(NodeId(id)))));
     }
     checks.into_iter().map(|check| Expect { at: None, checks: vec![check] }).collect()

@@ -23,10 +23,10 @@ pub(super) fn draw(seed: u64, rng: &mut Rng) -> Setup {
     // elections.
     let is_extreme = rng.chance(0.5);
     let config = &mut setup.config;
-    let shortest = rng.between(100, 300);
+    let shortest_ms = rng.between(100, 300);
     config.election_timeout =
-        (Micros::from_millis(shortest), Micros::from_millis(shortest + rng.between(50, 300)));
-    config.heartbeat = Micros::from_millis(shortest / rng.between(2, 5));
+        (Micros::from_millis(shortest_ms), Micros::from_millis(shortest_ms + rng.between(50, 300)));
+    config.heartbeat = Micros::from_millis(shortest_ms / rng.between(2, 5));
     config.pre_vote = rng.chance(if is_extreme { 0.2 } else { 0.7 });
     config.check_quorum = rng.chance(if is_extreme { 0.2 } else { 0.7 });
     config.max_entries_per_append = rng.between(1, if is_extreme { 2 } else { 8 }) as u32;
@@ -39,12 +39,12 @@ pub(super) fn draw(seed: u64, rng: &mut Rng) -> Setup {
         1 | 2 => rng.between(3, 15),
         _ => rng.between(15, 60),
     };
-    let slowest = one_of(&[2_000, 10_000, 40_000, 120_000], rng);
-    setup.network.latency = (Micros(1_000), Micros(rng.between(2_000, slowest.max(2_001))));
+    let slowest_us = one_of(&[2_000, 10_000, 40_000, 120_000], rng);
+    setup.network.latency = (Micros(1_000), Micros(rng.between(2_000, slowest_us.max(2_001))));
     setup.network.loss = if rng.chance(0.4) { 0.05 } else { 0.0 };
     setup.network.duplicate = if rng.chance(0.4) { 0.1 } else { 0.0 };
-    let slowest = if rng.chance(0.2) { 50_000 } else { 10_000 };
-    setup.disk.sync = (Micros(200), Micros(rng.between(500, slowest)));
+    let slowest_us = if rng.chance(0.2) { 50_000 } else { 10_000 };
+    setup.disk.sync = (Micros(200), Micros(rng.between(500, slowest_us)));
     // Some disks lose all writes that were not synced, and others keep a part of them.
     setup.disk.keep = one_of(&[0.0, 0.0, 0.5, 0.9], rng);
     let keys = rng.between(1, 4) as u32;
@@ -76,6 +76,7 @@ fn session_timeout(rng: &mut Rng) -> Option<Micros> {
     rng.chance(0.25).then(|| Micros::from_millis(rng.between(1_000, 3_000)))
 }
 
+/// Draws a client with a random mix of operations, of which at least one writes a value.
 fn client(number: u64, keys: u32, rng: &mut Rng) -> ClientSetup {
     let mut weight = || if rng.chance(0.6) { rng.between(1, 4) as u32 } else { 0 };
     let mut mix = Mix { set: weight(), get: weight(), cas: weight(), delete: weight(), append: weight() };

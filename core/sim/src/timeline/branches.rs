@@ -3,6 +3,8 @@
 //! A branch is a journal that was cut and continued. Two branches are the same run up to the first step in which their
 //! journals differ, and share their checkpoints until there. So there is no tree to maintain, and any branch can be
 //! deleted.
+//!
+//! A *deed* is the commands that a person gives together. Undo and redo go deed by deed.
 
 mod saved;
 #[cfg(test)]
@@ -161,12 +163,12 @@ impl Branches {
 
     /// Whether there is something to undo before the present moment.
     pub fn can_undo(&self) -> bool {
-        self.present.present().last_deed().is_some() || self.without_the_last_step().is_some()
+        self.present.present().last_deed().is_some() || self.branch_with_left_out_step().is_some()
     }
 
     /// Returns the branch from which this one differs by the step that was left out last. `None` if something was done
     /// since.
-    fn without_the_last_step(&self) -> Option<BranchId> {
+    fn branch_with_left_out_step(&self) -> Option<BranchId> {
         let Origin::Undid { from, deed } = &self.current.origin else { return None };
         let last = self.present.present().last_deed();
         let is_last = last.is_none_or(|last| last.place < deed.place);
@@ -182,18 +184,20 @@ impl Branches {
     /// Undoes the last deed: goes to just before it, in a branch without it. The branch with the deed stays. If a step
     /// was left out last, undoing restores it instead. Returns false if there is nothing to undo.
     pub fn undo(&mut self, events: &mut Vec<Event>) -> bool {
-        if let Some(with_it) = self.without_the_last_step() {
+        if let Some(with_it) = self.branch_with_left_out_step() {
             return self.switch(with_it, Place::Now, events);
         }
         let Some(deed) = self.present.present().last_deed() else { return false };
         let undone = self.present.present().deeds_from(deed.place);
+        // Avoid piling up branches: return to one that lacks the deed, or reuse the present one if only undoing made
+        // it.
         match self.ancestor_without(&deed) {
             Some(id) => {
-                let is_left_over = self.is_left_over();
-                self.exchange(id, is_left_over);
+                let is_disposable = self.is_disposable();
+                self.exchange(id, is_disposable);
                 self.present.seek_before(deed.place, deed.at, events);
             }
-            None if self.is_left_over() => {
+            None if self.is_disposable() => {
                 self.present.seek_before(deed.place, deed.at, events);
                 self.present.give_up_future();
             }
@@ -212,7 +216,7 @@ impl Branches {
     /// Redoes the deed that was undone last, at its old moment, with the future that it had. Returns false if
     /// there is nothing to redo.
     pub fn redo(&mut self, events: &mut Vec<Event>) -> bool {
-        let is_left_over = self.is_left_over();
+        let is_disposable = self.is_disposable();
         let deeds = self.undone.pop().unwrap_or_default();
         let Some(deed) = deeds.first().cloned() else { return false };
         let mut again = self.present.clone();
@@ -220,17 +224,19 @@ impl Branches {
             self.undone.clear();
             return false;
         }
+        // The later deeds only restore the future. The present is just after the first.
         if deeds.len() > 1 {
             again.seek_after(&deed, events);
         }
+        // If a branch with exactly these steps exists, go there instead of making a second one.
         let known =
             self.others().find(|(_, other)| other.journal() == again.journal()).map(|(branch, _)| branch.id);
         match known {
             Some(id) => {
-                self.exchange(id, is_left_over);
+                self.exchange(id, is_disposable);
                 self.present.seek_after(&deed, events);
             }
-            None if is_left_over => self.present = again,
+            None if is_disposable => self.present = again,
             None => {
                 self.begin(again, Origin::Did { from: self.current.id, deed });
                 self.is_from_undo = true;
@@ -263,7 +269,7 @@ impl Branches {
             return false;
         }
         let left_out: Vec<Command> = steps.iter().map(|(_, command)| command.clone()).collect();
-        let is_continued = self.without_the_last_step().is_some() && self.present.is_at_end();
+        let is_continued = self.branch_with_left_out_step().is_some() && self.present.is_at_end();
         if let Origin::Undid { deed, .. } = &mut self.current.origin
             && is_continued
         {
@@ -284,7 +290,8 @@ impl Branches {
     /// Goes to another branch. Returns false if no other branch has this number.
     pub fn switch(&mut self, id: BranchId, moment: Place, events: &mut Vec<Event>) -> bool {
         let now = self.present.present().now();
-        if !self.exchange(id, false) {
+        let drops_present = false;
+        if !self.exchange(id, drops_present) {
             return false;
         }
         self.undone.clear();
@@ -310,7 +317,7 @@ impl Branches {
 
     /// Whether the present branch is only an intermediate stage of undoing: nothing new was done in it, and it has no
     /// name.
-    fn is_left_over(&self) -> bool {
+    fn is_disposable(&self) -> bool {
         self.is_from_undo && !self.undone.is_empty() && self.current.name.is_none()
     }
 
@@ -367,7 +374,7 @@ impl Branches {
     fn switch_to(&mut self, next: Timeline, branch: Branch) {
         self.is_from_undo = false;
         let mut left = std::mem::replace(&mut self.present, next);
-        left.rest();
+        left.thin_while_inactive();
         self.aside.push((std::mem::replace(&mut self.current, branch), left));
     }
 }

@@ -62,6 +62,7 @@ pub fn add_event(
     let (ev, mut rest) = split_after_field(&text[1..text.len() - 1], r#""ev":""#);
     out.push(',');
     out.push_str(ev);
+    // A vote is written with its own term: the node may have left that term while its disk was writing.
     if let Some((node, now)) = node {
         let term = if let EventKind::Vote { term, .. } = kind { *term } else { now };
         write!(out, r#","node":"{node}","term":{term}"#).expect("a String takes any text");
@@ -74,6 +75,7 @@ pub fn add_event(
                 NetworkPayload::Peer(message) => message.term,
                 NetworkPayload::Request { .. } | NetworkPayload::Reply { .. } => Term::ZERO,
             };
+            // Insert `msg_term` right after the field `kind`.
             let (kind, fields) = split_after_field(rest, r#""kind":""#);
             write!(out, r#"{kind},"msg_term":{term}"#).expect("a String takes any text");
             rest = fields;

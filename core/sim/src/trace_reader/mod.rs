@@ -327,6 +327,7 @@ impl Reader {
         }
     }
 
+    /// Adds the loss of a message to the record, if it is under way. Without a `cause`, its sending is the cause.
     fn drop_message(&mut self, message: u64, at: Micros, cause: Option<u64>, why: DropReason) {
         let Some(flight) = self.world.flight(message) else { return };
         let cause = cause.or(Some(flight.sent_by));

@@ -71,7 +71,7 @@ impl RecordedState {
             votes_granted: self.votes_granted,
             progress: self.progress.into_iter().map(progress).collect(),
         };
-        if let Some(problem) = impossible(&node) {
+        if let Some(problem) = why_impossible(&node) {
             return Err(problem);
         }
         let mut kv = KvMachine::new();
@@ -82,7 +82,9 @@ impl RecordedState {
     }
 }
 
-fn impossible(sight: &Sight) -> Option<String> {
+/// Returns why no node can have this state: its entries are out of order, or an index lies beyond the end of its
+/// log.
+fn why_impossible(sight: &Sight) -> Option<String> {
     let mut last = sight.before;
     for entry in sight.entries.iter().map(Entry::id) {
         if entry.index.0 != last.index.0 + 1 || entry.term < last.term {
@@ -97,6 +99,7 @@ fn impossible(sight: &Sight) -> Option<String> {
         .then(|| format!("its log ends with {last}, and it has more"))
 }
 
+/// Converts what a leader reports of a follower. What the line does not have, such as times and rounds, is zero.
 fn progress(recorded: RecordedFollower) -> (NodeId, Progress) {
     let state = match recorded.state.as_str() {
         "replicate" => ProgressState::Replicate { inflight: Vec::new() },

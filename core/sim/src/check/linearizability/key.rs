@@ -213,7 +213,7 @@ impl KeyHistory {
             }
             if try_others_first {
                 for other in (0..self.under_way.len()).filter(|other| *other != slot) {
-                    if let Some(next) = self.change(&before, other)
+                    if let Some(next) = self.after_change(&before, other)
                         && !to_try.iter().any(|known| self.dominates(known, &next))
                     {
                         to_try.push(next);
@@ -225,7 +225,7 @@ impl KeyHistory {
             }
         }
         if self.possible.is_empty() {
-            return self.impossible(slot, end, &to_try);
+            return self.describe_violation(slot, end, &to_try);
         }
         Judgement::Explained
     }
@@ -261,14 +261,14 @@ impl KeyHistory {
                 if is_done {
                     (Some(before.clone()), false)
                 } else {
-                    (self.change(before, slot), true)
+                    (self.after_change(before, slot), true)
                 }
             }
         }
     }
 
     /// Returns the state after the change at this position takes effect; `None` if it already has or cannot.
-    fn change(&self, before: &Linearization, slot: usize) -> Option<Linearization> {
+    fn after_change(&self, before: &Linearization, slot: usize) -> Option<Linearization> {
         let PendingOperation { operation, .. } = self.under_way[slot].as_ref()?;
         if before.is_done(slot) || self.is_too_late(before, operation) {
             return None;
@@ -323,6 +323,9 @@ impl KeyHistory {
 
     /// Returns whether `one` can explain everything later that `other` can: it has the same value, and has used up no
     /// more of the changes that need not take effect.
+    ///
+    /// Only a change whose client has given up need not take effect. The search drops a state that another
+    /// dominates.
     fn dominates(&self, one: &Linearization, other: &Linearization) -> bool {
         let done_only_in_one = one.done & !other.done;
         let done_only_in_other = other.done & !one.done;
@@ -350,7 +353,7 @@ impl KeyHistory {
 
     /// Returns the evidence: the outcome of the operation, the possible outcomes, and an order that explains all
     /// earlier operations.
-    fn impossible(&self, slot: usize, end: OperationEnd<'_>, tried: &[Linearization]) -> Judgement {
+    fn describe_violation(&self, slot: usize, end: OperationEnd<'_>, tried: &[Linearization]) -> Judgement {
         let Some(PendingOperation { operation, .. }) = &self.under_way[slot] else {
             return Judgement::Impossible { why: String::new(), expected: Vec::new() };
         };

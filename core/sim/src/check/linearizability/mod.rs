@@ -49,6 +49,8 @@ impl Histories {
         histories
     }
 
+    /// Passes the beginning or the end of a client's operation to the search for its key, and reports what that
+    /// finds.
     pub(super) fn observe(&mut self, event: &Event, report: &mut EventViolations<'_>) {
         match &event.kind {
             EventKind::Invoke { client, request, op } => {
@@ -83,6 +85,8 @@ impl Histories {
         self.undecided
     }
 
+    /// Judges the outcome that a client was told. A write first closes the client's earlier writes that got no
+    /// answer.
     fn answered(
         &mut self,
         client: &ClientId,
@@ -102,6 +106,8 @@ impl Histories {
         self.key(op.key()).answered(client, request, outcome)
     }
 
+    /// Reports a violation, or counts a search that was given up. `served_by` is the server that answered, and its
+    /// index.
     fn report_judgement(
         &mut self,
         key: &str,

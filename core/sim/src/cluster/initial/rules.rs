@@ -138,6 +138,7 @@ impl Initial {
     }
 }
 
+/// Checks one log alone: its length, and that its terms are in range and never decrease.
 fn log_error(node: NodeId, disk: &InitialDisk) -> Option<InitialError> {
     if disk.log.len() > Initial::ENTRIES_MAX {
         return Some(InitialError::TooLong { node });
@@ -155,12 +156,14 @@ fn log_error(node: NodeId, disk: &InitialDisk) -> Option<InitialError> {
     None
 }
 
+/// Checks a server's current term against its log, the highest allowed term, and its vote.
 fn term_error(node: NodeId, disk: &InitialDisk) -> Option<InitialError> {
     let term = disk.term;
     let last = disk.last();
     if term < last.term {
         Some(InitialError::TermBelowLog { node, term, last })
     } else if term > Initial::TERM_MAX && term != last.term {
+        // If the last entry has this term too, the log is what is wrong, and `log_error` reports it.
         Some(InitialError::TermOutOfRange { node, index: None })
     } else if term == Term::ZERO && disk.voted_for.is_some() {
         Some(InitialError::VoteWithoutTerm { node })

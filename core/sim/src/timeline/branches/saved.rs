@@ -96,7 +96,7 @@ impl Branches {
         for other in &saved.aside {
             let share = events_max / saved.aside.len() as u64;
             let (branch, mut timeline) = other.play(start, setup, share, &mut played)?;
-            timeline.rest();
+            timeline.thin_while_inactive();
             aside.push((branch, timeline));
         }
         Some(Branches {
