@@ -102,6 +102,8 @@ impl<R: Rules> Node<R> {
                 self.note(out, || Fact::ConflictRemoved { ours, theirs: theirs.id(), last });
                 self.truncate(ours.index, out);
             } else {
+                // Without the rule, the conflicting entries stay, and only those beyond the end of the log are
+                // added.
                 first_new = entries.iter().take_while(|entry| entry.index <= self.log.last().index).count();
             }
         }
@@ -143,6 +145,7 @@ impl<R: Rules> Node<R> {
         }
     }
 
+    /// Tells the leader that this log lacks the request's previous entry, and where to try next.
     fn refuse_append(&mut self, from: NodeId, request: &AppendEntries, out: &mut Output) {
         let outcome = self.failure(request.prev_log.index);
         if let AppendOutcome::Failure { conflict_term, conflict_index, .. } = outcome {

@@ -42,6 +42,7 @@ impl<R: Rules> Node<R> {
             return;
         }
         let configuration = &self.configurations.latest().1;
+        // The latest time since which a full majority has been heard.
         let quorum_heard_at = configuration.reached(0, |voter| heard_at(leader, voter, now), Micros::ZERO);
         if quorum_heard_at + timeout > now {
             leader.check_quorum_at = quorum_heard_at + timeout;
@@ -75,18 +76,22 @@ impl<R: Rules> Node<R> {
             return Majority::Answers;
         }
         let voters = target.voters();
-        let answering = voters.iter().filter(|id| self.voter(**id) == Voter::Answers).count();
-        let not_missing = voters.iter().filter(|id| self.voter(**id) != Voter::Missing).count();
+        let answering = voters.iter().filter(|id| self.voter_status(**id) == Voter::Answers).count();
+        let not_missing = voters.iter().filter(|id| self.voter_status(**id) != Voter::Missing).count();
         if answering >= target.quorum() {
             Majority::Answers
         } else if not_missing >= target.quorum() {
             Majority::MayAnswer
         } else {
-            Majority::Lacks(voters.iter().copied().filter(|id| self.voter(*id) == Voter::Missing).collect())
+            Majority::Lacks(
+                voters.iter().copied().filter(|id| self.voter_status(*id) == Voter::Missing).collect(),
+            )
         }
     }
 
-    fn voter(&self, id: NodeId) -> Voter {
+    /// Returns whether a server has answered this leader within an election timeout, may still do so, or is missing.
+    /// One that has lost its disk (`forgetful`) does not count as answering.
+    fn voter_status(&self, id: NodeId) -> Voter {
         if id == self.config.id {
             return Voter::Answers;
         }

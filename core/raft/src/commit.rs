@@ -89,6 +89,8 @@ impl<R: Rules> Node<R> {
         Some(EntryId { term: self.log.term_at(index)?, index })
     }
 
+    /// Returns how far a voter's disk counts for a commit: not at all if the voter has lost a disk and is not
+    /// admitted again.
     fn match_index_of(&self, voter: NodeId) -> Index {
         if voter == self.config.id {
             self.own_match_index()

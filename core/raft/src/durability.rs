@@ -46,6 +46,8 @@ impl<R: Rules> Node<R> {
         }
     }
 
+    /// Requests this step's write. The staged messages then wait for the last write under way, or leave if there is
+    /// none.
     fn flush_staged(&mut self, out: &mut Output) {
         // Without `Rule::TermBeforeEntries`, a term that comes with entries is written only with the next term or vote.
         let staged = &mut self.durability.staged;

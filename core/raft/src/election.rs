@@ -62,11 +62,14 @@ impl<R: Rules> Node<R> {
         request: RequestVote,
         out: &mut Output,
     ) {
+        // A correct candidate campaigns for its own term, so any other request is ignored.
         if request.campaign_term != term || self.abstains() {
             return;
         }
+        // A leader may still rely on this server's promise to elect nobody else (thesis 6.4.1). The request gets no
+        // answer.
         if self.keeps_lease() && !request.leadership_transfer {
-            self.note_vote(from, &request, false, Some(self.lease_kept()), out);
+            self.note_vote(from, &request, VoteKind::Vote, Some(self.lease_kept()), out);
             return;
         }
         // A server that still hears a leader refuses without adopting the candidate's term.
@@ -77,7 +80,7 @@ impl<R: Rules> Node<R> {
             }
             refusal = self.vote_refusal(from, &request);
         }
-        self.note_vote(from, &request, false, refusal, out);
+        self.note_vote(from, &request, VoteKind::Vote, refusal, out);
         let reply =
             Body::RequestVoteReply(VoteReply { campaign_term: term, vote_granted: refusal.is_none() });
         if refusal.is_some() {
@@ -219,7 +222,7 @@ impl<R: Rules> Node<R> {
             return;
         }
         if self.keeps_lease() {
-            self.note_vote(from, &request, true, Some(self.lease_kept()), out);
+            self.note_vote(from, &request, VoteKind::PreVote, Some(self.lease_kept()), out);
             return;
         }
         let refusal = self.pre_vote_refusal(&request);
@@ -227,7 +230,7 @@ impl<R: Rules> Node<R> {
         if is_stale && !self.rules.keeps(Rule::StalePreVoteAnswered) {
             return;
         }
-        self.note_vote(from, &request, true, refusal, out);
+        self.note_vote(from, &request, VoteKind::PreVote, refusal, out);
         let reply = VoteReply { campaign_term: request.campaign_term, vote_granted: refusal.is_none() };
         self.answer(from, Body::PreVoteReply(reply), out);
         if !self.rules.keeps(Rule::PreVoteSetsNoTimer) {
@@ -235,6 +238,8 @@ impl<R: Rules> Node<R> {
         }
     }
 
+    /// Returns the reason to refuse a pre-vote, or `None` to grant it. An earlier vote is no reason: the request is
+    /// for a term that this server has not reached.
     fn pre_vote_refusal(&self, request: &RequestVote) -> Option<VoteRefusal> {
         let current_term = self.hard_state.current_term;
         if request.campaign_term <= current_term {
@@ -316,15 +321,17 @@ impl<R: Rules> Node<R> {
         self.note(out, || Fact::ElectionNotStarted { lost_disk: self.forgets().is_some() });
     }
 
+    /// Records the fact that a vote or a pre-vote was refused for this reason, or granted if there is none.
     fn note_vote(
         &self,
         candidate: NodeId,
         request: &RequestVote,
-        pre_vote: bool,
+        kind: VoteKind,
         refusal: Option<VoteRefusal>,
         out: &mut Output,
     ) {
         let campaign_term = request.campaign_term;
+        let pre_vote = kind == VoteKind::PreVote;
         self.note(out, || match refusal {
             Some(why) => Fact::VoteRefused { candidate, campaign_term, pre_vote, why },
             None => {
@@ -334,4 +341,10 @@ impl<R: Rules> Node<R> {
             }
         });
     }
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum VoteKind {
+    Vote,
+    PreVote,
 }

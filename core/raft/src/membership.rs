@@ -124,6 +124,7 @@ impl<R: Rules> Node<R> {
                 progress.insert(Progress::new(last, now, round));
             }
         }
+        // A server that is losing its vote cannot take over.
         if let Some(transfer) = leader.transfer
             && !configuration.voters().contains(&transfer.to)
         {
@@ -158,6 +159,7 @@ impl<R: Rules> Node<R> {
         }
         let configuration = self.configuration();
         let target = configuration.changed_by(change).ok_or(Refusal::BadChange)?;
+        // The change needs a majority of the old voters and one of the new, so both must be within reach.
         for voters in [configuration, &target] {
             if let Majority::Lacks(missing) = self.majority_of(voters) {
                 return Err(Refusal::MajorityMissing { missing });
@@ -279,6 +281,7 @@ impl<R: Rules> Node<R> {
         let Role::Leader(leader) = &self.role else { return };
         let Some(change) = &leader.change else { return };
         let configuration = self.configuration();
+        // Servers that lost their disks may have been admitted since the change began. The target must keep that.
         let target = change.target.with_admitted(configuration.admitted().iter().copied());
         let same_voters = target.voters() == configuration.voters();
         let servers: Vec<NodeId> = self.newcomers_of(&target).map(|(id, _)| id).collect();

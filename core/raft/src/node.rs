@@ -138,6 +138,7 @@ impl<R: Rules> Node<R> {
         }
     }
 
+    /// Does what is due by now: a leader's checks and heartbeats, or any other server's expired reads and election.
     fn check_timers(&mut self, out: &mut Output) {
         match self.role {
             Role::Leader(_) => {
@@ -215,9 +216,11 @@ impl<R: Rules> Node<R> {
         node.reset_election_timer();
         // The server may have heard from a leader just before it restarted, so it keeps the lease.
         node.keep_lease();
+        // The configuration comes from the disk, not from the settings. Report it as a fact.
         if node.configuration_index() > Index::ZERO {
             node.configuration_changed(out);
         }
+        // Store that the disk was lost, so that the server still abstains after another restart.
         if node.config.lost_disk.is_some() && node.hard_state.forgetful.is_none() {
             node.hard_state.forgetful = node.config.lost_disk;
             node.durability.stage_hard_state();
@@ -273,6 +276,7 @@ impl<R: Rules> Node<R> {
             self.revert_term(term, from, out);
             return false;
         }
+        // One rule keeps old replies out, and another old requests.
         self.rules.keeps(if is_reply(body) { Rule::VotesOfCurrentTerm } else { Rule::StaleTermRejected })
     }
 

@@ -122,6 +122,9 @@ impl Reads {
 
 impl<R: Rules> Node<R> {
     /// Handles a read of a client, or of a follower for its client.
+    ///
+    /// A leader with a lease answers at once. Otherwise the read waits until `serve_reads` finds it confirmed by a
+    /// majority.
     pub(crate) fn read(&mut self, requester: Requester, out: &mut Output) {
         let commit_index = self.commit_index;
         if !matches!(self.role, Role::Leader(_)) {
@@ -158,10 +161,12 @@ impl<R: Rules> Node<R> {
         if leader.reads.wants_round() && knows_commit_index {
             leader.reads.start_round(commit_index, now);
             self.send_round(out);
+            // A leader that is the only voter needs no reply.
             self.confirm_reads(out);
         }
     }
 
+    /// Tells a client, or the follower that asked for it, that this server does not lead.
     pub(crate) fn refuse_read(&self, requester: Requester, leader: Option<NodeId>, out: &mut Output) {
         self.note(out, || Fact::ReadRefused { leader });
         match requester {

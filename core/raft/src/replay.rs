@@ -208,6 +208,8 @@ impl<R: Rules> Node<R> {
         }
     }
 
+    /// Applies a recorded change of role, with what it implies: a new term clears the vote, and a candidate votes
+    /// for itself.
     fn replay_role(&mut self, to: RoleName, term: Term, why: RoleReason) {
         if term > self.hard_state.current_term {
             self.hard_state = HardState { current_term: term, voted_for: None, ..self.hard_state };
@@ -222,6 +224,7 @@ impl<R: Rules> Node<R> {
         self.set_role(to, leader);
     }
 
+    /// Gives the node this role with a fresh state, and no timers. `leader` is the one that a follower knows.
     fn set_role(&mut self, role: RoleName, leader: Option<NodeId>) {
         self.role = match role {
             RoleName::Follower => Role::Follower(Follower { leader, ..Follower::default() }),

@@ -1,4 +1,7 @@
 //! The leader's side of log replication (§5.3; Figure 2, Rules for Leaders): heartbeats, pipelining, back-tracking.
+//!
+//! Each message carries the number of a *round*, which its reply repeats. So a leader can tell that a reply answers
+//! a message sent after some moment. A follower's *window* is how much may be sent to it without a reply.
 
 use std::sync::Arc;
 
@@ -288,6 +291,8 @@ impl<R: Rules> Node<R> {
         }
     }
 
+    /// Sends a follower one message with the entries from `next_index` on. If the last message began there too, both
+    /// share their entries.
     fn send_entries(&mut self, to: NodeId, next_index: Index, shared: &mut SharedEntries, out: &mut Output) {
         let entries = match &shared.0 {
             Some((first, entries)) if *first == next_index => entries.clone(),
@@ -391,6 +396,7 @@ impl<R: Rules> Node<R> {
         progress.forgetful = forgetful;
         progress.heard_at = now;
         progress.answered = true;
+        // No reply can answer a round that has not begun.
         progress.round_answered = progress.round_answered.max(round.min(newest_round));
         true
     }

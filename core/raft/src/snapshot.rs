@@ -140,6 +140,8 @@ impl<R: Rules> Node<R> {
         let last_included = request.last_included;
         let commit_index = self.commit_index;
         let round = request.round;
+        // The snapshot brings nothing new. The reply says how much is committed and on disk here, so the leader can
+        // go on.
         if last_included.index <= commit_index && self.rules.keeps(Rule::SnapshotNeverGoesBack) {
             self.incoming = None;
             self.note(out, || Fact::SnapshotIgnored { last_included, commit_index });
@@ -220,6 +222,7 @@ impl<R: Rules> Node<R> {
         let rule = if matches { Rule::SnapshotKeepsMatching } else { Rule::SnapshotDropsConflict };
         // The entries stay exactly if the log matches. With the applicable rule left out, the opposite happens.
         let keep = if self.rules.keeps(rule) { matches } else { !matches };
+        // If the log is discarded, only its committed entries are sure to agree with the snapshot.
         let valid_to = if keep { self.log.last().index } else { self.commit_index };
         self.durability.stage_snapshot(snapshot.clone(), valid_to);
         let configuration = if self.rules.keeps(Rule::SnapshotCarriesConfiguration) {
@@ -244,6 +247,8 @@ impl<R: Rules> Node<R> {
         Body::InstallSnapshotReply(InstallSnapshotReply { round, forgetful, match_index, next_offset })
     }
 
+    /// Goes on after a follower's reply to a chunk: with the chunk that it asks for, or with entries once it has the
+    /// whole snapshot.
     pub(crate) fn handle_install_reply(
         &mut self,
         from: NodeId,

@@ -76,6 +76,8 @@ impl<R: Rules> Node<R> {
         let leader_heard_at = leader.map(|_| self.now);
         let follower = Follower { leader, leader_heard_at, ..Follower::default() };
         self.change_role(Role::Follower(follower), why, out);
+        // A leader has had no election timer. Any other server keeps its running one: a new term alone does not
+        // restart it.
         if was_leader {
             self.reset_election_timer();
         }
@@ -114,6 +116,7 @@ impl<R: Rules> Node<R> {
         self.become_follower(term, Some(leader), RoleReason::LeaderDiscovered { leader }, out);
     }
 
+    /// Replaces the role, and records the change as a fact.
     pub(crate) fn change_role(&mut self, role: Role, why: RoleReason, out: &mut Output) {
         // Only a follower keeps reads that wait for its leader's index, so a change of role refuses them.
         self.refuse_follower_reads(None, out);
