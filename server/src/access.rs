@@ -97,6 +97,9 @@ impl Access {
 
     /// The authorities to trust. Reads those of this machine only if a URL needs them, because that
     /// takes some milliseconds.
+    ///
+    /// Empty `nodes` stand for the cluster in `dir`. For URLs, `--ca-file` comes first, then the authority of that
+    /// cluster if they all belong to it, and then the authorities of this machine.
     fn authorities(&self, nodes: &[NodeUrl], dir: &Path) -> anyhow::Result<Authorities> {
         if !nodes.is_empty() && !nodes.iter().any(NodeUrl::is_tls) {
             return Ok(Authorities::none());

@@ -35,6 +35,8 @@ pub(crate) fn code_of(error: &anyhow::Error) -> u8 {
     }
 }
 
+/// The exit code for a refused request, by its HTTP status and by whether it may have taken effect. A missing key
+/// (404) or a false condition (412) is an ordinary failure.
 fn code_of_problem(problem: &ReportedProblem) -> u8 {
     match (problem.status, problem.outcome) {
         // The cluster would refuse the same change again.

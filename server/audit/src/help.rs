@@ -53,6 +53,8 @@ Exit status:
     }
 }
 
+/// Whether the error is about an argument that this command does not know, and that may be meant for the user's
+/// program.
 fn has_stray_word(error: &clap::Error) -> bool {
     match error.kind() {
         ErrorKind::UnknownArgument => true,

@@ -120,6 +120,7 @@ pub struct AuditCommand {
 impl AuditCommand {
     pub fn run(&self, args: &Args) -> anyhow::Result<ExitCode> {
         let mapping = file::read_mapping(args.mapping.as_deref())?;
+        // A pipe can be read only once, and `--open` needs the log again.
         let saved = match &args.file {
             Some(path) if args.open && open::is_stream(path) => Some(open::save(path)?),
             _ => None,

@@ -13,6 +13,8 @@ pub(super) struct ProcessGroup {
 }
 
 impl ProcessGroup {
+    /// Creates an empty group. On Unix its first member is a watchdog: a shell that waits until its input closes, and
+    /// then kills the whole group. The input closes however this command ends, even by SIGKILL.
     pub(super) fn new() -> io::Result<ProcessGroup> {
         Ok(ProcessGroup {
             children: Vec::new(),
@@ -42,7 +44,7 @@ impl ProcessGroup {
 }
 
 impl Drop for ProcessGroup {
-    /// Each call fails only if its process has ended already.
+    /// Kills all processes of the group. Errors are ignored: they mean that a process has ended already.
     fn drop(&mut self) {
         // `wait` first closes the input.
         #[cfg(unix)]
@@ -79,6 +81,8 @@ mod marked {
         format!("{started}+{pid}+{group}")
     }
 
+    /// Kills every process that has the mark of this group in its environment. That finds those that have left the
+    /// group.
     pub(super) fn kill_all(group: u32) {
         let mark = format!("{VARIABLE}={}", value(group));
         // A process may start another before the signal reaches it. One that hangs in the kernel never ends.

@@ -33,6 +33,7 @@ pub(super) fn as_text(report: &Report) -> String {
     parts.join("\n")
 }
 
+/// Lays out one broken rule: where it was broken, the proof, the usual cause, and links to the page.
 pub(super) fn finding(finding: &Finding) -> String {
     let by = finding.node.as_ref().map(|node| format!(" by {}", harmless(node))).unwrap_or_default();
     let again = match finding.times {

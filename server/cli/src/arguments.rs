@@ -27,6 +27,8 @@ pub fn duration(text: &str) -> anyhow::Result<Duration> {
     duration.with_context(|| format!("{text:?} is not a time such as 5, 1.5s, 500ms or 2m"))
 }
 
+/// Parses a number of units as a duration above zero and of at most a day: `1.5` with a unit of 60 seconds gives 90
+/// s.
 fn in_units(number: &str, unit_seconds: f64) -> anyhow::Result<Duration> {
     let count: f64 = number.parse().context("the number is missing or wrong")?;
     let duration = Duration::try_from_secs_f64(count * unit_seconds).context("it is negative or too long")?;

@@ -11,6 +11,7 @@ pub fn shell_word(argument: impl AsRef<OsStr>) -> String {
     let start = if bytes.len() > 1 && bytes.starts_with(b"-") { "./" } else { "" };
     match std::str::from_utf8(bytes) {
         Ok(text) if !text.is_empty() && bytes.iter().all(is_plain) => format!("{start}{text}"),
+        // Single quotes will do, unless a character would control the terminal.
         Ok(text) if !text.contains(steers) => format!("'{start}{}'", text.replace('\'', r"'\''")),
         // bash, zsh and POSIX (since 2024) accept any byte in the form `$'…'`.
         _ => format!("$'{start}{}'", bytes.iter().map(escaped).collect::<String>()),

@@ -106,12 +106,12 @@ pub fn hang(first: &str, indent: usize, text: &str, width: usize) -> String {
 /// Makes text that others wrote safe for a terminal, in one line: characters that would control the
 /// terminal become `\u{..}`.
 pub fn harmless(text: &str) -> String {
-    shown(text, steers)
+    escape_where(text, steers)
 }
 
 /// Like [`harmless`], but keeps line breaks and tabs.
 pub fn harmless_lines(text: &str) -> String {
-    shown(text, |char| steers(char) && !matches!(char, '\n' | '\t'))
+    escape_where(text, |char| steers(char) && !matches!(char, '\n' | '\t'))
 }
 
 /// Like [`harmless_lines`], for any bytes: those that are not UTF-8 become `\x..`.
@@ -122,14 +122,15 @@ pub fn harmless_bytes(bytes: &[u8]) -> String {
         .collect()
 }
 
-fn shown(text: &str, hide: fn(char) -> bool) -> String {
+/// Replaces each character for which `must_escape` holds with its escape, such as `\n` or `\u{1b}`.
+fn escape_where(text: &str, must_escape: fn(char) -> bool) -> String {
     // Most texts have no such character, and `list` prints very many texts.
-    if !text.contains(hide) {
+    if !text.contains(must_escape) {
         return text.to_owned();
     }
     let mut shown = String::with_capacity(text.len() + 8);
     for char in text.chars() {
-        if hide(char) {
+        if must_escape(char) {
             shown.extend(char.escape_default());
         } else {
             shown.push(char);

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use crate::settings::{NodeSettings, NodeTls};
 
-/// Logs each warning about the dates that is not among the `logged` ones. Their words change daily, and hourly within
-/// two days of the date.
+/// Warns when the certificate or its authority is about to expire, or has expired. `logged` has the warnings that
+/// were given already. A warning comes again when its words change: daily, and hourly within two days of the date.
 pub(crate) async fn warn_of_expiry(tls: NodeTls, mut logged: Vec<String>) {
     loop {
         // The pause is short, because the clock may jump, and the files may change.

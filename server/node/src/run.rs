@@ -37,6 +37,7 @@ pub fn run(settings: NodeSettings, page: api::PageFiles) -> Result<ExitCode> {
     ended
 }
 
+/// Sets up what only a real process has, its signals and its TCP port, and then runs the node.
 async fn run_process(
     settings: NodeSettings,
     page: api::PageFiles,

@@ -189,6 +189,7 @@ impl ClientLoad {
     }
 }
 
+/// Sends one request after the other until the time is over. Returns the latencies in microseconds, and the failures.
 async fn one_client(
     mut client: ClusterClient,
     load: ClientLoad,

@@ -93,6 +93,7 @@ fn run_on_existing_cluster(dir: &Path, args: &Args, seed: u64) -> anyhow::Result
     runtime::block_on(inject_faults(&mut cluster, args, seed))
 }
 
+/// Starts five nodes on free ports in a temporary directory, runs the faults on them, and kills them afterwards.
 fn run_on_temporary_cluster(args: &Args, seed: u64) -> anyhow::Result<ChaosReport> {
     let dir = tempfile::tempdir()?;
     let mut flags = vec!["--enable-chaos".to_owned()];

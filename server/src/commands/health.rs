@@ -56,6 +56,8 @@ pub(crate) struct Args {
     format: OutputFormat,
 }
 
+/// Checks the nodes at `--url`, or else those of the cluster in `MINI_RAFT_DIR`, or else the node on the default
+/// port.
 pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let dir = std::env::var_os("MINI_RAFT_DIR").map(PathBuf::from);
     let manifest = match &dir {

@@ -62,24 +62,24 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
         bail!("{} is a file: give the data directory of a node", args.dir.display());
     }
     let inspection = Inspection::of(&args.dir)?;
-    let asked = args.entries.map(|count| {
+    let last_entries = args.entries.map(|count| {
         let count = usize::try_from(count).unwrap_or(usize::MAX).min(inspection.entries.len());
         &inspection.entries[inspection.entries.len() - count..]
     });
     let text = match args.format {
-        OutputFormat::Json => json_text(&as_json(args, &inspection, asked)),
-        OutputFormat::Text => as_text(Style::of_stdout(), &inspection, asked),
+        OutputFormat::Json => json_text(&as_json(args, &inspection, last_entries)),
+        OutputFormat::Text => as_text(Style::of_stdout(), &inspection, last_entries),
     };
     pipe::to_stdout(&text)?;
     let is_whole = inspection.problems.is_empty() && inspection.survivable.is_empty();
     Ok(if is_whole { ExitCode::SUCCESS } else { ExitCode::from(FAILED) })
 }
 
-fn as_text(style: Style, inspection: &Inspection, asked: Option<&[Entry]>) -> String {
+fn as_text(style: Style, inspection: &Inspection, last_entries: Option<&[Entry]>) -> String {
     let mut text = String::new();
     let mut rows = node_rows(inspection);
     rows.extend(storage_rows(inspection));
-    for entry in asked.unwrap_or_default() {
+    for entry in last_entries.unwrap_or_default() {
         rows.push(("entry", format!("{:>12}  {}", entry.id().to_string(), payload_in_words(&entry.payload))));
     }
     for note in &inspection.notes {
@@ -145,6 +145,8 @@ fn storage_rows(inspection: &Inspection) -> Vec<(&'static str, String)> {
     rows
 }
 
+/// The end of the report: damage with which a node can still start, problems with which it cannot, or the word
+/// "whole".
 fn problems_as_text(style: Style, inspection: &Inspection) -> String {
     let mut text = String::new();
     for problem in &inspection.survivable {
@@ -214,7 +216,8 @@ fn payload_in_words(payload: &Payload) -> String {
     }
 }
 
-/// A log entry does not say whether its condition was true. If it was false, the entry changed nothing.
+/// The condition of a write, as the end of a sentence. A log entry does not say whether its condition was true. If it
+/// was false, the entry changed nothing.
 fn condition_in_words(condition: &Condition) -> String {
     match condition {
         Condition::None => String::new(),
@@ -232,7 +235,7 @@ fn bytes_in_words(bytes: &[u8]) -> String {
     format!("{}: {}", counted(bytes.len() as u64, "byte", "bytes"), harmless(&shown))
 }
 
-fn as_json(args: &Args, inspection: &Inspection, asked: Option<&[Entry]>) -> Value {
+fn as_json(args: &Args, inspection: &Inspection, last_entries: Option<&[Entry]>) -> Value {
     let known = inspection.hard_state;
     let snapshots = inspection.snapshots.iter().map(|snapshot| {
         json!({
@@ -283,7 +286,7 @@ fn as_json(args: &Args, inspection: &Inspection, asked: Option<&[Entry]>) -> Val
         "problems": inspection.problems.iter().map(problem_json).collect::<Vec<_>>(),
         "whole": inspection.problems.is_empty() && inspection.survivable.is_empty(),
     });
-    if let Some(entries) = asked {
+    if let Some(entries) = last_entries {
         value["entries"] = entries.iter().map(entry_json).collect();
     }
     value

@@ -159,6 +159,7 @@ async fn current_members(target: &ClusterTarget) -> anyhow::Result<(Vec<String>,
     }
 }
 
+/// Prints the members. `index` is the log entry that has changed them, if this command did.
 fn print_members(
     format: OutputFormat,
     voters: &[String],

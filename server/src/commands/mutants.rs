@@ -64,6 +64,7 @@ struct CaughtMutant {
 }
 
 pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
+    // Without a rule of pace, a cluster only makes progress later. A random search cannot tell that from a slow one.
     let can_be_found = Rule::ALL.iter().copied().filter(|rule| rule.breaks() != Breaks::Pace);
     let rules = if args.rules.is_empty() { can_be_found.collect() } else { args.rules.clone() };
     let jobs = parallel::jobs(args.jobs);

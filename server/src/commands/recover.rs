@@ -83,6 +83,7 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
+/// Reads the source, and writes the new data directory.
 fn recover(args: &Args) -> anyhow::Result<Report> {
     let (recovery, survivor) =
         read(&args.source).with_context(|| format!("cannot recover from {}", args.source.display()))?;
@@ -98,6 +99,7 @@ fn recover(args: &Args) -> anyhow::Result<Report> {
     Ok(report)
 }
 
+/// Reads a backup or a data directory. For a directory, it also returns which of its writes are certain.
 fn read(source: &Path) -> anyhow::Result<(Recovery, Option<Survivor>)> {
     if Manifest::exists(source) {
         let first = shell_word(source.join("node-0"));
@@ -159,6 +161,7 @@ fn as_text(args: &Args, report: &Report) -> String {
     lines.join("\n") + "\n"
 }
 
+/// The lines of the report on a recovery from a directory: which writes are certain, uncertain and missing.
 fn about_survivor(survivor: &Survivor) -> Vec<String> {
     let Survivor { node, role, last, certain_index, uncertain, notes } = survivor;
     let mut lines = vec![match certain_index {

@@ -194,6 +194,8 @@ impl Size {
 }
 
 impl Destination {
+    /// Opens the file `name`, or standard output for `-`. Without a name, the lines are dropped. `what` names the
+    /// content in messages.
     fn open(what: &'static str, name: Option<&str>) -> anyhow::Result<Destination> {
         let mut file = None;
         if let Some(name) = name {
@@ -215,6 +217,7 @@ impl Destination {
         self.lines.clear();
     }
 
+    /// Writes the pending lines to the file, if there is one, and tells the user when it grows large.
     fn write(&mut self) -> anyhow::Result<()> {
         let Some((name, stream)) = &mut self.file else { return Ok(()) };
         let what = self.what;

@@ -135,6 +135,7 @@ fn or_failed(result: anyhow::Result<()>) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
+/// Opens or creates the cluster, stores changes of TLS and of the token, starts its nodes, and prints the result.
 fn try_to_start(args: &StartArgs) -> anyhow::Result<()> {
     let names_token = args.flags.iter().any(|flag| flag.starts_with(TOKEN_FLAG));
     ensure!(

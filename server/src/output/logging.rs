@@ -27,11 +27,12 @@ pub(crate) fn start(format: LogFormat, filter: &str) -> anyhow::Result<()> {
     Ok(dispatcher::set_global_default(subscriber(format, &filter, stderr::write))?)
 }
 
+/// Creates a logger that formats the events which pass `filter`, and gives each line to `output`.
 fn subscriber(format: LogFormat, filter: &str, output: impl Fn(&[u8]) + Send + Sync + 'static) -> Dispatch {
     let log = tracing_subscriber::fmt()
         .with_env_filter(EnvFilter::new(filter))
         .with_writer(Arc::new(Lines(output)))
-        // They would be printed with `eprintln!`, which blocks or panics.
+        // The logger's own errors would be printed with `eprintln!`, which blocks or panics.
         .log_internal_errors(false);
     match format {
         LogFormat::Text => log.with_ansi(io::stderr().is_terminal() && terminal_likes_colour()).into(),

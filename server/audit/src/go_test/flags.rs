@@ -15,7 +15,11 @@ pub(super) struct Flags {
 }
 
 impl Flags {
-    /// Leaves out a word such as `./raft1` that names `raft` as seen from `here`. Go runs in that folder itself.
+    /// Splits the user's words into those for Go and, from `-args` or `--` on, those for the test program. `all` also
+    /// has `GOFLAGS`, and serves to look up the value of a flag.
+    ///
+    /// Leaves out a word such as `./raft1` that names the folder `raft` as seen from `here`. Go runs in that folder
+    /// itself.
     pub(super) fn new(words: &[OsString], here: &Path, raft: &Path) -> Flags {
         let end = words.iter().position(|word| matches!(word.to_str(), Some("-args" | "--args" | "--")));
         let (for_go, for_program) = words.split_at(end.unwrap_or(words.len()));

@@ -29,6 +29,8 @@ pub(super) struct Process<'a> {
 }
 
 impl<'a> Process<'a> {
+    /// Starts the command, and a thread that reads its standard output and standard error as one stream of lines.
+    ///
     /// Consumes the command, because the output ends only when its copies of the pipe are closed too.
     pub(super) fn start(mut command: Command, interrupted: &'a AtomicBool) -> anyhow::Result<Process<'a>> {
         let mut group = ProcessGroup::new().context("cannot start a shell")?;

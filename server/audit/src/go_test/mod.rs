@@ -26,6 +26,8 @@ use self::results::Results;
 use self::round::Round;
 use super::{Args, Outcome, file, new_folder};
 
+/// Runs the lab's tests with a recorder, judges their logs, and returns the report. If the run ends early, the
+/// outcome has the results so far, and the error in `stopped`.
 pub(super) fn audit(args: &Args, mapping: &Mapping) -> anyhow::Result<Outcome> {
     let here = std::env::current_dir().context("cannot find the current folder")?;
     let raft = labs::find_raft(&here)?;
@@ -72,6 +74,7 @@ fn run_rounds(
 ) -> anyhow::Result<()> {
     let rounds = match args.repeat {
         None => 1,
+        // `--repeat` without a number goes on until something breaks.
         Some(times) => times.unwrap_or(u64::MAX),
     };
     for _ in 0..rounds {
@@ -81,6 +84,8 @@ fn run_rounds(
             if args.format == OutputFormat::Text {
                 round.bar.suspend(|| pipe::to_stdout(&line))?;
             }
+            // If the judge cannot read the logs, tests go on only until one has sent entries: the mapping that the
+            // error suggests then covers those too.
             let is_done = (args.repeat.is_some() && results.is_broken()) || results.has_whole_mapping();
             Ok(if is_done { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
         })?;

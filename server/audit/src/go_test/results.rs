@@ -122,6 +122,7 @@ impl Results {
         test: Test,
         judge: impl Fn(&Path) -> anyhow::Result<Report>,
     ) -> anyhow::Result<String> {
+        // The second run of a test writes `TestName-2.jsonl`, and its third cluster `TestName-2.3.jsonl`.
         let number = self.counts.get(&test.name).map_or(1, |count| count + 1);
         let stem = if number == 1 { test.name.clone() } else { format!("{}-{number}", test.name) };
         let output = self.rename(&test.output, &format!("{stem}.txt"))?;
@@ -184,6 +185,7 @@ impl Results {
         if let Some(run) = failed.first() {
             parts.push(failure(run));
         }
+        // For tests that failed without breaking a rule, a summary of their messages is the only clue.
         for run in failed.iter().filter(|run| run.rules().next().is_none()).take(SUMMARIES_MAX) {
             if let Some((log, report)) = run.logs.last() {
                 parts.push(heading(run, log) + &report::summary(report));

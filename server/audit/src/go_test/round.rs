@@ -215,6 +215,7 @@ impl Round<'_> {
         go::output(self.labs.go_test(self.flags, &["-list", pattern]), self.interrupted)
     }
 
+    /// Begins the record of a test, and creates the file for its output under a temporary name.
     fn begin(&self, name: &str, number: u64) -> anyhow::Result<(Test, File)> {
         let output = self.folder.join(format!("output-{number}.part"));
         let file = File::create(&output).with_context(|| format!("cannot write {}", output.display()))?;
@@ -228,7 +229,8 @@ impl Round<'_> {
         Ok((test, file))
     }
 
-    /// Takes a line that a test has printed.
+    /// Takes a line that a test has printed. Lines of our hook name a message log, something that cannot be checked,
+    /// or an error. All others go to the test's output file.
     fn note(&self, test: &mut Test, file: &mut File, line: &str) -> anyhow::Result<()> {
         if test.ending == Ending::Unknown && line.contains("panic: test timed out after ") {
             test.ending = Ending::TimedOut;

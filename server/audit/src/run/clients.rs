@@ -14,7 +14,7 @@ pub(super) const CLIENTS: [&str; 5] = ["c1", "c2", "c3", "c4", "c5"];
 /// The clients take a new key after this many requests, so that each history is short enough to check.
 const KEY_REQUESTS_MAX: u32 = 60;
 /// The same for changes without an answer: each of them doubles the possible orders.
-const KEY_DOUBTS_MAX: u32 = 4;
+const KEY_UNKNOWN_CHANGES_MAX: u32 = 4;
 
 /// A client waits this part of an election time between its requests, on average.
 const PAUSE: f64 = 0.08;
@@ -52,7 +52,7 @@ struct Request {
 struct Key {
     number: u64,
     requests: u32,
-    doubts: u32,
+    unknown_changes: u32,
     /// The last value that a client has seen.
     value: u64,
 }
@@ -76,9 +76,9 @@ impl Clients {
             .waiting
             .is_some_and(|request| request.is_change && request.key == self.key.number)
         {
-            self.key.doubts += 1;
+            self.key.unknown_changes += 1;
         }
-        if self.key.requests >= KEY_REQUESTS_MAX || self.key.doubts >= KEY_DOUBTS_MAX {
+        if self.key.requests >= KEY_REQUESTS_MAX || self.key.unknown_changes >= KEY_UNKNOWN_CHANGES_MAX {
             self.key = Key { number: self.key.number + 1, ..Key::default() };
         }
         self.key.requests += 1;
@@ -104,6 +104,9 @@ impl Clients {
     }
 
     /// Takes a message to a client. An answer that comes too late counts only in the log.
+    ///
+    /// This schedules the client's next request, and notes the key's latest value, which the next compare-and-set
+    /// expects.
     pub(super) fn receive(&mut self, now: Duration, election_time: Duration, answer: &Message) {
         let Some(number) = CLIENTS.iter().position(|name| *name == answer.dest) else { return };
         let client = &mut self.clients[number];
@@ -123,7 +126,7 @@ impl Clients {
             (_, Some(code)) if DEFINITE_ERRORS.contains(&code) => {}
             _ => {
                 if request.is_change {
-                    self.key.doubts += 1;
+                    self.key.unknown_changes += 1;
                 }
             }
         }

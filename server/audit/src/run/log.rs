@@ -47,6 +47,7 @@ struct Request {
 }
 
 impl Log {
+    /// Creates the file, and writes its first line, which names the format and the servers.
     pub(super) fn create(path: &Path, servers: &[String], mapping: Mapping) -> anyhow::Result<Log> {
         let mut log = Log {
             path: path.to_owned(),
@@ -63,7 +64,8 @@ impl Log {
         Ok(log)
     }
 
-    /// Records that a message is sent, and returns its `id`. Removes ids from its parsed body that stand for none.
+    /// Records that a message is sent, and returns its `id`. An answer is linked to its request with `reply_to`, if
+    /// exactly one request fits. Removes ids from the parsed body that are 0 and stand for none.
     pub(super) fn send(&mut self, message: &mut Message) -> anyhow::Result<u64> {
         self.remove_unset_ids(message);
         self.messages += 1;

@@ -39,6 +39,7 @@ struct RunReport<'a> {
     log: &'a str,
 }
 
+/// Runs copies of the user's program on a faulty network, and returns the report on their messages.
 pub(super) fn audit(args: &Args, mapping: Mapping) -> anyhow::Result<Outcome> {
     let interrupted = interrupt::flag()?;
     let seed = getrandom::u64()?;
@@ -88,6 +89,7 @@ fn play(network: &mut Network<'_>, args: &Args, interrupted: &AtomicBool) -> any
             return Err(Interrupted("the run was cut short").into());
         }
         network.step()?;
+        // The judge does not understand the program's messages, and has seen enough of them to suggest a mapping.
         if network.log.needs_mapping() && network.clients.served >= SERVED_FOR_MAPPING {
             break;
         }

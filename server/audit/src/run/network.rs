@@ -126,6 +126,8 @@ impl<'a> Network<'a> {
         Ok(())
     }
 
+    /// Logs a message as sent, and lets the current fault decide whether it is lost, held back, delayed or
+    /// duplicated.
     fn send(&mut self, mut message: Message) -> anyhow::Result<()> {
         let from = self.server(&message.src);
         let to = self.server(&message.dest);
@@ -155,6 +157,8 @@ impl<'a> Network<'a> {
         Ok(())
     }
 
+    /// Hands a message to its server or client, and logs that. A message to [`STARTER`] must be a server's answer to
+    /// `init`.
     fn deliver(&mut self, id: u64, message: &Message) -> anyhow::Result<()> {
         match (self.server(&message.src), self.server(&message.dest)) {
             (_, Some(to)) => {

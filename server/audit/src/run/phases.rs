@@ -171,6 +171,7 @@ impl Phases {
         match until {
             After(times) if lasted < self.election_time.mul_f64(times) => return,
             After(_) => {}
+            // No new leader has come yet. The step ends all the same after a while.
             NewLeader if self.leader == self.leader_before => {
                 if lasted < self.election_time.mul_f64(NEW_LEADER_WAIT_MAX) {
                     return;
@@ -180,6 +181,7 @@ impl Phases {
                     self.election_time *= 2;
                 }
             }
+            // The first election gives the first measurement.
             NewLeader if !self.has_begun() => self.election_time = lasted,
             // Split votes make some elections long, so the shorter time has more weight.
             NewLeader => self.election_time = lasted.min((self.election_time * 3 + lasted) / 4),
@@ -190,6 +192,7 @@ impl Phases {
         self.begin_next_step();
     }
 
+    /// Moves on to the next step of this phase, or to the next phase. After the last phase, the first comes again.
     fn begin_next_step(&mut self) {
         let Some((phase, step)) = self.position else {
             self.begin_phase(0);
@@ -237,12 +240,17 @@ impl Phases {
             Fault::SlowAnswers | Fault::LateVotes if sender == LEADER || receiver == LEADER => {
                 return Fate::Lost;
             }
+            // Only one server answers promptly, so that the released old answers come before a majority of new ones.
             Fault::ReleaseAnswers if is_answer && sender != minority => (SLOW, 0.0),
+            // An answer to a server that does not lead is taken for a vote. A few come at once and twice, the rest
+            // late.
             Fault::LateVotes if is_answer && !self.leads(to) && sender < minority => (PROMPT, 1.0),
             Fault::LateVotes if is_answer && !self.leads(to) => (INTO_LATER_TERM, 0.0),
             Fault::SlowAnswers if self.leads(to) && is_answer => (SLOW, 0.0),
+            // The old leader does not hear its successor, so it is the first to become a candidate.
             Fault::FavourLeader if receiver == LEADER && self.leads(from) && !is_answer => return Fate::Lost,
             Fault::Majority if (sender <= minority) != (receiver <= minority) => return Fate::Lost,
+            // The leader hears nobody, and from position 2 on, no server reaches the next one.
             Fault::OneWay if receiver == LEADER || (sender > 1 && receiver == sender + 1) => {
                 return Fate::Lost;
             }

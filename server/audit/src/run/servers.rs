@@ -132,6 +132,7 @@ fn read_lines(stdout: ChildStdout, name: &str, pass_on: impl Fn(anyhow::Result<M
     }
 }
 
+/// Parses a line that the server `name` has printed. The error names the usual cause of such a line.
 fn parse(name: &str, line: &[u8]) -> anyhow::Result<Message> {
     let message =
         str::from_utf8(line).map_err(anyhow::Error::from).and_then(|text| Ok(Message::parse(name, text)?));

@@ -24,6 +24,7 @@ pub(super) fn is_running(process: &OsProcess) -> bool {
     }
 }
 
+/// Sends a signal to a process. Returns `false` if the process has ended.
 pub(super) fn signal(process: &OsProcess, signal: Signal) -> io::Result<bool> {
     // The handle always refers to the same process. So if this is the right process after the handle was opened, the
     // signal reaches it.

@@ -18,7 +18,10 @@ pub(super) fn is_running(process: &OsProcess) -> bool {
     look_up(process.pid).is_ok_and(|(state, started)| started == process.started && !state.starts_with('Z'))
 }
 
-/// The signal reaches a wrong process only if the right one ends and its pid is reused between the check and the call.
+/// Sends a signal to a process. Returns `false` if the process has ended.
+///
+/// The signal reaches a wrong process only if the right one ends and its pid is reused between the check and the
+/// call.
 pub(super) fn signal(process: &OsProcess, signal: Signal) -> io::Result<bool> {
     let Some(pid) = i32::try_from(process.pid).ok().and_then(Pid::from_raw) else { return Ok(false) };
     if !is_running(process) {

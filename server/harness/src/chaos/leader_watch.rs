@@ -46,6 +46,7 @@ impl Drop for Watch {
     }
 }
 
+/// Asks all nodes for their status again and again, and notes who leads now and who has led in each term.
 async fn poll_leaders(http: Http, nodes: Vec<ReportedPeer>, seen: Arc<Mutex<Observations>>) {
     loop {
         let view = ClusterView::of(&http, &nodes, ANSWER_TIMEOUT).await;

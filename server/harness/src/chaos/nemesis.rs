@@ -179,7 +179,7 @@ impl ChaosFault {
             ChaosFaultKind::Partition => {
                 for Cut { node, peers, direction } in &self.cuts {
                     let body = json!({ "peers": peers, "direction": direction });
-                    ask(cluster, http, node, "cut", &body).await?;
+                    post_chaos(cluster, http, node, "cut", &body).await?;
                 }
             }
         }
@@ -197,7 +197,7 @@ impl ChaosFault {
             let undone = match self.kind {
                 ChaosFaultKind::Kill => cluster.spawn(id),
                 ChaosFaultKind::Pause => cluster.signal(id, Signal::Continue),
-                ChaosFaultKind::Partition => ask(cluster, http, id, "heal", &json!({})).await,
+                ChaosFaultKind::Partition => post_chaos(cluster, http, id, "heal", &json!({})).await,
             };
             result = result.and(undone);
         }
@@ -211,7 +211,7 @@ impl ChaosFault {
 /// If those of a node cannot; the error says which node, and what to do.
 pub async fn can_cut_links(cluster: &LocalCluster, http: &Http) -> anyhow::Result<()> {
     for node in cluster.nodes() {
-        ask(cluster, http, &node.id, "heal", &json!({})).await?;
+        post_chaos(cluster, http, &node.id, "heal", &json!({})).await?;
     }
     Ok(())
 }
@@ -222,14 +222,15 @@ pub async fn restore(cluster: &mut LocalCluster, http: &Http) {
         // An error means that there was nothing to end here, or that it cannot be ended.
         if cluster.runs(&node.id) {
             let _ = cluster.signal(&node.id, Signal::Continue);
-            let _ = ask(cluster, http, &node.id, "heal", &json!({})).await;
+            let _ = post_chaos(cluster, http, &node.id, "heal", &json!({})).await;
         } else {
             let _ = cluster.spawn(&node.id);
         }
     }
 }
 
-async fn ask(
+/// Posts to `/v1/chaos/{what}` of a node, and retries for a while if the node does not answer.
+async fn post_chaos(
     cluster: &LocalCluster,
     http: &Http,
     node: &str,

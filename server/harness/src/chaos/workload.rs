@@ -223,11 +223,12 @@ struct WorkloadClient {
 }
 
 impl WorkloadClient {
+    /// Does one operation of this client's role after the other, with random pauses, until it is stopped.
     async fn run(mut self, stopped: watch::Receiver<bool>) {
         while !*stopped.borrow() {
             match self.group.role {
                 ClientRole::Register => self.use_register().await,
-                ClientRole::Chain => self.prolong_chain().await,
+                ClientRole::Chain => self.read_then_compare_and_set().await,
                 ClientRole::Unique => self.write_unique().await,
             }
             let (least_ms, most_ms) = self.pause_ms;
@@ -235,6 +236,8 @@ impl WorkloadClient {
         }
     }
 
+    /// Does one operation on the group's key, and records it. Of ten operations, five read, four write, and one
+    /// deletes.
     async fn use_register(&mut self) {
         let key = self.group.key();
         match self.rng.below(10) {
@@ -256,7 +259,9 @@ impl WorkloadClient {
         }
     }
 
-    async fn prolong_chain(&mut self) {
+    /// Reads the group's key, and writes it on the condition that it is unchanged. The history records a
+    /// compare-and-set.
+    async fn read_then_compare_and_set(&mut self) {
         let key = self.group.key();
         let Ok(found) = self.read(&key).await else { return };
         let (expected, condition) = match found {
@@ -271,6 +276,7 @@ impl WorkloadClient {
         self.count_write(&result);
     }
 
+    /// Writes a key that nobody writes again, and notes the outcome for the comparison at the end of the run.
     async fn write_unique(&mut self) {
         let value = self.next_value();
         let key = format!("{}-{value}", self.group.name);

@@ -422,6 +422,7 @@ fn must_be_free(member: &ManifestNode) -> anyhow::Result<()> {
     port_must_be_free(&member.id, member.port, mend)
 }
 
+/// Fails if the port of this node stays in use for more than a moment. `mend` is the advice in that error.
 #[expect(clippy::disallowed_methods, reason = "nobody tells when a port becomes free")]
 fn port_must_be_free(id: &str, port: u16, mend: &str) -> anyhow::Result<()> {
     // A node whose directory was removed may still hold the port, but ends within this time.
@@ -440,6 +441,7 @@ fn port_must_be_free(id: &str, port: u16, mend: &str) -> anyhow::Result<()> {
     Ok(())
 }
 
+/// The last lines of a file, but nothing before the byte offset `from`.
 fn end_of_file(path: &Path, from: u64, lines_max: usize) -> io::Result<String> {
     const BYTES_MAX: u64 = 16 << 10;
     let mut file = File::open(path)?;

@@ -317,6 +317,7 @@ impl ClusterShape {
         Ok(ports)
     }
 
+    /// One port for each node, counted up from the base port. A base port of 0 asks for any free ones.
     fn ports(&self) -> anyhow::Result<Vec<u16>> {
         let count = self.nodes.unwrap_or(DEFAULT_NODES);
         match self.base_port.unwrap_or(DEFAULT_BASE_PORT) {
@@ -386,6 +387,7 @@ fn late(view: &ClusterView, left_out: &[Failed]) -> Vec<Failed> {
     late
 }
 
+/// Says why a start still waits for this node; `None` if it does not.
 fn why_late(view: &ClusterView, answer: &NodeAnswer) -> Option<String> {
     match &answer.status {
         Err(why) => Some(why.clone()),
@@ -399,6 +401,7 @@ fn why_late(view: &ClusterView, answer: &NodeAnswer) -> Option<String> {
     }
 }
 
+/// One line on how far a start has come. Full disks come first, then nodes that load their data, then the leader.
 fn describe_progress(view: &ClusterView) -> String {
     let full: Vec<&str> =
         view.answers().filter(|status| status.disk_full).map(|status| status.id.as_str()).collect();
@@ -424,6 +427,7 @@ fn describe_progress(view: &ClusterView) -> String {
     }
 }
 
+/// Says why the cluster is not ready, for the error after a timeout.
 fn what_is_missing(view: &ClusterView) -> String {
     if view.has_lost_its_majority() {
         return format!("{}: {LOST_MAJORITY}", describe_progress(view));

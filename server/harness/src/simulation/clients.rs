@@ -111,6 +111,8 @@ struct Clients {
 }
 
 impl Clients {
+    /// Starts all clients of a run: the workload that uses our own client, the watchers, the clients that speak plain
+    /// HTTP, and in some runs a reader of one node's feed.
     fn start(plan: &SimulationPlan, reference: SharedReference) -> Clients {
         let seed = plan.seed;
         let peers = peers_of(plan);

@@ -188,6 +188,8 @@ enum Later {
 }
 
 impl SimulatedCluster {
+    /// Builds the machines of a plan, schedules its faults, and starts the founding nodes. The other machines stay
+    /// off.
     pub(super) fn start(plan: SimulationPlan, event_log: EventLog) -> SimulatedCluster {
         let network = MemoryNetwork::new(plan.seed, plan.travel_ms, event_log.clone());
         let reference = SharedReference::new(&plan);
@@ -244,7 +246,8 @@ impl SimulatedCluster {
         self.schedule_in(span_ms, later);
     }
 
-    /// Lets a slice of time pass.
+    /// Lets a slice of time pass: carries out the operator's orders and the events that are due, runs each process
+    /// for as long as the slice lasts on its own clock, and lets the network deliver.
     pub(super) fn advance(&mut self) {
         while let Ok(order) = self.orders.try_recv() {
             order(self);
@@ -276,6 +279,7 @@ impl SimulatedCluster {
         self.network.go_on_until(self.now_ms);
     }
 
+    /// Carries out a scheduled event: the beginning of a fault, its next step, or its end.
     fn carry_out(&mut self, later: Later) {
         match later {
             Later::ScheduledFault(number) => self.strike(self.plan.strikes[number].fault.clone()),
@@ -310,6 +314,7 @@ impl SimulatedCluster {
                     self.carry_out(Later::Restore(node, for_ms));
                 }
             }
+            // The node is killed, and later starts from an old copy of its disk, which its peers may refuse.
             Later::Restore(node, for_ms) => {
                 if let Some(copy) = self.nodes[node].copy.take()
                     && self.is_up(node)
@@ -448,6 +453,7 @@ impl SimulatedCluster {
 
     /// Ends all faults. Nodes that are down start soon.
     pub(super) fn end_faults(&mut self) {
+        // Events that would begin a fault are dropped, and those that end one happen now. `heal` mends all links.
         let waiting = std::mem::take(&mut self.agenda);
         for later in waiting.into_values() {
             match later {

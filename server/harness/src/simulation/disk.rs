@@ -224,8 +224,8 @@ impl MemoryDisk {
                         match loss {
                             Loss::Nothing | Loss::Names => put(durable, offset, &bytes),
                             Loss::All | Loss::Bytes => {}
-                            Loss::TailOfLastWrite(parts) if position == last => {
-                                put(durable, offset, &bytes[..bytes.len() * parts / 16]);
+                            Loss::TailOfLastWrite(sixteenths) if position == last => {
+                                put(durable, offset, &bytes[..bytes.len() * sixteenths / 16]);
                             }
                             Loss::TailOfLastWrite(_) => put(durable, offset, &bytes),
                             Loss::Some(_) => put_some_sectors(durable, offset, &bytes, &mut rng),
@@ -238,6 +238,7 @@ impl MemoryDisk {
         disk
     }
 
+    /// The paths of all files, sorted.
     pub fn paths(&self) -> Vec<String> {
         let state = self.state();
         let mut paths = Vec::new();
@@ -336,7 +337,8 @@ impl DiskState {
     /// left out.
     fn begin_sync(&mut self, what: Arguments<'_>, id: usize) -> io::Result<()> {
         let operation = self.operations as u64;
-        let Err(error) = self.begin(what, false) else { return Ok(()) };
+        let needs_room = false;
+        let Err(error) = self.begin(what, needs_room) else { return Ok(()) };
         if !self.dead {
             match &mut self.nodes[id] {
                 Inode::Dir { pending, given_up, .. } => given_up.append(pending),

@@ -11,7 +11,8 @@ use tokio::time::{Instant, sleep, timeout_at};
 
 use super::reference::{Reference, SharedReference};
 
-/// Reads until it is dropped.
+/// Reads the feed for up to a second at a time, judges each line, and reconnects after a short or a long pause. Runs
+/// until it is dropped.
 pub(super) async fn read_feed(http: Http, node: NodeUrl, reference: SharedReference, mut rng: Rng) {
     let mut last_id: Option<String> = None;
     loop {

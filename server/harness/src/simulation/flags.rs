@@ -107,6 +107,7 @@ impl Flags {
         Ok(NodeSettings { quota_bytes, limits: plan.limits, ..settings })
     }
 
+    /// These flags as a real node would have parsed them. The numbers of machines become their URLs.
     fn args(&self) -> NodeArgs {
         let peers: Vec<String> =
             self.peers.iter().map(|(id, machine)| format!("{id}={}", url_of(*machine))).collect();

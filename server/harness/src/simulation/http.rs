@@ -111,13 +111,16 @@ impl HttpRequest {
         timeout(within, answer).await.unwrap_or(Err(NoAnswer::MaybeSent))
     }
 
+    /// The body as `self.delivery` sends it: whole, in pieces with pauses, or followed by an error or by endless
+    /// silence.
     fn body(&self) -> UnsyncBoxBody<Bytes, io::Error> {
+        const SHORT_PAUSE_MS: u64 = 5;
         let (count, pause_ms) = match self.delivery {
             Delivery::Whole => {
                 return Full::new(self.body.clone()).map_err(|never| match never {}).boxed_unsync();
             }
             Delivery::Pieces { count, pause_ms } => (count, pause_ms),
-            Delivery::BrokenOff | Delivery::Stalled => (1, 5),
+            Delivery::BrokenOff | Delivery::Stalled => (1, SHORT_PAUSE_MS),
         };
         let pause = Duration::from_millis(pause_ms);
         let piece_bytes = self.body.len().div_ceil(count).max(1);

@@ -127,6 +127,7 @@ impl SimulatedMachine for Host {
         self.reference.lock().note(self.machine, self.network.now_ms(), step, digest);
     }
 
+    /// Ends the simulated process. Its other tasks run until the slice of time ends, but can neither send nor write.
     fn abort(&self, why: &str) -> ! {
         self.aborted.borrow_mut().get_or_insert_with(|| why.to_owned());
         self.muted.store(true, Ordering::Relaxed);
@@ -180,6 +181,8 @@ pub(super) struct Hardware {
 }
 
 impl<T: Send + 'static> SimulatedProcess<T> {
+    /// Creates a process that runs `main` on this hardware. It advances only during [`run_for`](Self::run_for).
+    /// `muted` is set when the process aborts, and keeps its sockets from sending.
     pub(super) fn start<F>(parts: Hardware, muted: Arc<AtomicBool>, main: F) -> SimulatedProcess<T>
     where
         F: Future<Output = T> + Send + 'static,

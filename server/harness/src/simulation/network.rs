@@ -266,6 +266,7 @@ impl NetworkState {
     fn request_connection(&mut self, from: MachineId, to: MachineId, silence_max_ms: u64) -> u64 {
         let asked = self.asked.entry(from).or_default();
         *asked += 1;
+        // The id is the machine and its own count of connections, so it does not depend on what other machines do.
         let id = (from << 32) | *asked;
         let client =
             ConnectionEnd { machine: from, is_open: true, silence_max_ms, ..ConnectionEnd::default() };
@@ -292,7 +293,7 @@ impl NetworkState {
         self.links.get(&(from, to)).map_or(&[], Vec::as_slice)
     }
 
-    /// Puts this on its way to the other end.
+    /// Sends a segment from end `from` (0 or 1) of the connection `id`, and draws when it arrives at the other end.
     fn send(&mut self, id: u64, from: usize, what: SegmentKind) {
         let ends = &self.connections[&id];
         let mut delay_ms = 0;
@@ -313,12 +314,14 @@ impl NetworkState {
         // Nothing overtakes what was sent before.
         let due_ms = own.in_flight.back().map_or(due_ms, |last| due_ms.max(last.due_ms));
         own.in_flight.push_back(TcpSegment { due_ms, stuck_since_ms: None, what });
+        // Only the first segment of each direction is on the agenda. Its arrival schedules the next one.
         if own.in_flight.len() == 1 {
             self.agenda.insert((due_ms, id, from));
         }
     }
 
-    /// Handles the first segment that this end has sent, if it is due.
+    /// Delivers the oldest segment that end `from` (0 or 1) of the connection `id` has sent, if it is due. If the
+    /// link is cut, the segment is tried again later, until the sender times out.
     fn arrive(&mut self, network: &MemoryNetwork, id: u64, from: usize) {
         let Some(ends) = self.connections.get(&id) else { return };
         let sender = ends[from].machine;

@@ -125,7 +125,7 @@ impl Operator {
     /// When a check fails.
     pub(super) async fn inspect(mut self) -> Result<()> {
         // The log must be read to its end: a removed node may have come back since the last job.
-        self.deadline = None;
+        self.reset_time_limit();
         self.until_all_agree().await?;
         for (_, machine) in self.addresses() {
             self.until_addresses_are_saved(machine).await?;
@@ -134,7 +134,7 @@ impl Operator {
         self.until_all_agree().await?;
         if self.plan.runs_a_copy {
             self.run_a_copy().await.context("beside a copy")?;
-            self.deadline = None;
+            self.reset_time_limit();
         }
         self.recover().await
     }
@@ -147,11 +147,13 @@ impl Operator {
             .collect()
     }
 
+    /// Does random jobs until the faults have ended and the plan's minimum is done. After each, all members must
+    /// agree with the operator's list. A job that the cluster's size rules out is drawn again.
     async fn do_jobs(&mut self) -> Result<()> {
         self.until_all_agree().await.context("the cluster does not begin")?;
         let mut jobs = 0;
         while !*self.healed.borrow() || jobs < self.plan.jobs_min {
-            self.deadline = None;
+            self.reset_time_limit();
             let voters = self.members.len();
             let has_room = voters < self.plan.machines;
             // Two voters would lose their majority with one machine or disk.
@@ -189,6 +191,11 @@ impl Operator {
     /// Counts a job or a mistake for the report.
     fn note(&self, name: &'static str) {
         self.console.order(move |cluster| cluster.note_job(name));
+    }
+
+    /// Gives the next job the whole of [`JOB_MAX`].
+    fn reset_time_limit(&mut self) {
+        self.deadline = None;
     }
 
     /// Pauses between two checks of a condition. If the job has taken too long, it fails with `because` as the reason.

@@ -145,6 +145,8 @@ impl PlainClient {
         (room < VALUE_MAX as u64).then_some(room as usize)
     }
 
+    /// Draws a request, and tries it a few times until it has its result. A deliberately wrong request is sent only
+    /// once.
     async fn send_one(&mut self) {
         let request = self.draw_request();
         let tries = if matches!(request, Request::Mistake(_)) { 1 } else { self.rng.between(1, TRIES_MAX) };

@@ -71,6 +71,7 @@ pub struct ScheduledFault {
 }
 
 impl SimulationPlan {
+    /// Draws the run with this seed. A value that stands twice in a list is twice as likely.
     pub fn draw(seed: u64) -> SimulationPlan {
         let mut rng = Rng::stream(seed, streams::PLAN);
         let mut jobs = Rng::stream(seed, streams::JOBS);

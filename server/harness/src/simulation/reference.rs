@@ -159,6 +159,8 @@ impl Reference {
         self.problems.push(format!("node-{node} reaches index {index} {problem}"));
     }
 
+    /// Adds an entry to the committed log when the first node applies it. An address book may only name places at
+    /// which its nodes have run, and a write's time must not be in the future.
     fn commit(&mut self, entry: &Entry, digest: u64, now_ms: u64) {
         let index = entry.index.0;
         if let Payload::Command(command) = &entry.payload
@@ -194,6 +196,8 @@ impl Reference {
         if is_too_late {
             self.repeated_too_late.insert(write.key.clone());
         }
+        // Plain clients announce each attempt, and the entry uses one up. The other clients never write a value
+        // twice.
         if write.key.starts_with(ANNOUNCED_PREFIX) {
             self.end_attempt(write);
         } else if !is_too_late && self.repeats_a_value(&write.key, index) {

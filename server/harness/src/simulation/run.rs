@@ -83,6 +83,8 @@ impl RecorderProcess {
     }
 }
 
+/// Advances the cluster, its clients and the recorder slice by slice, until the clients have finished their checks, a
+/// problem shows, or time runs out. The clients are told when all faults have ended.
 fn play_with_recorder(
     plan: &SimulationPlan,
     event_log: &EventLog,

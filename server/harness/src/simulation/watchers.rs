@@ -57,7 +57,8 @@ impl SharedPosition {
 }
 
 impl Watcher {
-    /// Watches until it is dropped.
+    /// Watches on one random node after the other, for a while each, and reports what a node does wrong. Runs until
+    /// it is dropped.
     pub(super) async fn run(mut self) {
         let mut node = 0;
         loop {
@@ -85,6 +86,8 @@ impl Watcher {
         }
     }
 
+    /// Draws what to watch, and from where: from now, from the start, from a recent index, or from beyond the log's
+    /// end.
     fn draw_position(&mut self) -> Position {
         let last = self.reference.lock().last_index();
         let after = match self.rng.below(10) {

@@ -56,6 +56,7 @@ pub(super) struct TransferView {
     term: Term,
 }
 
+/// `POST /v1/transfer`: hands leadership to the node in the body, or to any other voter, and names the new leader.
 pub(super) async fn transfer(
     State(app): State<App>,
     request: Request,

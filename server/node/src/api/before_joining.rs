@@ -50,6 +50,7 @@ pub(crate) async fn serve_before_joining(listener: &mut Listener, settings: &Nod
     }
 }
 
+/// Answers that the node is alive, but not ready. An error closes the connection without an answer.
 fn answer(
     request: &Request<Incoming>,
     token: Option<&ClientToken>,

@@ -41,6 +41,7 @@ pub(super) fn refused(tokens: Option<&ClientToken>, headers: &HeaderMap) -> Opti
     if shown(tokens, headers).is_some() { None } else { Some(refusal(headers)) }
 }
 
+/// The 401 for a request with these headers, which has a wrong token or none.
 fn refusal(headers: &HeaderMap) -> Response {
     // RFC 6750, 3.1: a request without a token gets no error code.
     let (detail, challenge) = if headers.contains_key(header::AUTHORIZATION) {

@@ -63,7 +63,7 @@ impl ApiCounters {
     pub(super) fn wrote(&self, took: Duration) {
         self.writes.fetch_add(1, Ordering::Relaxed);
         let mut recent = self.write_us.lock().unwrap_or_else(PoisonError::into_inner);
-        recent.turn();
+        recent.rotate();
         recent.now.saturating_record(took.as_micros() as u64);
     }
 
@@ -72,9 +72,10 @@ impl ApiCounters {
         self.reads.fetch_add(1, Ordering::Relaxed);
     }
 
+    /// The counters for `/v1/status`. `syncs` is the number of syncs of the disk, and `sync_us` their total time.
     pub(super) fn view(&self, status: &ActorStatus, (syncs, sync_us): (u64, u64)) -> CountersView {
         let mut recent = self.write_us.lock().unwrap_or_else(PoisonError::into_inner);
-        recent.turn();
+        recent.rotate();
         CountersView {
             writes: self.writes.load(Ordering::Relaxed),
             reads: self.reads.load(Ordering::Relaxed),
@@ -91,8 +92,9 @@ impl ApiCounters {
 }
 
 impl Recent {
-    /// Begins a new period if the current one is over.
-    fn turn(&mut self) {
+    /// Begins a new period of latencies if the current one is over. The previous period is kept, unless it is too old
+    /// too.
+    fn rotate(&mut self) {
         let passed = self.since.elapsed();
         if passed < SPAN {
             return;

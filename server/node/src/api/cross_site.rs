@@ -60,6 +60,8 @@ fn is_health_check(request: &Request) -> bool {
     matches!(path, "/livez" | "/readyz") || (path == "/" && request.method() == Method::OPTIONS)
 }
 
+/// Says why a request must be refused; `None` if it is allowed. Its `Host` must be a name of this node, and its
+/// `Origin` this node's page. Without an `Origin`, another site may only open the page, as a link does.
 fn refusal(node: &ApiIdentity, request: &Request) -> Option<String> {
     let headers = request.headers();
     let host = headers.get(header::HOST).map(|host| host.to_str().unwrap_or_default());
@@ -98,7 +100,7 @@ fn opens_page(request: &Request) -> bool {
         && !request.uri().path().starts_with("/v1/")
 }
 
-/// IP addresses are always allowed: DNS rebinding needs a name.
+/// Whether a `Host` header names this node. IP addresses are always allowed: DNS rebinding needs a name.
 fn is_own_host(host: &str, node: &ApiIdentity) -> bool {
     if host.parse::<SocketAddr>().is_ok() {
         return true;

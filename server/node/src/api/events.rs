@@ -65,6 +65,8 @@ impl From {
     }
 }
 
+/// Opens the stream. It continues where `Last-Event-ID` or `?from=` says. Without either, it begins with a *view*:
+/// one event with the node's whole state.
 pub(super) async fn events(
     State(app): State<App>,
     uri: Uri,
@@ -79,7 +81,7 @@ pub(super) async fn events(
         })?,
     };
     let reader = app.feed.reader().ok_or_else(|| sse::too_many_streams("readers of the feed"))?;
-    let mut follower = EventStream {
+    let mut subscription = EventStream {
         next: from.seq(app.feed.boot()),
         reader,
         node: app.node.clone(),
@@ -87,11 +89,11 @@ pub(super) async fn events(
         ready: VecDeque::new(),
         ended: false,
     };
-    match follower.next {
-        Some(next) => follower.send_position(next),
-        None => follower.take_view().await.map_err(|failure| app.problem(failure, &uri))?,
+    match subscription.next {
+        Some(next) => subscription.send_position(next),
+        None => subscription.take_view().await.map_err(|failure| app.problem(failure, &uri))?,
     }
-    Ok(sse::response_of(follower.events(), &app.turns))
+    Ok(sse::response_of(subscription.events(), &app.turns))
 }
 
 /// The state of one client's event stream.
@@ -106,21 +108,22 @@ struct EventStream {
 }
 
 impl EventStream {
+    /// Turns this into a stream, which fetches more events whenever all earlier ones are sent.
     fn events(self) -> impl Stream<Item = Event> {
-        stream::unfold(self, |mut follower| async {
-            while follower.ready.is_empty() {
-                if follower.ended {
+        stream::unfold(self, |mut subscription| async {
+            while subscription.ready.is_empty() {
+                if subscription.ended {
                     return None;
                 }
-                follower.go_on().await;
+                subscription.refill().await;
             }
-            let event = follower.ready.pop_front()?;
-            Some((event, follower))
+            let event = subscription.ready.pop_front()?;
+            Some((event, subscription))
         })
     }
 
     /// Waits for the next events, and puts them into `ready`.
-    async fn go_on(&mut self) {
+    async fn refill(&mut self) {
         let Some(next) = self.next else {
             // The node is ending, or too busy: the client can reconnect.
             self.ended = self.take_view().await.is_err();

@@ -30,6 +30,7 @@ impl Front {
         Front { router: TowerToHyperService::new(super::router(app.clone())), app }
     }
 
+    /// Answers any request, and adds the headers that all answers have.
     pub(super) async fn serve(self, request: hyper::Request<Incoming>) -> Result<Response, Infallible> {
         let request = request.map(Body::new);
         let tls_url = self.app.tls_url.clone();
@@ -40,6 +41,7 @@ impl Front {
         } else {
             self.router.call(request).await?
         };
+        // This header lets a client tell a node that speaks TLS from a proxy.
         if let Some(url) = tls_url {
             answer.headers_mut().insert(NODE_URL, url);
         }

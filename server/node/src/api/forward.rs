@@ -86,10 +86,12 @@ where
         answer = proxy_request(app, head, payload, uri.clone(), "the leader") => {
             // The client must not get a redirect, which it may be unable to follow.
             let is_redirect = answer.status() == StatusCode::TEMPORARY_REDIRECT;
-            if is_redirect { leadership_changed(true) } else { answer }
+            if is_redirect { leadership_changed_without_effect() } else { answer }
         }
         // The former leader may be paused or partitioned: the client can ask the new one.
-        () = deposed_leader_timeout(app, &uri), if ends_with_leadership => leadership_changed(changes_nothing),
+        () = deposed_leader_timeout(app, &uri), if ends_with_leadership => {
+            if changes_nothing { leadership_changed_without_effect() } else { leadership_changed_with_unknown_effect() }
+        }
     }
 }
 
@@ -110,12 +112,13 @@ fn is_elsewhere(app: &App, node: NodeId, asked: &Uri) -> bool {
     url.is_some_and(|url| url.authority() != asked.authority())
 }
 
-fn leadership_changed(nothing_done: bool) -> Response {
-    if nothing_done {
-        let detail = "leadership changed while the leader was asked: nothing was done, try again";
-        let problem = Problem::new(StatusCode::SERVICE_UNAVAILABLE, "no_leader", detail);
-        return problem.retry_after_ms(100).into_response();
-    }
+fn leadership_changed_without_effect() -> Response {
+    let detail = "leadership changed while the leader was asked: nothing was done, try again";
+    let problem = Problem::new(StatusCode::SERVICE_UNAVAILABLE, "no_leader", detail);
+    problem.retry_after_ms(100).into_response()
+}
+
+fn leadership_changed_with_unknown_effect() -> Response {
     let detail = "leadership changed before the leader answered: the request may have been done, or may still be done. \
                   Check, or retry with the same Idempotency-Key";
     Problem::new(StatusCode::GATEWAY_TIMEOUT, "leadership_lost", detail).unknown().into_response()

@@ -54,7 +54,7 @@ impl SharedReadState {
 
     /// Whether the beginning of the next request was read already. A request without a body ends with an empty line, so
     /// what follows that line belongs to the next request.
-    fn end_in_headers(&self) -> bool {
+    fn has_partial_headers(&self) -> bool {
         let end = self.0.end.load(Ordering::Relaxed);
         // Some clients end lines without a carriage return.
         let is_whole = end == 0 || end == u32::from_be_bytes(*b"\r\n\r\n") || end & 0xffff == 0x0a0a;
@@ -71,13 +71,15 @@ pub(super) struct HeadersTimer {
 }
 
 impl HeadersTimer {
+    /// Begins the wait for the headers of the next request. If none begin to arrive, it ends at `idle_until` at the
+    /// latest.
     fn wait(&self, idle_until: Instant) -> HeadersWait {
         let began = Instant::now();
         HeadersWait {
             reads_before: self.reads.count(),
             timer: self.clone(),
             began,
-            headers_began: self.reads.end_in_headers().then_some(began),
+            headers_began: self.reads.has_partial_headers().then_some(began),
             idle_until,
             next_check: Box::pin(tokio::time::sleep_until(began + HEADERS_TIMEOUT)),
         }
@@ -127,7 +129,9 @@ impl HeadersWait {
 impl Future for HeadersWait {
     type Output = ();
 
-    /// hyper polls it after each read that did not complete the headers.
+    /// Completes when the deadline has passed, upon which hyper closes the connection. hyper polls this after each
+    /// read that did not complete the headers. The deadline can also move without a read, so a timer checks it
+    /// regularly.
     fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<()> {
         loop {
             let now = Instant::now();

@@ -19,6 +19,8 @@ pub(super) async fn report(State(app): State<App>, request: Request) -> Result<V
     app.peer_auth.identity().answer(&body).map_err(|rejected| peer::refused(&app, &rejected))
 }
 
+/// Verifies a signed request about members, and returns the signed reply. Unless the request asks for something else,
+/// the reply is this node's address book.
 pub(super) async fn serve(State(app): State<App>, request: Request) -> Result<Vec<u8>, Problem> {
     let body = read_body_within(request.into_body(), BODY_BYTES_MAX, BODY_TIMEOUT).await?;
     let codec = app.membership.codec();
@@ -31,7 +33,7 @@ pub(super) async fn serve(State(app): State<App>, request: Request) -> Result<Ve
             return Ok(codec.reply(nonce, &own));
         }
         MemberRequest::Disks => return Ok(codec.reply(nonce, &app.membership.seen_disks())),
-        MemberRequest::Addresses => return Ok(codec.reply(nonce, &app.addresses().settled())),
+        MemberRequest::Addresses => return Ok(codec.reply(nonce, &app.addresses().accepted_by_cluster())),
         MemberRequest::Share(book) => app.addresses().adopt(&book),
         MemberRequest::MayJoin(id, authority) => {
             app.coordinator.may_join(id, &authority).await.map_err(problem)?

@@ -118,6 +118,7 @@ fn request_key(request: Option<&(String, Fingerprint)>) -> Option<RequestKey<'_>
     request.map(|(key, fingerprint)| RequestKey { key, fingerprint: *fingerprint })
 }
 
+/// Puts a command through the log, and turns its result into the HTTP response.
 async fn write(app: &App, head: &Parts, encoded: Encoded) -> Result<Response, Problem> {
     let Encoded { request, command } = encoded;
     let began = Instant::now();
@@ -210,6 +211,7 @@ pub(super) async fn list(State(app): State<App>, request: Request) -> Result<Res
     Ok(response)
 }
 
+/// Runs a query with the `?consistency=` that the client asked for.
 pub(super) async fn read(
     app: &App,
     uri: &Uri,
@@ -253,8 +255,11 @@ mod cursor {
         }
     }
 
-    /// Decodes a cursor. The API never issues one that is not UTF-8. Such a cursor is accepted all the same, because
-    /// any text is a valid position among the keys.
+    /// Decodes a cursor, and returns the key after which the list continues. A cursor is that key in base64. A
+    /// recovered cluster adds a dot and the digits of its name, so that older cursors do not fit.
+    ///
+    /// The API never issues a key that is not UTF-8. It is accepted all the same, because any text is a valid
+    /// position.
     pub(super) fn read(cursor: &str, cluster: &str) -> Result<String, Problem> {
         let (key, digits) = match cursor.split_once('.') {
             Some((key, digits)) if digits.len() == DIGIT_COUNT => (key, Some(digits)),
@@ -272,6 +277,7 @@ mod cursor {
     }
 }
 
+/// The key in a path such as `/v1/kv/a%20b`, decoded and checked for its length.
 fn key_of(uri: &Uri) -> Result<String, Problem> {
     let encoded = uri.path().strip_prefix(PATH_OF_KEYS).unwrap_or_default();
     let key = request::percent_decoded(encoded)

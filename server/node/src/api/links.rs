@@ -26,7 +26,8 @@ pub(super) struct Link {
 pub(super) struct LinkProbes(Mutex<Option<(Instant, Vec<Link>)>>);
 
 impl LinkProbes {
-    /// Returns the result of a round that began after this call.
+    /// Tries a new connection to each peer. Calls that wait at the same time share one round of tries, but no call
+    /// gets the result of a round that began before it.
     pub(super) async fn run(&self, peer_auth: &PeerAuth, peers: Vec<NodeId>) -> Vec<Link> {
         let asked = Instant::now();
         let mut last = self.0.lock().await;

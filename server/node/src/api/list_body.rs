@@ -48,6 +48,8 @@ struct UnsentItems {
 impl Iterator for UnsentItems {
     type Item = Bytes;
 
+    /// Encodes the next piece of the JSON text. A long value spans several pieces: `self.rest` says where it
+    /// continues.
     fn next(&mut self) -> Option<Bytes> {
         let mut out = Vec::from(std::mem::take(&mut self.start));
         while out.len() < PIECE_BYTES {

@@ -188,7 +188,7 @@ fn add_alarms(raft: &mut Registry, has_leader: bool, is_disk_full: bool) {
     raft.register("disk_full", "1 while a write waits for room", gauge(is_disk_full.into()));
 }
 
-/// These are 0 for a node that does not take part yet.
+/// Adds whether the node leads, and its counters. Without a `status`, the node does not take part yet, and all are 0.
 fn add_activity(raft: &mut Registry, status: Option<&ActorStatus>) {
     let leads = status.is_some_and(|status| status.role == RoleName::Leader);
     raft.register("is_leader", "1 if this node leads", gauge(leads.into()));

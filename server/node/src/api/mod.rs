@@ -255,6 +255,8 @@ impl App {
     }
 }
 
+/// All routes. A layer applies only to the routes above it, so their order decides which are forwarded to the leader,
+/// and which need a token.
 fn router(app: App) -> Router {
     let mut clients = Router::new()
         .route("/v1/kv", get(kv::list))

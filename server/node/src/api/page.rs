@@ -60,6 +60,7 @@ fn guarded_file(page: PageFiles, request: &Request) -> Response {
     response
 }
 
+/// Serves the file that the request names, in a compressed form if the client accepts one that is built in.
 fn file_of(page: PageFiles, request: &Request) -> Response {
     let path = request.uri().path().trim_start_matches('/');
     let path = if path.is_empty() { "index.html" } else { path };
@@ -84,6 +85,7 @@ fn file_of(page: PageFiles, request: &Request) -> Response {
     }
 }
 
+/// Sends a file with its caching headers, or a 304 if the request's headers (`asked`) show that the client has it.
 fn respond(asked: &HeaderMap, path: &str, file: PageFile, encoding: Option<&'static str>) -> Response {
     let tag = HEXLOWER.encode(&file.sha256);
     let lasting = if is_named_by_content(path) { "public, max-age=31536000, immutable" } else { "no-cache" };

@@ -32,10 +32,10 @@ pub(super) fn router() -> Router<App> {
         .route("/raft/v1/identity", post(join::report))
         .route("/raft/v1/members", post(join::serve))
         .route("/raft/v1/stream", post(stream))
-        .route("/raft/v1/request-vote", post(one))
-        .route("/raft/v1/append-entries", post(one))
-        .route("/raft/v1/install-snapshot", post(one))
-        .route("/raft/v1/timeout-now", post(one))
+        .route("/raft/v1/request-vote", post(single_message))
+        .route("/raft/v1/append-entries", post(single_message))
+        .route("/raft/v1/install-snapshot", post(single_message))
+        .route("/raft/v1/timeout-now", post(single_message))
 }
 
 /// Receives one frame with a hello. Its sender is not authenticated yet, so the frame must be short and arrive soon.
@@ -49,7 +49,9 @@ async fn hello(State(app): State<App>, request: Request) -> Result<Response, Pro
 }
 
 /// Receives one frame, or one message as JSON with its signature in the header `Raft-Seal`.
-async fn one(State(app): State<App>, request: Request) -> Result<Response, Problem> {
+///
+/// The signature can be checked only when the whole body is in memory, so only a few long bodies are read at a time.
+async fn single_message(State(app): State<App>, request: Request) -> Result<Response, Problem> {
     let (head, body) = request.into_parts();
     let kind = head.headers.get(header::CONTENT_TYPE).and_then(|kind| kind.to_str().ok()).unwrap_or_default();
     let is_short = body.size_hint().upper().is_some_and(|bytes| bytes <= SHORT_BYTES_MAX as u64);
@@ -95,7 +97,7 @@ async fn stream(State(app): State<App>, request: Request) -> Result<StatusCode, 
             biased;
             // Otherwise the stream would last for as long as the peer runs.
             () = stopped => {}
-            () = stream.followed() => {}
+            () = stream.replaced() => {}
         }
     };
     tokio::pin!(ended);

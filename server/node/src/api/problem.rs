@@ -229,6 +229,7 @@ impl Problem {
         }
     }
 
+    /// Converts a refusal of the Raft core. If another node leads, the result redirects to `path` on that node.
     fn refused(refusal: Refusal, app: &App, path: &str) -> Problem {
         match refusal {
             Refusal::NotLeader { leader: Some(leader) } => match app.url_of(leader) {

@@ -70,6 +70,8 @@ pub(crate) fn serve(listener: Listener, app: App, limits: ConnectionLimits) -> H
     HttpServer { stop, task }
 }
 
+/// Starts a task for each new connection until the server is stopped. Then gives open connections some time to
+/// finish.
 async fn accept(
     mut listener: Listener,
     front: Front,

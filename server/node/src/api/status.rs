@@ -55,6 +55,7 @@ struct StatusOptions {
     links: bool,
 }
 
+/// `GET /v1/status`. With `?links=true`, the node first tries a new connection to each other member.
 pub(super) async fn status(State(app): State<App>, uri: Uri) -> Result<Response, Problem> {
     let options: StatusOptions = options_of(&uri)?;
     let status = current_status(&app, &uri).await?;
@@ -163,6 +164,7 @@ fn readiness_summary(app: &App, status: ActorStatus) -> String {
     }
 }
 
+/// The text of `/readyz?verbose`: one line for each condition, which says whether it is met.
 fn readiness_checklist(app: &App, status: ActorStatus) -> String {
     let loading = status.loading.map(describe_progress);
     let how_far = loading.map_or_else(String::new, |loading| format!(" ({loading})"));

@@ -113,6 +113,7 @@ impl Encoder {
 impl Iterator for Encoder {
     type Item = Vec<u8>;
 
+    /// Encodes the next part of the backup: the head, a page of keys, a batch of requests, or the checksum.
     fn next(&mut self) -> Option<Vec<u8>> {
         let mut part = Vec::new();
         self.next = match &self.next {
@@ -176,8 +177,8 @@ pub(crate) struct Decoder {
 }
 
 impl Decoder {
-    /// Reads the next bytes, and passes each record that they complete to `take`, which says whether it is possible.
-    /// The records count only when [`finish`](Self::finish) has succeeded.
+    /// Reads the next bytes, and passes each record that they complete to `take`. If that returns `false`, the backup
+    /// counts as damaged. The records count only when [`finish`](Self::finish) has succeeded.
     pub(crate) fn push(
         &mut self,
         bytes: &[u8],
@@ -254,6 +255,7 @@ impl Decoder {
     }
 }
 
+/// Checks the line with which a backup begins, and returns its length; `None` if more bytes are needed.
 fn read_first_line(bytes: &[u8]) -> Result<Option<usize>, BadBackup> {
     if bytes.starts_with(FIRST_LINE) {
         Ok(Some(FIRST_LINE.len()))

@@ -96,6 +96,8 @@ impl Recovery {
         Recovery::of_directory(&storage::RealFiles::at(dir))
     }
 
+    /// Builds the store of the new cluster from the bytes of a backup, which come in pieces. A key that comes twice
+    /// makes the backup invalid.
     fn of_pieces(pieces: impl Iterator<Item = io::Result<Vec<u8>>>) -> Result<Recovery, RecoveryError> {
         let cluster = recovered_name::of(random()?);
         let choice = random()?;

@@ -163,7 +163,7 @@ fn survivor(voters: &[NodeId], forgetful: Option<Incarnation>) -> (tempfile::Tem
         if index == 2 {
             let committed = Acknowledged { term: Term(1), index: Index(2) };
             storage.peer_acks().lock().expect("no panic").insert(NODE, committed);
-            storage.settle().expect("it is written");
+            storage.save_progress().expect("it is written");
         }
     }
     (dir, storage)

@@ -112,6 +112,7 @@ impl FeedSubscription {
         FeedSubscription::send(http, node, ApiRequest::get(format!("{path}{query}"))).await
     }
 
+    /// Requests a stream of events, and waits until the node has begun to answer.
     async fn send(http: &Http, node: &NodeUrl, request: ApiRequest) -> Result<FeedSubscription, NoFeed> {
         let Ok(begun) = timeout(BEGIN_MAX, http.send(node, &request)).await else {
             return Err(NoFeed::Failed(format!("{node} did not begin within {} s", BEGIN_MAX.as_secs())));

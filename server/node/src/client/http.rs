@@ -139,6 +139,7 @@ impl Http {
         self.exchange(node, request, within).await.map_err(|silence| silence.why().to_owned())
     }
 
+    /// Sends a request and reads the whole answer, within a time limit.
     pub(super) async fn exchange(
         &self,
         node: &NodeUrl,
@@ -186,6 +187,7 @@ impl Http {
             token.add_header(message.headers_mut());
         }
         let response = self.inner.request(message).await.map_err(|error| no_response(node, &error))?;
+        // An `https://` URL counts as a proxy's until a node has answered that it is its own.
         if self.is_proxy(node) && response.headers().get(NODE_URL).is_some_and(|own| own == node.as_str()) {
             self.tls_nodes().insert(node.clone());
         }

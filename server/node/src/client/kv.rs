@@ -203,6 +203,7 @@ impl ClusterClient {
         Ok(KeyPage { served: Served::of(&reply), ..reply.json()? })
     }
 
+    /// Sends a write; `None` if its condition was not true.
     async fn write(
         &mut self,
         request: &ApiRequest,
@@ -211,7 +212,8 @@ impl ClusterClient {
         match self.call(request).await {
             Ok(reply) => Ok(Some(WriteReceipt::of(&reply))),
             Err(CallFailure::Refused(problem))
-                if problem.status == 412 && *condition != WriteCondition::Always =>
+                if problem.status == hyper::StatusCode::PRECONDITION_FAILED.as_u16()
+                    && *condition != WriteCondition::Always =>
             {
                 Ok(None)
             }

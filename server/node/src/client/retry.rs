@@ -108,6 +108,9 @@ struct Attempts {
 impl ClusterClient {
     /// Sends the request until a node answers with a status from 200 to 299, or the time is over.
     ///
+    /// The client follows redirects to the leader, and otherwise asks the nodes in turn. Once a node has hung, it
+    /// probes all nodes first, and asks one that responds.
+    ///
     /// # Errors
     /// [`CallFailure`] says whether the request was refused, had no effect, or may have taken effect.
     pub async fn call(&mut self, request: &ApiRequest) -> Result<Reply, CallFailure> {
@@ -362,6 +365,8 @@ impl Attempts {
         }
     }
 
+    /// Decides what follows a node's answer. A temporary error leads to a retry, at the leader if the answer names
+    /// one. But a request that may be sent only once is not repeated if it may have taken effect.
     fn after_reply(&mut self, http: &Http, node: &NodeUrl, reply: Reply, repeat: Repeat) -> AfterAttempt {
         if reply.status.is_success() {
             return AfterAttempt::Done(reply);

@@ -76,6 +76,8 @@ impl NodeUrl {
         NodeUrl::parse_origin(location).map_err(|why| NotAUrl { text: location.to_owned(), why })
     }
 
+    /// Takes the scheme, the host and the port from a URL, and drops the rest: `http://a:8000/v1/kv` gives
+    /// `http://a:8000`.
     fn parse_origin(location: &str) -> Result<NodeUrl, &'static str> {
         let uri: Uri = location.parse().map_err(|_| "it is not well formed")?;
         let scheme = match uri.scheme_str() {

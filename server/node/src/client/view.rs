@@ -94,6 +94,8 @@ impl ClusterView {
         view
     }
 
+    /// Asks these nodes for their status, all at once, and adds each answer or error to the view. If a node with
+    /// another id answers, that is an error for the expected node, and the answer goes to `others`.
     async fn add(&mut self, http: &Http, nodes: &[ReportedPeer], within: Duration) {
         let taken = &self.taken;
         let answers = join_all(nodes.iter().map(|ReportedPeer { url, .. }| async move {
@@ -279,6 +281,7 @@ enum NoStatus {
     Failed(String),
 }
 
+/// Reads the JSON at this path of one node, without a retry.
 async fn ask<T: DeserializeOwned>(
     http: &Http,
     node: &NodeUrl,

@@ -42,6 +42,7 @@ impl LineBuilder {
         self
     }
 
+    /// Adds the field `entries`, an array of these log entries.
     pub(super) fn with_entries<'a>(mut self, entries: impl IntoIterator<Item = &'a Entry>) -> LineBuilder {
         let out = self.add("entries");
         out.push('[');

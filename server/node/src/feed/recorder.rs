@@ -156,7 +156,7 @@ impl FeedRecorder {
         self.facts = out.facts.len();
         self.record_writes(node, out);
         if self.on {
-            self.compare(node, out);
+            self.record_snapshot_and_commit(node, out);
         }
     }
 
@@ -249,6 +249,8 @@ impl FeedRecorder {
         }
     }
 
+    /// Records the new disk writes in `out`. Even while nothing is recorded, it remembers the term, the vote and the
+    /// last entry of each, to know later what has become durable.
     fn record_writes(&mut self, node: &Node<Paper>, out: &Output) {
         for write in &out.writes[self.writes..] {
             if let Some(hard_state) = write.hard_state {
@@ -282,7 +284,7 @@ impl FeedRecorder {
     }
 
     /// Adds the changes that show when the node is compared with its state before the step.
-    fn compare(&mut self, node: &Node<Paper>, out: &Output) {
+    fn record_snapshot_and_commit(&mut self, node: &Node<Paper>, out: &Output) {
         let snapshot = node.log().snapshot_id();
         if snapshot != self.before.snapshot {
             let installed = out.restore.as_ref().is_some_and(|restored| restored.last_included == snapshot);

@@ -249,6 +249,8 @@ async fn save_addresses(addresses: Addresses, mut saved: KnownAddresses, disk: D
     }
 }
 
+/// Warns of flags that have no effect: addresses in `--peers` that are out of date, and `--new-cluster` with
+/// `--join`.
 fn log_unused_flags(settings: &NodeSettings, addresses: &Addresses) {
     for (id, used) in addresses.all() {
         let Some(listed) = addresses.unused_proposal(id) else { continue };
@@ -298,6 +300,8 @@ async fn removed(presence: Option<Presence>, data: &Path) -> anyhow::Error {
     }
 }
 
+/// The configuration of the core. `bootstrap` decides with which voters it begins, and whether it begins as a node
+/// that has lost its disk, and so has no vote until it is admitted.
 fn config_of(settings: &NodeSettings, recovered: &Recovered, bootstrap: Bootstrap) -> Result<Config> {
     let (first_voters, lost_disk) = match bootstrap {
         Bootstrap::FirstDisk { first_voters } => (first_voters, None),

@@ -38,6 +38,8 @@ impl Connector {
         Connector { system, connect_max, authorities }
     }
 
+    /// Opens a connection without TLS, on the simulated network if there is one. A real connection holds a permit,
+    /// which limits the number of open files.
     fn connect(&mut self, url: Uri) -> Connecting<OutgoingSocket> {
         let authority = url.authority().map_or("", |authority| authority.as_str());
         if let Some(machine) = machine() {
@@ -65,6 +67,7 @@ impl Service<Uri> for Connector {
         self.system.poll_ready(context).map_err(Into::into)
     }
 
+    /// Connects to the host of this URL, and makes the TLS handshake if the URL begins with `https://`.
     fn call(&mut self, url: Uri) -> Self::Future {
         let tls = match (url.scheme_str(), url.authority()) {
             (Some("https"), Some(authority)) => Some((authority.clone(), self.authorities.clone())),

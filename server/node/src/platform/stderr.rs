@@ -89,7 +89,8 @@ impl Queue {
         drop(self.changed.wait_timeout_while(self.lock(), timeout, |state| state.is_busy()));
     }
 
-    /// Writes lines until the process ends. Each report stands where the dropped lines are missing.
+    /// Writes queued lines until the process ends. Where lines were dropped, it first writes the line that `report`
+    /// makes of their number.
     fn drain(&self, mut output: LineOutput<impl Write>, report: impl Fn(u64) -> Vec<u8>) {
         let mut dropped = 0;
         loop {
@@ -142,6 +143,7 @@ struct LineOutput<W> {
 }
 
 impl<W: Write> LineOutput<W> {
+    /// Writes a whole line. If an earlier write broke off in the middle of a line, it ends that line first.
     fn write_line(&mut self, line: &[u8]) -> io::Result<()> {
         if self.is_mid_line {
             self.output.write_all(b"\n")?;

@@ -213,16 +213,16 @@ impl FeedCollector {
     /// Follows the node until nothing receives its news any more.
     async fn run(mut self) {
         loop {
-            let (why, is_gone) =
+            let trouble =
                 match FeedSubscription::open(&self.http, &self.node.url, self.last_id.as_deref()).await {
                     Ok(feed) => match self.follow(feed).await {
-                        Some(why) => (why, false),
+                        Some(why) => News::Trouble { why, is_gone: false },
                         None => return,
                     },
-                    Err(NoFeed::NobodyThere(why)) => (why, true),
-                    Err(NoFeed::Failed(why)) => (why, false),
+                    Err(NoFeed::NobodyThere(why)) => News::Trouble { why, is_gone: true },
+                    Err(NoFeed::Failed(why)) => News::Trouble { why, is_gone: false },
                 };
-            if self.sender.send((self.node_index, News::Trouble { why, is_gone })).await.is_err() {
+            if self.sender.send((self.node_index, trouble)).await.is_err() {
                 return;
             }
             sleep(PAUSE).await;

@@ -65,6 +65,8 @@ struct LiveMerger {
 }
 
 impl LiveMerger {
+    /// Begins to follow these nodes, each after the line with the given id. The recording's clock starts [`LOOKBACK`]
+    /// in the past, so that the lines which a reader has missed get times too.
     fn new(http: &Http, nodes: Vec<(ReportedPeer, Option<String>)>) -> LiveMerger {
         let ids: Vec<String> = nodes.iter().map(|(node, _)| node.id.clone()).collect();
         let now = Instant::now();
@@ -89,6 +91,8 @@ impl LiveMerger {
         }
     }
 
+    /// Sends a batch of merged lines at each interval, until the reader is gone or too slow. Events are held back for
+    /// [`HOLD`], so that earlier events of other nodes can still come before them.
     async fn run(mut self, sender: mpsc::Sender<LineBatch>) {
         let mut lines = std::mem::take(&mut self.start_line);
         loop {

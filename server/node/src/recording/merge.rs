@@ -59,7 +59,7 @@ pub(super) struct Merger {
 struct LineQueue {
     waiting: VecDeque<QueuedLine>,
     /// For each run of its process: the maximum time by which the recorder's clock can be ahead of the node's.
-    clocks: Vec<i128>,
+    clock_offsets: Vec<i128>,
     /// The current run of its process.
     boot: String,
     /// When the node's last merged event happened.
@@ -87,7 +87,7 @@ impl Merger {
         for (queue, id) in self.queues.iter_mut().zip(last_ids) {
             if let Some((boot, _)) = id.as_deref().and_then(|id| id.split_once('.')) {
                 queue.boot = boot.to_owned();
-                queue.clocks = vec![i128::MAX];
+                queue.clock_offsets = vec![i128::MAX];
             }
         }
     }
@@ -107,6 +107,9 @@ impl Merger {
     }
 
     /// Returns the next event, if it happened before `until_us`. Lines that arrive later can no longer come before it.
+    ///
+    /// It is the earliest of the nodes' first waiting events. But the arrival of a message waits for its sending, for
+    /// up to [`SEND_WAIT_US`].
     pub(super) fn next(&mut self, until_us: u64) -> Option<MergedEvent> {
         let is_end_of_recording = until_us == u64::MAX;
         let ready = self.heads().filter(|&(at_us, node)| {
@@ -161,6 +164,8 @@ impl Merger {
             && heard.header.message().is_some_and(|message| self.sendings.get(&message) == Some(&NOT_MERGED))
     }
 
+    /// Takes the first waiting event of this node, which happened at `at_us`. A message gets a number, by which its
+    /// arrival refers to its sending.
     fn pop_event(&mut self, node: usize, at_us: u64) -> MergedEvent {
         self.now_us = self.now_us.max(at_us);
         let queue = &mut self.queues[node];
@@ -175,6 +180,7 @@ impl Merger {
             None | Some(QueuedLine::End) => MergedKind::Crash { term: queue.term },
             Some(QueuedLine::Line { heard, .. }) => {
                 queue.term = heard.header.term;
+                // The message's number, and whether its sending is in the recording.
                 let message = match heard.header.ev.as_str() {
                     "send" => heard.header.message().map(|message| (self.number_sending(message), true)),
                     "deliver" => heard.header.message().map(|message| self.number_arrival(&message)),
@@ -210,18 +216,21 @@ impl Merger {
 }
 
 impl LineQueue {
+    /// Queues a line, and improves the estimate of the offset between the node's clock and the recorder's.
+    ///
+    /// The id of a line is `BOOT.NUMBER`. Another `BOOT` means that the node has restarted, with a new clock.
     fn push_line(&mut self, heard: TimedLine) {
         let (boot, _) = heard.id.split_once('.').unwrap_or_default();
-        if boot != self.boot || self.clocks.is_empty() {
+        if boot != self.boot || self.clock_offsets.is_empty() {
             self.end();
             self.boot = boot.to_owned();
-            self.clocks.push(i128::MAX);
+            self.clock_offsets.push(i128::MAX);
         }
         self.is_over = false;
-        let run = self.clocks.len() - 1;
+        let run = self.clock_offsets.len() - 1;
         // Whatever the clocks say, a line arrives after its event.
         let ahead = i128::from(heard.at_us) - i128::from(heard.header.t_us);
-        self.clocks[run] = self.clocks[run].min(ahead);
+        self.clock_offsets[run] = self.clock_offsets[run].min(ahead);
         self.waiting.push_back(QueuedLine::Line { run, heard });
     }
 
@@ -235,7 +244,7 @@ impl LineQueue {
 
     /// Whether a process of the node has been seen, and has not ended since.
     fn is_running(&self) -> bool {
-        !self.clocks.is_empty() && !self.is_over
+        !self.clock_offsets.is_empty() && !self.is_over
     }
 
     /// When the next event happened.
@@ -243,7 +252,7 @@ impl LineQueue {
         Some(match self.waiting.front()? {
             QueuedLine::End => self.last_us,
             QueuedLine::Line { run, heard } => {
-                let at_us = i128::from(heard.header.t_us) + self.clocks[*run];
+                let at_us = i128::from(heard.header.t_us) + self.clock_offsets[*run];
                 self.last_us.max(u64::try_from(at_us).unwrap_or_default())
             }
         })

@@ -59,7 +59,9 @@ pub fn write(gathering: Gathering, out: impl Write) -> io::Result<RecordingSumma
         last_us = event.t_us;
         match &event.what {
             MergedKind::Crash { .. } => summary.ends += 1,
-            MergedKind::Line { message: Some((_, false)), .. } => summary.unseen += 1,
+            MergedKind::Line { message: Some((_, is_sending_recorded)), .. } if !is_sending_recorded => {
+                summary.unseen += 1
+            }
             _ => {}
         }
         file.line(&text_of(&ids[event.node], event))?;
@@ -136,7 +138,8 @@ pub(super) fn text_of(node: &str, event: MergedEvent) -> String {
         }
         _ => rest.to_owned(),
     };
-    let unseen = if matches!(message, Some((_, false))) { r#","unseen":true"# } else { "" };
+    let lacks_sending = message.is_some_and(|(_, is_sending_recorded)| !is_sending_recorded);
+    let unseen = if lacks_sending { r#","unseen":true"# } else { "" };
     format!(r#"{{"t_us":{t_us},{rest}{unseen},"node_us":{},"seq":{}}}"#, header.t_us, header.seq)
 }
 

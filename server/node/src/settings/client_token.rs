@@ -97,6 +97,7 @@ impl ClientToken {
     }
 }
 
+/// Reads the one or two tokens in a file. Also returns a warning if the file's permissions are too wide.
 fn tokens_in(path: &Path) -> Result<(Vec<AcceptedToken>, Option<String>), BadValue> {
     let (read, warning) = secret_file::read(path)?;
     let bad = |what: &str, mend: String| BadValue::new(format!("{}: {what}", path.display()), mend);

@@ -50,6 +50,7 @@ impl FromStr for PeerUrl {
     }
 }
 
+/// Parses `http://HOST:PORT` or `https://HOST:PORT`. The error says what is wrong.
 fn parse_url(text: &str) -> Result<PeerUrl, &'static str> {
     let is_tls = text.starts_with("https://");
     let scheme = if is_tls { "https://" } else { "http://" };
@@ -140,6 +141,7 @@ pub(super) fn list(text: &str) -> Result<Vec<Peer>, Vec<BadValue>> {
     if wrong.is_empty() { Ok(peers) } else { Err(wrong) }
 }
 
+/// Parses one item such as `node-0=http://127.0.0.1:8000`. If both the id and the URL are wrong, it reports both.
 fn parse_peer(part: &str) -> Result<Peer, Vec<BadValue>> {
     let mend = "write each node as in node-0=http://127.0.0.1:8000";
     let Some((id, url)) = part.split_once('=') else {

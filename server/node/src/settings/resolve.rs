@@ -38,6 +38,7 @@ pub(super) fn simulated(args: &NodeArgs, files: SimulatedFiles) -> Result<NodeSe
     checked(Values { simulated: Some(files), ..Values::gather(args, &|_| None) }, &|_| None)
 }
 
+/// Turns the values into settings, or returns all their mistakes.
 fn checked(mut values: Values, environment: Environment<'_>) -> Result<NodeSettings, SettingsMistakes> {
     let settings = settings(&mut values, environment);
     match settings {
@@ -77,7 +78,7 @@ fn settings(values: &mut Values, environment: Environment<'_>) -> Option<NodeSet
         .optional("election_timeout_ms", range_ms)
         .unwrap_or((defaults::ELECTION_TIMEOUT_MIN_MS, defaults::ELECTION_TIMEOUT_MAX_MS));
     let heartbeat = values.optional("heartbeat_ms", number(SPAN_MS)).unwrap_or(defaults::HEARTBEAT_MS);
-    values.heartbeats_fit(heartbeat, min);
+    values.check_heartbeat(heartbeat, min);
     let snapshot_every = values.optional("snapshot_every", number(1..=1_000_000_000));
     let default_quota = quota::quota_for_one_of(1);
     let quota_bytes = values.optional("quota", quota::size).unwrap_or(default_quota);
@@ -96,9 +97,9 @@ fn settings(values: &mut Values, environment: Environment<'_>) -> Option<NodeSet
     let public_names = values.public_names();
     let client_token = values.client_token();
     let tls = values.tls(own.as_ref());
-    values.schemes_fit("peers", peers.iter().flatten().map(|peer| (peer.id.to_string(), &peer.url)));
-    values.schemes_fit("advertise_url", advertise_url.iter().map(|url| ("it".to_owned(), url)));
-    values.schemes_fit("join", join_urls.iter().map(|url| ("a member".to_owned(), url)));
+    values.check_schemes("peers", peers.iter().flatten().map(|peer| (peer.id.to_string(), &peer.url)));
+    values.check_schemes("advertise_url", advertise_url.iter().map(|url| ("it".to_owned(), url)));
+    values.check_schemes("join", join_urls.iter().map(|url| ("a member".to_owned(), url)));
     let secret = values.secret(listen, known.as_deref(), environment);
     // A node that joins always advertises its URL: the address book may name the node that had this id before.
     let url_for_joining = if join_urls.is_empty() { None } else { own.map(|own| own.url) };
@@ -183,6 +184,7 @@ impl Values {
         self.ok_or_note(origin, parse(&text))
     }
 
+    /// Parses a setting that must be given. If it is missing, notes a mistake with the advice `mend`.
     fn required<T>(
         &mut self,
         key: &'static str,
@@ -207,6 +209,9 @@ impl Values {
     }
 
     /// The nodes that are known before this one runs. Returns `None` if they are not known because of a mistake.
+    ///
+    /// They are those `listed` in `--peers`, or without that flag those that the data directory remembers. For this
+    /// node's own URL, a move that the directory records overrides the list, and `--advertise-url` overrides both.
     fn known_nodes(
         &mut self,
         id: Option<NodeId>,
@@ -299,7 +304,7 @@ impl Values {
 
     /// Makes sure that two heartbeats fit into an election timeout, so that one lost heartbeat does not cause an
     /// election.
-    fn heartbeats_fit(&mut self, heartbeat: u64, election_min: u64) {
+    fn check_heartbeat(&mut self, heartbeat: u64, election_min: u64) {
         if heartbeat.saturating_mul(2) > election_min {
             let what =
                 format!("heartbeats every {heartbeat} ms are too rare for timeouts from {election_min} ms");
@@ -333,7 +338,7 @@ impl Values {
         [CERT, KEY, CA].iter().any(|key| self.given.contains_key(key))
     }
 
-    /// Returns `None` without TLS, or if it has noted a mistake.
+    /// Reads the certificate, the key and the authorities. Returns `None` without TLS, or if it has noted a mistake.
     fn tls(&mut self, own: Option<&Peer>) -> Option<NodeTls> {
         if !self.asks_for_tls() {
             return None;
@@ -356,7 +361,11 @@ impl Values {
     }
 
     /// Makes sure that the URLs of the nodes begin with `https://` if and only if this node speaks TLS.
-    fn schemes_fit<'a>(&mut self, key: &'static str, mut nodes: impl Iterator<Item = (String, &'a PeerUrl)>) {
+    fn check_schemes<'a>(
+        &mut self,
+        key: &'static str,
+        mut nodes: impl Iterator<Item = (String, &'a PeerUrl)>,
+    ) {
         let is_tls = self.asks_for_tls();
         let Some((id, url)) = nodes.find(|(_, url)| url.is_tls() != is_tls) else { return };
         let (why, mend) = if is_tls {

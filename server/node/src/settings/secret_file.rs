@@ -101,14 +101,14 @@ pub(super) fn of_this_user(environment: Environment<'_>) -> Result<Secret, BadVa
         BadValue::new(format!("no secret of this user can be kept in {}: {error}", path.display()), mend)
     };
     os::private_dir().recursive(true).create(&directory).map_err(|error| failed(&error))?;
-    owned_by_this_user(&directory, WRITABLE_BY_OTHERS, mend)?;
+    check_private(&directory, WRITABLE_BY_OTHERS, mend)?;
     match create(&path) {
         Ok(()) => {}
         // Another node has created it: both use it.
         Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
         Err(error) => return Err(failed(&error)),
     }
-    owned_by_this_user(&path, ACCESSIBLE_BY_OTHERS, mend)?;
+    check_private(&path, ACCESSIBLE_BY_OTHERS, mend)?;
     open(&path, mend).map(|read| read.secret)
 }
 
@@ -127,7 +127,7 @@ fn absolute_path_in(environment: Environment<'_>, variable: &str) -> Option<Path
 }
 
 /// Checks that no other user can read or replace the secret.
-fn owned_by_this_user(path: &Path, forbidden_mode: u32, mend: &str) -> Result<(), BadValue> {
+fn check_private(path: &Path, forbidden_mode: u32, mend: &str) -> Result<(), BadValue> {
     let metadata = fs::symlink_metadata(path)
         .map_err(|error| BadValue::new(format!("{}: {error}", path.display()), mend))?;
     if metadata.file_type().is_symlink() {
@@ -143,6 +143,7 @@ fn owned_by_this_user(path: &Path, forbidden_mode: u32, mend: &str) -> Result<()
     Ok(())
 }
 
+/// Reads the secret in a file. `mend` is the advice for a file that cannot be read.
 fn open(path: &Path, mend: &str) -> Result<SecretFile, BadValue> {
     let unreadable =
         |error: io::Error| BadValue::new(format!("{} cannot be read: {error}", path.display()), mend);

@@ -15,6 +15,9 @@ pub(super) struct SecretText<'a> {
 
 impl SecretText<'_> {
     /// Reads the secret from the bytes of a file.
+    ///
+    /// In a text, the encoding, empty lines and spaces around lines do not count. `as_released` is the secret as the
+    /// first release read it: the file's bytes without the last line break.
     pub(super) fn of(file: &[u8]) -> SecretText<'_> {
         let as_released = file.strip_suffix(b"\n").unwrap_or(file);
         let as_released = as_released.strip_suffix(b"\r").unwrap_or(as_released);

@@ -50,6 +50,7 @@ pub(super) fn gather(
     given
 }
 
+/// The values in a TOML file. `named_at` is the flag or variable that names it, which is blamed if it cannot be read.
 fn from_file(
     path: &Path,
     named_at: SettingOrigin,
@@ -133,6 +134,8 @@ pub(super) fn meant_by<'a>(name: &str, known: &[&'a str]) -> Option<&'a str> {
     (best >= LIKENESS_MIN).then_some(key)
 }
 
+/// Writes a TOML value as the value of a flag: `[500, 1000]` becomes `500,1000`, and `{ a = "b" }` becomes `a=b`.
+/// Returns `None` for a type that no setting has.
 fn as_text(value: &DeValue<'_>) -> Option<String> {
     match value {
         DeValue::String(text) => Some(text.clone().into_owned()),

@@ -106,6 +106,8 @@ pub fn authorities_in(file: &Path) -> anyhow::Result<Authorities> {
 }
 
 impl TlsFiles {
+    /// Reads and checks the three files. Returns what the node shows to clients, the authorities that it trusts, and
+    /// warnings. Each mistake comes with the setting that names its file.
     fn read(&self) -> Result<(Served, RootCertStore, Vec<String>), Mistakes> {
         let (chain, (key, key_warning), (roots, authorities)) =
             match (certificates_in(&self.cert), key_in(&self.key), roots_in(&self.ca)) {
@@ -146,6 +148,7 @@ impl TlsFiles {
         BadValue::new(what, mend)
     }
 
+    /// The TLS configuration with which the node accepts connections. Fails if the key does not suit the certificate.
     fn server(
         &self,
         chain: Vec<CertificateDer<'static>>,

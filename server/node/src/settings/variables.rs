@@ -21,6 +21,7 @@ pub fn mistyped_variables() -> Vec<String> {
     std::env::vars_os().filter_map(|(name, _)| warning_about(name.to_str()?)).collect()
 }
 
+/// A warning if this variable looks like a misspelled one of ours; `None` if it is right, or resembles none.
 fn warning_about(name: &str) -> Option<String> {
     let key = key_in(name)?;
     let mut known = NodeArgs::default().flags().map(|(key, _)| key).to_vec();

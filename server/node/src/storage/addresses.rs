@@ -75,7 +75,8 @@ pub struct Remembered {
 }
 
 impl Remembered {
-    /// Reads three small files, without a lock.
+    /// Reads the cluster's name, its identity and the addresses from their three files, without a lock. A damaged
+    /// file of the latter two is left out, and named in `damage`.
     ///
     /// # Errors
     /// When the directory does not show whose it is.

@@ -134,6 +134,7 @@ fn make(
     options: &StorageOptions,
 ) -> Result<(), UnusableDirectory> {
     let disk_id = random_disk_id().map_err(FileError::with(files, "", "drawing a number for the disk"))?;
+    // If an empty `log` exists already, the first segment gets a temporary name. Otherwise its whole folder does.
     let (dir, first) = if is_empty_log(files, LOG) {
         (LOG, FIRST_DRAFT.to_owned())
     } else {

@@ -85,6 +85,8 @@ impl Inspection {
     pub fn of(dir: &Path) -> Result<Inspection, UnusableDirectory> {
         let files = RealFiles::at(dir);
         let mut inspection = Inspection::read(&files)?;
+        // A running node may change files while they are read, which looks like damage. So problems are checked
+        // again.
         for _ in 1..READINGS {
             if inspection.problems.is_empty() {
                 break;
@@ -96,6 +98,7 @@ impl Inspection {
         Ok(inspection)
     }
 
+    /// Reads the directory once, and sums up what it holds.
     fn read(files: &dyn Files) -> Result<Inspection, UnusableDirectory> {
         refuse_unfinished(files)?;
         let mut reading = Reading::of(files, None)?;
@@ -156,6 +159,7 @@ fn summary(file: &SnapshotFile, choice: SnapshotChoice) -> SnapshotSummary {
     }
 }
 
+/// Describes what is unusual but no damage: a recorded contradiction, a torn last record, and leftover files.
 fn notes(files: &dyn Files, reading: &Reading) -> Vec<String> {
     let torn = reading.log.torn.as_ref().map(|torn| {
         let path = path_of(files, &torn.name);

@@ -76,6 +76,8 @@ impl LogTerms {
     }
 
     /// Adds an entry. Fails if the entry does not follow the last one, and returns the expected index.
+    ///
+    /// Only the first entry of each term is stored, in `runs`.
     pub(super) fn push(&mut self, entry: EntryId) -> Result<(), Index> {
         let next = self.last_index.next();
         if entry.index != next {
@@ -100,6 +102,9 @@ impl LogTerms {
     }
 
     /// Forgets all entries up to the index of this one, which becomes the base.
+    ///
+    /// `runs` has the first entry of each term. If terms begin at the entries 1, 4 and 9, and the base becomes entry
+    /// 5, they then begin at 6 and 9.
     pub(super) fn begin_after(&mut self, base: EntryId) {
         let next = base.index.next();
         let mut runs = Vec::new();

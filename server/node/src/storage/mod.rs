@@ -27,7 +27,7 @@
 //! - with each new segment, and after 256 records,
 //! - after a new term, a new vote, or a snapshot that makes a segment unnecessary, as soon as there is nothing else to
 //!   do ([`Storage::tidy`]),
-//! - some time after any other write ([`Storage::settle`]), and
+//! - some time after any other write ([`Storage::save_progress`]), and
 //! - at a clean stop.
 //!
 //! The log can be read without `state.json`. The file serves to detect a log that is not whole: the log must contain
@@ -211,6 +211,8 @@ impl Storage {
         self.unless_failed(|storage| storage.append(writes))
     }
 
+    /// Makes these writes durable as one record of the log. If they include a snapshot, its file is put in place
+    /// first. Afterwards `state.json` is updated if a new segment has begun, or if it lags by too many records.
     fn append(&mut self, writes: &[Write]) -> Result<(), WriteError> {
         if writes.is_empty() {
             return Ok(());
@@ -302,7 +304,7 @@ impl Storage {
 
     /// Writes the number of the log's last record and the peers' acknowledgements to `state.json`. To be called when nothing
     /// was written for a while. If the log loses acknowledged records afterwards, the next start detects that.
-    pub fn settle(&mut self) -> Result<(), WriteError> {
+    pub fn save_progress(&mut self) -> Result<(), WriteError> {
         self.unless_failed(|storage| {
             let is_current = storage.state.record == storage.position.record
                 && !storage.is_behind()
@@ -313,7 +315,7 @@ impl Storage {
 
     /// Brings `state.json` up to date, for a clean stop.
     pub fn close(mut self) -> Result<(), WriteError> {
-        self.settle()
+        self.save_progress()
     }
 
     /// The identity of the disk: a random number, drawn when the directory was made.

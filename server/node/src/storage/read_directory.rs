@@ -167,6 +167,8 @@ impl Reading {
 
     /// Sorts the files of the log into segments and leftovers, and replays the segments.
     fn read_log(&mut self, files: &dyn Files, has_log: bool, has_draft: bool) -> Result<(), FileError> {
+        // A new directory gets `state.json` before its log gets its final name. So until the first record, the log
+        // may still have its temporary one.
         let may_be_draft = self.state.as_ref().is_some_and(|state| state.record == 0);
         self.log_draft = (!has_log && has_draft && may_be_draft).then_some(LOG_DRAFT);
         let dir = self.log_draft.unwrap_or(LOG);
@@ -219,6 +221,8 @@ impl Reading {
         None
     }
 
+    /// Reads both snapshot files. Damage counts as survivable here, until `choose_snapshot` finds that the file is
+    /// needed. A file of a newer format always keeps the node from starting.
     fn read_snapshots(&mut self, files: &dyn Files) -> Result<(), FileError> {
         for name in [SNAPSHOT, PREVIOUS] {
             // The previous snapshot is only checked, if the first one is that which the log names.
@@ -240,6 +244,9 @@ impl Reading {
     }
 
     /// Chooses the snapshot from which to start. Adds a problem if neither a snapshot nor the log alone is enough.
+    ///
+    /// The first choice is the snapshot that the log names. If that is lost, an older one will do if the log still
+    /// reaches back to it, or none if the log still begins with entry 1.
     fn choose_snapshot(&mut self, files: &dyn Files) {
         let position = &self.log.position;
         let terms = &position.terms;
@@ -351,6 +358,7 @@ pub(super) fn read_checksummed<T: DeserializeOwned>(
         .and_then(|_| checksummed_json::parse(&bytes).map_err(damage(files, name))))
 }
 
+/// Decodes the bytes of a snapshot's file, and checks its checksum and that it belongs to the cluster in `state`.
 fn read_snapshot(
     files: &dyn Files,
     name: &str,

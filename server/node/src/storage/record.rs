@@ -46,6 +46,7 @@ pub(super) fn bytes_max(write: &Write) -> usize {
     OTHER_PARTS_BYTES_MAX + write.entries.iter().map(entry_bytes).sum::<usize>()
 }
 
+/// The number of bytes that [`put_entry`] writes for this entry.
 fn entry_bytes(entry: &Entry) -> usize {
     let payload_bytes = match &entry.payload {
         Payload::Noop => 0,
@@ -116,6 +117,7 @@ fn put_id(out: &mut Vec<u8>, id: EntryId) {
     out.extend_from_slice(&id.index.0.to_le_bytes());
 }
 
+/// Appends an entry as a part of a record, as the table above lays it out.
 fn put_entry(out: &mut Vec<u8>, entry: &Entry) {
     let tag = match &entry.payload {
         Payload::Noop => NOOP,
@@ -194,6 +196,7 @@ pub(super) fn hard_state_of(bytes: [u8; 22]) -> Option<HardState> {
     })
 }
 
+/// Takes a configuration off `rest`: the voters, the outgoing voters, the learners, and the admitted disks.
 fn take_configuration(rest: &mut &[u8]) -> Option<Configuration> {
     let mut lists = [const { Vec::new() }; 3];
     for list in &mut lists {

@@ -56,10 +56,12 @@ pub(crate) fn read_remains(files: &dyn Files) -> Result<Remains, UnusableDirecto
     });
     let damage = reading.survivable.iter().map(|problem| format!("not needed: {}", problem.finding()));
     let notes = contradicted.into_iter().chain(torn).chain(damage).collect();
-    let noted = state.promises.get(&state.node).map(|own| own.index);
-    let noted_at_contradiction = reading.contradiction.map(|contradiction| contradiction.committed);
+    // Under its own id, a node records the last entry that it knew to be committed.
+    let noted = state.promises.get(&state.node).map_or(Index::ZERO, |own| own.index);
+    let noted_at_contradiction =
+        reading.contradiction.map_or(Index::ZERO, |contradiction| contradiction.committed);
     Ok(Remains {
-        committed: noted.max(noted_at_contradiction).unwrap_or(Index::ZERO),
+        committed: noted.max(noted_at_contradiction),
         persistent: reading.persistent(),
         owner: DirectoryOwner { cluster: state.cluster, node: state.node },
         first_voters: state.first_voters,

@@ -52,7 +52,7 @@ struct LogReader<'a> {
     state: Option<&'a StateFile>,
     replay: Replay,
     /// Whether everything up to here was read, so that the next segment must continue from it.
-    connected: bool,
+    is_contiguous: bool,
 }
 
 /// Damage whose offset only the caller knows.
@@ -68,18 +68,20 @@ impl Mismatch {
 }
 
 /// Reads these segments, in this order.
+///
+/// It goes on after a damaged segment, so that the problems of all segments are reported.
 pub(super) fn replay(files: &dyn Files, state: Option<&StateFile>, segments: &[(u64, String)]) -> Replay {
-    let mut reader = LogReader { files, state, replay: Replay::default(), connected: true };
+    let mut reader = LogReader { files, state, replay: Replay::default(), is_contiguous: true };
     for (position, (number, name)) in segments.iter().enumerate() {
         let is_first = position == 0;
         let is_last = position + 1 == segments.len();
         if let Err(problem) = reader.read_segment(*number, name, is_first, is_last) {
             reader.replay.problems.push(problem);
-            reader.connected = false;
+            reader.is_contiguous = false;
         }
     }
-    if reader.connected
-        && let Some(problem) = reader.short_of_state()
+    if reader.is_contiguous
+        && let Some(problem) = reader.misses_record_of_state_file()
     {
         reader.replay.problems.push(problem);
     }
@@ -87,6 +89,7 @@ pub(super) fn replay(files: &dyn Files, state: Option<&StateFile>, segments: &[(
 }
 
 impl LogReader<'_> {
+    /// Checks the header of a segment, and applies its records.
     fn read_segment(
         &mut self,
         number: u64,
@@ -113,11 +116,12 @@ impl LogReader<'_> {
         })?;
         self.check_header(&header, number, bytes.len() as u64, is_first)
             .map_err(|flaw| self.damage(name, flaw))?;
-        if is_first || !self.connected {
+        // Nothing usable comes before this segment, so the replay starts from the state in its header.
+        if is_first || !self.is_contiguous {
             self.replay.position = header.before.clone();
             self.replay.entries.clear();
         }
-        self.connected = true;
+        self.is_contiguous = true;
         if let Err(Mismatch { expected, found }) = self.check_state() {
             return Err(StorageProblem::new(
                 ProblemKind::Damaged,
@@ -218,7 +222,7 @@ impl LogReader<'_> {
         }
         let position = &self.replay.position;
         let before = Position { terms: LogTerms::after(position.terms.last()), ..position.clone() };
-        if !is_first && self.connected && before != header.before {
+        if !is_first && self.is_contiguous && before != header.before {
             return Err(Corruption {
                 offset: 0,
                 expected: describe_segment_start(&before),
@@ -293,7 +297,7 @@ impl LogReader<'_> {
     }
 
     /// Returns a problem if the log ends before, or begins after, the record that `state.json` describes.
-    fn short_of_state(&self) -> Option<StorageProblem> {
+    fn misses_record_of_state_file(&self) -> Option<StorageProblem> {
         let state = self.state?;
         let position = &self.replay.position;
         let segment = self.replay.segments.last()?;

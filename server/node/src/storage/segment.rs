@@ -76,6 +76,8 @@ impl SegmentHeader {
         crc32c::crc32c_append(crc32c::crc32c(&disk_id.to_le_bytes()), &number.to_le_bytes())
     }
 
+    /// The first sector of a segment: a mark, a checksum, and the fields. They include the state of the log before
+    /// the segment, so that it can be read without the earlier ones.
     pub(super) fn encode(&self) -> [u8; SECTOR] {
         let mut fields = Vec::with_capacity(SECTOR);
         fields.extend_from_slice(&FORMAT.to_le_bytes());
@@ -99,6 +101,7 @@ impl SegmentHeader {
         sector
     }
 
+    /// Reads the header at the start of a segment, after checking its mark, its checksum and its format.
     pub(super) fn decode(segment: &[u8]) -> Result<SegmentHeader, BadHeader> {
         let Some(sector) = segment.first_chunk::<SECTOR>() else {
             return Err(bad_header(0, "a segment of the log", format!("only {} bytes", segment.len())));
@@ -121,6 +124,7 @@ impl SegmentHeader {
             .ok_or_else(|| bad_header(SECTOR - rest.len(), "a header of format 1", "other fields".to_owned()))
     }
 
+    /// Reads the fields after the format, in the order in which [`encode`](Self::encode) writes them.
     fn decode_fields(mut rest: &[u8]) -> Option<SegmentHeader> {
         let rest = &mut rest;
         let number = take_u64(rest)?;
@@ -196,11 +200,14 @@ struct RecordHeader {
 }
 
 impl RecordHeader {
+    /// Reads the header of a record; `None` if it is too short, or its mark or checksum is wrong.
     fn decode(bytes: &[u8], seed: u32) -> Option<RecordHeader> {
+        /// The header without its mark and its checksum.
+        const CHECKED_BYTES: usize = RECORD_HEADER - 8;
         let mut rest = bytes;
         let mark: [u8; 4] = take(&mut rest)?;
         let checksum = take_u32(&mut rest)?;
-        if mark != RECORD_MARK || crc32c::crc32c_append(seed, rest.get(..24)?) != checksum {
+        if mark != RECORD_MARK || crc32c::crc32c_append(seed, rest.get(..CHECKED_BYTES)?) != checksum {
             return None;
         }
         Some(RecordHeader {

@@ -210,10 +210,12 @@ impl Wal {
         if is_due { self.make_spare(files, 0) } else { Ok(()) }
     }
 
+    /// Creates the file of the next segment, filled with zeros, and large enough for a record of `room` bytes.
     fn make_spare(&mut self, files: &dyn Files, room: u64) -> Result<(), WriteError> {
         let bytes = size(self.segment_bytes, room);
         // An existing spare segment is too small for the record.
         self.spare = None;
+        // If the file cannot be made, the next attempt waits until the segment is needed.
         self.spare_waits = true;
         let made = files.create(SPARE).and_then(|mut file| {
             make_zeros(&mut *file, bytes)?;

@@ -44,6 +44,8 @@ pub enum WriteResult {
 }
 
 impl WriteResult {
+    /// Adds this result to a hash: a number for its kind, then its field. Snapshots store the digest, so the numbers
+    /// are fixed.
     pub(super) fn hash(&self, hash: StoreHasher) -> StoreHasher {
         match *self {
             WriteResult::Created { mod_index } => hash.number(1).number(mod_index),
@@ -167,6 +169,7 @@ impl Store {
         assert!(index > self.state.applied_index, "entry {index} is applied out of order");
         self.state.applied_index = index;
         let Ok(command) = StoreCommand::decode(bytes) else {
+            // The entry holds an address book, or is malformed.
             return ApplyEffect { outcome: self.set_addresses(index, bytes), repeated: false, change: None };
         };
         // The cluster's time never goes back, even if a new leader's clock is behind.

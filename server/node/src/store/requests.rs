@@ -75,6 +75,8 @@ impl RememberedRequests {
     }
 
     /// The same requests, based on a newer snapshot of them.
+    ///
+    /// Only the requests that were used after that snapshot stay in the two maps. All others are read from its bytes.
     pub(super) fn based_on(&self, saved: &Arc<SavedState>) -> RememberedRequests {
         let mut by_key = SharedMap::default();
         let mut by_use = SharedMap::default();

@@ -84,6 +84,8 @@ impl SavedState {
     }
 
     /// Copies the value of a record, because a slow reader would otherwise keep a whole outdated snapshot in memory.
+    ///
+    /// Readers of the same large value share one copy.
     pub(super) fn copy(&self, value: &[u8]) -> Bytes {
         if value.len() < SHARED_COPY_MIN {
             return Bytes::copy_from_slice(value);

@@ -95,6 +95,7 @@ impl Frozen {
         (bytes, offsets)
     }
 
+    /// Writes the state in the layout above, and returns the offset of each record and request.
     fn write(&self, out: &mut SnapshotWriter<'_>) -> Offsets {
         let Frozen(state) = self;
         let head = SnapshotHead {
@@ -146,11 +147,14 @@ pub(super) fn decode(bytes: &Arc<[u8]>) -> Result<StoreState, BadSnapshot> {
         key_before = Some(record.key);
         totals.add(record);
     }
-    let mut used_before = None;
+    let mut used_before: Option<u64> = None;
     for _ in 0..head.requests {
         offsets.requests.push(bytes.len() - reader.rest.len());
         let (key, request): (&str, RememberedRequest) = reader.next()?;
-        reader.demand(used_before < Some(request.used_index), "requests are not in order")?;
+        reader.demand(
+            used_before.is_none_or(|before| before < request.used_index),
+            "requests are not in order",
+        )?;
         reader.demand(!key.is_empty() && key.len() <= REQUEST_KEY_MAX, "a request key's length")?;
         reader.demand(request.used_index <= head.applied_index, "a request after the last command")?;
         reader.demand(request.used_ms <= head.time_ms, "a request after the time of the last command")?;

@@ -106,6 +106,7 @@ fn encode<T: Serialize>(value: &T) -> Vec<u8> {
     postcard::to_extend(value, vec![HELLO_VERSION]).expect("a hello has nothing of unknown length")
 }
 
+/// Decodes a hello or its reply: a byte with the version, then the value in postcard, and nothing after it.
 fn decode<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> Result<T, BadMessage> {
     let (&version, rest) = bytes.split_first().ok_or_else(|| BadMessage::Form("it is empty".to_owned()))?;
     if version != HELLO_VERSION {

@@ -154,6 +154,8 @@ impl MemberCodec {
         Ok((nonce, content))
     }
 
+    /// Decodes a request or a reply, if one of its codes was made with a key of this node's secret. The codes also
+    /// cover `kind`, so that a message of one kind cannot pass for another.
     fn verify<T: DeserializeOwned>(&self, kind: &[u8], bytes: &[u8]) -> Result<Envelope<T>, Rejected> {
         let (&keys, rest) = bytes.split_first().ok_or(Rejected::NotAuthentic)?;
         // A secret has one key or two.

@@ -20,7 +20,8 @@ impl Window {
         Window { highest: 0, seen: vec![0; WORDS].into() }
     }
 
-    /// Marks a counter as seen, and returns whether it is new.
+    /// Marks a counter as seen, and returns whether it is new. Counters begin at 1. One that is older than the window
+    /// is refused, because it may have been seen.
     pub(super) fn admit(&mut self, counter: u64) -> bool {
         if counter == 0 || self.highest.saturating_sub(counter) >= WINDOW {
             return false;

@@ -193,7 +193,8 @@ pub(super) fn sign_reply(identity: &PeerIdentity, hello: &Verified, reply: &Hell
     sign(identity, hello.key, &header, 0, |bytes| [bytes, reply.encode()].concat())
 }
 
-/// Makes a frame. `room` is about how many bytes its body takes.
+/// Makes a frame: its length, the header, what `body` appends, and the MAC. `room` is about how many bytes the body
+/// takes.
 fn sign(
     identity: &PeerIdentity,
     key: KeyIndex,
@@ -201,7 +202,9 @@ fn sign(
     room: usize,
     body: impl FnOnce(Vec<u8>) -> Vec<u8>,
 ) -> SignedFrame {
-    let mut bytes = Vec::with_capacity(256 + room);
+    /// Enough for the length, the header and the MAC.
+    const OVERHEAD_BYTES: usize = 256;
+    let mut bytes = Vec::with_capacity(OVERHEAD_BYTES + room);
     bytes.extend_from_slice(&[0; PREFIX]);
     header.write(&identity.branch.name_of(&identity.cluster), &mut bytes);
     let mut bytes = body(bytes);

@@ -14,6 +14,7 @@ pub(super) fn find_invalid(message: &Message) -> Option<String> {
     check(message).err()
 }
 
+/// Says what is impossible about a message, such as a number out of range, or an election in term 0.
 fn check(message: &Message) -> Result<(), String> {
     if message.from == message.to {
         return Err(format!("{} speaks to itself", message.from));
@@ -49,6 +50,8 @@ fn check(message: &Message) -> Result<(), String> {
     }
 }
 
+/// Checks that the entries follow `prev_log` without a gap, and that their terms neither fall nor exceed the
+/// leader's.
 fn check_append_entries(leader_term: Term, append: &AppendEntries) -> Result<(), String> {
     check_real_term("term", leader_term)?;
     check_entry("prev_log", append.prev_log)?;

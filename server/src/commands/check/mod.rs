@@ -189,6 +189,7 @@ fn is_scenario_file(path: &Path) -> bool {
     !is_hidden && path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("json"))
 }
 
+/// Parses `--seeds`: one seed, or `A..B`, which excludes `B`.
 fn seeds(text: &str) -> anyhow::Result<Range<u64>> {
     let seeds = match text.split_once("..") {
         Some((from, to)) => parse_seed(from)?..parse_seed(to)?,

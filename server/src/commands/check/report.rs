@@ -34,11 +34,11 @@ pub(super) struct Smallest {
 impl SearchReport<'_> {
     /// Whether nothing went wrong, and the search tested something.
     pub(super) fn ok(&self) -> bool {
-        self.outcome.failure.is_none() && self.idle().is_none()
+        self.outcome.failure.is_none() && self.why_nothing_was_tested().is_none()
     }
 
     /// Says why the search tested nothing, or which scenario tested nothing with any seed; `None` otherwise.
-    fn idle(&self) -> Option<String> {
+    fn why_nothing_was_tested(&self) -> Option<String> {
         let SearchResult { exercise, busy, .. } = self.outcome;
         if self.search.scenarios.is_empty() {
             let why = if exercise.elects() { "no client was answered" } else { "nobody was elected" };
@@ -61,7 +61,7 @@ impl SearchReport<'_> {
             "without": self.search.without.iter().map(|rule| rule.name()).collect::<Vec<_>>(),
             "runs": runs,
             "idle": idle,
-            "nothing_tested": self.idle(),
+            "nothing_tested": self.why_nothing_was_tested(),
             "events": exercise.events,
             "undecided": exercise.undecided,
             "faults": exercise.faults,
@@ -96,6 +96,7 @@ impl SearchReport<'_> {
         })
     }
 
+    /// The report for people: the totals, tables of what happened in the runs, and the verdict.
     pub(super) fn as_text(&self, style: Style) -> String {
         let SearchResult { runs, idle, exercise, failure, .. } = self.outcome;
         let mut text = format!(
@@ -125,7 +126,7 @@ impl SearchReport<'_> {
             text.push_str(&format!("\n{}\n{}", style.bold(title), columns(&counts)));
         }
         text.push('\n');
-        match (failure, self.idle()) {
+        match (failure, self.why_nothing_was_tested()) {
             (Some(failure), _) => text.push_str(&self.failure_as_text(failure, style)),
             (None, Some(why)) => {
                 text.push_str(&format!("{}: nothing was put to the test: {why}\n", style.bad("failed")));
@@ -135,6 +136,7 @@ impl SearchReport<'_> {
         text
     }
 
+    /// Describes the failed run with the command that repeats it, and its smallest form if one was searched.
     fn failure_as_text(&self, failure: &FailedRun, style: Style) -> String {
         let name = failure
             .scenario_index

@@ -84,6 +84,8 @@ pub(super) fn run(search: &Search, jobs: usize, progress: impl FnMut(u64)) -> an
 }
 
 /// Collects the results of the threads in the order of the runs. Returning drops the receiver, which ends the threads.
+///
+/// A result waits in `early` until those of all earlier runs have come. So the reported failure is always the first.
 fn collect(search: &Search, receiver: Receiver<(u64, Done)>, mut progress: impl FnMut(u64)) -> SearchResult {
     let mut outcome = SearchResult::default();
     let mut early = BTreeMap::new();

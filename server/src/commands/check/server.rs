@@ -40,6 +40,7 @@ struct Sum {
 }
 
 impl Sum {
+    /// Adds the results of one run to the totals.
     fn add(&mut self, seed: u64, report: RunReport) {
         self.runs += 1;
         self.simulated_ms += report.simulated_ms;
@@ -47,6 +48,7 @@ impl Sum {
         self.acknowledged += report.acknowledged;
         self.undecided += report.undecided;
         self.served_after_ms_max = self.served_after_ms_max.max(report.served_after_ms);
+        // With XOR, the total does not depend on the order in which the runs end.
         self.hash ^= Rng::stream(report.hash.0, seed).next_u64();
         for (name, count) in report.struck {
             *self.struck.entry(name).or_default() += count;

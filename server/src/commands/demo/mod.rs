@@ -113,6 +113,7 @@ enum DemoEnd {
     Interrupted,
 }
 
+/// Plays the three acts on a temporary cluster, and stops it afterwards, also after an error or Ctrl-C.
 async fn run_acts(args: &Args, narrator: &mut Narrator) -> anyhow::Result<DemoEnd> {
     let interrupted = interrupted()?;
     let mut temporary = TemporaryCluster::new(args.base_port, args.token.node_flags())?;

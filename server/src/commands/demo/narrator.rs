@@ -70,6 +70,11 @@ impl Narrator {
         self.print(&format!("  {} {text}\n", self.style.dim("▸")))
     }
 
+    /// Prints a measurement that cannot be right or wrong, such as a duration.
+    pub(super) fn measurement(&mut self, text: &str, measured: Value) -> anyhow::Result<()> {
+        self.fact(true, text, measured)
+    }
+
     /// Prints a measured fact, and whether it agrees with the rules of Raft.
     ///
     /// # Errors

@@ -35,8 +35,7 @@ pub(super) async fn election(cluster: &mut DemoCluster<'_>, narrator: &mut Narra
     let started = cluster.cluster.start(WAIT_TIMEOUT, &mut |_| {}).await?.complete()?;
     let leader = started.view.leader().context("nobody leads")?.clone();
     let took = millis(started.took);
-    narrator.fact(
-        true,
+    narrator.measurement(
         &format!(
             "{} was elected in term {}, and all follow it {took} ms after the first process was started.",
             leader.id, leader.term
@@ -78,8 +77,7 @@ pub(super) async fn replication(
     let written = written.context("a write without a condition was refused")?;
     let index = written.mod_index.context("the cluster did not say which entry the write is")?;
     let term = written.served.term.context("the cluster did not say in which term it wrote")?;
-    narrator.fact(
-        true,
+    narrator.measurement(
         &format!(
             "The write is entry {index} of the log, in term {term}, and was acknowledged after {} ms.",
             fine_millis(took)
@@ -88,8 +86,7 @@ pub(super) async fn replication(
     )?;
     let nodes = cluster.cluster.nodes();
     cluster.until_applied(&nodes, index).await?;
-    narrator.fact(
-        true,
+    narrator.measurement(
         &format!(
             "All five nodes have applied entry {index}, {} ms after the client began.",
             fine_millis(began.elapsed())
@@ -108,6 +105,7 @@ pub(super) async fn replication(
     many_writes(cluster, narrator).await
 }
 
+/// Measures a series of writes to one key, and checks that all nodes end up with the last value.
 async fn many_writes(cluster: &mut DemoCluster<'_>, narrator: &mut Narrator) -> anyhow::Result<()> {
     const COUNT: u32 = 200;
     narrator
@@ -123,8 +121,7 @@ async fn many_writes(cluster: &mut DemoCluster<'_>, narrator: &mut Narrator) -> 
     }
     let took = began.elapsed();
     let rate = (f64::from(COUNT) / took.as_secs_f64()).round();
-    narrator.fact(
-        true,
+    narrator.measurement(
         &format!(
             "{COUNT} writes in {} ms: {rate} a second, {} ms each.",
             millis(took),
@@ -166,6 +163,7 @@ pub(super) async fn faults(cluster: &mut DemoCluster<'_>, narrator: &mut Narrato
     )
 }
 
+/// Kills the leader while a client writes. Returns the id of the killed node, and what became of the writes.
 async fn kill_the_leader(
     cluster: &mut DemoCluster<'_>,
     narrator: &mut Narrator,
@@ -235,6 +233,7 @@ async fn check_acknowledged_writes(
     )
 }
 
+/// Reads all keys of the demo's writer with their values, page by page.
 async fn all_held(client: &mut ClusterClient) -> anyhow::Result<BTreeMap<String, Vec<u8>>> {
     let mut held = BTreeMap::new();
     let mut cursor = None;
@@ -251,6 +250,7 @@ async fn all_held(client: &mut ClusterClient) -> anyhow::Result<BTreeMap<String,
     }
 }
 
+/// Starts the killed node again, and checks that it catches up with the last acknowledged write.
 async fn restart_the_old_leader(
     cluster: &mut DemoCluster<'_>,
     narrator: &mut Narrator,
@@ -276,6 +276,7 @@ async fn restart_the_old_leader(
     )
 }
 
+/// Kills three of the five nodes, shows that a write fails while a stale read works, and starts them again.
 async fn without_a_majority(cluster: &mut DemoCluster<'_>, narrator: &mut Narrator) -> anyhow::Result<()> {
     narrator.say(
         "Two of five nodes may fail. Now three are killed. The other two cannot know whether these three are dead or \
@@ -323,8 +324,7 @@ async fn without_a_majority(cluster: &mut DemoCluster<'_>, narrator: &mut Narrat
         cluster.cluster.spawn(id)?;
     }
     let (leader, took) = cluster.until_healthy().await?;
-    narrator.fact(
-        true,
+    narrator.measurement(
         &format!(
             "{} was elected in term {}, and all five follow it, {} ms after the start.",
             leader.id,

@@ -72,6 +72,7 @@ pub(super) fn entry(number: u64) -> (String, String) {
     (format!("{PREFIX}{number:06}"), format!("promise {number}"))
 }
 
+/// Writes numbered keys until it is stopped, and publishes how many were acknowledged so far.
 async fn write(
     mut client: ClusterClient,
     mut stopped: oneshot::Receiver<()>,

@@ -79,6 +79,10 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     }
 }
 
+/// Writes the value if the key has the expected one, or without `--expect` if it is absent. Returns `None` otherwise.
+///
+/// The cluster compares ETags, not values. So this reads the key, compares the value itself, and writes on the
+/// condition that the ETag is unchanged. If another write came in between, it starts again.
 async fn compare_and_set(
     client: &mut ClusterClient,
     args: &Args,

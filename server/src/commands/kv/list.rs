@@ -67,6 +67,7 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
+/// Reads up to `limit` keys with this prefix, page by page. After a stale read, it warns if keys may be missing.
 async fn read(
     client: &mut ClusterClient,
     prefix: &str,
@@ -82,6 +83,7 @@ async fn read(
         let page = client.list_with(prefix, left.min(PAGE_ITEMS_MAX), cursor.as_deref(), consistency).await?;
         items.extend(page.items);
         cursor = page.next_cursor;
+        // A page that names no index counts as the furthest behind.
         let served = oldest.filter(|oldest| oldest.index <= page.served.index).unwrap_or(page.served);
         if cursor.is_none() || items.len() as u64 >= limit {
             items.truncate(usize::try_from(limit).unwrap_or(usize::MAX));

@@ -208,6 +208,7 @@ fn no_such_key(format: OutputFormat, key: &str) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::from(FAILED))
 }
 
+/// Reports a successful write. `how` is the word for it, "set" or "deleted".
 fn print_written(format: OutputFormat, key: &str, how: &str, written: &WriteReceipt) -> anyhow::Result<()> {
     let index = written.mod_index.or(written.served.index);
     let text = match format {

@@ -106,6 +106,7 @@ fn checked_pair(item: KeyItem) -> anyhow::Result<(String, Bytes)> {
     Ok((item.key, value.into()))
 }
 
+/// Writes all pairs, several at a time, and stops at the first failure.
 async fn write(client: &mut ClusterClient, pairs: Vec<(String, Bytes)>) -> anyhow::Result<()> {
     // Finds the leader, so that all writers ask it directly.
     client.list("", 1, None).await?;

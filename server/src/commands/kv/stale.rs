@@ -20,6 +20,8 @@ pub(super) async fn check(client: &mut ClusterClient, served: &Served) -> anyhow
     Ok(())
 }
 
+/// The warning for a stale read, from the headers of its answer and the status of the node that served it; `None` if
+/// nothing suggests that the node is behind. Fails if the node has applied no entry at all.
 fn warning_about(served: &Served, status: Option<&NodeStatus>) -> Result<Option<String>, CallFailure> {
     let node =
         harmless(served.by.as_deref().or(status.map(|status| status.id.as_str())).unwrap_or("the node"));

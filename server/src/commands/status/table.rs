@@ -57,6 +57,7 @@ fn fitting_columns(rows: &[[String; 10]], width: usize) -> Vec<usize> {
     shown
 }
 
+/// The first line: the cluster's name, its health, and its leader or why there is none.
 fn headline(view: &ClusterView, target: &ClusterTarget, style: Style) -> String {
     let health = view.health();
     let named = match health {

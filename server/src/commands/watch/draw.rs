@@ -23,6 +23,7 @@ const CURVE_HEIGHT_MAX: u16 = 10;
 
 const SECONDS_PER_DAY: u64 = 86_400;
 
+/// Draws the title, the footer, and between them as many panels as fit, from top to bottom.
 pub(super) fn draw(frame: &mut Frame<'_>, screen: &ScreenState) {
     let area = frame.area();
     let [title, body, footer] =
@@ -58,6 +59,8 @@ struct Heights {
 }
 
 impl Heights {
+    /// Divides the rows of `body`. The table of this many nodes comes first, then the overview and the metrics, then
+    /// the curve. The events get the rest.
     fn of(body: Rect, nodes: u16) -> Heights {
         // Two borders and the line with the names of the columns.
         let nodes = nodes.saturating_add(3).min(body.height);
@@ -67,6 +70,7 @@ impl Heights {
             return Heights { top: 0, summary: left.min(1), nodes: nodes.min(body.height), curve: 0 };
         }
         left -= top;
+        // The curve leaves the events two rows more than their minimum.
         let curve = left.saturating_sub(EVENTS_HEIGHT_MIN + 2).min(CURVE_HEIGHT_MAX);
         Heights { top, summary: 0, nodes, curve: if curve < CURVE_HEIGHT_MIN { 0 } else { curve } }
     }

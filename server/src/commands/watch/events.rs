@@ -42,13 +42,13 @@ impl Events {
     pub(super) fn compare(&mut self, before: Option<&ClusterView>, now: &ClusterView, at: SystemTime) {
         let mut changes = Vec::new();
         match before {
-            None => first(now, &mut changes),
+            None => describe_first_view(now, &mut changes),
             Some(before) => {
-                snapshots(before, now, &mut changes);
-                nodes(before, now, &mut changes);
-                leader(before, now, &mut changes);
-                members(before, now, &mut changes);
-                health(before, now, &mut changes);
+                compare_snapshots(before, now, &mut changes);
+                compare_nodes(before, now, &mut changes);
+                compare_leaders(before, now, &mut changes);
+                compare_members(before, now, &mut changes);
+                compare_health(before, now, &mut changes);
             }
         }
         for (kind, text) in changes {
@@ -60,7 +60,7 @@ impl Events {
 
 type ClusterChanges = Vec<(ChangeKind, String)>;
 
-fn first(now: &ClusterView, changes: &mut ClusterChanges) {
+fn describe_first_view(now: &ClusterView, changes: &mut ClusterChanges) {
     match now.leader() {
         Some(leader) => {
             changes.push((ChangeKind::Leader, format!("{} leads in term {}", leader.id, leader.term)));
@@ -72,7 +72,7 @@ fn first(now: &ClusterView, changes: &mut ClusterChanges) {
     }
 }
 
-fn nodes(before: &ClusterView, now: &ClusterView, changes: &mut ClusterChanges) {
+fn compare_nodes(before: &ClusterView, now: &ClusterView, changes: &mut ClusterChanges) {
     for node in &now.nodes {
         let id = &node.node.id;
         match (before.node(id).map(|node| &node.status), &node.status) {
@@ -83,13 +83,13 @@ fn nodes(before: &ClusterView, now: &ClusterView, changes: &mut ClusterChanges) 
                 let again = format!("{id} answers again, with entries up to {}", status.last_index);
                 changes.push((ChangeKind::Good, again));
             }
-            (Some(Ok(then)), Ok(status)) => node_itself(then, status, changes),
+            (Some(Ok(then)), Ok(status)) => compare_statuses(then, status, changes),
             _ => {}
         }
     }
 }
 
-fn node_itself(then: &NodeStatus, now: &NodeStatus, changes: &mut ClusterChanges) {
+fn compare_statuses(then: &NodeStatus, now: &NodeStatus, changes: &mut ClusterChanges) {
     let id = &now.id;
     if now.uptime_ms < then.uptime_ms {
         let again = format!("{id} was started again, with entries up to {}", now.last_index);
@@ -101,7 +101,7 @@ fn node_itself(then: &NodeStatus, now: &NodeStatus, changes: &mut ClusterChanges
 }
 
 /// Reports all new snapshots in one line, because the nodes take them at nearly the same time.
-fn snapshots(before: &ClusterView, now: &ClusterView, changes: &mut ClusterChanges) {
+fn compare_snapshots(before: &ClusterView, now: &ClusterView, changes: &mut ClusterChanges) {
     let mut newer = Vec::new();
     for status in now.answers() {
         if let Some(node) = before.node(&status.id)
@@ -120,7 +120,7 @@ fn snapshots(before: &ClusterView, now: &ClusterView, changes: &mut ClusterChang
     }
 }
 
-fn leader(before: &ClusterView, now: &ClusterView, changes: &mut ClusterChanges) {
+fn compare_leaders(before: &ClusterView, now: &ClusterView, changes: &mut ClusterChanges) {
     let old = before.leader().map(|leader| (&leader.id, leader.term));
     let new = now.leader().map(|leader| (&leader.id, leader.term));
     if old == new {
@@ -135,7 +135,7 @@ fn leader(before: &ClusterView, now: &ClusterView, changes: &mut ClusterChanges)
     }
 }
 
-fn members(before: &ClusterView, now: &ClusterView, changes: &mut ClusterChanges) {
+fn compare_members(before: &ClusterView, now: &ClusterView, changes: &mut ClusterChanges) {
     let (Some(then), Some(leader)) = (before.leader(), now.leader()) else {
         return;
     };
@@ -148,7 +148,7 @@ fn members(before: &ClusterView, now: &ClusterView, changes: &mut ClusterChanges
     }
 }
 
-fn health(before: &ClusterView, now: &ClusterView, changes: &mut ClusterChanges) {
+fn compare_health(before: &ClusterView, now: &ClusterView, changes: &mut ClusterChanges) {
     let health = now.health();
     if health != before.health() {
         let kind = if health == ClusterHealth::Healthy { ChangeKind::Good } else { ChangeKind::Bad };

@@ -59,6 +59,7 @@ pub(super) struct MinuteMetrics {
 }
 
 impl SampleHistory {
+    /// Adds a sample of this view, and forgets those that are older than [`SPAN`].
     pub(super) fn add(&mut self, view: &ClusterView, at: Instant) {
         let leader = view.leader();
         self.samples.push_back(ClusterSample {
@@ -78,6 +79,7 @@ impl SampleHistory {
         }
     }
 
+    /// Computes the dashboard's numbers from the samples: series for rates and latencies, and totals for the rest.
     pub(super) fn metrics(&self) -> MinuteMetrics {
         let (Some(first), Some(last)) = (self.samples.front(), self.samples.back()) else {
             return MinuteMetrics::default();
@@ -128,6 +130,7 @@ fn counted(before: &ClusterSample, after: &ClusterSample, count: impl Fn(&Report
             Some(then) if then.uptime_ms <= now.uptime_ms => {
                 count(&now.counters).saturating_sub(count(&then.counters))
             }
+            // The uptime has fallen, so the node has restarted.
             Some(_) => count(&now.counters),
             None if now.uptime_ms < (after.at - before.at).as_millis() as u64 => count(&now.counters),
             None => 0,

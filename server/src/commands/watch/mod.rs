@@ -134,6 +134,8 @@ impl Poller {
         Ok(Poller { nodes: target.nodes(&http).await?, target: target.clone(), http, checked: None })
     }
 
+    /// Asks all nodes for their status. If the cluster looks healthy, the slower checks of links and lagging voters
+    /// follow. Their results are reused for [`CHECK_INTERVAL`].
     async fn poll(&mut self, within: Duration) -> ClusterPoll {
         let at = Instant::now();
         let wall = SystemTime::now();
@@ -168,6 +170,7 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
+/// `--once`: prints one frame of the dashboard as plain text.
 fn once(args: &Args) -> anyhow::Result<ExitCode> {
     let mut screen = ScreenState::new(args, Theme::without_colour(args.ascii));
     runtime::block_on(async {
@@ -221,6 +224,7 @@ fn as_text(screen: &ScreenState, width: u16, height: u16) -> String {
     text.trim_end().to_owned() + "\n"
 }
 
+/// Shows the dashboard, and draws it again after each poll and key, until the user quits.
 async fn watch(args: &Args) -> anyhow::Result<()> {
     let mut polls = poll_cluster(Poller::of(&args.target).await?, args.interval);
     let mut screen = ScreenState::new(args, Theme::of_terminal(args.ascii));
@@ -253,6 +257,7 @@ fn ends(key: KeyEvent) -> bool {
     key.kind == KeyEventKind::Press && (is_ctrl_c || matches!(key.code, KeyCode::Char('q') | KeyCode::Esc))
 }
 
+/// Starts a task that polls the cluster at this interval, until the receiver is dropped.
 fn poll_cluster(mut poller: Poller, interval: Duration) -> mpsc::Receiver<ClusterPoll> {
     let (sender, receiver) = mpsc::channel(1);
     tokio::spawn(async move {

@@ -37,6 +37,7 @@ struct Roles {
 }
 
 impl Roles {
+    /// Counts the nodes by role. Those that are no members count as `outside`, whatever role they report.
     fn of(view: &ClusterView) -> Roles {
         let mut roles = Roles::default();
         for node in &view.nodes {
@@ -71,6 +72,7 @@ pub(super) fn summary(screen: &ScreenState) -> Paragraph<'static> {
     ]))
 }
 
+/// Draws the panel with the number of nodes in each role, the term and the health.
 pub(super) fn overview(frame: &mut Frame<'_>, area: Rect, screen: &ScreenState) {
     let block = block(screen, "Cluster Overview");
     let Some(view) = &screen.view else {
@@ -127,6 +129,7 @@ fn health(screen: &ScreenState, view: &ClusterView) -> Span<'static> {
     Span::styled(format!("{sign}{}", view.health().name().to_uppercase()), style)
 }
 
+/// Draws the table of the nodes. A wider area gets more columns, and an emoji before each role.
 pub(super) fn nodes(frame: &mut Frame<'_>, area: Rect, screen: &ScreenState) {
     let Some(view) = &screen.view else {
         return;
@@ -251,6 +254,7 @@ fn short_index(index: u64, width: usize) -> String {
     format!("..{}", full[full.len() - width.saturating_sub(2)..].trim_start_matches(','))
 }
 
+/// Draws the panel with the rates, latencies and counts of the last minute.
 pub(super) fn metrics(frame: &mut Frame<'_>, area: Rect, screen: &ScreenState) {
     let metrics = screen.history.metrics();
     // Both latencies have the same scale, so that their bars can be compared.

@@ -33,7 +33,7 @@ fn lived(seed: u64, steps: usize, end: End) -> (MemoryDisk, Model, Vec<Entry>) {
     }
     match end {
         End::Closed => storage.close().expect("the disk is whole"),
-        End::Settled => storage.settle().expect("the disk is whole"),
+        End::Settled => storage.save_progress().expect("the disk is whole"),
         End::Killed => {}
     }
     (disk, model, history)

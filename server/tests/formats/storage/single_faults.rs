@@ -289,7 +289,7 @@ fn acknowledgements_of_peers_are_saved_with_the_next_state_file() {
     let operations = disk.operations();
     storage.tidy().expect("it is written");
     assert_eq!((found(), disk.operations()), (Vec::new(), operations), "no promise is worth a write at once");
-    storage.settle().expect("it is written");
+    storage.save_progress().expect("it is written");
     assert_eq!(found(), [(NodeId(1), promise)]);
     // A directory of an earlier version has no promises.
     let state = String::from_utf8(disk.bytes("state.json")).expect("UTF-8");

@@ -22,7 +22,9 @@ impl SavedBook {
 }
 
 impl SimulatedCluster {
-    /// A node's book must be a committed one, and never go back. Its peers would soon repair that, and hide the fault.
+    /// Checks the address book on this node's disk whenever it changes. It must equal the committed book of its
+    /// version, and that version must never fall. A check at the end would be too late: the peers soon repair a wrong
+    /// book.
     pub(super) fn check_book(&mut self, number: usize) {
         let node = &mut self.nodes[number];
         let saved = &mut node.saved_book;

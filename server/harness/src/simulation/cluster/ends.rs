@@ -66,6 +66,8 @@ impl SimulatedCluster {
         }
     }
 
+    /// Cuts the power of these nodes, and starts them again after about `for_ms`. `loss` says what their disks lose
+    /// of the unsynced data. With `breaks_disk`, the first node loses its whole disk.
     fn cut_power(&mut self, nodes: Vec<usize>, loss: Loss, breaks_disk: bool, for_ms: u64) {
         for (position, node) in nodes.into_iter().enumerate() {
             let is_first = position == 0;

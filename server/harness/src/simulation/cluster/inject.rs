@@ -40,6 +40,7 @@ impl SimulatedCluster {
         }
     }
 
+    /// Whether this fault can begin now. Most faults of a process or its disk need a node that is up and not paused.
     fn can_strike(&self, fault: &SimulatedFault) -> bool {
         match fault {
             // A node that is down loses its power while it starts.
@@ -63,6 +64,8 @@ impl SimulatedCluster {
         }
     }
 
+    /// Applies a fault, and schedules its end. A power failure or a crash waits until the disk reaches the drawn
+    /// operation, but at most for [`MOMENT_LATEST_MS`].
     fn begin_fault(&mut self, fault: SimulatedFault) {
         match fault {
             SimulatedFault::Power { nodes, moment, loss, breaks_disk, for_ms } => {
@@ -143,10 +146,13 @@ impl SimulatedCluster {
     }
 
     /// Holds up the writes of the node that has most recently led, or tried to.
+    ///
+    /// With `stop_after_ms`, that node is also told to stop while its writes wait.
     fn stall(&mut self, cause: StallCause, stop_after_ms: Option<u64>, for_ms: u64) {
         let machines = 0..self.nodes.len();
         let node = machines.clone().max_by_key(|node| self.term_led_by(*node)).expect("there are machines");
         let others = machines.filter(|other| *other != node);
+        // Only the links towards the leader: it can still send, but hears no answers.
         let links = others.clone().map(|other| (other, node)).collect();
         match cause {
             StallCause::LostAnswers => self.strike(SimulatedFault::Cut { links, for_ms }),

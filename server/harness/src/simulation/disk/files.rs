@@ -70,6 +70,7 @@ impl Files for MemoryDisk {
         state.change_name(dir, NameChange::Unset(name.to_owned()))
     }
 
+    /// Makes the changed names in a directory durable.
     fn sync_dir(&self, dir: &str) -> io::Result<()> {
         let mut state = self.state();
         let id = state.find(dir).ok_or(ErrorKind::NotFound)?;
@@ -96,6 +97,8 @@ impl FileHandle for Handle {
         Ok(())
     }
 
+    /// Writes bytes, which readers see at once, but which are durable only after a sync. A full disk refuses only a
+    /// write that needs new space. On a copy-on-write disk (`writes_elsewhere`), overwriting needs that too.
     fn write_at(&mut self, bytes: &[u8], offset: u64) -> io::Result<usize> {
         let mut state = self.disk.state();
         let offset = offset as usize;

@@ -68,6 +68,8 @@ impl AsyncRead for MemorySocket {
 }
 
 impl AsyncWrite for MemorySocket {
+    /// Sends as many bytes as fit into the window, which counts those in flight and those that the other end has not
+    /// read.
     fn poll_write(self: Pin<&mut Self>, context: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
         let mut state = self.network.state();
         let waiting = state.end(self.id, 1 - self.end).arrived.len();
@@ -103,6 +105,7 @@ impl AsyncWrite for MemorySocket {
 }
 
 impl Drop for MemorySocket {
+    /// Closes this end, and tells the other one unless the connection is broken.
     fn drop(&mut self) {
         let mut state = self.network.state();
         let Some(ends) = state.connections.get_mut(&self.id) else { return };

@@ -52,6 +52,7 @@ pub(super) struct BackupTaker {
 }
 
 impl BackupTaker {
+    /// Creates a backup taker for this operator's cluster, with its own client and random numbers.
     pub(super) fn beside(operator: &mut Operator) -> BackupTaker {
         let urls = (0..operator.plan.machines).map(node_url).collect();
         BackupTaker {
@@ -64,7 +65,8 @@ impl BackupTaker {
         }
     }
 
-    /// Works until the faults have ended.
+    /// Collects backups and copies of disks at random moments until the faults have ended, and returns them. In
+    /// between, it changes the leader and asks for snapshots.
     pub(super) async fn work(mut self) -> Result<Vec<Source>> {
         let mut sources = Vec::new();
         loop {
@@ -100,6 +102,8 @@ impl BackupTaker {
     }
 
     /// Asks for a backup, and sometimes breaks its connection.
+    ///
+    /// Returns `None` if no whole backup came. Also checks that a backup which is cut short is refused.
     async fn back_up(&mut self) -> Result<Option<Source>> {
         let mut bytes = Vec::new();
         let asked_after = self.reference.lock().last_index();
@@ -206,7 +210,8 @@ fn repeat_requests(mut store: Store, source: ReferenceStore, reference: &Referen
     Ok(())
 }
 
-/// Reads a survivor, and checks the report. Returns the recovery, and the store that it must have.
+/// Recovers from the disk of one node, and checks which writes the recovery calls certain and uncertain. Returns the
+/// recovery and the store that it must have; `None` if the disk has no entries.
 fn of_directory(disk: &MemoryDisk, reference: &Reference) -> Result<Option<(Recovery, ReferenceStore)>> {
     let operations = disk.operations();
     let result = Recovery::of_directory(disk);

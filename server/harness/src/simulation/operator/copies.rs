@@ -31,10 +31,10 @@ type Copies = BTreeMap<usize, Flags>;
 impl Operator {
     /// Runs a copy beside the cluster for a while, and switches it off.
     pub(super) async fn run_a_copy(&mut self) -> Result<()> {
-        self.deadline = None;
+        self.reset_time_limit();
         let mut copies = self.start_copies().await?;
         for _ in 0..self.rng.between(1, 3) {
-            self.deadline = None;
+            self.reset_time_limit();
             match self.rng.below(6) {
                 0..3 => self.join_the_copy(&mut copies).await,
                 3 => self.move_in_the_copy(&mut copies).await?,
@@ -137,6 +137,7 @@ impl Operator {
         drop(self.client_of(copies).transfer(Some(&id.to_string())).await);
     }
 
+    /// Moves a random node of the copy, with its disk, to a new machine.
     async fn move_in_the_copy(&mut self, copies: &mut Copies) -> Result<()> {
         self.note("job: move in a copy");
         let from = self.draw_copy(copies);

@@ -67,9 +67,11 @@ impl Operator {
         let loss = draw_loss(&mut self.rng);
         self.switch_off(dead, Shutdown::Power(loss)).await?;
         self.remove(dead).await?;
+        // A request to remove this id may still be on its way, and would remove the new node.
         if self.doubtful_ids.contains(&id) {
             return Ok(());
         }
+        // That takes two machines beside those of the members: the dead one, and one for its successor.
         let comes_back = self.members.len() + 2 <= self.plan.machines && self.rng.chance(0.6);
         let machine = self.clear_machine(comes_back.then_some(dead)).await?;
         let old_disk = self.read_log()?.book.nodes.get(&id).and_then(|address| address.disk);

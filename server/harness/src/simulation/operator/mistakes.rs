@@ -40,7 +40,7 @@ impl Operator {
         let machine = self.clear_machine(None).await?;
         let member = self.draw_member(None);
         let flags = self.history.garble(&self.members[&member], Mistake::draw(&mut self.rng), &mut self.rng);
-        if !self.makes_a_node(machine, &flags) {
+        if !self.are_valid_for_new_node(machine, &flags) {
             self.start_wrongly(Mistake::Twice, machine, flags).await?;
         }
         Ok(())
@@ -108,7 +108,8 @@ impl Operator {
         let wrong = self.history.garble(&meant, mistake, &mut self.rng);
         let is_empty = owner_of(&self.disk_of(machine).await)?.is_none();
         let is_right_join = wrong.id == right.id && wrong.join.is_some();
-        if is_empty && !is_right_join && self.makes_a_node(machine, &wrong) {
+        // These flags would validly start some other node, so nothing could refuse them. The mistake is skipped.
+        if is_empty && !is_right_join && self.are_valid_for_new_node(machine, &wrong) {
             return Ok(right);
         }
         self.start_wrongly(mistake, machine, wrong.clone()).await?;
@@ -135,7 +136,7 @@ impl Operator {
 
     /// Whether these flags are right for a new member on this empty machine, or for a cluster of one. No node can know
     /// that the operator has meant something else.
-    fn makes_a_node(&self, machine: usize, flags: &Flags) -> bool {
+    fn are_valid_for_new_node(&self, machine: usize, flags: &Flags) -> bool {
         match flags.join {
             Some(_) => flags.own_url() == Some(machine) && !self.agreed.allowed.contains(&flags.id),
             None => flags.peers.len() == 1,
@@ -161,6 +162,7 @@ impl Operator {
         };
         self.switch_on(machine, flags, causes).await;
         if mistake == Mistake::Interrupted {
+            // From 8 ms to about a second, so that early moments of a start are hit often.
             let longest_ms = 1 << self.rng.between(3, 10);
             sleep(Duration::from_millis(self.rng.below(longest_ms))).await;
         } else {

@@ -57,6 +57,7 @@ impl Operator {
         Ok(bytes)
     }
 
+    /// Recovers a directory for this node from each source, which checks them all, and returns one at random.
     fn draw_directory(&mut self, id: NodeId) -> Result<RecoveredDirectory> {
         let mut directories = Vec::new();
         for source in std::mem::take(&mut self.sources) {
@@ -168,6 +169,7 @@ impl Operator {
     }
 }
 
+/// Reads all keys with their values, page by page.
 async fn list(client: &mut ClusterClient) -> Result<BTreeMap<String, Bytes>> {
     let mut keys = BTreeMap::new();
     let mut cursor = None;

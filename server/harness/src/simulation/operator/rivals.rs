@@ -89,6 +89,7 @@ impl Operator {
         }
         sleep(CONTACT_MAX).await;
         self.judge_rivals(&started, &old).await?;
+        // Only one machine was taken from the old cluster, so its majority must go on serving.
         if !stops_all && started.len() == 1 && self.members.len() > 2 {
             while !self.serving().await.iter().any(|node| is_same_cluster(&node.status, &old)) {
                 self.wait("one stray node stops the old cluster").await?;
@@ -104,6 +105,8 @@ impl Operator {
         }
     }
 
+    /// Draws the flags of a node during the recovery: its old ones with `keeps_flags`, or else those that join the
+    /// machine `first`. Sometimes a mistake is added.
     fn draw_flags(&mut self, machine: usize, first: usize, keeps_flags: bool) -> Flags {
         let old = self.members.get(&machine).cloned();
         let old = old.unwrap_or_else(|| Flags::of_founder(&self.plan, machine));
@@ -148,6 +151,8 @@ impl Operator {
         Ok(())
     }
 
+    /// Fails if two clusters that can know of each other keep acknowledging writes, or if `status` calls two clusters
+    /// healthy. `old` is a status from before the recovery.
     async fn judge_rivals(&mut self, started: &Started, old: &NodeStatus) -> Result<()> {
         let mut serving = self.serving().await;
         judge_flags(&serving, started)?;

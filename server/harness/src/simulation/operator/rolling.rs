@@ -151,7 +151,8 @@ impl Operator {
         Ok(Flags { peers: list.to_vec(), cluster, advertise_url: Some(machine), ..Flags::only(id) })
     }
 
-    /// Also waits until the list is on disk: after a later move, it would otherwise count as new.
+    /// Restarts the node on this machine with this `--peers`. Also waits until the list is on disk: after a later
+    /// move, it would otherwise count as new.
     async fn restart_with_list(&mut self, machine: usize, list: &[(NodeId, usize)]) -> Result<()> {
         let flags = self.flags_with_list(machine, list).await?;
         self.stop(machine).await?;

@@ -17,6 +17,8 @@ pub(in crate::simulation) const PREFIXES: [&str; 7] =
     ["", "sim/", "sim/plain/", "sim/plain/a", "sim/plain/a/", "sim/plain/ä", "sim/plain/aa"];
 
 impl PlainClient {
+    /// Draws the next request; the ranges are percentages. A write is new, repeats an earlier one, or reuses an
+    /// earlier idempotency key.
     pub(super) fn draw_request(&mut self) -> Request {
         match self.rng.below(100) {
             0..35 => Request::Write(self.draw_write()),
@@ -31,6 +33,7 @@ impl PlainClient {
         }
     }
 
+    /// Draws a new write. One with an idempotency key is remembered, so that any client can repeat it later.
     pub(super) fn draw_write(&mut self) -> WriteRequest {
         let key = self.draw_key();
         let idempotency_key = if self.rng.chance(0.6) { Some(self.draw_idempotency_key()) } else { None };
@@ -107,7 +110,8 @@ impl PlainClient {
         }
     }
 
-    /// A value, or `None` for a deletion.
+    /// Draws a value, or `None` for a deletion. Some are hard to encode: empty, not UTF-8, or with characters that
+    /// JSON and event streams must escape.
     fn draw_value(&mut self) -> Option<Bytes> {
         let name = format!("{:x}", self.rng.next_u64() as u32);
         let longest = self.shared.plan.value_bytes;
@@ -139,7 +143,8 @@ impl PlainClient {
         Conditions { if_match, if_none_match }
     }
 
-    /// Any tag, or a list in which the current tag of this key may stand anywhere.
+    /// Draws the ETags of a condition: `*`, or a list of near misses, in which the key's current tag may stand
+    /// anywhere.
     fn draw_tags(&mut self, key: &str) -> Tags {
         let count = match self.rng.below(20) {
             0..4 => return Tags::Any,

@@ -64,6 +64,8 @@ impl Exchange<'_> {
         }
     }
 
+    /// Checks that the committed entry at `index` is this write, and that the answer has the result which the model
+    /// gives.
     fn write(&self, request: &WriteRequest, index: u64) -> anyhow::Result<Meaning> {
         let committed = self.reference.committed(index).context("no node has applied its entry")?;
         let (write, verdict) = committed.write.as_ref().context("its entry is no write")?;
@@ -78,6 +80,7 @@ impl Exchange<'_> {
         Ok(Meaning::Answered)
     }
 
+    /// Checks the status, the ETag and the value against the model's state after the entry `index`.
     fn read(&self, request: &ReadRequest, index: u64) -> anyhow::Result<Meaning> {
         self.may_read_at(index)?;
         let found = self.reference.store.get(&request.key, index);
@@ -92,6 +95,8 @@ impl Exchange<'_> {
         Ok(Meaning::Answered)
     }
 
+    /// Checks that the page has exactly the keys that the model has after the entry `index`, and a cursor if more
+    /// follow.
     fn list(&self, request: &ListRequest, index: u64) -> anyhow::Result<Meaning> {
         self.may_read_at(index)?;
         self.check_verdict(Verdict { status: 200, etag: None }, index)?;
@@ -128,6 +133,7 @@ impl Exchange<'_> {
         versions.len()
     }
 
+    /// Checks a node's digest and number of keys against the reference, at the last entry that the node has applied.
     fn status(&self) -> anyhow::Result<Meaning> {
         let status = json_of(self.answer);
         let index = status["last_applied"].as_u64().context("it has no last_applied")?;
@@ -174,9 +180,11 @@ impl Exchange<'_> {
         leader.map(Meaning::Redirected).with_context(|| format!("it leads to {location:?}"))
     }
 
+    /// Checks that an error has a cause in this run, and returns what it says about the request's effect.
     fn refusal(&self) -> anyhow::Result<Meaning> {
         let status = self.answer.status().as_u16();
         let problem = json_of(self.answer);
+        // The answer to `HEAD` has no body, so only its status can be checked.
         if self.sent.method == Method::HEAD {
             ensure!([409, 429, 503, 504].contains(&status), "nothing in this run can cause that");
             return Ok(Meaning::Refused);
@@ -185,6 +193,7 @@ impl Exchange<'_> {
         let code = problem["code"].as_str().unwrap_or_default();
         ensure!(self.has_cause(status, code), "nothing in this run can cause that");
         match (problem["outcome"].as_str(), self.request) {
+            // For a deliberately wrong request, the refusal is the final answer.
             (Some("not_applied"), Request::Mistake(_)) => Ok(Meaning::Answered),
             (Some("not_applied"), _) => Ok(Meaning::Refused),
             (Some("unknown"), Request::Write(_)) => Ok(Meaning::Unknown),
@@ -224,7 +233,7 @@ impl Exchange<'_> {
         }
     }
 
-    /// The same for the refusals that only a write can get.
+    /// Whether this run can explain one of the refusals that only a write can get.
     fn has_cause_for_write(&self, write: &Write, status: u16, code: &str) -> bool {
         let limits = &self.plan.limits;
         let default = &Limits::DEFAULT;

@@ -131,7 +131,7 @@ impl Request {
 }
 
 impl WriteRequest {
-    /// What the request means.
+    /// The write that this request must put into the log, in the terms of the reference.
     pub(super) fn write(&self) -> Write {
         let condition = match (&self.conditions.if_match, &self.conditions.if_none_match) {
             (None, None) => Precondition::None,

@@ -238,8 +238,10 @@ pub(in crate::simulation) fn draw_loss(rng: &mut Rng) -> Loss {
     }
 }
 
+/// Draws the details of a fault that strikes `node`, in a cluster of `nodes` machines. Half of the faults are short.
 fn draw_fault(kind: SimulatedFaultKind, node: usize, nodes: usize, rng: &mut Rng) -> SimulatedFault {
     let for_ms = if rng.chance(0.5) { rng.between(1, 300) } else { rng.between(300, 5000) };
+    // A power failure or a disk error strikes after this many further operations of the disk, at most.
     let operations_max = if rng.chance(0.5) { 12 } else { 200 };
     let operations = rng.below(operations_max) as usize;
     match kind {
@@ -278,6 +280,7 @@ fn draw_fault(kind: SimulatedFaultKind, node: usize, nodes: usize, rng: &mut Rng
             SimulatedFault::Overload { node, entry_ms: rng.between(20, 120), for_ms: rng.between(1000, 8000) }
         }
         SimulatedFaultKind::Clock => {
+            // The rate is in thousandths: from half speed to double speed.
             SimulatedFault::Clock { node, rate: *pick(rng, &[500, 900, 990, 1010, 1100, 2000]), for_ms }
         }
         SimulatedFaultKind::ClockJump => SimulatedFault::ClockJump { node, by_ms: for_ms * 4 },

@@ -81,6 +81,8 @@ impl ReferenceStore {
     }
 
     /// Applies a write that a leader has stamped with this time, and returns what its client must be told.
+    ///
+    /// A remembered idempotency key gives the first result again, or 422 if it came with another write.
     pub(super) fn apply(&mut self, index: u64, at_ms: u64, write: &Write) -> Verdict {
         self.time_ms = self.time_ms.max(at_ms);
         self.forget();
@@ -97,6 +99,8 @@ impl ReferenceStore {
         verdict
     }
 
+    /// Forgets the least recently used requests: those that have expired, and those old enough to go if there are too
+    /// many.
     fn forget(&mut self) {
         let RequestLimits { kept_ms, remembered_ms, count, .. } = self.limits;
         while let Some(oldest) = self.requests.first() {
@@ -110,6 +114,7 @@ impl ReferenceStore {
         }
     }
 
+    /// Carries out a write if its condition holds, and returns the HTTP status and ETag of its answer.
     fn execute(&mut self, index: u64, write: &Write) -> Verdict {
         let before = self.get(&write.key, index);
         let tag = before.map(|(tag, _)| tag);

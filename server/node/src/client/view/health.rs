@@ -123,6 +123,7 @@ impl ClusterView {
         if let Some(why) = status.contradiction.as_ref().or(status.conflict.as_ref()) {
             return Some(format!("{id}: {why}"));
         }
+        // The cluster does not depend on a node that is no member, unless that waits to be admitted.
         if self.leader().is_some() && !self.is_member(id) && !status.forgetful {
             return None;
         }

@@ -201,10 +201,12 @@ pub(super) fn representative<'a>(
     })
 }
 
+/// Whether two statuses prove that their nodes belong to different clusters.
 fn are_of_different_clusters(one: &NodeStatus, other: &NodeStatus) -> bool {
     if one.cluster != other.cluster {
         return true;
     }
+    // A branch tells a copy of a cluster from its original. A node with an empty log may still change its branch.
     if one.branch != other.branch && one.last_index > 0 && other.last_index > 0 {
         return true;
     }

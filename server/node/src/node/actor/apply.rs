@@ -77,6 +77,9 @@ impl Committed {
 
 impl Actor {
     /// Takes the entries and answers that the core has handed out, and applies one batch.
+    ///
+    /// An answer that reports success is queued until the store has applied the entries that it depends on. All other
+    /// answers go out at once.
     pub(super) fn take_committed(&mut self, entries: &mut Vec<Entry>, answers: &mut Vec<Answer>) {
         self.committed.entries.extend(entries.drain(..));
         for answer in answers.drain(..) {

@@ -65,6 +65,8 @@ impl Actor {
         }
     }
 
+    /// Adds a client's write to the next group, unless the node is stopping, or leads and has no room for it. On a
+    /// follower, the core refuses the write later, and names the leader.
     pub(super) fn propose(
         &mut self,
         mut command: Vec<u8>,

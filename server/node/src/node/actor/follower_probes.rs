@@ -10,6 +10,8 @@ use mini_raft_protocol::Input;
 use super::Actor;
 
 impl Actor {
+    /// Asks all followers for an answer if one that lacks entries has been silent for a heartbeat interval. This
+    /// happens at most once in each interval.
     pub(super) fn ask_silent_followers(&mut self) {
         let now = self.now();
         let interval = self.node.config().heartbeat_interval;

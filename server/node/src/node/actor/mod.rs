@@ -192,9 +192,11 @@ impl Actor {
         }
     }
 
+    /// Handles one item of the inbox: a peer's message, a client's request, or a report from another task or thread.
     fn handle_input(&mut self, arrival: ActorInput) {
         match arrival {
             ActorInput::Peer { message, frame, permit } => {
+                // The message has left the inbox, so another one may take its slot.
                 drop(permit);
                 self.check_for_contradiction(&message);
                 if self.is_withdrawn() {
@@ -260,18 +262,22 @@ impl Actor {
         }
     }
 
+    /// Serves a request of the API, or refuses it.
+    ///
+    /// A node that is in conflict with another cluster or history answers as if it knew no leader. It still serves
+    /// stale reads and its status. A node that is stopping begins no more changes.
     fn handle(&mut self, request: ActorRequest) {
         // A node that was the only voter of its own history would otherwise go on serving as its leader.
-        let is_withdrawn = self.is_withdrawn() || (self.is_held_leader() && !is_step_of_join(&request));
+        let must_not_serve = self.is_withdrawn() || (self.is_held_leader() && !is_step_of_join(&request));
         let no_leader = Rejection::Refused(Refusal::NotLeader { leader: None });
         match request {
-            ActorRequest::Write { answer, .. } if is_withdrawn => answer.tell(Err(no_leader)),
-            ActorRequest::Members { answer, .. } if is_withdrawn => answer.tell(Err(no_leader)),
+            ActorRequest::Write { answer, .. } if must_not_serve => answer.tell(Err(no_leader)),
+            ActorRequest::Members { answer, .. } if must_not_serve => answer.tell(Err(no_leader)),
             ActorRequest::Read {
                 consistency: Consistency::Linearizable | Consistency::Lease,
                 answer,
                 ..
-            } if is_withdrawn => answer.tell(Err(no_leader)),
+            } if must_not_serve => answer.tell(Err(no_leader)),
             ActorRequest::Write { command, answer } => self.propose(command, answer),
             ActorRequest::Read { query, consistency, answer } => self.read(query, consistency, answer),
             ActorRequest::Members { answer, .. } if self.stopping.is_some() => {

@@ -34,11 +34,13 @@ impl Actor {
         }
         let log = self.node.log();
         let applied = self.committed.applied();
+        // The store still waits for a snapshot, and the log no longer has the entries in between.
         if applied < log.snapshot_id().index {
             return Vec::new();
         }
         let size = self.store.size();
         let quota = self.quota.bytes;
+        // The warning about a full store may come again once a tenth of the quota has been free.
         if size <= quota - quota / 10 {
             self.quota.is_reported = false;
         }

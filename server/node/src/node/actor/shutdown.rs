@@ -9,6 +9,7 @@ use super::{Actor, UnansweredRequests};
 use crate::node::handle::request::Rejection;
 
 impl Actor {
+    /// Marks the node as stopping, so that it refuses new writes. A leader also begins to hand leadership over.
     pub(super) fn begin_shutdown(&mut self) {
         if self.stopping.is_some() {
             return;

@@ -107,10 +107,14 @@ impl SnapshotDue {
 
     /// Whether the log should be compacted, when `entries` were applied since its last snapshot, and the store has this
     /// size.
+    ///
+    /// If a follower still needs the log (`log_is_needed`), the log may grow by an extra amount first. After a failed
+    /// snapshot, `put_off_to` is the number of entries at which the node tries again.
     pub(super) fn is_due(&self, entries: u64, store_size: u64, log_is_needed: bool) -> bool {
         let Limits { log_bytes, needed_log_entries, needed_log_bytes, .. } = self.limits;
         let extra_entries = if log_is_needed { needed_log_entries } else { 0 };
         let extra_bytes = if log_is_needed { needed_log_bytes } else { 0 };
+        // With `--snapshot-every`.
         if let Some(entries_max) = self.entries_max() {
             let due_entries = entries_max.max(self.put_off_to.unwrap_or(0)).saturating_add(extra_entries);
             let due_bytes = self.snapshot_bytes.max(log_bytes).saturating_add(extra_bytes);

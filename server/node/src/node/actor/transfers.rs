@@ -27,6 +27,8 @@ struct LeaderSeen {
 }
 
 impl Actor {
+    /// Begins to hand leadership to `to`, or without it to the best successor. `answer` gets the leader and its term
+    /// when the outcome is known.
     pub(super) fn transfer(&mut self, to: Option<NodeId>, answer: Responder<Transferred>) {
         if self.node.role() != RoleName::Leader {
             let refusal = Refusal::NotLeader { leader: self.leader() };

@@ -75,7 +75,11 @@ pub(super) enum WaitReason {
     TooFewAnswers { missing: usize, silent: Vec<NodeId> },
 }
 
-/// Applies the rule of the [module above](super).
+/// Decides from one round of answers how the node begins, or why it must ask again.
+///
+/// A peer that knows another disk of this node proves that the disk was lost. Otherwise, if a peer has a log, the
+/// cluster exists: the node begins as one of its voters, or waits to be added. Only if no peer has a log may the node
+/// found a cluster. The [module above](super) gives the reasons.
 pub(super) fn decide(node: EmptyNode, answers: &Answers) -> Decision {
     if answers.values().any(|answer| *answer == Answer::KnowsOtherDisk) {
         return Decision::Start(Start::LostDisk);
@@ -85,9 +89,9 @@ pub(super) fn decide(node: EmptyNode, answers: &Answers) -> Decision {
     } else {
         match voters_of_existing_cluster(answers) {
             Err(reason) => Err(reason),
-            Ok(Some(voters)) if voters.contains(&node.id) => vote(node, voters.to_vec(), answers),
+            Ok(Some(voters)) if voters.contains(&node.id) => begin_as_voter(node, voters.to_vec(), answers),
             Ok(Some(_)) => join(answers),
-            Ok(None) => found(node, answers),
+            Ok(None) => found_cluster(node, answers),
         }
     };
     match decided {
@@ -118,18 +122,22 @@ fn voters_of_existing_cluster(answers: &Answers) -> Result<Option<&[NodeId]>, Wa
 }
 
 /// Founds a cluster of all listed nodes. No peer has reported a log.
-fn found(node: EmptyNode, answers: &Answers) -> Result<Start, WaitReason> {
+fn found_cluster(node: EmptyNode, answers: &Answers) -> Result<Start, WaitReason> {
     no_running_peer_failed(answers)?;
     let down = silent_among(answers.keys().copied(), answers);
     if !node.new_cluster && !down.is_empty() {
         return Err(WaitReason::PeersDown(down));
     }
     let voters: BTreeSet<NodeId> = answers.keys().copied().chain([node.id]).collect();
-    vote(node, voters.into_iter().collect(), answers)
+    begin_as_voter(node, voters.into_iter().collect(), answers)
 }
 
 /// Begins as one of the `voters`, if enough of the others know no other disk.
-fn vote(node: EmptyNode, voters: Vec<NodeId>, answers: &Answers) -> Result<Start, WaitReason> {
+///
+/// A *witness* is another voter that has answered so. A majority of the others rules out that this node has lost a
+/// disk. With `--new-cluster`, it is enough that the witnesses and this node together are a majority, but the node is
+/// then on probation until more have answered. Of three voters, that takes one witness instead of two.
+fn begin_as_voter(node: EmptyNode, voters: Vec<NodeId>, answers: &Answers) -> Result<Start, WaitReason> {
     let others: Vec<NodeId> = voters.iter().copied().filter(|voter| *voter != node.id).collect();
     let silent = silent_among(others.iter().copied(), answers);
     let witnesses: BTreeSet<NodeId> =

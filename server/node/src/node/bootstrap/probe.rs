@@ -64,6 +64,7 @@ pub(super) async fn ask_all(
     answers
 }
 
+/// Asks one peer: a hello shows whether it knows another disk of this node, and its status whether it has a log.
 async fn ask(
     peer_auth: &PeerAuth,
     peer: NodeId,

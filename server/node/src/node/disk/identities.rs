@@ -215,6 +215,9 @@ impl DiskIdentities {
     }
 
     /// Handles a peer's answer that says which disk of this node it knows.
+    ///
+    /// If the peer refuses this node, or proves that it has lost a disk without noticing, the reason goes to
+    /// `self.refused`, which ends the node. Otherwise the answer counts towards the node's probation.
     pub(in crate::node) fn handle_reply(&self, peer: NodeId, reply: &HelloReply) -> Result<()> {
         if let Some(why) = &reply.refusal {
             let advice = match why {

@@ -83,6 +83,7 @@ impl Directory {
         }
     }
 
+    /// Opens the storage in this directory, and reports to `gauge` how many bytes it has read.
     fn open(
         self,
         dir: &Path,
@@ -130,6 +131,7 @@ pub(in crate::node) async fn load(
     loaded.await.context("the data directory was not read")?
 }
 
+/// Opens the storage, and restores the store from the newest snapshot. This blocks its thread.
 fn read(
     dir: &Path,
     identity: &DirectoryOwner,

@@ -18,10 +18,10 @@ use crate::storage::{Contradiction, KnownAddresses, Lineage, SnapshotDraft, Stor
 
 /// Idle time after which the storage notes how far the log reaches. A busy client's next write comes long before that,
 /// so no write has to wait for the note.
-const SETTLE_AFTER: Duration = Duration::from_millis(500);
+const SAVE_PROGRESS_AFTER_IDLE: Duration = Duration::from_millis(500);
 
 /// Maximum time without that note while there is always something to write. Two extra syncs in this time go unnoticed.
-const SETTLE_MAX: Duration = Duration::from_secs(2);
+const SAVE_PROGRESS_INTERVAL_MAX: Duration = Duration::from_secs(2);
 
 /// Delay before a write is retried on a full disk.
 const FULL_DISK_PAUSE: Duration = Duration::from_millis(250);
@@ -37,7 +37,7 @@ enum Job {
     RememberPeer { peer: NodeId, disk_id: u64, answer: oneshot::Sender<Option<u64>> },
     /// Record that this disk takes part in a cluster that began with these voters. `certain` says whether the disk is
     /// known to be the node's first.
-    Born { first_voters: Vec<NodeId>, certain: bool, answer: oneshot::Sender<()> },
+    FirstVoters { first_voters: Vec<NodeId>, certain: bool, answer: oneshot::Sender<()> },
     /// Record that a leader contradicted committed entries.
     Contradiction(Contradiction),
     /// Record the addresses of the nodes, as soon as there is room.
@@ -150,7 +150,7 @@ impl DiskHandle {
                 closed: worker_closed,
                 gauge: worker_gauge,
                 known_peers: worker_peers,
-                unsettled_since: Some(Instant::now()),
+                progress_unsaved_since: Some(Instant::now()),
                 unsaved_addresses: None,
                 done,
             };
@@ -201,7 +201,7 @@ impl DiskHandle {
 
     async fn begin(&self, first_voters: Vec<NodeId>, certain: bool) {
         let (answer, done) = oneshot::channel();
-        self.send(Job::Born { first_voters, certain, answer });
+        self.send(Job::FirstVoters { first_voters, certain, answer });
         // An answer always comes, unless the process ends.
         let _ = done.await;
     }
@@ -254,7 +254,7 @@ struct DiskWorker<F> {
     gauge: Arc<DiskGauge>,
     known_peers: KnownPeers,
     /// Since when there has been something that the storage has not noted yet: a write, or what was found at the start.
-    unsettled_since: Option<Instant>,
+    progress_unsaved_since: Option<Instant>,
     /// The addresses for which there was no room yet.
     unsaved_addresses: Option<KnownAddresses>,
     done: F,
@@ -287,7 +287,7 @@ impl<F: Fn(WriteId) + Send> DiskWorker<F> {
                 self.durably(|storage| storage.write(&group)).await?;
                 group.clear();
                 (self.done)(last);
-                self.unsettled_since.get_or_insert_with(Instant::now);
+                self.progress_unsaved_since.get_or_insert_with(Instant::now);
             }
             match next {
                 // Nothing waits: a good moment for work that can be done at any time.
@@ -303,7 +303,7 @@ impl<F: Fn(WriteId) + Send> DiskWorker<F> {
                     }
                     let _ = answer.send(known);
                 }
-                Some(Job::Born { first_voters, certain, answer }) => {
+                Some(Job::FirstVoters { first_voters, certain, answer }) => {
                     if certain {
                         self.durably(|storage| storage.confirm_first_disk(&first_voters)).await?;
                     } else {
@@ -331,14 +331,19 @@ impl<F: Fn(WriteId) + Send> DiskWorker<F> {
         Ok(())
     }
 
-    /// Waits for the next job, and calls [`Storage::settle`] meanwhile whenever that is due. Returns `None` when nothing
-    /// can send a job any more.
+    /// Waits for the next job. Returns `None` when nothing can send a job any more.
+    ///
+    /// Meanwhile it saves in `state.json` how far the log reaches: when no job has come for
+    /// [`SAVE_PROGRESS_AFTER_IDLE`], and under constant load every [`SAVE_PROGRESS_INTERVAL_MAX`]. It then also
+    /// retries to save addresses for which the disk had no room.
     async fn next_job(&mut self) -> Option<Job> {
         loop {
-            let wait = match self.unsettled_since {
-                Some(since) => SETTLE_AFTER.min(SETTLE_MAX.saturating_sub(since.elapsed())),
+            let wait = match self.progress_unsaved_since {
+                Some(since) => {
+                    SAVE_PROGRESS_AFTER_IDLE.min(SAVE_PROGRESS_INTERVAL_MAX.saturating_sub(since.elapsed()))
+                }
                 // Nothing was written here, but peers may have made new acknowledgements, which the storage notes too.
-                None => SETTLE_MAX,
+                None => SAVE_PROGRESS_INTERVAL_MAX,
             };
             if !wait.is_zero() {
                 match self.queue.next(wait).await {
@@ -346,8 +351,8 @@ impl<F: Fn(WriteId) + Send> DiskWorker<F> {
                     job => return job.ok(),
                 }
             }
-            let settled = self.if_there_is_room(Storage::settle);
-            self.unsettled_since = if settled { None } else { Some(Instant::now()) };
+            let is_saved = self.if_there_is_room(Storage::save_progress);
+            self.progress_unsaved_since = if is_saved { None } else { Some(Instant::now()) };
             self.save_addresses();
         }
     }

@@ -31,8 +31,8 @@ struct Found {
     is_as_listed: bool,
 }
 
-/// After each refusal, asks all nodes for their reports, and changes the branch if [`follows`] says so. Runs for as
-/// long as the node does.
+/// Whenever this node and a peer refuse each other as another cluster, asks all nodes for their reports, and
+/// changes the branch if [`follows`] says so. Runs for as long as the node does.
 pub(in crate::node) async fn follow_branch(identity: ClusterIdentity, tls: Option<NodeTls>) {
     let addresses = &identity.0.addresses;
     let refusal = &identity.0.refusal;
@@ -48,6 +48,7 @@ pub(in crate::node) async fn follow_branch(identity: ClusterIdentity, tls: Optio
             addresses.set_branch(peer.report.branch.clone());
         }
         sleep(PAUSE).await;
+        // The list of reached processes is part of this node's report, and expires without a new round.
         if timeout(REACHED_FOR, refusal.notified()).await.is_err() {
             identity.state().reached.clear();
             refusal.notified().await;
@@ -166,8 +167,10 @@ fn agree(one: &Report, other: &Report) -> bool {
     !other.voters.is_empty() && agree_on_voters_of(one, other) && agree_on_voters_of(other, one)
 }
 
-/// One direction of [`agree`]: checks `node` itself, and the voters that it names.
+/// One direction of [`agree`]: whether `node` and `peer` mean the same node by the id of `node`, and by that of
+/// each voter that `node` names.
 fn agree_on_voters_of(node: &Report, peer: &Report) -> bool {
+    // The peer has reached this very process under that id.
     let is_no_copy = peer.reached.get(&node.id) == Some(&node.boot);
     for voter in &node.voters {
         // A node that is proven to be no copy may have missed the removal of a dead voter.

@@ -187,6 +187,8 @@ impl ClusterIdentity {
     }
 
     /// Answers a signed question with this node's report.
+    ///
+    /// If the asker belongs to another cluster, this also notes its address, and wakes the survey to call it back.
     pub(crate) fn answer(&self, question: &[u8]) -> Result<Vec<u8>, Rejected> {
         let (nonce, Question { from, known_as }) = self.0.codec.open_question(question)?;
         let own = self.report();
@@ -222,6 +224,7 @@ impl ClusterIdentity {
         report.filter(|report| report.id == id && !report.is_of_other_founding(&question.from))
     }
 
+    /// Describes this node and its cluster as they are now, for other nodes and for comparison with their reports.
     fn report(&self) -> Report {
         let Shared { id, codec, addresses, node, disks, .. } = &*self.0;
         let state = self.state();

@@ -45,9 +45,9 @@ impl ClusterIdentity {
     /// Whether this process of a follower has promised this wait. If not, it is asked.
     pub(in crate::node) fn has_promised(&self, follower: NodeId, boot: BootId, wait: Micros) -> bool {
         let followers = &mut self.state().promises.followers;
-        let is_enough = followers
-            .get(&follower)
-            .is_some_and(|promise| promise.boot == boot && promise.wait_us >= Some(wait.0));
+        let is_enough = followers.get(&follower).is_some_and(|promise| {
+            promise.boot == boot && promise.wait_us.is_some_and(|promised_us| promised_us >= wait.0)
+        });
         if !is_enough {
             followers.insert(follower, FollowerPromise { boot, wait_us: None });
             self.0.missing_promise.notify_one();
@@ -62,15 +62,21 @@ impl ClusterIdentity {
         tokio::spawn(self.clone().ask_for_promises(tls));
     }
 
-    /// Stores the wait of this start, and reports the shorter of the old and the new one until that is done. A shorter
-    /// wait replaces the stored one only after that one has run out. `None` counts as the shortest.
+    /// Stores the wait that this start promises; `None` without leases, which counts as shorter than any wait.
+    ///
+    /// Until it is on disk, the node reports the shorter of the old and the new wait: it keeps that one even after a
+    /// crash. A shorter wait is stored only when the old one has run out, because a lease may still rest on that.
     async fn store_promise(self, wait_us: Option<u64>, disk: DiskHandle) {
         let stored_us = self.state().lineage.promised_wait_us;
-        self.state().promises.own_us = wait_us.min(stored_us);
+        self.state().promises.own_us = match (wait_us, stored_us) {
+            (Some(new), Some(old)) => Some(new.min(old)),
+            _ => None,
+        };
         if wait_us == stored_us {
             return;
         }
-        if wait_us < stored_us {
+        let is_shortened = stored_us.is_some_and(|old| wait_us.is_none_or(|new| new < old));
+        if is_shortened {
             let rest = Duration::from_micros(self.stored_promise().0);
             tracing::info!(
                 "this node elects no leader for {rest:?}, as it has promised with its former settings"
@@ -85,6 +91,8 @@ impl ClusterIdentity {
         self.state().promises.own_us = wait_us;
     }
 
+    /// Whenever a follower's promise is missing or too short, fetches it from that follower's report. Runs for as
+    /// long as the node does.
     async fn ask_for_promises(self, tls: Option<NodeTls>) {
         loop {
             self.0.missing_promise.notified().await;

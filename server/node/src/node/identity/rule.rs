@@ -94,8 +94,9 @@ impl Evidence {
         !stranger.members.is_disjoint(&self.own_addresses)
     }
 
-    /// Whether a cluster that was recovered from this one has taken its place. The two must share an address. While this
-    /// cluster still works, a successor with a single voter is not enough.
+    /// The reason not to serve, if a *successor* has taken this cluster's place: a cluster that `mini-raft recover`
+    /// made from this one. The two must share an address. While this cluster still works, a successor with a single
+    /// voter is not enough.
     fn replaced(&self, own: &Report) -> Option<Hold> {
         let works = own.is_active || self.has_active_peer;
         let mut successors =
@@ -150,7 +151,8 @@ impl Evidence {
         None
     }
 
-    /// Whether the stranger at this address has a claim to this node's place.
+    /// Whether this node of another cluster, which runs at `at`, has a claim to this node's place: its cluster has a
+    /// member at this node's address, or this node is alone and lists the stranger in `--peers`.
     fn disputes_place(&self, own: &Report, at: &str, stranger: &Report) -> bool {
         // A copy has members at the addresses of its original until they move, and the other way round.
         if own.shares_founding_with(stranger) {
@@ -163,17 +165,19 @@ impl Evidence {
         self.is_claimed_by(stranger) || (self.is_alone && self.listed.contains(at))
     }
 
-    /// Whether this node is a cluster of its own, although its flags name other nodes.
-    ///
-    /// Flags that all machines share may name the first node too. It serves as soon as another one has joined it.
+    /// The reason not to serve, if this node is a cluster of its own although its flags name other nodes.
     fn misled_by_flags(&self, own: &Report) -> Option<Hold> {
         if !self.is_alone {
             None
         } else if self.join.is_subset(&self.own_addresses) {
+            // `--join` is missing, or names only this node.
             (own.is_recovered() && !self.listed.is_empty()).then_some(Hold::NamesOthers("--peers"))
         } else if self.join.is_disjoint(&self.own_addresses) {
+            // `--join` names only other nodes.
             Some(Hold::ToldToJoin(listed(self.join.iter())))
         } else {
+            // `--join` names this node and others, as when all machines share their flags. This may be the first
+            // node, so others may join it, and then it serves.
             Some(Hold::NamesOthers("--join"))
         }
     }

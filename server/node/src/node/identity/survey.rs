@@ -91,6 +91,9 @@ impl Survey {
     }
 
     /// Runs until this node must end, and returns why.
+    ///
+    /// Each round asks the other nodes, and decides whether there is a [`Hold`]: a reason not to serve clients.
+    /// Rounds follow each other with growing pauses while anything is unclear.
     pub(in crate::node) async fn run(mut self) -> anyhow::Error {
         let mut pause = PAUSE_MIN;
         if self.is_alone() {
@@ -104,6 +107,7 @@ impl Survey {
             let is_saved = self.save().await;
             match hold {
                 Some(hold @ Hold::CannotJoin { .. }) => return hold.into(),
+                // The record on disk keeps the node from starting again, so it must be written first.
                 Some(hold @ Hold::Replaced(_)) if is_saved => return hold.into(),
                 _ => {}
             }
@@ -125,6 +129,8 @@ impl Survey {
             || (!self.silent_join.is_empty() && self.began.elapsed() < JOIN_ASKED_FOR)
     }
 
+    /// Waits until another round of questions is due, or a node of another cluster has called. While the identity is
+    /// unknown, every change of leadership and every idle interval also ends the wait.
     async fn until_there_are_questions(&self) {
         let shared = &self.identity.0;
         while !self.has_questions() {
@@ -171,7 +177,8 @@ impl Survey {
         claimants.flat_map(|claimant| &claimant.members)
     }
 
-    /// Asks at all addresses of interest, and keeps what strangers report. Returns the reports of the own members.
+    /// Asks for reports at the configured addresses, and at those learned from *strangers*, the nodes of other
+    /// clusters. Keeps what strangers report as evidence, and returns the reports of this cluster's other members.
     async fn ask_all(&mut self) -> Vec<Report> {
         let own = self.identity.report();
         let known = self.configured_addresses(&own);
@@ -259,6 +266,8 @@ impl Survey {
         self.identity.ask(connection, &question).await?.context("no report")
     }
 
+    /// Warns that a node of another cluster, or of another branch, runs at the address `at`. Logs each text only
+    /// once.
     fn warn_of(&mut self, own: &Report, at: &str, stranger: &Report) {
         let flag = if self.evidence.join.contains(at) { "--join has no effect: " } else { "" };
         let origin = if stranger.succeeds(own) { ", which `mini-raft recover` made of this one" } else { "" };
@@ -278,7 +287,8 @@ impl Survey {
         }
     }
 
-    /// Takes the identity from a member with the same leader, or computes it as the [module above](super) says.
+    /// Finds the cluster's identity if this node lacks it. It comes from a member with the same leader. If none has
+    /// it, the leader computes it from the disk ids of all voters, as soon as they all follow it.
     fn learn_identity(&self, members: &[Report]) {
         let own = self.identity.report();
         if own.identity.is_some() {
@@ -302,7 +312,11 @@ impl Survey {
         }
     }
 
-    /// Applies the rule, and publishes the result.
+    /// Decides whether this node may serve, and returns the reason if not. Shares the result with the actor, and logs
+    /// when a conflict begins or ends.
+    ///
+    /// Two reasons are permanent, and go into the lineage, which is saved on disk: a recovered cluster has replaced
+    /// this one, or this node has yielded its place to another cluster.
     fn decide(&mut self) -> Option<Hold> {
         self.evidence.is_alone = self.is_alone();
         let own = self.identity.report();
@@ -319,6 +333,7 @@ impl Survey {
                 state.lineage.yielded_to = Some(label.clone());
                 Some(Hold::Yielded(label))
             }
+            // A lone node first waits a moment, in case another cluster calls at its address.
             None | Some(Hold::NamesOthers(_)) if must_listen || has_unheard_node => Some(Hold::Listening),
             hold => hold,
         };

@@ -32,8 +32,8 @@ impl ClusterIdentity {
         Err(Rejected::OtherCluster { found: format!("{} (another founding)", own.cluster), own: own.label() })
     }
 
-    /// Whether a peer is of another founding. A released version does not name its disk, so all that tells is whether
-    /// it `knows_another` disk of this node.
+    /// Asks a peer whether it is left from an earlier cluster of the same name, and judges by the disk in its report.
+    /// An older version gives no report. Then all that tells is whether it `knows_another` disk of this node.
     pub(in crate::node) async fn is_of_another_founding(
         &self,
         peer: NodeId,

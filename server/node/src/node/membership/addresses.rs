@@ -59,7 +59,10 @@ impl Addresses {
         }
     }
 
-    /// For a cluster that has begun: keeps the members that a list leaves out, unless it may be the list of a copy.
+    /// Keeps the addresses of the members that the node knew `before`, and that a new `--peers` leaves out.
+    ///
+    /// An address book makes that unnecessary. And if the list moves a member, this node may be a copy, for which the
+    /// old addresses would lead to its original.
     pub(crate) fn keep_unlisted_members(&self, before: &KnownAddresses) {
         self.known.send_modify(|known| {
             if known.book.exists() || moves_a_member(before, known, self.own) {
@@ -199,6 +202,9 @@ impl Addresses {
     }
 
     /// Uses this address for a node until the book changes its address.
+    ///
+    /// `local` holds the addresses that override the book. `redirected` marks those of them that the node has found
+    /// out itself, unlike those that an operator gave in `--peers`.
     pub(crate) fn redirect(&self, id: NodeId, authority: String) {
         self.known.send_modify(|known| {
             let before = known.local.insert(id, authority.clone());
@@ -256,7 +262,7 @@ impl Addresses {
     }
 
     /// Like [`all`](Self::all), but without a move of this node that the cluster has not accepted.
-    pub(crate) fn settled(&self) -> BTreeMap<NodeId, String> {
+    pub(crate) fn accepted_by_cluster(&self) -> BTreeMap<NodeId, String> {
         let mut all = self.all();
         if let Some(authority) = self.published() {
             all.insert(self.own, authority);

@@ -140,6 +140,8 @@ impl Coordinator {
     }
 
     /// Uses the new address of a node at once, and commits it if this node leads.
+    ///
+    /// The node must answer at the new address, and no other process with its id may answer at the old one.
     pub(crate) async fn relocate(&self, applicant: &Applicant) -> Result<(), ChangeError> {
         let Applicant { id, ref authority, .. } = *applicant;
         let Some(before) = self.addresses().authority_of(id) else {
@@ -184,6 +186,7 @@ impl Coordinator {
         Ok(joining)
     }
 
+    /// Commits an address book in which these nodes are no longer marked as joining, unless none of them is.
     async fn end_joins(&self, ids: &[NodeId]) -> Result<(), ChangeError> {
         let before = self.addresses().book();
         let mut book = before.clone();
@@ -210,7 +213,7 @@ impl Coordinator {
     ) -> AddressBook {
         let mut book = self.addresses().book();
         book.version += 1;
-        let mut addresses = self.addresses().settled();
+        let mut addresses = self.addresses().accepted_by_cluster();
         addresses.extend(first);
         for (id, authority) in addresses {
             if authority == applicant.authority && id != applicant.id && !status.members().contains(&id) {
@@ -240,21 +243,23 @@ impl Coordinator {
     async fn ask_members(&self, status: &ActorStatus, applicant: NodeId) -> Result<SeenDisks, ChangeError> {
         let mut members = status.members();
         members.remove(&applicant);
-        self.ask(&members).await
+        self.collect_seen_disks(&members).await
     }
 
     /// Refuses to add nodes that could not read the cluster's book.
     pub(super) async fn may_add(&self, ids: &BTreeSet<NodeId>) -> Result<(), ChangeError> {
         if self.addresses().book().exists() {
-            self.ask(ids).await?;
+            self.collect_seen_disks(ids).await?;
         }
         Ok(())
     }
 
-    /// Returns the disks that this node and those nodes have seen: this one may have joined after a node died.
+    /// Asks the nodes `ids` which disks they have seen of each node, and adds those that this node has seen. Its own
+    /// knowledge is not enough: it may have joined after a node died.
     ///
-    /// Refuses if one of them runs a version that cannot read a book. One that is down must not block its replacement.
-    async fn ask(&self, ids: &BTreeSet<NodeId>) -> Result<SeenDisks, ChangeError> {
+    /// Refuses if one of them runs a version that cannot read a book. One that is down must not block its
+    /// replacement.
+    async fn collect_seen_disks(&self, ids: &BTreeSet<NodeId>) -> Result<SeenDisks, ChangeError> {
         let mut nodes = self.addresses().all();
         nodes.retain(|id, _| *id != self.membership.id && ids.contains(id));
         let calls =

@@ -12,6 +12,9 @@ use crate::settings::{NodeSettings, PeerUrl, peers};
 use crate::wire::{ClusterId, MemberRequest};
 
 /// Returns the name of the cluster. `remembered` is that in the data directory, if there is one.
+///
+/// `--cluster` comes first, then the remembered name, then a name derived from `--peers`. But if the remembered name
+/// was itself derived, and there is no `--join`, it is derived again from the current list.
 pub(crate) fn cluster_name(settings: &NodeSettings, remembered: Option<&str>) -> Result<ClusterId> {
     let derived = (!settings.peers.is_empty()).then(|| peers::derived_name(&settings.peers));
     let name = match remembered {

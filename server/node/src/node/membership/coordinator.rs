@@ -92,6 +92,9 @@ impl Coordinator {
     }
 
     /// Changes the configuration, for an operator or a join.
+    ///
+    /// To add a voter that has lost its disk takes two changes: the first takes its vote away, and the second makes
+    /// it a voter again.
     pub(super) async fn change(&self, change: MembershipChange) -> Result<ChangedMembers, ChangeError> {
         let before = self.status_if_known(&change.remove).await?;
         if before.role == RoleName::Leader {

@@ -57,7 +57,7 @@ pub(super) async fn first_addresses(
     applicant: NodeId,
 ) -> Result<AddressList, ChangeError> {
     let book = membership.addresses().book();
-    let mut own_view = membership.addresses().settled();
+    let mut own_view = membership.addresses().accepted_by_cluster();
     own_view.retain(|id, _| members.contains(id));
     let missing: Vec<NodeId> =
         own_view.keys().copied().filter(|id| *id != applicant && !book.nodes.contains_key(id)).collect();

@@ -23,7 +23,7 @@ pub(in crate::node) async fn explain_wait(membership: Membership, node: NodeHand
         pause = (pause * 2).min(PAUSE_MAX);
         let (what, mut peers) = match node.status().await {
             Ok(status) if status.ready || status.stopping => return,
-            Ok(status) => (awaited(&membership, &status), status.members().into_iter().collect()),
+            Ok(status) => (describe_wait(&membership, &status), status.members().into_iter().collect()),
             Err(NodeFailure::Loading(Loading { done, total, .. })) => {
                 tracing::info!("this node is not ready: it has read {done} of {total} bytes of its data");
                 continue;
@@ -41,7 +41,8 @@ pub(in crate::node) async fn explain_wait(membership: Membership, node: NodeHand
     }
 }
 
-fn awaited(membership: &Membership, status: &ActorStatus) -> String {
+/// Says in words what a node with this status waits for.
+fn describe_wait(membership: &Membership, status: &ActorStatus) -> String {
     let id = status.id;
     match status {
         ActorStatus { contradiction: Some(why), .. } | ActorStatus { conflict: Some(why), .. } => why.clone(),

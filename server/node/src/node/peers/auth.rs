@@ -77,7 +77,7 @@ pub struct FrameStream {
 
 impl FrameStream {
     /// Waits until the peer has opened another stream.
-    pub async fn followed(&mut self) {
+    pub async fn replaced(&mut self) {
         // Nothing is ever sent: the wait ends when the sender is dropped.
         let _ = (&mut self.followed).await;
     }
@@ -296,6 +296,7 @@ impl PeerAuth {
         ensure!(!is_replaced, "{peer} knows a successor of this node");
         // Other refusals prove nothing: acknowledgements on the stream overtake the hello, which then looks like that
         // of an old copy. A node whose stream is refused ends.
+        // Session 0 stands for none.
         ensure!(reply.session != 0 || reply.refusal.is_some(), "{peer} knows another disk of this node");
         Ok(())
     }

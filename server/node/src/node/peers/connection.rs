@@ -99,6 +99,7 @@ impl PeerConnection {
         }
     }
 
+    /// Sends a `GET` with this `Authorization` header. If the peer refuses the `Host`, tries once more with another.
     async fn get_with(&mut self, path: &str, authorization: Option<String>) -> Result<(StatusCode, Bytes)> {
         let request = || match &authorization {
             Some(value) => Request::get(path).header(header::AUTHORIZATION, value),

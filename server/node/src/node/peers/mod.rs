@@ -127,6 +127,9 @@ impl PeerQueues {
     }
 
     /// Starts the tasks for the peers that have none.
+    ///
+    /// `first_hellos_open` counts the peers whose first hello is outstanding: elections wait until it is zero. Peers
+    /// that become known after the start get `None`, and do not delay elections.
     fn start_links(&mut self, first_hellos_open: Option<Arc<AtomicUsize>>) {
         for peer in self.membership.addresses().others() {
             let btree_map::Entry::Vacant(queue) = self.queues.entry(peer) else { continue };
@@ -190,6 +193,8 @@ impl PeerQueues {
         }
     }
 
+    /// Numbers a message, tells `on_frame` the id of its frame, and passes it to `into_queue`. If that returns
+    /// `false`, the message counts as lost.
     fn put(
         &self,
         message: Message,
@@ -235,7 +240,7 @@ impl PeerLink {
         let mut search = JoinSet::new();
         loop {
             let began = Instant::now();
-            let ended = self.connected().await;
+            let ended = self.connect_and_send().await;
             let lasted = began.elapsed() > STABLE_AFTER;
             match ended {
                 Ok(()) => return,
@@ -286,9 +291,10 @@ impl PeerLink {
     }
 
     /// Connects, and sends messages until the connection breaks. Returns `Ok` only when the process ends.
-    async fn connected(&mut self) -> Result<()> {
+    async fn connect_and_send(&mut self) -> Result<()> {
         let authority = self.membership.addresses().authority_of(self.peer);
         let connected = self.peer_auth.connect(self.peer).await;
+        // Elections need not wait for this peer any longer, even if it is down. But a refused node must not vote.
         let is_refused = connected.as_ref().is_ok_and(|(_, reply)| reply.refusal.is_some());
         if !is_refused && let Some(open) = self.first_hellos_open.take() {
             open.fetch_sub(1, Ordering::Relaxed);
@@ -315,7 +321,7 @@ impl PeerLink {
                 message = self.messages.next() => message,
             };
             let Some(message) = message else { return Ok(()) };
-            let Some(FrameBatch { bytes, messages }) = self.piece(message).await else {
+            let Some(FrameBatch { bytes, messages }) = self.next_batch(message).await else {
                 self.tally.lose(1);
                 continue;
             };
@@ -357,7 +363,7 @@ impl PeerLink {
 
     /// Signs the message and those that wait behind it as one piece. Returns `None` if a fault of the link drops the
     /// message.
-    async fn piece(&mut self, first: Numbered) -> Option<FrameBatch> {
+    async fn next_batch(&mut self, first: Numbered) -> Option<FrameBatch> {
         match self.peer_auth.links().to(self.peer) {
             Delivery::Now => {}
             Delivery::After(delay) => sleep(delay).await,

@@ -31,6 +31,8 @@ impl PriorityLink {
         outbox
     }
 
+    /// Sends each question, and keeps the connection for the next one. Faults injected with `/v1/chaos` apply here
+    /// too.
     async fn run(mut self) {
         let mut connection = None;
         while let Some(question) = self.questions.recv().await {

@@ -158,6 +158,9 @@ struct Series {
 impl RejectionLog {
     /// Notes a refused frame, and logs it if that is due. Frames of an old session are not logged: they come whenever a
     /// node restarts.
+    ///
+    /// The warning comes when refusals with one code have gone on for [`SERIES_MIN`], and again every
+    /// [`AGAIN_AFTER`].
     pub(in crate::node) fn handle(&self, now: Instant, rejected: &Rejected) {
         let code = rejected.code();
         let advice = match rejected {

@@ -64,6 +64,8 @@ pub(crate) fn explain(error: &rustls::Error, certificate: &str, truster: Truster
     }
 }
 
+/// Returns what is wrong with a certificate, as a sentence without its subject, and how to mend it. `truster` says
+/// whether a client or a node has checked it: their flags differ.
 fn explain_certificate(error: &CertificateError, truster: Truster) -> (String, String) {
     let flag = if truster == Truster::Client { "--ca-file" } else { "--tls-ca-file" };
     match error {
@@ -136,6 +138,7 @@ fn bare_name(presented: &str) -> &str {
     presented.split_once('(').map_or(presented, |(_, inner)| inner).trim_matches(['"', ')'])
 }
 
+/// Lists the first few host names of a certificate, for an error message.
 fn names_in_words(presented: &[String]) -> String {
     const NAMES_MAX: usize = 10;
     // Anybody can have written them, and they go to a log or a terminal.
