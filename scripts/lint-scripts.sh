@@ -24,10 +24,12 @@ fi
 
 # Prints each dependency of these packages and their tests, with its features.
 features_of() {
-    cargo tree --locked --prefix none --format '{p} {f}' "$@" | sed 's/ (\*)$//' | sort -u
+    cargo tree --locked --color never --prefix none --format '{p} {f}' "$@" | sed 's/ (\*)$//' | sort -u
 }
 
-compiled_again=$(comm -13 <(features_of) <(features_of -p mini-raft-presenter))
+of_all=$(features_of)
+of_presenter=$(features_of -p mini-raft-presenter)
+compiled_again=$(comm -13 <(echo "$of_all") <(echo "$of_presenter"))
 if [ -n "$compiled_again" ]; then
     echo "\`cargo test\` gives these crates more features than the presenter's tests do, so they compile twice." >&2
     echo "Add the missing features to tests/features/Cargo.toml:" >&2

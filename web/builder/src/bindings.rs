@@ -2,7 +2,7 @@
 //!
 //! Both take long, so their output stays in Cargo's target folder until the program or the options change.
 
-use std::fs;
+use std::fs::{self, File};
 use std::path::Path;
 use std::process::Command;
 
@@ -24,14 +24,18 @@ pub(crate) fn add_wasm(tag: &Tag, folder: &Path, program: &Path, effort: Effort)
         Effort::Quick => None,
         Effort::Full => usable_wasm_opt_version(),
     };
+    // Builds into different folders share the cache, so they take turns.
+    let lock = File::create(program.with_file_name("bindings.lock"))?;
+    lock.lock()?;
     let cache = program.with_file_name("bindings");
     let script = cache.join(format!("{PROGRAM}.js"));
     let wasm = cache.join(format!("{PROGRAM}_bg.wasm"));
 
-    // The options of wasm-opt are in the tag, and those of wasm-bindgen in this file.
+    // The options of wasm-opt are in the tag. Those of wasm-bindgen are in this file, and its version in Cargo.lock.
     let program_hash = fingerprint(&fs::read(program)?);
     let source_hash = fingerprint(include_bytes!("bindings.rs"));
-    let inputs = format!("{program_hash} {source_hash} {wasm_opt:?} {}", tag.text);
+    let versions_hash = fingerprint(include_bytes!("../Cargo.lock"));
+    let inputs = format!("{program_hash} {source_hash} {versions_hash} {wasm_opt:?} {}", tag.text);
     fill_unless_current(&cache, &inputs, || {
         let mut bindgen = Bindgen::new();
         bindgen.input_path(program).web(true)?.typescript(false);
