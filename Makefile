@@ -183,7 +183,7 @@ optimised-test: ## Build the page as it is published, in target/optimised, and t
 lint: ## Check format, clippy (natively and for wasm), documentation, the released interface, translations, old browsers, scripts, YAML and the Dockerfile
 	@scripts/setup.sh lint
 	cargo fmt --all --check
-	cargo fmt --manifest-path web/builder/Cargo.toml --check
+	cargo fmt --all --manifest-path web/builder/Cargo.toml --check
 	cargo fmt --manifest-path tests/bench/Cargo.toml --check
 	cargo fmt --manifest-path tests/interface/Cargo.toml --check
 	@# The benchmark has a separate lock file, which must contain the core's dependencies.
@@ -210,7 +210,7 @@ cross-check: ## Check with clippy that the program and its tests compile for mac
 fmt: ## Format all Rust code
 	@scripts/setup.sh rust
 	cargo fmt --all
-	cargo fmt --manifest-path web/builder/Cargo.toml
+	cargo fmt --all --manifest-path web/builder/Cargo.toml
 	cargo fmt --manifest-path tests/bench/Cargo.toml
 	cargo fmt --manifest-path tests/interface/Cargo.toml
 

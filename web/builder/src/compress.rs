@@ -5,7 +5,6 @@ use std::io::Write;
 use std::path::Path;
 
 use anyhow::{Context, Result};
-use brotli::enc::BrotliEncoderParams;
 use flate2::Compression;
 use flate2::write::GzEncoder;
 
@@ -29,16 +28,13 @@ pub(crate) fn compress_all(folder: &Path, effort: Effort) -> Result<()> {
     Ok(())
 }
 
-fn brotli(mut content: &[u8], effort: Effort) -> Result<Vec<u8>> {
+fn brotli(content: &[u8], effort: Effort) -> Result<Vec<u8>> {
     // The highest quality, 11, takes more than twice as long.
     let quality = match effort {
         Effort::Quick => 1,
         Effort::Full => 10,
     };
-    let mut compressed = Vec::new();
-    let parameters = BrotliEncoderParams { quality, ..BrotliEncoderParams::default() };
-    brotli::BrotliCompress(&mut content, &mut compressed, &parameters)?;
-    Ok(compressed)
+    Ok(mini_raft_brotli::compress(content, quality)?)
 }
 
 fn gzip(content: &[u8], effort: Effort) -> Result<Vec<u8>> {
