@@ -211,7 +211,7 @@ impl Results {
     }
 
     /// Whether a client waits for this write at a leader on the small side, although `leader` has already committed
-    /// past the write's place in the log.
+    /// at or past the write's place in the log.
     fn waits_at_other_leader(&self, write: &Write, leader: NodeId, committed: Index) -> bool {
         let Some((holder, entry)) = write.stored else { return false };
         let still_leads = self.leaders.contains(&holder) && !self.stopped.contains(&holder);

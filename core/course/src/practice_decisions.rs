@@ -115,20 +115,19 @@ impl Search {
     /// Sets up a run whose election timeouts are so long that only commands start elections.
     fn new(wanted: Situation, kind: MessageKind, seed: u64) -> Search {
         let mut rng = Rng::new(seed);
-        let millis = Micros::from_millis;
         let mut setup = Setup { nodes: NODES, seed, ..Setup::default() };
         // Figure 2 has neither PreVote nor CheckQuorum.
         setup.config.pre_vote = false;
         setup.config.check_quorum = false;
-        setup.config.election_timeout = (millis(2_000), millis(4_000));
+        setup.config.election_timeout = (Micros::from_millis(2_000), Micros::from_millis(4_000));
         // With short messages, followers get old entries before those of the new leader, as in Figure 8.
         setup.config.max_entries_per_append = match wanted {
             Situation::OldEntryOnMajority => rng.between(1, 2),
             Situation::LateAndShorter => 3,
             _ => rng.between(1, 3),
         } as u32;
-        setup.network.latency = (millis(8), millis(12));
-        setup.disk.sync = (millis(1), millis(1));
+        setup.network.latency = (Micros::from_millis(8), Micros::from_millis(12));
+        setup.disk.sync = (Micros::from_millis(1), Micros::from_millis(1));
         let run = Run::new(setup, Vec::new(), &mut Vec::new());
         Search { wanted, kind, rng, run, events: Vec::new(), requests: 0 }
     }
@@ -191,6 +190,7 @@ impl Search {
         let world = self.run.world();
         let log_end = |id: NodeId| world.machine(id).map(|machine| log_of(machine).last());
         loop {
+            // This is drawn even with a favourite, so that each seed keeps its question.
             let drawn = NodeId(self.rng.below(NODES.into()) as u32);
             let candidate = favourite.unwrap_or(drawn);
             let others = (0..NODES).map(NodeId).filter(|id| *id != candidate);

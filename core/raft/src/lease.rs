@@ -2,6 +2,7 @@
 //!
 //! A follower that hears its leader promises to vote for nobody else during the minimum election timeout. So once a
 //! majority has answered a round of messages, no other server can be elected for that long after the round began.
+//! The exception is a transfer of leadership, which the leader itself has asked for.
 
 use std::ops::Range;
 

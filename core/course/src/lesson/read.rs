@@ -1,7 +1,7 @@
 //! From JSON to a lesson or a sheet of questions.
 //!
 //! A reader that finds a mistake records it, and returns `None`. So a function reads all its fields before it applies
-//! `?` to any of them, and the author learns of all mistakes at once.
+//! `?` to any of them, and the author learns of many mistakes at once. A wrong starting point still ends the reading.
 
 use mini_raft_protocol::NodeId;
 use mini_raft_protocol::time::Micros;

@@ -50,7 +50,7 @@ impl Serialize for Target {
 ///
 /// No compiler error leads to these places:
 /// - `command` in `core/sim/src/scenario/strategies.rs`: random steps for tests
-/// - `core/sim/src/swarm/faults.rs`: whether random runs contain the step, and `mends` in `core/sim/src/swarm/coverage.rs`: whether
+/// - `core/sim/src/swarm/faults.rs`: whether random runs contain the step, and `is_repair` in `core/sim/src/swarm/coverage.rs`: whether
 ///   it repairs something
 /// - `EVENTS` in `core/sim/src/scenario/event_like.rs`: which of its fields an expectation can name
 /// - `web/presenter/src/panels/scenarios/thumbnail.rs` and `kind_of` in `web/presenter/src/history/timeline_summary.rs`: whether the picture of a scenario

@@ -143,6 +143,7 @@ impl FaultPlan {
             }
             let weight = rng.between(1, 4);
             kinds.push((kind, weight));
+            // This is drawn even without a repair, so that each seed keeps its run.
             let repair_weight = weight * rng.between(1, 3);
             let Some(repair) = repair else { continue };
             match kinds.iter_mut().find(|(known, _)| *known == repair) {

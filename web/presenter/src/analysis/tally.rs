@@ -123,14 +123,12 @@ impl Analysis<'_> {
                 (Subject::Elected, voters.into_iter().map(|voter| (voter, Vote::Counted)).collect())
             }
         };
-        let counts = counts(node, Some(Rule::ElectionMajority), &|voter| match votes
-            .iter()
-            .find(|(id, _)| *id == voter)
-        {
+        let answer_of = |voter| match votes.iter().find(|(id, _)| *id == voter) {
             Some((_, Vote::Counted)) => Answer::Yes,
             Some((_, Vote::Refused(_))) => Answer::No,
             _ => Answer::Open,
-        });
+        };
+        let counts = counts(node, Some(Rule::ElectionMajority), &answer_of);
         Some(Tally { subject, counts })
     }
 
@@ -202,13 +200,12 @@ impl Analysis<'_> {
 
     /// Returns the copies of an entry that its leader knows of. A confirmed one is given the answer `confirmed`.
     pub fn copies(self, leader: &Node<Switchable>, index: Index, confirmed: Answer) -> Vec<Count> {
-        counts(leader, Some(Rule::CommitMajority), &|voter| match confirmation(
-            self.world, leader, voter, index,
-        ) {
+        let answer_of = |voter| match confirmation(self.world, leader, voter, index) {
             Confirmation::Counted => confirmed,
             Confirmation::LostDisk => Answer::Uncounted,
             Confirmation::Awaited => Answer::Open,
-        })
+        };
+        counts(leader, Some(Rule::CommitMajority), &answer_of)
     }
 }
 

@@ -76,12 +76,15 @@ fn partition(world: &World) -> Option<Arrangement> {
         return None;
     }
     let groups = servers::groups(world);
+    if groups.len() < 2 {
+        return None;
+    }
     let group_of = |id| groups.iter().position(|group| group.contains(&id));
     let has_link_across = world
         .network()
         .links()
         .any(|(from, to, _)| group_of(from) != group_of(to) && servers::works(world, from, to));
-    if groups.len() < 2 || has_link_across {
+    if has_link_across {
         return None;
     }
     let mut smallest_first = Vec::new();

@@ -154,7 +154,7 @@ impl SnapshotDue {
         self.limits.log_bytes / 4
     }
 
-    /// This limit, and up to 25 % more, depending on the node's turn.
+    /// This limit, and up to 22 % more, depending on the node's turn.
     fn staggered(&self, limit: u64) -> u64 {
         limit + limit / 32 * self.turn
     }

@@ -52,7 +52,8 @@ pub struct Fit {
 
 /// Returns the largest picture that shows all columns. Logs that are too long for that scroll.
 ///
-/// Short logs keep their labels, even in a small font. Longer ones show only their terms if the labels would need too
+/// Short logs keep their labels, even in a small font, unless their entries are a question's choices.
+/// Longer ones show only their terms if the labels would need too
 /// small a font and the terms alone fit. All others keep their labels, and scroll if they must.
 pub fn fit(view: &LogView, width_px: f64, may_drop_labels: bool) -> Fit {
     let (first, _) = view.built;

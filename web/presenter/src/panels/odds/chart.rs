@@ -54,7 +54,7 @@ pub struct Pick {
 
 /// Returns the histogram of these values, which must be in ascending order. `amount` formats a value.
 ///
-/// Each bar covers a round step, such as 1, 2, 5 or 10: the smallest that needs no more than `BARS_MAX` bars. Bars begin
+/// Each bar covers a round step, such as 1, 2, 5 or 10, so large that there are at most `BARS_MAX` bars. Bars begin
 /// at multiples of the step, and empty ones are left out.
 pub(super) fn chart(
     name: &'static str,

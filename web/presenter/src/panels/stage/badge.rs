@@ -35,7 +35,7 @@ const UNEQUAL_SIGN_START: Point = Point { x: 2.0, y: -2.0 };
 /// The room for the word that says which set of voters a row of dots shows.
 const LABEL_WIDTH: f64 = 2.2 * TEXT_SIZE;
 const LABEL_BASELINE: f64 = 4.0;
-/// The vertical line after the dot that completes a majority.
+/// The vertical line after as many dots as are needed.
 const THRESHOLD_LINE: &str = "m2.5 -5.5v11";
 const THRESHOLD_WIDTH: f64 = 5.0;
 /// The least and the most room for a dot.
@@ -210,7 +210,7 @@ fn draw_words(words: &str, y: f64, room: f64, figures: &mut Vec<Figure>) -> f64 
     width
 }
 
-/// Draws a dot for each voter and a line after a majority of them, and returns the width.
+/// Draws a dot for each voter and a line after as many as are needed, and returns the width.
 ///
 /// Two votes of five look like `●●○|○○`, or like `2/5` if the dots do not fit.
 fn draw_count(count: &Count, y: f64, room: f64, figures: &mut Vec<Figure>) -> f64 {

@@ -71,8 +71,8 @@ impl Labels {
 
     /// Reserves a place for this message's label, and returns its centre. `None` if there is no place.
     ///
-    /// Every label keeps clear of nodes and power buttons. One that stands still also avoids all other words. One that
-    /// `moves` does not, because it would have to jump past them.
+    /// Every label keeps clear of nodes and power buttons where it can. One that stands still also avoids all other
+    /// words. One that `moves` does not, because it would have to jump past them.
     pub fn place(
         &mut self,
         flight: &PlacedFlight,

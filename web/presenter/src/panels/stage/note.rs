@@ -52,7 +52,8 @@ impl Report {
 
 /// Returns the reports that the note shows. `room` is the length of all its lines, in multiples of the font's size.
 ///
-/// Only the reports of the highest rank are shown. Their first sentences get room first, and details fill the rest.
+/// Only the reports of the highest rank are shown, but never one below `Group`, and `Named` also beside `Wrong`.
+/// Their first sentences get room first, and details fill the rest.
 pub fn note(scene: &Scene, mut room: f64) -> Vec<Report> {
     let mut reports = reports(scene);
     // Beside a wrong answer, the named server shows its cause.

@@ -48,7 +48,7 @@ impl Edit {
                 }
             }
             Edit::Server(position, change) => {
-                // Clicks can raise a term to one above those of all other logs.
+                // Clicks can raise a term to `CLICKED_TERM_MAX`, or to one above all other logs if that is more.
                 let others = before.servers.iter().enumerate().filter(|(other, _)| *other != position);
                 let highest = others.flat_map(|(_, server)| &server.log).max().map_or(0, |term| term + 1);
                 change.apply(logs.servers.get_mut(position)?, highest.clamp(CLICKED_TERM_MAX, TERM_MAX))?;
