@@ -125,7 +125,8 @@ struct Silence {
 impl Silence {
     /// Gives a hint about this silence. `hint` is its kind and its usual cause.
     fn report(self, hint: (&'static str, &'static str), out: &mut Verdicts) {
-        // A server that is no voter starts no election.
+        // After a change of members or the loss of a disk, a server may be no voter. It then starts no election, and
+        // is rightly silent.
         if !out.has(Gap::Membership) && !out.has(Gap::Wipe) {
             let from = self.from;
             let to = seconds(self.to.t_us);

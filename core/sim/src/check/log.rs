@@ -22,6 +22,7 @@ pub(super) fn observe(
     match &event.kind {
         EventKind::Append { entries } => {
             let before_index = entries.first().map_or(Index::ZERO, |first| first.index.prev());
+            // The entry that the new ones follow in this server's log. If it is unknown, the log's last entry stands in.
             let before = predecessors.at(server.log_end, before_index).unwrap_or(server.log_end);
             check_and_record(node, before, entries, predecessors, report);
         }

@@ -35,9 +35,9 @@ impl World {
     pub(super) fn drive(&mut self, id: NodeId, input: Input, cause: Option<u64>, events: &mut Vec<Event>) {
         let before = self.commit_and_snapshot(id);
         let mut out = mem::take(&mut self.output);
-        let local = self.machines[id.0 as usize].to_local(self.now);
+        let local_now = self.machines[id.0 as usize].to_local(self.now);
         if let Some(process) = &mut self.machine_mut(id).process {
-            process.node.step(local, input, &mut out);
+            process.node.step(local_now, input, &mut out);
         }
         self.handle_output(id, before, cause, &mut out, events);
         self.output = out;
@@ -53,7 +53,7 @@ impl World {
         events: &mut Vec<Event>,
     ) {
         let session_timeout = self.setup.config.session_timeout;
-        let local = self.machines[id.0 as usize].to_local(self.now);
+        let local_now = self.machines[id.0 as usize].to_local(self.now);
         let Some(process) = &mut self.machine_mut(id).process else {
             return;
         };
@@ -62,7 +62,8 @@ impl World {
             // A leader answers the read itself. A follower asks its leader for the read index.
             Input::ReadHere(ReadId(request_id))
         } else {
-            let stamp = session_timeout.map(|timeout| kv::Stamp { now: local, timeout, since: asked.since });
+            let stamp =
+                session_timeout.map(|timeout| kv::Stamp { now: local_now, timeout, since: asked.since });
             let command = kv::KvCommand {
                 client: asked.client.clone(),
                 request: asked.request,
@@ -290,7 +291,7 @@ impl World {
         events: &mut Vec<Event>,
     ) -> Vec<(EntryId, Outcome)> {
         let mut applied = Vec::new();
-        let local = self.machines[id.0 as usize].to_local(self.now);
+        let local_now = self.machines[id.0 as usize].to_local(self.now);
         for entry in out.apply.drain(..) {
             let Some(process) = &mut self.machine_mut(id).process else { break };
             let outcome = match &entry.payload {
@@ -298,7 +299,8 @@ impl World {
                 raft::Payload::Command(command) => {
                     let rules = process.node.rules();
                     let once = rules.keeps(Rule::RequestAppliedOnce);
-                    let restamped = restamped(command, local, rules);
+                    // A run that leaves out a rule about the expiry of sessions changes the times in the command.
+                    let restamped = restamped(command, local_now, rules);
                     Some(process.kv.apply_with(restamped.as_ref().unwrap_or(command), once))
                 }
             };

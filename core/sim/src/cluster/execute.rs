@@ -268,9 +268,9 @@ impl World {
         if !has_timer {
             return Err(format!("{id} leads, and has no election timer"));
         }
-        let local = machine.to_local(self.now);
+        let local_now = machine.to_local(self.now);
         let cause = self.emit_fault(Command::Timeout { node: id.into() }, Some(id), events);
-        self.drive(id, Input::SetElectionDeadline(local), Some(cause), events);
+        self.drive(id, Input::SetElectionDeadline(local_now), Some(cause), events);
         self.drive(id, Input::TimerCheck, Some(cause), events);
         Ok(())
     }

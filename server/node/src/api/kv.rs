@@ -70,6 +70,7 @@ pub(super) async fn put(State(app): State<App>, request: Request) -> Result<Resp
         return Err(unreachable_key(&key));
     }
     let condition = condition_of(&head.headers)?;
+    // Refuses `Content-Range`: a change cannot be made in parts.
     without_range(&head.headers)?;
     let value = read_body(body, VALUE_MAX).await?;
     let request = idempotency::key_of(&head.headers)?.map(str::to_owned);
@@ -92,6 +93,7 @@ pub(super) async fn delete(State(app): State<App>, request: Request) -> Result<R
     let key = key_of(&head.uri)?;
     options_of::<ForwardOnly>(&head.uri)?;
     let condition = condition_of(&head.headers)?;
+    // Refuses `Content-Range`: a change cannot be made in parts.
     without_range(&head.headers)?;
     without_body(body).await?;
     let request = idempotency::key_of(&head.headers)?.map(str::to_owned);

@@ -116,6 +116,7 @@ fn cause(error: &dyn std::error::Error) -> String {
 /// Parses a JSON body of at most 64 KiB. An empty one means `{}`.
 pub(super) async fn json_of<T: DeserializeOwned>(request: Request) -> Result<T, Problem> {
     let (head, body) = request.into_parts();
+    // Refuses `Content-Range`: a change cannot be made in parts.
     without_range(&head.headers)?;
     let kind = head.headers.get(header::CONTENT_TYPE).map(|kind| kind.to_str().unwrap_or_default());
     if kind.is_some_and(|kind| !kind.starts_with("application/json")) {

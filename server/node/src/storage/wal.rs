@@ -147,8 +147,8 @@ impl Wal {
         self.draft.begin()
     }
 
-    /// Ends the record and makes it durable. The caller has made room for it. `before` is the position of the log
-    /// before the record.
+    /// Ends the record and makes it durable. The caller has made room for it, in the open segment or in the spare file
+    /// that becomes the next one. `before` is the position of the log before the record.
     ///
     /// If the disk is full in spite of that, the record has no effect, and the write can be retried.
     pub(super) fn append(&mut self, files: &dyn Files, before: &Position) -> Result<(), WriteError> {

@@ -170,7 +170,8 @@ pub fn fate(world: &World, node: NodeId, entry: EntryId) -> Fate {
         entry,
         copies: world.machines().iter().filter(|machine| log_of(machine).holds(entry)).count(),
         is_committed: is_committed(world, entry),
-        back: rival.and_then(|machine| win_once_back(world, machine)).map(|(back, _)| back),
+        // A rival could replace the entry as a leader. If it cannot win now, this says who must be back first.
+        back: rival.and_then(|machine| win_once_back(world, machine)).map(|(back, _ballot)| back),
         risk,
     }
 }

@@ -76,8 +76,10 @@ pub fn news(node: NodeId, news: &LogNews, name: &dyn Fn(EntryId) -> String) -> S
     }
 }
 
-/// Tells a screen reader what the picture of that news adds.
+/// Returns a sentence for a screen reader, to follow that of [`news()`]. It names the entries that other users see
+/// drawn at the log.
 pub fn news_details(news: &LogNews) -> Option<String> {
+    // `log_end` suits any entry: "entry 17 of term 3".
     Some(match *news {
         LogNews::Refused { ref tries, .. } => {
             tr!("It lacks {entries}.", entries = listed(tries.iter().map(|id| log_end(*id)).collect()))

@@ -149,6 +149,7 @@ enum Key {
 /// Reads a number that says what it is, such as `T1`, `i2` or `term: 1`. The last result is the number of its tokens.
 fn keyed(tokens: &[Token]) -> Option<(Key, u64, usize)> {
     let key = match &tokens.first()?.kind {
+        // `T1` is already a single token.
         Kind::Entry { term, .. } => return Some((Key::Term, *term, 1)),
         kind if kind.is_in(&[words::TERM, &["t"]]) => Key::Term,
         kind if kind.is_in(&[words::INDEX, &["i"]]) => Key::Index,
@@ -158,6 +159,7 @@ fn keyed(tokens: &[Token]) -> Option<(Key, u64, usize)> {
         }
         _ => return None,
     };
+    // A `:` or a `=` may stand between the key and its number.
     let number_at = if tokens.get(1)?.is_sign(":=") { 2 } else { 1 };
     let number = tokens.get(number_at)?.kind.value()?;
     Some((key, number, number_at + 1))

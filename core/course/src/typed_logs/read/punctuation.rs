@@ -7,13 +7,15 @@ use super::phrase::is_state;
 use super::tokens::{Gap, Kind, Token, group_length};
 use super::words;
 
-/// Returns the lines without their margins, and skips those that are commented out.
+/// Returns the lines without their *margins*, the marks of a heading, quotation or list before them. Skips those that
+/// are commented out.
 pub(super) fn without_comments(lines: &[Vec<Token>], notes: &mut Notes) -> Vec<Vec<Token>> {
     // `#` may also mark a heading. It is likely a comment if some logs have it and others do not.
     let has_marked_log = lines.iter().any(|line| has_comment_mark(line) && is_named_log(line));
     let has_unmarked_log = lines.iter().any(|line| !has_comment_mark(line) && is_named_log(line));
     let mut kept = Vec::new();
     for line in lines {
+        // `choose` returns the likely answer that it is given, unless this pass tries the other reading.
         if has_comment_mark(line) && notes.choose(Choice::HashIsComment, has_marked_log && has_unmarked_log) {
             notes.skip(line);
         } else {

@@ -352,15 +352,18 @@ impl KeyHistory {
     }
 
     /// Returns the evidence: the outcome of the operation, the possible outcomes, and an order that explains all
-    /// earlier operations.
+    /// earlier operations. `slot` is its position among those under way. `tried` has the states that failed to explain
+    /// it, at least one.
     fn describe_violation(&self, slot: usize, end: OperationEnd<'_>, tried: &[Linearization]) -> Judgement {
         let Some(PendingOperation { operation, .. }) = &self.under_way[slot] else {
+            // Not reached: the slot is emptied only after the search.
             return Judgement::Impossible { why: String::new(), expected: Vec::new() };
         };
         let mut held = possible_values(tried, slot, &operation.op);
         held.truncate(EVIDENCE_MAX);
         let came_to = match end {
             OperationEnd::Answered(outcome) => format!("came to {outcome}"),
+            // `Over` does not get here, because every state explains it.
             OperationEnd::Rejected | OperationEnd::Over => "was rejected".to_owned(),
         };
         let others = self.under_way.iter().flatten().count() - 1;
@@ -374,6 +377,7 @@ impl KeyHistory {
         if others > 0 {
             why.push_str(", in whatever order the others under way took effect");
         }
+        // One state is enough as an example. It remembers only the last changes of its order.
         let order: Vec<String> = tried[0].last.iter().flatten().map(|change| change.to_string()).collect();
         if !order.is_empty() {
             why.push_str(". The order that explains all before it ends with ");

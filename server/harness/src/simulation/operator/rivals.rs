@@ -207,10 +207,11 @@ fn judge_flags(serving: &[Serving], started: &Started) -> Result<()> {
         let names_others = flags.peers.len() > 1
             || flags.join.is_some_and(|target| target != *machine && Some(target) != flags.own_url());
         let is_alone = status.voters.len() + status.learners.len() == 1;
-        let is_joined =
+        // A node without `--join` is excused if another node was told to join it, because a join lets it serve.
+        let is_join_target =
             started.values().any(|(_, other)| other.join == Some(*machine)) && flags.join.is_none();
         ensure!(
-            !names_others || !is_alone || is_joined,
+            !names_others || !is_alone || is_join_target,
             "node-{machine} acknowledges a write alone, with {flags}"
         );
     }

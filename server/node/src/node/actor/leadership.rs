@@ -138,6 +138,7 @@ impl Actor {
                 Fact::TransferAborted { to, why } => {
                     tracing::warn!(%to, "leadership was not handed over to {to}: {why}");
                 }
+                // The timeout may repeat. `loses` notes the loss, and is true only the first time.
                 Fact::ElectionTimedOut { leader: Some(leader) } if self.leadership.heard.loses(*leader) => {
                     let ms = self.now().0.saturating_sub(self.leadership.heard.leader_at.0) / 1000;
                     tracing::warn!(%leader, ms, "lost the leader: nothing was heard of {leader} for {ms} ms");

@@ -170,14 +170,14 @@ impl Evidence {
         if !self.is_alone {
             None
         } else if self.join.is_subset(&self.own_addresses) {
-            // `--join` is missing, or names only this node.
+            // `--join` is missing, or names only this node. `listed` has the other nodes in `--peers`.
             (own.is_recovered() && !self.listed.is_empty()).then_some(Hold::NamesOthers("--peers"))
         } else if self.join.is_disjoint(&self.own_addresses) {
             // `--join` names only other nodes.
             Some(Hold::ToldToJoin(listed(self.join.iter())))
         } else {
             // `--join` names this node and others, as when all machines share their flags. This may be the first
-            // node, so others may join it, and then it serves.
+            // node. Unlike `ToldToJoin`, this hold lets others join it, and ends when one has.
             Some(Hold::NamesOthers("--join"))
         }
     }

@@ -35,7 +35,7 @@ pub struct Labels {
 }
 
 impl Labels {
-    /// Returns a stage without labels, on which these areas have other words.
+    /// Begins a frame in which no label is placed yet. `taken` has the areas of the badges and clients.
     pub fn new(geometry: &Geometry, taken: Vec<Rectangle>) -> Labels {
         let nodes = (0..geometry.nodes).map(|node| geometry.node(node)).collect();
         let buttons = (0..geometry.nodes).map(|node| geometry.power_button(node)).collect();

@@ -144,7 +144,7 @@ fn chance(world: &World, machine: &Machine) -> Chance {
         Chance::Leads
     } else if ballot.could_win {
         Chance::Yes
-    } else if let Some((back, _)) = win_once_back(world, machine) {
+    } else if let Some((back, _ballot)) = win_once_back(world, machine) {
         Chance::OnceBack(back)
     } else {
         Chance::No
