@@ -6,17 +6,22 @@
 #   kubectl apply -f statefulset.yaml
 #
 # When all pods are ready, replace MINI_RAFT_PEERS by MINI_RAFT_JOIN below, and apply the file again. From then on, a pod
-# with an empty volume joins the cluster by itself, be it a new one or one that has lost its disk. To grow and to shrink:
+# with an empty volume joins the cluster by itself, be it a new one or one that has lost its disk.
 #
-#   kubectl scale statefulset node --replicas 6
+# To grow, raise `replicas` below, and apply the file. Do not use `kubectl scale`: the next `apply` would undo it, and
+# take voters away. To shrink, first remove the node with the highest number:
+#
 #   kubectl exec node-0 -- /mini-raft members --remove node-5 --url http://node-0.mini-raft:8000
-#   kubectl scale statefulset node --replicas 5     # then delete the claim data-node-5
 #
-# To recover (docs/operations.md), scale to 0, and replace the claims by empty ones. This image has no shell, so copy the
-# program and the backup into a pod of another image that has the securityContext below, and mounts data-node-0 as
-# /data. Run `mini-raft recover kv.backup --data /data` there. Remove MINI_RAFT_CLUSTER, because the cluster has a new
+# Then lower `replicas` by one, apply the file, and delete the claim data-node-5.
+#
+# To recover (docs/operations.md), apply `replicas: 0`, and replace the claims by empty ones.
+# This image has no shell, so copy the program and the backup into a pod of another image that has the securityContext
+# below, and mounts data-node-0 as /data.
+# Run `mini-raft recover kv.backup --data /data` there. Remove MINI_RAFT_CLUSTER, because the cluster has a new
 # name, and replace MINI_RAFT_PEERS by MINI_RAFT_JOIN=http://node-0.mini-raft:8000: a recovered node that is told to
-# join any other does not serve. Then scale up. When all pods are ready, give MINI_RAFT_JOIN the value below.
+# join any other does not serve. Then apply the former `replicas`. When all pods are ready, give
+# MINI_RAFT_JOIN the value below.
 #
 # Pods in the same namespace with the label mini-raft-client: "true" reach the nodes at http://mini-raft-client:8000.
 # From your own machine, use http://localhost:8000 after
@@ -60,7 +65,8 @@ kind: PodDisruptionBudget
 metadata:
   name: mini-raft
 spec:
-  maxUnavailable: 2
+  # A cluster of three or four nodes can spare only one.
+  maxUnavailable: 1
   selector:
     matchLabels: { app: mini-raft }
 ---

@@ -8,6 +8,14 @@ use tempfile::TempDir;
 
 use crate::fixture::{Launch, Ports, mini_raft, run, stderr};
 
+/// With any limit, a node would stay down after a passing fault, and systemd would refuse an operator's restarts.
+#[test]
+fn the_systemd_unit_never_gives_up() {
+    let unit = read("docs/deploy/mini-raft.service");
+    let (general, _) = unit.split_once("[Service]").expect("a service");
+    assert!(general.lines().any(|line| line == "StartLimitIntervalSec=0"));
+}
+
 /// Only `LoadCredential` and `ExecStart` count here, because systemd ignores other lines that its version does not
 /// understand.
 #[test]

@@ -72,6 +72,13 @@ fn pods_redirect_no_client_and_only_those_that_can_serve_are_ready() {
     probe(&test, "livenessProbe", 200);
 }
 
+/// The next `apply` would undo a `scale`, and a cluster of three or four nodes can spare only one.
+#[test]
+fn neither_applying_the_file_again_nor_a_drain_takes_the_majority() {
+    assert!(!STATEFUL_SET.contains("--replicas"));
+    assert_eq!(between(STATEFUL_SET, "maxUnavailable: ", "\n"), "1");
+}
+
 #[test]
 fn containers_of_compose_redirect_no_client_on_their_host() {
     let test = TestCluster::start(3, &["--public-names", &public_names(COMPOSE)]);
