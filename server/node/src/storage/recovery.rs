@@ -13,7 +13,7 @@ use mini_raft_protocol::{HardState, Index, NodeId, Persistent, Snapshot, Write, 
 use super::error::{FileError, ProblemKind, StorageProblem, UnusableDirectory, path_of};
 use super::files::{Files, RealFiles};
 use super::lock::Lock;
-use super::read_directory::{LOCK, LOST_AND_FOUND, Reading, blank, is_empty_log};
+use super::read_directory::{LOCK, LOG, LOST_AND_FOUND, Reading, blank, is_empty_log};
 use super::{DirectoryOwner, Lineage, StorageOptions, create};
 
 /// The file that marks a directory whose recovery is not complete.
@@ -155,22 +155,26 @@ pub(crate) fn make_recovered_at(
     let _lock = Lock::take(dir)?;
     // With the lock, no node can add a file any more. So all files that come from now on are this recovery's.
     refuse_occupied(&files)?;
+    // An empty `log/` that is there already may be a mount point, or a link to another disk.
+    let kept_dirs: &[&str] = if is_empty_log(&files, LOG) { &[LOG] } else { &[] };
     make_recovered(Box::new(RealFiles::at(dir)), owner, lineage, snapshot).inspect_err(|_| {
         // The first error is the one to report. If this fails too, the mark stays, because it goes last.
-        if empty(dir).is_ok() && is_new {
+        if empty(dir, kept_dirs).is_ok() && is_new {
             let _ = fs::remove_dir(dir);
         }
     })
 }
 
-/// Removes what is in the directory, and [`RECOVERING`] last.
-fn empty(dir: &Path) -> std::io::Result<()> {
+/// Removes what is in the directory, and [`RECOVERING`] last. The `kept_dirs` in it are only emptied.
+fn empty(dir: &Path, kept_dirs: &[&str]) -> std::io::Result<()> {
     let mut names = RealFiles::at(dir).list("")?.unwrap_or_default();
     names.retain(|name| name != LOST_AND_FOUND);
     names.sort_by_key(|name| name == RECOVERING);
     for name in names {
-        let path = dir.join(name);
-        if path.is_dir() {
+        let path = dir.join(&name);
+        if kept_dirs.contains(&name.as_str()) {
+            empty(&path, &[])?;
+        } else if path.is_dir() {
             fs::remove_dir_all(path)?;
         } else {
             fs::remove_file(path)?;

@@ -205,6 +205,25 @@ fn fill_a_real_file_system() {
     assert_kept(&test, &acknowledged);
 }
 
+#[test]
+#[cfg_attr(not(target_os = "linux"), ignore = "only Linux has namespaces")]
+fn a_failed_recovery_cleans_up_although_its_log_is_a_mount_point() {
+    run_inside(&["mount", "-t", "tmpfs", "tmpfs", env!("CARGO_TARGET_TMPDIR")], || {
+        let test = TestCluster::start(1, &[]);
+        test.put("city", "Oslo");
+        test.done(&["backup", "kv.backup"]);
+        let log = test.path("recovered/log");
+        fs::create_dir_all(&log).expect("a directory");
+        let small = Mounted::at(&log, "4k");
+        fs::create_dir(log.join("lost+found")).expect("a directory");
+        let recover = ["recover", "kv.backup", "--data", "recovered"];
+        assert_eq!(test.run(&recover).status.code(), Some(2));
+        assert!(log.join("lost+found").exists());
+        small.grow("600m");
+        test.done(&recover);
+    });
+}
+
 fn full(operation: &str, file: &str) -> String {
     format!(r#"[{{ "operation": "{operation}", "file": "{file}", "error": "full" }}]"#)
 }
