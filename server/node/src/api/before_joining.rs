@@ -44,7 +44,7 @@ pub(crate) async fn serve_before_joining(listener: &mut Listener, settings: &Nod
             let service =
                 service_fn(|request| std::future::ready(answer(&request, token.as_ref(), tls.as_ref())));
             let mut builder = http1::Builder::new();
-            builder.keep_alive(false).max_buf_size(HEADER_BYTES_MAX);
+            builder.keep_alive(false).half_close(true).max_buf_size(HEADER_BYTES_MAX);
             builder.serve_connection(TokioIo::new(stream), service).await.ok()
         }));
     }

@@ -45,7 +45,7 @@ async fn refuse_plain_http(mut stream: Socket) {
         Ok::<_, Infallible>(Problem::new(StatusCode::BAD_REQUEST, "tls_required", detail).into_response())
     });
     let mut builder = http1::Builder::new();
-    builder.keep_alive(false).max_buf_size(HEADER_BYTES_MAX);
+    builder.keep_alive(false).half_close(true).max_buf_size(HEADER_BYTES_MAX);
     // An error means that the client went away or sent no HTTP: there is nobody to tell.
     let _ = builder.serve_connection(TokioIo::new(&mut stream), refuse).await;
     drain(&mut stream).await;

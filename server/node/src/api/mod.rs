@@ -17,6 +17,7 @@ mod etag;
 mod events;
 mod fast_path;
 mod forward;
+mod half_close;
 mod handshake;
 mod idempotency;
 mod idle_timeout;

@@ -16,6 +16,7 @@ use tokio::sync::watch;
 use super::App;
 use super::connection_slots::{Admission, Slots};
 use super::fast_path::Front;
+use super::half_close::{EndsWithInput, HalfClose};
 use super::idle_timeout::{HeadersTimer, IDLE_TIMEOUT, SharedReadState};
 use super::lingering_close::LingeringClose;
 use super::open_files::ConnectionLimits;
@@ -123,12 +124,20 @@ async fn serve_connection(
     let timer = HeadersTimer { reads: SharedReadState::default(), slots: slots.clients };
     let reads = timer.reads.clone();
     let (stream, returned_stream) = WriteTimeout::new(stream, WRITE_TIMEOUT, reads.clone());
+    let ends_with_input = EndsWithInput::default();
+    let stream = HalfClose::new(stream, ends_with_input.clone());
     let service = service_fn(|request: Request<Incoming>| {
         reads.request(!request.body().is_end_stream());
+        ends_with_input.note_request(request.uri());
         let answer = front.clone().serve(request);
-        async { Ok::<_, Infallible>(slot.close_if_done(answer.await?)) }
+        async {
+            let answer = answer.await?;
+            ends_with_input.note_answer(&answer);
+            Ok::<_, Infallible>(slot.close_if_done(answer))
+        }
     });
     let mut builder = http1::Builder::new();
+    builder.half_close(true);
     builder.timer(timer).header_read_timeout(IDLE_TIMEOUT).max_buf_size(HEADER_BYTES_MAX);
     // An error means that the client went away or sent no HTTP: there is nobody to tell.
     let _ = watcher.watch(builder.serve_connection(TokioIo::new(stream), service)).await;

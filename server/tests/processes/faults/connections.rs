@@ -140,3 +140,27 @@ fn a_watcher_that_does_not_read_loses_its_slot() {
         watch().1 == 200
     });
 }
+
+/// As `nc -N` and socat do.
+#[test]
+fn a_client_that_closes_its_sending_side_gets_its_answer_but_keeps_no_stream() {
+    let test = TestCluster::start(1, &["--max-watchers", "1"]);
+    let ask = |line: &str, rest: &str| {
+        let mut stream = connect(&test.url("node-0"));
+        write!(stream, "{line} HTTP/1.1\r\nHost: 127.0.0.1\r\n{rest}").expect("it is sent");
+        stream.shutdown(std::net::Shutdown::Write).expect("a socket");
+        until_closed(&mut stream)
+    };
+    let value = "v".repeat(1 << 20);
+    let written = ask("PUT /v1/kv/k", &format!("Content-Length: {}\r\n\r\n{value}", value.len()));
+    assert!(written.starts_with("HTTP/1.1 201 "), "{written}");
+    let cut_short = ask("PUT /v1/kv/k", "Content-Length: 2\r\n\r\nx");
+    assert!(cut_short.starts_with("HTTP/1.1 400 "), "{cut_short}");
+    assert!(ask("GET /v1/kv/k", "\r\n").ends_with(&value));
+    assert!(ask("GET /v1/kv", "\r\n").ends_with("\r\n0\r\n\r\n"), "the list has its last chunk");
+    // The second watcher needs the slot of the first.
+    for path in ["/readyz", "/v1/watch", "/v1/watch", "/v1/events", "/v1/cluster/events"] {
+        let answer = ask(&format!("GET {path}"), "\r\n");
+        assert!(answer.starts_with("HTTP/1.1 200 "), "{path}: {answer}");
+    }
+}
