@@ -20,7 +20,7 @@ use crate::{FAILED, OutputFormat, runtime};
 ///
 /// A cluster with a ready leader that is not healthy is degraded, and still serves clients. Without a ready leader, it
 /// is down. If this command has no access to the nodes, or cannot reach the leader that they follow, its state
-/// is unknown.
+/// is unknown. In JSON, the field "health" has one of these four words.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "\
 Examples:
@@ -67,6 +67,7 @@ pub(crate) fn as_json(view: &ClusterView, target: &ClusterTarget) -> Value {
     json!({
         "leader": view.leader().map(|leader| &leader.id),
         "term": view.term(),
+        "health": view.health().name(),
         "healthy": view.health() == ClusterHealth::Healthy,
         "faults": view.faults(),
         "warnings": view.warnings(),

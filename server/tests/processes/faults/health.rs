@@ -18,6 +18,16 @@ pub(super) fn until_status(test: &TestCluster, args: &[&str], words: &[&str]) {
 }
 
 #[test]
+fn the_json_has_the_verdict_of_the_text() {
+    let test = TestCluster::start(3, &[]);
+    for (verdict, next_to_fail) in [("healthy", "node-2"), ("degraded", "node-1"), ("down", "node-0")] {
+        until_status(&test, &[], &[&format!(": {verdict},")]);
+        until(verdict, || test.json(&["status"])["health"] == verdict);
+        test.kill(next_to_fail);
+    }
+}
+
+#[test]
 fn a_node_at_the_address_of_a_dead_one_does_not_pass_for_it() {
     let test = TestCluster::start(3, &[]);
     test.kill_together(&["node-1", "node-2"]);
@@ -66,6 +76,7 @@ fn status_names_a_missing_token_of_the_command_or_of_a_node() {
     let test = TestCluster::with_token(3, &[]);
     test.done(&["secret", "other"]);
     until_status(&test, &["--client-token-file", "other"], &[": unknown,", "does not accept the token"]);
+    assert_eq!(test.json(&["status", "--client-token-file", "other"])["health"], "unknown");
     test.restart_with("node-1", &[]);
     until_status(&test, &[], &[": degraded,", "through node-1 without a token"]);
 }
