@@ -172,7 +172,7 @@ impl StartingNode {
         }
         tokio::spawn(save_addresses(addresses.clone(), saved_addresses, disk.clone()));
         tokio::spawn(follow_branch(peer_auth.identity().clone(), settings.tls.clone()));
-        let application = Application::new(settings, &recovered, membership.clone());
+        let application = Application::new(settings, &recovered, membership.clone(), handle.clone());
         identities.open(&recovered, disk.clone(), peer_acks.clone());
         handle.reading().finish();
 

@@ -12,6 +12,7 @@ use tokio::time::{Instant, sleep, timeout};
 use super::admission::REPLACED;
 use super::search::find_self;
 use super::{CallError, Caller, Membership};
+use crate::node::NodeHandle;
 use crate::settings::{NodeSettings, PeerUrl};
 use crate::storage::Recovered;
 use crate::store::AddressBook;
@@ -27,14 +28,15 @@ const AGAIN_AFTER: Duration = Duration::from_secs(60);
 /// Makes this node a member, and keeps its address in the book.
 pub(in crate::node) struct Application {
     membership: Membership,
+    node: NodeHandle,
     /// The members that `--join` names, as `HOST:PORT`.
     members: Vec<String>,
     /// Whether this disk may ask to be added. One that has ever counted may not: an operator may have removed it.
     is_new: bool,
-    /// Whether the node must stay at the address that it has: `--advertise-url` names it, or the disk has never counted.
+    /// Whether the node must stay at the address that it has, because `--advertise-url` names it.
     has_fixed_address: bool,
-    /// This node's address in `--peers`.
-    listed: Option<PeerUrl>,
+    /// Whether the disk had never counted when the node started.
+    has_never_counted: bool,
 }
 
 impl Application {
@@ -42,15 +44,17 @@ impl Application {
         settings: &NodeSettings,
         recovered: &Recovered,
         membership: Membership,
+        node: NodeHandle,
     ) -> Application {
         let members: Vec<String> = settings.join_urls.iter().map(PeerUrl::authority).collect();
         let has_never_counted = recovered.fresh || recovered.persistent.hard_state.forgetful.is_some();
         Application {
             membership,
+            node,
             is_new: has_never_counted && !members.is_empty(),
             members,
-            has_fixed_address: settings.advertise_url.is_some() || has_never_counted,
-            listed: settings.peers.iter().find(|peer| peer.id == settings.id).map(|peer| peer.url.clone()),
+            has_fixed_address: settings.advertise_url.is_some(),
+            has_never_counted,
         }
     }
 
@@ -98,16 +102,19 @@ impl Application {
         }
         let addresses = self.membership.addresses();
         let Some(own) = self.membership.describe_self() else { return true };
-        // Every node finds itself on loopback, which shows nothing about a node that others reach over a network.
-        let is_local = addresses.url(&own.authority).parse().is_ok_and(|url: PeerUrl| url.is_loopback());
-        let listed =
-            self.listed.as_ref().filter(|url| is_local || !url.is_loopback()).map(PeerUrl::authority);
+        let listed = self.listed_address(&own);
         let is_as_listed = listed.as_ref() == Some(&own.authority);
         let mut candidates: Vec<String> =
             [addresses.published(), Some(own.authority.clone()), listed].into_iter().flatten().collect();
         candidates.dedup();
         if is_as_listed || candidates.len() == 1 {
             return true;
+        }
+        // A new disk may be a stray with the id of a member, and the list of an earlier start may be that of a node
+        // which was replaced since. Neither may claim an address until the cluster treats it as that member.
+        let has_only_old_list = addresses.proposed().is_empty() && !addresses.has_moved();
+        if (self.has_never_counted || has_only_old_list) && !self.is_ready().await {
+            return false;
         }
         let Some(found) = find_self(&self.membership, &own, candidates).await else { return false };
         if found != own.authority {
@@ -118,6 +125,29 @@ impl Application {
             addresses.advertise(found);
         }
         true
+    }
+
+    /// This node's address in `--peers`. The list of an earlier start counts unless the node was given an address since.
+    fn listed_address(&self, own: &Applicant) -> Option<String> {
+        let addresses = self.membership.addresses();
+        let mut known = addresses.known();
+        if addresses.proposed().is_empty() && known.advertised.is_some() {
+            return None;
+        }
+        let listed = known.listed.remove(&own.id)?;
+        // Every node finds itself on loopback, which shows nothing about a node that others reach over a network.
+        if self.is_loopback(&listed) && !self.is_loopback(&own.authority) {
+            return None;
+        }
+        Some(listed)
+    }
+
+    fn is_loopback(&self, authority: &str) -> bool {
+        self.membership.addresses().url(authority).parse().is_ok_and(|url: PeerUrl| url.is_loopback())
+    }
+
+    async fn is_ready(&self) -> bool {
+        self.node.status().await.is_ok_and(|status| status.ready)
     }
 
     async fn join(&self, own: Applicant) -> Result<()> {

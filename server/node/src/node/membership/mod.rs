@@ -18,6 +18,9 @@
 //! A node whose address differs from the book's tells all nodes. Each calls it back, and uses the new address at once:
 //! the cluster may need this node to commit the book.
 //!
+//! The first book takes its addresses from the members' lists, so it may name one that a node has never had. That node
+//! then finds itself at the address in its own list, and moves there (`joining`).
+//!
 //! An address that an operator changes in `--peers` replaces the known one, and if members move, the node takes
 //! another branch (`identity`). A `--peers` that is older than a move counts only if the node answers there again
 //! (`search`).
