@@ -32,12 +32,14 @@ fn the_same_seed_is_the_same_run() {
     }
 }
 
-/// No seed draws this setting. The expectations are left out, because they assume the window that was drawn.
+/// No seed draws this setting. The expectations assume the window that was drawn, so one message must carry all of it.
 #[test]
-fn runs_without_pipelining_are_safe() {
+fn runs_without_pipelining_are_safe_and_make_progress() {
     for seed in 0..60 {
         let mut scenario = draw(seed);
-        (scenario.setup.config.max_inflight, scenario.expect) = (0, Vec::new());
+        let config = &mut scenario.setup.config;
+        config.max_entries_per_append *= config.max_inflight;
+        config.max_inflight = 0;
         assert_eq!(examine(&scenario, &mut Exercise::default()), None, "seed {seed}");
     }
 }
